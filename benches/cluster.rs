@@ -20,9 +20,9 @@ use std::time::Instant;
 use prova::api::pod::Container;
 use prova::api::service::ServicePort;
 use prova::api::{Deployment, LabelSelector, Labels, Object, ObjectMeta, PodPhase, Service};
-use prova::cluster::{Cluster, ClusterSpec, Role, build};
+use prova::cluster::{ActorRole, Cluster, ClusterSpec, build};
 use prova::kernel::{Sim, Span};
-use prova::wire::kubectl_messages::{Command, KubectlIn};
+use prova::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 
 /// Flags that clusters of thousands of nodes raise.
 const SETTINGS: &[(&str, &str)] = &[
@@ -75,8 +75,8 @@ fn fill(nodes: usize, pods: i32, with: Option<Object>) -> (Sim<Cluster>, f64) {
     let mut sim = stage(nodes);
     let start = Instant::now();
     sim.run_for(Span::secs(10));
-    let kubectl = sim.world().directory().slot(Role::Kubectl);
-    let command = Command::Apply(with.into_iter().chain([deployment(pods)]).collect());
+    let kubectl = sim.world().directory().slot(ActorRole::Kubectl);
+    let command = KubectlCommand::Apply(with.into_iter().chain([deployment(pods)]).collect());
     sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
     for _ in 0..60 {
         sim.run_for(Span::secs(10));

@@ -21,7 +21,7 @@ use prova::kernel::{Digest, Purpose, Slot, Stream};
 use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::Profile;
 use prova::scheduler::node_info::PodInfo;
-use prova::scheduler::scheduling_cycle::{Algorithm, Outcome};
+use prova::scheduler::scheduling_cycle::{Algorithm, ScheduleResult};
 
 const SETS: u64 = 50;
 
@@ -85,7 +85,7 @@ fn play(nodes: u64, pods: u64, owned: bool) -> (f64, u64) {
     for pod in waiting {
         let info = Arc::new(PodInfo::of(pod));
         let found = algorithm.schedule(&profile, &info, &mut snapshot, || &mut chance);
-        let Outcome::Node(id) = found else { panic!("there is room for every pod") };
+        let ScheduleResult::Node(id) = found else { panic!("there is room for every pod") };
         digest.fold(u64::from(id.0));
         snapshot.assume(info, id);
     }

@@ -19,10 +19,10 @@ use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::Profile;
 use prova::scheduler::node_info::{NodeId, PodInfo};
 use prova::scheduler::preemption::{
-    MIN_CANDIDATE_NODES_ABSOLUTE, MIN_CANDIDATE_NODES_PERCENTAGE, Rules, best, by_importance,
-    candidates, candidates_to_find,
+    MIN_CANDIDATE_NODES_ABSOLUTE, MIN_CANDIDATE_NODES_PERCENTAGE, VictimPolicy, best,
+    by_importance, candidates, candidates_to_find,
 };
-use prova::scheduler::scheduling_cycle::{Algorithm, Outcome};
+use prova::scheduler::scheduling_cycle::{Algorithm, ScheduleResult};
 use serde_json::{Value, json};
 
 use table::{Beside, GPU, HOST, WORKLOADS, Workload, ZONE};
@@ -98,8 +98,8 @@ impl Bench<'_> {
     fn decide(&mut self, info: &Arc<PodInfo>) -> Option<NodeId> {
         let Bench { profile, algorithm, snapshot, chance, .. } = self;
         match algorithm.schedule(profile, info, snapshot, || chance) {
-            Outcome::Node(node) => Some(node),
-            Outcome::NoNodes | Outcome::Unschedulable { .. } => None,
+            ScheduleResult::Node(node) => Some(node),
+            ScheduleResult::NoNodes | ScheduleResult::Unschedulable { .. } => None,
         }
     }
 
@@ -124,7 +124,7 @@ impl Bench<'_> {
         let nodes: Vec<NodeId> = self.algorithm.refused().iter().map(|(node, _)| *node).collect();
         let (share, least) = (MIN_CANDIDATE_NODES_PERCENTAGE, MIN_CANDIDATE_NODES_ABSOLUTE);
         let search = (&nodes[..], 0, candidates_to_find(nodes.len(), share, least));
-        let rules = Rules { may_go: |_: &PodInfo| true, order: by_importance };
+        let rules = VictimPolicy { may_go: |_: &PodInfo| true, order: by_importance };
         let found = candidates((&self.profile, &info), &mut self.snapshot, search, &[], &rules);
         for victim in best(found).expect("every node can be emptied").victims {
             self.snapshot.remove_pod(victim.pod.metadata.uid);

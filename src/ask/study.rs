@@ -7,7 +7,7 @@ use crate::api::well_known_constants::READY;
 use crate::api::{
     ConditionStatus, Kind, Node, Object, ObjectKey, Pod, PodDisruptionBudget, Resource as _, Str,
 };
-use crate::cluster::Snapshot;
+use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::lab::{self, Run, UserAction};
 use crate::scenario::diagnostic::Diagnostic;
@@ -151,7 +151,7 @@ impl Study {
         &self.dump
     }
 
-    pub(super) fn snapshot(&self) -> &Snapshot {
+    pub(super) fn snapshot(&self) -> &InitialSnapshot {
         self.dump.snapshot()
     }
 
@@ -408,7 +408,7 @@ fn is_under_pressure(node: &Node) -> bool {
 
 /// Builds the base scenario from the options. A simulated kubelet would report its node as healthy, so
 /// unhealthy nodes are crashed or cordoned.
-fn base_script(snapshot: &Snapshot, options: &AskOptions) -> ScenarioScript {
+fn base_script(snapshot: &InitialSnapshot, options: &AskOptions) -> ScenarioScript {
     let mut script =
         ScenarioScript { title: "prova ask".to_owned(), seed: 1, ..ScenarioScript::default() };
     let nodes = || snapshot.objects.iter().filter_map(Node::of);

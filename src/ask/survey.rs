@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::pod::RestartPolicy;
 use crate::api::well_known_constants::{LABEL_ZONE, NS_KUBE_SYSTEM, READY};
 use crate::api::{Kind, Node, Object, ObjectKey, Pod, Resource as _, Service, Str, Uid};
-use crate::cluster::Snapshot;
+use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::narration::object_state;
 use crate::observe::Model;
@@ -63,7 +63,7 @@ impl WorkloadSurvey {
     /// damage from a proposed change is not attributed to the dump.
     pub(super) fn from_model(
         model: &Model,
-        (snapshot, dead): (&Snapshot, &OrderedSet<Str>),
+        (snapshot, dead): (&InitialSnapshot, &OrderedSet<Str>),
         earlier: Option<&WorkloadSurvey>,
     ) -> WorkloadSurvey {
         let mut workloads: OrderedMap<WorkloadId, SurveyedWorkload> = OrderedMap::new();
@@ -264,7 +264,7 @@ pub(super) fn is_serving(pod: &Pod, dead: &OrderedSet<Str>) -> bool {
 }
 
 /// Whether the dump shows that one of the pod's containers exits repeatedly.
-fn is_crash_looping(pod: &Pod, snapshot: &Snapshot) -> bool {
+fn is_crash_looping(pod: &Pod, snapshot: &InitialSnapshot) -> bool {
     let uids = [Some(pod.metadata.uid), pod.metadata.controller().map(|owner| owner.uid)];
     uids.into_iter().flatten().any(|uid| {
         let behavior = |name: &Str| snapshot.habits.get(&(uid, name.clone()));

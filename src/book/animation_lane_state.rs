@@ -1,7 +1,7 @@
 //! Reads the state of an animation's lanes from a run at one point in time.
 
 use crate::api::{EndpointSlice, Kind, Object, ObjectKey};
-use crate::cluster::Role as Seat;
+use crate::cluster::ActorRole as Seat;
 use crate::kernel::{ActorState, SimTime, Span};
 use crate::lab::{Run, holds};
 use crate::observe::Delivery;

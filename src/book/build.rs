@@ -8,7 +8,7 @@ use mdbook_core::config::Config;
 use mdbook_driver::MDBook;
 use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
 
-use crate::cluster::Version;
+use crate::cluster::KubernetesVersion;
 use crate::texts::book_pages::{Frame, Page};
 use crate::texts::{Key as _, Lang};
 
@@ -275,7 +275,7 @@ fn localize_template(
     };
     let find_root = if name == "404.html" { FIND_ROOT_SCRIPT } else { "" };
     let page = page.replace("%NoEngine%", "").replace("%FindTop%", find_root);
-    let version = [("version", Version::NEWEST.to_string())];
+    let version = [("version", KubernetesVersion::NEWEST.to_string())];
     let fill = |page: String, key: &Frame| {
         page.replace(&format!("%{}%", key.name()), &key.fill(sources.lang, &version))
     };

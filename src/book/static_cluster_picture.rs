@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use serde::Deserialize;
 
 use crate::api::{Kind, Object, ObjectKey, Pod, Time};
-use crate::cluster::{Machine, Role};
+use crate::cluster::{ActorRole, ClusterMachine};
 use crate::course::scenario_translations::bookmark_names;
 use crate::kernel::{ActorState, SimTime, Slot, Span};
 use crate::lab::{Run, aboard};
@@ -180,13 +180,13 @@ fn resolve_time(plan: &Plan, at: &str) -> Result<SimTime, String> {
 
 fn render_machines(run: &Run, spec: &MachineSelection, lang: Lang) -> String {
     let directory = run.sim().world().directory();
-    let has = |machine: &Machine, predicate: fn(Role) -> bool| {
+    let has = |machine: &ClusterMachine, predicate: fn(ActorRole) -> bool| {
         machine.slots.iter().any(|slot| directory.role(*slot).is_some_and(predicate))
     };
-    let is_selected = |machine: &&Machine| match spec.named.as_slice() {
+    let is_selected = |machine: &&ClusterMachine| match spec.named.as_slice() {
         [] => {
-            has(machine, |role| matches!(role, Role::Runtime(_)))
-                && !has(machine, |role| matches!(role, Role::ApiServer(_)))
+            has(machine, |role| matches!(role, ActorRole::Runtime(_)))
+                && !has(machine, |role| matches!(role, ActorRole::ApiServer(_)))
         }
         named => named.iter().any(|name| machine.name == name.as_str()),
     };
@@ -251,20 +251,20 @@ fn render_pods(run: &Run, node: &str, lang: Lang) -> String {
 /// Renders a Kubernetes component under the name that the book uses.
 fn render_process(run: &Run, slot: Slot, lang: Lang) -> Option<String> {
     let name = match run.sim().world().directory().role(slot)? {
-        Role::ApiServer(_) => Page::ApiServer.text(lang),
-        Role::Etcd(_) => "etcd",
-        Role::Scheduler(_) => Page::Scheduler.text(lang),
-        Role::Controllers(_) => Page::Controllers.text(lang),
-        Role::Kubelet(_) => "kubelet",
-        Role::Runtime(_) => Page::Runtime.text(lang),
-        Role::Proxy(_) => "kube-proxy",
-        Role::Kubectl
-        | Role::Balancer
-        | Role::Metrics
-        | Role::Traffic(_)
-        | Role::Autoscaler
-        | Role::Authorizer
-        | Role::Cloud => return None,
+        ActorRole::ApiServer(_) => Page::ApiServer.text(lang),
+        ActorRole::Etcd(_) => "etcd",
+        ActorRole::Scheduler(_) => Page::Scheduler.text(lang),
+        ActorRole::Controllers(_) => Page::Controllers.text(lang),
+        ActorRole::Kubelet(_) => "kubelet",
+        ActorRole::Runtime(_) => Page::Runtime.text(lang),
+        ActorRole::Proxy(_) => "kube-proxy",
+        ActorRole::Kubectl
+        | ActorRole::Balancer
+        | ActorRole::Metrics
+        | ActorRole::Traffic(_)
+        | ActorRole::Autoscaler
+        | ActorRole::Authorizer
+        | ActorRole::Cloud => return None,
     };
     let state = if run.sim().state(slot) == ActorState::Running {
         String::new()

@@ -2,7 +2,7 @@
 //!
 //! Three disable a safeguard through a real flag. The others enable incorrect code in etcd.
 
-use crate::etcd::Bug;
+use crate::etcd::EtcdBug;
 
 /// The name of each bug and the setting that causes it.
 const SAFEGUARD_BUGS: &[(&str, &str)] = &[
@@ -16,7 +16,7 @@ const SAFEGUARD_BUGS: &[(&str, &str)] = &[
 
 /// The names of all bugs.
 pub(in crate::cli) fn names() -> Vec<&'static str> {
-    SAFEGUARD_BUGS.iter().map(|(name, _)| *name).chain(Bug::all().map(Bug::name)).collect()
+    SAFEGUARD_BUGS.iter().map(|(name, _)| *name).chain(EtcdBug::all().map(EtcdBug::name)).collect()
 }
 
 /// The setting that enables a bug, in `--set` syntax.
@@ -25,7 +25,7 @@ pub(in crate::cli) fn setting(name: &str) -> Option<String> {
         .iter()
         .find(|(bug, _)| *bug == name)
         .map(|(_, setting)| (*setting).to_owned());
-    safeguard.or_else(|| Bug::named(name).map(|_| format!("etcd.bug={name}")))
+    safeguard.or_else(|| EtcdBug::named(name).map(|_| format!("etcd.bug={name}")))
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! The architecture diagram: the components of the control plane and of each node, and who talks to whom.
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::dashboard::picture::{
     ClusterPicture, Layer, LayerKind, MachineFault, NodeView, Picture, ProcessView,
 };
@@ -54,8 +54,10 @@ fn story(canvas: &mut Canvas, cluster: &ClusterPicture, top: i32) -> i32 {
 
 /// A process of the control plane and its state.
 fn sentence(canvas: &Canvas, own: &ProcessView) -> Option<String> {
-    let is_central =
-        matches!(own.role, Role::ApiServer(_) | Role::Scheduler(_) | Role::Controllers(_));
+    let is_central = matches!(
+        own.role,
+        ActorRole::ApiServer(_) | ActorRole::Scheduler(_) | ActorRole::Controllers(_)
+    );
     let state = if own.is_running { W::Runs } else { W::Stopped }.text(canvas.lang);
     is_central.then(|| format!("{} ({}): {state}", parts::name_of(own, canvas.lang), own.machine))
 }
@@ -81,7 +83,8 @@ pub(super) fn wire(canvas: &mut Canvas, own: &ProcessView, is_open: bool, [from,
 fn control_plane(canvas: &mut Canvas, all: &[ProcessView], place: Rect) -> (Rect, bool) {
     let lang = canvas.lang;
     let hub = place.inset(6).row(place.bottom() - 50, 42);
-    let Some(api) = parts::of_control_plane(all, |role| matches!(role, Role::ApiServer(_))) else {
+    let Some(api) = parts::of_control_plane(all, |role| matches!(role, ActorRole::ApiServer(_)))
+    else {
         return (hub, false);
     };
     canvas.rect("card", place);
@@ -98,11 +101,11 @@ fn control_plane(canvas: &mut Canvas, all: &[ProcessView], place: Rect) -> (Rect
         };
         canvas.text("q", (x, place.y + 36), most, &text);
     }
-    type HasRole = fn(Role) -> bool;
+    type HasRole = fn(ActorRole) -> bool;
     let roles: [(HasRole, W); 3] = [
-        (|role| matches!(role, Role::Scheduler(_)), W::Places),
-        (|role| matches!(role, Role::Controllers(_)), W::Repairs),
-        (|role| matches!(role, Role::Etcd(_)), W::Stores),
+        (|role| matches!(role, ActorRole::Scheduler(_)), W::Places),
+        (|role| matches!(role, ActorRole::Controllers(_)), W::Repairs),
+        (|role| matches!(role, ActorRole::Etcd(_)), W::Stores),
     ];
     let cells = Rect::new(x, place.y + 46, most, 42).columns(3, if canvas.narrow { 4 } else { 16 });
     for ((role, note), cell) in roles.into_iter().zip(cells) {
@@ -110,7 +113,7 @@ fn control_plane(canvas: &mut Canvas, all: &[ProcessView], place: Rect) -> (Rect
         wire(canvas, own, api.is_running, [(cell.middle(), cell.bottom()), (cell.middle(), hub.y)]);
         parts::process(canvas, cell, own, note.text(lang));
     }
-    if let Some(kubectl) = all.iter().find(|own| own.role == Role::Kubectl) {
+    if let Some(kubectl) = all.iter().find(|own| own.role == ActorRole::Kubectl) {
         let own = Rect::new(canvas.page.x, canvas.page.y, 84, 28);
         wire(
             canvas,
@@ -144,7 +147,7 @@ fn worker(
         return;
     }
     let inner = place.inset(5);
-    let find = |is_it: fn(Role) -> bool| {
+    let find = |is_it: fn(ActorRole) -> bool| {
         all.iter().find(|own| own.machine == node.name && is_it(own.role))
     };
     let is_open = api_runs && node.fault != Some(MachineFault::Cut);
@@ -155,12 +158,12 @@ fn worker(
     let kubelet = Rect { w: inner.w - 9, ..inner.row(place.y + 32, BOX) };
     let runtime = Rect { w: inner.w - 9, ..inner.row(kubelet.bottom() + 22, BOX) };
     let proxy = inner.row(runtime.bottom() + 12, BOX);
-    if let Some(own) = find(|role| matches!(role, Role::Proxy(_))) {
+    if let Some(own) = find(|role| matches!(role, ActorRole::Proxy(_))) {
         wire(canvas, own, is_open, [(right + 1, proxy.y), (right + 1, hub.bottom())]);
         parts::process(canvas, proxy, own, "");
     }
-    let manager = find(|role| matches!(role, Role::Kubelet(_)));
-    if let Some(own) = find(|role| matches!(role, Role::Runtime(_))) {
+    let manager = find(|role| matches!(role, ActorRole::Kubelet(_)));
+    if let Some(own) = find(|role| matches!(role, ActorRole::Runtime(_))) {
         let is_managed = manager.is_some_and(|own| own.is_running);
         wire(canvas, own, is_managed, [(left, runtime.y), (left, kubelet.bottom())]);
         parts::process(canvas, runtime, own, "");

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::dashboard::picture::{LayerKind, Picture, Plot, PlotKind, StepCurve};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
@@ -70,7 +70,8 @@ fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, spec: &Spec) -> Drawn {
     let cluster = figure_models::cluster_model(scene, LayerKind::Machines).unwrap_or_default();
     let (lang, page) = (canvas.lang, canvas.page);
     let all = figure_models::processes(scene, spec.trail());
-    let controllers = parts::of_control_plane(&all, |role| matches!(role, Role::Controllers(_)));
+    let controllers =
+        parts::of_control_plane(&all, |role| matches!(role, ActorRole::Controllers(_)));
     let cells: Vec<Rect> = page.row(page.y, 42).columns(2, 8).collect();
     if let Some((own, cell)) = controllers.zip(cells.first()) {
         let next = cluster.scaler.as_ref().and_then(|own| own.next);

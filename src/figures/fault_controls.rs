@@ -1,6 +1,6 @@
 //! What a reader can break and repair, each as steps in a scenario's words.
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{MachineFault, NodeView, ProcessView};
 use crate::dashboard::view_context::ViewContext;
@@ -46,20 +46,20 @@ pub(super) fn node(canvas: &Canvas, node: &NodeView) -> Break {
 pub(super) fn process(canvas: &Canvas, process: &ProcessView, called: &str) -> Option<Break> {
     let machine = process.machine.as_str();
     let target = match process.role {
-        Role::ApiServer(number) => format!("apiserver({})", number + 1),
-        Role::Etcd(number) => format!("etcd({})", number + 1),
-        Role::Scheduler(number) => format!("scheduler({})", number + 1),
-        Role::Controllers(number) => format!("controller_manager({})", number + 1),
-        Role::Kubelet(_) => format!("kubelet({machine:?})"),
-        Role::Runtime(_) => format!("runtime({machine:?})"),
-        Role::Proxy(_) => format!("proxy({machine:?})"),
-        Role::Kubectl
-        | Role::Balancer
-        | Role::Metrics
-        | Role::Traffic(_)
-        | Role::Autoscaler
-        | Role::Authorizer
-        | Role::Cloud => return None,
+        ActorRole::ApiServer(number) => format!("apiserver({})", number + 1),
+        ActorRole::Etcd(number) => format!("etcd({})", number + 1),
+        ActorRole::Scheduler(number) => format!("scheduler({})", number + 1),
+        ActorRole::Controllers(number) => format!("controller_manager({})", number + 1),
+        ActorRole::Kubelet(_) => format!("kubelet({machine:?})"),
+        ActorRole::Runtime(_) => format!("runtime({machine:?})"),
+        ActorRole::Proxy(_) => format!("proxy({machine:?})"),
+        ActorRole::Kubectl
+        | ActorRole::Balancer
+        | ActorRole::Metrics
+        | ActorRole::Traffic(_)
+        | ActorRole::Autoscaler
+        | ActorRole::Authorizer
+        | ActorRole::Cloud => return None,
     };
     let label = if process.is_running { W::Stop } else { W::Start };
     Some(power(

@@ -1,6 +1,6 @@
 //! The cluster map: what Kubernetes believes above, the machines and their pods below, then the clients.
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::dashboard::picture::{
     AdministratorView, ClusterPicture, Layer, NodeView, Picture, PodStartup, ProcessView,
 };
@@ -79,11 +79,11 @@ fn control_plane(
     all: &[ProcessView],
     columns: &[Rect],
 ) -> i32 {
-    let roles: [fn(Role) -> bool; 4] = [
-        |role| matches!(role, Role::Etcd(_)),
-        |role| matches!(role, Role::ApiServer(_)),
-        |role| matches!(role, Role::Scheduler(_)),
-        |role| matches!(role, Role::Controllers(_)),
+    let roles: [fn(ActorRole) -> bool; 4] = [
+        |role| matches!(role, ActorRole::Etcd(_)),
+        |role| matches!(role, ActorRole::ApiServer(_)),
+        |role| matches!(role, ActorRole::Scheduler(_)),
+        |role| matches!(role, ActorRole::Controllers(_)),
     ];
     let (lang, page, across) = (canvas.lang, canvas.page, if canvas.narrow { 2 } else { 4 });
     let believed = page.y + 26 + 42 * int(4 / across);

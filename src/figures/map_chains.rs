@@ -1,7 +1,7 @@
 //! The map's layers for Services, configuration and volumes: each object between what leads to it and
 //! what it leads to, and the nodes below.
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::dashboard::picture::{
     Card, Chain, Chains, ClusterPicture, ElementState, LayerKind, ProcessView, Tile, WireState,
 };
@@ -76,8 +76,8 @@ pub(super) fn draw(
         machines::machine(canvas, node, place, &note);
         // The process that keeps this layer up to date on the node.
         let is_it = |own: &&ProcessView| {
-            let is_proxy = matches!(own.role, Role::Proxy(_));
-            let is_kubelet = matches!(own.role, Role::Kubelet(_));
+            let is_proxy = matches!(own.role, ActorRole::Proxy(_));
+            let is_kubelet = matches!(own.role, ActorRole::Kubelet(_));
             own.machine == node.name && if is_services { is_proxy } else { is_kubelet }
         };
         if let Some(process) = processes.iter().find(is_it).filter(|_| !machines::is_down(node)) {

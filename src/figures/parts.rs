@@ -1,6 +1,6 @@
 //! What several kinds of figure draw: processes, pods, the birth of a pod, and the clients' requests.
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::dashboard::picture::{
     ClientRoute, ClusterPicture, ElementState, NodeView, PendingReason, Picture, PodDisplayState,
     PodStartup, PodView, ProcessView, text_description,
@@ -36,9 +36,9 @@ pub(super) fn described(mut picture: Picture, height: i32, lang: Lang) -> Drawn 
 /// What the book calls a process: `kubelet`, `scheduler`.
 pub(super) fn name_of(process: &ProcessView, lang: Lang) -> &str {
     let labels = [
-        (matches!(process.role, Role::ApiServer(_)), LayerLabel::ApiServer),
-        (matches!(process.role, Role::Scheduler(_)), LayerLabel::Scheduler),
-        (matches!(process.role, Role::Controllers(_)), LayerLabel::Controllers),
+        (matches!(process.role, ActorRole::ApiServer(_)), LayerLabel::ApiServer),
+        (matches!(process.role, ActorRole::Scheduler(_)), LayerLabel::Scheduler),
+        (matches!(process.role, ActorRole::Controllers(_)), LayerLabel::Controllers),
     ];
     match labels.into_iter().find(|(is_it, _)| *is_it) {
         Some((_, label)) => label.text(lang),
@@ -71,7 +71,7 @@ pub(super) fn process(canvas: &mut Canvas, place: Rect, process: &ProcessView, n
 /// The process of a role on the control plane: one that is down, if any is.
 pub(super) fn of_control_plane(
     all: &[ProcessView],
-    is_it: fn(Role) -> bool,
+    is_it: fn(ActorRole) -> bool,
 ) -> Option<&ProcessView> {
     all.iter().filter(|own| is_it(own.role)).min_by_key(|own| own.is_running)
 }

@@ -1,6 +1,6 @@
 //! The runtime stack of each node: the kubelet, CRI, the container runtime, a shim, and the containers.
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::dashboard::picture::{LayerKind, NodeView, Picture, ProcessView};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
@@ -53,11 +53,11 @@ fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, spec: &Spec) -> Drawn {
 }
 
 fn stack(canvas: &mut Canvas, node: &NodeView, all: &[ProcessView], place: Rect) {
-    let find = |is_it: fn(Role) -> bool| {
+    let find = |is_it: fn(ActorRole) -> bool| {
         all.iter().find(|own| own.machine == node.name && is_it(own.role))
     };
-    let kubelet = find(|role| matches!(role, Role::Kubelet(_)));
-    let Some((kubelet, runtime)) = kubelet.zip(find(|role| matches!(role, Role::Runtime(_))))
+    let kubelet = find(|role| matches!(role, ActorRole::Kubelet(_)));
+    let Some((kubelet, runtime)) = kubelet.zip(find(|role| matches!(role, ActorRole::Runtime(_))))
     else {
         return;
     };

@@ -1,6 +1,6 @@
 //! The key-value store: the API server, etcd's members, and some of the keys that they hold.
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::dashboard::picture::{
     ClusterPicture, EtcdMemberState, EtcdMemberView, LayerKind, ProcessView, StoredKey, WriteOutage,
 };
@@ -41,7 +41,8 @@ fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, spec: &Spec) -> Drawn {
         parts::tile(canvas, plate, Tone::Lost, [label.text(lang), ""]);
     }
     canvas.close();
-    if let Some(own) = parts::of_control_plane(&all, |role| matches!(role, Role::ApiServer(_))) {
+    if let Some(own) = parts::of_control_plane(&all, |role| matches!(role, ActorRole::ApiServer(_)))
+    {
         parts::process(canvas, api, own, "");
     }
     let mut text = members(canvas, &cluster, &all, band);

@@ -5,7 +5,7 @@
 //! from them to what they bring about.
 
 use crate::api::ObjectKey;
-use crate::cluster::{Directory, Role};
+use crate::cluster::{ActorRole, Directory};
 use crate::kernel::Slot;
 use crate::kernel::{OrderedMap, SimTime};
 use crate::wire::FaultEffect;
@@ -83,7 +83,7 @@ impl Harms {
     pub(super) fn of_node(&self, name: &str, directory: &Directory) -> Option<FactId> {
         let slots = &directory.machine(name)?.slots;
         let speaks = |slot: &&Slot| {
-            matches!(directory.role(**slot), Some(Role::Kubelet(_) | Role::Runtime(_)))
+            matches!(directory.role(**slot), Some(ActorRole::Kubelet(_) | ActorRole::Runtime(_)))
         };
         slots.iter().filter(speaks).filter_map(|slot| Some(self.on.get(slot)?.fact)).max()
     }
@@ -99,7 +99,7 @@ impl Harm {
 /// The slot that answers for the pods of a node.
 pub(super) fn runtime_of(name: &str, directory: &Directory) -> Option<Slot> {
     let slots = &directory.machine(name)?.slots;
-    slots.iter().copied().find(|slot| matches!(directory.role(*slot), Some(Role::Runtime(_))))
+    slots.iter().copied().find(|slot| matches!(directory.role(*slot), Some(ActorRole::Runtime(_))))
 }
 
 #[cfg(test)]

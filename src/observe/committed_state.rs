@@ -291,7 +291,7 @@ impl Model {
 
     /// What the cluster's DNS says of a Service, once it has heard of everything that is stored.
     #[must_use]
-    pub fn records(&self, service: &ObjectKey) -> Vec<crate::wire::dns::Record> {
+    pub fn records(&self, service: &ObjectKey) -> Vec<crate::wire::dns::DnsRecord> {
         let Some(Object::Service(own)) = self.get(Kind::Service, service) else {
             return Vec::new();
         };

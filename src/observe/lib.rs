@@ -104,9 +104,9 @@ pub use written_volume_data::Disks;
 use std::sync::Arc;
 
 use crate::api::Str;
+use crate::cluster::ActorRole;
 use crate::cluster::Cluster;
 use crate::cluster::Directory;
-use crate::cluster::Role;
 use crate::kernel::Chunks;
 use crate::kernel::Detail;
 use crate::kernel::Event;
@@ -252,23 +252,23 @@ impl Observation {
         let host = host.unwrap_or_default();
         match self.directory.role(slot) {
             // Members are numbered from 1, as etcd's Raft wants it.
-            Some(Role::Etcd(number)) => self.metrics.leader_lost(at, u64::from(number) + 1),
-            Some(Role::Scheduler(_)) => self.metrics.holder_lost(&host, "kube-scheduler"),
-            Some(Role::Controllers(_)) => {
+            Some(ActorRole::Etcd(number)) => self.metrics.leader_lost(at, u64::from(number) + 1),
+            Some(ActorRole::Scheduler(_)) => self.metrics.holder_lost(&host, "kube-scheduler"),
+            Some(ActorRole::Controllers(_)) => {
                 self.metrics.holder_lost(&host, "kube-controller-manager");
             }
             Some(
-                Role::Kubectl
-                | Role::Balancer
-                | Role::Metrics
-                | Role::ApiServer(_)
-                | Role::Kubelet(_)
-                | Role::Runtime(_)
-                | Role::Proxy(_)
-                | Role::Traffic(_)
-                | Role::Autoscaler
-                | Role::Authorizer
-                | Role::Cloud,
+                ActorRole::Kubectl
+                | ActorRole::Balancer
+                | ActorRole::Metrics
+                | ActorRole::ApiServer(_)
+                | ActorRole::Kubelet(_)
+                | ActorRole::Runtime(_)
+                | ActorRole::Proxy(_)
+                | ActorRole::Traffic(_)
+                | ActorRole::Autoscaler
+                | ActorRole::Authorizer
+                | ActorRole::Cloud,
             )
             | None => {}
         }

@@ -7,7 +7,7 @@ use crate::api::Object;
 use crate::api::Pod;
 use crate::api::PodPhase;
 use crate::api::well_known_constants;
-use crate::cluster::{Directory, Role};
+use crate::cluster::{ActorRole, Directory};
 use crate::kernel::KernelNote;
 use crate::wire::Note;
 use crate::wire::observer_notes::RaftNote;
@@ -59,7 +59,8 @@ pub(super) fn is_backstage(note: &Note, directory: &Directory) -> bool {
     else {
         return false;
     };
-    directory.counts().control_planes == 0 && matches!(directory.role(*slot), Some(Role::Proxy(_)))
+    directory.counts().control_planes == 0
+        && matches!(directory.role(*slot), Some(ActorRole::Proxy(_)))
 }
 
 /// Whether a change of an object is worth telling: a heartbeat is not.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::kernel::{Noted, OrderedMap, SimTime, Slot};
 use crate::wire::Note;
-use crate::wire::dns::Answer;
+use crate::wire::dns::DnsAnswer;
 use crate::wire::observer_notes::{RequestLost, RequestNote};
 use crate::wire::request_hop::Hop;
 
@@ -63,7 +63,7 @@ impl Ways {
             let hops = self.open.entry(hop.request).or_default();
             // A machine that waited for DNS tells again when it has the answer.
             let lookup = hops.last().and_then(|last| last.lookup.as_ref());
-            if lookup.is_some_and(|own| matches!(own.answer, Answer::Awaited)) {
+            if lookup.is_some_and(|own| matches!(own.answer, DnsAnswer::Awaited)) {
                 hops.pop();
             }
             hops.push(hop.clone());

@@ -52,7 +52,7 @@ pub mod shell {
     }
 }
 
-/// `prova::runtime::listens`.
+/// `prova::runtime::is_listening`.
 #[must_use]
 pub fn listens(container: &crate::api::Container, port: i32) -> Option<bool> {
     crate::rules::listens(crate::Catalog::built_in(), container, port)

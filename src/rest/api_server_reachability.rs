@@ -6,7 +6,7 @@
 //! checks or for an election that a connected majority of etcd is about to finish.
 
 use prova_engine::apiserver::ApiServer;
-use prova_engine::cluster::Role;
+use prova_engine::cluster::ActorRole;
 use prova_engine::kernel::{ActorState, Slot};
 use prova_engine::raft::NodeId;
 
@@ -24,11 +24,13 @@ pub(crate) enum Connection {
 }
 
 pub(crate) fn connection(env: Env<'_>) -> Connection {
-    let balancer = slot(env, Role::Balancer);
+    let balancer = slot(env, ActorRole::Balancer);
     let is_dead = |slot: Slot| env.sim.state(slot) == ActorState::Crashed;
     if is_dead(balancer) || servers(env).all(|(_, server)| is_dead(server)) {
         Connection::Refused
-    } else if reaches(env, slot(env, Role::Kubectl), balancer) && reachable(env).next().is_some() {
+    } else if reaches(env, slot(env, ActorRole::Kubectl), balancer)
+        && reachable(env).next().is_some()
+    {
         Connection::Open
     } else {
         Connection::Hangs
@@ -51,7 +53,7 @@ pub(crate) fn is_ready(env: Env<'_>) -> bool {
 pub(crate) fn has_quorum(env: Env<'_>) -> bool {
     let cluster = env.sim.world();
     let members =
-        (0..).zip(cluster.etcd()).map(|(number, own)| (slot(env, Role::Etcd(number)), own));
+        (0..).zip(cluster.etcd()).map(|(number, own)| (slot(env, ActorRole::Etcd(number)), own));
     let serves =
         |slot: Slot| env.sim.state(slot) == ActorState::Running && !cluster.is_shut_out(slot);
     let members: Vec<_> = members.filter(|(slot, _)| serves(*slot)).collect();
@@ -67,7 +69,7 @@ pub(crate) fn has_quorum(env: Env<'_>) -> bool {
 
 /// Whether an API server that clients reach can forward a request to the metrics server.
 pub(crate) fn reaches_metrics_server(env: Env<'_>) -> bool {
-    is_reached_by_server(env, slot(env, Role::Metrics))
+    is_reached_by_server(env, slot(env, ActorRole::Metrics))
 }
 
 /// Whether an API server that clients reach can connect to a process.
@@ -75,17 +77,17 @@ pub(crate) fn is_reached_by_server(env: Env<'_>, process: Slot) -> bool {
     reachable(env).any(|(_, server)| reaches(env, server, process))
 }
 
-fn slot(env: Env<'_>, role: Role) -> Slot {
+fn slot(env: Env<'_>, role: ActorRole) -> Slot {
     env.sim.world().directory().slot(role)
 }
 
 fn servers(env: Env<'_>) -> impl Iterator<Item = (u32, Slot)> {
     let count = env.sim.world().directory().counts().control_planes;
-    (0..count).map(move |number| (number, slot(env, Role::ApiServer(number))))
+    (0..count).map(move |number| (number, slot(env, ActorRole::ApiServer(number))))
 }
 
 fn reachable(env: Env<'_>) -> impl Iterator<Item = (u32, Slot)> {
-    let client = slot(env, Role::Kubectl);
+    let client = slot(env, ActorRole::Kubectl);
     servers(env).filter(move |(_, server)| reaches(env, client, *server))
 }
 

@@ -5,7 +5,7 @@
 
 use prova_engine::api::{Kind, Object, ObjectKey};
 use prova_engine::apiserver::etcd_keys;
-use prova_engine::etcd::store::Versions;
+use prova_engine::etcd::store::KeyVersions;
 use prova_engine::wire::etcd::{KeyRange, KeyValue, Revision};
 
 use crate::Env;
@@ -14,7 +14,7 @@ use crate::resource_routing::Route;
 /// etcd's data at the current moment.
 #[derive(Clone, Copy)]
 pub(crate) struct Storage<'a> {
-    versions: &'a Versions,
+    versions: &'a KeyVersions,
     /// The newest revision.
     pub(crate) revision: Revision,
     /// The oldest revision that can be read.

@@ -9,7 +9,7 @@ use prova_engine::api::meta::EPOCH_UNIX_SECS;
 use prova_engine::api::{Kind, Object, ObjectKey, Pod};
 use prova_engine::kernel::{SimTime, Span};
 use prova_engine::metrics::MetricsServer;
-use prova_engine::wire::metrics_server_messages::{Measured, PodPlace};
+use prova_engine::wire::metrics_server_messages::{PodLocation, TimestampedSample};
 use prova_protocol::message::{Request, Response};
 use prova_protocol::time;
 use serde_json::{Value, json};
@@ -113,14 +113,18 @@ fn answer(
 }
 
 /// The pods of a namespace, or of all, that have a sample.
-fn measured(env: Env<'_>, server: &MetricsServer, namespace: &str) -> Vec<(Object, Measured)> {
+fn measured(
+    env: Env<'_>,
+    server: &MetricsServer,
+    namespace: &str,
+) -> Vec<(Object, TimestampedSample)> {
     let mut pods = env.sim.world().stored(Kind::Pod);
     pods.retain(|pod| namespace.is_empty() || pod.meta().namespace == namespace);
     let mut found = Vec::with_capacity(pods.len());
     // A query is about the pods of one namespace.
     for pods in pods.chunk_by(|one, other| one.meta().namespace == other.meta().namespace) {
-        let place = |pod: &Object| PodPlace { pod: pod.key(), node: node_of(pod).into() };
-        let places: Vec<PodPlace> = pods.iter().map(place).collect();
+        let place = |pod: &Object| PodLocation { pod: pod.key(), node: node_of(pod).into() };
+        let places: Vec<PodLocation> = pods.iter().map(place).collect();
         let mut pods = pods.iter();
         for sample in server.usage(env.sim.now(), 0, &places).samples.iter() {
             let pod = pods.find(|pod| pod.meta().name == sample.sample.pod.name);
@@ -137,7 +141,7 @@ fn node_of(pod: &Object) -> &str {
 fn pods(env: Env<'_>, server: &MetricsServer, namespace: &str, selectors: &Selectors) -> Vec<Item> {
     let selected =
         measured(env, server, namespace).into_iter().filter(|(pod, _)| selectors.matches(pod));
-    let items = selected.map(|(pod, Measured { at, sample })| {
+    let items = selected.map(|(pod, TimestampedSample { at, sample })| {
         let mut item = item(env, &pod, at.0, sample.window);
         let containers = sample.containers.iter().map(|own| {
             let usage = Usage { cpu_milli: own.cpu_milli, memory_bytes: own.memory_bytes };
@@ -152,7 +156,7 @@ fn pods(env: Env<'_>, server: &MetricsServer, namespace: &str, selectors: &Selec
 fn nodes(env: Env<'_>, server: &MetricsServer, selectors: &Selectors) -> Vec<Item> {
     let pods = measured(env, server, "");
     let mut totals: BTreeMap<&str, (Usage, Span)> = BTreeMap::new();
-    for (pod, Measured { sample, .. }) in &pods {
+    for (pod, TimestampedSample { sample, .. }) in &pods {
         let (total, _) = totals.entry(node_of(pod)).or_insert((Usage::default(), sample.window));
         total.cpu_milli = total.cpu_milli.saturating_add(sample.cpu_milli);
         total.memory_bytes = total.memory_bytes.saturating_add(sample.memory_bytes);

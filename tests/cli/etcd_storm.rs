@@ -131,7 +131,7 @@ fn every_bug_has_a_scenario_that_breaks_its_property_and_holds_without_the_bug()
     let place = folder("bug-scenarios");
     let bugs = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios/bugs");
     let files: Vec<PathBuf> = bugs.read_dir().unwrap().map(|own| own.unwrap().path()).collect();
-    assert_eq!(files.len(), prova::etcd::Bug::all().count() + 3, "three safeguards besides");
+    assert_eq!(files.len(), prova::etcd::EtcdBug::all().count() + 3, "three safeguards besides");
     for file in files {
         let (name, path) = (file.file_stem().unwrap().to_str().unwrap(), file.to_str().unwrap());
         let source = std::fs::read_to_string(&file).unwrap();

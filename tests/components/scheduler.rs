@@ -14,8 +14,8 @@ use prova::scheduler::cluster_events::ClusterEvent;
 use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::{PluginSet, Profile};
 use prova::scheduler::node_info::PodInfo;
-use prova::scheduler::queue::{Queue, QueueConfig};
-use prova::scheduler::scheduling_cycle::{Algorithm, Outcome};
+use prova::scheduler::queue::{QueueConfig, SchedulingQueue};
+use prova::scheduler::scheduling_cycle::{Algorithm, ScheduleResult};
 
 /// One step of a random history.
 #[derive(Clone, Debug)]
@@ -63,7 +63,7 @@ struct Known {
 /// The scheduler's parts without its messages, beside a model of the cluster.
 struct Stage {
     snapshot: Snapshot,
-    queue: Queue,
+    queue: SchedulingQueue,
     profile: Profile,
     algorithm: Algorithm,
     chance: Stream,
@@ -77,7 +77,7 @@ impl Stage {
     fn new() -> Self {
         Stage {
             snapshot: Snapshot::default(),
-            queue: Queue::new(QueueConfig::default()),
+            queue: SchedulingQueue::new(QueueConfig::default()),
             profile: Profile::default(),
             algorithm: Algorithm::default(),
             chance: Stream::new(1, Slot(0), Purpose::named("scheduler-tie")),
@@ -195,7 +195,7 @@ impl Stage {
         let uid = info.pod.metadata.uid;
         let chance = &mut self.chance;
         match self.algorithm.schedule(&self.profile, &info, &mut self.snapshot, || chance) {
-            Outcome::Node(id) => {
+            ScheduleResult::Node(id) => {
                 let name = self.snapshot.node(id).name.clone();
                 self.snapshot.assume(Arc::clone(&info), id);
                 self.queue.decided(uid);
@@ -215,10 +215,10 @@ impl Stage {
                     self.tell(&ClusterEvent::PodAdded(pod));
                 }
             }
-            Outcome::NoNodes => {
+            ScheduleResult::NoNodes => {
                 self.queue.give_back(uid, PluginSet::default(), &self.profile, self.now);
             }
-            Outcome::Unschedulable { refused_by, .. } => {
+            ScheduleResult::Unschedulable { refused_by, .. } => {
                 self.queue.give_back(uid, refused_by, &self.profile, self.now);
             }
         }

@@ -6,9 +6,9 @@ use prova::api::{
     Event, Kind, Object, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, Resource, Str,
     Taint, TaintEffect, VolumeAttachment,
 };
-use prova::cluster::{Cluster, ClusterSpec, Role, build};
+use prova::cluster::{ActorRole, Cluster, ClusterSpec, build};
 use prova::kernel::{Sim, Span};
-use prova::wire::kubectl_messages::{Command, KubectlIn};
+use prova::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 use prova::wire::node_machine_messages::{RuntimeFault, RuntimeIn};
 use serde_json::{Value, json};
 
@@ -37,8 +37,8 @@ fn database(class: Option<&str>) -> Object {
     object(Kind::StatefulSet, json!({"metadata": metadata, "spec": spec}))
 }
 
-fn types(sim: &mut Sim<Cluster>, command: Command) {
-    let kubectl = sim.world().directory().slot(Role::Kubectl);
+fn types(sim: &mut Sim<Cluster>, command: KubectlCommand) {
+    let kubectl = sim.world().directory().slot(ActorRole::Kubectl);
     sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
 }
 
@@ -47,7 +47,7 @@ fn cluster(objects: Vec<Object>) -> Sim<Cluster> {
     let mut sim = build(&ClusterSpec::with_workers(3), 1).unwrap();
     sim.boot();
     sim.run_for(Span::secs(6));
-    types(&mut sim, Command::Apply(objects));
+    types(&mut sim, KubectlCommand::Apply(objects));
     sim.run_for(Span::secs(40));
     sim
 }
@@ -102,7 +102,7 @@ fn a_dead_machine_keeps_its_disk_for_six_minutes_unless_it_is_given_up() {
     dies(&mut sim, &first);
     sim.run_for(Span::mins(2));
     let key = ObjectKey::new("default", "db-0");
-    types(&mut sim, Command::Delete { kind: Kind::Pod, key, grace_period_seconds: Some(0) });
+    types(&mut sim, KubectlCommand::Delete { kind: Kind::Pod, key, grace_period_seconds: Some(0) });
     sim.run_for(Span::secs(345));
     assert_eq!(home(&sim), None);
     assert!(told(&sim, "Multi-Attach error for volume"));
@@ -120,7 +120,7 @@ fn a_dead_machine_keeps_its_disk_for_six_minutes_unless_it_is_given_up() {
         effect: TaintEffect::NoExecute,
         time_added: None,
     };
-    types(&mut sim, Command::Taint { node: second, taint, on: true });
+    types(&mut sim, KubectlCommand::Taint { node: second, taint, on: true });
     sim.run_for(Span::secs(60));
     assert!(home(&sim).is_some(), "nobody waits for a machine that is out of service");
 }

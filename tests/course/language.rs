@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use prova::cluster::{Configs, Version};
+use prova::cluster::{Configs, KubernetesVersion};
 use prova::course::learner_progress::{ExerciseState, parse};
 use prova::lab::stage;
 use prova::scenario::diagnostic::Severity;
@@ -44,7 +44,7 @@ fn the_template_loads_without_a_finding() {
         let plan = loaded.value.unwrap();
         assert_eq!((plan.objects.len(), plan.steps.len(), plan.cluster.nodes.len()), (2, 2, 3));
         assert_eq!(plan.clients_inside().count(), 1, "its Service is closed to the outside");
-        assert_eq!(plan.cluster.kubernetes, Version::NEWEST);
+        assert_eq!(plan.cluster.kubernetes, KubernetesVersion::NEWEST);
     }
 }
 

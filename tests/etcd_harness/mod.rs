@@ -121,7 +121,11 @@ impl Stage {
         let theatre = Theatre {
             members: (0..members)
                 .map(|place| {
-                    Member::with_founders(config.clone(), peers.clone(), (place, founders))
+                    Member::with_initial_cluster_size(
+                        config.clone(),
+                        peers.clone(),
+                        (place, founders),
+                    )
                 })
                 .collect(),
             target: Slot(0),

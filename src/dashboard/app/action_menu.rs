@@ -1,7 +1,7 @@
 //! The action menu of the selected item, to which each step contributes its own entries.
 
 use crate::api::{Deployment, Kind, Node, ObjectKey, Pod, Resource as _};
-use crate::cluster::Role as Seat;
+use crate::cluster::ActorRole as Seat;
 use crate::dashboard::page_model::{Role, Target, Text};
 use crate::dashboard::screen_model::Focus;
 use crate::kernel::Slot;

@@ -1,7 +1,7 @@
 //! Plays back a Raft election: opens the Raft diagram, slows time so that votes are visible in flight, and
 //! pauses briefly on the new leader.
 
-use crate::cluster::Role as Seat;
+use crate::cluster::ActorRole as Seat;
 use crate::kernel::{ActorState, SimTime, Slot, Span};
 use crate::lab::Goal;
 use crate::observe::{FactId, What};

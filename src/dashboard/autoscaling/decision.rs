@@ -6,8 +6,10 @@
 use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind, Object, ObjectKey, Str};
 use crate::controllers::hpa::Config;
 use crate::controllers::hpa::replica_calculator::Tolerances;
-use crate::controllers::hpa::scaling_behavior::Directions;
-use crate::controllers::hpa::stabilization::{SCALE_DOWN_STABILIZED, SCALE_UP_STABILIZED, Windows};
+use crate::controllers::hpa::scaling_behavior::BehaviorRules;
+use crate::controllers::hpa::stabilization::{
+    SCALE_DOWN_STABILIZED, SCALE_UP_STABILIZED, StabilizationWindows,
+};
 use crate::kernel::{SimTime, Span};
 use crate::lab::Run;
 use crate::observe::{FactId, What};
@@ -224,8 +226,8 @@ impl ScalingDecision {
                 .spec
                 .behavior
                 .as_ref()
-                .map(|behavior| Directions::of(behavior).windows(down));
-            let windows = configured.unwrap_or(Windows { up: Span::ZERO, down });
+                .map(|behavior| BehaviorRules::of(behavior).windows(down));
+            let windows = configured.unwrap_or(StabilizationWindows { up: Span::ZERO, down });
             let stabilized = || self.stabilization_limit(scaler, (windows, is_lowered), earlier);
             scaling_limited_reason(scaler, is_lowered)
                 .or_else(stabilized)
@@ -265,7 +267,7 @@ impl ScalingDecision {
     fn stabilization_limit(
         &self,
         scaler: &HorizontalPodAutoscaler,
-        (windows, is_lowered): (Windows, bool),
+        (windows, is_lowered): (StabilizationWindows, bool),
         earlier: &[ScalingDecision],
     ) -> Option<ScalingLimit> {
         let (window, reason, limit) = if is_lowered {

@@ -1,13 +1,13 @@
 //! The model of the cluster's processes: their location, state and last messages.
 
 use crate::api::Str;
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::kernel::SimTime;
 
 /// A Kubernetes component or kubectl.
 #[derive(Clone, Debug)]
 pub struct ProcessView {
-    pub role: Role,
+    pub role: ActorRole,
     /// `scheduler-1`, `kubelet@n2`.
     pub name: Str,
     /// Empty for a process outside the cluster.

@@ -16,7 +16,7 @@ use crate::texts::dashboard::views::api_requests::RequestWords;
 use crate::texts::dashboard::views::flow_diagrams::Path as W;
 use crate::texts::dashboard::views::headlines::Arrival;
 use crate::texts::network::WayWords;
-use crate::wire::dns::Answer;
+use crate::wire::dns::DnsAnswer;
 use crate::wire::node_machine_messages::EntryPoint;
 use crate::wire::observer_notes::RequestLost;
 use crate::wire::request_hop::Hop;
@@ -49,7 +49,7 @@ pub(super) fn request_to_show<'w>(cx: &ViewContext<'_>, traces: &'w ClientWays) 
 
 /// Whether a DNS lookup was sent and never answered.
 fn is_awaiting_dns(hop: &Hop) -> bool {
-    hop.lookup.as_ref().is_some_and(|lookup| matches!(lookup.answer, Answer::Awaited))
+    hop.lookup.as_ref().is_some_and(|lookup| matches!(lookup.answer, DnsAnswer::Awaited))
 }
 
 fn failed_stage(trace: &Way) -> Option<ClientRequestStage> {

@@ -10,8 +10,8 @@ use crate::api::Pod;
 use crate::api::Resource as _;
 use crate::api::Str;
 use crate::api::well_known_constants;
-use crate::cluster::Machine as Host;
-use crate::cluster::Role as Seat;
+use crate::cluster::ActorRole as Seat;
+use crate::cluster::ClusterMachine as Host;
 use crate::dashboard::page_model::{
     Block, Cell, MachineBox, MachineGroup, MachineMap, Page, Role, Target, Text,
 };

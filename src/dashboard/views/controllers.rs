@@ -4,8 +4,8 @@
 //! reconciles the difference.
 
 use crate::api::Str;
-use crate::cluster::Group;
-use crate::cluster::Role as Seat;
+use crate::cluster::ActorRole as Seat;
+use crate::cluster::ElectionGroup;
 use crate::controllers::QueueStatus;
 use crate::dashboard::flow_diagram_model::Diagram;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
@@ -33,7 +33,7 @@ const MAX_KEYS: usize = 50;
 /// The name and index of the leading controller manager.
 fn active_manager(cx: &ViewContext<'_>) -> Option<(Str, u32)> {
     let world = cx.run.sim().world();
-    let slot = world.leader(Group::Controllers, |slot| is_alive(cx, slot))?;
+    let slot = world.leader(ElectionGroup::Controllers, |slot| is_alive(cx, slot))?;
     let Some(Seat::Controllers(number)) = cx.seen.directory.role(slot) else { return None };
     Some((cx.seen.directory.name(slot), number))
 }

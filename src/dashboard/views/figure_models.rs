@@ -1,7 +1,7 @@
 //! The views' models without their pages, for the book's figures.
 
 use crate::api::{Kind, Time};
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::dashboard::flow_diagram_model::Diagram;
 use crate::dashboard::picture::{
     ClusterPicture, ElectionMessage, ElectionPicture, LayerKind, MetricsChart, ProcessView,
@@ -73,10 +73,10 @@ pub fn processes(cx: &ViewContext<'_>, span: Span) -> Vec<ProcessView> {
         let role = directory.role(slot)?;
         let machine =
             directory.machine_of(slot).map(|machine| machine.name.clone()).unwrap_or_default();
-        let is_runtime = matches!(role, Role::Runtime(_));
+        let is_runtime = matches!(role, ActorRole::Runtime(_));
         let is_peer = |other: Slot| match directory.role(other) {
-            Some(Role::Kubelet(_)) => is_runtime,
-            Some(Role::ApiServer(_) | Role::Balancer) => other != slot,
+            Some(ActorRole::Kubelet(_)) => is_runtime,
+            Some(ActorRole::ApiServer(_) | ActorRole::Balancer) => other != slot,
             _ => false,
         };
         // A runtime's actor is its whole machine; the daemon can be down by itself.

@@ -9,7 +9,7 @@ use crate::api::Str;
 use crate::api::gateway::HTTP_ROUTE;
 use crate::api::service::Endpoint;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
-use crate::cluster::Role as Seat;
+use crate::cluster::ActorRole as Seat;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, OrderedSet};

@@ -1,7 +1,7 @@
 //! Shows a simulated process as a cell of the map and as a detail page.
 
-use crate::cluster::Group;
-use crate::cluster::Role as Seat;
+use crate::cluster::ActorRole as Seat;
+use crate::cluster::ElectionGroup;
 use crate::dashboard::page_model::{Block, Cell, ChainLink, Page, Role, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::ActorState;
@@ -47,13 +47,14 @@ pub(super) fn process_status(cx: &ViewContext<'_>, slot: Slot) -> (Role, String)
         ActorState::Running => {}
     }
     let world = cx.run.sim().world();
-    let is_leader = |group: Group| world.leader(group, |slot| is_alive(cx, slot)) == Some(slot);
+    let is_leader =
+        |group: ElectionGroup| world.leader(group, |slot| is_alive(cx, slot)) == Some(slot);
     match cx.seen.directory.role(slot) {
         Some(Seat::Etcd(number)) => etcd_status(cx, number),
-        Some(Seat::Scheduler(_)) if is_leader(Group::Scheduler) => {
+        Some(Seat::Scheduler(_)) if is_leader(ElectionGroup::Scheduler) => {
             (Role::Leader, tr(MapWords::Leader))
         }
-        Some(Seat::Controllers(_)) if is_leader(Group::Controllers) => {
+        Some(Seat::Controllers(_)) if is_leader(ElectionGroup::Controllers) => {
             (Role::Leader, tr(MapWords::Leader))
         }
         Some(Seat::Scheduler(_) | Seat::Controllers(_)) => (Role::Follower, tr(MapWords::Standby)),

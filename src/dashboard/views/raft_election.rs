@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use crate::cluster::Role as Seating;
+use crate::cluster::ActorRole as Seating;
 use crate::dashboard::page_model::{Block, Page, Target, Text};
 use crate::dashboard::picture::{
     ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, EtcdMemberState,

@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 
 use crate::api::{Kind, ObjectKey};
-use crate::cluster::Group;
-use crate::cluster::Role as Seat;
+use crate::cluster::ActorRole as Seat;
+use crate::cluster::ElectionGroup;
 use crate::dashboard::page_model::{Block, ChainLink, Column, Page, PageRow, Role, Table, Target};
 use crate::dashboard::page_model::{SizeTier, Text};
 use crate::dashboard::picture::Headline;
@@ -37,7 +37,7 @@ fn headline(cx: &ViewContext<'_>) -> Headline {
     let (lang, model) = (cx.lang, &cx.seen.model);
     let new = super::headline::new;
     let waiting: usize = model.tally().on("").iter().map(|group| group.pods).sum();
-    let leader = cx.run.sim().world().leader(Group::Scheduler, |slot| is_alive(cx, slot));
+    let leader = cx.run.sim().world().leader(ElectionGroup::Scheduler, |slot| is_alive(cx, slot));
     let first = model.backlog().waiting().next().filter(|_| waiting > 0);
     let pending = first.map(|pod| match waiting {
         1 => Placement::Waits.fill(lang, &[("pod", display_key(pod))]),
@@ -136,7 +136,7 @@ fn page(cx: &ViewContext<'_>) -> Page {
 fn queue_summary(cx: &ViewContext<'_>) -> Vec<(String, Text)> {
     let tr = |key: W| key.text(cx.lang).to_owned();
     let world = cx.run.sim().world();
-    let leader = world.leader(Group::Scheduler, |slot| is_alive(cx, slot));
+    let leader = world.leader(ElectionGroup::Scheduler, |slot| is_alive(cx, slot));
     let Some(slot) = leader else {
         let text = Text::state(Role::Bad, tr(W::NoLeader), cx.ascii);
         return vec![(tr(W::Leads), text)];

@@ -9,39 +9,39 @@ use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::api::StatusReason;
 use crate::wire::apiserver_balancer_messages::BalancerIn;
-use crate::wire::apiserver_messages::{ApiServerIn, ApiServerTimer, Outside};
+use crate::wire::apiserver_messages::{ApiServerIn, ApiServerTimer, ExternalChange};
 use crate::wire::etcd::{EtcdIn, EtcdReply, EtcdRequest, Key, WatchRequest};
 use crate::wire::external_writes::ExternalResult;
 
 use super::admission::{REGISTRATIONS, Registrations, Tolerations};
-use super::admission_webhook_calls::Network;
-use super::authorize::Remembered;
-use super::awaiting_authorization_webhook::Parked;
-use super::bootstrap_objects::Boot;
-use super::client_connections::Connections;
+use super::admission_webhook_calls::WebhookNetwork;
+use super::authorize::AuthzWebhookCache;
+use super::awaiting_authorization_webhook::PendingAccessReview;
+use super::bootstrap_objects::BootstrapProgress;
+use super::client_connections::ClientConnections;
 use super::config::Config;
 use super::encryption_at_rest::Encryption;
-use super::etcd_client::{Asker, EtcdClient};
+use super::etcd_client::{EtcdClient, EtcdRequester};
 use super::etcd_compaction::Compactor;
 use super::event_ttl_leases::EventLeases;
 use super::flow_control::KINDS as FLOW_CONTROL;
-use super::in_flight_requests::Calls;
-use super::pod_spec_interning::Specs;
-use super::watchcache::{KindCache, Sync};
-use super::watches::Watching;
-use super::write_txn::read;
+use super::in_flight_requests::InFlightRequests;
+use super::pod_spec_interning::PodSpecInterner;
+use super::watchcache::{CacheSyncState, KindCache};
+use super::watches::ClientWatches;
+use super::write_txn::read_request;
 
-/// Random numbers for uids.
+/// The random stream for UIDs.
 pub(super) const UID: Purpose = Purpose::named("uid");
-/// Random numbers for the addresses and ports of Services.
+/// The random stream for Service IPs and ports.
 pub(super) const CLUSTER_IP: Purpose = Purpose::named("cluster-ip");
-/// Random numbers for the lives of watches.
-pub(super) const WATCH_LIFE: Purpose = Purpose::named("watch-life");
+/// The random stream for watch timeouts.
+pub(super) const WATCH_TIMEOUT: Purpose = Purpose::named("watch-life");
 
 /// A key that is read only to see whether etcd answers, and at which revision.
 pub(super) const HEALTH_KEY: Key = arcstr::literal!("/registry/health");
 
-/// The server looks after its watches this often.
+/// The interval between watch maintenance runs.
 const HOUSEKEEPING_PERIOD: Span = Span::secs(1);
 
 /// One API server.
@@ -52,53 +52,53 @@ pub struct ApiServer {
     pub(super) config: Config,
     pub(super) tolerations: Tolerations,
     pub(super) etcd: EtcdClient,
-    /// By [`Kind::index`]; those of kinds without a cache stay empty.
+    /// Indexed by [`Kind::index`]. Entries for uncached kinds stay empty.
     pub(super) caches: Vec<KindCache>,
-    pub(super) calls: Calls,
-    pub(super) connections: Connections,
-    pub(super) watching: Watching,
+    pub(super) calls: InFlightRequests,
+    pub(super) connections: ClientConnections,
+    pub(super) watching: ClientWatches,
     pub(super) leases: EventLeases,
-    pub(super) specs: Specs,
+    pub(super) specs: PodSpecInterner,
     pub(super) compactor: Compactor,
-    pub(super) boot: Boot,
-    /// The place of the next response on the watch stream from etcd; none while a new stream
-    /// begins, whose first response is not here yet.
-    pub(super) stream: Option<u32>,
-    /// When the watches at etcd were last set up.
+    pub(super) boot: BootstrapProgress,
+    /// The sequence number of the next response on the etcd watch stream. `None` until a new stream delivers
+    /// its first response.
+    pub(super) next_stream_seq: Option<u32>,
+    /// When the etcd watches were last created.
     pub(super) stream_since: SimTime,
-    /// Whether a new attempt at the watches is due after a turn to another member.
+    /// Whether recreating the watches is scheduled after a switch to another member.
     pub(super) rewatch_armed: bool,
-    /// Whether the server is asking etcd how far it is, for reads that wait.
+    /// Whether a progress request to etcd is scheduled for waiting reads.
     pub(super) progress_armed: bool,
     pub(super) round: usize,
-    /// What roles and bindings allow; none until somebody asks after a change.
+    /// The RBAC policy. Cleared on change and rebuilt on demand.
     pub(super) policy: Option<Arc<RbacPolicy>>,
-    /// Whether components have the roles of the beginning; none until somebody asks after a change.
-    pub(super) roles_kept: Option<bool>,
-    /// What was allowed when the run began, in a cluster that was there before. It is no knowledge of the
-    /// process, and outlives it.
-    pub(super) found_policy: Option<Arc<RbacPolicy>>,
-    /// What the webhook for authorization has said.
-    pub(super) remembered: Remembered,
-    /// Who waits for it, by the number of the question.
-    pub(super) parked: OrderedMap<u64, Parked>,
-    /// Whom it can call.
-    pub(super) network: Network,
-    /// Components that were refused, why, and of which the observers know.
-    pub(super) turned_away: OrderedSet<(Str, StatusReason)>,
-    /// Who else is asked about writes.
+    /// Whether components still have their bootstrap roles. Cleared on change and recomputed on demand.
+    pub(super) has_default_roles: Option<bool>,
+    /// The RBAC policy of a pre-existing cluster at the start of the run. This is simulator state and
+    /// survives a crash.
+    pub(super) initial_policy: Option<Arc<RbacPolicy>>,
+    /// Cached decisions of the authorization webhook.
+    pub(super) authz_cache: AuthzWebhookCache,
+    /// Requests waiting for the authorization webhook, by review ID.
+    pub(super) parked: OrderedMap<u64, PendingAccessReview>,
+    /// The peers that the server can call.
+    pub(super) network: WebhookNetwork,
+    /// The denied components and reasons that were already reported to observers.
+    pub(super) reported_denials: OrderedSet<(Str, StatusReason)>,
+    /// The registered admission webhooks and policies.
     pub(super) registrations: Arc<Registrations>,
-    /// The numbers of watches at etcd that were given out, and what each is for.
-    pub(super) etcd_watches: FixedMap<i64, super::watches::Fed>,
+    /// The purpose of each etcd watch, by watch ID.
+    pub(super) etcd_watches: FixedMap<i64, super::watches::EtcdWatchConsumer>,
     pub(super) next_etcd_watch: i64,
     /// Responses that outside clients have not collected yet, by request number.
     pub(super) external_results: OrderedMap<u64, ExternalResult>,
-    /// Whether the note of a call has its stages and what admission changed. It outlives the process.
+    /// Whether call notes include stages and admission changes. Survives a crash.
     pub(crate) describes_calls: bool,
 }
 
 impl ApiServer {
-    /// A server that keeps its objects in these members of etcd, the first one preferred.
+    /// Creates a server backed by these etcd members. The first is preferred.
     #[must_use]
     pub fn new(config: Config, etcd: Vec<Slot>) -> Self {
         let tolerations = Tolerations::new(&config);
@@ -106,26 +106,26 @@ impl ApiServer {
             tolerations,
             etcd: EtcdClient::new(etcd),
             caches: (0..=Kind::ALL.len()).map(|_| KindCache::new(Kind::Event)).collect(),
-            calls: Calls::new(&config),
+            calls: InFlightRequests::new(&config),
             config,
-            connections: Connections::default(),
-            watching: Watching::default(),
+            connections: ClientConnections::default(),
+            watching: ClientWatches::default(),
             leases: EventLeases::default(),
-            specs: Specs::default(),
+            specs: PodSpecInterner::default(),
             compactor: Compactor::default(),
-            boot: Boot::default(),
-            stream: None,
+            boot: BootstrapProgress::default(),
+            next_stream_seq: None,
             stream_since: SimTime::ZERO,
             rewatch_armed: false,
             progress_armed: false,
             round: 0,
             policy: None,
-            roles_kept: None,
-            found_policy: None,
-            remembered: Remembered::default(),
+            has_default_roles: None,
+            initial_policy: None,
+            authz_cache: AuthzWebhookCache::default(),
             parked: OrderedMap::new(),
-            network: Network::default(),
-            turned_away: OrderedSet::new(),
+            network: WebhookNetwork::default(),
+            reported_denials: OrderedSet::new(),
             registrations: Arc::default(),
             etcd_watches: FixedMap::default(),
             next_etcd_watch: 1,
@@ -135,9 +135,9 @@ impl ApiServer {
         .with_caches()
     }
 
-    /// The same on a machine from which it can call webhooks.
+    /// Sets the network that the server uses to call webhooks.
     #[must_use]
-    pub fn in_network(self, network: Network) -> Self {
+    pub fn in_network(self, network: WebhookNetwork) -> Self {
         ApiServer { network, ..self }
     }
 
@@ -148,12 +148,12 @@ impl ApiServer {
         self
     }
 
-    /// A life begins.
+    /// Starts or restarts the process.
     pub fn start(&mut self, cx: &mut Cx<'_>, start: Start) {
         if start == Start::Restart {
             self.etcd.close_streams(cx);
         }
-        for kind in self.fed_kinds() {
+        for kind in self.watched_kinds() {
             self.list_kind(cx, kind);
         }
         cx.after(HOUSEKEEPING_PERIOD, timer(ApiServerTimer::Housekeeping));
@@ -163,8 +163,8 @@ impl ApiServer {
         }
     }
 
-    /// The process is gone: everything it knew is forgotten. Numbers of requests and watches go
-    /// on, as the ports of new connections do, so that nothing old can be taken for new.
+    /// Discards all in-memory state. Request and watch IDs keep increasing, like the ports of new
+    /// connections, so stale messages cannot be mistaken for new ones.
     pub fn crash(&mut self) {
         let mut etcd = self.etcd.clone();
         etcd.reset();
@@ -172,16 +172,16 @@ impl ApiServer {
         *self = ApiServer {
             etcd,
             next_etcd_watch,
-            found_policy: self.found_policy.take(),
+            initial_policy: self.initial_policy.take(),
             network: self.network.clone(),
             describes_calls: self.describes_calls,
             ..ApiServer::new(self.config.clone(), self.etcd.members())
         };
     }
 
-    /// The same server for an external etcd, whose members it takes in turn.
+    /// Configures the server for an external etcd, whose members it uses round-robin.
     pub(crate) fn with_external_etcd(mut self) -> Self {
-        self.etcd.rotate();
+        self.etcd.enable_round_robin();
         self
     }
 
@@ -190,7 +190,7 @@ impl ApiServer {
         self.config.encryption = encryption;
     }
 
-    /// What it encrypts, and what it can read.
+    /// The encryption-at-rest configuration.
     #[must_use]
     pub const fn encryption(&self) -> &Encryption {
         &self.config.encryption
@@ -203,7 +203,7 @@ impl ApiServer {
         self.config.gates.serve(kind)
     }
 
-    /// Whether the caches have had their first lists. A health check then depends on etcd alone.
+    /// Whether the caches have completed their initial lists. After that, health checks depend only on etcd.
     ///
     /// Source: kubernetes/apiserver:pkg/server/healthz (`etcd`, `informer-sync`).
     #[must_use]
@@ -213,24 +213,24 @@ impl ApiServer {
             && REGISTRATIONS
                 .into_iter()
                 .chain(FLOW_CONTROL)
-                .all(|kind| cache(kind).sync != Sync::Listing || cache(kind).is_ready())
+                .all(|kind| cache(kind).sync != CacheSyncState::Listing || cache(kind).is_ready())
     }
 
-    /// A message arrives.
+    /// Handles an incoming message.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: ApiServerIn) {
         match msg {
             ApiServerIn::Open => {
-                self.forget_watches_of(from);
+                self.remove_client_watches(from);
                 self.connections.open(cx, from);
             }
             ApiServerIn::Close => self.forget_client(from),
             ApiServerIn::Refused(client) => self.forget_client(client),
             ApiServerIn::Request(request) => {
                 if self.connections.receive(cx, from) {
-                    self.arrive(cx, Some(from), request);
+                    self.handle_request(cx, Some(from), request);
                 }
             }
-            ApiServerIn::External(write) => self.external_write(cx, write),
+            ApiServerIn::External(write) => self.handle_external_write(cx, write),
             ApiServerIn::Watch(start) => {
                 if self.connections.receive(cx, from) {
                     self.start_watch(cx, from, *start);
@@ -244,136 +244,138 @@ impl ApiServer {
             ApiServerIn::Ping => self.connections.ping(cx, from),
             ApiServerIn::Healthz => {
                 if self.is_ready() {
-                    let probe = EtcdRequest::Range(read(&HEALTH_KEY));
-                    self.etcd.ask(cx, Asker::Health(from, cx.now()), probe);
+                    let probe = EtcdRequest::Range(read_request(&HEALTH_KEY));
+                    self.etcd.send_request(cx, EtcdRequester::Health(from, cx.now()), probe);
                 }
             }
-            ApiServerIn::Etcd(reply) => self.hear_etcd(cx, from, reply),
-            ApiServerIn::Outside(Outside::CertificatesRenewed) => {
+            ApiServerIn::Etcd(reply) => self.handle_etcd_reply(cx, from, reply),
+            ApiServerIn::Outside(ExternalChange::CertificatesRenewed) => {
                 self.config.access.certificates_made = cx.now();
-                self.turned_away.clear();
+                self.reported_denials.clear();
             }
-            ApiServerIn::Reviewed(review) => self.reviewed(cx, &review),
+            ApiServerIn::Reviewed(review) => self.handle_admission_review(cx, &review),
             ApiServerIn::AccessReviewed { number, allowed } => {
-                self.access_reviewed(cx, number, allowed.ok_or("connection refused"));
+                self.handle_access_review(cx, number, allowed.ok_or("connection refused"));
             }
-            ApiServerIn::Timer(timer) => self.ring(cx, timer),
+            ApiServerIn::Timer(timer) => self.handle_timer(cx, timer),
         }
     }
 
-    fn hear_etcd(&mut self, cx: &mut Cx<'_>, from: Slot, reply: EtcdReply) {
+    fn handle_etcd_reply(&mut self, cx: &mut Cx<'_>, from: Slot, reply: EtcdReply) {
         match reply {
             EtcdReply::Response { id, result } => {
-                self.etcd.heard(from, &result);
-                let Some(asker) = self.etcd.answered(cx.now(), id) else { return };
-                match asker {
-                    Asker::Call(call) => self.etcd_answered(cx, call, *result),
-                    Asker::List(kind) => self.kind_listed(cx, kind, *result),
-                    Asker::Lease => self.lease_answered(cx, *result),
-                    Asker::EndpointLease => self.endpoint_lease_answered(cx, *result),
-                    Asker::CompactTurn => self.compaction_decided(cx, *result),
-                    Asker::Health(balancer, asked) => {
-                        let waited = cx.now().since(asked);
+                self.etcd.update_member_health(from, &result);
+                let Some(requester) = self.etcd.complete_request(cx.now(), id) else { return };
+                match requester {
+                    EtcdRequester::Call(call) => self.handle_etcd_response(cx, call, *result),
+                    EtcdRequester::List(kind) => self.handle_list_response(cx, kind, *result),
+                    EtcdRequester::Lease => self.handle_event_lease_response(cx, *result),
+                    EtcdRequester::EndpointLease => {
+                        self.handle_endpoint_lease_response(cx, *result)
+                    }
+                    EtcdRequester::CompactClaim => self.handle_compaction_claim(cx, *result),
+                    EtcdRequester::Health(balancer, sent_at) => {
+                        let waited = cx.now().since(sent_at);
                         if result.is_ok() && waited <= self.config.etcd_healthcheck_timeout {
                             cx.stream(balancer, BalancerIn::Healthy);
                         }
                     }
-                    Asker::Compact => {}
+                    EtcdRequester::Compact => {}
                 }
             }
             EtcdReply::Watch(response) => {
-                if from == self.etcd.member() {
-                    self.etcd_watch(cx, &response);
+                if from == self.etcd.watch_member() {
+                    self.handle_watch_response(cx, &response);
                 }
             }
-            EtcdReply::Refused => self.member_is_lost(cx, from),
+            EtcdReply::Refused => self.on_member_lost(cx, from),
         }
     }
 
-    fn ring(&mut self, cx: &mut Cx<'_>, timer: ApiServerTimer) {
+    fn handle_timer(&mut self, cx: &mut Cx<'_>, timer: ApiServerTimer) {
         match timer {
-            ApiServerTimer::Proceed(call) => self.proceed(cx, call),
-            ApiServerTimer::GiveUp(call) => self.give_up(cx, call),
-            ApiServerTimer::WebhookDeadline(call) => self.go_on_after_webhooks(cx, call),
+            ApiServerTimer::Proceed(call) => self.execute_request(cx, call),
+            ApiServerTimer::GiveUp(call) => self.on_queue_timeout(cx, call),
+            ApiServerTimer::WebhookDeadline(call) => self.resume_after_webhooks(cx, call),
             ApiServerTimer::AuthorizerDeadline(number) => {
-                self.access_reviewed(cx, number, Err("context deadline exceeded"));
+                self.handle_access_review(cx, number, Err("context deadline exceeded"));
             }
-            ApiServerTimer::EtcdDeadline => self.expire(cx),
-            ApiServerTimer::Housekeeping => self.keep_house(cx),
-            ApiServerTimer::Retry(what) => self.retry(cx, what),
-            ApiServerTimer::Compact => self.compact(cx),
+            ApiServerTimer::EtcdDeadline => self.expire_etcd_requests(cx),
+            ApiServerTimer::Housekeeping => self.run_housekeeping(cx),
+            ApiServerTimer::Retry(task) => self.handle_retry_timer(cx, task),
+            ApiServerTimer::Compact => self.try_compact(cx),
             ApiServerTimer::RenewEndpoint => self.renew_endpoint(cx),
             ApiServerTimer::Gathered(kind) => {
-                self.caches[usize::from(kind)].hand_out(cx, &mut self.connections);
+                self.caches[usize::from(kind)].flush_batches(cx, &mut self.connections);
             }
         }
     }
 
     fn forget_client(&mut self, client: Slot) {
         self.connections.close(client);
-        self.forget_watches_of(client);
+        self.remove_client_watches(client);
     }
 
-    fn keep_house(&mut self, cx: &mut Cx<'_>) {
+    fn run_housekeeping(&mut self, cx: &mut Cx<'_>) {
         cx.after(HOUSEKEEPING_PERIOD, timer(ApiServerTimer::Housekeeping));
         self.round = self.round.wrapping_add(1);
-        for client in self.connections.drop_silent(cx.now()) {
-            self.forget_watches_of(client);
+        for client in self.connections.close_idle(cx.now()) {
+            self.remove_client_watches(client);
         }
-        self.look_after_watches(cx);
+        self.maintain_watches(cx);
         self.check_stream(cx);
-        for silent in self.etcd.check_members(cx) {
-            self.member_is_lost(cx, silent);
+        for unresponsive in self.etcd.check_members(cx) {
+            self.on_member_lost(cx, unresponsive);
         }
         if self.config.registrations || self.config.flow_control {
-            let is_idle = |kind: &Kind| self.caches[kind.index()].sync == Sync::Idle;
-            let idle: Vec<Kind> = self.special_kinds().filter(is_idle).collect();
+            let is_idle = |kind: &Kind| self.caches[kind.index()].sync == CacheSyncState::Idle;
+            let idle: Vec<Kind> = self.optional_kinds().filter(is_idle).collect();
             idle.into_iter().for_each(|kind| self.list_kind(cx, kind));
         }
     }
 
-    /// The kinds that etcd feeds to this server.
-    pub(super) fn fed_kinds(&self) -> impl Iterator<Item = Kind> + use<> {
-        cached_kinds().chain(self.special_kinds())
+    /// The kinds that this server watches in etcd.
+    pub(super) fn watched_kinds(&self) -> impl Iterator<Item = Kind> + use<> {
+        cached_kinds().chain(self.optional_kinds())
     }
 
-    /// Those that only some clusters use, so that others need not watch them.
-    fn special_kinds(&self) -> impl Iterator<Item = Kind> + use<> {
+    /// The kinds that are watched only in clusters that use them.
+    fn optional_kinds(&self) -> impl Iterator<Item = Kind> + use<> {
         let registrations = self.config.registrations.then_some(REGISTRATIONS);
         let flow_control = self.config.flow_control.then_some(FLOW_CONTROL);
         registrations.into_iter().flatten().chain(flow_control.into_iter().flatten())
     }
 
-    /// From now on somebody says whose turn it is.
+    /// Starts watching the API Priority and Fairness configuration.
     pub fn watch_flow_control(&mut self) {
         self.config.flow_control = true;
-        self.boot.forget_list();
+        self.boot.invalidate_objects();
     }
 
-    /// From now on webhooks and policies play a role.
+    /// Starts watching admission webhook configurations and policies.
     pub fn watch_registrations(&mut self) {
         self.config.registrations = true;
     }
 
-    /// Objects of a kind have changed.
+    /// Reloads the admission or flow control configuration after objects of `kind` changed.
     pub(super) fn registrations_changed(&mut self, kind: Kind) {
         if REGISTRATIONS.contains(&kind) {
-            let said = &self.config.webhooks;
-            self.registrations = Arc::new(Registrations::of(&self.caches, said));
+            let models = &self.config.webhooks;
+            self.registrations = Arc::new(Registrations::from_caches(&self.caches, models));
         }
-        // What stands there counts when both kinds are known.
-        let known = |kind: Kind| self.caches[kind.index()].is_ready();
+        // Apply the flow control configuration only once both caches are synced.
+        let is_synced = |kind: Kind| self.caches[kind.index()].is_ready();
         if FLOW_CONTROL.contains(&kind)
-            && FLOW_CONTROL.into_iter().all(known)
+            && FLOW_CONTROL.into_iter().all(is_synced)
             && let Some(fairness) = &mut self.calls.fairness
         {
-            fairness.read(&self.caches, self.config.seats());
+            fairness.reload(&self.caches, self.config.total_seats());
         }
     }
 }
 
-/// The kinds that have a watch cache: those that components watch, but for Events, which are many
-/// and short-lived.
+/// The kinds that have a watch cache: those that components watch, except Events, which are numerous and
+/// short-lived.
 ///
 /// Simplified: upstream has a cache for every kind but Events.
 /// Source: kubernetes/kubernetes:pkg/kubeapiserver/default_storage_factory_builder.go
@@ -410,13 +412,13 @@ pub(super) const fn is_cached(kind: Kind) -> bool {
         )
 }
 
-/// A timer as a message to oneself.
+/// Wraps a timer in a message to this server.
 pub(super) const fn timer(timer: ApiServerTimer) -> Msg {
     Msg::ApiServer(ApiServerIn::Timer(timer))
 }
 
 impl EtcdClient {
-    /// Ends what streams an earlier life of this process may have left at the members.
+    /// Closes any watch streams that a previous incarnation left open on the members.
     fn close_streams(&self, cx: &mut Cx<'_>) {
         for member in self.members() {
             cx.stream(member, Msg::Etcd(EtcdIn::Watch(Box::new(WatchRequest::CloseStream))));

@@ -9,69 +9,73 @@ use crate::kernel::{Purpose, Slot};
 use crate::wire::Cx;
 use crate::wire::admission_webhook_messages::{Review, ReviewState};
 use crate::wire::apiserver_messages::ApiServerTimer;
-use crate::wire::node_machine_messages::{RuntimeIn, Target};
+use crate::wire::node_machine_messages::{RuntimeIn, TargetEndpoint};
 use crate::wire::pod_network_routes::Routes;
 
 use super::actor::{ApiServer, timer};
-use super::admission::Asked;
-use super::in_flight_requests::{Call, Step};
+use super::admission::WebhookCall;
+use super::in_flight_requests::{InFlightRequest, RequestState};
 
-/// Which pod of a webhook is called.
+/// The random stream for choosing a webhook's endpoint.
 const ENDPOINT: Purpose = Purpose::named("webhook endpoint");
 
-/// Whom a server can call beside etcd.
+/// The peers that an API server can call, other than etcd.
 #[derive(Clone, Debug, Default)]
-pub struct Network {
-    /// Where the machines of pods are.
+pub struct WebhookNetwork {
+    /// Maps nodes to their machines.
     pub routes: Arc<Routes>,
-    /// The address of its own machine.
+    /// The address of the server's machine.
     pub address: Str,
     /// The service behind `authorization-mode: Webhook`, if there is one.
     pub authorizer: Option<Slot>,
 }
 
 impl ApiServer {
-    /// Calls webhooks for a write, all at one time.
+    /// Calls a write's webhooks in parallel.
     pub(super) fn call_webhooks(
         &self,
         cx: &mut Cx<'_>,
-        (id, call): (u64, &mut Call),
-        mut all: Vec<Asked>,
+        (id, call): (u64, &mut InFlightRequest),
+        mut webhooks: Vec<WebhookCall>,
     ) {
         let since = cx.now();
-        for (place, asked) in all.iter_mut().enumerate() {
-            let latency = asked.latency;
-            if let Some((target, machine)) = self.endpoint(cx, asked) {
+        for (index, webhook) in webhooks.iter_mut().enumerate() {
+            let latency = webhook.latency;
+            if let Some((target, machine)) = self.pick_endpoint(cx, webhook) {
                 let (server, from) = (cx.me(), self.network.address.clone());
                 let state = ReviewState::Sent;
                 let review =
-                    Review { server, from, call: id, since, place, target, latency, state };
+                    Review { server, from, call: id, since, place: index, target, latency, state };
                 cx.stream(machine, RuntimeIn::Review(Box::new(review)));
-            } else if latency < asked.took {
-                (asked.took, asked.why) = (latency, None);
+            } else if latency < webhook.duration {
+                (webhook.duration, webhook.error) = (latency, None);
             }
-            cx.after(asked.took, timer(ApiServerTimer::WebhookDeadline(id)));
+            cx.after(webhook.duration, timer(ApiServerTimer::WebhookDeadline(id)));
         }
-        call.step = Step::Webhooks(since, all);
+        call.step = RequestState::Webhooks(since, webhooks);
     }
 
-    /// The pod that is called, and its machine; none where the webhook stands outside of the play.
-    fn endpoint(&self, cx: &mut Cx<'_>, asked: &mut Asked) -> Option<(Target, Slot)> {
-        let mut ends = std::mem::take(&mut asked.ends);
-        let place = (!ends.is_empty()).then(|| cx.chance(ENDPOINT).index(ends.len()))?;
-        let (target, node) = ends.swap_remove(place);
+    /// Picks a pod and its machine. Returns `None` for a webhook outside the simulation.
+    fn pick_endpoint(
+        &self,
+        cx: &mut Cx<'_>,
+        webhook: &mut WebhookCall,
+    ) -> Option<(TargetEndpoint, Slot)> {
+        let mut endpoints = std::mem::take(&mut webhook.endpoints);
+        let index = (!endpoints.is_empty()).then(|| cx.chance(ENDPOINT).index(endpoints.len()))?;
+        let (target, node) = endpoints.swap_remove(index);
         Some((target, self.network.routes.machine_of(&node)?))
     }
 
-    /// A pod's machine tells what came of a call; nobody listens when that is late.
-    pub(super) fn reviewed(&mut self, cx: &mut Cx<'_>, review: &Review) {
+    /// Handles the result of a webhook call. Late results are ignored.
+    pub(super) fn handle_admission_review(&mut self, cx: &mut Cx<'_>, review: &Review) {
         let Some(call) = self.calls.get_mut(review.call) else { return };
-        let Step::Webhooks(since, all) = &mut call.step else { return };
-        let took = cx.now().since(*since);
-        let asked = all.get_mut(review.place).filter(|_| *since == review.since);
-        let Some(asked) = asked.filter(|own| took < own.took) else { return };
-        let Target { address, port, .. } = &review.target;
-        asked.why = match review.state {
+        let RequestState::Webhooks(since, webhooks) = &mut call.step else { return };
+        let elapsed = cx.now().since(*since);
+        let webhook = webhooks.get_mut(review.place).filter(|_| *since == review.since);
+        let Some(webhook) = webhook.filter(|webhook| elapsed < webhook.duration) else { return };
+        let TargetEndpoint { address, port, .. } = &review.target;
+        webhook.error = match review.state {
             ReviewState::Sent | ReviewState::Taken(_) => return,
             ReviewState::Answered => None,
             ReviewState::Refused => {
@@ -79,19 +83,19 @@ impl ApiServer {
             }
             ReviewState::Broken => Some("EOF".to_owned()),
         };
-        asked.took = took;
-        self.go_on_after_webhooks(cx, review.call);
+        webhook.duration = elapsed;
+        self.resume_after_webhooks(cx, review.call);
     }
 
-    /// Lets a write go on if it waits for none of its webhooks any more.
-    pub(super) fn go_on_after_webhooks(&mut self, cx: &mut Cx<'_>, id: u64) {
+    /// Resumes a write once all of its webhook calls have finished or timed out.
+    pub(super) fn resume_after_webhooks(&mut self, cx: &mut Cx<'_>, id: u64) {
         let Some(call) = self.calls.get_mut(id) else { return };
-        let Step::Webhooks(since, all) = &mut call.step else { return };
+        let RequestState::Webhooks(since, webhooks) = &mut call.step else { return };
         let waited = cx.now().since(*since);
-        if all.iter().all(|own| own.took <= waited) {
-            call.beside.has_asked(std::mem::take(all), waited);
-            call.step = Step::Working;
-            self.proceed(cx, id);
+        if webhooks.iter().all(|webhook| webhook.duration <= waited) {
+            call.side_effects.record_webhook_calls(std::mem::take(webhooks), waited);
+            call.step = RequestState::Processing;
+            self.execute_request(cx, id);
         }
     }
 }

@@ -1,9 +1,10 @@
 //! Audit logging: the audit policy decides which requests are recorded, and at which level.
 //!
-//! The first rule that means a call decides; what no rule means is not written down. Without a policy
-//! there is no trail.
+//! The first matching rule applies. Requests that match no rule are not logged. Without a policy there is no
+//! audit log.
 //!
-//! Simplified: the end of a watch is not written down, and a call without an answer only when it comes.
+//! Simplified: the end of a watch is not logged, and a request that gets no response is logged only on
+//! receipt.
 //! Source: kubernetes/apiserver:pkg/audit/policy/checker.go, pkg/endpoints/filters/audit.go;
 //! kubernetes.io/docs/tasks/debug/debug-cluster/audit.
 
@@ -21,10 +22,10 @@ use crate::wire::setting_definition::SettingValue;
 use crate::wire::{Cx, Note};
 
 use super::actor::ApiServer;
-use super::authenticate::{Desk, Identity, recognise};
-use super::in_flight_requests::Call;
+use super::authenticate::{AuthContext, UserIdentity, authenticate_login};
+use super::in_flight_requests::InFlightRequest;
 
-/// The version of policies that is read.
+/// The supported API version of audit policies.
 const API_VERSION: Str = arcstr::literal!("audit.k8s.io/v1");
 
 /// `--audit-policy-file`: a `Policy` of `audit.k8s.io/v1`.
@@ -34,11 +35,13 @@ pub struct AuditPolicy {
     rules: Vec<AuditRule>,
 }
 
-/// What stands in the file. Objects here have no managed fields to leave out.
+/// The format of the policy file. `omitManagedFields` is ignored, because objects have no managed fields
+/// here.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[expect(dead_code, reason = "some fields are known only so that others are refused")]
-struct PolicyFile {
+#[serde(rename = "PolicyFile")]
+struct AuditPolicyFile {
     api_version: Str,
     kind: Str,
     #[serde(default, skip_serializing)]
@@ -50,7 +53,7 @@ struct PolicyFile {
     rules: Vec<AuditRule>,
 }
 
-/// Calls that all of this is true of; what is empty means everything.
+/// Matches requests that satisfy all fields. An empty field matches everything.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct AuditRule {
@@ -65,7 +68,7 @@ struct AuditRule {
     resources: Vec<GroupResources>,
     #[serde(default)]
     namespaces: Vec<Str>,
-    /// Paths that are no objects: no call here is one.
+    /// Non-resource URLs. No simulated request has one.
     #[serde(default, rename = "nonResourceURLs")]
     paths: Vec<Str>,
     #[serde(default)]
@@ -82,20 +85,20 @@ struct GroupResources {
     resource_names: Vec<Str>,
 }
 
-/// What somebody does, as far as rules look at it.
+/// The request attributes that audit rules match on.
 #[derive(Clone, Copy)]
-struct Deed<'a> {
-    who: &'a Identity,
+struct AuditAttributes<'a> {
+    identity: &'a UserIdentity,
     verb: &'static str,
     kind: Kind,
-    part: &'static str,
+    subresource: &'static str,
     key: &'a ObjectKey,
 }
 
 impl AuditPolicy {
-    /// How much of this is written down at a stage.
-    fn level(&self, deed: &Deed<'_>, stage: AuditStage) -> AuditLevel {
-        let rule = self.rules.iter().find(|rule| rule.means(deed));
+    /// The audit level of a request at a stage.
+    fn level(&self, attrs: &AuditAttributes<'_>, stage: AuditStage) -> AuditLevel {
+        let rule = self.rules.iter().find(|rule| rule.matches(attrs));
         let is_omitted = |rule: &AuditRule| {
             self.omit_stages.contains(&stage) || rule.omit_stages.contains(&stage)
         };
@@ -104,34 +107,37 @@ impl AuditPolicy {
 }
 
 impl AuditRule {
-    fn means(&self, deed: &Deed<'_>) -> bool {
-        let has = |list: &[Str], word: &str| list.is_empty() || list.iter().any(|own| own == word);
-        let is_of_objects = !self.namespaces.is_empty() || !self.resources.is_empty();
-        has(&self.users, &deed.who.user)
+    fn matches(&self, attrs: &AuditAttributes<'_>) -> bool {
+        let has =
+            |list: &[Str], value: &str| list.is_empty() || list.iter().any(|entry| entry == value);
+        let is_resource_rule = !self.namespaces.is_empty() || !self.resources.is_empty();
+        has(&self.users, &attrs.identity.user)
             && (self.user_groups.is_empty()
-                || self.user_groups.iter().any(|group| deed.who.is_in(group)))
-            && has(&self.verbs, deed.verb)
-            && (is_of_objects || self.paths.is_empty())
-            && has(&self.namespaces, &deed.key.namespace)
-            && (self.resources.is_empty() || self.resources.iter().any(|own| own.means(deed)))
+                || self.user_groups.iter().any(|group| attrs.identity.is_in_group(group)))
+            && has(&self.verbs, attrs.verb)
+            && (is_resource_rule || self.paths.is_empty())
+            && has(&self.namespaces, &attrs.key.namespace)
+            && (self.resources.is_empty()
+                || self.resources.iter().any(|resources| resources.matches(attrs)))
     }
 }
 
 impl GroupResources {
-    fn means(&self, deed: &Deed<'_>) -> bool {
-        let (plural, part) = (deed.kind.plural(), deed.part);
-        let names = |own: &Str| match own.split_once('/') {
-            None => own == "*" || part.is_empty() && own == plural,
-            Some((resource, of)) if !part.is_empty() => {
-                (resource == "*" || resource == plural) && (of == "*" || of == part)
+    fn matches(&self, attrs: &AuditAttributes<'_>) -> bool {
+        let (plural, subresource) = (attrs.kind.plural(), attrs.subresource);
+        let matches_resource = |pattern: &Str| match pattern.split_once('/') {
+            None => pattern == "*" || subresource.is_empty() && pattern == plural,
+            Some((resource, sub)) if !subresource.is_empty() => {
+                (resource == "*" || resource == plural) && (sub == "*" || sub == subresource)
             }
-            // `pods/*` means the pods, too.
-            Some((resource, of)) => of == "*" && resource == plural,
+            // `pods/*` also matches `pods`.
+            Some((resource, sub)) => sub == "*" && resource == plural,
         };
-        let named =
-            || self.resource_names.is_empty() || self.resource_names.contains(&deed.key.name);
-        (self.group == "*" || self.group == deed.kind.group())
-            && (self.resources.is_empty() || self.resources.iter().any(names) && named())
+        let matches_name =
+            || self.resource_names.is_empty() || self.resource_names.contains(&attrs.key.name);
+        (self.group == "*" || self.group == attrs.kind.group())
+            && (self.resources.is_empty()
+                || self.resources.iter().any(matches_resource) && matches_name())
     }
 }
 
@@ -142,7 +148,7 @@ impl SettingValue for AuditPolicy {
         if text.is_empty() {
             return Some(AuditPolicy::default());
         }
-        let PolicyFile { api_version, kind, omit_stages, rules, .. } =
+        let AuditPolicyFile { api_version, kind, omit_stages, rules, .. } =
             serde_json::from_str(text).ok()?;
         // Upstream refuses a policy without rules.
         let is_policy = kind == "Policy" && api_version == API_VERSION && !rules.is_empty();
@@ -154,7 +160,7 @@ impl SettingValue for AuditPolicy {
             return String::new();
         }
         let AuditPolicy { omit_stages, rules } = self.clone();
-        let file = PolicyFile {
+        let file = AuditPolicyFile {
             api_version: API_VERSION,
             kind: arcstr::literal!("Policy"),
             metadata: Value::Null,
@@ -166,49 +172,51 @@ impl SettingValue for AuditPolicy {
     }
 }
 
-/// How a call ended.
-pub(super) type Outcome<'a> = Option<&'a Result<ApiOk, Status>>;
+pub(super) type AuditedResult<'a> = Option<&'a Result<ApiOk, Status>>;
 
 impl ApiServer {
-    /// Writes a call down, if the policy says so.
+    /// Records an audit event if the policy requires one.
     pub(super) fn audit(
         &mut self,
         cx: &mut Cx<'_>,
-        call: &Call,
+        call: &InFlightRequest,
         stage: AuditStage,
-        outcome: Outcome<'_>,
+        outcome: AuditedResult<'_>,
     ) {
         if self.config.audit.rules.is_empty() {
             return;
         }
         let request = &call.request.call;
         let login = call.request.login.as_deref();
-        let acts_as = login.and_then(|own| own.acts_as.as_ref()).map(|own| own.user.clone());
-        let who = match &call.who {
-            Some(who) if acts_as.is_none() => who.clone(),
-            _ => self.caller_of(cx.now(), call),
+        let impersonated =
+            login.and_then(|login| login.acts_as.as_ref()).map(|target| target.user.clone());
+        let identity = match &call.identity {
+            Some(identity) if impersonated.is_none() => identity.clone(),
+            _ => self.original_caller(cx.now(), call),
         };
-        let ((verb, part), kind) = (call.request.spelling(), request.kind());
-        let deed = Deed { who: &who, verb, kind, part, key: &call.key };
-        let level = self.config.audit.level(&deed, stage);
+        let ((verb, subresource), kind) = (call.request.spelling(), request.kind());
+        let attrs =
+            AuditAttributes { identity: &identity, verb, kind, subresource, key: &call.key };
+        let level = self.config.audit.level(&attrs, stage);
         if level == AuditLevel::None {
             return;
         }
-        let mut event = event((cx, level, stage), &deed, call.arrived);
+        let mut event = new_audit_event((cx, level, stage), &attrs, call.arrived);
         event.id.1 = call.cause;
-        event.acts_as = acts_as;
+        event.acts_as = impersonated;
         for notice in call.notices() {
-            if let crate::wire::observer_notes::Notice::Audit(key, text) = notice {
+            if let crate::wire::observer_notes::AdmissionNotice::Audit(key, text) = notice {
                 event.annotations.push((key, text.clone()));
             }
         }
         event.request = (level >= AuditLevel::Request).then(|| request.clone());
         match outcome {
             None => {}
-            Some(Ok(answer)) => {
+            Some(Ok(response)) => {
                 event.code = if verb == "create" { 201 } else { 200 };
-                event.allowed_by = self.allowed_by(call.who.as_ref().unwrap_or(&who), &deed);
-                if let (AuditLevel::RequestResponse, ApiOk::Object(object)) = (level, answer) {
+                event.allowed_by =
+                    self.rbac_reason(call.identity.as_ref().unwrap_or(&identity), &attrs);
+                if let (AuditLevel::RequestResponse, ApiOk::Object(object)) = (level, response) {
                     event.response = Some(object.clone());
                 }
             }
@@ -220,66 +228,77 @@ impl ApiServer {
         cx.note(|| Note::Audited(Arc::new(event)));
     }
 
-    /// Writes a watch down when it begins.
-    pub(super) fn audit_watch(&mut self, cx: &mut Cx<'_>, start: &WatchStart, who: &Identity) {
+    /// Records an audit event for the start of a watch.
+    pub(super) fn audit_watch(
+        &mut self,
+        cx: &mut Cx<'_>,
+        start: &WatchStart,
+        identity: &UserIdentity,
+    ) {
         if self.config.audit.rules.is_empty() {
             return;
         }
         let key = ObjectKey::new(start.scope.namespace.clone().unwrap_or_default(), "");
-        let deed = Deed { who, verb: "watch", kind: start.kind, part: "", key: &key };
+        let attrs = AuditAttributes {
+            identity,
+            verb: "watch",
+            kind: start.kind,
+            subresource: "",
+            key: &key,
+        };
         let stage = AuditStage::ResponseStarted;
-        let level = self.config.audit.level(&deed, stage);
+        let level = self.config.audit.level(&attrs, stage);
         if level > AuditLevel::None {
-            let mut event = event((cx, level, stage), &deed, cx.now());
+            let mut event = new_audit_event((cx, level, stage), &attrs, cx.now());
             event.code = 200;
-            event.allowed_by = self.allowed_by(who, &deed);
+            event.allowed_by = self.rbac_reason(identity, &attrs);
             cx.note(|| Note::Audited(Arc::new(event)));
         }
     }
 
-    /// Who sent a call, before he became somebody else; nobody if the server does not know him.
-    fn caller_of(&self, now: SimTime, call: &Call) -> Identity {
-        let desk = Desk { access: &self.config.access, caches: &self.caches, now };
-        let found = recognise(&desk, &call.request.user, call.request.login.as_deref());
-        found.unwrap_or_else(|_| Identity::known(Str::new(), Vec::new()))
+    /// The caller's identity before impersonation. The name is empty if authentication fails.
+    fn original_caller(&self, now: SimTime, call: &InFlightRequest) -> UserIdentity {
+        let auth = AuthContext { access: &self.config.access, caches: &self.caches, now };
+        let found = authenticate_login(&auth, &call.request.user, call.request.login.as_deref());
+        found.unwrap_or_else(|_| UserIdentity::authenticated(Str::new(), Vec::new()))
     }
 
     /// Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/rbac.go.
-    fn allowed_by(&mut self, who: &Identity, deed: &Deed<'_>) -> Str {
-        if who.is_kubelet {
+    fn rbac_reason(&mut self, identity: &UserIdentity, attrs: &AuditAttributes<'_>) -> Str {
+        if identity.is_kubelet {
             return Str::new();
         }
-        let policy = self.present_policy();
+        let policy = self.current_policy();
         let target = RequestTarget::Resource {
-            group: deed.kind.group(),
-            resource: deed.kind.plural(),
-            subresource: deed.part,
-            name: &deed.key.name,
+            group: attrs.kind.group(),
+            resource: attrs.kind.plural(),
+            subresource: attrs.subresource,
+            name: &attrs.key.name,
         };
-        let caller = who.caller();
-        let binding = policy.allows(caller, &deed.key.namespace, (deed.verb, target));
-        binding.map_or_else(Str::new, |own| {
-            arcstr::format!("RBAC: allowed by {}", own.given_to(caller))
+        let caller = identity.caller();
+        let binding = policy.allows(caller, &attrs.key.namespace, (attrs.verb, target));
+        binding.map_or_else(Str::new, |binding| {
+            arcstr::format!("RBAC: allowed by {}", binding.given_to(caller))
         })
     }
 }
 
-fn event(
+fn new_audit_event(
     (cx, level, stage): (&Cx<'_>, AuditLevel, AuditStage),
-    deed: &Deed<'_>,
+    attrs: &AuditAttributes<'_>,
     received: SimTime,
 ) -> AuditEvent {
     AuditEvent {
         id: (cx.me(), cx.event()),
         level,
         stage,
-        user: deed.who.user.clone(),
-        groups: deed.who.caller().groups.to_vec(),
+        user: attrs.identity.user.clone(),
+        groups: attrs.identity.caller().groups.to_vec(),
         acts_as: None,
-        verb: deed.verb,
-        kind: deed.kind,
-        part: deed.part,
-        key: deed.key.clone(),
+        verb: attrs.verb,
+        kind: attrs.kind,
+        part: attrs.subresource,
+        key: attrs.key.clone(),
         received,
         code: 0,
         refused: None,
@@ -296,7 +315,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_rule_that_means_a_call_decides() {
+    fn first_matching_rule_sets_the_audit_level() {
         let text = r#"{"apiVersion": "audit.k8s.io/v1", "kind": "Policy",
             "omitStages": ["RequestReceived"], "rules": [
             {"level": "None", "users": ["system:kube-scheduler"]},
@@ -307,13 +326,19 @@ mod tests {
              "omitStages": ["ResponseStarted"]}]}"#;
         let policy = AuditPolicy::read(text).expect("a policy");
         assert_eq!(AuditPolicy::read(&policy.write()).as_ref(), Some(&policy));
-        let check = |user: &'static str, verb, (kind, part), namespace: &'static str, wanted| {
-            let who = authenticate(&user.into()).expect("a name");
-            let key = ObjectKey::new(namespace, "web");
-            let deed = Deed { who: &who, verb, kind, part, key: &key };
-            assert_eq!(policy.level(&deed, AuditStage::ResponseComplete), wanted, "{user} {verb}");
-            assert_eq!(policy.level(&deed, AuditStage::RequestReceived), AuditLevel::None);
-        };
+        let check =
+            |user: &'static str, verb, (kind, subresource), namespace: &'static str, expected| {
+                let identity = authenticate(&user.into()).expect("a name");
+                let key = ObjectKey::new(namespace, "web");
+                let attrs =
+                    AuditAttributes { identity: &identity, verb, kind, subresource, key: &key };
+                assert_eq!(
+                    policy.level(&attrs, AuditStage::ResponseComplete),
+                    expected,
+                    "{user} {verb}"
+                );
+                assert_eq!(policy.level(&attrs, AuditStage::RequestReceived), AuditLevel::None);
+            };
         let deployment = (Kind::Deployment, "");
         check("system:kube-scheduler", "delete", deployment, "shop", AuditLevel::None);
         check("ayse", "delete", (Kind::Secret, ""), "shop", AuditLevel::Metadata);

@@ -7,98 +7,122 @@ use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::{SimTime, Span};
 use crate::wire::api::{ApiOk, Status, StatusReason};
 use crate::wire::authorization_webhook_messages::AccessReview;
-use crate::wire::credentials::{ActsAs, Claims, Credential, Login, TokenRequest};
+use crate::wire::credentials::{ActsAs, Credential, Login, TokenClaims, TokenRequest};
 use crate::wire::observer_notes::Denial;
 use crate::wire::{Cx, Note};
 
 use super::actor::ApiServer;
-use super::authenticate::{Desk, Identity, Unknown, common_name, recognise, trusted};
-use super::authorize::{Attributes, Resource, Rights, attributes, authorize, evidence};
-use super::in_flight_requests::{Call, Stage};
+use super::authenticate::{
+    AuthContext, AuthenticationFailure, UserIdentity, authenticate_login, common_name,
+    trusted_identity,
+};
+use super::authorize::{
+    AuthzAttributes, AuthzContext, AuthzResource, add_denial_details, authorize, request_attributes,
+};
+use super::in_flight_requests::{InFlightRequest, RequestStage};
 use super::status_errors;
 
-/// How long a token of a service account holds if nobody says otherwise.
+/// The default lifetime of a service account token.
 /// Source: kubernetes/kubernetes:pkg/apis/authentication/v1/defaults.go.
-const TOKEN_LIFE: Span = Span::hours(1);
+const DEFAULT_TOKEN_LIFETIME: Span = Span::hours(1);
 
-/// The shortest life that a token may have.
+/// The minimum lifetime of a token.
 /// Source: kubernetes/kubernetes:pkg/apis/authentication/validation/validation.go.
-const TOKEN_LIFE_MIN: Span = Span::mins(10);
+const MIN_TOKEN_LIFETIME: Span = Span::mins(10);
 
-/// What somebody calls with: the name, and the proof.
-type Caller<'a> = (&'a Str, Option<&'a Login>);
+/// The caller's subject and credentials.
+type CallerCredentials<'a> = (&'a Str, Option<&'a Login>);
 
-/// Why somebody is not let in.
-pub(super) enum Stopped {
-    /// One of the guards says no.
+/// The reason why the auth filters reject or suspend a request.
+pub(super) enum AuthStop {
+    /// Authentication or authorization was denied.
     Denied(Status, Box<Denial>),
-    /// The webhook has to be asked this first.
-    Ask(Box<AccessReview>),
-    /// It has not answered, and nobody else allows it.
+    /// This review must be sent to the authorization webhook first.
+    NeedsWebhook(Box<AccessReview>),
+    /// The webhook failed and no other authorizer allows the request.
     Failed(Status),
 }
 
-/// What is known of it so far.
-fn denial(user: &Str, status: &Status, log: Str) -> Denial {
+/// Creates a denial record without its object and evidence.
+fn new_denial(user: &Str, status: &Status, log: Str) -> Denial {
     let (user, reason) = (user.clone(), status.reason);
     let object = (Kind::Pod, ObjectKey::default());
-    let (asked, rules, enough) = (Vec::new(), Vec::new(), Str::new());
-    Denial { user, reason, object, log, by_password: false, asked, rules, enough }
+    let (decisions, rules, suggestion) = (Vec::new(), Vec::new(), Str::new());
+    Denial {
+        user,
+        reason,
+        object,
+        log,
+        by_password: false,
+        asked: decisions,
+        rules,
+        enough: suggestion,
+    }
 }
 
-/// Simplified: upstream names the path of the call and the address of the service, too.
+/// Simplified: upstream also includes the request path and the webhook's address.
 /// Source: kubernetes/apiserver:pkg/endpoints/handlers/responsewriters/errors.go `InternalError`.
-fn no_authorizer(why: &str) -> Status {
-    let message = format!("Internal Server Error: authorization webhook: {why}");
-    status_errors::refuse(StatusReason::InternalError, message)
+fn authorizer_error(error: &str) -> Status {
+    let message = format!("Internal Server Error: authorization webhook: {error}");
+    status_errors::error_status(StatusReason::InternalError, message)
 }
 
 /// What a user must be allowed in order to impersonate: the user or service account, and each group.
-pub(super) fn impersonation_attributes(wanted: &ActsAs) -> impl Iterator<Item = Attributes<'_>> {
-    let account = wanted.user.strip_prefix("system:serviceaccount:");
-    let user = match account.and_then(|it| it.split_once(':')) {
+pub(super) fn impersonation_attributes(
+    target: &ActsAs,
+) -> impl Iterator<Item = AuthzAttributes<'_>> {
+    let account = target.user.strip_prefix("system:serviceaccount:");
+    let user = match account.and_then(|rest| rest.split_once(':')) {
         Some((namespace, name)) => ("serviceaccounts", namespace, name),
-        None => ("users", "", wanted.user.as_str()),
+        None => ("users", "", target.user.as_str()),
     };
-    let groups = wanted.groups.iter().map(|group| ("groups", "", group.as_str()));
+    let groups = target.groups.iter().map(|group| ("groups", "", group.as_str()));
     std::iter::once(user).chain(groups).map(|(plural, namespace, name)| {
-        let resource = Resource { kind: None, group: "", plural };
-        Attributes { verb: "impersonate", resource, subresource: "", namespace, name, scope: None }
+        let resource = AuthzResource { kind: None, group: "", plural };
+        AuthzAttributes {
+            verb: "impersonate",
+            resource,
+            subresource: "",
+            namespace,
+            name,
+            scope: None,
+        }
     })
 }
 
 impl ApiServer {
-    /// Steps 1 and 2 of the way of a call; gives what the webhook has to be asked before they can be taken.
-    pub(super) fn identify(
+    /// Authenticates and authorizes a request. Returns a review if the authorization webhook must be called
+    /// first.
+    pub(super) fn run_auth_filters(
         &mut self,
         cx: &mut Cx<'_>,
-        call: &mut Call,
+        call: &mut InFlightRequest,
     ) -> Result<Option<Box<AccessReview>>, Status> {
         if call.client.is_none() {
             return Ok(None); // the server itself
         }
         let key = (call.key.namespace.as_str(), call.key.name.as_str());
-        let what = attributes(&call.request, key);
+        let attrs = request_attributes(&call.request, key);
         let caller = (&call.request.user, call.request.login.as_deref());
-        match self.let_in(cx.now(), caller, &what) {
-            Ok(who) => {
-                call.who = Some(who);
+        match self.authenticate_and_authorize(cx.now(), caller, &attrs) {
+            Ok(identity) => {
+                call.identity = Some(identity);
                 Ok(None)
             }
-            Err(Stopped::Ask(question)) => Ok(Some(question)),
-            Err(Stopped::Failed(status)) => {
-                call.stage = Stage::Authorize;
+            Err(AuthStop::NeedsWebhook(review)) => Ok(Some(review)),
+            Err(AuthStop::Failed(status)) => {
+                call.stage = RequestStage::Authorize;
                 Err(status)
             }
-            Err(Stopped::Denied(status, mut denial)) => {
-                let shown = call.request.login.as_ref().map(|login| &login.credential);
-                denial.by_password = matches!(shown, Some(Credential::Password(_)));
+            Err(AuthStop::Denied(status, mut denial)) => {
+                let credential = call.request.login.as_ref().map(|login| &login.credential);
+                denial.by_password = matches!(credential, Some(Credential::Password(_)));
                 denial.object = (call.request.call.kind(), call.key.clone());
                 if denial.reason == StatusReason::Forbidden {
-                    call.stage = Stage::Authorize;
+                    call.stage = RequestStage::Authorize;
                 }
                 let denial = Arc::new(*denial);
-                if self.is_news(&denial, (&call.request.user, shown)) {
+                if self.should_report_denial(&denial, (&call.request.user, credential)) {
                     cx.note(|| Note::Denied(denial.clone()));
                 }
                 call.denial = Some(denial);
@@ -107,109 +131,125 @@ impl ApiServer {
         }
     }
 
-    /// Who it is, if he may do this.
-    pub(super) fn let_in(
+    pub(super) fn authenticate_and_authorize(
         &mut self,
         now: SimTime,
-        (subject, login): Caller<'_>,
-        what: &Attributes<'_>,
-    ) -> Result<Identity, Stopped> {
-        let desk = Desk { access: &self.config.access, caches: &self.caches, now };
-        let is_issued = login.is_some_and(|own| own.credential == Credential::Issued);
+        (subject, login): CallerCredentials<'_>,
+        attrs: &AuthzAttributes<'_>,
+    ) -> Result<UserIdentity, AuthStop> {
+        let auth = AuthContext { access: &self.config.access, caches: &self.caches, now };
+        let is_issued = login.is_some_and(|login| login.credential == Credential::Issued);
         let found = if is_issued && self.config.trusted.binary_search(subject).is_ok() {
-            Ok(trusted(subject))
+            Ok(trusted_identity(subject))
         } else {
-            recognise(&desk, subject, login)
+            authenticate_login(&auth, subject, login)
         };
-        let mut who = found.map_err(|Unknown { status, log }| {
-            let denial = Box::new(denial(&common_name(subject), &status, log));
-            Stopped::Denied(status, denial)
+        let mut identity = found.map_err(|AuthenticationFailure { status, log }| {
+            let denial = Box::new(new_denial(&common_name(subject), &status, log));
+            AuthStop::Denied(status, denial)
         })?;
         if let Some(acts_as) = login.and_then(|login| login.acts_as.as_ref()) {
-            who = self.impersonate(now, &who, acts_as)?;
+            identity = self.impersonate(now, &identity, acts_as)?;
         }
-        self.may(now, &who, what)?;
-        Ok(who)
+        self.check_authorized(now, &identity, attrs)?;
+        Ok(identity)
     }
 
-    /// An authorizer that fails is an error of the server, unless another one allows it; only who wants to
-    /// be somebody else is told no.
+    /// Authorizes a request. A webhook failure is an internal error unless another authorizer allows the
+    /// request. For impersonation it is a denial.
     ///
     /// Source: kubernetes/apiserver:pkg/endpoints/filters/{authorization,impersonation}.go.
-    fn may(&mut self, now: SimTime, who: &Identity, what: &Attributes<'_>) -> Result<(), Stopped> {
-        let policy = self.policy_for(who);
-        let (access, remembered) = (&self.config.access, &self.remembered);
-        let (policy, before) = (policy.as_deref(), self.found_policy.as_deref());
-        let rights = Rights { access, policy, before, remembered, caches: &self.caches, now };
+    fn check_authorized(
+        &mut self,
+        now: SimTime,
+        identity: &UserIdentity,
+        attrs: &AuthzAttributes<'_>,
+    ) -> Result<(), AuthStop> {
+        let policy = self.policy_for(identity);
+        let (access, decisions) = (&self.config.access, &self.authz_cache);
+        let (policy, initial) = (policy.as_deref(), self.initial_policy.as_deref());
+        let authorizer = AuthzContext {
+            access,
+            policy,
+            initial_policy: initial,
+            webhook_cache: decisions,
+            caches: &self.caches,
+            now,
+        };
         let mut failure = None;
-        if let Some(question) = rights.for_webhook(who, what) {
-            let Some(said) = remembered.said(now, &question) else {
-                return Err(Stopped::Ask(Box::new(question)));
+        if let Some(review) = authorizer.webhook_review(identity, attrs) {
+            let Some(decision) = decisions.get(now, &review) else {
+                return Err(AuthStop::NeedsWebhook(Box::new(review)));
             };
-            failure = said.err().filter(|_| what.verb != "impersonate");
+            failure = decision.err().filter(|_| attrs.verb != "impersonate");
         }
-        authorize(who, what, &rights).map_err(|status| {
-            if let Some(why) = failure {
-                return Stopped::Failed(no_authorizer(why));
+        authorize(identity, attrs, &authorizer).map_err(|status| {
+            if let Some(error) = failure {
+                return AuthStop::Failed(authorizer_error(error));
             }
-            let mut denial = Box::new(denial(&who.user, &status, status.message.clone()));
-            evidence(&mut denial, who, what, &rights);
-            Stopped::Denied(status, denial)
+            let mut denial = Box::new(new_denial(&identity.user, &status, status.message.clone()));
+            add_denial_details(&mut denial, identity, attrs, &authorizer);
+            AuthStop::Denied(status, denial)
         })
     }
 
-    /// Lets somebody be somebody else, if he may be each user and each group that he names.
+    /// Returns the impersonated identity if the caller may impersonate the user and every group.
     ///
     /// Source: kubernetes/apiserver:pkg/endpoints/filters/impersonation.go.
     fn impersonate(
         &mut self,
         now: SimTime,
-        who: &Identity,
-        wanted: &ActsAs,
-    ) -> Result<Identity, Stopped> {
-        for what in impersonation_attributes(wanted) {
-            self.may(now, who, &what)?;
+        identity: &UserIdentity,
+        target: &ActsAs,
+    ) -> Result<UserIdentity, AuthStop> {
+        for attrs in impersonation_attributes(target) {
+            self.check_authorized(now, identity, &attrs)?;
         }
-        Ok(Identity::known(wanted.user.clone(), wanted.groups.clone()))
+        Ok(UserIdentity::authenticated(target.user.clone(), target.groups.clone()))
     }
 
-    /// Whether the observers should hear of it: of a component, which asks again and again, once, until it
-    /// is refused for another reason or the roles change. `caller` is who has sent the call.
-    fn is_news(&mut self, denial: &Denial, (caller, shown): (&Str, Option<&Credential>)) -> bool {
-        let is_typed =
-            caller.starts_with("system:serviceaccount:") && shown != Some(&Credential::Issued);
-        let asks_again = caller.starts_with("system:") && !is_typed;
-        if !asks_again || denial.user == "system:anonymous" && shown != Some(&Credential::Issued) {
+    /// Whether to report a denial to observers. Components retry constantly, so each is reported once per
+    /// reason until the roles change. `caller` is the sender of the request.
+    fn should_report_denial(
+        &mut self,
+        denial: &Denial,
+        (caller, credential): (&Str, Option<&Credential>),
+    ) -> bool {
+        let is_manual =
+            caller.starts_with("system:serviceaccount:") && credential != Some(&Credential::Issued);
+        let retries = caller.starts_with("system:") && !is_manual;
+        if !retries || denial.user == "system:anonymous" && credential != Some(&Credential::Issued)
+        {
             return true;
         }
-        // Kubelets ask for much that only their own authorizer refuses.
+        // The Node authorizer routinely denies kubelet requests.
         let is_kubelet = caller.starts_with("system:node:");
-        let counts = denial.reason == StatusReason::Unauthorized || !is_kubelet;
-        counts && self.turned_away.insert((denial.user.clone(), denial.reason))
+        let is_notable = denial.reason == StatusReason::Unauthorized || !is_kubelet;
+        is_notable && self.reported_denials.insert((denial.user.clone(), denial.reason))
     }
 
-    /// Makes a token by which a program can call as a service account.
+    /// Issues a service account token.
     ///
-    /// Errors: `NotFound`, or `Invalid` for too short a life.
+    /// Errors: `NotFound`, or `Invalid` if the lifetime is too short.
     /// Source: kubernetes/kubernetes:pkg/registry/core/serviceaccount/storage/token.go.
-    pub(super) fn make_token(
+    pub(super) fn issue_token(
         &self,
         now: SimTime,
         account: &ObjectKey,
         request: &TokenRequest,
     ) -> Result<ApiOk, Status> {
-        let lifetime = request.lifetime.unwrap_or(TOKEN_LIFE);
-        if lifetime < TOKEN_LIFE_MIN {
-            return Err(status_errors::short_token(lifetime.as_secs()));
+        let lifetime = request.lifetime.unwrap_or(DEFAULT_TOKEN_LIFETIME);
+        if lifetime < MIN_TOKEN_LIFETIME {
+            return Err(status_errors::token_lifetime_too_short(lifetime.as_secs()));
         }
         let uid = |kind: Kind, key: &ObjectKey| {
             let found = self.caches[kind.index()].get(key);
             found.map(|entry| entry.object.meta().uid)
         };
-        let known = uid(Kind::ServiceAccount, account);
-        // Every namespace has its `default`, which is not always written down here.
+        let account_uid = uid(Kind::ServiceAccount, account);
+        // Every namespace has a `default` account, even if no object is stored for it.
         let is_default = account.name == DEFAULT_SERVICE_ACCOUNT;
-        if known.is_none() && !is_default {
+        if account_uid.is_none() && !is_default {
             return Err(status_errors::not_found(Kind::ServiceAccount, &account.name));
         }
         let pod = match &request.pod {
@@ -228,12 +268,12 @@ impl ApiServer {
             request.audiences.clone()
         };
         let ObjectKey { namespace, name } = account;
-        Ok(ApiOk::Token(Box::new(Claims {
+        Ok(ApiOk::Token(Box::new(TokenClaims {
             issuer,
             subject: arcstr::format!("system:serviceaccount:{namespace}:{name}"),
             audiences,
             expires: now + lifetime,
-            account: Some((account.clone(), known.unwrap_or_default())),
+            account: Some((account.clone(), account_uid.unwrap_or_default())),
             pod,
             others: Vec::new(),
         })))

@@ -1,77 +1,77 @@
 //! The API server's authentication and authorization flags.
 //!
-//! Where a flag names a file, the setting has what stands in the file: a cluster here has no such disk.
+//! For flags that name a file, the setting holds the file's contents, because the simulated server has no
+//! disk.
 
 use crate::api::Str;
 use crate::kernel::{SimTime, Span};
 use crate::wire::credentials::CLUSTER_CA;
 use crate::wire::setting_definition::SettingValue;
 
-use super::authorize::{PolicyFile, is_mode};
+use super::authorize::{AbacPolicyFile, is_authorization_mode};
 
-/// How callers are recognised.
+/// The authentication and authorization settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Access {
+pub struct AuthFlags {
     /// The authorities whose client certificates are trusted. Default: the cluster's own, `kubernetes`.
-    pub client_cas: Words,
-    /// Tokens that are known by heart. Default: none.
+    pub client_cas: FlagList,
+    /// The static bearer tokens. Default: none.
     pub tokens: TokenFile,
-    /// Whether a call without any credential is worked on, as `system:anonymous`. Default: yes.
+    /// Whether requests without credentials are accepted as `system:anonymous`. Default: yes.
     pub anonymous: bool,
-    /// Who signs the tokens of service accounts, and for whom they are meant if nobody says otherwise.
-    /// Default: as kubeadm sets it.
-    pub service_account_issuer: Word,
-    /// How long the certificates hold that kubeadm makes with the cluster: the administrator's, the
-    /// scheduler's, the controller manager's. Default: a year.
+    /// The issuer and default audience of service account tokens. Default: kubeadm's value.
+    pub service_account_issuer: FlagValue,
+    /// The validity of the certificates that kubeadm issues to the administrator, scheduler and controller
+    /// manager. Default: one year.
     pub certificate_validity: Span,
-    /// When they were made. Default: with the cluster.
+    /// When those certificates were issued. Default: at cluster creation.
     pub certificates_made: SimTime,
-    /// Who is asked whether somebody may do something, in turn. Default: `Node,RBAC`.
-    pub authorization_mode: Modes,
+    /// The authorizers, in the order they are consulted. Default: `Node,RBAC`.
+    pub authorization_mode: AuthorizationModes,
     /// The rules for `ABAC`. Default: none.
-    pub policy_file: PolicyFile,
-    /// What the service behind `Webhook` allows, as lines of ABAC. Default: nothing.
-    pub webhook_policy: PolicyFile,
-    /// How long a yes of it counts. Default: 5 min.
+    pub policy_file: AbacPolicyFile,
+    /// The requests that the authorization webhook allows, in ABAC format. Default: none.
+    pub webhook_policy: AbacPolicyFile,
+    /// How long an allow from the webhook is cached. Default: 5 min.
     pub webhook_allowed_ttl: Span,
-    /// How long a no of it counts. Default: 30 s.
+    /// How long a denial from the webhook is cached. Default: 30 s.
     pub webhook_denied_ttl: Span,
-    /// The provider of OpenID Connect whose tokens are trusted. Default: none.
+    /// The trusted OpenID Connect provider. Default: none.
     pub oidc: Oidc,
 }
 
-/// How a token of OpenID Connect becomes a user.
+/// The settings that map an OpenID Connect token to a user.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Oidc {
-    /// Who signs the tokens; empty: none is trusted.
-    pub issuer: Word,
-    /// For whom they must be meant.
-    pub client_id: Word,
-    /// Which claim is the user name. Default: `sub`.
-    pub username_claim: Word,
-    /// What stands before the user name; `-` for nothing. Default: the issuer and `#`, but nothing
-    /// before an `email`.
-    pub username_prefix: Word,
-    /// Which claim has the groups. Default: none.
-    pub groups_claim: Word,
-    /// What stands before each group. Default: nothing.
-    pub groups_prefix: Word,
+    /// The token issuer. Empty disables OIDC.
+    pub issuer: FlagValue,
+    /// The required audience.
+    pub client_id: FlagValue,
+    /// The claim that holds the user name. Default: `sub`.
+    pub username_claim: FlagValue,
+    /// The user name prefix, or `-` for none. Default: the issuer followed by `#`, or none for the `email`
+    /// claim.
+    pub username_prefix: FlagValue,
+    /// The claim that holds the groups. Default: none.
+    pub groups_claim: FlagValue,
+    /// The prefix for group names. Default: none.
+    pub groups_prefix: FlagValue,
 }
 
-impl Default for Access {
+impl Default for AuthFlags {
     fn default() -> Self {
-        Access {
-            client_cas: Words(vec![CLUSTER_CA]),
+        AuthFlags {
+            client_cas: FlagList(vec![CLUSTER_CA]),
             tokens: TokenFile::default(),
             anonymous: true,
-            service_account_issuer: Word(arcstr::literal!(
+            service_account_issuer: FlagValue(arcstr::literal!(
                 "https://kubernetes.default.svc.cluster.local"
             )),
             certificate_validity: Span::hours(8760),
             certificates_made: SimTime::ZERO,
-            authorization_mode: Modes(["Node", "RBAC"].map(Str::from).into()),
-            policy_file: PolicyFile::default(),
-            webhook_policy: PolicyFile::default(),
+            authorization_mode: AuthorizationModes(["Node", "RBAC"].map(Str::from).into()),
+            policy_file: AbacPolicyFile::default(),
+            webhook_policy: AbacPolicyFile::default(),
             webhook_allowed_ttl: Span::mins(5),
             webhook_denied_ttl: Span::secs(30),
             oidc: Oidc::default(),
@@ -79,44 +79,44 @@ impl Default for Access {
     }
 }
 
-/// One word of ASCII letters, as in an address or the name of a claim.
+/// A printable ASCII value without spaces or commas, such as a URL or a claim name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Word(pub Str);
+pub struct FlagValue(pub Str);
 
-/// Words with commas between them.
+/// A comma-separated list of values.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Words(pub Vec<Str>);
+pub struct FlagList(pub Vec<Str>);
 
 /// Authorizers by name.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Modes(pub Vec<Str>);
+pub struct AuthorizationModes(pub Vec<Str>);
 
-/// Tokens, each with its user and his groups.
+/// The static token file: tokens with their users and groups.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct TokenFile(pub Vec<KnownToken>);
+pub struct TokenFile(pub Vec<StaticToken>);
 
 /// A line of a token file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct KnownToken {
-    /// What the caller shows.
+pub struct StaticToken {
+    /// The bearer token.
     pub token: Str,
-    /// The user.
+    /// The user name.
     pub user: Str,
-    /// A number for him that nobody else has; nothing here looks at it.
+    /// The user's unique ID. Not used by the simulation.
     uid: Str,
-    /// His groups.
+    /// The user's groups.
     pub groups: Vec<Str>,
 }
 
 fn is_word(text: &str) -> bool {
-    text.chars().all(|letter| letter.is_ascii_graphic() && letter != ',')
+    text.chars().all(|ch| ch.is_ascii_graphic() && ch != ',')
 }
 
-impl SettingValue for Word {
+impl SettingValue for FlagValue {
     const EXPECTED: &'static str = "a word without spaces";
 
     fn read(text: &str) -> Option<Self> {
-        is_word(text).then(|| Word(text.into()))
+        is_word(text).then(|| FlagValue(text.into()))
     }
 
     fn write(&self) -> String {
@@ -124,12 +124,12 @@ impl SettingValue for Word {
     }
 }
 
-impl SettingValue for Words {
+impl SettingValue for FlagList {
     const EXPECTED: &'static str = "words with commas between them";
 
     fn read(text: &str) -> Option<Self> {
         let words = text.split(',').map(str::trim).filter(|word| !word.is_empty());
-        words.map(|word| is_word(word).then(|| word.into())).collect::<Option<_>>().map(Words)
+        words.map(|word| is_word(word).then(|| word.into())).collect::<Option<_>>().map(FlagList)
     }
 
     fn write(&self) -> String {
@@ -137,13 +137,14 @@ impl SettingValue for Words {
     }
 }
 
-impl SettingValue for Modes {
+impl SettingValue for AuthorizationModes {
     const EXPECTED: &'static str =
         "Node, RBAC, ABAC, Webhook, AlwaysAllow, AlwaysDeny with commas between them";
 
     fn read(text: &str) -> Option<Self> {
-        let Words(modes) = Words::read(text)?;
-        (!modes.is_empty() && modes.iter().all(|mode| is_mode(mode))).then_some(Modes(modes))
+        let FlagList(modes) = FlagList::read(text)?;
+        (!modes.is_empty() && modes.iter().all(|mode| is_authorization_mode(mode)))
+            .then_some(AuthorizationModes(modes))
     }
 
     fn write(&self) -> String {
@@ -157,12 +158,12 @@ impl SettingValue for TokenFile {
     /// Source: kubernetes/apiserver:pkg/authentication/token/tokenfile/tokenfile.go `NewCSV`.
     fn read(text: &str) -> Option<Self> {
         let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
-        lines.map(KnownToken::read).collect::<Option<_>>().map(TokenFile)
+        lines.map(StaticToken::parse).collect::<Option<_>>().map(TokenFile)
     }
 
     fn write(&self) -> String {
-        let line = |known: &KnownToken| {
-            let KnownToken { token, user, uid, groups } = known;
+        let line = |entry: &StaticToken| {
+            let StaticToken { token, user, uid, groups } = entry;
             let groups = groups.join(",");
             format!("{token},{user},{uid},\"{groups}\"")
         };
@@ -170,13 +171,13 @@ impl SettingValue for TokenFile {
     }
 }
 
-impl KnownToken {
-    fn read(line: &str) -> Option<Self> {
+impl StaticToken {
+    fn parse(line: &str) -> Option<Self> {
         let mut parts = line.splitn(4, ',').map(str::trim);
         let [token, user, uid] = [parts.next()?, parts.next()?, parts.next()?].map(Str::from);
         let groups = parts.next().unwrap_or_default().trim_matches('"').split(',');
         let groups = groups.map(str::trim).filter(|group| !group.is_empty()).map(Str::from);
-        (!token.is_empty() && !user.is_empty()).then(|| KnownToken {
+        (!token.is_empty() && !user.is_empty()).then(|| StaticToken {
             token,
             user,
             uid,
@@ -190,7 +191,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_token_file_is_read_as_the_server_reads_it() {
+    fn token_file_is_parsed_as_csv_and_round_trips() {
         let text = "s3cret,ci,7,\"build,dev\"\n\nother,ayse,8";
         let file = TokenFile::read(text).expect("a token file");
         assert_eq!(file.0[0].groups, ["build", "dev"]);

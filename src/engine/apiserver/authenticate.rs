@@ -1,8 +1,7 @@
 //! Step 1, authentication: maps the caller's credentials to a user with groups.
 //!
-//! The cluster's own components and its administrator state the subject of the certificate that was
-//! made for them, and it is believed until its time is over; whoever shows something else is looked at
-//! by the `authenticators`.
+//! Cluster components and the administrator send only the subject of their certificate, which is trusted
+//! until it expires. Other credentials go through the `authenticators`.
 //! Source: kubernetes/apiserver:pkg/authentication/request/x509/x509.go `CommonNameUserConversion`.
 
 mod authenticators;
@@ -14,102 +13,98 @@ use crate::api::{Kind, ObjectKey, Str};
 use crate::wire::api::{Status, StatusReason};
 use crate::wire::credentials::{Credential, Login};
 
-use super::status_errors::refuse;
+use super::status_errors::error_status;
 
-pub(super) use authenticators::Desk;
+pub(super) use authenticators::AuthContext;
 
-/// A caller whose name is known.
+/// An authenticated caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Identity {
-    /// The user name.
+pub(super) struct UserIdentity {
     pub(super) user: Str,
-    /// What sort of user it is.
-    pub(super) class: Class,
-    /// Whether it is a node's own kubelet, and not somebody who has its certificate.
+    pub(super) class: UserClass,
+    /// Whether the caller is the kubelet itself, as opposed to another holder of its certificate.
     pub(super) is_kubelet: bool,
-    /// The groups, as bindings name them; components with a certificate have none here.
+    /// The caller's groups. Empty for components that use a certificate.
     groups: Vec<Str>,
 }
 
-/// The sorts of users that Kubernetes' own certificates make.
+/// The categories of API users.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Class {
+pub(super) enum UserClass {
     /// A kubelet: `system:node:<name>`.
     Node,
-    /// A component of the control plane or of a node, with its certificate or its account.
+    /// A control plane or node component, using a certificate or service account.
     Component,
-    /// A person, or a program from outside.
+    /// A human or an external program.
     Person,
     /// A program in a pod: `system:serviceaccount:<namespace>:<name>`.
     ServiceAccount,
-    /// Nobody showed who they are.
+    /// A caller without credentials.
     Anonymous,
 }
 
-/// The group of all kubelets.
-const NODES: &str = "system:nodes";
-/// What a kubelet's user name begins with.
+const NODES_GROUP: &str = "system:nodes";
 const NODE_PREFIX: &str = "system:node:";
-/// The group of everybody who has shown who he is.
 const AUTHENTICATED: &str = "system:authenticated";
-/// The group of everybody who has not.
 const UNAUTHENTICATED: &str = "system:unauthenticated";
-/// Who shows no certificate.
 const ANONYMOUS: &str = "system:anonymous";
-/// What a service account's user name begins with.
 const ACCOUNT_PREFIX: &str = "system:serviceaccount:";
 /// The administrator of a kubeadm cluster, and the group in the certificate.
 const ADMIN: &str = "kubernetes-admin";
 const ADMINS: &str = "kubeadm:cluster-admins";
 
-impl Identity {
-    /// Nobody.
-    fn anonymous() -> Identity {
+impl UserIdentity {
+    fn anonymous() -> UserIdentity {
         let groups = vec![UNAUTHENTICATED.into()];
-        Identity { user: ANONYMOUS.into(), class: Class::Anonymous, is_kubelet: false, groups }
+        UserIdentity {
+            user: ANONYMOUS.into(),
+            class: UserClass::Anonymous,
+            is_kubelet: false,
+            groups,
+        }
     }
 
-    /// Somebody who has shown who he is, or whom somebody else may be, with his groups.
+    /// The identity of an authenticated or impersonated user.
     ///
-    /// He is no component, whatever his name is: only roles say what he may do.
+    /// It is never classed as a component, whatever its name, so only roles determine its permissions.
     /// Source: kubernetes/apiserver:pkg/authentication/group/authenticated_group_adder.go.
-    pub(super) fn known(user: Str, mut groups: Vec<Str>) -> Identity {
+    pub(super) fn authenticated(user: Str, mut groups: Vec<Str>) -> UserIdentity {
         if user == ANONYMOUS {
-            return Identity::anonymous();
+            return UserIdentity::anonymous();
         }
         let account = user.strip_prefix(ACCOUNT_PREFIX);
         let class = if account.is_some() {
-            Class::ServiceAccount
-        } else if user.starts_with(NODE_PREFIX) && groups.iter().any(|group| group == NODES) {
-            Class::Node
+            UserClass::ServiceAccount
+        } else if user.starts_with(NODE_PREFIX) && groups.iter().any(|group| group == NODES_GROUP) {
+            UserClass::Node
         } else {
-            Class::Person
+            UserClass::Person
         };
         if let Some(account) = account.filter(|_| groups.is_empty()) {
             groups.extend(account_groups(account));
         }
-        let is_sorted = |group: &Str| group == AUTHENTICATED || group == UNAUTHENTICATED;
-        if !groups.iter().any(is_sorted) {
+        let is_auth_group = |group: &Str| group == AUTHENTICATED || group == UNAUTHENTICATED;
+        if !groups.iter().any(is_auth_group) {
             groups.push(AUTHENTICATED.into());
         }
-        Identity { user, class, is_kubelet: false, groups }
+        UserIdentity { user, class, is_kubelet: false, groups }
     }
 
-    /// The same for the authorizer.
+    /// The name and groups for the authorizer.
     pub(super) fn caller(&self) -> RbacUser<'_> {
         RbacUser { name: &self.user, groups: &self.groups }
     }
 
-    /// Whether it is in a group; components are in those that their certificates name.
-    pub(super) fn is_in(&self, group: &str) -> bool {
-        let is_own = |own: &Str| own == group;
+    /// Whether the user is in a group, including the groups implied by a component's certificate.
+    pub(super) fn is_in_group(&self, group: &str) -> bool {
+        let is_match = |name: &Str| name == group;
         match self.class {
-            Class::Node => {
-                group == NODES || group == AUTHENTICATED || self.groups.iter().any(is_own)
+            UserClass::Node => {
+                group == NODES_GROUP || group == AUTHENTICATED || self.groups.iter().any(is_match)
             }
-            Class::Component => group == AUTHENTICATED || self.groups.iter().any(is_own),
-            Class::Person | Class::ServiceAccount | Class::Anonymous => {
-                self.groups.iter().any(is_own)
+            UserClass::Component => group == AUTHENTICATED || self.groups.iter().any(is_match),
+            UserClass::Person | UserClass::ServiceAccount | UserClass::Anonymous => {
+                self.groups.iter().any(is_match)
             }
         }
     }
@@ -119,22 +114,22 @@ impl Identity {
         self.user.strip_prefix(ACCOUNT_PREFIX)?.split_once(':')
     }
 
-    /// Whether the roles that every cluster has are for all that it does.
-    pub(super) fn has_usual_roles(&self) -> bool {
-        let is_own = self.account().map_or(self.user != COMPONENTS[0], |(namespace, name)| {
+    /// Whether this is a component whose permissions all come from the bootstrap roles.
+    pub(super) fn uses_bootstrap_roles(&self) -> bool {
+        let is_builtin = self.account().map_or(self.user != COMPONENTS[0], |(namespace, name)| {
             namespace == NS_KUBE_SYSTEM && is_controller(name)
         });
-        self.class == Class::Component && is_own
+        self.class == UserClass::Component && is_builtin
     }
 
-    /// The node a kubelet speaks for.
+    /// The node name, if this is a node identity.
     pub(super) fn node(&self) -> Option<&str> {
-        if self.class == Class::Node { self.user.strip_prefix(NODE_PREFIX) } else { None }
+        if self.class == UserClass::Node { self.user.strip_prefix(NODE_PREFIX) } else { None }
     }
 
-    /// Whether its reads accept the cache's present state, as informers' lists at version 0 do.
+    /// Whether this caller's reads may be served from the cache, like informer lists at resource version 0.
     pub(super) const fn reads_from_cache(&self) -> bool {
-        self.is_kubelet || matches!(self.class, Class::Component)
+        self.is_kubelet || matches!(self.class, UserClass::Component)
     }
 }
 
@@ -151,15 +146,15 @@ fn account_groups(account: &str) -> [Str; 2] {
     ["system:serviceaccounts".into(), arcstr::format!("system:serviceaccounts:{namespace}")]
 }
 
-/// The components that call an API server with a certificate. Whoever else has a name like theirs is a person.
+/// The components that authenticate with a certificate. Other users with similar names are classed as people.
 const COMPONENTS: [&str; 3] =
     ["system:apiserver", "system:kube-controller-manager", "system:kube-scheduler"];
 
-/// Accounts of `kube-system` that are components beside the controllers.
+/// The `kube-system` service accounts that count as components, in addition to the controllers.
 ///
-/// Simplified: the proxy also does the work of the network agent and reads routes for ingress controllers;
-/// clouds and drivers of volumes bring programs of their own. The roles for all that are not written down.
-/// `kube-aggregator` stands for a part of the API server itself.
+/// Simplified: kube-proxy also acts as the network agent and reads ingress routes, and cloud providers and
+/// volume drivers run their own programs. Their roles are not modeled. `kube-aggregator` represents a part of
+/// the API server.
 const ADD_ONS: [&str; 5] = [
     "cluster-autoscaler",
     "external-attacher",
@@ -168,121 +163,132 @@ const ADD_ONS: [&str; 5] = [
     "kube-proxy",
 ];
 
-/// An account that may do what it did before the run, as a component may.
-pub(super) fn trusted(user: &Str) -> Identity {
-    Identity { class: Class::Component, ..Identity::known(user.clone(), Vec::new()) }
+/// The identity of a pre-existing account that is trusted like a component.
+pub(super) fn trusted_identity(user: &Str) -> UserIdentity {
+    UserIdentity {
+        class: UserClass::Component,
+        ..UserIdentity::authenticated(user.clone(), Vec::new())
+    }
 }
 
-/// Why somebody is not let in: what he is told, and what the server writes into its log.
+/// A failed authentication: the status for the client and the message for the server log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Unknown {
+pub(super) struct AuthenticationFailure {
     pub(super) status: Status,
     pub(super) log: Str,
 }
 
-/// Says who calls, by what he shows; `subject` counts when that is the cluster's own certificate.
+/// Authenticates a caller's credentials. `subject` is used for cluster-issued credentials.
 ///
-/// Errors: the same 401 for every reason, so that nobody learns from it.
-pub(super) fn recognise(
-    desk: &Desk<'_>,
+/// Errors: always the same 401, so that the reason is not revealed.
+pub(super) fn authenticate_login(
+    auth: &AuthContext<'_>,
     subject: &Str,
     login: Option<&Login>,
-) -> Result<Identity, Unknown> {
-    let found = match login.map(|login| &login.credential) {
-        None | Some(Credential::Own) => desk.own(subject),
-        Some(Credential::Issued) => desk.issued(subject),
-        Some(shown) => desk.look_at(shown).map(|who| Identity {
-            is_kubelet: who.class == Class::Node && subject.starts_with(NODE_PREFIX),
-            ..who
+) -> Result<UserIdentity, AuthenticationFailure> {
+    let result = match login.map(|login| &login.credential) {
+        None | Some(Credential::Own) => auth.authenticate_cluster_cert(subject),
+        Some(Credential::Issued) => auth.authenticate_issued_token(subject),
+        Some(credential) => auth.authenticate_credential(credential).map(|identity| UserIdentity {
+            is_kubelet: identity.class == UserClass::Node && subject.starts_with(NODE_PREFIX),
+            ..identity
         }),
     };
-    found.map_err(|log| Unknown { status: unauthorized(), log })
+    result.map_err(|log| AuthenticationFailure { status: unauthorized(), log })
 }
 
-impl Desk<'_> {
-    /// The account whose token the cluster has issued. That of a pod counts as long as the account is there.
+impl AuthContext<'_> {
+    /// Authenticates a cluster-issued service account token. A pod's token is valid while its account exists.
     ///
     /// Source: kubernetes/kubernetes:pkg/serviceaccount/claims.go `Validate`.
-    fn issued(&self, user: &Str) -> Result<Identity, Str> {
+    fn authenticate_issued_token(&self, user: &Str) -> Result<UserIdentity, Str> {
         const GROUPS: [Str; 3] = [
             arcstr::literal!("system:serviceaccounts"),
             arcstr::literal!("system:serviceaccounts:kube-system"),
             arcstr::literal!(AUTHENTICATED),
         ];
-        let account = user.strip_prefix(ACCOUNT_PREFIX).and_then(|own| own.split_once(':'));
-        let Some((namespace, name)) = account else { return self.nobody() };
+        let account = user.strip_prefix(ACCOUNT_PREFIX).and_then(|rest| rest.split_once(':'));
+        let Some((namespace, name)) = account else { return self.anonymous() };
         if namespace == NS_KUBE_SYSTEM && (ADD_ONS.contains(&name) || is_controller(name)) {
             let (user, groups) = (user.clone(), GROUPS.into());
-            return Ok(Identity { user, class: Class::Component, is_kubelet: false, groups });
+            return Ok(UserIdentity {
+                user,
+                class: UserClass::Component,
+                is_kubelet: false,
+                groups,
+            });
         }
         let accounts = &self.caches[Kind::ServiceAccount.index()];
-        let is_gone =
+        let is_deleted =
             accounts.is_ready() && accounts.get(&ObjectKey::new(namespace, name)).is_none();
-        if is_gone && name != DEFAULT_SERVICE_ACCOUNT {
+        if is_deleted && name != DEFAULT_SERVICE_ACCOUNT {
             return Err(arcstr::format!(
                 "[invalid bearer token, serviceaccounts \"{name}\" not found]"
             ));
         }
-        Ok(Identity::known(user.clone(), Vec::new()))
+        Ok(UserIdentity::authenticated(user.clone(), Vec::new()))
     }
 
-    /// Who has this subject in a certificate that was made with the cluster.
+    /// Authenticates the subject of a certificate issued at cluster creation.
     ///
-    /// Simplified: kubelets show theirs only where `cluster-signing-duration` is shorter than a run may be;
-    /// the server renews its own in time.
-    fn own(&self, subject: &Str) -> Result<Identity, Str> {
-        // A certificate without a name is passed over, as if none were shown.
-        let Ok(who) = authenticate(subject) else { return self.nobody() };
-        let end = self.access.certificates_made + self.access.certificate_validity;
-        let has_certificate = matches!(who.class, Class::Component | Class::Person);
-        if has_certificate && self.now > end {
-            return Err(authenticators::expired(self.now, end).into());
+    /// Simplified: kubelets present their certificates only if `cluster-signing-duration` could elapse within
+    /// a run. The server always renews its certificate in time.
+    fn authenticate_cluster_cert(&self, subject: &Str) -> Result<UserIdentity, Str> {
+        // A certificate without a name is treated as no certificate.
+        let Ok(identity) = authenticate(subject) else { return self.anonymous() };
+        let expiry = self.access.certificates_made + self.access.certificate_validity;
+        let has_certificate = matches!(identity.class, UserClass::Component | UserClass::Person);
+        if has_certificate && self.now > expiry {
+            return Err(authenticators::expired_cert_message(self.now, expiry).into());
         }
-        Ok(who)
+        Ok(identity)
     }
 }
 
 /// Source: kubernetes/apiserver:pkg/endpoints/filters/authentication.go `Unauthorized`.
 fn unauthorized() -> Status {
-    refuse(StatusReason::Unauthorized, arcstr::literal!("Unauthorized"))
+    error_status(StatusReason::Unauthorized, arcstr::literal!("Unauthorized"))
 }
 
-/// Says who calls: `ayse`, or by the subject of a certificate `/O=dev/O=ops/CN=ayse`.
+/// Parses a user name (`ayse`) or certificate subject (`/O=dev/O=ops/CN=ayse`) into an identity.
 ///
 /// Errors: `Unauthorized` when no name is given.
-pub(super) fn authenticate(subject: &Str) -> Result<Identity, Status> {
+pub(super) fn authenticate(subject: &Str) -> Result<UserIdentity, Status> {
     let mut groups = Vec::new();
     let mut user = subject.clone();
-    // Processes state their bare names. A person with the certificate of one has its roles, and no more.
-    let is_typed = subject.starts_with('/');
-    if is_typed {
+    // Components send plain names. A user who holds a component's certificate gets only that component's
+    // roles.
+    let is_distinguished = subject.starts_with('/');
+    if is_distinguished {
         let part =
-            |key: &'static str| subject.split('/').filter_map(move |it| it.strip_prefix(key));
+            |key: &'static str| subject.split('/').filter_map(move |field| field.strip_prefix(key));
         user = part("CN=").next().unwrap_or_default().into();
         groups = part("O=").map(Str::from).collect();
     }
     let class = if user.is_empty() {
         return Err(unauthorized());
-    } else if is_typed && (user.starts_with(NODE_PREFIX) || COMPONENTS.contains(&user.as_str())) {
-        return Ok(Identity::known(user, groups));
+    } else if is_distinguished
+        && (user.starts_with(NODE_PREFIX) || COMPONENTS.contains(&user.as_str()))
+    {
+        return Ok(UserIdentity::authenticated(user, groups));
     } else if user.starts_with(NODE_PREFIX) {
-        Class::Node
+        UserClass::Node
     } else if user == ANONYMOUS {
-        return Ok(Identity::anonymous());
+        return Ok(UserIdentity::anonymous());
     } else if let Some(account) = user.strip_prefix(ACCOUNT_PREFIX) {
         groups = account_groups(account).into();
         groups.push(AUTHENTICATED.into());
-        Class::ServiceAccount
+        UserClass::ServiceAccount
     } else if COMPONENTS.contains(&user.as_str()) {
-        Class::Component
+        UserClass::Component
     } else {
         if user == ADMIN {
             groups.push(ADMINS.into());
         }
         groups.push(AUTHENTICATED.into());
-        Class::Person
+        UserClass::Person
     };
-    Ok(Identity { user, class, is_kubelet: class == Class::Node, groups })
+    Ok(UserIdentity { user, class, is_kubelet: class == UserClass::Node, groups })
 }
 
 #[cfg(test)]
@@ -290,26 +296,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_tells_the_sort_of_user() {
-        let class = |user: &'static str| authenticate(&user.into()).map(|who| who.class);
-        assert_eq!(class("system:node:n1"), Ok(Class::Node));
-        assert_eq!(class("system:kube-scheduler"), Ok(Class::Component));
-        assert_eq!(class("kubernetes-admin"), Ok(Class::Person));
-        assert_eq!(class("system:admin"), Ok(Class::Person));
-        assert_eq!(class("system:serviceaccount:shop:robot"), Ok(Class::ServiceAccount));
-        assert_eq!(class("system:anonymous"), Ok(Class::Anonymous));
+    fn user_name_determines_the_user_class() {
+        let class = |user: &'static str| authenticate(&user.into()).map(|identity| identity.class);
+        assert_eq!(class("system:node:n1"), Ok(UserClass::Node));
+        assert_eq!(class("system:kube-scheduler"), Ok(UserClass::Component));
+        assert_eq!(class("kubernetes-admin"), Ok(UserClass::Person));
+        assert_eq!(class("system:admin"), Ok(UserClass::Person));
+        assert_eq!(class("system:serviceaccount:shop:robot"), Ok(UserClass::ServiceAccount));
+        assert_eq!(class("system:anonymous"), Ok(UserClass::Anonymous));
         assert_eq!(class("").map_err(|status| status.reason), Err(StatusReason::Unauthorized));
     }
 
     #[test]
-    fn a_certificate_tells_the_groups() {
-        let who = authenticate(&"/O=dev/O=ops/CN=ayse".into()).expect("a name");
-        assert_eq!(who.user, "ayse");
-        assert_eq!(who.caller().groups, ["dev", "ops", "system:authenticated"]);
+    fn certificate_organizations_become_groups() {
+        let identity = authenticate(&"/O=dev/O=ops/CN=ayse".into()).expect("a name");
+        assert_eq!(identity.user, "ayse");
+        assert_eq!(identity.caller().groups, ["dev", "ops", "system:authenticated"]);
     }
 
     #[test]
-    fn a_kubelet_speaks_for_its_node() {
+    fn kubelet_identity_has_its_node_name() {
         let kubelet = authenticate(&"system:node:n1".into()).expect("a kubelet");
         assert_eq!(kubelet.node(), Some("n1"));
         assert!(kubelet.reads_from_cache());

@@ -1,8 +1,8 @@
 //! Step 2, authorization: a chain of authorizers, of which the first with an opinion decides.
 //!
-//! As kubeadm sets it up: `--authorization-mode=Node,RBAC`. What no authorizer allows is forbidden.
-//! Before all of them stands the group `system:masters`, which may do everything, and which nobody can
-//! take anything from but by a new authority for certificates.
+//! The default is kubeadm's `--authorization-mode=Node,RBAC`. A request that no authorizer allows is
+//! forbidden. The `system:masters` group bypasses the chain, and its access can be revoked only by replacing
+//! the CA.
 
 mod abac;
 mod denial_details;
@@ -16,51 +16,49 @@ use crate::kernel::SimTime;
 use crate::wire::api::{ApiCall, ApiRequest, FieldSelector, Scope, Status};
 use crate::wire::authorization_webhook_messages::AccessReview;
 
-use super::auth_flags::Access;
-use super::authenticate::{Class, Identity};
+use super::auth_flags::AuthFlags;
+use super::authenticate::{UserClass, UserIdentity};
 use super::status_errors::forbidden;
 use super::watchcache::KindCache;
 
-pub(super) use abac::PolicyFile;
-pub(super) use denial_details::evidence;
+pub(super) use abac::AbacPolicyFile;
+pub(super) use denial_details::add_denial_details;
 pub use simulated_webhook_service::WebhookService;
-pub(super) use webhook::{Remembered, Said};
+pub(super) use webhook::{AccessReviewResult, AuthzWebhookCache};
 
-/// What is to be touched.
+/// The resource that a request accesses.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Resource<'a> {
-    /// Its kind; none for what is no object, as the `users` that somebody can impersonate.
+pub(super) struct AuthzResource<'a> {
+    /// `None` for resources without objects, such as the `users` to impersonate.
     pub(super) kind: Option<Kind>,
-    /// The group of the API; empty for the core group.
+    /// The API group, empty for the core group.
     pub(super) group: &'a str,
-    /// `pods`.
+    /// The plural resource name, such as `pods`.
     pub(super) plural: &'a str,
 }
 
-impl From<Kind> for Resource<'_> {
+impl From<Kind> for AuthzResource<'_> {
     fn from(kind: Kind) -> Self {
-        Resource { kind: Some(kind), group: kind.group(), plural: kind.plural() }
+        AuthzResource { kind: Some(kind), group: kind.group(), plural: kind.plural() }
     }
 }
 
-/// What is to be done.
+/// The request attributes that authorizers evaluate.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Attributes<'a> {
+pub(super) struct AuthzAttributes<'a> {
     /// `get`, `list`, `watch`, `create`, `update`, `patch`, `delete`.
     pub(super) verb: &'a str,
-    /// With what.
-    pub(super) resource: Resource<'a>,
+    pub(super) resource: AuthzResource<'a>,
     /// `status`, `scale`, `eviction` …; empty for the object itself.
     pub(super) subresource: &'a str,
-    /// In which namespace; empty for all, and for kinds without.
+    /// Empty for all namespaces and for cluster-scoped kinds.
     pub(super) namespace: &'a str,
-    /// With which object; empty for many.
+    /// The object name, empty for collections.
     pub(super) name: &'a str,
-    /// For a list or a watch: which objects.
+    /// The selectors of a list or watch.
     pub(super) scope: Option<&'a Scope>,
 }
 
-/// What an authorizer says.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Decision {
     Allow,
@@ -68,7 +66,7 @@ enum Decision {
 }
 
 impl Decision {
-    const fn word(self) -> &'static str {
+    const fn as_str(self) -> &'static str {
         match self {
             Decision::Allow => "allow",
             Decision::NoOpinion => "no opinion",
@@ -76,97 +74,91 @@ impl Decision {
     }
 }
 
-/// By what the authorizers judge.
+/// The state available to authorizers.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Rights<'a> {
-    /// The flags.
-    pub(super) access: &'a Access,
-    /// The roles and bindings; none for those whom they do not concern.
+pub(super) struct AuthzContext<'a> {
+    pub(super) access: &'a AuthFlags,
+    /// The RBAC roles and bindings, or `None` if they are not needed for this caller.
     pub(super) policy: Option<&'a RbacPolicy>,
-    /// Those of a cluster that was there before, as they were then; none: it is a new one.
-    pub(super) before: Option<&'a RbacPolicy>,
-    /// What the webhook has said.
-    pub(super) remembered: &'a Remembered,
-    /// What the caches hold, by [`Kind::index`]: which pods run where.
+    /// The RBAC policy of a pre-existing cluster at the start of the run. `None` for a new cluster.
+    pub(super) initial_policy: Option<&'a RbacPolicy>,
+    pub(super) webhook_cache: &'a AuthzWebhookCache,
+    /// The watch caches by [`Kind::index`], used to find a node's pods.
     pub(super) caches: &'a [KindCache],
-    /// The moment.
     pub(super) now: SimTime,
 }
 
-/// Says what it thinks of a user who wants to do something.
-type Authorizer = fn(&Identity, &Attributes<'_>, &Rights<'_>) -> Decision;
+type Authorizer = fn(&UserIdentity, &AuthzAttributes<'_>, &AuthzContext<'_>) -> Decision;
 
-/// The authorizer that takes time.
+/// The only asynchronous authorizer.
 const WEBHOOK: &str = "Webhook";
 
 /// Every authorizer, by its name in `--authorization-mode`.
 const AUTHORIZERS: &[(&str, Authorizer)] = &[
-    ("Node", node::node),
-    ("RBAC", rbac),
-    ("ABAC", abac::abac),
-    (WEBHOOK, webhook::webhook),
+    ("Node", node::authorize_node),
+    ("RBAC", authorize_rbac),
+    ("ABAC", abac::authorize_abac),
+    (WEBHOOK, webhook::authorize_webhook),
     ("AlwaysAllow", |_, _, _| Decision::Allow),
     ("AlwaysDeny", |_, _, _| Decision::NoOpinion),
 ];
 
-/// Whether there is an authorizer of that name.
-pub(super) fn is_mode(word: &str) -> bool {
-    AUTHORIZERS.iter().any(|(name, _)| *name == word)
+pub(super) fn is_authorization_mode(mode: &str) -> bool {
+    AUTHORIZERS.iter().any(|(name, _)| *name == mode)
 }
 
-/// The group that may do everything, whoever is asked.
+/// The group that bypasses authorization.
 /// Source: kubernetes/apiserver:pkg/server/config.go `AuthorizeClientBearerToken`,
 /// kubernetes/kubernetes:pkg/kubeapiserver/authorizer/config.go `NewPrivilegedGroups`.
-pub(super) const MASTERS: &str = "system:masters";
+pub(super) const MASTERS_GROUP: &str = "system:masters";
 
-impl<'a> Rights<'a> {
-    /// The question for the webhook, if nobody before it has an opinion.
-    pub(super) fn for_webhook(
+impl<'a> AuthzContext<'a> {
+    /// The review to send to the webhook, if no earlier authorizer decides.
+    pub(super) fn webhook_review(
         &self,
-        who: &Identity,
-        what: &Attributes<'_>,
+        identity: &UserIdentity,
+        attrs: &AuthzAttributes<'_>,
     ) -> Option<AccessReview> {
-        let is_asked = self.access.authorization_mode.0.iter().any(|mode| mode == WEBHOOK)
-            && !who.is_in(MASTERS)
-            && self.ask(who, what).any(|(name, _)| name == WEBHOOK);
-        is_asked.then(|| webhook::question(who, what))
+        let is_reached = self.access.authorization_mode.0.iter().any(|mode| mode == WEBHOOK)
+            && !identity.is_in_group(MASTERS_GROUP)
+            && self.run_chain(identity, attrs).any(|(name, _)| name == WEBHOOK);
+        is_reached.then(|| webhook::access_review(identity, attrs))
     }
 
-    /// What each authorizer says, up to the first with an opinion.
-    fn ask<'q, 'w>(
+    /// Yields each authorizer's decision, up to the first with an opinion.
+    fn run_chain<'q, 'w>(
         &'q self,
-        who: &'q Identity,
-        what: &'q Attributes<'w>,
+        identity: &'q UserIdentity,
+        attrs: &'q AuthzAttributes<'w>,
     ) -> impl Iterator<Item = (&'static str, Decision)> + use<'q, 'a, 'w> {
         let mut decided = false;
         let chain = self.access.authorization_mode.0.iter();
         let chain = chain.filter_map(|mode| AUTHORIZERS.iter().find(|(name, _)| name == mode));
         chain.map_while(move |(name, decide)| {
-            let decision = (!decided).then(|| decide(who, what, self))?;
+            let decision = (!decided).then(|| decide(identity, attrs, self))?;
             decided = decision != Decision::NoOpinion;
             Some((*name, decision))
         })
     }
 }
 
-/// Refuses what no authorizer allows.
+/// Rejects the request unless an authorizer allows it.
 ///
-/// Errors: `Forbidden`, worded as Kubernetes does.
+/// Errors: `Forbidden`, with upstream's message.
 pub(super) fn authorize(
-    who: &Identity,
-    what: &Attributes<'_>,
-    rights: &Rights<'_>,
+    identity: &UserIdentity,
+    attrs: &AuthzAttributes<'_>,
+    authz: &AuthzContext<'_>,
 ) -> Result<(), Status> {
-    let is_master = || who.caller().groups.iter().any(|group| group == MASTERS);
-    let allows = rights.ask(who, what).any(|(_, decision)| decision == Decision::Allow);
-    if allows || is_master() { Ok(()) } else { Err(refusal(who, what, rights)) }
+    let is_master = || identity.caller().groups.iter().any(|group| group == MASTERS_GROUP);
+    let allows = authz.run_chain(identity, attrs).any(|(_, decision)| decision == Decision::Allow);
+    if allows || is_master() { Ok(()) } else { Err(forbidden_status(identity, attrs, authz)) }
 }
 
-/// The attributes of a call; `key` are its namespace and name.
-pub(super) fn attributes<'a>(
+pub(super) fn request_attributes<'a>(
     request: &'a ApiRequest,
     (namespace, name): (&'a str, &'a str),
-) -> Attributes<'a> {
+) -> AuthzAttributes<'a> {
     let scope = match &request.call {
         ApiCall::List { scope, .. } => Some(scope),
         ApiCall::Get { .. }
@@ -178,90 +170,104 @@ pub(super) fn attributes<'a>(
         | ApiCall::Evict { .. }
         | ApiCall::Token { .. } => None,
     };
-    // The name of a new object stands in the body, which no authorizer reads.
+    // The name of a new object is in the request body, which authorizers do not read.
     let is_new = matches!(request.call, ApiCall::Create { .. });
-    let name = if is_new { "" } else { scope.map_or(name, name_in) };
+    let name = if is_new { "" } else { scope.map_or(name, selected_name) };
     let ((verb, subresource), resource) = (request.spelling(), request.call.kind().into());
-    Attributes { verb, resource, subresource, namespace, name, scope }
+    AuthzAttributes { verb, resource, subresource, namespace, name, scope }
 }
 
-/// The one object that a list or a watch is about; empty for many.
+/// The object name in the field selector of a list or watch, or an empty string.
 ///
 /// Source: kubernetes/apiserver:pkg/endpoints/request/requestinfo.go.
-pub(super) fn name_in(scope: &Scope) -> &str {
+pub(super) fn selected_name(scope: &Scope) -> &str {
     if let Some(FieldSelector::Name(name)) = &scope.field { name } else { "" }
 }
 
 /// Source: kubernetes/apiserver:pkg/endpoints/handlers/responsewriters/errors.go `Forbidden`,
 /// pkg/authorization/union/union.go.
-fn refusal(who: &Identity, what: &Attributes<'_>, rights: &Rights<'_>) -> Status {
-    let Attributes { verb, resource, subresource, namespace, .. } = *what;
-    let place = if namespace.is_empty() {
+fn forbidden_status(
+    identity: &UserIdentity,
+    attrs: &AuthzAttributes<'_>,
+    authz: &AuthzContext<'_>,
+) -> Status {
+    let AuthzAttributes { verb, resource, subresource, namespace, .. } = *attrs;
+    let scope = if namespace.is_empty() {
         "at the cluster scope".to_owned()
     } else {
         format!("in the namespace \"{namespace}\"")
     };
-    let mut why = format!(
-        "User \"{}\" cannot {verb} resource \"{}{}{subresource}\" in API group \"{}\" {place}",
-        who.user,
+    let mut message = format!(
+        "User \"{}\" cannot {verb} resource \"{}{}{subresource}\" in API group \"{}\" {scope}",
+        identity.user,
         resource.plural,
         if subresource.is_empty() { "" } else { "/" },
         resource.group,
     );
-    let reasons = rights.ask(who, what).filter_map(|(name, _)| reason(name, who, what, rights));
+    let reasons = authz
+        .run_chain(identity, attrs)
+        .filter_map(|(name, _)| denial_reason(name, identity, attrs, authz));
     let reasons: Vec<String> = reasons.collect();
     if !reasons.is_empty() {
-        why = format!("{why}: {}", reasons.join("\n"));
+        message = format!("{message}: {}", reasons.join("\n"));
     }
-    forbidden((resource.plural, resource.group), what.name, &why)
+    forbidden((resource.plural, resource.group), attrs.name, &message)
 }
 
-/// What an authorizer that has not allowed something says of it.
-fn reason(
+/// An authorizer's reason for not allowing a request.
+fn denial_reason(
     authorizer: &str,
-    who: &Identity,
-    what: &Attributes<'_>,
-    rights: &Rights<'_>,
+    identity: &UserIdentity,
+    attrs: &AuthzAttributes<'_>,
+    authz: &AuthzContext<'_>,
 ) -> Option<String> {
     match authorizer {
-        "Node" => node::reason(who, what, rights),
-        "RBAC" => match rights.policy?.missing_roles(who.caller(), what.namespace).as_slice() {
-            [] => None,
-            [one] => Some(format!("RBAC: {one}")),
-            all => Some(format!("RBAC: [{}]", all.join(", "))),
-        },
+        "Node" => node::denial_reason(identity, attrs, authz),
+        "RBAC" => {
+            match authz.policy?.missing_roles(identity.caller(), attrs.namespace).as_slice() {
+                [] => None,
+                [role] => Some(format!("RBAC: {role}")),
+                roles => Some(format!("RBAC: [{}]", roles.join(", "))),
+            }
+        }
         "ABAC" => Some("No policy matched.".to_owned()),
         "AlwaysDeny" => Some("Everything is forbidden.".to_owned()),
         _ => None,
     }
 }
 
-/// The verb and the thing, as roles name them.
-pub(super) fn asked<'a>(what: &Attributes<'a>) -> (&'a str, RequestTarget<'a>) {
-    let Resource { group, plural: resource, .. } = what.resource;
-    let (subresource, name) = (what.subresource, what.name);
-    (what.verb, RequestTarget::Resource { group, resource, subresource, name })
+/// Converts the attributes to an RBAC verb and target.
+pub(super) fn rbac_request<'a>(attrs: &AuthzAttributes<'a>) -> (&'a str, RequestTarget<'a>) {
+    let AuthzResource { group, plural: resource, .. } = attrs.resource;
+    let (subresource, name) = (attrs.subresource, attrs.name);
+    (attrs.verb, RequestTarget::Resource { group, resource, subresource, name })
 }
 
-/// Whoever has a role that allows it.
+/// Allows a request if one of the user's roles does.
 ///
-/// Simplified: components may also do what no role allowed them in the beginning: the roles of add-ons are
-/// not all written down, and those of a cluster that was there before were made for other versions.
+/// Simplified: components may also do what their initial roles did not allow. Add-on roles are not fully
+/// modeled, and the roles of a pre-existing cluster were written for other versions.
 /// Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/rbac.go.
-fn rbac(who: &Identity, what: &Attributes<'_>, rights: &Rights<'_>) -> Decision {
-    let allows = |own: &RbacPolicy| own.allows(who.caller(), what.namespace, asked(what)).is_some();
-    let allowed = if who.class == Class::Component {
+fn authorize_rbac(
+    identity: &UserIdentity,
+    attrs: &AuthzAttributes<'_>,
+    authz: &AuthzContext<'_>,
+) -> Decision {
+    let allows = |policy: &RbacPolicy| {
+        policy.allows(identity.caller(), attrs.namespace, rbac_request(attrs)).is_some()
+    };
+    let allowed = if identity.class == UserClass::Component {
         debug_assert!(
-            !who.has_usual_roles() || allows(RbacPolicy::usual()),
-            "no real role lets {} do this: {what:?}",
-            who.user
+            !identity.uses_bootstrap_roles() || allows(RbacPolicy::usual()),
+            "no real role lets {} do this: {attrs:?}",
+            identity.user
         );
-        // Without a policy nobody has touched the roles of components.
-        rights
-            .policy
-            .is_none_or(|own| allows(own) || !allows(rights.before.unwrap_or(RbacPolicy::usual())))
+        // No policy means that the component roles are unmodified.
+        authz.policy.is_none_or(|policy| {
+            allows(policy) || !allows(authz.initial_policy.unwrap_or(RbacPolicy::usual()))
+        })
     } else {
-        rights.policy.is_some_and(allows)
+        authz.policy.is_some_and(allows)
     };
     if allowed { Decision::Allow } else { Decision::NoOpinion }
 }
@@ -271,22 +277,34 @@ mod tests {
     use super::super::authenticate::authenticate;
     use super::*;
 
-    fn judge(who: &Identity, what: &Attributes<'_>) -> Result<(), Status> {
-        let (access, policy) = (Access::default(), RbacPolicy::of([]));
-        let (policy, remembered, now) = (Some(&policy), &Remembered::default(), SimTime::ZERO);
-        let (access, before, caches) = (&access, None, &[]);
-        authorize(who, what, &Rights { access, policy, before, remembered, caches, now })
+    fn authorize_without_roles(
+        identity: &UserIdentity,
+        attrs: &AuthzAttributes<'_>,
+    ) -> Result<(), Status> {
+        let (access, policy) = (AuthFlags::default(), RbacPolicy::of([]));
+        let (policy, webhook_cache, now) =
+            (Some(&policy), &AuthzWebhookCache::default(), SimTime::ZERO);
+        let (access, initial_policy, caches) = (&access, None, &[]);
+        authorize(
+            identity,
+            attrs,
+            &AuthzContext { access, policy, initial_policy, webhook_cache, caches, now },
+        )
     }
 
     fn check(user: &'static str, verb: &'static str, kind: Kind, key: (&str, &str)) -> bool {
-        let who = authenticate(&user.into()).expect("a name");
+        let identity = authenticate(&user.into()).expect("a name");
         let (subresource, scope) = ("", None);
         let (resource, namespace, name) = (kind.into(), key.0, key.1);
-        judge(&who, &Attributes { verb, resource, subresource, namespace, name, scope }).is_ok()
+        authorize_without_roles(
+            &identity,
+            &AuthzAttributes { verb, resource, subresource, namespace, name, scope },
+        )
+        .is_ok()
     }
 
     #[test]
-    fn a_kubelet_writes_only_what_is_its_own() {
+    fn kubelet_access_is_limited_to_its_node_and_lease() {
         let kubelet = "system:node:n1";
         assert!(check(kubelet, "patch", Kind::Node, ("", "n1")));
         assert!(!check(kubelet, "get", Kind::Node, ("", "n2")));
@@ -297,27 +315,31 @@ mod tests {
     }
 
     #[test]
-    fn a_kubelet_watches_only_its_own_pods() {
-        let who = authenticate(&"system:node:n1".into()).expect("a name");
+    fn kubelet_pod_watch_requires_a_node_name_selector() {
+        let identity = authenticate(&"system:node:n1".into()).expect("a name");
         let mut scope = Scope::default();
-        let may = |scope: &Scope| {
+        let can_watch = |scope: &Scope| {
             let (namespace, name, subresource, scope) = ("", "", "", Some(scope));
             let (verb, resource) = ("watch", Kind::Pod.into());
-            judge(&who, &Attributes { verb, resource, subresource, namespace, name, scope }).is_ok()
+            authorize_without_roles(
+                &identity,
+                &AuthzAttributes { verb, resource, subresource, namespace, name, scope },
+            )
+            .is_ok()
         };
-        assert!(!may(&scope));
+        assert!(!can_watch(&scope));
         scope.field = Some(FieldSelector::NodeName("n1".into()));
-        assert!(may(&scope));
+        assert!(can_watch(&scope));
     }
 
     #[test]
-    fn the_anonymous_are_told_what_they_may_not_do() {
-        let who = authenticate(&"system:anonymous".into()).expect("a name");
+    fn anonymous_request_gets_the_upstream_forbidden_message() {
+        let identity = authenticate(&"system:anonymous".into()).expect("a name");
         let (verb, resource, subresource) = ("get", Kind::Pod.into(), "");
         let (namespace, name, scope) = ("default", "web", None);
-        let what = Attributes { verb, resource, subresource, namespace, name, scope };
+        let attrs = AuthzAttributes { verb, resource, subresource, namespace, name, scope };
         assert_eq!(
-            judge(&who, &what).map_err(|status| status.message.to_string()),
+            authorize_without_roles(&identity, &attrs).map_err(|status| status.message.to_string()),
             Err("pods \"web\" is forbidden: User \"system:anonymous\" cannot get resource \"pods\" in API group \"\" in the namespace \"default\"".to_owned())
         );
     }

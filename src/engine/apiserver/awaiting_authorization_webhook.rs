@@ -1,7 +1,7 @@
 //! Requests and watches that wait for the authorization webhook. Once it has answered, they pass
 //! through authentication and authorization again.
 //!
-//! Simplified: a question that fails is not asked again; upstream does so after a broken connection.
+//! Simplified: a failed review is not retried. Upstream retries after a broken connection.
 //! Source: kubernetes/apiserver:plugin/pkg/authorizer/webhook/webhook.go.
 
 use crate::kernel::{Slot, Span};
@@ -11,62 +11,78 @@ use crate::wire::apiserver_messages::ApiServerTimer;
 use crate::wire::authorization_webhook_messages::{AccessReview, AuthorizerIn};
 
 use super::actor::{ApiServer, timer};
-use super::authorize::Said;
-use super::in_flight_requests::Call;
+use super::authorize::AccessReviewResult;
+use super::in_flight_requests::InFlightRequest;
 
-/// An answer that takes longer is none.
+/// The timeout of a webhook call.
 /// Source: kubernetes/apiserver:pkg/util/webhook/webhook.go `defaultRequestTimeout`.
 const TIMEOUT: Span = Span::secs(30);
 
-/// A question without an answer.
 #[derive(Clone, Debug)]
-pub(super) struct Parked {
-    question: AccessReview,
-    waiting: Waiting,
-    /// What came of earlier questions for the same: who acts as somebody else needs several.
-    heard: Vec<(AccessReview, Said)>,
+pub(super) struct PendingAccessReview {
+    review: AccessReview,
+    waiter: AuthzWaiter,
+    /// Earlier review results for the same request. Impersonation needs several reviews.
+    results: Vec<(AccessReview, AccessReviewResult)>,
 }
 
-/// What waits.
+/// The request or watch that waits for a review.
 #[derive(Clone, Debug)]
-pub(super) enum Waiting {
-    Call(Box<Call>),
+pub(super) enum AuthzWaiter {
+    Call(Box<InFlightRequest>),
     Watch(Slot, Box<WatchStart>),
 }
 
 impl ApiServer {
-    /// Asks the webhook.
-    pub(super) fn park(&mut self, cx: &mut Cx<'_>, question: Box<AccessReview>, waiting: Waiting) {
-        // No event leads to two questions, and no life of the server has the events of another.
+    /// Sends a review to the webhook and suspends the request.
+    pub(super) fn send_access_review(
+        &mut self,
+        cx: &mut Cx<'_>,
+        review: Box<AccessReview>,
+        waiter: AuthzWaiter,
+    ) {
+        // The event ID is a unique review ID: an event sends at most one review, and IDs are not reused
+        // after a restart.
         let number = cx.event().0;
-        let heard = std::mem::take(&mut self.remembered.heard);
-        self.parked.insert(number, Parked { question: (*question).clone(), waiting, heard });
+        let results = std::mem::take(&mut self.authz_cache.current);
+        self.parked
+            .insert(number, PendingAccessReview { review: (*review).clone(), waiter, results });
         if let Some(service) = self.network.authorizer {
-            cx.stream(service, AuthorizerIn::Review { number, question });
+            cx.stream(service, AuthorizerIn::Review { number, question: review });
         }
         cx.after(TIMEOUT, timer(ApiServerTimer::AuthorizerDeadline(number)));
     }
 
-    /// The webhook has answered, or will not.
-    pub(super) fn access_reviewed(&mut self, cx: &mut Cx<'_>, number: u64, said: Said) {
-        let Some(Parked { question, waiting, heard }) = self.parked.remove(&number) else { return };
-        self.remembered.heard = heard;
-        self.remembered.hear(cx.now(), (question, said), &self.config.access);
-        match waiting {
-            Waiting::Call(mut call) => {
-                call.outside = cx.now().since(call.arrived);
-                self.enter(cx, call);
+    /// Resumes a request after the webhook responded or failed.
+    pub(super) fn handle_access_review(
+        &mut self,
+        cx: &mut Cx<'_>,
+        number: u64,
+        result: AccessReviewResult,
+    ) {
+        let Some(PendingAccessReview { review, waiter, results }) = self.parked.remove(&number)
+        else {
+            return;
+        };
+        self.authz_cache.current = results;
+        self.authz_cache.record(cx.now(), (review, result), &self.config.access);
+        match waiter {
+            AuthzWaiter::Call(mut call) => {
+                call.authz_wait = cx.now().since(call.arrived);
+                self.run_filters(cx, call);
             }
-            Waiting::Watch(client, start) => self.start_watch(cx, client, *start),
+            AuthzWaiter::Watch(client, start) => self.start_watch(cx, client, *start),
         }
-        self.remembered.heard.clear();
+        self.authz_cache.current.clear();
     }
 
-    /// A client no longer wants a watch, or none of its watches.
-    pub(super) fn unpark(&mut self, client: Slot, watch: Option<WatchId>) {
-        self.parked.retain(|_, own| match &own.waiting {
-            Waiting::Watch(of, start) => *of != client || watch.is_some_and(|id| id != start.watch),
-            Waiting::Call(_) => true,
+    /// Drops a client's pending watch, or all of them if `watch` is `None`.
+    pub(super) fn cancel_pending_watches(&mut self, client: Slot, watch: Option<WatchId>) {
+        self.parked.retain(|_, pending| match &pending.waiter {
+            AuthzWaiter::Watch(owner, start) => {
+                *owner != client || watch.is_some_and(|id| id != start.watch)
+            }
+            AuthzWaiter::Call(_) => true,
         });
     }
 }

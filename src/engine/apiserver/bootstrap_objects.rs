@@ -1,11 +1,10 @@
 //! Bootstraps the objects of every cluster: four namespaces, two PriorityClasses, the Service
 //! `kubernetes`, the default StorageClass, and the default RBAC roles.
 //!
-//! Every API server makes them when they are missing; one wins, the others are told that they
-//! exist already.
+//! Every API server tries to create the missing ones. One succeeds and the others get `AlreadyExists`.
 //!
-//! Simplified: the class is no part of Kubernetes; whoever sets a cluster up brings it. This one is that
-//! of clusters for learning, made of folders of the machines (kubernetes-sigs/kind:pkg/build/nodeimage).
+//! Simplified: the StorageClass is not part of Kubernetes and normally comes from the installer. This one is
+//! kind's, backed by node directories (kubernetes-sigs/kind:pkg/build/nodeimage).
 //! Source: kubernetes/kubernetes:pkg/controlplane/controller/{systemnamespaces,kubernetesservice},
 //! pkg/registry/scheduling/rest/storage_scheduling.go, pkg/registry/rbac/rest/storage_rbac.go.
 
@@ -31,82 +30,80 @@ use super::config::Config;
 use super::watch_cache_sync::BOOT;
 use super::{endpoint_leases, flow_control};
 
-/// The user that the server's own calls name.
-const USER: Str = arcstr::literal!("system:apiserver");
+const LOOPBACK_USER: Str = arcstr::literal!("system:apiserver");
 /// The name of the Service through which pods reach the API servers.
 pub(super) const SERVICE: Str = arcstr::literal!("kubernetes");
-/// Between two attempts.
-const RETRY: Span = Span::secs(1);
+const RETRY_DELAY: Span = Span::secs(1);
 
-/// How far the server is with making them.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Boot {
-    /// All of them; none until somebody looks.
-    all: Option<Arc<[Object]>>,
-    /// The next one to look at.
+pub(super) struct BootstrapProgress {
+    /// The objects to create, computed on first use.
+    objects: Option<Arc<[Object]>>,
+    /// The index of the next object to check.
     next: usize,
-    /// One is being made.
+    /// Whether a create request is in flight.
     busy: bool,
 }
 
-impl Boot {
-    /// From now on there are more of them, behind those that it knows.
-    pub(super) fn forget_list(&mut self) {
-        self.all = None;
+impl BootstrapProgress {
+    /// Forces the list to be recomputed, after a configuration change appended objects to it.
+    pub(super) fn invalidate_objects(&mut self) {
+        self.objects = None;
     }
 }
 
 impl ApiServer {
-    /// Makes what is missing, one after the other.
-    pub(super) fn boot_cluster(&mut self, cx: &mut Cx<'_>) {
+    /// Creates the missing objects one at a time.
+    pub(super) fn create_bootstrap_objects(&mut self, cx: &mut Cx<'_>) {
         if self.boot.busy {
             return;
         }
         let config = &self.config;
-        let all = self.boot.all.get_or_insert_with(|| objects(config).into()).clone();
-        for (number, object) in all.iter().enumerate().skip(self.boot.next) {
-            let known = self.caches[object.kind().index()].get(&object.key());
-            if known.is_none() {
+        let objects =
+            self.boot.objects.get_or_insert_with(|| bootstrap_objects(config).into()).clone();
+        for (number, object) in objects.iter().enumerate().skip(self.boot.next) {
+            let existing = self.caches[object.kind().index()].get(&object.key());
+            if existing.is_none() {
                 (self.boot.next, self.boot.busy) = (number, true);
                 let call = ApiCall::Create { object: object.clone() };
-                return self.call_itself(cx, number as u64, call);
+                return self.loopback_call(cx, number as u64, call);
             }
             self.boot.next = number + 1;
         }
     }
 
-    /// A call that passes the same guards as those of clients.
-    pub(super) fn call_itself(&mut self, cx: &mut Cx<'_>, id: u64, call: ApiCall) {
-        let request = ApiRequest { id, user: USER, login: None, call, spelled: None };
-        self.arrive(cx, None, Box::new(request));
+    /// Sends an internal request through the normal request pipeline.
+    pub(super) fn loopback_call(&mut self, cx: &mut Cx<'_>, id: u64, call: ApiCall) {
+        let request = ApiRequest { id, user: LOOPBACK_USER, login: None, call, spelled: None };
+        self.handle_request(cx, None, Box::new(request));
     }
 
-    /// One was made, or not.
-    pub(super) fn boot_answered(
+    /// Continues with the next object, or schedules a retry.
+    pub(super) fn handle_loopback_result(
         &mut self,
         cx: &mut Cx<'_>,
         number: u64,
         result: Result<ApiOk, Status>,
     ) {
-        if number == endpoint_leases::CALL {
+        if number == endpoint_leases::SLICE_REQUEST_ID {
             return;
         }
         self.boot.busy = false;
         match result {
             Err(status) if status.reason != StatusReason::AlreadyExists => {
-                cx.after(RETRY, timer(ApiServerTimer::Retry(BOOT)));
+                cx.after(RETRY_DELAY, timer(ApiServerTimer::Retry(BOOT)));
             }
             Ok(_) | Err(_) => {
                 self.boot.next += 1;
-                self.boot_cluster(cx);
+                self.create_bootstrap_objects(cx);
             }
         }
     }
 }
 
-/// All of them, in the order in which they must be made.
+/// The objects that every cluster starts with, in creation order.
 #[must_use]
-pub fn objects(config: &Config) -> Vec<Object> {
+pub fn bootstrap_objects(config: &Config) -> Vec<Object> {
     let namespace = |name: Str| {
         let metadata = ObjectMeta::named("", name);
         Object::from(Namespace { metadata, ..Namespace::default() })
@@ -124,16 +121,17 @@ pub fn objects(config: &Config) -> Vec<Object> {
         .chain(classes)
         .chain([kubernetes_service(config)])
         .chain(
-            (!servers.is_empty()).then(|| endpoint_leases::slice(servers.iter().cloned()).into()),
+            (!servers.is_empty())
+                .then(|| endpoint_leases::endpoint_slice(servers.iter().cloned()).into()),
         )
         .chain(config.default_storage_class.then(storage_class))
         .chain(config.stores_roles.then(rbac::bootstrap_objects).into_iter().flatten().cloned())
-        // The last ones, since a server can learn later that it makes them.
-        .chain(config.flow_control.then(flow_control::objects).into_iter().flatten())
+        // These come last because flow control can be enabled later.
+        .chain(config.flow_control.then(flow_control::default_objects).into_iter().flatten())
         .collect()
 }
 
-/// Claims that name no class get a folder of the machine on which their first pod runs.
+/// The default StorageClass, which provisions a directory on the node of a claim's first pod.
 fn storage_class() -> Object {
     let mut metadata = ObjectMeta::named("", DEFAULT_STORAGE_CLASS);
     metadata.annotations = metadata.annotations.with(IS_DEFAULT_CLASS, "true");

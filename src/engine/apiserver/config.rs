@@ -1,4 +1,4 @@
-//! The API server's configuration: each default once, named after the real flag.
+//! The API server's settings and their defaults, named after the real flags.
 
 use std::sync::Arc;
 
@@ -6,25 +6,26 @@ use crate::api::Str;
 use crate::api::validation::ValidationGates;
 use crate::kernel::{OrderedMap, Span};
 use crate::setting;
-use crate::wire::admission_webhook_messages::WebhookSaid;
+use crate::wire::admission_webhook_messages::WebhookResponseSpec;
 use crate::wire::setting_definition::{Setting, read};
 
 use super::audit::AuditPolicy;
-use super::auth_flags::Access;
+use super::auth_flags::AuthFlags;
 use super::encryption_at_rest::Encryption;
-use super::flag_types::{Cidr, PluginNames, PortRange};
+use super::flag_types::{Cidr, NodePortRange, PluginNames};
 
-/// Everything about an API server that can be changed.
+/// The configuration of an API server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// Longest life of a call that is not a watch. Default: 60 s.
+    /// The timeout for requests other than watches. Default: 60 s.
     pub request_timeout: Span,
-    /// Shortest life of a watch; each lives a random time up to twice as long. Default: 30 min.
+    /// The minimum watch timeout. Each watch gets a random timeout of up to twice this value. Default: 30
+    /// min.
     pub min_request_timeout: Span,
-    /// Reads that may be worked on at one time; with priority and fairness, reads and writes share the sum
-    /// of both limits; without it, zero means no limit. Default: 400.
+    /// The maximum number of concurrent reads. With priority and fairness, reads and writes share the sum of
+    /// both limits. Without it, zero means no limit. Default: 400.
     pub max_requests_inflight: usize,
-    /// Writes that may be worked on at one time. Default: 200.
+    /// The maximum number of concurrent writes. Default: 200.
     pub max_mutating_requests_inflight: usize,
     /// How long an Event is kept. Default: 1 h.
     pub event_ttl: Span,
@@ -32,67 +33,65 @@ pub struct Config {
     pub default_not_ready_toleration_seconds: i64,
     /// How long pods stay on a node that cannot be reached \[s\]. Default: 300.
     pub default_unreachable_toleration_seconds: i64,
-    /// Between two compactions of etcd; zero for none. Default: 5 min.
+    /// The interval between etcd compactions. Zero disables them. Default: 5 min.
     pub etcd_compaction_interval: Span,
-    /// How long etcd may be silent before the server calls itself unhealthy. Default: 2 s.
+    /// The timeout of the etcd health check. Default: 2 s.
     pub etcd_healthcheck_timeout: Span,
-    /// Where the addresses of Services come from. Default: `10.96.0.0/12`, as kubeadm sets it.
+    /// The range of Service cluster IPs. Default: `10.96.0.0/12`, as in kubeadm.
     pub service_cluster_ip_range: Cidr,
-    /// Where the node ports of Services come from. Default: `30000-32767`.
-    pub service_node_port_range: PortRange,
-    /// Whether the cluster came with a StorageClass for claims that name none. Default: yes.
+    /// The range of Service node ports. Default: `30000-32767`.
+    pub service_node_port_range: NodePortRange,
+    /// Whether the cluster has a default StorageClass. Default: yes.
     pub default_storage_class: bool,
-    /// The newest version of the Pod Security Standards that the server knows, which is its own: the
-    /// number behind `1.`. Default: 37.
+    /// The latest Pod Security Standards version, equal to the server's minor version. Default: 37.
     pub pod_security_version: u32,
     /// Whether the resources of a pod can change while it runs. Default: yes (since 1.33).
     pub in_place_resize: bool,
-    /// Whether a pod that would become larger than its node is refused at once; otherwise the kubelet
-    /// says so. Default: yes (since 1.35).
+    /// Whether admission rejects a resize that exceeds the node's size. Otherwise the kubelet reports it.
+    /// Default: yes (since 1.35).
     pub pod_resize_validator: bool,
-    /// Who may come in.
-    pub access: Access,
-    /// The feature gates that made rules milder. Default: all on.
+    /// The authentication and authorization settings.
+    pub access: AuthFlags,
+    /// The feature gates that relax validation. Default: all on.
     pub gates: ValidationGates,
-    /// What is encrypted in etcd (`--encryption-provider-config`). Default: nothing.
+    /// Encryption at rest (`--encryption-provider-config`). Default: none.
     pub encryption: Encryption,
-    /// Which calls are written into the audit trail. Default: none.
+    /// The audit policy. Default: no audit logging.
     pub audit: AuditPolicy,
     /// Admission plugins that are switched off. Default: none.
     pub disabled_plugins: PluginNames,
-    /// What a read costs the server. Default: 300 µs.
+    /// The processing time of a read. Default: 300 µs.
     ///
-    /// Simplified: the time depends on the size of the answer and on how busy the server is.
+    /// Simplified: the real time depends on the response size and the server's load.
     pub read_cost: Span,
-    /// What a write costs the server, without etcd. Default: 1 ms.
+    /// The processing time of a write, excluding etcd. Default: 1 ms.
     ///
     /// Simplified: as `read_cost`.
     pub write_cost: Span,
-    /// Whether webhooks and policies play a role, so that the server watches their registrations.
-    /// Default: no.
+    /// Whether the server watches admission webhook configurations and policies. Default: no.
     pub registrations: bool,
-    /// What each object of a list costs the server besides. Default: nothing.
+    /// The extra processing time per listed object. Default: zero.
     ///
-    /// Simplified: as `read_cost`; in life, some 20 µs.
+    /// Simplified: as `read_cost`. A real server takes about 20 µs.
     pub object_cost: Span,
-    /// Whether each sort of caller has seats of its own. Otherwise reads and writes have their limits, and
-    /// whoever finds no room is sent away. Default: yes (since 1.20).
+    /// Whether API Priority and Fairness is enabled. Otherwise requests over the read or write limit are
+    /// rejected. Default: yes (since 1.20).
     pub priority_and_fairness: bool,
-    /// Whether somebody writes FlowSchemas or PriorityLevelConfigurations, so that the server makes and
-    /// watches them. Default: no; the usual ones count.
+    /// Whether the server creates and watches FlowSchemas and PriorityLevelConfigurations. Default: no; the
+    /// built-in defaults apply.
     pub flow_control: bool,
-    /// Whether the roles that every cluster has are objects, which the server makes where they are missing.
-    /// Default: no; the usual ones count, as in a server without a cluster around it.
+    /// Whether the server stores the bootstrap RBAC roles as objects, creating any that are missing. Default:
+    /// no; the built-in roles apply, as in a standalone server.
     pub stores_roles: bool,
-    /// Whether the cluster was there before, with components and roles of its own making. Default: no.
+    /// Whether the cluster existed before the run, with its own components and roles. Default: no.
     pub was_there: bool,
-    /// The user names of its pods, if it has not shown all its roles and bindings: they may have more than is
-    /// known here. Default: none.
+    /// The user names of a pre-existing cluster's pods, if its RBAC objects are incomplete. They may have
+    /// more permissions than are known. Default: none.
     pub trusted: Arc<[Str]>,
-    /// The addresses of all API servers, its own among them. Default: none, as without a cluster around it.
+    /// The addresses of all API servers, including this one. Default: none, as in a standalone server.
     pub servers: Arc<[Str]>,
-    /// What webhooks answer, by name. Default: all of them let everything pass.
-    pub webhooks: Arc<OrderedMap<Str, WebhookSaid>>,
+    /// The simulated responses of admission webhooks, by name. Default: all webhooks allow everything.
+    pub webhooks: Arc<OrderedMap<Str, WebhookResponseSpec>>,
 }
 
 impl Default for Config {
@@ -110,12 +109,12 @@ impl Default for Config {
             etcd_compaction_interval: Span::mins(5),
             etcd_healthcheck_timeout: Span::secs(2),
             service_cluster_ip_range: Cidr { base: 0x0a60_0000, bits: 12 },
-            service_node_port_range: PortRange { first: 30_000, last: 32_767 },
+            service_node_port_range: NodePortRange { first: 30_000, last: 32_767 },
             default_storage_class: true,
             pod_security_version: 37,
             in_place_resize: true,
             pod_resize_validator: true,
-            access: Access::default(),
+            access: AuthFlags::default(),
             gates: ValidationGates::all(true),
             encryption: Encryption::default(),
             audit: AuditPolicy::default(),
@@ -136,8 +135,8 @@ impl Default for Config {
 }
 
 impl Config {
-    /// How many calls are worked on at one time, where priority and fairness divides them.
-    pub(super) const fn seats(&self) -> usize {
+    /// The total concurrency limit that API Priority and Fairness divides.
+    pub(super) const fn total_seats(&self) -> usize {
         self.max_requests_inflight + self.max_mutating_requests_inflight
     }
 }
@@ -145,10 +144,10 @@ impl Config {
 /// The admission plugin that keeps a kubelet to its own node and pods.
 const NODE_RESTRICTION: &str = "NodeRestriction";
 
-/// Where the feature gates stand.
-const GATES: &str = "kubernetes/kubernetes:pkg/features/kube_features.go";
+/// The upstream file that defines the feature gates.
+const GATES_SOURCE: &str = "kubernetes/kubernetes:pkg/features/kube_features.go";
 
-/// What a scenario can change of an API server, by the real flags' names.
+/// The API server settings that a scenario can change, named after the real flags.
 pub const SETTINGS: &[Setting<Config>] = &[
     setting!(
         Config,
@@ -244,17 +243,17 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "PodResizeValidator",
         "kubernetes/kubernetes:pkg/kubeapiserver/options/plugins.go (among `--enable-admission-plugins`)"
     ),
-    setting!(Config, gates.relaxed_service_names, "RelaxedServiceNameValidation", GATES),
-    setting!(Config, gates.scale_to_zero, "HPAScaleToZero", GATES),
-    setting!(Config, gates.own_tolerance, "HPAConfigurableTolerance", GATES),
-    setting!(Config, gates.pod_level_resources, "PodLevelResources", GATES),
-    setting!(Config, gates.restart_rules, "ContainerRestartRules", GATES),
-    setting!(Config, gates.restart_all, "RestartAllContainersOnContainerExits", GATES),
-    setting!(Config, gates.device_claims, "DynamicResourceAllocation", GATES),
-    setting!(Config, gates.attributes_classes, "VolumeAttributesClass", GATES),
-    setting!(Config, gates.mutating_policies, "MutatingAdmissionPolicy", GATES),
-    setting!(Config, gates.trust_bundles, "ClusterTrustBundle", GATES),
-    setting!(Config, gates.pod_certificates, "PodCertificateRequest", GATES),
+    setting!(Config, gates.relaxed_service_names, "RelaxedServiceNameValidation", GATES_SOURCE),
+    setting!(Config, gates.scale_to_zero, "HPAScaleToZero", GATES_SOURCE),
+    setting!(Config, gates.own_tolerance, "HPAConfigurableTolerance", GATES_SOURCE),
+    setting!(Config, gates.pod_level_resources, "PodLevelResources", GATES_SOURCE),
+    setting!(Config, gates.restart_rules, "ContainerRestartRules", GATES_SOURCE),
+    setting!(Config, gates.restart_all, "RestartAllContainersOnContainerExits", GATES_SOURCE),
+    setting!(Config, gates.device_claims, "DynamicResourceAllocation", GATES_SOURCE),
+    setting!(Config, gates.attributes_classes, "VolumeAttributesClass", GATES_SOURCE),
+    setting!(Config, gates.mutating_policies, "MutatingAdmissionPolicy", GATES_SOURCE),
+    setting!(Config, gates.trust_bundles, "ClusterTrustBundle", GATES_SOURCE),
+    setting!(Config, gates.pod_certificates, "PodCertificateRequest", GATES_SOURCE),
     setting!(
         Config,
         access.anonymous,
@@ -417,7 +416,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_setting_reads_back_what_it_writes() {
+    fn every_setting_round_trips() {
         for setting in SETTINGS {
             let mut config = Config::default();
             let text = (setting.get)(&config);
@@ -428,7 +427,7 @@ mod tests {
     }
 
     #[test]
-    fn addresses_lie_inside_their_range() {
+    fn service_cidr_contains_only_valid_host_addresses() {
         let range = Config::default().service_cluster_ip_range;
         assert_eq!(range.address(1), "10.96.0.1");
         assert!(range.contains("10.111.255.254") && !range.contains("10.111.255.255"));

@@ -1,8 +1,8 @@
 //! Encryption at rest: selects the objects that are encrypted before they are stored in etcd, and
 //! the provider.
 //!
-//! What is written is encrypted with the first provider; what is read may be encrypted with any of
-//! them. So old values stay as they are until somebody writes them again, be it unchanged.
+//! Writes use the first provider, and reads accept any of them. Old values keep their encryption until they
+//! are rewritten, even by a no-op update.
 //!
 //! Source: kubernetes/apiserver:pkg/server/options/encryptionconfig/config.go.
 
@@ -16,46 +16,47 @@ pub struct Encryption {
     rules: Arc<[EncryptionRule]>,
 }
 
-/// How some kinds are stored.
+/// The encryption providers for a set of resources.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EncryptionRule {
-    /// Which: `secrets`, `deployments.apps`, `*.apps`, `*.` for the core group, `*.*` for all.
+    /// Resource patterns: `secrets`, `deployments.apps`, `*.apps`, `*.` for the core group, or `*.*` for all.
     pub resources: Vec<String>,
-    /// How values begin on the disk, the writer first: `k8s:enc:aescbc:v1:key1:`; empty for
-    /// `identity`, which encrypts nothing.
+    /// The on-disk prefix of each provider, such as `k8s:enc:aescbc:v1:key1:`, or empty for `identity`. The
+    /// first is used for writes.
     pub providers: Vec<Str>,
 }
 
 impl Encryption {
-    /// Rules of which the first that names a kind counts.
+    /// Creates a configuration. The first rule that matches a kind applies.
     #[must_use]
     pub fn new(rules: Vec<EncryptionRule>) -> Self {
         Encryption { rules: rules.into() }
     }
 
-    fn rule(&self, kind: Kind) -> Option<&EncryptionRule> {
-        self.rules.iter().find(|rule| rule.resources.iter().any(|resource| names(resource, kind)))
+    fn rule_for(&self, kind: Kind) -> Option<&EncryptionRule> {
+        self.rules
+            .iter()
+            .find(|rule| rule.resources.iter().any(|resource| matches_kind(resource, kind)))
     }
 
-    /// With what a new value is encrypted; none where it is not.
+    /// The prefix of the provider that encrypts new values, or `None` if they are not encrypted.
     #[must_use]
     pub fn seal(&self, kind: Kind) -> Option<&Str> {
-        self.rule(kind)?.providers.first().filter(|prefix| !prefix.is_empty())
+        self.rule_for(kind)?.providers.first().filter(|prefix| !prefix.is_empty())
     }
 
-    /// Whether a stored value can be read. `seal` is how it begins, if it is encrypted.
+    /// Whether a stored value can be decrypted. `seal` is its provider prefix, if it is encrypted.
     #[must_use]
     pub fn opens(&self, kind: Kind, seal: Option<&Str>) -> bool {
         let prefix = seal.map(Str::as_str).unwrap_or_default();
-        match self.rule(kind) {
+        match self.rule_for(kind) {
             None => seal.is_none(),
             Some(rule) => rule.providers.iter().any(|provider| provider == prefix),
         }
     }
 }
 
-/// Whether a resource of the configuration is this kind.
-fn names(resource: &str, kind: Kind) -> bool {
+fn matches_kind(resource: &str, kind: Kind) -> bool {
     let (name, group) = resource.split_once('.').unwrap_or((resource, ""));
     (name == "*" || name == kind.plural()) && (group == "*" || group == kind.group())
 }
@@ -66,11 +67,14 @@ mod tests {
 
     fn rule(resources: &[&str], providers: &[&'static str]) -> EncryptionRule {
         let resources = resources.iter().map(ToString::to_string).collect();
-        EncryptionRule { resources, providers: providers.iter().map(|it| Str::from(*it)).collect() }
+        EncryptionRule {
+            resources,
+            providers: providers.iter().map(|prefix| Str::from(*prefix)).collect(),
+        }
     }
 
     #[test]
-    fn the_first_rule_counts_and_its_first_provider_writes() {
+    fn first_matching_rule_encrypts_with_its_first_provider() {
         let key = "k8s:enc:aescbc:v1:key1:";
         let rules = vec![
             rule(&["secrets"], &[key, ""]),

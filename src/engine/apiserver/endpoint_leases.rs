@@ -1,12 +1,12 @@
 //! The lease endpoint reconciler: the endpoints of the Service `kubernetes` are the API servers
 //! that renewed their lease recently.
 //!
-//! No controller can find them, since the Service has no selector. Each server keeps a key in etcd on a
-//! lease that ends soon, reads the keys of all, and writes what it finds into the EndpointSlice.
+//! The Service has no selector, so no controller manages its endpoints. Each server keeps an etcd key with a
+//! short lease, reads all such keys and writes the addresses to the EndpointSlice.
 //!
-//! Simplified: a server without peers keeps no key, since nobody would notice its end. The slice of a new
-//! cluster has all servers from the start. One that starts again is back in it after ten seconds, not at
-//! once. No `Endpoints` object is written beside it.
+//! Simplified: a single server keeps no key, because no peer could see it expire. A new cluster's slice
+//! starts with all servers. A restarted server rejoins after ten seconds, not immediately. No `Endpoints`
+//! object is written.
 //! Source: kubernetes/kubernetes:pkg/controlplane/reconcilers/{lease,endpointsadapter}.go.
 
 use crate::api::service::{
@@ -16,7 +16,7 @@ use crate::api::well_known_constants::NS_DEFAULT;
 use crate::api::{EndpointSlice, Kind, Object, ObjectMeta, Resource as _, Str};
 use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
-use crate::wire::api::{ApiCall, Part};
+use crate::wire::api::{ApiCall, ObjectPart};
 use crate::wire::apiserver_messages::ApiServerTimer;
 use crate::wire::etcd::{
     EtcdRequest, EtcdResponse, EtcdResult, KeyRange, KeyValue, LeaseGrantRequest, NO_LEASE,
@@ -25,24 +25,25 @@ use crate::wire::etcd::{
 
 use super::actor::{ApiServer, timer};
 use super::bootstrap_objects::SERVICE;
-use super::etcd_client::Asker;
+use super::etcd_client::EtcdRequester;
 
-/// Where the keys lie; each ends with the address of its server.
+/// The prefix of the lease keys. Each key ends with a server's address.
 const PREFIX: &str = "/registry/masterleases/";
-/// Between two renewals.
+/// The interval between lease renewals.
 /// Source: kubernetes/kubernetes:pkg/controlplane/instance.go `DefaultEndpointReconcilerInterval`.
 const INTERVAL: Span = Span::secs(10);
-/// The life of a key \[s\]. Source: same file, `DefaultEndpointReconcilerTTL`.
+/// The lease TTL in seconds. Source: same file, `DefaultEndpointReconcilerTTL`.
 const TTL: i64 = 15;
-/// The number of the calls that write the slice; nobody waits for their answers.
-pub(super) const CALL: u64 = u64::MAX;
+/// The request ID for writes to the slice. Their responses are ignored.
+pub(super) const SLICE_REQUEST_ID: u64 = u64::MAX;
 
-/// The slice with these addresses.
-pub(super) fn slice(addresses: impl IntoIterator<Item = Str>) -> EndpointSlice {
+/// Builds the EndpointSlice of the `kubernetes` Service.
+pub(super) fn endpoint_slice(addresses: impl IntoIterator<Item = Str>) -> EndpointSlice {
     let mut metadata = ObjectMeta::named(NS_DEFAULT, SERVICE);
     metadata.labels = metadata.labels.with(SERVICE_NAME_LABEL, SERVICE);
     let conditions = EndpointConditions { ready: true, serving: true, terminating: false };
-    let endpoint = |own| Endpoint { addresses: vec![own], conditions, ..Endpoint::default() };
+    let endpoint =
+        |address| Endpoint { addresses: vec![address], conditions, ..Endpoint::default() };
     let mut addresses: Vec<Str> = addresses.into_iter().collect();
     addresses.sort();
     let port = EndpointPort {
@@ -60,24 +61,24 @@ pub(super) fn slice(addresses: impl IntoIterator<Item = Str>) -> EndpointSlice {
 }
 
 impl ApiServer {
-    /// Sets the alarm for the next renewal.
+    /// Schedules the next renewal.
     pub(super) fn arm_endpoint_lease(&self, cx: &mut Cx<'_>) {
         if self.config.servers.len() > 1 {
             cx.after(INTERVAL, timer(ApiServerTimer::RenewEndpoint));
         }
     }
 
-    /// Asks for the lease on which its key will live.
+    /// Requests a new lease for this server's key.
     pub(super) fn renew_endpoint(&mut self, cx: &mut Cx<'_>) {
         self.arm_endpoint_lease(cx);
         if self.is_ready() {
             let grant = EtcdRequest::LeaseGrant(LeaseGrantRequest { ttl: TTL, id: NO_LEASE });
-            self.etcd.ask(cx, Asker::EndpointLease, grant);
+            self.etcd.send_request(cx, EtcdRequester::EndpointLease, grant);
         }
     }
 
-    /// etcd has granted the lease, or has written the key. A failure waits for the next renewal.
-    pub(super) fn endpoint_lease_answered(&mut self, cx: &mut Cx<'_>, result: EtcdResult) {
+    /// Handles the response to the lease grant or key write. Failures are retried at the next renewal.
+    pub(super) fn handle_endpoint_lease_response(&mut self, cx: &mut Cx<'_>, result: EtcdResult) {
         match result {
             Ok(EtcdResponse::LeaseGrant(granted)) => {
                 let address = self.network.address.as_str();
@@ -86,34 +87,37 @@ impl ApiServer {
                     RequestOp::Put(PutRequest { lease: granted.id, ..put }),
                     RequestOp::Range(RangeRequest::new(KeyRange::prefix(PREFIX))),
                 ];
-                let both = TxnRequest { compare: Vec::new(), success, failure: Vec::new() };
-                self.etcd.ask(cx, Asker::EndpointLease, EtcdRequest::Txn(both));
+                let txn = TxnRequest { compare: Vec::new(), success, failure: Vec::new() };
+                self.etcd.send_request(cx, EtcdRequester::EndpointLease, EtcdRequest::Txn(txn));
             }
-            Ok(EtcdResponse::Txn(done)) => {
-                let Some(ResponseOp::Range(all)) = done.responses.last() else { return };
+            Ok(EtcdResponse::Txn(txn)) => {
+                let Some(ResponseOp::Range(range)) = txn.responses.last() else { return };
                 let address = |pair: &KeyValue| pair.key.strip_prefix(PREFIX).map(Str::from);
-                self.list_endpoints(cx, all.kvs.iter().filter_map(|own| address(own)).collect());
+                self.reconcile_endpoints(
+                    cx,
+                    range.kvs.iter().filter_map(|pair| address(pair)).collect(),
+                );
             }
             Ok(_) | Err(_) => {}
         }
     }
 
-    /// Writes the slice, if it names other servers than these.
-    fn list_endpoints(&mut self, cx: &mut Cx<'_>, alive: Vec<Str>) {
-        // The others write their first keys at this very moment.
+    /// Updates the slice if its addresses differ from `alive`.
+    fn reconcile_endpoints(&mut self, cx: &mut Cx<'_>, alive: Vec<Str>) {
+        // Skip the first round, in which the other servers are still writing their keys.
         if cx.now().since(SimTime::ZERO) < INTERVAL + INTERVAL {
             return;
         }
-        let wanted = slice(alive);
-        let known = self.caches[Kind::EndpointSlice.index()].get(&wanted.metadata.key());
-        let call = match known.and_then(|own| EndpointSlice::of(&own.object)) {
-            Some(known) if known.endpoints == wanted.endpoints => return,
-            Some(known) => {
-                let object = EndpointSlice { metadata: known.metadata.clone(), ..wanted }.into();
-                ApiCall::Update { object, part: Part::Main }
+        let desired = endpoint_slice(alive);
+        let current = self.caches[Kind::EndpointSlice.index()].get(&desired.metadata.key());
+        let call = match current.and_then(|entry| EndpointSlice::of(&entry.object)) {
+            Some(current) if current.endpoints == desired.endpoints => return,
+            Some(current) => {
+                let object = EndpointSlice { metadata: current.metadata.clone(), ..desired }.into();
+                ApiCall::Update { object, part: ObjectPart::Main }
             }
-            None => ApiCall::Create { object: Object::from(wanted) },
+            None => ApiCall::Create { object: Object::from(desired) },
         };
-        self.call_itself(cx, CALL, call);
+        self.loopback_call(cx, SLICE_REQUEST_ID, call);
     }
 }

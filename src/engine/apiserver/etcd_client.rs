@@ -1,15 +1,15 @@
 //! The API server's etcd client: which member gets a request, and which one has the watches.
 //!
-//! With a stacked etcd the server prefers the first member of its list (a control plane's own). When
-//! that member refuses, cannot serve, or is silent until a request's time is over, the server *turns*
-//! to the next: requests that were on their way are lost, watches must be set up again.
+//! With a stacked etcd the server prefers the first member of its list, the local one. If that member refuses
+//! connections, cannot serve or times out, the server fails over to the next. In-flight requests are lost and
+//! watches must be recreated.
 //!
-//! With an external etcd the members get the requests in turn, and one of them has the watches. A
-//! member that refuses or is silent is left out until it answers again.
+//! With an external etcd, requests are sent round-robin and one member serves the watches. A member that
+//! refuses or does not respond is excluded until it responds again.
 //! Source: etcd-io/etcd:client/v3/internal/resolver/resolver.go, `round_robin`.
 //!
-//! Simplified: a member without a leader is left out, too; upstream goes on sending it its share.
-//! kubeadm lists only the own member of a stacked etcd.
+//! Simplified: a member without a leader is also excluded, whereas upstream keeps sending it requests.
+//! kubeadm lists only the local member of a stacked etcd.
 
 use crate::api::Kind;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Slot, Span};
@@ -18,72 +18,69 @@ use crate::wire::Msg;
 use crate::wire::apiserver_messages::{ApiServerIn, ApiServerTimer};
 use crate::wire::etcd::{EtcdIn, EtcdRequest, EtcdResult, WatchRequest};
 
-/// Longest wait for an answer of etcd.
+/// The timeout of an etcd request.
 /// Source: kubernetes/apiserver:pkg/endpoints/handlers/rest.go, `requestTimeoutUpperBound`.
-const ANSWER_TIMEOUT: Span = Span::secs(34);
+const RESPONSE_TIMEOUT: Span = Span::secs(34);
 
-/// An external member that is silent for so long while it is asked has lost its connection: gRPC
-/// makes this the `TCP_USER_TIMEOUT`.
+/// An external member that does not respond for this long is considered disconnected. gRPC sets this as
+/// `TCP_USER_TIMEOUT`.
 ///
-/// Simplified: a frozen process still acknowledges packets, so finding that takes 30 s more.
+/// Simplified: a real frozen process still acknowledges packets, so detecting it takes 30 s longer.
 /// Source: kubernetes/apiserver:pkg/storage/storagebackend/factory/etcd3.go, `keepaliveTimeout`.
 const KEEPALIVE_TIMEOUT: Span = Span::secs(10);
 
-/// The number of the requests that try a member again; no caller's request has it.
-const REDIAL: u64 = 0;
+/// The request ID reserved for probing excluded members.
+const PROBE_REQUEST_ID: u64 = 0;
 
-/// Between two turns away from members that answer, but cannot serve.
-const PATIENCE: Span = Span::secs(1);
+/// The minimum time between failovers from members that respond but cannot serve.
+const MIN_FAILOVER_INTERVAL: Span = Span::secs(1);
 
-/// Who waits for an answer.
+/// The operation that waits for an etcd response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Asker {
-    /// The call of a client, by the server's own number.
+pub(super) enum EtcdRequester {
+    /// A client request, by its server-side ID.
     Call(u64),
-    /// The cache of a kind wants its first list.
+    /// The initial list of a watch cache.
     List(Kind),
-    /// Events need a lease.
+    /// A lease grant for Events.
     Lease,
-    /// The server shows its peers that it lives.
+    /// The renewal of this server's endpoint lease.
     EndpointLease,
-    /// This balancer asked for a health check, then.
+    /// A load balancer's health check, with its start time.
     Health(Slot, SimTime),
-    /// The compactor took (or lost) its turn.
-    CompactTurn,
-    /// The compaction itself; nobody waits.
+    /// The transaction that decides which server compacts.
+    CompactClaim,
+    /// The compaction request. Its response is ignored.
     Compact,
 }
 
-/// One request on its way.
 #[derive(Clone, Copy, Debug)]
-struct Asked {
-    asker: Asker,
-    at: SimTime,
+struct PendingEtcdRequest {
+    requester: EtcdRequester,
+    sent_at: SimTime,
     member: Slot,
 }
 
-/// The client of etcd inside an API server.
 #[derive(Clone, Debug)]
 pub(super) struct EtcdClient {
     members: Vec<Slot>,
     current: usize,
     next_id: u64,
-    /// By number, so the first is the oldest.
-    waiting: OrderedMap<u64, Asked>,
+    /// Keyed by request ID, so the first entry is the oldest.
+    pending: OrderedMap<u64, PendingEtcdRequest>,
     timer_armed: bool,
-    last_answer: SimTime,
-    turned_at: SimTime,
+    last_response: SimTime,
+    last_failover: SimTime,
     /// Only for an external etcd.
-    rotation: Option<Rotation>,
+    rotation: Option<RoundRobinState>,
 }
 
-/// The state of taking the members in turn.
 #[derive(Clone, Debug, Default)]
-struct Rotation {
-    /// The place of the member whose turn is next.
+struct RoundRobinState {
+    /// The index of the next member to use.
     next: usize,
-    left_out: OrderedSet<Slot>,
-    /// Since when a member has been asked something and has answered nothing.
+    excluded: OrderedSet<Slot>,
+    /// When each member was sent its first request since its last response.
     silent_since: OrderedMap<Slot, SimTime>,
 }
 
@@ -94,29 +91,27 @@ impl EtcdClient {
             members,
             current: 0,
             next_id: 1,
-            waiting: OrderedMap::new(),
+            pending: OrderedMap::new(),
             timer_armed: false,
-            last_answer: SimTime::ZERO,
-            turned_at: SimTime::ZERO,
+            last_response: SimTime::ZERO,
+            last_failover: SimTime::ZERO,
             rotation: None,
         }
     }
 
-    /// Takes the members in turn from now on.
-    pub(super) fn rotate(&mut self) {
-        self.rotation = (self.members.len() > 1).then(Rotation::default);
+    pub(super) fn enable_round_robin(&mut self) {
+        self.rotation = (self.members.len() > 1).then(RoundRobinState::default);
     }
 
-    /// Forgets what was on its way; a new life of the process begins at the preferred member.
+    /// Drops in-flight requests and returns to the preferred member, as after a restart.
     pub(super) fn reset(&mut self) {
         let (next_id, rotation) =
-            (self.next_id, self.rotation.as_ref().map(|_| Rotation::default()));
+            (self.next_id, self.rotation.as_ref().map(|_| RoundRobinState::default()));
         *self = EtcdClient::new(std::mem::take(&mut self.members));
         (self.next_id, self.rotation) = (next_id, rotation);
     }
 
-    /// The member that has the watches.
-    pub(super) fn member(&self) -> Slot {
+    pub(super) fn watch_member(&self) -> Slot {
         self.members[self.current]
     }
 
@@ -125,133 +120,141 @@ impl EtcdClient {
         self.members.clone()
     }
 
-    /// How many members there are.
-    pub(super) fn count(&self) -> usize {
+    pub(super) fn member_count(&self) -> usize {
         self.members.len()
     }
 
-    /// Sends a request.
-    pub(super) fn ask(&mut self, cx: &mut Cx<'_>, asker: Asker, request: EtcdRequest) {
+    pub(super) fn send_request(
+        &mut self,
+        cx: &mut Cx<'_>,
+        requester: EtcdRequester,
+        request: EtcdRequest,
+    ) {
         let id = self.next_id;
         self.next_id += 1;
-        let at = cx.now();
-        let member = self.pick(at);
-        self.waiting.insert(id, Asked { asker, at, member });
+        let sent_at = cx.now();
+        let member = self.pick_member(sent_at);
+        self.pending.insert(id, PendingEtcdRequest { requester, sent_at, member });
         cx.stream(member, Msg::Etcd(EtcdIn::Client { id, request: Box::new(request) }));
-        self.arm(cx);
+        self.arm_deadline_timer(cx);
     }
 
-    /// The member that gets the next request.
-    fn pick(&mut self, now: SimTime) -> Slot {
-        let Some(next) = self.rotation.as_ref().map(|it| it.next) else { return self.member() };
-        let place = self.usable_from(next);
-        let member = self.members[place];
+    fn pick_member(&mut self, now: SimTime) -> Slot {
+        let Some(next) = self.rotation.as_ref().map(|state| state.next) else {
+            return self.watch_member();
+        };
+        let index = self.next_usable_index(next);
+        let member = self.members[index];
         if let Some(rotation) = &mut self.rotation {
-            rotation.next = place + 1;
+            rotation.next = index + 1;
             rotation.silent_since.entry(member).or_insert(now);
         }
         member
     }
 
-    /// The first place from `first` on whose member is not left out; `first` if all are.
-    fn usable_from(&self, first: usize) -> usize {
+    /// The index of the first non-excluded member from `first` on, or `first` if all are excluded.
+    fn next_usable_index(&self, first: usize) -> usize {
         let count = self.members.len();
-        let is_out = |member| self.rotation.as_ref().is_some_and(|it| it.left_out.contains(member));
-        let mut places = (first..first + count).map(|place| place % count);
-        places.find(|place| !is_out(&self.members[*place])).unwrap_or(first % count)
+        let is_excluded =
+            |member| self.rotation.as_ref().is_some_and(|state| state.excluded.contains(member));
+        let mut indexes = (first..first + count).map(|index| index % count);
+        indexes.find(|index| !is_excluded(&self.members[*index])).unwrap_or(first % count)
     }
 
-    /// A member has answered something, which shows whether it can serve.
-    pub(super) fn heard(&mut self, member: Slot, result: &EtcdResult) {
+    /// Includes or excludes a member, depending on its response.
+    pub(super) fn update_member_health(&mut self, member: Slot, result: &EtcdResult) {
         let Some(rotation) = &mut self.rotation else { return };
         rotation.silent_since.remove(&member);
-        let serves = match result {
+        let is_healthy = match result {
             Ok(_) => true,
             Err(error) => !error.is_of_the_cluster(),
         };
-        if serves {
-            rotation.left_out.remove(&member);
+        if is_healthy {
+            rotation.excluded.remove(&member);
         } else {
-            rotation.left_out.insert(member);
+            rotation.excluded.insert(member);
         }
     }
 
     /// Whether a request that has just failed may have been sent to the member with the watches.
-    pub(super) fn doubts_watches(&self) -> bool {
-        self.rotation.as_ref().is_none_or(|it| it.left_out.contains(&self.member()))
+    pub(super) fn watch_member_may_have_failed(&self) -> bool {
+        self.rotation.as_ref().is_none_or(|state| state.excluded.contains(&self.watch_member()))
     }
 
-    /// Once a second: tries those again that are left out, and gives those that are silent.
+    /// Probes the excluded members and returns the unresponsive ones. Called once a second.
     pub(super) fn check_members(&mut self, cx: &mut Cx<'_>) -> Vec<Slot> {
         let Some(rotation) = &self.rotation else { return Vec::new() };
-        for member in &rotation.left_out {
-            // A learner would answer `Status`, and then refuse its share.
+        for member in &rotation.excluded {
+            // Probe with `MemberList`: a learner would answer `Status` but reject real requests.
             let request = Box::new(EtcdRequest::MemberList);
-            cx.stream(*member, Msg::Etcd(EtcdIn::Client { id: REDIAL, request }));
+            cx.stream(*member, Msg::Etcd(EtcdIn::Client { id: PROBE_REQUEST_ID, request }));
         }
-        let is_over = |since: SimTime| cx.now().since(since) >= KEEPALIVE_TIMEOUT;
-        let silent = rotation.silent_since.iter().filter(|(_, since)| is_over(**since));
+        let timed_out = |since: SimTime| cx.now().since(since) >= KEEPALIVE_TIMEOUT;
+        let silent = rotation.silent_since.iter().filter(|(_, since)| timed_out(**since));
         silent.map(|(member, _)| *member).collect()
     }
 
     /// Sends a message on the watch stream.
-    pub(super) fn watch(&self, cx: &mut Cx<'_>, request: WatchRequest) {
-        cx.stream(self.member(), Msg::Etcd(EtcdIn::Watch(Box::new(request))));
+    pub(super) fn send_watch_request(&self, cx: &mut Cx<'_>, request: WatchRequest) {
+        cx.stream(self.watch_member(), Msg::Etcd(EtcdIn::Watch(Box::new(request))));
     }
 
-    /// An answer arrived: who waited for it? Nobody, when it is late.
-    pub(super) fn answered(&mut self, now: SimTime, id: u64) -> Option<Asker> {
-        self.last_answer = now;
-        self.waiting.remove(&id).map(|asked| asked.asker)
+    /// Returns the requester of a response, or `None` if the response is late.
+    pub(super) fn complete_request(&mut self, now: SimTime, id: u64) -> Option<EtcdRequester> {
+        self.last_response = now;
+        self.pending.remove(&id).map(|request| request.requester)
     }
 
-    /// Gives up what has waited too long; the member, if nothing was heard of it meanwhile.
-    pub(super) fn expire(&mut self, cx: &mut Cx<'_>) -> (Vec<Asker>, Option<Slot>) {
+    /// Removes timed-out requests. Also returns the member if no response arrived in the meantime.
+    pub(super) fn expire(&mut self, cx: &mut Cx<'_>) -> (Vec<EtcdRequester>, Option<Slot>) {
         self.timer_armed = false;
         let mut expired = Vec::new();
         let mut silent = None;
         while self.first_deadline().is_some_and(|at| at <= cx.now())
-            && let Some((_, asked)) = self.waiting.pop_first()
+            && let Some((_, request)) = self.pending.pop_first()
         {
-            if self.last_answer < asked.at {
-                silent = Some(asked.member);
+            if self.last_response < request.sent_at {
+                silent = Some(request.member);
             }
-            expired.push(asked.asker);
+            expired.push(request.requester);
         }
-        self.arm(cx);
+        self.arm_deadline_timer(cx);
         (expired, silent)
     }
 
-    /// Turns to the next member: later watches go there, and the requests of a stacked etcd.
-    pub(super) fn turn(&mut self, now: SimTime) {
-        self.current = self.usable_from(self.current + 1);
-        self.turned_at = now;
+    /// Switches to the next member for new watches and, with a stacked etcd, for requests.
+    pub(super) fn fail_over(&mut self, now: SimTime) {
+        self.current = self.next_usable_index(self.current + 1);
+        self.last_failover = now;
     }
 
-    /// Whether a member was given long enough to show that it cannot serve, so that a cluster
-    /// without a leader is not run through in circles.
-    pub(super) fn may_turn(&self, now: SimTime) -> bool {
-        self.members.len() > 1 && now.since(self.turned_at) >= PATIENCE
+    /// Rate-limits failovers, so the client does not spin through the members of a leaderless cluster.
+    pub(super) fn can_fail_over(&self, now: SimTime) -> bool {
+        self.members.len() > 1 && now.since(self.last_failover) >= MIN_FAILOVER_INTERVAL
     }
 
-    /// What was asked of this member is lost; whoever waited waits in vain.
-    pub(super) fn lose(&mut self, member: Slot) -> Vec<Asker> {
+    /// Drops the requests pending on a member and returns their requesters.
+    pub(super) fn abandon_member(&mut self, member: Slot) -> Vec<EtcdRequester> {
         if let Some(rotation) = &mut self.rotation {
             rotation.silent_since.remove(&member);
-            rotation.left_out.insert(member);
+            rotation.excluded.insert(member);
         }
-        let lost = |(id, asked): (&u64, &Asked)| (asked.member == member).then_some(*id);
-        let lost: Vec<u64> = self.waiting.iter().filter_map(lost).collect();
-        lost.iter().filter_map(|id| self.waiting.remove(id)).map(|asked| asked.asker).collect()
+        let lost =
+            |(id, request): (&u64, &PendingEtcdRequest)| (request.member == member).then_some(*id);
+        let lost: Vec<u64> = self.pending.iter().filter_map(lost).collect();
+        lost.iter()
+            .filter_map(|id| self.pending.remove(id))
+            .map(|request| request.requester)
+            .collect()
     }
 
-    /// When the oldest request is given up.
+    /// The deadline of the oldest request.
     fn first_deadline(&self) -> Option<SimTime> {
-        self.waiting.first_key_value().map(|(_, asked)| asked.at + ANSWER_TIMEOUT)
+        self.pending.first_key_value().map(|(_, request)| request.sent_at + RESPONSE_TIMEOUT)
     }
 
-    /// One timer watches over the oldest request.
-    fn arm(&mut self, cx: &mut Cx<'_>) {
+    /// Keeps a single timer set for the oldest request.
+    fn arm_deadline_timer(&mut self, cx: &mut Cx<'_>) {
         if self.timer_armed {
             return;
         }

@@ -1,8 +1,8 @@
 //! Periodic etcd compaction: every five minutes one API server compacts the history up to the
 //! revision of the previous round.
 //!
-//! All servers try; the transaction on `compact_rev_key` lets one win. What is compacted is the
-//! revision seen at the round before, so five to ten minutes of history stay.
+//! All servers try, and a transaction on `compact_rev_key` picks the winner. It compacts to the previous
+//! round's revision, which keeps five to ten minutes of history.
 //!
 //! Source: kubernetes/apiserver:pkg/storage/etcd3/compact.go.
 
@@ -15,35 +15,37 @@ use super::write_txn;
 
 const KEY: Key = arcstr::literal!("compact_rev_key");
 
-/// What this server knows of the compactions.
+/// This server's compaction state.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Compactor {
-    /// How often anybody took the turn: the version of the key.
-    time: i64,
+    /// The last known version of the key, which counts the claimed rounds.
+    version: i64,
     /// The revision seen at the last round; 0 at the first.
     revision: Revision,
 }
 
 impl Compactor {
-    /// Tries to take the turn.
-    pub(super) fn take_turn(&self) -> EtcdRequest {
-        let compare = vec![Compare::new(KEY, CompareOp::Equal, CompareTarget::Version(self.time))];
+    /// Builds the transaction that claims this round.
+    pub(super) fn claim_request(&self) -> EtcdRequest {
+        let compare =
+            vec![Compare::new(KEY, CompareOp::Equal, CompareTarget::Version(self.version))];
         let put = PutRequest::new(KEY, self.revision.to_string());
         let (success, failure) =
-            (vec![RequestOp::Put(put)], vec![RequestOp::Range(write_txn::read(&KEY))]);
+            (vec![RequestOp::Put(put)], vec![RequestOp::Range(write_txn::read_request(&KEY))]);
         EtcdRequest::Txn(TxnRequest { compare, success, failure })
     }
 
-    /// The turn was taken by this server or by another one; what to compact, if it was ours.
-    pub(super) fn decided(&mut self, answer: &TxnResponse) -> Option<EtcdRequest> {
-        let before = std::mem::replace(&mut self.revision, answer.header.revision);
-        if !answer.succeeded {
-            self.time = write_txn::found(answer).map_or(0, |pair: &KeyValue| pair.version);
+    /// Returns the compaction request if this server won the round.
+    pub(super) fn handle_claim_result(&mut self, response: &TxnResponse) -> Option<EtcdRequest> {
+        let previous = std::mem::replace(&mut self.revision, response.header.revision);
+        if !response.succeeded {
+            self.version =
+                write_txn::current_pair(response).map_or(0, |pair: &KeyValue| pair.version);
             return None;
         }
-        self.time += 1;
-        let request = CompactRequest { revision: before, physical: false };
-        (before != 0).then_some(EtcdRequest::Compact(request))
+        self.version += 1;
+        let request = CompactRequest { revision: previous, physical: false };
+        (previous != 0).then_some(EtcdRequest::Compact(request))
     }
 }
 
@@ -52,16 +54,19 @@ mod tests {
     use super::*;
     use crate::wire::etcd::ResponseHeader;
 
-    fn answer(succeeded: bool, revision: Revision) -> TxnResponse {
+    fn response(succeeded: bool, revision: Revision) -> TxnResponse {
         TxnResponse { header: ResponseHeader::at(revision), succeeded, responses: vec![] }
     }
 
     #[test]
-    fn what_is_compacted_was_seen_a_round_before() {
+    fn compaction_uses_the_previous_rounds_revision() {
         let mut compactor = Compactor::default();
-        assert_eq!(compactor.decided(&answer(true, 100)), None);
+        assert_eq!(compactor.handle_claim_result(&response(true, 100)), None);
         let request = CompactRequest { revision: 100, physical: false };
-        assert_eq!(compactor.decided(&answer(true, 200)), Some(EtcdRequest::Compact(request)));
-        assert_eq!(compactor.decided(&answer(false, 300)), None);
+        assert_eq!(
+            compactor.handle_claim_result(&response(true, 200)),
+            Some(EtcdRequest::Compact(request))
+        );
+        assert_eq!(compactor.handle_claim_result(&response(false, 300)), None);
     }
 }

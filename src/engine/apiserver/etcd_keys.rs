@@ -5,7 +5,10 @@ use crate::wire::etcd::{Key, Value};
 
 use super::{service_allocator, write_txn};
 
-/// The prefix of all objects of a kind, with the last slash.
+#[doc(hidden)]
+pub use crate::aliases::apiserver_etcd_keys::*;
+
+/// The key prefix of a kind, including the trailing slash.
 #[must_use]
 pub const fn prefix(kind: Kind) -> &'static str {
     kind.facts().etcd
@@ -26,13 +29,13 @@ pub fn key(kind: Kind, object: &ObjectKey) -> Key {
     Key::from(text)
 }
 
-/// Everything that stands in etcd for an object: itself, and what it claims for itself alone.
-pub fn pairs(object: &Object) -> impl Iterator<Item = (Key, Value)> {
-    let own = (key(object.kind(), &object.key()), Value::Object(object.clone()));
-    let claims = service_allocator::of(object)
+/// All etcd entries of an object: the object itself and its IP and port allocations.
+pub fn etcd_entries(object: &Object) -> impl Iterator<Item = (Key, Value)> {
+    let entry = (key(object.kind(), &object.key()), Value::Object(object.clone()));
+    let claims = service_allocator::allocation_keys(object)
         .into_iter()
-        .map(|claim| (claim, Value::from(write_txn::TAKEN)));
-    std::iter::once(own).chain(claims)
+        .map(|claim| (claim, Value::from(write_txn::ALLOCATED)));
+    std::iter::once(entry).chain(claims)
 }
 
 /// The prefix of all objects of a kind in one namespace, or in all.
@@ -44,7 +47,7 @@ pub(super) fn list_prefix(kind: Kind, namespace: Option<&Str>) -> Key {
 }
 
 /// Namespace and name from a key below the prefix of `kind`.
-pub(super) fn object(kind: Kind, key: &str) -> Option<ObjectKey> {
+pub(super) fn parse_key(kind: Kind, key: &str) -> Option<ObjectKey> {
     let rest = key.strip_prefix(prefix(kind))?;
     if kind.is_namespaced() {
         let (namespace, name) = rest.split_once('/')?;
@@ -54,18 +57,18 @@ pub(super) fn object(kind: Kind, key: &str) -> Option<ObjectKey> {
     }
 }
 
-/// The key that stands for a Service address in use.
+/// The key that marks a Service IP as allocated.
 ///
 /// Upstream (since 1.33) keeps an `IPAddress` object there; its existence is the claim.
-pub(super) fn address(address: &str) -> Key {
+pub(super) fn ip_address_key(address: &str) -> Key {
     Key::from(format!("/registry/ipaddresses/{address}"))
 }
 
-/// The key that stands for a node port in use.
+/// The key that marks a node port as allocated.
 ///
-/// Simplified: upstream keeps one bitmap of all ports under `/registry/ranges/servicenodeports`;
-/// a key for each gives the same promise without making Services wait for one another.
-pub(super) fn node_port(port: i32) -> Key {
+/// Simplified: upstream keeps one bitmap under `/registry/ranges/servicenodeports`. One key per port gives
+/// the same guarantee without contention between Services.
+pub(super) fn node_port_key(port: i32) -> Key {
     Key::from(format!("/registry/ranges/servicenodeports/{port}"))
 }
 
@@ -74,12 +77,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keys_stand_where_kubernetes_puts_them_and_read_back() {
-        let check = |kind: Kind, namespace: &str, name: &str, want: &str| {
+    fn keys_match_the_upstream_layout_and_round_trip() {
+        let check = |kind: Kind, namespace: &str, name: &str, expected: &str| {
             let object_key = ObjectKey::new(namespace, name);
-            assert_eq!(key(kind, &object_key), want);
-            assert_eq!(object(kind, want), Some(object_key));
-            assert!(want.starts_with(&*list_prefix(kind, None)));
+            assert_eq!(key(kind, &object_key), expected);
+            assert_eq!(parse_key(kind, expected), Some(object_key));
+            assert!(expected.starts_with(&*list_prefix(kind, None)));
         };
         check(Kind::Pod, "default", "web-1", "/registry/pods/default/web-1");
         check(Kind::Node, "", "n1", "/registry/minions/n1");

@@ -1,10 +1,10 @@
 //! The Eviction API: checks a pod's PodDisruptionBudget and records the disruption in it.
 //!
-//! The budget is written first, over the version that was read, so that two evictions cannot both
-//! take the last place; then the pod is deleted.
+//! The budget is updated first with a conditional write, so two evictions cannot both use the last allowed
+//! disruption. Then the pod is deleted.
 //!
-//! Simplified: budgets are read from the cache, where upstream lists them from etcd; a budget that
-//! is written meanwhile is noticed by its version.
+//! Simplified: budgets are read from the cache, whereas upstream lists them from etcd. The resource version
+//! detects concurrent changes.
 //! Source: kubernetes/kubernetes:pkg/registry/core/pod/storage/eviction.go.
 
 use std::sync::Arc;
@@ -14,39 +14,39 @@ use crate::api::{ConditionStatus, Kind, Object, Pod, PodDisruptionBudget, PodPha
 use crate::kernel::SimTime;
 use crate::wire::api::{Status, StatusReason};
 
-use super::admission::{Attributes, Stop};
-use super::status_errors::{forbidden, refuse};
+use super::admission::{AdmissionStop, Attributes};
+use super::status_errors::{error_status, forbidden};
 
-/// More evictions that the disruption controller has not seen yet are not allowed.
+/// The maximum number of evictions that the disruption controller has not confirmed.
 /// Source: as above, `MaxDisruptedPodSize`.
-const UNSEEN_MAX: usize = 2_000;
+const MAX_DISRUPTED_PODS: usize = 2_000;
 
-/// Whether the pod of this call may be evicted now.
+/// Checks whether the pod may be evicted now.
 ///
 /// Errors: `TooManyRequests` while its budget does not allow it, `InternalError` when it has several
 /// budgets; or the budget must be written first.
-pub(super) fn may_evict(call: &Attributes<'_>, pod: &Pod) -> Result<(), Stop> {
-    // Whoever does not run, or is going already, is no loss.
-    let is_no_loss =
+pub(super) fn check_eviction(call: &Attributes<'_>, pod: &Pod) -> Result<(), AdmissionStop> {
+    // Finished, pending and terminating pods do not count as disruptions.
+    let ignores_budget =
         pod.is_terminal() || pod.status.phase == PodPhase::Pending || pod.metadata.is_terminating();
-    if is_no_loss {
+    if ignores_budget {
         return Ok(());
     }
     let budgets: Vec<&Arc<PodDisruptionBudget>> =
         call.in_namespace::<PodDisruptionBudget>().filter(|budget| budget.selects(pod)).collect();
     let budget = match budgets.as_slice() {
         [] => return Ok(()),
-        [one] => *one,
+        [budget] => *budget,
         _ => {
-            let why = "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.";
-            return Err(refuse(StatusReason::InternalError, why).into());
+            let message = "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.";
+            return Err(error_status(StatusReason::InternalError, message).into());
         }
     };
     let name = &budget.metadata.name;
-    if call.is_written(Kind::PodDisruptionBudget, name) || is_unhealthy_and_free(pod, budget) {
+    if call.is_written(Kind::PodDisruptionBudget, name) || can_evict_unhealthy(pod, budget) {
         return Ok(());
     }
-    allows(budget)?;
+    check_disruption_allowed(budget)?;
     let mut next = PodDisruptionBudget::clone(budget);
     next.status.disruptions_allowed -= 1;
     if next.status.disruptions_allowed == 0 {
@@ -54,55 +54,56 @@ pub(super) fn may_evict(call: &Attributes<'_>, pod: &Pod) -> Result<(), Stop> {
     }
     let second = Time(SimTime::from_secs(call.now.0.as_secs()));
     next.status.disrupted_pods.insert(pod.metadata.name.clone(), second);
-    Err(Stop::First(Object::from(next)))
+    Err(AdmissionStop::NeedsWrite(Object::from(next)))
 }
 
-/// Whether the pod is not ready, and its budget does not hold such a pod: always, or while enough
-/// others are healthy.
-fn is_unhealthy_and_free(pod: &Pod, budget: &PodDisruptionBudget) -> bool {
+/// Whether the pod is unready and exempt from the budget, either by `AlwaysAllow` or because enough pods are
+/// healthy.
+fn can_evict_unhealthy(pod: &Pod, budget: &PodDisruptionBudget) -> bool {
     let status = &budget.status;
     let always = budget.spec.unhealthy_pod_eviction_policy.as_deref() == Some(ALWAYS_ALLOW);
     let enough = status.current_healthy >= status.desired_healthy && status.desired_healthy > 0;
     !pod.is_ready() && (always || enough)
 }
 
-/// Whether the budget has a disruption to give.
+/// Checks that the budget allows one more disruption.
 ///
 /// Source: as above, `checkAndDecrement`.
-fn allows(budget: &PodDisruptionBudget) -> Result<(), Status> {
+fn check_disruption_allowed(budget: &PodDisruptionBudget) -> Result<(), Status> {
     let (name, status) = (&budget.metadata.name, &budget.status);
     if status.observed_generation < budget.metadata.generation {
-        return Err(too_many(format!(
+        return Err(budget_violation_error(format!(
             "The disruption budget {name} is still being processed by the server."
         )));
     }
-    if status.disrupted_pods.len() > UNSEEN_MAX {
-        let why = "DisruptedPods map too big - too many evictions not confirmed by PDB controller";
-        return Err(forbidden(Kind::PodDisruptionBudget, name, why));
+    if status.disrupted_pods.len() > MAX_DISRUPTED_PODS {
+        let message =
+            "DisruptedPods map too big - too many evictions not confirmed by PDB controller";
+        return Err(forbidden(Kind::PodDisruptionBudget, name, message));
     }
     if status.disruptions_allowed > 0 {
         return Ok(());
     }
     let (desired, current) = (status.desired_healthy, status.current_healthy);
-    let why = status.conditions.get(&DISRUPTION_ALLOWED).filter(|condition| {
+    let condition = status.conditions.get(&DISRUPTION_ALLOWED).filter(|condition| {
         condition.status == ConditionStatus::False && !condition.message.is_empty()
     });
-    let now = format!("The disruption budget {name} does not allow evicting pods currently");
-    Err(too_many(match why {
-        Some(why) if why.reason == SYNC_FAILED => {
-            format!("{now} because it failed sync: {}", why.message)
+    let prefix = format!("The disruption budget {name} does not allow evicting pods currently");
+    Err(budget_violation_error(match condition {
+        Some(condition) if condition.reason == SYNC_FAILED => {
+            format!("{prefix} because it failed sync: {}", condition.message)
         }
         _ if current <= desired => format!(
             "The disruption budget {name} needs {desired} healthy pods and has {current} currently"
         ),
-        Some(why) => format!("{now} ({}): {}", why.reason, why.message),
-        None => now,
+        Some(condition) => format!("{prefix} ({}): {}", condition.reason, condition.message),
+        None => prefix,
     }))
 }
 
-fn too_many(cause: String) -> Status {
+fn budget_violation_error(cause: String) -> Status {
     let message = "Cannot evict pod as it would violate the pod's disruption budget.";
-    Status { cause: Str::from(cause), ..refuse(StatusReason::TooManyRequests, message) }
+    Status { cause: Str::from(cause), ..error_status(StatusReason::TooManyRequests, message) }
 }
 
 #[cfg(test)]
@@ -122,9 +123,11 @@ mod tests {
 
     /// Source: kubernetes/kubernetes:pkg/registry/core/pod/storage/eviction_test.go.
     #[test]
-    fn a_budget_says_why_it_lets_nobody_go() {
+    fn blocked_eviction_reports_the_cause() {
         let cause = |budget: &PodDisruptionBudget| {
-            allows(budget).err().map(|status| (status.reason.code(), status.cause.to_string()))
+            check_disruption_allowed(budget)
+                .err()
+                .map(|status| (status.reason.code(), status.cause.to_string()))
         };
         assert_eq!(cause(&budget(1, 3, 2)), None);
         let needs = "The disruption budget web needs 3 healthy pods and has 3 currently";
@@ -136,20 +139,20 @@ mod tests {
         let mut failed = budget(0, 0, 0);
         let condition = Condition::new(DISRUPTION_ALLOWED, false, SYNC_FAILED, "hoge".into());
         failed.status.conditions.set(condition, Time::default());
-        let why = "The disruption budget web does not allow evicting pods currently because it failed sync: hoge";
-        assert_eq!(cause(&failed), Some((429, why.to_owned())));
+        let message = "The disruption budget web does not allow evicting pods currently because it failed sync: hoge";
+        assert_eq!(cause(&failed), Some((429, message.to_owned())));
     }
 
     #[test]
-    fn a_pod_that_is_not_ready_may_go_while_enough_others_are() {
+    fn unready_pod_is_evictable_while_enough_pods_are_healthy() {
         let mut pod = Pod::default();
-        assert!(is_unhealthy_and_free(&pod, &budget(0, 2, 2)));
-        assert!(!is_unhealthy_and_free(&pod, &budget(0, 1, 2)));
+        assert!(can_evict_unhealthy(&pod, &budget(0, 2, 2)));
+        assert!(!can_evict_unhealthy(&pod, &budget(0, 1, 2)));
         let mut lenient = budget(0, 1, 2);
         lenient.spec.unhealthy_pod_eviction_policy = Some(ALWAYS_ALLOW.into());
-        assert!(is_unhealthy_and_free(&pod, &lenient));
+        assert!(can_evict_unhealthy(&pod, &lenient));
         let ready = Condition::new(READY, true, Str::new(), Str::new());
         pod.status.conditions.set(ready, Time::default());
-        assert!(!is_unhealthy_and_free(&pod, &lenient));
+        assert!(!can_evict_unhealthy(&pod, &lenient));
     }
 }

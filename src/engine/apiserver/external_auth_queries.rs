@@ -1,6 +1,6 @@
 //! Authentication and authorization as read-only queries, for reads from outside the simulation.
 //!
-//! Simplified: the authorization webhook is not called; its cached or configured answer counts.
+//! Simplified: the authorization webhook is not called. Its cached or configured decision is used.
 
 use crate::api::Kind;
 use crate::api::rbac::{RbacPolicy, RequestTarget};
@@ -10,11 +10,11 @@ use crate::wire::external_writes::{Credentials, RequestAttributes, UserInfo};
 
 use super::actor::ApiServer;
 use super::auth_filter::impersonation_attributes;
-use super::authenticate::{Desk, Identity, recognise};
-use super::authorize::{Attributes, MASTERS, Resource, Rights, authorize};
+use super::authenticate::{AuthContext, UserIdentity, authenticate_login};
+use super::authorize::{AuthzAttributes, AuthzContext, AuthzResource, MASTERS_GROUP, authorize};
 
 impl ApiServer {
-    /// The user behind some credentials, after impersonation.
+    /// Authenticates credentials and applies impersonation.
     ///
     /// Errors: `Unauthorized`; `Forbidden` when the user may not impersonate.
     #[doc(hidden)]
@@ -23,19 +23,20 @@ impl ApiServer {
         now: SimTime,
         (subject, login): Credentials<'_>,
     ) -> Result<UserInfo, Status> {
-        let desk = Desk { access: &self.config.access, caches: &self.caches, now };
-        let mut who = recognise(&desk, subject, login).map_err(|unknown| unknown.status)?;
-        if let Some(wanted) = login.and_then(|login| login.acts_as.as_ref()) {
+        let auth = AuthContext { access: &self.config.access, caches: &self.caches, now };
+        let mut identity =
+            authenticate_login(&auth, subject, login).map_err(|failure| failure.status)?;
+        if let Some(target) = login.and_then(|login| login.acts_as.as_ref()) {
             let policy = self.read_policy();
-            for what in impersonation_attributes(wanted) {
-                authorize(&who, &what, &self.rights(now, &policy))?;
+            for attrs in impersonation_attributes(target) {
+                authorize(&identity, &attrs, &self.authz_context(now, &policy))?;
             }
-            who = Identity::known(wanted.user.clone(), wanted.groups.clone());
+            identity = UserIdentity::authenticated(target.user.clone(), target.groups.clone());
         }
-        Ok(UserInfo { groups: who.caller().groups.to_vec(), name: who.user })
+        Ok(UserInfo { groups: identity.caller().groups.to_vec(), name: identity.user })
     }
 
-    /// Asks the authorizers about a request.
+    /// Authorizes a request.
     ///
     /// Errors: `Forbidden`.
     #[doc(hidden)]
@@ -43,43 +44,44 @@ impl ApiServer {
         &self,
         now: SimTime,
         user: &UserInfo,
-        asked: &RequestAttributes<'_>,
+        request: &RequestAttributes<'_>,
     ) -> Result<(), Status> {
-        let who = Identity::known(user.name.clone(), user.groups.clone());
+        let identity = UserIdentity::authenticated(user.name.clone(), user.groups.clone());
         let policy = self.read_policy();
-        let RequestAttributes { verb, group, resource: plural, subresource, .. } = *asked;
+        let RequestAttributes { verb, group, resource: plural, subresource, .. } = *request;
         if plural.is_empty() {
-            return self.review_url(&who, &policy, (verb, asked.path));
+            return self.review_url(&identity, &policy, (verb, request.path));
         }
-        let is_it = |kind: &Kind| kind.plural() == plural && kind.group() == group;
-        let resource = Resource { kind: Kind::ALL.into_iter().find(is_it), group, plural };
-        let (namespace, name) = (asked.namespace, asked.name);
-        let what = Attributes { verb, resource, subresource, namespace, name, scope: None };
-        authorize(&who, &what, &self.rights(now, &policy))
+        let is_match = |kind: &Kind| kind.plural() == plural && kind.group() == group;
+        let resource = AuthzResource { kind: Kind::ALL.into_iter().find(is_match), group, plural };
+        let (namespace, name) = (request.namespace, request.name);
+        let attrs = AuthzAttributes { verb, resource, subresource, namespace, name, scope: None };
+        authorize(&identity, &attrs, &self.authz_context(now, &policy))
     }
 
     /// Simplified: only RBAC and AlwaysAllow decide about non-resource URLs.
     /// Source: kubernetes/apiserver:pkg/endpoints/handlers/responsewriters/errors.go `forbiddenMessage`.
     fn review_url(
         &self,
-        who: &Identity,
+        identity: &UserIdentity,
         policy: &RbacPolicy,
         (verb, path): (&str, &str),
     ) -> Result<(), Status> {
         let allows_all =
             self.config.access.authorization_mode.0.iter().any(|mode| mode == "AlwaysAllow");
-        let binding = || policy.allows(who.caller(), "", (verb, RequestTarget::Url(path)));
-        if allows_all || who.is_in(MASTERS) || binding().is_some() {
+        let binding = || policy.allows(identity.caller(), "", (verb, RequestTarget::Url(path)));
+        if allows_all || identity.is_in_group(MASTERS_GROUP) || binding().is_some() {
             return Ok(());
         }
         let message =
-            format!("forbidden: User {:?} cannot {verb} path {path:?}", who.user.as_str());
+            format!("forbidden: User {:?} cannot {verb} path {path:?}", identity.user.as_str());
         Err(Status::new(StatusReason::Forbidden, message))
     }
 
-    fn rights<'a>(&'a self, now: SimTime, policy: &'a RbacPolicy) -> Rights<'a> {
-        let (access, remembered, caches) = (&self.config.access, &self.remembered, &self.caches);
-        let before = self.found_policy.as_deref();
-        Rights { access, policy: Some(policy), before, remembered, caches, now }
+    fn authz_context<'a>(&'a self, now: SimTime, policy: &'a RbacPolicy) -> AuthzContext<'a> {
+        let (access, webhook_cache, caches) =
+            (&self.config.access, &self.authz_cache, &self.caches);
+        let initial_policy = self.initial_policy.as_deref();
+        AuthzContext { access, policy: Some(policy), initial_policy, webhook_cache, caches, now }
     }
 }

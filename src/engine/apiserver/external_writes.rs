@@ -7,27 +7,28 @@ use crate::kernel::Slot;
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, Status};
 use crate::wire::external_writes::{ExternalResult, ExternalWrite};
-use crate::wire::observer_notes::Notice;
+use crate::wire::observer_notes::AdmissionNotice;
 
 use super::actor::ApiServer;
-use super::admission::Told;
-use super::in_flight_requests::Call;
-use super::registry::{self, Env, Outcome};
+use super::admission::PluginTrace;
+use super::in_flight_requests::InFlightRequest;
+use super::registry::{self, RegistryEnv, WriteOutcome};
 
-/// Results that nobody collects, because the client timed out, are dropped beyond this number.
+/// The maximum number of uncollected results. They accumulate when clients time out.
 const RESULTS_MAX: usize = 1_024;
 
 impl ApiServer {
-    pub(super) fn external_write(&mut self, cx: &mut Cx<'_>, write: Arc<ExternalWrite>) {
-        let mut call = Call::new(cx, Some(Slot::OUTSIDE), Box::new(write.request.clone()));
+    pub(super) fn handle_external_write(&mut self, cx: &mut Cx<'_>, write: Arc<ExternalWrite>) {
+        let mut call =
+            InFlightRequest::new(cx, Some(Slot::OUTSIDE), Box::new(write.request.clone()));
         call.external = Some(write);
-        self.enter(cx, call);
+        self.run_filters(cx, call);
     }
 
     /// Keeps the response to an external write until the client collects it.
-    pub(super) fn keep_result(&mut self, call: &Call, result: Result<ApiOk, Status>) {
-        let warning = |notice: &Notice| {
-            if let Notice::Warning(text) = notice { Some(text.clone()) } else { None }
+    pub(super) fn store_result(&mut self, call: &InFlightRequest, result: Result<ApiOk, Status>) {
+        let warning = |notice: &AdmissionNotice| {
+            if let AdmissionNotice::Warning(text) = notice { Some(text.clone()) } else { None }
         };
         let warnings = call.notices().filter_map(warning).collect();
         self.external_results.insert(call.request.id, ExternalResult { result, warnings });
@@ -50,23 +51,23 @@ impl ApiServer {
     }
 }
 
-impl Call {
+impl InFlightRequest {
     pub(super) fn is_dry_run(&self) -> bool {
         self.external.as_ref().is_some_and(|write| write.dry_run)
     }
 
     /// An empty list for the notes of admission plugins, if anyone reads them: an observer, or an
     /// external client, which gets the warnings.
-    pub(super) fn admission_notes(&self, cx: &Cx<'_>) -> Told {
+    pub(super) fn admission_notes(&self, cx: &Cx<'_>) -> PluginTrace {
         (cx.tells_details() || self.external.is_some()).then(Vec::new)
     }
 
-    /// What this call does to the stored object.
-    pub(super) fn outcome(
+    /// Computes the effect of this request on the stored object.
+    pub(super) fn compute_outcome(
         &mut self,
-        env: &mut Env<'_>,
+        env: &mut RegistryEnv<'_>,
         current: Option<&Object>,
-    ) -> Result<Outcome, Status> {
+    ) -> Result<WriteOutcome, Status> {
         if let (Some(write), Some(current)) = (&self.external, current)
             && let Some(updated) = &write.updated
         {
@@ -76,6 +77,6 @@ impl Call {
                 return registry::update_external(current, object, *part, write.includes_status);
             }
         }
-        registry::change(env, &self.request.call, current)
+        registry::apply_change(env, &self.request.call, current)
     }
 }

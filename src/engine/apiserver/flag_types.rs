@@ -8,22 +8,21 @@ use crate::wire::setting_definition::SettingValue;
 pub struct Cidr {
     /// The first address, as a number.
     pub base: u32,
-    /// How many leading bits are fixed. Range: 8 ..= 30.
+    /// The prefix length, from 8 to 30.
     pub bits: u8,
 }
 
-/// Some admission plugins.
+/// A set of admission plugin names.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PluginNames(Vec<&'static str>);
 
 impl PluginNames {
-    /// Whether a plugin is one of them.
+    /// Whether the set contains this plugin.
     #[must_use]
     pub fn contains(&self, name: &str) -> bool {
         self.0.contains(&name)
     }
 
-    /// Adds a plugin.
     pub(super) fn insert(&mut self, name: &'static str) {
         if !self.contains(name) {
             self.0.push(name);
@@ -33,21 +32,21 @@ impl PluginNames {
 
 /// A range of ports, both ends included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PortRange {
-    /// The lowest.
+pub struct NodePortRange {
+    /// The lowest port.
     pub first: u16,
-    /// The highest.
+    /// The highest port.
     pub last: u16,
 }
 
 impl Cidr {
-    /// How many addresses there are.
+    /// The number of addresses in the range.
     #[must_use]
     pub const fn size(&self) -> u32 {
         1 << (32 - self.bits as u32)
     }
 
-    /// The address with this number from the base.
+    /// The address at `offset` from the base.
     #[must_use]
     pub fn address(&self, offset: u32) -> Str {
         let [a, b, c, d] = (self.base + offset).to_be_bytes();
@@ -91,32 +90,32 @@ impl SettingValue for Cidr {
     }
 }
 
-/// How a flag without names is written on a command line.
-const NO_NAMES: &str = "\"\"";
+/// The command-line form of an empty list.
+const EMPTY_LIST: &str = "\"\"";
 
 impl SettingValue for PluginNames {
     const EXPECTED: &'static str =
         "names of admission plugins with commas between them, such as LimitRanger,PodSecurity";
 
     fn read(text: &str) -> Option<Self> {
-        let text = if text == NO_NAMES { "" } else { text };
+        let text = if text == EMPTY_LIST { "" } else { text };
         let names = text.split(',').map(str::trim).filter(|name| !name.is_empty());
-        let known = |name: &str| super::admission::names().find(|own| *own == name);
-        names.map(known).collect::<Option<Vec<_>>>().map(PluginNames)
+        let lookup = |name: &str| super::admission::plugin_names().find(|plugin| *plugin == name);
+        names.map(lookup).collect::<Option<Vec<_>>>().map(PluginNames)
     }
 
     fn write(&self) -> String {
-        if self.0.is_empty() { NO_NAMES.to_owned() } else { self.0.join(",") }
+        if self.0.is_empty() { EMPTY_LIST.to_owned() } else { self.0.join(",") }
     }
 }
 
-impl SettingValue for PortRange {
+impl SettingValue for NodePortRange {
     const EXPECTED: &'static str = "a range such as 30000-32767";
 
     fn read(text: &str) -> Option<Self> {
         let (first, last) = text.split_once('-')?;
         let (first, last): (u16, u16) = (first.parse().ok()?, last.parse().ok()?);
-        (0 < first && first <= last).then_some(PortRange { first, last })
+        (0 < first && first <= last).then_some(NodePortRange { first, last })
     }
 
     fn write(&self) -> String {

@@ -6,55 +6,53 @@ use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{EventId, FixedMap, SimTime, Slot, Span};
 use crate::wire::api::ApiRequest;
 use crate::wire::external_writes::ExternalWrite;
-use crate::wire::observer_notes::{CallNote, Denial, Notice};
+use crate::wire::observer_notes::{AdmissionNotice, CallNote, Denial};
 use crate::wire::{Cx, Note};
 
-use super::authenticate::{Class, Identity};
-use super::authorize::MASTERS;
+use super::authenticate::{UserClass, UserIdentity};
+use super::authorize::MASTERS_GROUP;
 use super::config::Config;
-use super::flow_control::{Asked, Fairness, Seat};
-use super::write_txn::Write;
+use super::flow_control::{FlowController, RequestDigest, SeatAssignment};
+use super::write_txn::GuardedWrite;
 
-/// One call.
 #[derive(Clone, Debug)]
-pub(super) struct Call {
-    /// Who gets the answer; none for the server's own calls.
+pub(super) struct InFlightRequest {
+    /// The client to respond to, or `None` for internal requests.
     pub(super) client: Option<Slot>,
     pub(super) request: Box<ApiRequest>,
     pub(super) key: ObjectKey,
-    pub(super) who: Option<Identity>,
+    pub(super) identity: Option<UserIdentity>,
     pub(super) arrived: SimTime,
-    /// The event in which it arrived.
+    /// The event that delivered the request.
     pub(super) cause: EventId,
-    /// The version that it made; 0 as long as it made none.
+    /// The resource version that the request wrote, or 0.
     pub(super) version: u64,
-    /// When it left the queue; none while it waits there.
+    /// When the request left the queue. `None` while it is queued.
     pub(super) started: Option<SimTime>,
-    /// Its seat, or the one for which it waits; none without priority and fairness.
-    pub(super) seat: Option<Seat>,
-    pub(super) stage: Stage,
-    pub(super) step: Step,
-    /// How many objects it looks at; 0 for all but lists.
+    /// The seat that the request holds or waits for. `None` without priority and fairness.
+    pub(super) seat: Option<SeatAssignment>,
+    pub(super) stage: RequestStage,
+    pub(super) step: RequestState,
+    /// The number of objects to list, or 0 for other verbs.
     pub(super) objects: usize,
-    /// How often it has asked etcd.
+    /// The number of etcd requests sent so far.
     pub(super) attempts: u32,
-    /// How long it has waited for somebody outside to say whether he may.
-    pub(super) outside: Span,
-    /// Why the caller was turned away.
+    /// The time spent waiting for the authorization webhook.
+    pub(super) authz_wait: Span,
+    /// The details of an authentication or authorization failure.
     pub(super) denial: Option<Arc<Denial>>,
-    /// What it has to do with other objects.
-    pub(super) beside: super::admission::Beside,
-    /// What its admission plugins did.
-    pub(super) told: super::admission::Told,
-    /// Its object before and after, where observers want to know.
+    /// The reads, writes and webhook calls made during admission.
+    pub(super) side_effects: super::admission::AdmissionSideEffects,
+    pub(super) plugin_notes: super::admission::PluginTrace,
+    /// The object before and after the write, if observers want details.
     pub(super) change: Option<Arc<(Object, Object)>>,
     /// Set when the client is outside the simulation.
     pub(super) external: Option<Arc<ExternalWrite>>,
 }
 
-/// How far a call has come, for the observers.
+/// The last pipeline stage that a request reached, as reported to observers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Stage {
+pub(super) enum RequestStage {
     Authenticate,
     Authorize,
     Queue,
@@ -63,98 +61,95 @@ pub(super) enum Stage {
     Storage,
 }
 
-/// What a call waits for.
+/// The operation that a request is waiting for.
 #[derive(Clone, Debug)]
-pub(super) enum Step {
-    /// Its turn, or the end of its processing time.
-    Working,
-    /// The present state of its object.
+pub(super) enum RequestState {
+    /// Queued, or waiting for the simulated processing time.
+    Processing,
+    /// Reading the current object from etcd.
     ReadObject,
-    /// What an admission plugin must know.
+    /// Reading an object that an admission plugin needs.
     ReadForAdmission(Kind, ObjectKey),
-    /// These admission webhooks, since then.
-    Webhooks(SimTime, Vec<super::admission::Asked>),
-    /// All objects in scope, straight from etcd.
+    /// Calling admission webhooks, with the start time.
+    Webhooks(SimTime, Vec<super::admission::WebhookCall>),
+    /// Listing objects directly from etcd.
     ReadList,
-    /// The present revision of etcd, so that a list from the cache is no older.
+    /// Reading etcd's current revision, for a consistent list from the cache.
     ReadRevision,
-    /// The cache, to come to this revision.
-    Fresh(u64),
-    /// Something else that must be written before: a quota that is charged, a budget.
-    WriteFirst(Box<Pending>),
-    /// Its transaction; before it, for an Event, a lease.
-    Write(Box<Pending>),
+    /// Waiting for the cache to reach this revision.
+    AwaitCache(u64),
+    /// Writing a prerequisite object, such as a quota or disruption budget.
+    WritePrerequisite(Box<PendingTxn>),
+    /// Waiting for the transaction or, for an Event, first for a lease.
+    Write(Box<PendingTxn>),
 }
 
-/// A transaction on its way, and what the answer will show.
+/// An in-flight transaction and the object to return on success.
 #[derive(Clone, Debug)]
-pub(super) struct Pending {
-    pub(super) write: Write,
-    pub(super) shown: Object,
+pub(super) struct PendingTxn {
+    pub(super) write: GuardedWrite,
+    pub(super) response: Object,
 }
 
-/// All calls that are not answered yet.
 #[derive(Clone, Debug)]
-pub(super) struct Calls {
-    next: u64,
-    open: FixedMap<u64, Box<Call>>,
-    /// Whose turn it is; none without priority and fairness.
-    pub(super) fairness: Option<Fairness>,
-    /// Without it: the reads and the writes that are worked on.
+pub(super) struct InFlightRequests {
+    next_id: u64,
+    by_id: FixedMap<u64, Box<InFlightRequest>>,
+    /// `None` if priority and fairness is disabled.
+    pub(super) fairness: Option<FlowController>,
+    /// The numbers of running reads and writes, used without priority and fairness.
     active: [usize; 2],
 }
 
-/// What becomes of a new call.
+/// The flow control decision for a new request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Admitted {
-    /// It is worked on now.
-    Now,
-    /// It waits.
-    Later,
-    /// There is no room.
-    No,
+pub(super) enum FlowDecision {
+    Execute,
+    Queue,
+    Reject,
 }
 
-impl Calls {
-    /// None yet, at a server with these settings.
+impl InFlightRequests {
     pub(super) fn new(config: &Config) -> Self {
-        let fairness = config.priority_and_fairness.then(|| Fairness::usual(config.seats()));
-        Calls { next: 0, open: FixedMap::default(), fairness, active: [0; 2] }
+        let fairness = config
+            .priority_and_fairness
+            .then(|| FlowController::with_defaults(config.total_seats()));
+        InFlightRequests { next_id: 0, by_id: FixedMap::default(), fairness, active: [0; 2] }
     }
 
-    /// Takes a call in; gives its number.
+    /// Registers a request and returns its ID and flow control decision.
     pub(super) fn admit(
         &mut self,
         now: SimTime,
-        mut call: Box<Call>,
+        mut call: Box<InFlightRequest>,
         config: &Config,
-    ) -> (u64, Admitted) {
-        let id = self.next;
+    ) -> (u64, FlowDecision) {
+        let id = self.next_id;
         let request = &call.request.call;
         let admitted = match &mut self.fairness {
             Some(fairness) => {
-                let asked = Asked {
-                    who: call.who.as_ref(),
+                let digest = RequestDigest {
+                    identity: call.identity.as_ref(),
                     verb: request.verb(),
                     kind: request.kind(),
                     subresource: request.subresource(),
                     namespace: &call.key.namespace,
                 };
-                let (seat, admitted) = fairness.enter(now, id, &asked, call.objects);
+                let (seat, admitted) = fairness.admit(now, id, &digest, call.objects);
                 call.seat = Some(seat);
                 admitted
             }
             None => self.admit_without_queue(&call, config),
         };
-        self.next += 1;
-        self.open.insert(id, call);
+        self.next_id += 1;
+        self.by_id.insert(id, call);
         (id, admitted)
     }
 
-    /// As it was before priority and fairness: who finds no room is sent away, whoever it is.
+    /// Applies the max-in-flight limits, which reject excess requests without queuing.
     ///
     /// Source: kubernetes/apiserver:pkg/server/filters/maxinflight.go.
-    fn admit_without_queue(&mut self, call: &Call, config: &Config) -> Admitted {
+    fn admit_without_queue(&mut self, call: &InFlightRequest, config: &Config) -> FlowDecision {
         let mutating = call.request.call.is_mutating();
         let limit = if mutating {
             config.max_mutating_requests_inflight
@@ -162,33 +157,34 @@ impl Calls {
             config.max_requests_inflight
         };
         let active = &mut self.active[usize::from(mutating)];
-        let is_privileged = call.who.as_ref().is_none_or(|who| who.is_in(MASTERS));
+        let is_privileged =
+            call.identity.as_ref().is_none_or(|identity| identity.is_in_group(MASTERS_GROUP));
         if limit == 0 || *active < limit || is_privileged {
             *active += 1;
-            Admitted::Now
+            FlowDecision::Execute
         } else {
-            Admitted::No
+            FlowDecision::Reject
         }
     }
 
-    pub(super) fn get_mut(&mut self, id: u64) -> Option<&mut Call> {
-        self.open.get_mut(&id).map(AsMut::as_mut)
+    pub(super) fn get_mut(&mut self, id: u64) -> Option<&mut InFlightRequest> {
+        self.by_id.get_mut(&id).map(AsMut::as_mut)
     }
 
-    /// Takes a call out, to work on it.
-    pub(super) fn take(&mut self, id: u64) -> Option<Box<Call>> {
-        self.open.remove(&id)
+    /// Removes a request for processing.
+    pub(super) fn take(&mut self, id: u64) -> Option<Box<InFlightRequest>> {
+        self.by_id.remove(&id)
     }
 
-    /// Puts a call back that must wait.
-    pub(super) fn put_back(&mut self, id: u64, call: Box<Call>) {
-        self.open.insert(id, call);
+    /// Reinserts a request that must keep waiting.
+    pub(super) fn put_back(&mut self, id: u64, call: Box<InFlightRequest>) {
+        self.by_id.insert(id, call);
     }
 
-    /// A call has been answered; gives those whose turn has come.
-    pub(super) fn done(&mut self, now: SimTime, call: &Call) -> Vec<u64> {
+    /// Releases a finished request's seat. Returns the requests that can now run.
+    pub(super) fn release_seat(&mut self, now: SimTime, call: &InFlightRequest) -> Vec<u64> {
         match (&mut self.fairness, call.seat) {
-            (Some(fairness), Some(seat)) if call.started.is_some() => fairness.leave(now, seat),
+            (Some(fairness), Some(seat)) if call.started.is_some() => fairness.release(now, seat),
             (None, _) if call.started.is_some() => {
                 self.active[usize::from(call.request.call.is_mutating())] -= 1;
                 Vec::new()
@@ -197,75 +193,81 @@ impl Calls {
         }
     }
 
-    /// Takes a call out that still waits for its turn.
-    pub(super) fn give_up(&mut self, now: SimTime, id: u64) -> Option<Box<Call>> {
-        let waits = self.open.get(&id).is_some_and(|call| call.started.is_none());
-        let call = waits.then(|| self.take(id)).flatten()?;
+    /// Removes a request if it is still queued.
+    pub(super) fn cancel_queued(&mut self, now: SimTime, id: u64) -> Option<Box<InFlightRequest>> {
+        let is_queued = self.by_id.get(&id).is_some_and(|call| call.started.is_none());
+        let call = is_queued.then(|| self.take(id)).flatten()?;
         if let (Some(fairness), Some(seat)) = (&mut self.fairness, call.seat) {
-            fairness.give_up(now, seat, id);
+            fairness.cancel_queued(now, seat, id);
         }
         Some(call)
     }
 
-    /// After how many seconds somebody who is sent away may come again.
-    pub(super) fn retry_after(&mut self, now: SimTime, call: &Call) -> u64 {
+    /// The `Retry-After` value for a rejected request, in seconds.
+    pub(super) fn retry_after(&mut self, now: SimTime, call: &InFlightRequest) -> u64 {
         match (&mut self.fairness, call.seat) {
-            (Some(fairness), Some(seat)) => fairness.drop_one(now, seat),
+            (Some(fairness), Some(seat)) => fairness.record_rejection(now, seat),
             _ => 1,
         }
     }
 }
 
-impl Call {
+impl InFlightRequest {
     /// A request that arrives now.
-    pub(super) fn new(cx: &Cx<'_>, client: Option<Slot>, request: Box<ApiRequest>) -> Box<Call> {
-        Box::new(Call {
+    pub(super) fn new(
+        cx: &Cx<'_>,
+        client: Option<Slot>,
+        request: Box<ApiRequest>,
+    ) -> Box<InFlightRequest> {
+        Box::new(InFlightRequest {
             client,
             key: request.call.key(),
             request,
-            who: None,
+            identity: None,
             arrived: cx.now(),
             cause: cx.event(),
             version: 0,
             started: None,
             seat: None,
-            stage: Stage::Authenticate,
-            step: Step::Working,
+            stage: RequestStage::Authenticate,
+            step: RequestState::Processing,
             objects: 0,
             attempts: 0,
-            outside: Span::ZERO,
+            authz_wait: Span::ZERO,
             denial: None,
-            beside: Default::default(),
-            told: None,
+            side_effects: Default::default(),
+            plugin_notes: None,
             change: None,
             external: None,
         })
     }
 
-    /// What admission plugins have against it, though they let it pass.
-    pub(super) fn notices(&self) -> impl Iterator<Item = &Notice> {
-        self.told.iter().flatten().flat_map(|plugin| &plugin.notices)
+    /// The warnings and audit annotations from admission plugins.
+    pub(super) fn notices(&self) -> impl Iterator<Item = &AdmissionNotice> {
+        self.plugin_notes.iter().flatten().flat_map(|plugin| &plugin.notices)
     }
 
-    /// Tells the observers of the warnings that kubectl shows; components only write them into their logs.
-    pub(super) fn warn(&self, cx: &mut Cx<'_>) {
-        let is_person = |who: &Identity| who.class != Class::Component && !who.is_kubelet;
-        let is_typed = || self.who.as_ref().is_some_and(is_person);
-        for notice in self.notices().filter(|_| is_typed()) {
-            if let Notice::Warning(text) = notice {
+    /// Reports the warnings that kubectl would print. Components only log theirs.
+    pub(super) fn report_warnings(&self, cx: &mut Cx<'_>) {
+        let is_person = |identity: &UserIdentity| {
+            identity.class != UserClass::Component && !identity.is_kubelet
+        };
+        let is_from_person = || self.identity.as_ref().is_some_and(is_person);
+        for notice in self.notices().filter(|_| is_from_person()) {
+            if let AdmissionNotice::Warning(text) = notice {
                 cx.note(|| Note::Warned(text.clone()));
             }
         }
     }
 
-    /// What the observers are told when it ends, without its stages and what admission did.
-    pub(super) fn note(
+    /// Builds the observer note for a finished request, without stages or admission details.
+    pub(super) fn to_note(
         &self,
         now: SimTime,
         refused: Option<&crate::wire::api::Status>,
     ) -> CallNote {
         let denied = self.denial.as_ref().map(|denial| &denial.user);
-        let user = self.who.as_ref().map(|who| &who.user).or(denied);
+        let user = self.identity.as_ref().map(|identity| &identity.user).or(denied);
         let (verb, part) = self.request.spelling();
         CallNote {
             user: user.unwrap_or(&self.request.user).clone(),
@@ -284,27 +286,44 @@ impl Call {
         }
     }
 
-    /// The stages it went through, each with its time.
+    /// The duration of each stage that the request reached.
     ///
-    /// The server's own work is one span in the play; here it is shared out over its parts.
-    pub(super) fn stages(&self, now: SimTime, config: &Config) -> Vec<(&'static str, Span)> {
+    /// The simulation has one processing time per request, which is divided among the stages here.
+    pub(super) fn stage_durations(
+        &self,
+        now: SimTime,
+        config: &Config,
+    ) -> Vec<(&'static str, Span)> {
         let mutating = self.request.call.is_mutating();
         let cost = if mutating { config.write_cost } else { config.read_cost };
         let started = self.started.unwrap_or(now);
-        let waited = self.beside.waited;
+        let waited = self.side_effects.webhook_wait;
         let storage = now.since(started).saturating_sub(cost + waited);
         let admission = if mutating { cost * 4 / 10 + waited } else { Span::ZERO };
-        let all = [
-            (Stage::Authenticate, "authenticate", cost / 10),
-            (Stage::Authorize, "authorize", cost / 10 + self.outside),
-            (Stage::Queue, "queue", started.since(self.arrived).saturating_sub(self.outside)),
-            (Stage::Admission, "admission", admission),
-            (Stage::Validation, "validation", if mutating { cost * 4 / 10 } else { Span::ZERO }),
-            (Stage::Storage, "storage", if mutating { storage } else { storage + cost * 8 / 10 }),
+        let durations = [
+            (RequestStage::Authenticate, "authenticate", cost / 10),
+            (RequestStage::Authorize, "authorize", cost / 10 + self.authz_wait),
+            (
+                RequestStage::Queue,
+                "queue",
+                started.since(self.arrived).saturating_sub(self.authz_wait),
+            ),
+            (RequestStage::Admission, "admission", admission),
+            (
+                RequestStage::Validation,
+                "validation",
+                if mutating { cost * 4 / 10 } else { Span::ZERO },
+            ),
+            (
+                RequestStage::Storage,
+                "storage",
+                if mutating { storage } else { storage + cost * 8 / 10 },
+            ),
         ];
-        all.into_iter()
+        durations
+            .into_iter()
             .filter(|(stage, _, _)| *stage <= self.stage)
-            .filter(|(stage, _, span)| !span.is_zero() || *stage == Stage::Storage)
+            .filter(|(stage, _, span)| !span.is_zero() || *stage == RequestStage::Storage)
             .map(|(_, name, span)| (name, span))
             .collect()
     }

@@ -1,7 +1,7 @@
 //! The load balancer in front of the API servers: layer 4, health checks, round robin.
 //!
-//! It chooses a server for each new connection and is out of the way from then on. That it notices
-//! a dead server only after some checks is part of what clients go through.
+//! It picks a server for each new connection and takes no further part. Clients experience its delay of
+//! several health checks in detecting a dead server.
 //!
 //! Source: the HAProxy that kubeadm's guide to highly available clusters sets up
 //! (`option httpchk GET /healthz`, `inter 2s fall 3`).
@@ -15,16 +15,16 @@ use crate::wire::apiserver_balancer_messages::BalancerIn;
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::setting_definition::Setting;
 
-/// What can be changed of the balancer.
+/// The load balancer's health check settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BalancerConfig {
-    /// Between two health checks. Default: 2 s.
+    /// The interval between health checks. Default: 2 s.
     pub check_interval: Span,
-    /// A server is out after so many checks without an answer. Default: 3.
+    /// The number of consecutive failed checks that mark a server down. Default: 3.
     pub fall: u32,
-    /// A server is back after so many answers in a row. Default: 1.
+    /// The number of consecutive successful checks that mark a server up. Default: 1.
     ///
-    /// Simplified: HAProxy's default is 2, but it takes servers for good when it starts.
+    /// Simplified: HAProxy's default is 2, but it assumes at startup that servers are up.
     pub rise: u32,
 }
 
@@ -34,7 +34,7 @@ impl Default for BalancerConfig {
     }
 }
 
-/// What a scenario can change of the balancer.
+/// The load balancer settings that a scenario can change.
 pub const BALANCER_SETTINGS: &[Setting<BalancerConfig>] = &[
     setting!(
         BalancerConfig,
@@ -47,111 +47,111 @@ pub const BALANCER_SETTINGS: &[Setting<BalancerConfig>] = &[
     setting!(BalancerConfig, rise, "haproxy-rise", "HAProxy configuration manual, `rise`", "1"),
 ];
 
-/// What is known of one server.
 #[derive(Clone, Copy, Debug)]
-struct Server {
+struct BackendHealth {
     slot: Slot,
     up: bool,
-    /// It was asked and has not answered yet.
-    asked: bool,
-    /// Checks in a row that speak against what is believed now.
-    against: u32,
+    check_pending: bool,
+    /// The number of consecutive checks that contradict `up`.
+    streak: u32,
 }
 
-/// The balancer.
+/// The load balancer actor.
 #[derive(Clone, Debug)]
-pub struct Balancer {
+pub struct ApiLoadBalancer {
     config: BalancerConfig,
-    servers: Vec<Server>,
+    servers: Vec<BackendHealth>,
     next: usize,
 }
 
-impl Balancer {
-    /// A balancer before these API servers.
+impl ApiLoadBalancer {
+    /// Creates a load balancer for these API servers.
     #[must_use]
     pub fn new(config: BalancerConfig, servers: &[Slot]) -> Self {
-        let unknown = |slot: &Slot| Server { slot: *slot, up: false, asked: false, against: 0 };
-        Balancer { config, servers: servers.iter().map(unknown).collect(), next: 0 }
+        let unknown =
+            |slot: &Slot| BackendHealth { slot: *slot, up: false, check_pending: false, streak: 0 };
+        ApiLoadBalancer { config, servers: servers.iter().map(unknown).collect(), next: 0 }
     }
 
-    /// A life begins: the first check is made at once.
+    /// Starts the process and runs the first health check immediately.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: crate::kernel::Start) {
-        self.check(cx);
+        self.send_health_checks(cx);
     }
 
-    /// Forgets what it believed.
+    /// Discards all health state.
     pub fn crash(&mut self) {
         for server in &mut self.servers {
-            *server = Server { up: false, asked: false, against: 0, ..*server };
+            *server = BackendHealth { up: false, check_pending: false, streak: 0, ..*server };
         }
     }
 
-    /// A message arrives.
+    /// Handles an incoming message.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: BalancerIn) {
         match msg {
             BalancerIn::Connect => {
-                let chosen = self.choose();
+                let chosen = self.pick_server();
                 cx.stream(from, Msg::Api(ApiReply::Connected(chosen)));
             }
-            BalancerIn::CheckHealth => self.check(cx),
+            BalancerIn::CheckHealth => self.send_health_checks(cx),
             BalancerIn::Healthy => {
                 let rise = self.config.rise;
-                if let Some(server) = self.server(from) {
-                    server.asked = false;
-                    server.heard(true, rise);
+                if let Some(server) = self.server_mut(from) {
+                    server.check_pending = false;
+                    server.record_check(true, rise);
                 }
             }
             BalancerIn::Refused(slot) => {
-                if let Some(server) = self.server(slot) {
-                    server.asked = false;
-                    server.heard(false, 1);
+                if let Some(server) = self.server_mut(slot) {
+                    server.check_pending = false;
+                    server.record_check(false, 1);
                 }
             }
         }
     }
 
-    /// The servers that are believed to be healthy.
+    /// The servers currently marked healthy.
     pub fn healthy(&self) -> impl Iterator<Item = Slot> {
         self.servers.iter().filter(|server| server.up).map(|server| server.slot)
     }
 
-    fn server(&mut self, slot: Slot) -> Option<&mut Server> {
+    fn server_mut(&mut self, slot: Slot) -> Option<&mut BackendHealth> {
         self.servers.iter_mut().find(|server| server.slot == slot)
     }
 
-    /// The next healthy server in turn.
-    fn choose(&mut self) -> Option<Slot> {
+    /// Picks the next healthy server, round-robin.
+    fn pick_server(&mut self) -> Option<Slot> {
         let count = self.servers.len();
-        let place =
-            (0..count).map(|step| (self.next + step) % count).find(|at| self.servers[*at].up)?;
-        self.next = place + 1;
-        Some(self.servers[place].slot)
+        let index = (0..count)
+            .map(|step| (self.next + step) % count)
+            .find(|index| self.servers[*index].up)?;
+        self.next = index + 1;
+        Some(self.servers[index].slot)
     }
 
-    /// Asks every server; who has not answered the last time has failed one check.
-    fn check(&mut self, cx: &mut Cx<'_>) {
+    /// Checks every server. An unanswered previous check counts as a failure.
+    fn send_health_checks(&mut self, cx: &mut Cx<'_>) {
         cx.after(self.config.check_interval, Msg::Balancer(BalancerIn::CheckHealth));
         let fall = self.config.fall;
         for server in &mut self.servers {
-            if server.asked {
-                server.heard(false, fall);
+            if server.check_pending {
+                server.record_check(false, fall);
             }
-            server.asked = true;
+            server.check_pending = true;
             cx.stream(server.slot, Msg::ApiServer(ApiServerIn::Healthz));
         }
     }
 }
 
-impl Server {
-    fn heard(&mut self, well: bool, enough: u32) {
-        if well == self.up {
-            self.against = 0;
+impl BackendHealth {
+    fn record_check(&mut self, healthy: bool, threshold: u32) {
+        if healthy == self.up {
+            self.streak = 0;
             return;
         }
-        self.against += 1;
-        if self.against >= enough {
-            self.up = well;
-            self.against = 0;
+        self.streak += 1;
+        if self.streak >= threshold {
+            self.up = healthy;
+            self.streak = 0;
         }
     }
 }
@@ -161,28 +161,29 @@ mod tests {
     use super::*;
 
     #[test]
-    fn connections_go_round_among_the_healthy() {
-        let mut balancer = Balancer::new(BalancerConfig::default(), &[Slot(1), Slot(2), Slot(3)]);
-        assert_eq!(balancer.choose(), None);
-        for place in [0, 2] {
-            balancer.servers[place].heard(true, 1);
+    fn connections_are_round_robin_over_healthy_servers() {
+        let mut balancer =
+            ApiLoadBalancer::new(BalancerConfig::default(), &[Slot(1), Slot(2), Slot(3)]);
+        assert_eq!(balancer.pick_server(), None);
+        for index in [0, 2] {
+            balancer.servers[index].record_check(true, 1);
         }
-        let chosen: Vec<_> = (0..4).filter_map(|_| balancer.choose()).collect();
+        let chosen: Vec<_> = (0..4).filter_map(|_| balancer.pick_server()).collect();
         assert_eq!(chosen, [Slot(1), Slot(3), Slot(1), Slot(3)]);
     }
 
     #[test]
-    fn a_silent_server_is_out_after_three_checks() {
-        let mut server = Server { slot: Slot(1), up: true, asked: false, against: 0 };
+    fn server_is_marked_down_after_three_failed_checks() {
+        let mut server = BackendHealth { slot: Slot(1), up: true, check_pending: false, streak: 0 };
         for up in [true, true, false] {
-            server.heard(false, 3);
+            server.record_check(false, 3);
             assert_eq!(server.up, up);
         }
-        server.heard(true, 1);
+        server.record_check(true, 1);
         assert!(server.up);
-        server.heard(false, 3);
-        server.heard(true, 3);
-        server.heard(false, 3);
+        server.record_check(false, 3);
+        server.record_check(true, 3);
+        server.record_check(false, 3);
         assert!(server.up, "only checks in a row count");
     }
 }

@@ -1,10 +1,9 @@
 //! The API server: the only access path to the cluster's state.
 //!
-//! Every call goes the same way, one named step after the other:
-//! authenticate → authorize → admission (mutating) → defaults → validation → store (what is filled in
-//! and what is refused stands in `api`, since manifests are checked by the same rules). Reads and watches
-//! are served from a cache that one watch at etcd feeds. Nobody else talks to etcd. Several servers
-//! may run side by side: they share nothing but etcd, whose transactions settle every race.
+//! Every request passes through the same steps: authentication → authorization → mutating admission →
+//! defaulting → validation → storage. Defaulting and validation are in `api`, because manifests are checked
+//! by the same rules. Reads and watches are served from a cache fed by an etcd watch. No other component
+//! talks to etcd. Multiple servers share only etcd, whose transactions resolve all races.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -82,15 +81,15 @@ mod write_txn_result;
 pub use crate::aliases::apiserver::*;
 
 pub use actor::ApiServer;
-pub use admission_webhook_calls::Network;
+pub use admission_webhook_calls::WebhookNetwork;
 pub use authorize::WebhookService;
-pub use bootstrap_objects::objects as first_objects;
+pub use bootstrap_objects::bootstrap_objects as first_objects;
 pub use config::{Config, SETTINGS};
 pub use encryption_at_rest::{Encryption, EncryptionRule};
-pub use flag_types::{Cidr, PluginNames, PortRange};
-pub use load_balancer::{BALANCER_SETTINGS, Balancer, BalancerConfig};
+pub use flag_types::{Cidr, NodePortRange, PluginNames};
+pub use load_balancer::{ApiLoadBalancer, BALANCER_SETTINGS, BalancerConfig};
 
-/// The former place of these types.
+/// The former path of these types, kept for compatibility.
 #[doc(hidden)]
 pub mod validation {
     pub use crate::api::validation::{ErrorType, FieldError};

@@ -8,304 +8,347 @@ use crate::wire::api::{ApiCall, ApiOk, Status};
 use crate::wire::etcd::{Key, KeyValue, TxnResponse};
 
 use super::actor::{ApiServer, CLUSTER_IP, UID};
-use super::admission::{Attributes, Operation, Stop, Told};
-use super::authorize::Rights;
-use super::etcd_client::Asker;
+use super::admission::{AdmissionStop, Attributes, Operation, PluginTrace};
+use super::authorize::AuthzContext;
+use super::etcd_client::EtcdRequester;
 use super::event_ttl_leases::EventLeases;
-use super::in_flight_requests::{Call, Pending, Stage, Step};
-use super::registry::{self, Env, Outcome};
-use super::request_handler::Verdict;
-use super::write_txn::{Write, decode, found};
+use super::in_flight_requests::{InFlightRequest, PendingTxn, RequestStage, RequestState};
+use super::registry::{self, RegistryEnv, WriteOutcome};
+use super::request_handler::RequestPoll;
+use super::write_txn::{GuardedWrite, current_pair, decode_object};
 use super::{
     admission, custom_resource_validation, etcd_keys, eviction_api, service_allocator,
     status_errors,
 };
 
-/// A write that loses against others this often gives up. Upstream tries until its time is over.
+/// The maximum number of attempts for a conflicting write. Upstream retries until the request times out.
 pub(super) const ATTEMPTS_MAX: u32 = 100;
 
 impl ApiServer {
-    /// Makes a new object.
-    pub(super) fn create(&mut self, cx: &mut Cx<'_>, id: u64, call: &mut Call) -> Verdict {
-        match self.prepare(cx, call) {
+    pub(super) fn serve_create(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: u64,
+        call: &mut InFlightRequest,
+    ) -> RequestPoll {
+        match self.prepare_create(cx, call) {
             Ok(object) => {
                 let key = etcd_keys::key(object.kind(), &object.key());
-                let mut write = Write::new(key, 0, Some(object.clone()));
-                write.claims = service_allocator::of(&object);
-                self.store(cx, id, call, Pending { write, shown: object })
+                let mut write = GuardedWrite::new(key, 0, Some(object.clone()));
+                write.claims = service_allocator::allocation_keys(&object);
+                self.send_txn(cx, id, call, PendingTxn { write, response: object })
             }
-            Err(stop) => self.stopped(cx, id, call, stop),
+            Err(stop) => self.handle_admission_stop(cx, id, call, stop),
         }
     }
 
-    /// Admission does not let a write go on: it is refused, or waits for something else.
-    fn stopped(&mut self, cx: &mut Cx<'_>, id: u64, call: &mut Call, stop: Stop) -> Verdict {
+    /// Rejects a write, or starts the operation that admission is waiting for.
+    fn handle_admission_stop(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: u64,
+        call: &mut InFlightRequest,
+        stop: AdmissionStop,
+    ) -> RequestPoll {
         match stop {
-            Stop::Refused(refusal) => Some(Err(refusal)),
-            Stop::Ask(kind, key) => {
-                let place = etcd_keys::key(kind, &key);
-                call.step = Step::ReadForAdmission(kind, key);
-                self.ask_for(cx, id, call, &place)
+            AdmissionStop::Denied(status) => Some(Err(status)),
+            AdmissionStop::NeedsRead(kind, key) => {
+                let etcd_key = etcd_keys::key(kind, &key);
+                call.step = RequestState::ReadForAdmission(kind, key);
+                self.read_etcd_key(cx, id, call, &etcd_key)
             }
-            Stop::First(object) if call.is_dry_run() => {
-                call.beside.has_written(object.kind(), object.key());
-                self.write_again(cx, id, call)
+            AdmissionStop::NeedsWrite(object) if call.is_dry_run() => {
+                call.side_effects.record_write(object.kind(), object.key());
+                self.restart_write(cx, id, call)
             }
-            Stop::First(mut object) => {
+            AdmissionStop::NeedsWrite(mut object) => {
                 let expected = object.meta().resource_version;
                 object.meta_mut().resource_version = 0;
                 let key = etcd_keys::key(object.kind(), &object.key());
-                let write = self.sealed(Write::new(key, expected, Some(object.clone())));
-                let request = write.request();
-                call.step = Step::WriteFirst(Box::new(Pending { write, shown: object }));
-                self.ask(cx, id, call, request)
+                let write =
+                    self.with_encryption(GuardedWrite::new(key, expected, Some(object.clone())));
+                let request = write.to_txn();
+                call.step = RequestState::WritePrerequisite(Box::new(PendingTxn {
+                    write,
+                    response: object,
+                }));
+                self.send_etcd_request(cx, id, call, request)
             }
-            Stop::Outside(asked) => {
-                self.call_webhooks(cx, (id, call), asked);
+            AdmissionStop::NeedsWebhooks(webhooks) => {
+                self.call_webhooks(cx, (id, call), webhooks);
                 None
             }
         }
     }
 
-    /// What had to be written first is written, or somebody else has changed it; the call begins
-    /// again and knows that.
-    pub(super) fn first_done(
+    /// Records the success or conflict of a prerequisite write, then restarts the request.
+    pub(super) fn on_prerequisite_written(
         &mut self,
         cx: &mut Cx<'_>,
         id: u64,
-        call: &mut Call,
-        (first, txn): (&Object, &TxnResponse),
-    ) -> Verdict {
-        let (kind, key) = (first.kind(), first.key());
+        call: &mut InFlightRequest,
+        (prerequisite, txn): (&Object, &TxnResponse),
+    ) -> RequestPoll {
+        let (kind, key) = (prerequisite.kind(), prerequisite.key());
         if txn.succeeded {
-            call.beside.has_written(kind, key);
+            call.side_effects.record_write(kind, key);
         } else if call.attempts > ATTEMPTS_MAX {
-            return Some(Err(status_errors::deadline()));
+            return Some(Err(status_errors::deadline_exceeded()));
         } else {
-            call.beside.has_read(kind, key, found(txn).and_then(decode));
+            call.side_effects.record_read(kind, key, current_pair(txn).and_then(decode_object));
         }
-        self.write_again(cx, id, call)
+        self.restart_write(cx, id, call)
     }
 
-    /// Begins a write again that waited for something else.
-    pub(super) fn write_again(&mut self, cx: &mut Cx<'_>, id: u64, call: &mut Call) -> Verdict {
+    /// Restarts a write that was suspended by admission.
+    pub(super) fn restart_write(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: u64,
+        call: &mut InFlightRequest,
+    ) -> RequestPoll {
         if matches!(call.request.call, ApiCall::Create { .. }) {
-            self.create(cx, id, call)
+            self.serve_create(cx, id, call)
         } else {
-            self.change_cached(cx, id, call)
+            self.update_from_cache(cx, id, call)
         }
     }
 
-    /// Everything between the wish for a new object and its transaction.
-    fn prepare(&mut self, cx: &mut Cx<'_>, call: &mut Call) -> Result<Object, Stop> {
-        let ApiCall::Create { object: wanted } = &call.request.call else {
+    /// Defaults, admits and validates a new object.
+    fn prepare_create(
+        &mut self,
+        cx: &mut Cx<'_>,
+        call: &mut InFlightRequest,
+    ) -> Result<Object, AdmissionStop> {
+        let ApiCall::Create { object: requested } = &call.request.call else {
             return Err(status_errors::bad_request("not a create").into());
         };
-        let sent = (self.describes_calls && cx.tells_details()).then(|| wanted.clone());
-        self.know_rights();
-        custom_resource_validation::look_up(&self.attributes(cx, call, None))?;
-        let is_unnamed = wanted.meta().name.is_empty();
+        let sent = (self.describes_calls && cx.tells_details()).then(|| requested.clone());
+        self.ensure_rbac_policy();
+        custom_resource_validation::prefetch_definition(
+            &self.admission_attributes(cx, call, None),
+        )?;
+        let is_unnamed = requested.meta().name.is_empty();
         let now = cx.now();
-        let mut env = Env { now, chance: cx.chance(UID) };
-        let mut object = registry::create(&mut env, wanted)?;
+        let mut env = RegistryEnv { now, rng: cx.chance(UID) };
+        let mut object = registry::create(&mut env, requested)?;
         if !self.config.gates.serve(object.kind()) {
             return Err(status_errors::no_such_resource().into());
         }
         self.config.gates.drop_disabled(&mut object);
         object.complete();
         let key = object.key();
-        let attributes = Attributes { key: &key, ..self.attributes(cx, call, None) };
-        custom_resource_validation::settle(&attributes, &mut object)?;
-        if let (Object::Stored(own), Some(who)) = (&mut object, attributes.who) {
-            certificate_signing_request::set_requester(own, (&who.user, who.caller().groups));
+        let attributes = Attributes { key: &key, ..self.admission_attributes(cx, call, None) };
+        custom_resource_validation::prune_and_default(&attributes, &mut object)?;
+        if let (Object::Stored(stored), Some(user)) = (&mut object, attributes.user) {
+            certificate_signing_request::set_requester(stored, (&user.user, user.caller().groups));
         }
-        let mut told = call.admission_notes(cx);
-        let admitted = admission::admit(&attributes, Some(&mut object), &mut told);
-        call.told = told;
-        admitted.map_err(|stop| if is_unnamed { unnamed(stop, object.meta()) } else { stop })?;
+        let mut notes = call.admission_notes(cx);
+        let admitted = admission::admit(&attributes, Some(&mut object), &mut notes);
+        call.plugin_notes = notes;
+        admitted.map_err(
+            |stop| if is_unnamed { use_generate_name(stop, object.meta()) } else { stop },
+        )?;
         object.complete();
-        self.may_grant(call, (&object, None))?;
-        call.stage = Stage::Validation;
+        self.check_escalation(call, (&object, None))?;
+        call.stage = RequestStage::Validation;
         let mut errors = validation::validate_create(&object);
         errors.extend(validation::validate_for_older_version(&object, self.config.gates));
-        errors.extend(service_allocator::outside(&object, &self.config));
-        errors
-            .extend(custom_resource_validation::faults(&self.attributes(cx, call, None), &object)?);
+        errors.extend(service_allocator::check_cluster_ip_range(&object, &self.config));
+        errors.extend(custom_resource_validation::schema_errors(
+            &self.admission_attributes(cx, call, None),
+            &object,
+        )?);
         if !errors.is_empty() {
             return Err(status_errors::invalid(object.kind(), &object.meta().name, &errors).into());
         }
         service_allocator::allocate(&mut object, &self.config, cx.chance(CLUSTER_IP));
-        let attributes = Attributes { key: &key, ..self.attributes(cx, call, None) };
-        let mut told = call.told.clone();
-        let admitted = admission::validate(&attributes, Some(&object), &mut told);
-        call.told = told;
+        let attributes = Attributes { key: &key, ..self.admission_attributes(cx, call, None) };
+        let mut notes = call.plugin_notes.clone();
+        let admitted = admission::validate(&attributes, Some(&object), &mut notes);
+        call.plugin_notes = notes;
         admitted?;
         call.change = sent.map(|sent| Arc::new((sent, object.clone())));
         call.key = key;
-        self.specs.share(&mut object);
-        self.share_namespace(&mut object);
+        self.specs.intern(&mut object);
+        self.intern_namespace(&mut object);
         Ok(object)
     }
 
-    /// Where policies judge writes, their expressions can ask what somebody may do.
-    fn know_rights(&mut self) {
+    /// Builds the RBAC policy if admission policies may query the authorizer.
+    fn ensure_rbac_policy(&mut self) {
         if self.config.registrations {
-            self.present_policy();
+            self.current_policy();
         }
     }
 
-    /// What admission is told of a call.
-    fn attributes<'a>(
+    fn admission_attributes<'a>(
         &'a self,
         cx: &Cx<'_>,
-        call: &'a Call,
+        call: &'a InFlightRequest,
         old: Option<&'a Object>,
     ) -> Attributes<'a> {
-        let wanted = &call.request.call;
+        let request = &call.request.call;
         let Self { tolerations, caches, config, registrations, .. } = self;
-        let (beside, standards) = (&call.beside, config.pod_security_version);
-        let bounds_resizes = config.pod_resize_validator;
+        let (side_effects, pod_security_version) =
+            (&call.side_effects, config.pod_security_version);
+        let validates_resize_fit = config.pod_resize_validator;
         let disabled = &config.disabled_plugins;
         let (access, policy, now) = (&config.access, self.policy.as_deref(), cx.now());
-        let (before, remembered) = (self.found_policy.as_deref(), &self.remembered);
-        let rights = Some(Rights { access, policy, before, remembered, caches, now });
+        let (initial_policy, webhook_cache) = (self.initial_policy.as_deref(), &self.authz_cache);
+        let authorizer =
+            Some(AuthzContext { access, policy, initial_policy, webhook_cache, caches, now });
         Attributes {
-            operation: Operation::of(wanted),
-            subresource: wanted.subresource(),
-            kind: wanted.kind(),
+            operation: Operation::from_call(request),
+            subresource: request.subresource(),
+            kind: request.kind(),
             key: &call.key,
-            who: call.who.as_ref(),
+            user: call.identity.as_ref(),
             old,
             now: Time(cx.now()),
-            is_again: false,
-            answered: None,
-            known: admission::Known {
+            is_reinvocation: false,
+            reinvocations: None,
+            context: admission::AdmissionContext {
                 tolerations,
                 caches,
-                beside,
-                standards,
+                side_effects,
+                pod_security_version,
                 registrations,
                 disabled,
-                bounds_resizes,
+                validates_resize_fit,
                 lists_changes: self.describes_calls,
-                rights,
+                authorizer,
             },
         }
     }
 
-    /// A change looks at the cached object first; only etcd's own state can refuse it.
-    pub(super) fn change_cached(&mut self, cx: &mut Cx<'_>, id: u64, call: &mut Call) -> Verdict {
-        let kind = call.request.call.kind();
-        let cache = &self.caches[kind.index()];
-        if let Some(entry) = cache.get(&call.key).cloned() {
-            let known = (entry.key.clone(), Some(&entry.object));
-            match self.decide(cx, call, known) {
-                Ok(Some(pending)) => return self.store(cx, id, call, pending),
-                Err(stop @ (Stop::Ask(..) | Stop::First(_) | Stop::Outside(_))) => {
-                    return self.stopped(cx, id, call, stop);
-                }
-                Ok(None) | Err(Stop::Refused(_)) => {}
-            }
-        }
-        call.step = Step::ReadObject;
-        let key = self.object_key(kind, &call.key);
-        self.ask_for(cx, id, call, &key)
-    }
-
-    /// A change looks at what etcd has.
-    pub(super) fn change_stored(
+    /// Tries an update against the cached object first. A rejection is always rechecked against etcd.
+    pub(super) fn update_from_cache(
         &mut self,
         cx: &mut Cx<'_>,
         id: u64,
-        (call, pair): (&mut Call, Option<&KeyValue>),
-    ) -> Verdict {
+        call: &mut InFlightRequest,
+    ) -> RequestPoll {
         let kind = call.request.call.kind();
-        let current = pair.and_then(decode);
+        let cache = &self.caches[kind.index()];
+        if let Some(entry) = cache.get(&call.key).cloned() {
+            let cached = (entry.key.clone(), Some(&entry.object));
+            match self.prepare_update(cx, call, cached) {
+                Ok(Some(pending)) => return self.send_txn(cx, id, call, pending),
+                Err(
+                    stop @ (AdmissionStop::NeedsRead(..)
+                    | AdmissionStop::NeedsWrite(_)
+                    | AdmissionStop::NeedsWebhooks(_)),
+                ) => {
+                    return self.handle_admission_stop(cx, id, call, stop);
+                }
+                Ok(None) | Err(AdmissionStop::Denied(_)) => {}
+            }
+        }
+        call.step = RequestState::ReadObject;
+        let key = self.etcd_key_for(kind, &call.key);
+        self.read_etcd_key(cx, id, call, &key)
+    }
+
+    /// Continues a get or update with the object read from etcd.
+    pub(super) fn update_from_etcd(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: u64,
+        (call, pair): (&mut InFlightRequest, Option<&KeyValue>),
+    ) -> RequestPoll {
+        let kind = call.request.call.kind();
+        let current = pair.and_then(decode_object);
         if let ApiCall::Get { .. } = call.request.call {
             let missing = || status_errors::not_found(kind, &call.key.name);
             return Some(current.map(ApiOk::Object).ok_or_else(missing));
         }
         if call.attempts > ATTEMPTS_MAX {
-            return Some(Err(status_errors::deadline()));
+            return Some(Err(status_errors::deadline_exceeded()));
         }
-        let key = self.object_key(kind, &call.key);
-        match self.decide(cx, call, (key, current.as_ref())) {
-            Ok(Some(pending)) => self.store(cx, id, call, pending),
-            Ok(None) => match self.stored_otherwise(call, pair, current.as_ref()) {
-                Some(pending) => self.store(cx, id, call, pending),
-                None => Some(Ok(shown(&call.request.call, current))),
+        let key = self.etcd_key_for(kind, &call.key);
+        match self.prepare_update(cx, call, (key, current.as_ref())) {
+            Ok(Some(pending)) => self.send_txn(cx, id, call, pending),
+            Ok(None) => match self.reencryption_write(call, pair, current.as_ref()) {
+                Some(pending) => self.send_txn(cx, id, call, pending),
+                None => Some(Ok(success_response(&call.request.call, current))),
             },
-            Err(stop) => self.stopped(cx, id, call, stop),
+            Err(stop) => self.handle_admission_stop(cx, id, call, stop),
         }
     }
 
-    /// The write of an unchanged object that would be encrypted otherwise today than it is: so a
-    /// person can bring a new key to old values.
+    /// Rewrites an unchanged object whose encryption provider is outdated. This lets users re-encrypt old
+    /// values with a new key.
     ///
     /// Source: kubernetes/apiserver:pkg/storage/etcd3/store.go, `GuaranteedUpdate` (`stale`).
-    fn stored_otherwise(
+    fn reencryption_write(
         &self,
-        call: &Call,
+        call: &InFlightRequest,
         pair: Option<&KeyValue>,
         current: Option<&Object>,
-    ) -> Option<Pending> {
+    ) -> Option<PendingTxn> {
         let (pair, current) = (pair?, current?);
         let writes = matches!(call.request.call, ApiCall::Update { .. } | ApiCall::Patch { .. });
         if !writes || pair.value.seal() == self.config.encryption.seal(current.kind()) {
             return None;
         }
-        let mut shown = current.clone();
-        shown.meta_mut().resource_version = 0;
+        let mut response = current.clone();
+        response.meta_mut().resource_version = 0;
         let expected = current.meta().resource_version;
-        Some(Pending { write: Write::new(pair.key.clone(), expected, Some(shown.clone())), shown })
+        Some(PendingTxn {
+            write: GuardedWrite::new(pair.key.clone(), expected, Some(response.clone())),
+            response,
+        })
     }
 
-    /// A write with its object encrypted as the configuration wants it.
-    fn sealed(&self, write: Write) -> Write {
+    /// Sets the configured encryption provider on a write.
+    fn with_encryption(&self, write: GuardedWrite) -> GuardedWrite {
         let kind = write.object.as_ref().map(Object::kind);
         let seal = kind.and_then(|kind| self.config.encryption.seal(kind)).cloned();
-        Write { seal, ..write }
+        GuardedWrite { seal, ..write }
     }
 
-    /// What shall be written, if anything.
-    fn decide(
+    /// Computes the transaction for a change, or `None` if it is a no-op.
+    fn prepare_update(
         &mut self,
         cx: &mut Cx<'_>,
-        call: &mut Call,
+        call: &mut InFlightRequest,
         (key, current): (Key, Option<&Object>),
-    ) -> Result<Option<Pending>, Stop> {
-        call.stage = Stage::Validation;
+    ) -> Result<Option<PendingTxn>, AdmissionStop> {
+        call.stage = RequestStage::Validation;
         if call.request.call.subresource() == "resize" && !self.config.in_place_resize {
             return Err(status_errors::no_such_resource().into());
         }
-        self.know_rights();
-        custom_resource_validation::look_up(&self.attributes(cx, call, current))?;
+        self.ensure_rbac_policy();
+        custom_resource_validation::prefetch_definition(
+            &self.admission_attributes(cx, call, current),
+        )?;
         let now = cx.now();
-        let mut env = Env { now, chance: cx.chance(UID) };
-        let mut outcome = call.outcome(&mut env, current)?;
-        let attributes = self.attributes(cx, call, current);
-        custom_resource_validation::settle_change(&attributes, &mut outcome)?;
-        let mut told = call.admission_notes(cx);
-        let admitted = self.admit_change(&attributes, &mut outcome, &mut told);
-        call.told = told;
+        let mut env = RegistryEnv { now, rng: cx.chance(UID) };
+        let mut outcome = call.compute_outcome(&mut env, current)?;
+        let attributes = self.admission_attributes(cx, call, current);
+        custom_resource_validation::prepare_update(&attributes, &mut outcome)?;
+        let mut notes = call.admission_notes(cx);
+        let admitted = self.admit_change(&attributes, &mut outcome, &mut notes);
+        call.plugin_notes = notes;
         admitted?;
-        let attributes = self.attributes(cx, call, current);
+        let attributes = self.admission_attributes(cx, call, current);
         if let (ApiCall::Evict { .. }, Some(Object::Pod(pod))) = (&call.request.call, current) {
-            eviction_api::may_evict(&attributes, pod)?;
+            eviction_api::check_eviction(&attributes, pod)?;
         }
-        if let Outcome::Put(object) = &outcome {
-            self.may_grant(call, (object, current))?;
+        if let WriteOutcome::Put(object) = &outcome {
+            self.check_escalation(call, (object, current))?;
         }
-        let before = current.map_or_else(Vec::new, service_allocator::of);
+        let before = current.map_or_else(Vec::new, service_allocator::allocation_keys);
         let expected = current.map_or(0, |object| object.meta().resource_version);
-        let (object, shown) = match outcome {
-            Outcome::Unchanged => return Ok(None),
-            Outcome::Delete(shown) => (None, shown),
-            Outcome::Put(mut object) => {
+        let (object, response) = match outcome {
+            WriteOutcome::Unchanged => return Ok(None),
+            WriteOutcome::Delete(response) => (None, response),
+            WriteOutcome::Put(mut object) => {
                 service_allocator::allocate(&mut object, &self.config, cx.chance(CLUSTER_IP));
                 object.meta_mut().resource_version = 0;
                 if matches!(call.request.call, ApiCall::Bind { .. }) {
-                    self.specs.share(&mut object);
+                    self.specs.intern(&mut object);
                 }
                 (Some(object.clone()), object)
             }
@@ -313,79 +356,88 @@ impl ApiServer {
         let is_described = self.describes_calls && cx.tells_details();
         let change = current.zip(object.as_ref()).filter(|_| is_described);
         call.change = change.map(|(old, new)| Arc::new((old.clone(), new.clone())));
-        let after = object.as_ref().map_or_else(Vec::new, service_allocator::of);
-        let mut write = Write::new(key, expected, object);
+        let after = object.as_ref().map_or_else(Vec::new, service_allocator::allocation_keys);
+        let mut write = GuardedWrite::new(key, expected, object);
         write.releases = before.iter().filter(|claim| !after.contains(claim)).cloned().collect();
         write.claims = after.into_iter().filter(|claim| !before.contains(claim)).collect();
-        Ok(Some(Pending { write, shown }))
+        Ok(Some(PendingTxn { write, response }))
     }
 
-    /// Asks the plugins about a change; what they add to it must be valid, too.
+    /// Runs admission on a change, and revalidates the object if a plugin mutated it.
     fn admit_change(
         &self,
         call: &Attributes<'_>,
-        outcome: &mut Outcome,
-        told: &mut Told,
-    ) -> Result<(), Stop> {
+        outcome: &mut WriteOutcome,
+        notes: &mut PluginTrace,
+    ) -> Result<(), AdmissionStop> {
         let mut next = match outcome {
-            Outcome::Unchanged => return Ok(()),
-            Outcome::Put(next) | Outcome::Delete(next) => {
+            WriteOutcome::Unchanged => return Ok(()),
+            WriteOutcome::Put(next) | WriteOutcome::Delete(next) => {
                 Some(next).filter(|_| call.operation == Operation::Update)
             }
         };
         let before = next.as_deref().cloned();
-        admission::admit(call, next.as_deref_mut(), told)?;
+        admission::admit(call, next.as_deref_mut(), notes)?;
         if let (Some(next), Some(before), Some(stored)) = (next.as_deref(), &before, call.old)
             && !next.same(before)
         {
             let mut errors = validation::validate_update(next, stored);
-            errors.extend(custom_resource_validation::faults(call, next)?);
+            errors.extend(custom_resource_validation::schema_errors(call, next)?);
             if !errors.is_empty() {
                 return Err(status_errors::invalid(call.kind, &call.key.name, &errors).into());
             }
         }
-        admission::validate(call, next.as_deref(), told)
+        admission::validate(call, next.as_deref(), notes)
     }
 
-    /// Sends a transaction; that of an Event waits for a lease.
-    fn store(&mut self, cx: &mut Cx<'_>, id: u64, call: &mut Call, pending: Pending) -> Verdict {
+    /// Sends a transaction. An Event may first have to wait for a lease.
+    fn send_txn(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: u64,
+        call: &mut InFlightRequest,
+        pending: PendingTxn,
+    ) -> RequestPoll {
         if call.is_dry_run() {
-            return Some(Ok(shown(&call.request.call, Some(pending.shown))));
+            return Some(Ok(success_response(&call.request.call, Some(pending.response))));
         }
-        let Pending { write, shown } = pending;
-        let mut write = self.sealed(write);
+        let PendingTxn { write, response } = pending;
+        let mut write = self.with_encryption(write);
         if call.request.call.kind() == Kind::Event && write.object.is_some() {
-            match self.leases.usable(cx.now()) {
+            match self.leases.try_reuse(cx.now()) {
                 Some(lease) => write.lease = lease,
                 None => {
-                    if self.leases.wait(id, write.clone()) {
-                        let request = EventLeases::request(self.config.event_ttl);
-                        self.etcd.ask(cx, Asker::Lease, request);
+                    if self.leases.enqueue(id, write.clone()) {
+                        let request = EventLeases::grant_request(self.config.event_ttl);
+                        self.etcd.send_request(cx, EtcdRequester::Lease, request);
                     }
-                    call.stage = Stage::Storage;
-                    call.step = Step::Write(Box::new(Pending { write, shown }));
+                    call.stage = RequestStage::Storage;
+                    call.step = RequestState::Write(Box::new(PendingTxn { write, response }));
                     return None;
                 }
             }
         }
-        let request = write.request();
-        call.step = Step::Write(Box::new(Pending { write, shown }));
-        self.ask(cx, id, call, request)
+        let request = write.to_txn();
+        call.step = RequestState::Write(Box::new(PendingTxn { write, response }));
+        self.send_etcd_request(cx, id, call, request)
     }
 }
 
-/// A refusal by mutating admission of an object that was sent without a name. Upstream generates the
-/// name only after that phase, so the message has the prefix alone: `pods "web-" is forbidden`.
+/// Replaces the generated name with its prefix in a mutating admission error: `pods "web-" is forbidden`.
+/// Upstream generates the name only after that phase.
 ///
 /// Source: kubernetes/apiserver:pkg/admission/errors.go `extractResourceName`.
-fn unnamed(stop: Stop, meta: &ObjectMeta) -> Stop {
-    let Stop::Refused(status) = stop else { return stop };
+fn use_generate_name(stop: AdmissionStop, meta: &ObjectMeta) -> AdmissionStop {
+    let AdmissionStop::Denied(status) = stop else { return stop };
     let (name, prefix) = (format!("\"{}\"", meta.name), format!("\"{}\"", meta.generate_name));
-    Stop::Refused(Status { message: status.message.replace(&name, &prefix).into(), ..status })
+    AdmissionStop::Denied(Status {
+        message: status.message.replace(&name, &prefix).into(),
+        ..status
+    })
 }
 
-/// The answer to a change that changes nothing.
-fn shown(call: &ApiCall, current: Option<Object>) -> ApiOk {
+/// Builds the response to a successful write.
+fn success_response(call: &ApiCall, current: Option<Object>) -> ApiOk {
     match current {
         Some(object) if call.shows_object() => ApiOk::Object(object),
         Some(_) | None => ApiOk::Done,

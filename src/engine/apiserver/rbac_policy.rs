@@ -8,34 +8,35 @@ use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::wire::api::{ApiCall, Status, StatusReason};
 
 use super::actor::ApiServer;
-use super::authenticate::{Class, Identity};
-use super::in_flight_requests::Call;
+use super::authenticate::{UserClass, UserIdentity};
+use super::in_flight_requests::InFlightRequest;
 use super::status_errors::forbidden;
 
-/// The kinds that policies are made of.
-const KINDS: [Kind; 4] =
+const RBAC_KINDS: [Kind; 4] =
     [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
 
 impl ApiServer {
-    /// The policy that holds now; none for those whom it does not concern.
-    pub(super) fn policy_for(&mut self, who: &Identity) -> Option<Arc<RbacPolicy>> {
-        if who.is_kubelet || who.class == Class::Component && self.has_kept_roles() {
+    /// The current policy, or `None` if it is not needed to authorize this caller.
+    pub(super) fn policy_for(&mut self, identity: &UserIdentity) -> Option<Arc<RbacPolicy>> {
+        if identity.is_kubelet
+            || identity.class == UserClass::Component && self.component_roles_unchanged()
+        {
             return None;
         }
-        Some(self.present_policy())
+        Some(self.current_policy())
     }
 
-    /// What roles and bindings allow now.
-    pub(super) fn present_policy(&mut self) -> Arc<RbacPolicy> {
+    /// Returns the policy, building and caching it if necessary.
+    pub(super) fn current_policy(&mut self) -> Arc<RbacPolicy> {
         let policy = self.read_policy();
         self.policy.get_or_insert(policy).clone()
     }
 
-    /// The same without keeping it for the next request.
+    /// Like `current_policy`, but does not cache the result.
     pub(super) fn read_policy(&self) -> Arc<RbacPolicy> {
         self.policy.clone().unwrap_or_else(|| {
-            let objects = KINDS.into_iter().flat_map(|kind| self.caches[kind.index()].all());
-            Arc::new(if self.knows_roles() {
+            let objects = RBAC_KINDS.into_iter().flat_map(|kind| self.caches[kind.index()].all());
+            Arc::new(if self.rbac_caches_synced() {
                 RbacPolicy::stored(objects)
             } else {
                 RbacPolicy::of(objects)
@@ -43,150 +44,151 @@ impl ApiServer {
         })
     }
 
-    /// Whether all roles are objects that this server has seen.
+    /// Whether roles are stored as objects and all RBAC caches are synced.
     ///
-    /// Simplified: before, the usual ones count; upstream a server refuses calls then, and is not ready.
-    fn knows_roles(&self) -> bool {
+    /// Simplified: until then the bootstrap roles apply. Upstream rejects requests and reports not ready.
+    fn rbac_caches_synced(&self) -> bool {
         self.config.stores_roles
-            && KINDS.into_iter().all(|kind| self.caches[kind.index()].is_ready())
+            && RBAC_KINDS.into_iter().all(|kind| self.caches[kind.index()].is_ready())
     }
 
-    /// Whether components have the roles that they had in the beginning. All that they ask for is allowed
-    /// then, so that nobody need look.
-    fn has_kept_roles(&mut self) -> bool {
-        if !self.knows_roles() {
+    /// Whether components still have their initial roles. If so, their requests are allowed without an RBAC
+    /// check.
+    fn component_roles_unchanged(&mut self) -> bool {
+        if !self.rbac_caches_synced() {
             return true;
         }
-        if let Some(kept) = self.roles_kept {
-            return kept;
+        if let Some(unchanged) = self.has_default_roles {
+            return unchanged;
         }
-        let kept = self.present_policy().keeps_components(self.first_policy());
-        self.roles_kept = Some(kept);
-        kept
+        let unchanged = self.current_policy().keeps_components(self.baseline_policy());
+        self.has_default_roles = Some(unchanged);
+        unchanged
     }
 
-    /// What was allowed in the beginning.
-    fn first_policy(&self) -> &RbacPolicy {
-        match &self.found_policy {
-            Some(found) => found,
+    /// The policy at the start of the run.
+    fn baseline_policy(&self) -> &RbacPolicy {
+        match &self.initial_policy {
+            Some(policy) => policy,
             None => RbacPolicy::usual(),
         }
     }
 
-    /// A watch has told of changes. The policy follows them one by one: to read all roles again for each
-    /// would cost the more, the more there are.
-    pub(super) fn policy_follows(&mut self, kind: Kind, changed: impl Iterator<Item = ObjectKey>) {
-        if !KINDS.contains(&kind) {
+    /// Applies watch events to the policy incrementally, because a rebuild is linear in the number of roles.
+    pub(super) fn update_policy(&mut self, kind: Kind, changed: impl Iterator<Item = ObjectKey>) {
+        if !RBAC_KINDS.contains(&kind) {
             return;
         }
-        let kept = self.policy.take().filter(|_| kind != Kind::ClusterRole && self.knows_roles());
-        self.policy_changed(kind);
-        let Some(mut policy) = kept else { return };
-        let own = Arc::make_mut(&mut policy);
+        let cached =
+            self.policy.take().filter(|_| kind != Kind::ClusterRole && self.rbac_caches_synced());
+        self.invalidate_policy(kind);
+        let Some(mut policy) = cached else { return };
+        let updated = Arc::make_mut(&mut policy);
         for key in changed {
-            let now = self.caches[kind.index()].get(&key);
-            own.follow(kind, &key, now.map(|entry| &entry.object));
+            let current = self.caches[kind.index()].get(&key);
+            updated.follow(kind, &key, current.map(|entry| &entry.object));
         }
         self.policy = Some(policy);
     }
 
-    /// Objects of a kind have changed, nobody says which.
-    pub(super) fn policy_changed(&mut self, kind: Kind) {
-        if !KINDS.contains(&kind) {
+    /// Discards the cached policy after unspecified objects of `kind` changed.
+    pub(super) fn invalidate_policy(&mut self, kind: Kind) {
+        if !RBAC_KINDS.contains(&kind) {
             return;
         }
-        (self.policy, self.roles_kept) = (None, None);
-        self.turned_away.retain(|(_, reason)| *reason != StatusReason::Forbidden);
-        if self.config.was_there && self.found_policy.is_none() && self.knows_roles() {
-            self.found_policy = Some(self.present_policy());
+        (self.policy, self.has_default_roles) = (None, None);
+        self.reported_denials.retain(|(_, reason)| *reason != StatusReason::Forbidden);
+        if self.config.was_there && self.initial_policy.is_none() && self.rbac_caches_synced() {
+            self.initial_policy = Some(self.current_policy());
         }
     }
 
-    /// Whether a component may be refused what it asks for: it has lost a role, or roles do not count.
+    /// Whether a component's request could be denied, because it lost a role or RBAC is disabled.
     #[must_use]
     pub fn misses_roles(&self) -> bool {
         let mut modes = self.config.access.authorization_mode.0.iter();
-        self.roles_kept == Some(false) || !modes.any(|own| own == "RBAC" || own == "AlwaysAllow")
+        self.has_default_roles == Some(false)
+            || !modes.any(|mode| mode == "RBAC" || mode == "AlwaysAllow")
     }
 
-    /// Refuses roles and bindings by which their writer gives away more than he has, whether he writes
-    /// them whole or changes a part; `stored` is what there was before.
+    /// Rejects a create, update or patch of a role or binding that grants more than the caller holds.
+    /// `stored` is the previous version.
     ///
     /// Errors: `Forbidden`.
-    pub(super) fn may_grant(
+    pub(super) fn check_escalation(
         &mut self,
-        call: &Call,
+        call: &InFlightRequest,
         (object, stored): (&Object, Option<&Object>),
     ) -> Result<(), Status> {
         let writes = matches!(
             call.request.call,
             ApiCall::Create { .. } | ApiCall::Update { .. } | ApiCall::Patch { .. }
         );
-        let Some(who) = call.who.as_ref().filter(|_| writes && KINDS.contains(&object.kind()))
+        let Some(identity) =
+            call.identity.as_ref().filter(|_| writes && RBAC_KINDS.contains(&object.kind()))
         else {
             return Ok(());
         };
-        if who.class == Class::Component {
+        if identity.class == UserClass::Component {
             return Ok(());
         }
-        let policy = self.policy_for(who);
-        policy.map_or(Ok(()), |policy| confirm_no_escalation(who, &policy, (object, stored)))
+        let policy = self.policy_for(identity);
+        policy.map_or(Ok(()), |policy| confirm_no_escalation(identity, &policy, (object, stored)))
     }
 }
 
-/// Refuses to give somebody what the giver has not got: nobody becomes more than he is by writing a
-/// role for himself.
+/// Prevents privilege escalation: a user can grant only permissions that the user already holds.
 ///
 /// Errors: `Forbidden`, with the rules that are missing.
 /// Source: kubernetes/kubernetes:pkg/registry/rbac/clusterrole/policybased/storage.go,
 /// pkg/registry/rbac/rolebinding/policybased/storage.go.
 fn confirm_no_escalation(
-    who: &Identity,
+    identity: &UserIdentity,
     policy: &RbacPolicy,
     (object, stored): (&Object, Option<&Object>),
 ) -> Result<(), Status> {
-    if stored.is_some_and(|stored| changes_only_ties(object, stored)) {
+    if stored.is_some_and(|stored| only_gc_fields_changed(object, stored)) {
         return Ok(());
     }
-    let (meta, caller) = (object.meta(), who.caller());
-    let may = |verb: &str, kind: Kind, name: &str| {
+    let (meta, caller) = (object.meta(), identity.caller());
+    let is_allowed = |verb: &str, kind: Kind, name: &str| {
         let (group, resource) = (kind.group(), kind.plural());
         let target = RequestTarget::Resource { group, resource, subresource: "", name };
         policy.allows(caller, &meta.namespace, (verb, target)).is_some()
     };
     let granted = match policy.given(object) {
-        Some((kind, name, rules)) if !may("bind", kind, &name) => rules,
-        None if !may("escalate", object.kind(), &meta.name) => policy.written(object),
+        Some((kind, name, rules)) if !is_allowed("bind", kind, &name) => rules,
+        None if !is_allowed("escalate", object.kind(), &meta.name) => policy.written(object),
         Some(_) | None => return Ok(()),
     };
     let owned: Vec<PolicyRule> =
         policy.rules(caller, &meta.namespace).map(|(_, rule)| rule.clone()).collect();
     let missing = uncovered_rules(&owned, &granted);
     if missing.is_empty() {
-        // Such a role gathers whatever others will be given its labels.
-        let gathers = is_gathered(object) || stored.is_some_and(is_gathered);
-        if gathers && !uncovered_rules(&owned, &everything()).is_empty() {
-            let why = "must have cluster-admin privileges to use the aggregationRule";
-            return Err(forbidden(object.kind(), &meta.name, why));
+        // An aggregated role can gain the rules of any role with matching labels.
+        let aggregates = is_aggregated(object) || stored.is_some_and(is_aggregated);
+        if aggregates && !uncovered_rules(&owned, &cluster_admin_rules()).is_empty() {
+            let message = "must have cluster-admin privileges to use the aggregationRule";
+            return Err(forbidden(object.kind(), &meta.name, message));
         }
         return Ok(());
     }
     let groups: Vec<String> = caller.groups.iter().map(|group| format!("{group:?}")).collect();
-    let mut lines: Vec<String> = joined(&missing).iter().map(PolicyRule::to_string).collect();
+    let mut lines: Vec<String> = merge_verbs(&missing).iter().map(PolicyRule::to_string).collect();
     lines.sort();
-    let why = format!(
+    let message = format!(
         "user {:?} (groups=[{}]) is attempting to grant RBAC permissions not currently held:\n{}",
         caller.name,
         groups.join(" "),
         lines.join("\n")
     );
-    Err(forbidden(object.kind(), &meta.name, &why))
+    Err(forbidden(object.kind(), &meta.name, &message))
 }
 
-/// Whether a change concerns only owners and finalizers, which everybody may change who may write.
+/// Whether an update changes only owner references and finalizers, which needs no escalation check.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/rbac/helpers.go `IsOnlyMutatingGCFields`.
-fn changes_only_ties(object: &Object, stored: &Object) -> bool {
+fn only_gc_fields_changed(object: &Object, stored: &Object) -> bool {
     let mut next = object.clone();
     let (meta, before) = (next.meta_mut(), stored.meta());
     meta.owner_references = before.owner_references.clone();
@@ -194,23 +196,22 @@ fn changes_only_ties(object: &Object, stored: &Object) -> bool {
     next == *stored
 }
 
-/// Whether a role is made of others.
-fn is_gathered(object: &Object) -> bool {
+fn is_aggregated(object: &Object) -> bool {
     let selectors = object.meta().rest.at("/aggregationRule/clusterRoleSelectors");
     object.kind() == Kind::ClusterRole
-        && selectors.and_then(|own| own.as_array()).is_some_and(|own| !own.is_empty())
+        && selectors.and_then(|list| list.as_array()).is_some_and(|list| !list.is_empty())
 }
 
-/// What a cluster's administrator may do.
-fn everything() -> [PolicyRule; 2] {
-    let all = || vec![arcstr::literal!("*")];
-    let objects = PolicyRule { api_groups: all(), resources: all(), ..PolicyRule::default() };
-    let paths = PolicyRule { non_resource_urls: all(), ..PolicyRule::default() };
-    [objects, paths].map(|rule| PolicyRule { verbs: all(), ..rule })
+fn cluster_admin_rules() -> [PolicyRule; 2] {
+    let wildcard = || vec![arcstr::literal!("*")];
+    let objects =
+        PolicyRule { api_groups: wildcard(), resources: wildcard(), ..PolicyRule::default() };
+    let paths = PolicyRule { non_resource_urls: wildcard(), ..PolicyRule::default() };
+    [objects, paths].map(|rule| PolicyRule { verbs: wildcard(), ..rule })
 }
 
-/// Rules of one verb each, with the verbs for the same thing together.
-fn joined(parts: &[PolicyRule]) -> Vec<PolicyRule> {
+/// Merges single-verb rules that differ only in their verb.
+fn merge_verbs(parts: &[PolicyRule]) -> Vec<PolicyRule> {
     let mut rules: Vec<PolicyRule> = Vec::new();
     for part in parts {
         let same = |rule: &&mut PolicyRule| {
@@ -238,20 +239,20 @@ mod tests {
     }
 
     #[test]
-    fn nobody_gives_what_he_has_not() {
+    fn granting_unheld_permissions_is_forbidden() {
         let binding = json!({"metadata": {"name": "b", "namespace": "shop"},
             "roleRef": {"kind": "ClusterRole", "name": "admin"},
             "subjects": [{"kind": "User", "name": "ayse"}]});
         let binding = Object::from_json(Kind::RoleBinding, binding).expect("a binding");
         let policy = RbacPolicy::of(&[binding]);
-        let who = authenticate(&"/O=dev/CN=ayse".into()).expect("a name");
-        let asks = |object: Object| confirm_no_escalation(&who, &policy, (&object, None));
+        let identity = authenticate(&"/O=dev/CN=ayse".into()).expect("a name");
+        let check = |object: Object| confirm_no_escalation(&identity, &policy, (&object, None));
         let pods = json!({"apiGroups": [""], "resources": ["pods"], "verbs": ["get", "list"]});
-        assert!(asks(role(json!([pods]))).is_ok());
+        assert!(check(role(json!([pods]))).is_ok());
         let nodes = json!({"apiGroups": [""], "resources": ["nodes"], "verbs": ["get", "list"]});
-        let why = asks(role(json!([pods, nodes]))).expect_err("too much");
+        let error = check(role(json!([pods, nodes]))).expect_err("too much");
         assert_eq!(
-            why.message,
+            error.message,
             "roles.rbac.authorization.k8s.io \"own\" is forbidden: user \"ayse\" \
              (groups=[\"dev\" \"system:authenticated\"]) is attempting to grant RBAC permissions not \
              currently held:\n{APIGroups:[\"\"], Resources:[\"nodes\"], Verbs:[\"get\" \"list\"]}"

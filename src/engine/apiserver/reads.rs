@@ -6,138 +6,160 @@ use crate::wire::api::{ApiCall, ApiOk, Scope};
 use crate::wire::etcd::{EtcdRequest, KeyRange, RangeRequest, RangeResponse};
 
 use super::actor::{ApiServer, HEALTH_KEY, is_cached};
-use super::in_flight_requests::{Call, Step};
-use super::request_handler::Verdict;
-use super::watchcache::matches;
-use super::write_txn::{decode, read, version};
+use super::in_flight_requests::{InFlightRequest, RequestState};
+use super::request_handler::RequestPoll;
+use super::watchcache::matches_scope;
+use super::write_txn::{decode_object, read_request, resource_version};
 use super::{etcd_keys, status_errors};
 
 impl ApiServer {
-    /// Reads go to etcd (so they see every write that was answered before), but for those that
-    /// upstream's components send with version 0: a kubelet's look at its own node.
-    pub(super) fn get(&mut self, cx: &mut Cx<'_>, id: u64, call: &mut Call) -> Verdict {
-        let kind = call.request.call.kind();
-        let cache = &self.caches[kind.index()];
-        let own_node =
-            kind == Kind::Node && call.who.as_ref().is_some_and(|who| who.node().is_some());
-        if own_node && let Some(entry) = cache.get(&call.key) {
-            return Some(Ok(ApiOk::Object(entry.object.clone())));
-        }
-        call.step = Step::ReadObject;
-        let key = self.object_key(kind, &call.key);
-        self.ask_for(cx, id, call, &key)
-    }
-
-    /// Lists come from the cache: at once for components, whose informers list at version 0;
-    /// for people only when the cache is no older than etcd is now (upstream's consistent reads
-    /// from the cache). Events have no cache.
-    pub(super) fn list(&mut self, cx: &mut Cx<'_>, id: u64, call: &mut Call) -> Verdict {
-        let kind = call.request.call.kind();
-        if !is_cached(kind) {
-            call.step = Step::ReadList;
-            let namespace = scope_of(&call.request.call).and_then(|scope| scope.namespace.as_ref());
-            let range = KeyRange::prefix(etcd_keys::list_prefix(kind, namespace));
-            return self.ask(cx, id, call, EtcdRequest::Range(RangeRequest::new(range)));
-        }
-        if !self.caches[kind.index()].is_ready() {
-            return Some(Err(status_errors::initializing()));
-        }
-        if call.who.as_ref().is_some_and(|who| who.reads_from_cache()) {
-            return Some(Ok(self.cached_list(call)));
-        }
-        call.step = Step::ReadRevision;
-        let range = RangeRequest { count_only: true, ..read(&HEALTH_KEY) };
-        self.ask(cx, id, call, EtcdRequest::Range(range))
-    }
-
-    fn cached_list(&mut self, call: &Call) -> ApiOk {
-        let cache = &mut self.caches[call.request.call.kind().index()];
-        let everything = Scope::default();
-        let items = cache.list(scope_of(&call.request.call).unwrap_or(&everything));
-        ApiOk::List { items, version: cache.revision }
-    }
-
-    /// The cache has come as far as a list wanted.
-    pub(super) fn cache_is_fresh(&mut self, cx: &mut Cx<'_>, id: u64) {
-        self.work(cx, id, |server, _, _, call| Some(Ok(server.cached_list(call))));
-    }
-
-    /// The cache did not come as far in time.
-    pub(super) fn cache_is_late(&mut self, cx: &mut Cx<'_>, id: u64, current: u64) {
-        self.work(cx, id, |_, _, _, call| match call.step {
-            Step::Fresh(wanted) => Some(Err(status_errors::too_large(wanted, current))),
-            Step::Working
-            | Step::ReadObject
-            | Step::ReadForAdmission(..)
-            | Step::Webhooks(..)
-            | Step::ReadList
-            | Step::ReadRevision
-            | Step::WriteFirst(_)
-            | Step::Write(_) => None,
-        });
-    }
-
-    pub(super) fn range_read(
+    /// Reads from etcd, so the result includes all acknowledged writes. The exception is a kubelet reading
+    /// its Node, which upstream does at resource version 0.
+    pub(super) fn serve_get(
         &mut self,
         cx: &mut Cx<'_>,
         id: u64,
-        call: &mut Call,
+        call: &mut InFlightRequest,
+    ) -> RequestPoll {
+        let kind = call.request.call.kind();
+        let cache = &self.caches[kind.index()];
+        let is_node_read = kind == Kind::Node
+            && call.identity.as_ref().is_some_and(|identity| identity.node().is_some());
+        if is_node_read && let Some(entry) = cache.get(&call.key) {
+            return Some(Ok(ApiOk::Object(entry.object.clone())));
+        }
+        call.step = RequestState::ReadObject;
+        let key = self.etcd_key_for(kind, &call.key);
+        self.read_etcd_key(cx, id, call, &key)
+    }
+
+    /// Serves a list from the cache. Component informers list at resource version 0 and are served
+    /// immediately. Other clients wait until the cache reaches etcd's revision (consistent reads from cache).
+    /// Events have no cache.
+    pub(super) fn serve_list(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: u64,
+        call: &mut InFlightRequest,
+    ) -> RequestPoll {
+        let kind = call.request.call.kind();
+        if !is_cached(kind) {
+            call.step = RequestState::ReadList;
+            let namespace =
+                list_scope(&call.request.call).and_then(|scope| scope.namespace.as_ref());
+            let range = KeyRange::prefix(etcd_keys::list_prefix(kind, namespace));
+            return self.send_etcd_request(
+                cx,
+                id,
+                call,
+                EtcdRequest::Range(RangeRequest::new(range)),
+            );
+        }
+        if !self.caches[kind.index()].is_ready() {
+            return Some(Err(status_errors::cache_initializing()));
+        }
+        if call.identity.as_ref().is_some_and(|identity| identity.reads_from_cache()) {
+            return Some(Ok(self.cached_list(call)));
+        }
+        call.step = RequestState::ReadRevision;
+        let range = RangeRequest { count_only: true, ..read_request(&HEALTH_KEY) };
+        self.send_etcd_request(cx, id, call, EtcdRequest::Range(range))
+    }
+
+    fn cached_list(&mut self, call: &InFlightRequest) -> ApiOk {
+        let cache = &mut self.caches[call.request.call.kind().index()];
+        let unscoped = Scope::default();
+        let items = cache.list(list_scope(&call.request.call).unwrap_or(&unscoped));
+        ApiOk::List { items, version: cache.revision }
+    }
+
+    /// Answers a list once the cache has reached the required revision.
+    pub(super) fn on_cache_caught_up(&mut self, cx: &mut Cx<'_>, id: u64) {
+        self.advance_request(cx, id, |server, _, _, call| Some(Ok(server.cached_list(call))));
+    }
+
+    /// Fails a list because the cache did not reach the required revision in time.
+    pub(super) fn on_cache_wait_timeout(&mut self, cx: &mut Cx<'_>, id: u64, current: u64) {
+        self.advance_request(cx, id, |_, _, _, call| match call.step {
+            RequestState::AwaitCache(required) => {
+                Some(Err(status_errors::resource_version_too_large(required, current)))
+            }
+            RequestState::Processing
+            | RequestState::ReadObject
+            | RequestState::ReadForAdmission(..)
+            | RequestState::Webhooks(..)
+            | RequestState::ReadList
+            | RequestState::ReadRevision
+            | RequestState::WritePrerequisite(_)
+            | RequestState::Write(_) => None,
+        });
+    }
+
+    pub(super) fn handle_range_response(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: u64,
+        call: &mut InFlightRequest,
         range: &RangeResponse,
-    ) -> Verdict {
+    ) -> RequestPoll {
         let pair = range.kvs.first().map(AsRef::as_ref);
         match call.step {
-            Step::ReadObject => self.change_stored(cx, id, (call, pair)),
-            Step::ReadForAdmission(kind, ref key) => {
-                call.beside.has_read(kind, key.clone(), pair.and_then(decode));
-                self.write_again(cx, id, call)
+            RequestState::ReadObject => self.update_from_etcd(cx, id, (call, pair)),
+            RequestState::ReadForAdmission(kind, ref key) => {
+                call.side_effects.record_read(kind, key.clone(), pair.and_then(decode_object));
+                self.restart_write(cx, id, call)
             }
-            Step::ReadList => Some(Ok(listed(&call.request.call, range))),
-            Step::ReadRevision => {
-                let wanted = version(range.header.revision);
+            RequestState::ReadList => Some(Ok(list_from_range(&call.request.call, range))),
+            RequestState::ReadRevision => {
+                let required = resource_version(range.header.revision);
                 let cache = &mut self.caches[call.request.call.kind().index()];
-                if cache.revision >= wanted {
+                if cache.revision >= required {
                     return Some(Ok(self.cached_list(call)));
                 }
-                cache.wait(wanted, id);
-                call.step = Step::Fresh(wanted);
-                self.ask_for_progress(cx);
+                cache.wait_for_revision(required, id);
+                call.step = RequestState::AwaitCache(required);
+                self.request_progress(cx);
                 None
             }
-            Step::Working
-            | Step::Webhooks(..)
-            | Step::Fresh(_)
-            | Step::WriteFirst(_)
-            | Step::Write(_) => None,
+            RequestState::Processing
+            | RequestState::Webhooks(..)
+            | RequestState::AwaitCache(_)
+            | RequestState::WritePrerequisite(_)
+            | RequestState::Write(_) => None,
         }
     }
 
-    pub(super) fn read_again(&mut self, cx: &mut Cx<'_>, id: u64, call: &mut Call) -> Verdict {
+    pub(super) fn retry_read(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: u64,
+        call: &mut InFlightRequest,
+    ) -> RequestPoll {
         let kind = call.request.call.kind();
         match call.step {
-            Step::ReadObject => {
-                let key = self.object_key(kind, &call.key);
-                self.ask_for(cx, id, call, &key)
+            RequestState::ReadObject => {
+                let key = self.etcd_key_for(kind, &call.key);
+                self.read_etcd_key(cx, id, call, &key)
             }
-            Step::ReadForAdmission(..) => self.write_again(cx, id, call),
-            Step::ReadList | Step::ReadRevision => self.list(cx, id, call),
-            Step::Working
-            | Step::Webhooks(..)
-            | Step::Fresh(_)
-            | Step::WriteFirst(_)
-            | Step::Write(_) => Some(Err(status_errors::unreachable())),
+            RequestState::ReadForAdmission(..) => self.restart_write(cx, id, call),
+            RequestState::ReadList | RequestState::ReadRevision => self.serve_list(cx, id, call),
+            RequestState::Processing
+            | RequestState::Webhooks(..)
+            | RequestState::AwaitCache(_)
+            | RequestState::WritePrerequisite(_)
+            | RequestState::Write(_) => Some(Err(status_errors::etcd_unreachable())),
         }
     }
 }
 
-const fn scope_of(call: &ApiCall) -> Option<&Scope> {
+const fn list_scope(call: &ApiCall) -> Option<&Scope> {
     if let ApiCall::List { scope, .. } = call { Some(scope) } else { None }
 }
 
-/// A list straight from etcd.
-fn listed(call: &ApiCall, range: &RangeResponse) -> ApiOk {
-    let everything = Scope::default();
-    let scope = scope_of(call).unwrap_or(&everything);
-    let objects = range.kvs.iter().filter_map(|pair| decode(pair));
-    let items = objects.filter(|object| matches(scope, object)).collect();
-    ApiOk::List { items, version: version(range.header.revision) }
+fn list_from_range(call: &ApiCall, range: &RangeResponse) -> ApiOk {
+    let unscoped = Scope::default();
+    let scope = list_scope(call).unwrap_or(&unscoped);
+    let objects = range.kvs.iter().filter_map(|pair| decode_object(pair));
+    let items = objects.filter(|object| matches_scope(scope, object)).collect();
+    ApiOk::List { items, version: resource_version(range.header.revision) }
 }

@@ -1,7 +1,7 @@
 //! The request handler: authenticate → authorize → admit → validate → store.
 //!
-//! Each step is a function of its own room file; here is only their order, and the waiting in
-//! between: for the processing time, and for etcd.
+//! Each step is implemented in its own file. This file sequences them and handles the waits for processing
+//! time and etcd.
 
 use crate::kernel::{Slot, Span};
 use crate::wire::Cx;
@@ -14,92 +14,95 @@ use crate::wire::audit_event::AuditStage;
 use crate::wire::etcd::{EtcdRequest, EtcdResponse, EtcdResult, Key};
 
 use super::actor::{ApiServer, timer};
-use super::awaiting_authorization_webhook::Waiting;
-use super::etcd_client::Asker;
-use super::in_flight_requests::{Admitted, Call, Stage, Step};
-use super::write_txn::read;
+use super::awaiting_authorization_webhook::AuthzWaiter;
+use super::etcd_client::EtcdRequester;
+use super::in_flight_requests::{FlowDecision, InFlightRequest, RequestStage, RequestState};
+use super::write_txn::read_request;
 use super::{etcd_keys, status_errors};
 use crate::api::{Kind, ObjectKey};
 
-/// A call may wait for its turn for a quarter of the time that it may take, and never longer than this.
+/// A request may be queued for a quarter of the request timeout, up to this limit.
 /// Source: kubernetes/apiserver:pkg/server/filters/priority-and-fairness.go `getRequestWaitContext`.
-const WAIT_MAX: Span = Span::mins(1);
-const WAIT_PART: u64 = 4;
+const QUEUE_WAIT_MAX: Span = Span::mins(1);
+const QUEUE_WAIT_DIVISOR: u64 = 4;
 
-/// What came of a call; none: it waits for something.
-pub(super) type Verdict = Option<Result<ApiOk, Status>>;
+/// The response to a request, or `None` if it is still pending.
+pub(super) type RequestPoll = Option<Result<ApiOk, Status>>;
 
 impl ApiServer {
-    /// A call arrives: who is it, may they, is there room?
-    pub(super) fn arrive(
+    pub(super) fn handle_request(
         &mut self,
         cx: &mut Cx<'_>,
         client: Option<Slot>,
         request: Box<ApiRequest>,
     ) {
-        let call = Call::new(cx, client, request);
-        self.enter(cx, call);
+        let call = InFlightRequest::new(cx, client, request);
+        self.run_filters(cx, call);
     }
 
-    /// A call comes to the door: at first, and again when the webhook for authorization has answered.
-    pub(super) fn enter(&mut self, cx: &mut Cx<'_>, mut call: Box<Call>) {
-        let identified = match self.identify(cx, &mut call) {
-            Ok(Some(question)) => return self.park(cx, question, Waiting::Call(call)),
-            decided => decided,
+    /// Runs authentication, authorization and flow control. Called again after the authorization webhook
+    /// responds.
+    pub(super) fn run_filters(&mut self, cx: &mut Cx<'_>, mut call: Box<InFlightRequest>) {
+        let identified = match self.run_auth_filters(cx, &mut call) {
+            Ok(Some(review)) => {
+                return self.send_access_review(cx, review, AuthzWaiter::Call(call));
+            }
+            result => result,
         };
         self.audit(cx, &call, AuditStage::RequestReceived, None);
-        if let Err(refusal) = identified {
-            return self.answer(cx, call, Err(refusal));
+        if let Err(status) = identified {
+            return self.respond(cx, call, Err(status));
         }
-        call.stage = Stage::Queue;
+        call.stage = RequestStage::Queue;
         let now = cx.now();
-        let called_up = self.calls.fairness.as_mut().map(|fairness| fairness.lend(now));
-        called_up.into_iter().flatten().for_each(|next| self.begin(cx, next));
+        let dispatched =
+            self.calls.fairness.as_mut().map(|fairness| fairness.adjust_borrowing(now));
+        dispatched.into_iter().flatten().for_each(|next| self.start_processing(cx, next));
         call.objects = self.objects_to_read(&call.request.call);
         let (id, admitted) = self.calls.admit(now, call, &self.config);
         match admitted {
-            Admitted::Now => self.begin(cx, id),
-            Admitted::Later => {
-                let wait = Span::nanos(self.config.request_timeout.as_nanos() / WAIT_PART);
-                cx.after(wait.min(WAIT_MAX), timer(ApiServerTimer::GiveUp(id)));
+            FlowDecision::Execute => self.start_processing(cx, id),
+            FlowDecision::Queue => {
+                let wait = Span::nanos(self.config.request_timeout.as_nanos() / QUEUE_WAIT_DIVISOR);
+                cx.after(wait.min(QUEUE_WAIT_MAX), timer(ApiServerTimer::GiveUp(id)));
             }
-            Admitted::No => {
+            FlowDecision::Reject => {
                 if let Some(call) = self.calls.take(id) {
-                    self.send_away(cx, call);
+                    self.reject_overloaded(cx, call);
                 }
             }
         }
     }
 
-    /// How many objects a list looks at; 0 for everything else.
+    /// The number of objects that a list scans, or 0 for other verbs.
     ///
     /// Simplified: kinds without a cache are not counted.
     fn objects_to_read(&self, call: &ApiCall) -> usize {
         let ApiCall::List { kind, scope } = call else { return 0 };
-        let is_one = matches!(scope.field, Some(FieldSelector::Name(_)));
-        if is_one { 1 } else { self.caches[kind.index()].count() }
+        let is_single = matches!(scope.field, Some(FieldSelector::Name(_)));
+        if is_single { 1 } else { self.caches[kind.index()].count() }
     }
 
-    /// A call has waited for its turn for too long.
-    pub(super) fn give_up(&mut self, cx: &mut Cx<'_>, id: u64) {
-        if let Some(call) = self.calls.give_up(cx.now(), id) {
-            self.send_away(cx, call);
+    /// Rejects a request that was queued for too long.
+    pub(super) fn on_queue_timeout(&mut self, cx: &mut Cx<'_>, id: u64) {
+        if let Some(call) = self.calls.cancel_queued(cx.now(), id) {
+            self.reject_overloaded(cx, call);
         }
     }
 
-    /// There is no seat for a call: its client may come again later.
-    fn send_away(&mut self, cx: &mut Cx<'_>, call: Box<Call>) {
+    /// Responds with 429 and `Retry-After`.
+    fn reject_overloaded(&mut self, cx: &mut Cx<'_>, call: Box<InFlightRequest>) {
         let now = cx.now();
         let wait = Span::secs(self.calls.retry_after(now, &call));
-        let refused = Err(status_errors::too_many());
+        let refused = Err(status_errors::too_many_requests());
         self.audit(cx, &call, AuditStage::ResponseComplete, Some(&refused));
-        let status = status_errors::too_many();
+        let status = status_errors::too_many_requests();
         self.note_call(cx, &call, Some(&status));
         if call.external.is_some() {
-            return self.keep_result(&call, Err(status));
+            return self.store_result(&call, Err(status));
         }
         let Some(client) = call.client else {
-            return self.boot_answered(cx, call.request.id, Err(status));
+            return self.handle_loopback_result(cx, call.request.id, Err(status));
         };
         let id = call.request.id;
         let retry = Some(Box::new(Retry { after: wait, request: call.request }));
@@ -107,8 +110,8 @@ impl ApiServer {
         self.connections.send(cx, client, ApiReply::Response(Box::new(response)));
     }
 
-    /// The call's turn has come: the server works on it for a while.
-    fn begin(&mut self, cx: &mut Cx<'_>, id: u64) {
+    /// Starts the simulated processing time of a dispatched request.
+    fn start_processing(&mut self, cx: &mut Cx<'_>, id: u64) {
         let Some(call) = self.calls.get_mut(id) else { return };
         call.started = Some(cx.now());
         let mutating = call.request.call.is_mutating();
@@ -117,120 +120,136 @@ impl ApiServer {
         cx.after(cost, timer(ApiServerTimer::Proceed(id)));
     }
 
-    /// The processing time of a call is over.
-    pub(super) fn proceed(&mut self, cx: &mut Cx<'_>, id: u64) {
-        self.work(cx, id, |server, cx, id, call| {
-            call.stage = Stage::Admission;
+    /// Executes a request once its processing time has elapsed.
+    pub(super) fn execute_request(&mut self, cx: &mut Cx<'_>, id: u64) {
+        self.advance_request(cx, id, |server, cx, id, call| {
+            call.stage = RequestStage::Admission;
             match &call.request.call {
-                ApiCall::Get { .. } => server.get(cx, id, call),
-                ApiCall::List { .. } => server.list(cx, id, call),
-                ApiCall::Create { .. } => server.create(cx, id, call),
+                ApiCall::Get { .. } => server.serve_get(cx, id, call),
+                ApiCall::List { .. } => server.serve_list(cx, id, call),
+                ApiCall::Create { .. } => server.serve_create(cx, id, call),
                 ApiCall::Update { .. }
                 | ApiCall::Patch { .. }
                 | ApiCall::Delete { .. }
                 | ApiCall::Bind { .. }
-                | ApiCall::Evict { .. } => server.change_cached(cx, id, call),
+                | ApiCall::Evict { .. } => server.update_from_cache(cx, id, call),
                 ApiCall::Token { account, request } => {
-                    Some(server.make_token(cx.now(), account, request))
+                    Some(server.issue_token(cx.now(), account, request))
                 }
             }
         });
     }
 
-    /// Works on a call; answers it, or lets it wait.
-    pub(super) fn work(
+    /// Runs one step of a request, then responds or leaves it pending.
+    pub(super) fn advance_request(
         &mut self,
         cx: &mut Cx<'_>,
         id: u64,
-        step: impl FnOnce(&mut Self, &mut Cx<'_>, u64, &mut Call) -> Verdict,
+        step: impl FnOnce(&mut Self, &mut Cx<'_>, u64, &mut InFlightRequest) -> RequestPoll,
     ) {
         let Some(mut call) = self.calls.take(id) else { return };
         match step(self, cx, id, &mut call) {
-            Some(result) => self.answer(cx, call, result),
+            Some(result) => self.respond(cx, call, result),
             None => self.calls.put_back(id, call),
         }
     }
 
-    /// The end of a call.
-    fn answer(&mut self, cx: &mut Cx<'_>, call: Box<Call>, result: Result<ApiOk, Status>) {
+    /// Audits a finished request, releases its seat and sends the response.
+    fn respond(
+        &mut self,
+        cx: &mut Cx<'_>,
+        call: Box<InFlightRequest>,
+        result: Result<ApiOk, Status>,
+    ) {
         let now = cx.now();
         self.audit(cx, &call, AuditStage::ResponseComplete, Some(&result));
-        call.warn(cx);
+        call.report_warnings(cx);
         self.note_call(cx, &call, result.as_ref().err());
-        self.calls.done(now, &call).into_iter().for_each(|next| self.begin(cx, next));
+        self.calls
+            .release_seat(now, &call)
+            .into_iter()
+            .for_each(|next| self.start_processing(cx, next));
         match call.client {
-            Some(_) if call.external.is_some() => self.keep_result(&call, result),
+            Some(_) if call.external.is_some() => self.store_result(&call, result),
             Some(client) => {
                 let response = ApiResponse { id: call.request.id, result, retry: None };
                 let reply = ApiReply::Response(Box::new(response));
                 self.connections.send(cx, client, reply);
             }
-            None => self.boot_answered(cx, call.request.id, result),
+            None => self.handle_loopback_result(cx, call.request.id, result),
         }
     }
 
-    /// Tells the observers that a call has ended.
-    fn note_call(&self, cx: &mut Cx<'_>, call: &Call, refused: Option<&Status>) {
+    /// Reports a finished request to observers.
+    fn note_call(&self, cx: &mut Cx<'_>, call: &InFlightRequest, refused: Option<&Status>) {
         let now = cx.now();
         cx.note_in_detail(|| {
-            let mut note = Box::new(call.note(now, refused));
+            let mut note = Box::new(call.to_note(now, refused));
             if self.describes_calls {
-                note.stages = call.stages(now, &self.config);
-                note.admitted = call.told.clone().unwrap_or_default();
+                note.stages = call.stage_durations(now, &self.config);
+                note.admitted = call.plugin_notes.clone().unwrap_or_default();
             }
             Note::Call(note)
         });
     }
 
-    pub(super) fn ask(
+    pub(super) fn send_etcd_request(
         &mut self,
         cx: &mut Cx<'_>,
         id: u64,
-        call: &mut Call,
+        call: &mut InFlightRequest,
         request: EtcdRequest,
-    ) -> Verdict {
+    ) -> RequestPoll {
         call.attempts += 1;
-        call.stage = Stage::Storage;
-        self.etcd.ask(cx, Asker::Call(id), request);
+        call.stage = RequestStage::Storage;
+        self.etcd.send_request(cx, EtcdRequester::Call(id), request);
         None
     }
 
-    pub(super) fn ask_for(
+    pub(super) fn read_etcd_key(
         &mut self,
         cx: &mut Cx<'_>,
         id: u64,
-        call: &mut Call,
+        call: &mut InFlightRequest,
         key: &Key,
-    ) -> Verdict {
-        self.ask(cx, id, call, EtcdRequest::Range(read(key)))
+    ) -> RequestPoll {
+        self.send_etcd_request(cx, id, call, EtcdRequest::Range(read_request(key)))
     }
 
-    pub(super) fn object_key(&self, kind: Kind, key: &ObjectKey) -> Key {
+    pub(super) fn etcd_key_for(&self, kind: Kind, key: &ObjectKey) -> Key {
         let cached = self.caches[kind.index()].get(key).map(|entry| entry.key.clone());
         cached.unwrap_or_else(|| etcd_keys::key(kind, key))
     }
 
-    /// etcd answers a call.
-    pub(super) fn etcd_answered(&mut self, cx: &mut Cx<'_>, id: u64, result: EtcdResult) {
+    pub(super) fn handle_etcd_response(&mut self, cx: &mut Cx<'_>, id: u64, result: EtcdResult) {
         match result {
             Ok(EtcdResponse::Range(range)) => {
-                self.work(cx, id, |server, cx, id, call| server.range_read(cx, id, call, &range));
+                self.advance_request(cx, id, |server, cx, id, call| {
+                    server.handle_range_response(cx, id, call, &range)
+                });
             }
             Ok(EtcdResponse::Txn(txn)) => {
-                self.work(cx, id, |server, cx, id, call| server.txn_done(cx, id, call, &txn));
+                self.advance_request(cx, id, |server, cx, id, call| {
+                    server.handle_txn_response(cx, id, call, &txn)
+                });
             }
             Ok(_) => {}
             Err(error) => {
-                if error.is_of_the_cluster() && self.etcd.count() > 1 && self.etcd.doubts_watches()
+                if error.is_of_the_cluster()
+                    && self.etcd.member_count() > 1
+                    && self.etcd.watch_member_may_have_failed()
                 {
-                    self.etcd_cannot_serve(cx);
+                    self.on_member_unavailable(cx);
                 }
-                self.work(cx, id, |server, cx, id, call| {
-                    let again = error.is_of_the_cluster()
-                        && !matches!(call.step, Step::Write(_) | Step::WriteFirst(_))
-                        && (call.attempts as usize) < server.etcd.count();
-                    if again {
-                        server.read_again(cx, id, call)
+                self.advance_request(cx, id, |server, cx, id, call| {
+                    let can_retry = error.is_of_the_cluster()
+                        && !matches!(
+                            call.step,
+                            RequestState::Write(_) | RequestState::WritePrerequisite(_)
+                        )
+                        && (call.attempts as usize) < server.etcd.member_count();
+                    if can_retry {
+                        server.retry_read(cx, id, call)
                     } else {
                         Some(Err(status_errors::from_etcd(error)))
                     }
@@ -239,21 +258,20 @@ impl ApiServer {
         }
     }
 
-    /// A request to etcd was lost: a read can be asked again, of a write nobody knows.
-    pub(super) fn lost(&mut self, cx: &mut Cx<'_>, id: u64) {
-        self.work(cx, id, |server, cx, id, call| {
-            if matches!(call.step, Step::Write(_) | Step::WriteFirst(_)) {
-                Some(Err(status_errors::broken()))
-            } else if (call.attempts as usize) < server.etcd.count() {
-                server.read_again(cx, id, call)
+    /// Retries a lost read. A lost write fails, because its outcome is unknown.
+    pub(super) fn on_etcd_request_lost(&mut self, cx: &mut Cx<'_>, id: u64) {
+        self.advance_request(cx, id, |server, cx, id, call| {
+            if matches!(call.step, RequestState::Write(_) | RequestState::WritePrerequisite(_)) {
+                Some(Err(status_errors::etcd_connection_lost()))
+            } else if (call.attempts as usize) < server.etcd.member_count() {
+                server.retry_read(cx, id, call)
             } else {
-                Some(Err(status_errors::unreachable()))
+                Some(Err(status_errors::etcd_unreachable()))
             }
         });
     }
 
-    /// A call waited too long for etcd.
-    pub(super) fn timed_out(&mut self, cx: &mut Cx<'_>, id: u64) {
-        self.work(cx, id, |_, _, _, _| Some(Err(status_errors::deadline())));
+    pub(super) fn on_etcd_timeout(&mut self, cx: &mut Cx<'_>, id: u64) {
+        self.advance_request(cx, id, |_, _, _, _| Some(Err(status_errors::deadline_exceeded())));
     }
 }

@@ -1,7 +1,7 @@
 //! Allocates the cluster IP and node ports of a Service.
 //!
-//! Both are drawn at random, as upstream does; the claim is a key of its own, written in the same
-//! transaction as the Service, so that two API servers cannot give one address twice.
+//! Both are chosen at random, as upstream does. Each allocation is a separate etcd key, written in the
+//! Service's transaction, so two API servers cannot assign the same address.
 //!
 //! Source: kubernetes/kubernetes:pkg/registry/core/service/{ipallocator,portallocator}.
 
@@ -17,18 +17,18 @@ use super::config::Config;
 use super::etcd_keys;
 use super::flag_types::Cidr;
 
-/// Everything a Service claims.
-pub(super) fn of(object: &Object) -> Vec<Key> {
+/// The etcd keys that reserve a Service's cluster IP and node ports.
+pub(super) fn allocation_keys(object: &Object) -> Vec<Key> {
     let Object::Service(service) = object else { return Vec::new() };
     let spec = &service.spec;
     let mut claims = Vec::new();
-    if has_address(service) && !spec.cluster_ip.is_empty() {
-        claims.push(etcd_keys::address(&spec.cluster_ip));
+    if needs_cluster_ip(service) && !spec.cluster_ip.is_empty() {
+        claims.push(etcd_keys::ip_address_key(&spec.cluster_ip));
     }
     if has_node_ports(service) {
-        // One number may serve two protocols.
+        // Two protocols may share a port number.
         for port in spec.ports.iter().filter(|port| port.node_port != 0) {
-            let claim = etcd_keys::node_port(port.node_port);
+            let claim = etcd_keys::node_port_key(port.node_port);
             if !claims.contains(&claim) {
                 claims.push(claim);
             }
@@ -37,47 +37,47 @@ pub(super) fn of(object: &Object) -> Vec<Key> {
     claims
 }
 
-/// What is wrong with the address that a Service chose.
+/// Returns an error if the requested cluster IP is outside the Service range.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/core/service/storage/alloc.go.
-pub(super) fn outside(object: &Object, config: &Config) -> Option<FieldError> {
+pub(super) fn check_cluster_ip_range(object: &Object, config: &Config) -> Option<FieldError> {
     let Object::Service(service) = object else { return None };
     let address = &service.spec.cluster_ip;
     let range = config.service_cluster_ip_range;
-    if !has_address(service) || address.is_empty() || range.contains(address) {
+    if !needs_cluster_ip(service) || address.is_empty() || range.contains(address) {
         return None;
     }
-    let why = format!(
+    let message = format!(
         "failed to allocate IP {address}: the provided network does not match the current range"
     );
-    Some(FieldError::invalid_json("spec.clusterIPs", &[address], &why))
+    Some(FieldError::invalid_json("spec.clusterIPs", &[address], &message))
 }
 
-/// Gives a Service what it has not got yet.
-pub(super) fn allocate(object: &mut Object, config: &Config, chance: &mut Stream) {
+/// Assigns a Service's missing cluster IP and node ports.
+pub(super) fn allocate(object: &mut Object, config: &Config, rng: &mut Stream) {
     let Object::Service(service) = object else { return };
-    if has_address(service) && service.spec.cluster_ip.is_empty() {
-        let address = draw(config.service_cluster_ip_range, chance);
+    if needs_cluster_ip(service) && service.spec.cluster_ip.is_empty() {
+        let address = random_address(config.service_cluster_ip_range, rng);
         Arc::make_mut(service).spec.cluster_ip = address;
-        // `clusterIPs` follows the address.
+        // Derive `clusterIPs` from the new address.
         Describe::complete(service);
     }
-    let wants = has_node_ports(service);
-    if service.spec.ports.iter().all(|port| (port.node_port != 0) == wants) {
+    let needs_ports = has_node_ports(service);
+    if service.spec.ports.iter().all(|port| (port.node_port != 0) == needs_ports) {
         return;
     }
     let range = config.service_node_port_range;
     for port in &mut Arc::make_mut(service).spec.ports {
-        if !wants {
+        if !needs_ports {
             port.node_port = 0;
         } else if port.node_port == 0 {
-            let drawn = chance.between(u64::from(range.first), u64::from(range.last));
-            port.node_port = i32::try_from(drawn).unwrap_or(0);
+            let number = rng.between(u64::from(range.first), u64::from(range.last));
+            port.node_port = i32::try_from(number).unwrap_or(0);
         }
     }
 }
 
-fn has_address(service: &Service) -> bool {
+fn needs_cluster_ip(service: &Service) -> bool {
     service.spec.kind != ServiceType::ExternalName && !service.spec.is_headless()
 }
 
@@ -85,15 +85,15 @@ const fn has_node_ports(service: &Service) -> bool {
     matches!(service.spec.kind, ServiceType::NodePort | ServiceType::LoadBalancer)
 }
 
-/// An address above the band that is kept for those who choose their own.
+/// Picks an address above the band reserved for static assignment.
 ///
 /// The band holds min(max(16, size / 16), 256) addresses.
-fn draw(range: Cidr, chance: &mut Stream) -> crate::api::Str {
+fn random_address(range: Cidr, rng: &mut Stream) -> crate::api::Str {
     let size = range.size();
     let band = (size / 16).clamp(16, 256).min(size / 2);
     let last = u64::from(size - 2);
-    let drawn = chance.between(u64::from(band).min(last), last);
-    range.address(u32::try_from(drawn).unwrap_or(1))
+    let number = rng.between(u64::from(band).min(last), last);
+    range.address(u32::try_from(number).unwrap_or(1))
 }
 
 #[cfg(test)]
@@ -102,42 +102,43 @@ mod tests {
     use crate::api::service::ServicePort;
     use crate::kernel::{Purpose, Slot};
 
-    fn allocated(kind: ServiceType) -> Object {
+    fn allocated_service(kind: ServiceType) -> Object {
         let mut service = Service::default();
         service.spec.kind = kind;
         service.spec.ports.push(ServicePort { port: 80, ..ServicePort::default() });
         let mut object = service.into();
-        let mut chance = Stream::new(1, Slot(1), Purpose::named("cluster-ip"));
-        allocate(&mut object, &Config::default(), &mut chance);
+        let mut rng = Stream::new(1, Slot(1), Purpose::named("cluster-ip"));
+        allocate(&mut object, &Config::default(), &mut rng);
         object
     }
 
     #[test]
     fn a_service_claims_an_address_and_its_node_ports() {
-        let claims = of(&allocated(ServiceType::NodePort));
+        let claims = allocation_keys(&allocated_service(ServiceType::NodePort));
         assert_eq!(claims.len(), 2);
         assert!(claims[0].starts_with("/registry/ipaddresses/10."));
         assert!(claims[1].starts_with("/registry/ranges/servicenodeports/3"));
-        assert_eq!(of(&allocated(ServiceType::ClusterIP)).len(), 1);
-        assert!(of(&allocated(ServiceType::ExternalName)).is_empty());
+        assert_eq!(allocation_keys(&allocated_service(ServiceType::ClusterIP)).len(), 1);
+        assert!(allocation_keys(&allocated_service(ServiceType::ExternalName)).is_empty());
     }
 
     #[test]
-    fn an_address_outside_the_range_is_refused() {
+    fn cluster_ip_outside_the_range_is_rejected() {
         let mut service = Service::default();
         service.spec.cluster_ip = "192.168.0.1".into();
-        let said = outside(&service.clone().into(), &Config::default()).map(|it| it.to_string());
-        assert!(said.is_some_and(|text| text.starts_with("spec.clusterIPs: Invalid value")));
+        let message = check_cluster_ip_range(&service.clone().into(), &Config::default())
+            .map(|error| error.to_string());
+        assert!(message.is_some_and(|text| text.starts_with("spec.clusterIPs: Invalid value")));
         service.spec.cluster_ip = "10.96.0.77".into();
-        assert!(outside(&service.into(), &Config::default()).is_none());
+        assert!(check_cluster_ip_range(&service.into(), &Config::default()).is_none());
     }
 
     #[test]
-    fn drawn_addresses_lie_above_the_static_band() {
-        let mut chance = Stream::new(1, Slot(1), Purpose::named("cluster-ip"));
+    fn random_addresses_are_above_the_static_band() {
+        let mut rng = Stream::new(1, Slot(1), Purpose::named("cluster-ip"));
         let range = Config::default().service_cluster_ip_range;
         for _ in 0..1_000 {
-            let address = draw(range, &mut chance);
+            let address = random_address(range, &mut rng);
             assert!(range.contains(&address) && !address.starts_with("10.96.0."), "{address}");
         }
     }

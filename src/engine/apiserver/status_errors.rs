@@ -7,90 +7,93 @@ use crate::api::{Kind, Str, Uid};
 use crate::wire::api::{Status, StatusReason};
 use crate::wire::etcd::{Code, EtcdError};
 
-/// What a stale write is told.
+/// The error message for a stale write.
 /// Source: kubernetes/apiserver:pkg/registry/generic/registry/store.go, `OptimisticLockErrorMsg`.
 const OPTIMISTIC_LOCK: &str =
     "the object has been modified; please apply your changes to the latest version and try again";
 
-/// A refusal from its parts.
-pub(super) fn refuse(reason: StatusReason, message: impl Into<Str>) -> Status {
+pub(super) fn error_status(reason: StatusReason, message: impl Into<Str>) -> Status {
     Status::new(reason, message)
 }
 
-/// `pods`, `deployments.apps`: how messages name a resource.
-pub(super) fn resource(kind: Kind) -> String {
-    qualified(kind.plural(), kind)
+/// The resource name used in messages, such as `pods` or `deployments.apps`.
+pub(super) fn resource_name(kind: Kind) -> String {
+    qualified_name(kind.plural(), kind)
 }
 
-fn qualified(name: &str, kind: Kind) -> String {
+fn qualified_name(name: &str, kind: Kind) -> String {
     let group = kind.group();
     if group.is_empty() { name.to_owned() } else { format!("{name}.{group}") }
 }
 
 pub(super) fn not_found(kind: Kind, name: &str) -> Status {
-    refuse(StatusReason::NotFound, format!("{} \"{name}\" not found", resource(kind)))
+    error_status(StatusReason::NotFound, format!("{} \"{name}\" not found", resource_name(kind)))
 }
 
 /// 404 for a subresource that a kind does not have.
 pub(super) fn no_such_resource() -> Status {
     let message = arcstr::literal!("the server could not find the requested resource");
-    refuse(StatusReason::NotFound, message)
+    error_status(StatusReason::NotFound, message)
 }
 
 pub(super) fn already_exists(kind: Kind, name: &str) -> Status {
-    refuse(StatusReason::AlreadyExists, format!("{} \"{name}\" already exists", resource(kind)))
+    error_status(
+        StatusReason::AlreadyExists,
+        format!("{} \"{name}\" already exists", resource_name(kind)),
+    )
 }
 
-/// 409 with a reason of its own.
-pub(super) fn conflict(resource: &str, name: &str, why: &str) -> Status {
-    let message = format!("Operation cannot be fulfilled on {resource} \"{name}\": {why}");
-    refuse(StatusReason::Conflict, message)
+/// 409 with a custom message.
+pub(super) fn conflict(resource: &str, name: &str, detail: &str) -> Status {
+    let message = format!("Operation cannot be fulfilled on {resource} \"{name}\": {detail}");
+    error_status(StatusReason::Conflict, message)
 }
 
-/// 409: the version is not the stored one.
-pub(super) fn stale(kind: Kind, name: &str) -> Status {
-    conflict(&resource(kind), name, OPTIMISTIC_LOCK)
+/// 409: the resource version does not match.
+pub(super) fn version_conflict(kind: Kind, name: &str) -> Status {
+    conflict(&resource_name(kind), name, OPTIMISTIC_LOCK)
 }
 
-/// 409: the identity is not the stored one.
-pub(super) fn wrong_uid(kind: Kind, name: &str, (wanted, stored): (Uid, Uid)) -> Status {
-    let why =
-        format!("Precondition failed: UID in precondition: {wanted}, UID in object meta: {stored}");
-    conflict(&resource(kind), name, &why)
+/// 409: the UID does not match.
+pub(super) fn uid_conflict(kind: Kind, name: &str, (expected, stored): (Uid, Uid)) -> Status {
+    let detail = format!(
+        "Precondition failed: UID in precondition: {expected}, UID in object meta: {stored}"
+    );
+    conflict(&resource_name(kind), name, &detail)
 }
 
-/// What a refusal names: a kind, or a resource that is none, with its group.
-pub(super) trait Named {
-    /// `pods`, `deployments.apps`.
-    fn named(self) -> String;
+/// A kind or a (plural, group) pair that can be named in an error message.
+pub(super) trait GroupResourceName {
+    /// The qualified name, such as `pods` or `deployments.apps`.
+    fn group_resource(self) -> String;
 }
 
-impl Named for Kind {
-    fn named(self) -> String {
-        resource(self)
+impl GroupResourceName for Kind {
+    fn group_resource(self) -> String {
+        resource_name(self)
     }
 }
 
-impl Named for (&str, &str) {
-    fn named(self) -> String {
+impl GroupResourceName for (&str, &str) {
+    fn group_resource(self) -> String {
         let (plural, group) = self;
         if group.is_empty() { plural.to_owned() } else { format!("{plural}.{group}") }
     }
 }
 
-pub(super) fn forbidden(resource: impl Named, name: &str, why: &str) -> Status {
-    let resource = resource.named();
+pub(super) fn forbidden(resource: impl GroupResourceName, name: &str, detail: &str) -> Status {
+    let resource = resource.group_resource();
     let message = if name.is_empty() {
-        format!("{resource} is forbidden: {why}")
+        format!("{resource} is forbidden: {detail}")
     } else {
-        format!("{resource} \"{name}\" is forbidden: {why}")
+        format!("{resource} \"{name}\" is forbidden: {detail}")
     };
-    refuse(StatusReason::Forbidden, message)
+    error_status(StatusReason::Forbidden, message)
 }
 
 /// 422 with every error that was found.
 pub(super) fn invalid(kind: Kind, name: &str, errors: &[FieldError]) -> Status {
-    let kind = qualified(kind.name(), kind);
+    let kind = qualified_name(kind.name(), kind);
     let mut texts: Vec<String> = Vec::with_capacity(errors.len());
     for error in errors {
         let text = error.to_string();
@@ -100,12 +103,12 @@ pub(super) fn invalid(kind: Kind, name: &str, errors: &[FieldError]) -> Status {
     }
     let joined = if texts.len() == 1 { texts.concat() } else { format!("[{}]", texts.join(", ")) };
     let message = format!("{kind} \"{name}\" is invalid: {joined}");
-    Status { cause: causes(errors), ..refuse(StatusReason::Invalid, message) }
+    Status { cause: causes_json(errors), ..error_status(StatusReason::Invalid, message) }
 }
 
 /// `details.causes` as JSON.
 /// Source: kubernetes/apimachinery:pkg/util/validation/field/errors.go `ErrorType`, `ErrorBody`.
-fn causes(errors: &[FieldError]) -> Str {
+fn causes_json(errors: &[FieldError]) -> Str {
     let cause = |error: &FieldError| {
         let reason = match error.kind {
             ErrorType::Required => "FieldValueRequired",
@@ -124,74 +127,77 @@ fn causes(errors: &[FieldError]) -> Str {
     errors.iter().map(cause).collect::<serde_json::Value>().to_string().into()
 }
 
-/// The same from the store, which knows the resource and not the kind.
+/// 422 from the storage layer, which names the resource instead of the kind.
 /// Source: kubernetes/apiserver:pkg/registry/generic/registry/store.go `Update`.
 pub(super) fn invalid_resource(kind: Kind, name: &str, error: &FieldError) -> Status {
-    let message = format!("{} \"{name}\" is invalid: {error}", resource(kind));
-    Status { cause: causes(std::slice::from_ref(error)), ..refuse(StatusReason::Invalid, message) }
+    let message = format!("{} \"{name}\" is invalid: {error}", resource_name(kind));
+    Status {
+        cause: causes_json(std::slice::from_ref(error)),
+        ..error_status(StatusReason::Invalid, message)
+    }
 }
 
-/// 422: a token must live longer.
+/// 422: the requested token lifetime is too short.
 /// Source: kubernetes/kubernetes:pkg/apis/authentication/validation/validation.go.
-pub(super) fn short_token(seconds: u64) -> Status {
+pub(super) fn token_lifetime_too_short(seconds: u64) -> Status {
     let message = format!(
         "TokenRequest.authentication.k8s.io \"\" is invalid: spec.expirationSeconds: Invalid value: {seconds}: may not specify a duration less than 10 minutes"
     );
-    refuse(StatusReason::Invalid, message)
+    error_status(StatusReason::Invalid, message)
 }
 
-pub(super) fn bad_request(why: impl Into<Str>) -> Status {
-    refuse(StatusReason::BadRequest, why)
+pub(super) fn bad_request(detail: impl Into<Str>) -> Status {
+    error_status(StatusReason::BadRequest, detail)
 }
 
-/// 504: the cache does not reach the wanted version.
+/// 504: the cache did not reach the requested resource version.
 /// Source: kubernetes/apiserver:pkg/storage/errors.go, `NewTooLargeResourceVersionError`.
-pub(super) fn too_large(asked: u64, current: u64) -> Status {
-    let message = format!("Timeout: Too large resource version: {asked}, current: {current}");
-    refuse(StatusReason::Timeout, message)
+pub(super) fn resource_version_too_large(requested: u64, current: u64) -> Status {
+    let message = format!("Timeout: Too large resource version: {requested}, current: {current}");
+    error_status(StatusReason::Timeout, message)
 }
 
-/// 429: there is no seat for a call, and no place to wait for one.
+/// 429: no seat or queue space is available.
 /// Source: kubernetes/apiserver:pkg/server/filters/priority-and-fairness.go `tooManyRequests`.
-pub(super) fn too_many() -> Status {
+pub(super) fn too_many_requests() -> Status {
     let message = arcstr::literal!("Too many requests, please try again later.");
-    refuse(StatusReason::TooManyRequests, message)
+    error_status(StatusReason::TooManyRequests, message)
 }
 
-/// 429: the watch cache has no first list yet.
+/// 429: the watch cache has not completed its initial list.
 /// Source: kubernetes/apiserver:pkg/storage/cacher/cacher.go (`ResilientWatchCacheInitialization`).
-pub(super) fn initializing() -> Status {
-    refuse(StatusReason::TooManyRequests, arcstr::literal!("storage is (re)initializing"))
+pub(super) fn cache_initializing() -> Status {
+    error_status(StatusReason::TooManyRequests, arcstr::literal!("storage is (re)initializing"))
 }
 
-/// 504: the call took longer than a call may.
+/// 504: the request timed out.
 /// Source: kubernetes/apiserver:pkg/endpoints/handlers/finisher/finisher.go.
-pub(super) fn deadline() -> Status {
+pub(super) fn deadline_exceeded() -> Status {
     let message = arcstr::literal!(
         "Timeout: request did not complete within requested timeout - context deadline exceeded"
     );
-    refuse(StatusReason::Timeout, message)
+    error_status(StatusReason::Timeout, message)
 }
 
 /// 503: no member of etcd can be reached.
-pub(super) fn unreachable() -> Status {
+pub(super) fn etcd_unreachable() -> Status {
     let message = arcstr::literal!(
         "rpc error: code = Unavailable desc = connection error: desc = \"transport: Error while dialing: connect: connection refused\""
     );
-    refuse(StatusReason::ServiceUnavailable, message)
+    error_status(StatusReason::ServiceUnavailable, message)
 }
 
-/// 500: the connection to etcd broke while a write was on its way; it may have happened.
-pub(super) fn broken() -> Status {
+/// 500: the etcd connection broke during a write, which may have been applied.
+pub(super) fn etcd_connection_lost() -> Status {
     let message =
         arcstr::literal!("rpc error: code = Unavailable desc = error reading from server: EOF");
-    refuse(StatusReason::InternalError, message)
+    error_status(StatusReason::InternalError, message)
 }
 
-/// etcd's refusal, its text passed on.
+/// Converts an etcd error, keeping its message.
 ///
-/// Simplified: upstream answers 500 to all of them; here a time-out of etcd is a 504 and a
-/// cluster that cannot serve a 503, so that clients and figures can tell them apart.
+/// Simplified: upstream returns 500 for all of them. Here a timeout is 504 and an unavailable cluster 503, so
+/// clients and figures can distinguish them.
 pub(super) fn from_etcd(error: EtcdError) -> Status {
     let timed_out = matches!(
         error,
@@ -207,7 +213,7 @@ pub(super) fn from_etcd(error: EtcdError) -> Status {
     } else {
         StatusReason::InternalError
     };
-    refuse(reason, error.to_string())
+    error_status(reason, error.to_string())
 }
 
 #[cfg(test)]
@@ -215,7 +221,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn refusals_read_as_kubernetes_words_them() {
+    fn status_errors_match_upstream_messages() {
         let check = |status: Status, code: u16, text: &str| {
             assert_eq!((status.reason.code(), status.message.as_str()), (code, text));
         };
@@ -223,7 +229,7 @@ mod tests {
         check(not_found(Kind::Deployment, "web"), 404, "deployments.apps \"web\" not found");
         check(already_exists(Kind::Node, "n1"), 409, "nodes \"n1\" already exists");
         check(
-            stale(Kind::Pod, "x"),
+            version_conflict(Kind::Pod, "x"),
             409,
             "Operation cannot be fulfilled on pods \"x\": the object has been modified; please apply your changes to the latest version and try again",
         );

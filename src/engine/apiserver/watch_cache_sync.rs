@@ -10,164 +10,175 @@ use crate::wire::etcd::{
 };
 
 use super::actor::{ApiServer, timer};
-use super::etcd_client::Asker;
-use super::watchcache::Sync;
-use super::write_txn::version;
+use super::etcd_client::EtcdRequester;
+use super::watchcache::CacheSyncState;
+use super::write_txn::resource_version;
 use super::{etcd_keys, status_errors};
 
-/// Between two attempts to list a kind.
+/// The delay before retrying a list.
 /// Source: kubernetes/client-go:tools/cache/reflector.go (800 ms and more, with jitter).
 const LIST_RETRY: Span = Span::secs(1);
-/// Between a turn to another member and the new watches there.
+/// The delay between a failover and recreating the watches.
 const REWATCH_DELAY: Span = Span::millis(500);
-/// Between two questions how far etcd is, while reads wait for it.
+/// The interval between progress requests while reads are waiting.
 /// Source: kubernetes/apiserver:pkg/storage/etcd3/watcher.go, `progressRequestPeriod`.
 const PROGRESS_PERIOD: Span = Span::millis(100);
-/// A new watch that etcd has not confirmed for so long was lost.
+/// A watch that etcd has not confirmed within this time is considered lost.
 const CONFIRM_TIMEOUT: Span = Span::secs(5);
-/// Longest wait of a read for a fresh cache.
+/// The maximum time that a read waits for the cache to catch up.
 /// Source: kubernetes/apiserver:pkg/storage/cacher/watch_cache.go, `blockTimeout`.
 const FRESH_TIMEOUT: Span = Span::secs(3);
 
-/// [`ApiServerTimer::Retry`]: watch again at another member.
+/// [`ApiServerTimer::Retry`]: recreate the watches after a failover.
 const REWATCH: u8 = 250;
-/// [`ApiServerTimer::Retry`]: ask etcd how far it is.
+/// [`ApiServerTimer::Retry`]: request a progress notification.
 const PROGRESS: u8 = 251;
-/// [`ApiServerTimer::Retry`]: make the objects that every cluster has.
+/// [`ApiServerTimer::Retry`]: create the bootstrap objects.
 pub(super) const BOOT: u8 = 252;
 
 impl ApiServer {
     /// Asks etcd for all objects of a kind.
     pub(super) fn list_kind(&mut self, cx: &mut Cx<'_>, kind: Kind) {
-        self.caches[kind.index()].sync = Sync::Listing;
+        self.caches[kind.index()].sync = CacheSyncState::Listing;
         let range = RangeRequest::new(KeyRange::prefix(etcd_keys::prefix(kind)));
-        self.etcd.ask(cx, Asker::List(kind), EtcdRequest::Range(range));
+        self.etcd.send_request(cx, EtcdRequester::List(kind), EtcdRequest::Range(range));
     }
 
-    /// etcd has listed a kind: the cache begins (again), and watches from there on.
-    pub(super) fn kind_listed(&mut self, cx: &mut Cx<'_>, kind: Kind, result: EtcdResult) {
+    /// Replaces the cache with the listed objects and starts watching from that revision.
+    pub(super) fn handle_list_response(&mut self, cx: &mut Cx<'_>, kind: Kind, result: EtcdResult) {
         let range = match result {
             Ok(EtcdResponse::Range(range)) => range,
             Ok(_) => return,
             Err(error) => {
-                if error.is_of_the_cluster() && self.etcd.doubts_watches() {
-                    self.etcd_cannot_serve(cx);
+                if error.is_of_the_cluster() && self.etcd.watch_member_may_have_failed() {
+                    self.on_member_unavailable(cx);
                 }
-                return self.list_later(cx, kind);
+                return self.schedule_relist(cx, kind);
             }
         };
         let cache = &mut self.caches[kind.index()];
         let closed = cache.close_all(cx, &mut self.connections);
-        self.watching.forget(&closed);
-        cache.replace(&range.kvs, version(range.header.revision));
-        self.policy_changed(kind);
+        self.watching.remove_ended(&closed);
+        cache.replace(&range.kvs, resource_version(range.header.revision));
+        self.invalidate_policy(kind);
         self.registrations_changed(kind);
-        self.feed(cx, kind);
-        self.serve_waiting(cx, kind);
+        self.start_cache_watch(cx, kind);
+        self.serve_waiting_reads(cx, kind);
         if self.is_ready() {
-            self.boot_cluster(cx);
+            self.create_bootstrap_objects(cx);
         }
     }
 
-    fn list_later(&mut self, cx: &mut Cx<'_>, kind: Kind) {
-        self.caches[kind.index()].sync = Sync::Idle;
-        let what = u8::try_from(kind.index()).unwrap_or(u8::MAX);
-        cx.after(LIST_RETRY, timer(ApiServerTimer::Retry(what)));
+    fn schedule_relist(&mut self, cx: &mut Cx<'_>, kind: Kind) {
+        self.caches[kind.index()].sync = CacheSyncState::Idle;
+        let task = u8::try_from(kind.index()).unwrap_or(u8::MAX);
+        cx.after(LIST_RETRY, timer(ApiServerTimer::Retry(task)));
     }
 
-    /// The member answers, but cannot serve (no leader, stopping …): the next one may.
-    pub(super) fn etcd_cannot_serve(&mut self, cx: &mut Cx<'_>) {
-        if self.etcd.may_turn(cx.now()) {
-            self.etcd.watch(cx, WatchRequest::CloseStream);
-            self.etcd.turn(cx.now());
-            self.forget_stream();
+    /// Fails over from a member that responds but cannot serve, for example because it has no leader.
+    pub(super) fn on_member_unavailable(&mut self, cx: &mut Cx<'_>) {
+        if self.etcd.can_fail_over(cx.now()) {
+            self.etcd.send_watch_request(cx, WatchRequest::CloseStream);
+            self.etcd.fail_over(cx.now());
+            self.reset_stream();
         }
-        self.watch_again_later(cx);
+        self.schedule_rewatch(cx);
     }
 
-    /// Nobody listens at the member, or it was silent for too long.
-    pub(super) fn member_is_lost(&mut self, cx: &mut Cx<'_>, member: Slot) {
-        if member == self.etcd.member() {
-            self.etcd.turn(cx.now());
+    /// Handles a member that refused the connection or timed out.
+    pub(super) fn on_member_lost(&mut self, cx: &mut Cx<'_>, member: Slot) {
+        if member == self.etcd.watch_member() {
+            self.etcd.fail_over(cx.now());
             self.restart_stream(cx);
         }
-        for asker in self.etcd.lose(member) {
-            match asker {
-                Asker::Call(call) => self.lost(cx, call),
-                Asker::List(kind) => self.list_later(cx, kind),
-                Asker::Lease => self.lease_failed(cx, &status_errors::unreachable()),
-                Asker::Health(..) | Asker::EndpointLease | Asker::CompactTurn | Asker::Compact => {}
+        for requester in self.etcd.abandon_member(member) {
+            match requester {
+                EtcdRequester::Call(call) => self.on_etcd_request_lost(cx, call),
+                EtcdRequester::List(kind) => self.schedule_relist(cx, kind),
+                EtcdRequester::Lease => {
+                    self.fail_waiting_events(cx, &status_errors::etcd_unreachable())
+                }
+                EtcdRequester::Health(..)
+                | EtcdRequester::EndpointLease
+                | EtcdRequester::CompactClaim
+                | EtcdRequester::Compact => {}
             }
         }
     }
 
-    /// The stream of watches lost something, or never began: a new one, soon.
+    /// Schedules a new watch stream after the current one lost a message or never started.
     pub(super) fn restart_stream(&mut self, cx: &mut Cx<'_>) {
-        self.forget_stream();
+        self.reset_stream();
         self.stream_since = cx.now();
-        self.watch_again_later(cx);
+        self.schedule_rewatch(cx);
     }
 
-    /// Invariant: a progress notification moves only the caches whose watch is on its stream. A client's
-    /// watch may begin the next stream before they are, and they would skip the events in between.
-    fn forget_stream(&mut self) {
-        self.stream = None;
-        self.caches.iter_mut().for_each(|cache| cache.is_fed = false);
+    /// Invariant: a progress notification advances only caches whose watch is on its stream. A client's watch
+    /// may open the next stream before the caches rejoin, and they would otherwise skip events.
+    fn reset_stream(&mut self) {
+        self.next_stream_seq = None;
+        self.caches.iter_mut().for_each(|cache| cache.is_confirmed = false);
     }
 
-    /// Once a second: a stream that does not begin, or a watch that etcd does not confirm, was
-    /// lost on the way.
+    /// Restarts the stream if it has not started, or a watch is unconfirmed, for too long. Runs once a
+    /// second.
     pub(super) fn check_stream(&mut self, cx: &mut Cx<'_>) {
-        let feeds = |kind: Kind| self.caches[kind.index()].sync == Sync::Watching;
-        let lacks = |kind: Kind| feeds(kind) && !self.caches[kind.index()].is_fed;
-        let waits = self.stream.is_none() && self.fed_kinds().any(feeds);
+        let is_watching = |kind: Kind| self.caches[kind.index()].sync == CacheSyncState::Watching;
+        let is_unconfirmed =
+            |kind: Kind| is_watching(kind) && !self.caches[kind.index()].is_confirmed;
+        let not_started = self.next_stream_seq.is_none() && self.watched_kinds().any(is_watching);
         let overdue = cx.now().since(self.stream_since) > CONFIRM_TIMEOUT;
-        if overdue && (waits || self.fed_kinds().any(lacks)) {
+        if overdue && (not_started || self.watched_kinds().any(is_unconfirmed)) {
             self.restart_stream(cx);
         }
     }
 
-    fn watch_again_later(&mut self, cx: &mut Cx<'_>) {
+    fn schedule_rewatch(&mut self, cx: &mut Cx<'_>) {
         if !self.rewatch_armed {
             self.rewatch_armed = true;
             cx.after(REWATCH_DELAY, timer(ApiServerTimer::Retry(REWATCH)));
         }
     }
 
-    /// Requests have waited too long for etcd.
-    pub(super) fn expire(&mut self, cx: &mut Cx<'_>) {
-        let (expired, silent) = self.etcd.expire(cx);
-        for asker in expired {
-            match asker {
-                Asker::Call(call) => self.timed_out(cx, call),
-                Asker::List(kind) => self.list_later(cx, kind),
-                Asker::Lease => self.lease_failed(cx, &status_errors::deadline()),
-                Asker::Health(..) | Asker::EndpointLease | Asker::CompactTurn | Asker::Compact => {}
+    /// Fails the etcd requests that have timed out.
+    pub(super) fn expire_etcd_requests(&mut self, cx: &mut Cx<'_>) {
+        let (expired, unresponsive) = self.etcd.expire(cx);
+        for requester in expired {
+            match requester {
+                EtcdRequester::Call(call) => self.on_etcd_timeout(cx, call),
+                EtcdRequester::List(kind) => self.schedule_relist(cx, kind),
+                EtcdRequester::Lease => {
+                    self.fail_waiting_events(cx, &status_errors::deadline_exceeded())
+                }
+                EtcdRequester::Health(..)
+                | EtcdRequester::EndpointLease
+                | EtcdRequester::CompactClaim
+                | EtcdRequester::Compact => {}
             }
         }
-        if let Some(member) = silent {
-            self.member_is_lost(cx, member);
+        if let Some(member) = unresponsive {
+            self.on_member_lost(cx, member);
         }
     }
 
-    /// A delayed attempt is due.
-    pub(super) fn retry(&mut self, cx: &mut Cx<'_>, what: u8) {
-        match what {
+    pub(super) fn handle_retry_timer(&mut self, cx: &mut Cx<'_>, task: u8) {
+        match task {
             REWATCH => {
                 self.rewatch_armed = false;
-                self.watch_again(cx);
+                self.recreate_etcd_watches(cx);
             }
             PROGRESS => {
                 self.progress_armed = false;
-                self.give_up_late_reads(cx);
-                if self.fed_kinds().any(|kind| self.caches[kind.index()].is_awaited()) {
-                    self.ask_for_progress(cx);
+                self.expire_waiting_reads(cx);
+                if self.watched_kinds().any(|kind| self.caches[kind.index()].has_waiting_reads()) {
+                    self.request_progress(cx);
                 }
             }
-            BOOT => self.boot_cluster(cx),
+            BOOT => self.create_bootstrap_objects(cx),
             _ => {
-                let kind = self.fed_kinds().find(|kind| kind.index() == usize::from(what));
-                if let Some(kind) = kind.filter(|kind| self.caches[kind.index()].sync == Sync::Idle)
+                let kind = self.watched_kinds().find(|kind| kind.index() == usize::from(task));
+                if let Some(kind) =
+                    kind.filter(|kind| self.caches[kind.index()].sync == CacheSyncState::Idle)
                 {
                     self.list_kind(cx, kind);
                 }
@@ -175,19 +186,19 @@ impl ApiServer {
         }
     }
 
-    /// Asks etcd how far it is, now and again while reads wait.
-    pub(super) fn ask_for_progress(&mut self, cx: &mut Cx<'_>) {
+    /// Requests a watch progress notification, and repeats while reads are waiting.
+    pub(super) fn request_progress(&mut self, cx: &mut Cx<'_>) {
         if !self.progress_armed {
             self.progress_armed = true;
-            if self.stream.is_some() {
-                self.etcd.watch(cx, WatchRequest::Progress);
+            if self.next_stream_seq.is_some() {
+                self.etcd.send_watch_request(cx, WatchRequest::Progress);
             }
             cx.after(PROGRESS_PERIOD, timer(ApiServerTimer::Retry(PROGRESS)));
         }
     }
 
-    fn give_up_late_reads(&mut self, cx: &mut Cx<'_>) {
-        for kind in self.fed_kinds() {
+    fn expire_waiting_reads(&mut self, cx: &mut Cx<'_>) {
+        for kind in self.watched_kinds() {
             let cache = &mut self.caches[kind.index()];
             let current = cache.revision;
             let calls = &mut self.calls;
@@ -195,26 +206,26 @@ impl ApiServer {
                 let arrived = calls.get_mut(call).map(|call| call.arrived);
                 arrived.is_none_or(|arrived| cx.now().since(arrived) >= FRESH_TIMEOUT)
             };
-            let late = cache.take_waiting(is_late);
+            let late = cache.take_expired_reads(is_late);
             for call in late {
-                self.cache_is_late(cx, call, current);
+                self.on_cache_wait_timeout(cx, call, current);
             }
         }
     }
 
-    /// Every five minutes: try to take the turn at compacting.
-    pub(super) fn compact(&mut self, cx: &mut Cx<'_>) {
+    /// Tries to claim this compaction round and schedules the next.
+    pub(super) fn try_compact(&mut self, cx: &mut Cx<'_>) {
         cx.after(self.config.etcd_compaction_interval, timer(ApiServerTimer::Compact));
-        let request = self.compactor.take_turn();
-        self.etcd.ask(cx, Asker::CompactTurn, request);
+        let request = self.compactor.claim_request();
+        self.etcd.send_request(cx, EtcdRequester::CompactClaim, request);
     }
 
-    /// The turn was taken, by this server or by another one.
-    pub(super) fn compaction_decided(&mut self, cx: &mut Cx<'_>, result: EtcdResult) {
+    /// Compacts etcd if this server won the round.
+    pub(super) fn handle_compaction_claim(&mut self, cx: &mut Cx<'_>, result: EtcdResult) {
         if let Ok(EtcdResponse::Txn(txn)) = result
-            && let Some(request) = self.compactor.decided(&txn)
+            && let Some(request) = self.compactor.handle_claim_result(&txn)
         {
-            self.etcd.ask(cx, Asker::Compact, request);
+            self.etcd.send_request(cx, EtcdRequester::Compact, request);
         }
     }
 }

@@ -12,37 +12,36 @@ use crate::wire::etcd::{
     TxnRequest, TxnResponse, Value,
 };
 
-/// What stands under a side key.
-pub(super) const TAKEN: &str = "taken";
+/// The value stored under an allocation key.
+pub(super) const ALLOCATED: &str = "taken";
 
-/// One guarded write of one object, with the side keys it claims and gives back.
+/// A conditional write of one object, with the allocation keys that it claims and releases.
 #[derive(Clone, Debug)]
-pub(super) struct Write {
-    /// The object's key.
+pub(super) struct GuardedWrite {
     pub(super) key: Key,
     /// The revision the object must still have; 0: it must not exist.
     pub(super) expected: Revision,
-    /// What shall stand there, with version 0 inside; none: nothing.
+    /// The object to store, with resource version 0, or `None` to delete the key.
     pub(super) object: Option<Object>,
-    /// With what the object is encrypted.
+    /// The prefix of the encryption provider, if any.
     pub(super) seal: Option<Str>,
-    /// The lease that will take it along.
+    /// The lease to attach the key to.
     pub(super) lease: LeaseId,
-    /// Side keys (addresses, ports) that must be free and become taken.
+    /// The allocation keys (IPs, ports) to create. They must not exist yet.
     pub(super) claims: Vec<Key>,
-    /// Side keys that become free.
+    /// The allocation keys to delete.
     pub(super) releases: Vec<Key>,
 }
 
-impl Write {
+impl GuardedWrite {
     pub(super) fn new(key: Key, expected: u64, object: Option<Object>) -> Self {
         let expected = Revision::try_from(expected).unwrap_or(Revision::MAX);
         let (claims, releases) = (Vec::new(), Vec::new());
-        Write { key, expected, object, seal: None, lease: NO_LEASE, claims, releases }
+        GuardedWrite { key, expected, object, seal: None, lease: NO_LEASE, claims, releases }
     }
 
-    /// The transaction; if its guards fail it reads what stands there instead.
-    pub(super) fn request(&self) -> EtcdRequest {
+    /// Builds the transaction. Its failure branch reads the current values.
+    pub(super) fn to_txn(&self) -> EtcdRequest {
         let equal = |key: &Key, revision| {
             Compare::new(key.clone(), CompareOp::Equal, CompareTarget::Mod(revision))
         };
@@ -50,62 +49,64 @@ impl Write {
         let mut success = vec![match &self.object {
             Some(object) => RequestOp::Put(PutRequest {
                 lease: self.lease,
-                ..PutRequest::new(self.key.clone(), self.value(object))
+                ..PutRequest::new(self.key.clone(), self.stored_value(object))
             }),
-            None => delete(&self.key),
+            None => delete_op(&self.key),
         }];
-        let mut failure = vec![RequestOp::Range(read(&self.key))];
+        let mut failure = vec![RequestOp::Range(read_request(&self.key))];
         for claim in &self.claims {
             compare.push(equal(claim, 0));
-            success.push(RequestOp::Put(PutRequest::new(claim.clone(), TAKEN)));
-            failure.push(RequestOp::Range(read(claim)));
+            success.push(RequestOp::Put(PutRequest::new(claim.clone(), ALLOCATED)));
+            failure.push(RequestOp::Range(read_request(claim)));
         }
-        success.extend(self.releases.iter().map(delete));
+        success.extend(self.releases.iter().map(delete_op));
         EtcdRequest::Txn(TxnRequest { compare, success, failure })
     }
 
-    fn value(&self, object: &Object) -> Value {
+    fn stored_value(&self, object: &Object) -> Value {
         let object = object.clone();
         match &self.seal {
             None => Value::Object(object),
-            Some(by) => Value::Sealed(Arc::new(Sealed { by: by.clone(), object })),
+            Some(provider) => Value::Sealed(Arc::new(Sealed { by: provider.clone(), object })),
         }
     }
 }
 
-fn delete(key: &Key) -> RequestOp {
+fn delete_op(key: &Key) -> RequestOp {
     RequestOp::DeleteRange(DeleteRangeRequest::new(KeyRange::single(key.clone())))
 }
 
 /// A linearizable read of one key.
-pub(super) fn read(key: &Key) -> RangeRequest {
+pub(super) fn read_request(key: &Key) -> RangeRequest {
     RangeRequest::new(KeyRange::single(key.clone()))
 }
 
-/// What stands under the first key of the other branch.
-pub(super) fn found(response: &TxnResponse) -> Option<&KeyValue> {
-    pair(response.responses.first()?)
+/// The current value of the object's key, from the failure branch of a transaction.
+pub(super) fn current_pair(response: &TxnResponse) -> Option<&KeyValue> {
+    first_pair(response.responses.first()?)
 }
 
-/// The first of the claims that is taken by somebody else.
-pub(super) fn taken(write: &Write, response: &TxnResponse) -> Option<usize> {
+/// The index of the first claim that is already allocated.
+pub(super) fn first_conflicting_claim(
+    write: &GuardedWrite,
+    response: &TxnResponse,
+) -> Option<usize> {
     let claims = response.responses.iter().skip(1).take(write.claims.len());
-    claims.into_iter().position(|op| pair(op).is_some())
+    claims.into_iter().position(|op| first_pair(op).is_some())
 }
 
-fn pair(op: &ResponseOp) -> Option<&KeyValue> {
+fn first_pair(op: &ResponseOp) -> Option<&KeyValue> {
     match op {
         ResponseOp::Range(range) => range.kvs.first().map(AsRef::as_ref),
         ResponseOp::Put(_) | ResponseOp::DeleteRange(_) | ResponseOp::Txn(_) => None,
     }
 }
 
-/// The object in a pair, with its version in its metadata: the store has put it there.
-pub(super) fn decode(pair: &KeyValue) -> Option<Object> {
+/// Returns the stored object, with its resource version set.
+pub(super) fn decode_object(pair: &KeyValue) -> Option<Object> {
     pair.value.object_at(pair.mod_revision)
 }
 
-/// A revision as a resource version.
-pub(super) fn version(revision: Revision) -> u64 {
+pub(super) fn resource_version(revision: Revision) -> u64 {
     u64::try_from(revision).unwrap_or(0)
 }

@@ -6,78 +6,84 @@ use crate::wire::api::{ApiCall, ApiOk, Status};
 use crate::wire::etcd::{EtcdResponse, EtcdResult, Key, TxnResponse};
 
 use super::actor::{ApiServer, is_cached};
-use super::in_flight_requests::{Call, Pending, Step};
+use super::in_flight_requests::{InFlightRequest, PendingTxn, RequestState};
 use super::prepare_writes::ATTEMPTS_MAX;
-use super::request_handler::Verdict;
-use super::watchcache::stamped;
-use super::write_txn::{Write, found, taken, version};
+use super::request_handler::RequestPoll;
+use super::watchcache::with_resource_version;
+use super::write_txn::{GuardedWrite, current_pair, first_conflicting_claim, resource_version};
 use super::{service_allocator, status_errors};
 
 impl ApiServer {
-    /// A lease was granted, or not: the Events that wait for it go on, or fail.
-    pub(super) fn lease_answered(&mut self, cx: &mut Cx<'_>, result: EtcdResult) {
+    /// Resumes or fails the Event writes that wait for a lease.
+    pub(super) fn handle_event_lease_response(&mut self, cx: &mut Cx<'_>, result: EtcdResult) {
         match result {
             Ok(EtcdResponse::LeaseGrant(granted)) => {
-                for (id, write) in self.leases.granted(granted.id, cx.now()) {
-                    let lease = self.leases.usable(cx.now()).unwrap_or(granted.id);
-                    self.work(cx, id, |server, cx, id, call| {
-                        let write = Write { lease, ..write };
-                        server.ask(cx, id, call, write.request())
+                for (id, write) in self.leases.on_granted(granted.id, cx.now()) {
+                    let lease = self.leases.try_reuse(cx.now()).unwrap_or(granted.id);
+                    self.advance_request(cx, id, |server, cx, id, call| {
+                        let write = GuardedWrite { lease, ..write };
+                        server.send_etcd_request(cx, id, call, write.to_txn())
                     });
                 }
             }
-            Ok(_) => self.lease_failed(cx, &status_errors::unreachable()),
-            Err(error) => self.lease_failed(cx, &status_errors::from_etcd(error)),
+            Ok(_) => self.fail_waiting_events(cx, &status_errors::etcd_unreachable()),
+            Err(error) => self.fail_waiting_events(cx, &status_errors::from_etcd(error)),
         }
     }
 
-    /// No lease: the Events that wait for one are refused.
-    pub(super) fn lease_failed(&mut self, cx: &mut Cx<'_>, why: &Status) {
+    /// Fails the Event writes that wait for a lease.
+    pub(super) fn fail_waiting_events(&mut self, cx: &mut Cx<'_>, status: &Status) {
         for (id, _) in self.leases.take_waiting() {
-            self.work(cx, id, |_, _, _, _| Some(Err(why.clone())));
+            self.advance_request(cx, id, |_, _, _, _| Some(Err(status.clone())));
         }
     }
 
-    pub(super) fn txn_done(
+    pub(super) fn handle_txn_response(
         &mut self,
         cx: &mut Cx<'_>,
         id: u64,
-        call: &mut Call,
+        call: &mut InFlightRequest,
         txn: &TxnResponse,
-    ) -> Verdict {
-        let pending = match std::mem::replace(&mut call.step, Step::Working) {
-            Step::Write(pending) => pending,
-            Step::WriteFirst(first) => {
-                return self.first_done(cx, id, call, (&first.shown, txn));
+    ) -> RequestPoll {
+        let pending = match std::mem::replace(&mut call.step, RequestState::Processing) {
+            RequestState::Write(pending) => pending,
+            RequestState::WritePrerequisite(prerequisite) => {
+                return self.on_prerequisite_written(cx, id, call, (&prerequisite.response, txn));
             }
-            Step::Working
-            | Step::ReadObject
-            | Step::ReadForAdmission(..)
-            | Step::Webhooks(..)
-            | Step::ReadList
-            | Step::ReadRevision
-            | Step::Fresh(_) => return None,
+            RequestState::Processing
+            | RequestState::ReadObject
+            | RequestState::ReadForAdmission(..)
+            | RequestState::Webhooks(..)
+            | RequestState::ReadList
+            | RequestState::ReadRevision
+            | RequestState::AwaitCache(_) => return None,
         };
         if txn.succeeded {
-            return Some(Ok(self.written(call, *pending, version(txn.header.revision))));
+            return Some(Ok(self.committed_response(
+                call,
+                *pending,
+                resource_version(txn.header.revision),
+            )));
         }
-        let Pending { write, .. } = *pending;
-        let present = found(txn);
-        if let Some(place) = taken(&write, txn)
-            && stated(&call.request.call, &write.claims[place])
+        let PendingTxn { write, .. } = *pending;
+        let current = current_pair(txn);
+        if let Some(index) = first_conflicting_claim(&write, txn)
+            && is_user_specified(&call.request.call, &write.claims[index])
         {
-            return Some(Err(claim_refused(call, &write.claims[place])));
+            return Some(Err(already_allocated_error(call, &write.claims[index])));
         }
         match &call.request.call {
-            ApiCall::Create { object } if present.is_some() => {
+            ApiCall::Create { object } if current.is_some() => {
                 let generated = object.meta().name.is_empty();
                 if generated && call.attempts < 8 {
-                    return self.create(cx, id, call);
+                    return self.serve_create(cx, id, call);
                 }
                 Some(Err(status_errors::already_exists(object.kind(), &call.key.name)))
             }
-            ApiCall::Create { .. } if call.attempts <= ATTEMPTS_MAX => self.create(cx, id, call),
-            ApiCall::Create { .. } => Some(Err(status_errors::deadline())),
+            ApiCall::Create { .. } if call.attempts <= ATTEMPTS_MAX => {
+                self.serve_create(cx, id, call)
+            }
+            ApiCall::Create { .. } => Some(Err(status_errors::deadline_exceeded())),
             ApiCall::Get { .. }
             | ApiCall::List { .. }
             | ApiCall::Update { .. }
@@ -85,31 +91,36 @@ impl ApiServer {
             | ApiCall::Delete { .. }
             | ApiCall::Bind { .. }
             | ApiCall::Evict { .. }
-            | ApiCall::Token { .. } => self.change_stored(cx, id, (call, present)),
+            | ApiCall::Token { .. } => self.update_from_etcd(cx, id, (call, current)),
         }
     }
 
-    /// The answer to a write that etcd has accepted.
-    fn written(&mut self, call: &mut Call, pending: Pending, revision: u64) -> ApiOk {
+    /// Builds the response to a committed write.
+    fn committed_response(
+        &mut self,
+        call: &mut InFlightRequest,
+        pending: PendingTxn,
+        revision: u64,
+    ) -> ApiOk {
         call.version = revision;
-        let Pending { write, shown: object } = pending;
+        let PendingTxn { write, response: object } = pending;
         if !call.request.call.shows_object() {
             return ApiOk::Done;
         }
         let cache = &mut self.caches[object.kind().index()];
         if write.object.is_some() && is_cached(object.kind()) {
-            ApiOk::Object(cache.written(&object, revision))
+            ApiOk::Object(cache.object_written_at(&object, revision))
         } else {
-            ApiOk::Object(stamped(&object, revision))
+            ApiOk::Object(with_resource_version(&object, revision))
         }
     }
 }
 
-/// Whether the user chose what this key stands for, rather than the server.
-fn stated(call: &ApiCall, claim: &Key) -> bool {
+/// Whether the user requested this IP or port, as opposed to the server allocating it.
+fn is_user_specified(call: &ApiCall, claim: &Key) -> bool {
     match call {
         ApiCall::Create { object } | ApiCall::Update { object, .. } => {
-            service_allocator::of(object).contains(claim)
+            service_allocator::allocation_keys(object).contains(claim)
         }
         ApiCall::Get { .. }
         | ApiCall::List { .. }
@@ -121,17 +132,17 @@ fn stated(call: &ApiCall, claim: &Key) -> bool {
     }
 }
 
-/// 422: what the user chose belongs to another Service.
+/// 422: the requested IP or port is allocated to another Service.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/core/service/storage/alloc.go.
-fn claim_refused(call: &Call, claim: &Key) -> Status {
+fn already_allocated_error(call: &InFlightRequest, claim: &Key) -> Status {
     let taken = claim.rsplit('/').next().unwrap_or_default();
     let error = if claim.starts_with("/registry/ipaddresses/") {
-        let why = format!("failed to allocate IP {taken}: provided IP is already allocated");
-        validation::FieldError::invalid_json("spec.clusterIPs", &[taken], &why)
+        let message = format!("failed to allocate IP {taken}: provided IP is already allocated");
+        validation::FieldError::invalid_json("spec.clusterIPs", &[taken], &message)
     } else {
-        let why = "provided port is already allocated";
-        validation::FieldError::invalid("spec.ports[0].nodePort", taken, why)
+        let message = "provided port is already allocated";
+        validation::FieldError::invalid("spec.ports[0].nodePort", taken, message)
     };
     status_errors::invalid(call.request.call.kind(), &call.key.name, &[error])
 }

@@ -1,7 +1,6 @@
 //! The autoscaler's cluster snapshot: the scheduler's data structure, kept by its own informers.
 //!
-//! Simplified: devices that drivers offer (DRA) are not in it, so that pods with claims to them never make
-//! a group grow.
+//! Simplified: DRA devices are not included, so pods that claim them never trigger a scale-up.
 
 use std::sync::Arc;
 
@@ -9,7 +8,7 @@ use crate::api::{
     CSINode, DaemonSet, Namespace, Node, PersistentVolume, PersistentVolumeClaim, Pod,
     PodDisruptionBudget, StorageClass,
 };
-use crate::client::{ApiClient, Delta, Feed, Informer, InformerId};
+use crate::client::{ApiClient, Delta, Informer, InformerId, InformerUpdate};
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::wire::Cx;
 
@@ -23,11 +22,10 @@ const VOLUMES: InformerId = InformerId(6);
 const CLASSES: InformerId = InformerId(7);
 const DRIVERS: InformerId = InformerId(8);
 
-/// Pods below this priority are worth no machine: none is ordered for them, and none is kept.
+/// Pods below this priority neither trigger a scale-up nor block a scale-down.
 /// Source: config/flags/flags.go `expendable-pods-priority-cutoff`.
-pub(super) const EXPENDABLE_BELOW: i32 = -10;
+pub(super) const EXPENDABLE_PRIORITY_CUTOFF: i32 = -10;
 
-/// The picture.
 #[derive(Clone, Debug)]
 pub(super) struct ClusterSnapshot {
     pub(super) pods: Informer<Pod>,
@@ -39,7 +37,7 @@ pub(super) struct ClusterSnapshot {
     volumes: Informer<PersistentVolume>,
     classes: Informer<StorageClass>,
     drivers: Informer<CSINode>,
-    /// As the scheduler's filters want it.
+    /// The cluster state in the form that the scheduler's filters use.
     pub(super) cluster: Snapshot,
 }
 
@@ -75,7 +73,7 @@ impl ClusterSnapshot {
         client.inform(cx, &self.drivers);
     }
 
-    /// Whether every informer has had its first list.
+    /// Whether all informers have completed their initial list.
     pub(super) fn has_synced(&self) -> bool {
         self.pods.has_synced()
             && self.nodes.has_synced()
@@ -88,17 +86,17 @@ impl ClusterSnapshot {
             && self.drivers.has_synced()
     }
 
-    /// News from the API server.
-    pub(super) fn apply(&mut self, id: InformerId, feed: Feed) {
+    /// Applies an informer update.
+    pub(super) fn apply(&mut self, id: InformerId, feed: InformerUpdate) {
         let ClusterSnapshot { cluster, .. } = self;
         match id {
-            PODS => self.pods.apply(feed).for_each(|delta| pod(cluster, delta)),
+            PODS => self.pods.apply(feed).for_each(|delta| apply_pod_delta(cluster, delta)),
             NODES => self.nodes.apply(feed).for_each(|delta| match delta.new {
                 Some(node) => cluster.set_node(node),
                 None => cluster.remove_node(&delta.key().name),
             }),
             NAMESPACES => self.namespaces.apply(feed).for_each(|delta| {
-                let labels = delta.new.as_deref().map(|own| &own.metadata.labels);
+                let labels = delta.new.as_deref().map(|namespace| &namespace.metadata.labels);
                 cluster.set_namespace(&delta.key().name, labels);
             }),
             CLAIMS => self.claims.apply(feed).for_each(|delta| {
@@ -119,12 +117,12 @@ impl ClusterSnapshot {
     }
 }
 
-/// A pod came, changed or went: on its node it counts as long as it has not ended.
+/// Updates the snapshot for a pod change. Terminal and expendable pods are excluded.
 ///
 /// Source: core/utils/expendable.go `FilterOutExpendablePods`.
-fn pod(cluster: &mut Snapshot, Delta { old, new }: Delta<Pod>) {
+fn apply_pod_delta(cluster: &mut Snapshot, Delta { old, new }: Delta<Pod>) {
     let is_placed = |pod: &Arc<Pod>| {
-        let counts = !pod.is_terminal() && pod.spec.priority >= EXPENDABLE_BELOW;
+        let counts = !pod.is_terminal() && pod.spec.priority >= EXPENDABLE_PRIORITY_CUTOFF;
         counts && !pod.spec.node_name.is_empty()
     };
     let placed = new.filter(is_placed);

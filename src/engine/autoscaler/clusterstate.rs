@@ -5,199 +5,218 @@
 use std::sync::Arc;
 
 use crate::api::{Node, ObjectKey, Str, well_known_constants};
-use crate::client::Told;
+use crate::client::EventDetails;
 use crate::kernel::{SimTime, Span};
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::wire::Cx;
-use crate::wire::cloud_provider_messages::{CloudIn, GroupShown, MachineShown};
+use crate::wire::cloud_provider_messages::{CloudIn, CloudInstanceInfo, NodeGroupInfo};
 
 use super::Autoscaler;
-use super::scheduling_simulation::named;
+use super::scheduling_simulation::node_from_template;
 
-/// After so long without a failure a group's next time of rest is short again.
+/// A group's backoff resets after this long without a failure.
 /// Source: config/flags/flags.go `node-group-backoff-reset-timeout`.
 const BACK_OFF_RESET: Span = Span::hours(3);
-/// A node that is not ready so long after it has registered has broken down.
+/// A node that is still unready this long after registering is considered broken.
 /// Source: config/flags/flags.go `max-node-startup-time`.
 const STARTUP_MAX: Span = Span::mins(15);
-/// So many nodes may be unready, however few there are.
+/// This many unready nodes are tolerated regardless of cluster size.
 /// Source: config/flags/flags.go `ok-total-unready-count`.
-const UNREADY_OK: usize = 3;
-/// So many of a hundred nodes may be unready, if they are more than that.
+const OK_UNREADY_COUNT: usize = 3;
+/// The maximum percentage of unready nodes, once `OK_UNREADY_COUNT` is exceeded.
 /// Source: config/flags/flags.go `max-total-unready-percentage`.
 const UNREADY_PERCENT_MAX: usize = 45;
 
-/// How long a group is left alone.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct BackOff {
+pub(super) struct NodeGroupBackoff {
     until: Option<SimTime>,
     span: Span,
-    failed: SimTime,
+    last_failure: SimTime,
 }
 
 impl Autoscaler {
-    /// Machines without a node: they do not become one, or somebody has deleted it.
+    /// Tracks the machines whose Node has not registered or was deleted.
     ///
     /// Source: clusterstate/clusterstate.go `updateUnregisteredNodes`.
-    pub(super) fn look_for_unregistered(&mut self, groups: &[GroupShown], now: SimTime) {
+    pub(super) fn update_unregistered(&mut self, groups: &[NodeGroupInfo], now: SimTime) {
         let machines = groups.iter().flat_map(|group| &group.machines);
-        let without = machines.filter(|machine| self.node(machine).is_none());
-        // What was given back and is provisioned again has its time again.
-        let since = |machine: &MachineShown| {
-            let known = self.unregistered.get(&machine.name);
-            known.map_or(now, |since| (*since).max(machine.since))
+        let unregistered = machines.filter(|machine| self.node_for(machine).is_none());
+        // Restart the timeout for a machine that was provisioned again.
+        let since = |machine: &CloudInstanceInfo| {
+            let previous = self.unregistered.get(&machine.name);
+            previous.map_or(now, |since| (*since).max(machine.since))
         };
-        self.unregistered = without.map(|own| (own.name.clone(), since(own))).collect();
+        self.unregistered =
+            unregistered.map(|machine| (machine.name.clone(), since(machine))).collect();
     }
 
-    /// Machines that have had no node for too long, as many as their group can spare.
-    pub(super) fn overdue<'g>(
+    /// The machines that have been unregistered for too long, limited by the group's minimum size.
+    pub(super) fn overdue_machines<'g>(
         &self,
-        (number, shown): (usize, &'g GroupShown),
+        (number, status): (usize, &'g NodeGroupInfo),
         now: SimTime,
-    ) -> Vec<&'g MachineShown> {
-        let spare = shown.machines.len().saturating_sub(self.groups[number].min as usize);
-        shown.machines.iter().filter(|own| self.is_late(own, now)).take(spare).collect()
+    ) -> Vec<&'g CloudInstanceInfo> {
+        let spare = status.machines.len().saturating_sub(self.groups[number].min as usize);
+        status.machines.iter().filter(|machine| self.is_overdue(machine, now)).take(spare).collect()
     }
 
-    fn is_late(&self, machine: &MachineShown, now: SimTime) -> bool {
-        let patience = self.config.max_node_provision_time;
-        self.unregistered.get(&machine.name).is_some_and(|since| *since + patience < now)
+    fn is_overdue(&self, machine: &CloudInstanceInfo, now: SimTime) -> bool {
+        let timeout = self.config.max_node_provision_time;
+        self.unregistered.get(&machine.name).is_some_and(|since| *since + timeout < now)
     }
 
-    /// Gives such machines back.
+    /// Deletes the machines that did not register in time.
     ///
     /// Source: core/static_autoscaler.go `removeOldUnregisteredNodes`.
-    pub(super) fn give_up_unregistered(
+    pub(super) fn remove_old_unregistered(
         &mut self,
         cx: &mut Cx<'_>,
         number: usize,
-        shown: &GroupShown,
+        status: &NodeGroupInfo,
     ) {
         let (now, group) = (cx.now(), u32::try_from(number).unwrap_or(u32::MAX));
-        for machine in self.overdue((number, shown), now) {
+        for machine in self.overdue_machines((number, status), now) {
             let name = machine.name.clone();
             let text = format!("Removed unregistered node {name}");
-            self.log(cx, Told::normal("DeleteUnregistered", text));
+            self.record_status_event(cx, EventDetails::normal("DeleteUnregistered", text));
             cx.stream(self.cloud, CloudIn::Delete { group, machine: name });
         }
     }
 
-    /// Machines that the cloud does not have.
+    /// Backs off a group whose machines the cloud could not provision.
     ///
     /// Source: clusterstate/clusterstate.go `handleInstanceCreationErrors`.
-    pub(super) fn hear_of_failures(&mut self, cx: &mut Cx<'_>, number: usize, shown: &GroupShown) {
+    pub(super) fn handle_creation_errors(
+        &mut self,
+        cx: &mut Cx<'_>,
+        number: usize,
+        status: &NodeGroupInfo,
+    ) {
         let (now, group) = (cx.now(), u32::try_from(number).unwrap_or(u32::MAX));
-        if shown.failed > 0 {
-            let (name, count) = (&self.groups[number].name, shown.failed);
+        if status.failed > 0 {
+            let (name, count) = (&self.groups[number].name, status.failed);
             let text = format!(
                 "Failed adding {count} nodes to group {name} due to \
                  OutOfResource.RESOURCE_POOL_EXHAUSTED; source errors: no machine of this sort is left"
             );
-            self.log(cx, Told::warning("ScaleUpFailed", text));
+            self.record_status_event(cx, EventDetails::warning("ScaleUpFailed", text));
             self.back_off(number, now);
             cx.stream(self.cloud, CloudIn::Delete { group, machine: Str::new() });
         }
     }
 
-    /// Leaves a group alone for a while, each time longer.
+    /// Suspends scale-ups of a group, with exponential backoff.
     ///
     /// Source: utils/backoff/exponential_backoff.go.
     fn back_off(&mut self, group: usize, now: SimTime) {
-        let own = &mut self.back_offs[group];
-        let (first, longest) = (
+        let backoff = &mut self.back_offs[group];
+        let (initial, max) = (
             self.config.initial_node_group_backoff_duration,
             self.config.max_node_group_backoff_duration,
         );
-        own.span = match own.until {
-            Some(_) if own.failed + BACK_OFF_RESET < now => first,
-            Some(until) if until < now => own.span.saturating_mul(2).min(longest),
-            Some(_) => own.span,
-            None => first,
+        backoff.span = match backoff.until {
+            Some(_) if backoff.last_failure + BACK_OFF_RESET < now => initial,
+            Some(until) if until < now => backoff.span.saturating_mul(2).min(max),
+            Some(_) => backoff.span,
+            None => initial,
         };
-        (own.until, own.failed) = (Some(now + own.span), now);
+        (backoff.until, backoff.last_failure) = (Some(now + backoff.span), now);
     }
 
-    /// Whether a group is left alone at present.
     pub(super) fn is_backed_off(&self, group: usize, now: SimTime) -> bool {
         self.back_offs[group].until.is_some_and(|until| now < until)
     }
 
-    fn node(&self, machine: &MachineShown) -> Option<&Arc<Node>> {
+    fn node_for(&self, machine: &CloudInstanceInfo) -> Option<&Arc<Node>> {
         self.snapshot.nodes.get(&ObjectKey::new("", machine.name.clone()))
     }
 
-    /// Whether a machine has no node yet, or one that was not ready so far.
-    fn is_upcoming(&self, machine: &MachineShown, now: SimTime) -> bool {
-        match self.node(machine) {
+    /// Whether a machine's Node is still expected to register or become ready.
+    fn is_upcoming(&self, machine: &CloudInstanceInfo, now: SimTime) -> bool {
+        match self.node_for(machine) {
             Some(node) => is_starting(node, now),
-            None => !self.is_late(machine, now),
+            None => !self.is_overdue(machine, now),
         }
     }
 
-    /// An order is over when all its machines are there, or when its time is.
+    /// Ends a scale-up request when all of its machines are up or it times out.
     ///
-    /// Simplified: upstream then asks the cloud for a smaller group; here its machines go one by one.
+    /// Simplified: on timeout, upstream decreases the group's target size. Here the machines are deleted
+    /// individually.
     /// Source: clusterstate/clusterstate.go `updateScaleRequests`.
-    pub(super) fn wait_for_machines(&mut self, cx: &mut Cx<'_>, number: usize, shown: &GroupShown) {
+    pub(super) fn update_scale_request(
+        &mut self,
+        cx: &mut Cx<'_>,
+        number: usize,
+        status: &NodeGroupInfo,
+    ) {
         let now = cx.now();
-        let Some(until) = self.awaited[number] else { return };
-        if shown.failed == 0 && !shown.machines.iter().any(|own| self.is_upcoming(own, now)) {
-            self.awaited[number] = None;
+        let Some(until) = self.scale_up_deadlines[number] else { return };
+        if status.failed == 0
+            && !status.machines.iter().any(|machine| self.is_upcoming(machine, now))
+        {
+            self.scale_up_deadlines[number] = None;
         } else if until < now {
-            self.awaited[number] = None;
-            let (group, patience) =
-                (&self.groups[number].name, self.config.max_node_provision_time);
-            let text = format!("Nodes added to group {group} failed to register within {patience}");
-            self.log(cx, Told::warning("ScaleUpTimedOut", text));
+            self.scale_up_deadlines[number] = None;
+            let (group, timeout) = (&self.groups[number].name, self.config.max_node_provision_time);
+            let text = format!("Nodes added to group {group} failed to register within {timeout}");
+            self.record_status_event(cx, EventDetails::warning("ScaleUpTimedOut", text));
             self.back_off(number, now);
         }
     }
 
-    /// Machines that are on their way count as if they were there, also when they never come: until they
-    /// are late, pods wait for them.
+    /// Adds upcoming machines to the snapshot as nodes. Pods wait for them until they time out, even if they
+    /// never arrive.
     ///
     /// Source: core/static_autoscaler.go `addUpcomingNodesToClusterSnapshot`; clusterstate/clusterstate.go
     /// `GetUpcomingNodes`.
-    pub(super) fn add_upcoming(&self, trial: &mut Snapshot, groups: &[GroupShown], now: SimTime) {
+    pub(super) fn add_upcoming(
+        &self,
+        snapshot: &mut Snapshot,
+        groups: &[NodeGroupInfo],
+        now: SimTime,
+    ) {
         for (number, group) in groups.iter().enumerate() {
             let mut template = None;
-            for machine in group.machines.iter().filter(|own| self.is_upcoming(own, now)) {
-                trial.remove_node(&machine.name);
-                let template = template.get_or_insert_with(|| self.template(number));
-                trial.set_node(named(template, &arcstr::format!("upcoming-{}", machine.name)));
+            for machine in group.machines.iter().filter(|machine| self.is_upcoming(machine, now)) {
+                snapshot.remove_node(&machine.name);
+                let template = template.get_or_insert_with(|| self.template_node(number));
+                snapshot.set_node(node_from_template(
+                    template,
+                    &arcstr::format!("upcoming-{}", machine.name),
+                ));
             }
         }
     }
 
-    /// Whether enough nodes are ready for the cluster to be judged at all: where most of them have fallen
-    /// silent at once, it is seldom the machines.
+    /// Whether enough nodes are ready for autoscaling. If many fail at once, the machines are rarely the
+    /// cause.
     ///
     /// Source: clusterstate/clusterstate.go `IsClusterHealthy`.
     pub(super) fn is_cluster_healthy(&self, now: SimTime) -> bool {
         let nodes = self.snapshot.nodes.lister();
         let is_unready = |node: &&Arc<Node>| !is_ready(node) && !is_starting(node, now);
         let unready = nodes.iter().filter(is_unready).count();
-        unready <= UNREADY_OK || unready * 100 <= UNREADY_PERCENT_MAX * nodes.iter().count()
+        unready <= OK_UNREADY_COUNT || unready * 100 <= UNREADY_PERCENT_MAX * nodes.iter().count()
     }
 }
 
-/// Whether a node is ready, and neither a taint nor its disk says otherwise.
+/// Whether a node is `Ready`, with no not-ready taint and no disk pressure.
 ///
 /// Source: utils/kubernetes/ready.go `GetNodeReadiness`.
 pub(super) fn is_ready(node: &Node) -> bool {
     let conditions = &node.status.conditions;
-    let barring =
+    let unready_taints =
         [well_known_constants::TAINT_NOT_READY, well_known_constants::TAINT_DISK_PRESSURE];
     conditions.is_true(&well_known_constants::READY)
         && !conditions.is_true(&well_known_constants::DISK_PRESSURE)
-        && !node.spec.taints.iter().any(|taint| barring.contains(&taint.key))
+        && !node.spec.taints.iter().any(|taint| unready_taints.contains(&taint.key))
 }
 
-/// Whether a node is so young that it need not be ready yet.
+/// Whether an unready node is still within its startup time.
 ///
 /// Source: clusterstate/clusterstate.go `updateReadinessStats`.
 pub(super) fn is_starting(node: &Node, now: SimTime) -> bool {
-    let made = node.metadata.creation_timestamp;
-    !is_ready(node) && made.is_some_and(|made| made.0 + STARTUP_MAX > now)
+    let created = node.metadata.creation_timestamp;
+    !is_ready(node) && created.is_some_and(|created| created.0 + STARTUP_MAX > now)
 }

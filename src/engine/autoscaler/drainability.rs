@@ -1,87 +1,93 @@
 //! Drainability rules: decide whether a pod blocks the removal of its node.
 //!
-//! Simplified: a pod whose controller is gone holds its node upstream.
+//! Simplified: upstream also blocks on a pod whose controller no longer exists.
 //!
 //! Source: kubernetes/autoscaler:cluster-autoscaler/simulator/drainability/rules, utils/drain/drain.go.
 
 use crate::api::{Kind, Pod, PodDisruptionBudget, Time, well_known_constants};
 use crate::kernel::Span;
 
-/// Says whether a pod can be moved, whatever else is true of it.
+/// The annotation that overrides whether a pod can be evicted.
 const SAFE_TO_EVICT: &str = "cluster-autoscaler.kubernetes.io/safe-to-evict";
-/// Names volumes, with commas between them, that need not be kept.
+/// The annotation that lists disposable local volumes, separated by commas.
 const SAFE_VOLUMES: &str = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
-/// What marks the pods that a kubelet has from its own disk.
-const MIRROR: &str = "kubernetes.io/config.mirror";
-/// A pod that should have ended so long ago holds nothing.
+const MIRROR_ANNOTATION: &str = "kubernetes.io/config.mirror";
+/// A pod still terminating this long after its grace period is ignored.
 const LONG_TERMINATING: Span = Span::secs(30);
-/// Whoever belongs to one of these comes again elsewhere.
-const REPLICATED: [Kind; 4] =
+/// The controller kinds that recreate their pods on another node.
+const REPLICATED_KINDS: [Kind; 4] =
     [Kind::ReplicationController, Kind::Job, Kind::ReplicaSet, Kind::StatefulSet];
 
-/// What a pod means for its node.
+/// How a pod affects the removal of its node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
-    /// It needs a place elsewhere.
-    Moves,
-    /// It ends with its node, and nobody misses it.
-    Ends,
-    /// It holds its node, for this reason.
-    Holds(&'static str),
+pub(super) enum Drainability {
+    /// The pod must be rescheduled.
+    Drain,
+    /// The pod can be deleted with the node.
+    Skip,
+    /// The pod blocks the removal, for this reason.
+    Block(&'static str),
 }
 
-/// What becomes of a pod when its node goes; `patience` is how long pods of `kube-system` are spared.
-pub(super) fn verdict<'b>(
+/// Classifies a pod for scale-down. `timeout` is how long `kube-system` pods block it.
+pub(super) fn pod_drainability<'b>(
     pod: &Pod,
     budgets: impl Iterator<Item = &'b PodDisruptionBudget>,
-    (now, patience): (Time, Span),
-) -> Verdict {
+    (now, timeout): (Time, Span),
+) -> Drainability {
     let meta = &pod.metadata;
     let grace = Span::secs(u64::try_from(pod.spec.termination_grace_period_seconds).unwrap_or(0));
     let is_overdue = |since: Time| since.0 + grace + LONG_TERMINATING < now.0;
-    if meta.annotations.get(MIRROR).is_some() || meta.deletion_timestamp.is_some_and(is_overdue) {
-        return Verdict::Ends;
+    if meta.annotations.get(MIRROR_ANNOTATION).is_some()
+        || meta.deletion_timestamp.is_some_and(is_overdue)
+    {
+        return Drainability::Skip;
     }
     let owner = meta.controller().map(|owner| owner.kind);
     if owner == Some(Kind::DaemonSet) || pod.is_terminal() {
-        return Verdict::Ends;
+        return Drainability::Skip;
     }
-    let safe = meta.annotations.get(SAFE_TO_EVICT).map_or("", |own| own.as_str());
+    let safe = meta.annotations.get(SAFE_TO_EVICT).map_or("", |value| value.as_str());
     if safe == "true" {
-        return Verdict::Moves;
+        return Drainability::Drain;
     }
     if safe == "on-completion" {
-        return Verdict::Holds("BlockedByOnCompletionPod");
+        return Drainability::Block("BlockedByOnCompletionPod");
     }
-    if !owner.is_some_and(|kind| REPLICATED.contains(&kind)) {
-        return Verdict::Holds("NotReplicated");
+    if !owner.is_some_and(|kind| REPLICATED_KINDS.contains(&kind)) {
+        return Drainability::Block("NotReplicated");
     }
-    let budgets: Vec<&PodDisruptionBudget> = budgets.filter(|own| own.selects(pod)).collect();
+    let budgets: Vec<&PodDisruptionBudget> = budgets.filter(|budget| budget.selects(pod)).collect();
     if meta.namespace == well_known_constants::NS_KUBE_SYSTEM && budgets.is_empty() {
-        let is_old = |since: Time| now.0 > since.0 + patience;
+        let is_old = |since: Time| now.0 > since.0 + timeout;
         let old = meta.creation_timestamp.is_some_and(is_old);
-        return if old { Verdict::Moves } else { Verdict::Holds("UnmovableKubeSystemPod") };
+        return if old {
+            Drainability::Drain
+        } else {
+            Drainability::Block("UnmovableKubeSystemPod")
+        };
     }
     if safe == "false" {
-        return Verdict::Holds("NotSafeToEvictAnnotation");
+        return Drainability::Block("NotSafeToEvictAnnotation");
     }
     if has_local_storage(pod) {
-        return Verdict::Holds("LocalStorageRequested");
+        return Drainability::Block("LocalStorageRequested");
     }
-    if budgets.iter().any(|own| own.status.disruptions_allowed < 1) {
-        return Verdict::Holds("NotEnoughPdb");
+    if budgets.iter().any(|budget| budget.status.disruptions_allowed < 1) {
+        return Drainability::Block("NotEnoughPdb");
     }
-    Verdict::Moves
+    Drainability::Drain
 }
 
-/// Whether something of the pod lies on the machine's disk that nobody has given up.
+/// Whether the pod has a local disk volume that is not annotated as safe to evict.
 fn has_local_storage(pod: &Pod) -> bool {
-    let given_up = pod.metadata.annotations.get(SAFE_VOLUMES);
-    let is_given_up = |name: &str| given_up.is_some_and(|all| all.split(',').any(|it| it == name));
-    pod.spec.volumes.iter().enumerate().any(|(place, volume)| {
-        let on_disk = volume.empty_dir.as_ref().is_some_and(|own| own.medium != "Memory");
-        let of_host = || pod.spec.rest.at(&format!("/volumes/{place}/hostPath")).is_some();
-        (on_disk || of_host()) && !is_given_up(&volume.name)
+    let safe_volumes = pod.metadata.annotations.get(SAFE_VOLUMES);
+    let is_safe =
+        |name: &str| safe_volumes.is_some_and(|list| list.split(',').any(|entry| entry == name));
+    pod.spec.volumes.iter().enumerate().any(|(index, volume)| {
+        let on_disk = volume.empty_dir.as_ref().is_some_and(|dir| dir.medium != "Memory");
+        let is_host_path = || pod.spec.rest.at(&format!("/volumes/{index}/hostPath")).is_some();
+        (on_disk || is_host_path()) && !is_safe(&volume.name)
     })
 }
 
@@ -92,7 +98,7 @@ mod tests {
     use crate::kernel::SimTime;
     use serde_json::{Value, json};
 
-    fn check(meta: Value, spec: Value, expected: Verdict) {
+    fn check(meta: Value, spec: Value, expected: Drainability) {
         let mut pod = json!({"metadata": {"name": "web", "namespace": "shop",
             "creationTimestamp": "2026-01-01T00:00:00Z", "ownerReferences": [
             {"kind": "ReplicaSet", "name": "x", "uid": Uid::new(7), "controller": true}]}});
@@ -103,26 +109,26 @@ mod tests {
         let pod = Object::from_json(Kind::Pod, pod).expect("a pod");
         let pod = pod.as_kind::<Pod>().expect("a pod");
         let now = Time(SimTime::from_secs(600));
-        let found = verdict(pod, std::iter::empty(), (now, Span::hours(1)));
+        let found = pod_drainability(pod, std::iter::empty(), (now, Span::hours(1)));
         assert_eq!(found, expected, "{:?}", pod.metadata);
     }
 
     #[test]
-    fn some_pods_hold_their_node() {
+    fn drainability_depends_on_owner_storage_and_annotations() {
         let plain = || json!({});
-        let safe = |word: &str| json!({"annotations": {SAFE_TO_EVICT: word}});
+        let safe = |value: &str| json!({"annotations": {SAFE_TO_EVICT: value}});
         let disk = || json!({"volumes": [{"name": "tmp", "emptyDir": {}}]});
         let memory = json!({"volumes": [{"name": "tmp", "emptyDir": {"medium": "Memory"}}]});
         let host = json!({"volumes": [{"name": "log", "hostPath": {"path": "/var/log"}}]});
-        check(plain(), plain(), Verdict::Moves);
-        check(json!({"ownerReferences": []}), plain(), Verdict::Holds("NotReplicated"));
-        check(safe("false"), plain(), Verdict::Holds("NotSafeToEvictAnnotation"));
-        check(plain(), disk(), Verdict::Holds("LocalStorageRequested"));
-        check(plain(), host, Verdict::Holds("LocalStorageRequested"));
-        check(plain(), memory, Verdict::Moves);
-        check(safe("true"), disk(), Verdict::Moves);
-        check(json!({"annotations": {SAFE_VOLUMES: "a,tmp"}}), disk(), Verdict::Moves);
+        check(plain(), plain(), Drainability::Drain);
+        check(json!({"ownerReferences": []}), plain(), Drainability::Block("NotReplicated"));
+        check(safe("false"), plain(), Drainability::Block("NotSafeToEvictAnnotation"));
+        check(plain(), disk(), Drainability::Block("LocalStorageRequested"));
+        check(plain(), host, Drainability::Block("LocalStorageRequested"));
+        check(plain(), memory, Drainability::Drain);
+        check(safe("true"), disk(), Drainability::Drain);
+        check(json!({"annotations": {SAFE_VOLUMES: "a,tmp"}}), disk(), Drainability::Drain);
         let system = json!({"namespace": "kube-system"});
-        check(system, plain(), Verdict::Holds("UnmovableKubeSystemPod"));
+        check(system, plain(), Drainability::Block("UnmovableKubeSystemPod"));
     }
 }

@@ -1,8 +1,8 @@
 //! The cluster autoscaler: adds machines for unschedulable pods and removes unneeded ones.
 //!
-//! It is no part of Kubernetes. Without it, pods that do not fit wait for ever, since nothing in a cluster
-//! can make a machine. Every ten seconds it asks the cloud how its node groups are, and looks at the
-//! cluster with the scheduler's own filters: where would a pod fit if there was one machine more?
+//! It is an add-on, not part of Kubernetes. Without it, pods that do not fit stay pending forever. Every ten
+//! seconds it fetches the node groups from the cloud and runs the scheduler's filters to see whether a new
+//! machine would help.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -15,8 +15,8 @@
 //! | `scale_down_actuation` | draining and deleting a node |
 //! | `config` | the flags |
 //!
-//! Simplified: it is a process of its own that never moves; upstream it is a Deployment in `kube-system`
-//! with a leader. Its Events about itself are about a ConfigMap that is not written.
+//! Simplified: it is a standalone process, whereas upstream it is a leader-elected Deployment in
+//! `kube-system`. Its status Events refer to a ConfigMap that is never written.
 //!
 //! Source: kubernetes/autoscaler:cluster-autoscaler, version 1.37, core/static_autoscaler.go `RunOnce`.
 //!
@@ -39,47 +39,52 @@ mod tests;
 use std::sync::Arc;
 
 use crate::api::{Kind, Node, ObjectReference, Str, Uid, well_known_constants};
-use crate::client::{Alarm, ApiClient, ClientConfig, EventRecorder, EventsConfig, Incoming, Told};
+use crate::client::{
+    ApiClient, ClientConfig, DeadlineTimer, EventDetails, EventRecorder, EventsConfig, Incoming,
+};
 use crate::kernel::{OrderedMap, SimTime, Slot, Start, Timer};
 use crate::scheduler::framework::Profile;
 use crate::wire::Cx;
 use crate::wire::api::{ApiOk, Status};
 use crate::wire::autoscaler_messages::AutoscalerIn;
-use crate::wire::cloud_provider_messages::{CloudIn, GroupShown};
+use crate::wire::cloud_provider_messages::{CloudIn, NodeGroupInfo};
 
 use cluster_snapshot::ClusterSnapshot;
-use clusterstate::BackOff;
-use scale_down_actuation::Removal;
+use clusterstate::NodeGroupBackoff;
+use scale_down_actuation::NodeDeletion;
 
-pub use cloud_provider::{Cloud, NodeGroup};
+pub use cloud_provider::{NodeGroup, SimulatedCloud};
 pub use config::{Config, SETTINGS};
 
-/// Its account in `kube-system`.
+#[doc(hidden)]
+pub use crate::aliases::autoscaler::*;
+
+/// The autoscaler's service account in `kube-system`.
 /// Source: kubernetes/autoscaler:cluster-autoscaler/cloudprovider/aws/examples.
 const ACCOUNT: &str = "cluster-autoscaler";
 /// The taint on a node that is being removed.
 const TO_BE_DELETED: Str = arcstr::literal!("ToBeDeletedByClusterAutoscaler");
-/// What its Events about itself are about.
+/// The ConfigMap that the autoscaler's status Events refer to.
 /// Source: config/flags/flags.go `status-config-map-name`.
-const STATUS: Str = arcstr::literal!("cluster-autoscaler-status");
+const STATUS_CONFIG_MAP: Str = arcstr::literal!("cluster-autoscaler-status");
 
-/// A node group as the autoscaler is told of it.
+/// The autoscaler's configuration of a node group.
 #[derive(Clone, Debug)]
-pub struct Group {
-    /// Its name.
+pub struct NodeGroupLimits {
+    /// The name of the group.
     pub name: Str,
-    /// Its least size.
+    /// The minimum number of nodes.
     pub min: u32,
-    /// Its greatest size.
+    /// The maximum number of nodes.
     pub max: u32,
-    /// How a machine of it registers.
+    /// The Node that a new machine of this group would register.
     pub template: Arc<Node>,
 }
 
-/// What a call was about.
+/// Identifies the API request that a response belongs to.
 #[derive(Clone, Debug)]
-enum Tag {
-    /// The eviction of this pod, whose node goes.
+enum AutoscalerCallTag {
+    /// An eviction, with the node name and pod UID.
     Evict(Str, Uid),
     Other,
 }
@@ -89,32 +94,37 @@ enum Tag {
 pub struct Autoscaler {
     config: Arc<Config>,
     cloud: Slot,
-    groups: Arc<[Group]>,
-    /// Simplified: the scheduler's defaults, whatever the cluster's scheduler is told.
+    groups: Arc<[NodeGroupLimits]>,
+    /// Simplified: always the default scheduler profile, regardless of the cluster's configuration.
     profile: Arc<Profile>,
-    client: ApiClient<Tag>,
+    client: ApiClient<AutoscalerCallTag>,
     recorder: EventRecorder,
     snapshot: ClusterSnapshot,
     scan: Timer,
-    back_offs: Vec<BackOff>,
-    /// Until when the machines are waited for that were ordered of each group; none when all are there.
-    awaited: Vec<Option<SimTime>>,
-    /// Since when which machines have been seen without a node.
+    back_offs: Vec<NodeGroupBackoff>,
+    /// The deadline of each group's pending scale-up, if any.
+    scale_up_deadlines: Vec<Option<SimTime>>,
+    /// When each machine was first seen without a Node.
     unregistered: OrderedMap<Str, SimTime>,
     last_scale_up: Option<SimTime>,
     last_failure: Option<SimTime>,
-    /// Since when which nodes are unneeded.
+    /// When each node became unneeded.
     unneeded: OrderedMap<Str, SimTime>,
-    /// When nodes are looked at again that had to stay.
+    /// When to check each unremovable node again.
     recheck: OrderedMap<Str, SimTime>,
-    removals: Vec<Removal>,
-    removing: Alarm,
+    removals: Vec<NodeDeletion>,
+    removal_timer: DeadlineTimer,
 }
 
 impl Autoscaler {
-    /// An autoscaler that reaches the API servers through `balancer`, and orders from `cloud`.
+    /// Creates an autoscaler that reaches the API servers through `balancer` and requests machines from
+    /// `cloud`.
     #[must_use]
-    pub fn new(config: Config, groups: Arc<[Group]>, (balancer, cloud): (Slot, Slot)) -> Self {
+    pub fn new(
+        config: Config,
+        groups: Arc<[NodeGroupLimits]>,
+        (balancer, cloud): (Slot, Slot),
+    ) -> Self {
         let wrap = |timer| AutoscalerIn::Client(timer).into();
         Autoscaler {
             cloud,
@@ -123,47 +133,46 @@ impl Autoscaler {
             recorder: EventRecorder::new(EventsConfig::new("cluster-autoscaler", Str::new())),
             snapshot: ClusterSnapshot::new(),
             scan: Timer::default(),
-            back_offs: vec![BackOff::default(); groups.len()],
-            awaited: vec![None; groups.len()],
+            back_offs: vec![NodeGroupBackoff::default(); groups.len()],
+            scale_up_deadlines: vec![None; groups.len()],
             unregistered: OrderedMap::new(),
             last_scale_up: None,
             last_failure: None,
             unneeded: OrderedMap::new(),
             recheck: OrderedMap::new(),
             removals: Vec::new(),
-            removing: Alarm::default(),
+            removal_timer: DeadlineTimer::default(),
             config: Arc::new(config),
             groups,
         }
     }
 
-    /// Begins to watch, and looks for the first time after one interval.
+    /// Starts the informers and schedules the first scan.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
         self.client.start(cx);
         self.snapshot.start(cx, &mut self.client);
         self.arm_scan(cx);
     }
 
-    /// Forgets everything, also since when which node is unneeded.
+    /// Discards all state, including how long nodes have been unneeded.
     ///
-    /// Simplified: a taint stays on a node whose removal was under way; upstream takes it off at its next
-    /// start.
+    /// Simplified: a node being removed keeps its taint. Upstream removes the taint at the next start.
     pub fn crash(&mut self) {
         self.client.crash();
         self.recorder.crash();
         self.snapshot = ClusterSnapshot::new();
         self.scan.stop();
-        self.back_offs = vec![BackOff::default(); self.groups.len()];
-        self.awaited = vec![None; self.groups.len()];
+        self.back_offs = vec![NodeGroupBackoff::default(); self.groups.len()];
+        self.scale_up_deadlines = vec![None; self.groups.len()];
         self.unregistered.clear();
         (self.last_scale_up, self.last_failure) = (None, None);
         self.unneeded.clear();
         self.recheck.clear();
         self.removals.clear();
-        self.removing.stop();
+        self.removal_timer.stop();
     }
 
-    /// A message or a timer.
+    /// Handles a message or timer.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: AutoscalerIn) {
         match msg {
             AutoscalerIn::Api(reply) => self.client.handle(cx, from, reply),
@@ -175,21 +184,26 @@ impl Autoscaler {
                 }
             }
             AutoscalerIn::Groups(groups) => self.run_once(cx, &groups),
-            AutoscalerIn::Removal(ticket) => self.removal_due(cx, ticket),
+            AutoscalerIn::Removal(ticket) => self.on_removal_timer(cx, ticket),
         }
         while let Some(incoming) = self.client.next() {
             match incoming {
                 Incoming::Feed(id, feed) => self.snapshot.apply(id, feed),
                 Incoming::Events(input) => self.recorder.handle(cx, &mut self.client, input),
-                Incoming::Answer { tag, result } => self.answer(cx, &tag, &result),
+                Incoming::Answer { tag, result } => self.handle_response(cx, &tag, &result),
                 Incoming::Leader(_) => {}
             }
         }
     }
 
-    fn answer(&mut self, cx: &Cx<'_>, tag: &Tag, result: &Result<ApiOk, Status>) {
-        if let Tag::Evict(node, pod) = tag {
-            self.evicted(cx.now(), (node, *pod), result);
+    fn handle_response(
+        &mut self,
+        cx: &Cx<'_>,
+        tag: &AutoscalerCallTag,
+        result: &Result<ApiOk, Status>,
+    ) {
+        if let AutoscalerCallTag::Evict(node, pod) = tag {
+            self.handle_eviction_result(cx.now(), (node, *pod), result);
         }
     }
 
@@ -197,49 +211,51 @@ impl Autoscaler {
         self.scan.arm(cx, self.config.scan_interval, |ticket| AutoscalerIn::Scan(ticket).into());
     }
 
-    /// Since when nodes are unneeded, by name.
+    /// When each node became unneeded, by node name.
     #[must_use]
     pub const fn unneeded(&self) -> &OrderedMap<Str, SimTime> {
         &self.unneeded
     }
 
-    /// One look at the cluster, with what the cloud has said of its groups.
-    fn run_once(&mut self, cx: &mut Cx<'_>, groups: &[GroupShown]) {
+    /// Runs one autoscaling iteration with the node groups reported by the cloud.
+    fn run_once(&mut self, cx: &mut Cx<'_>, groups: &[NodeGroupInfo]) {
         if !self.snapshot.has_synced() {
             return;
         }
-        self.look_for_unregistered(groups, cx.now());
+        self.update_unregistered(groups, cx.now());
         for (number, group) in groups.iter().enumerate() {
-            self.wait_for_machines(cx, number, group);
-            self.hear_of_failures(cx, number, group);
-            self.give_up_unregistered(cx, number, group);
+            self.update_scale_request(cx, number, group);
+            self.handle_creation_errors(cx, number, group);
+            self.remove_old_unregistered(cx, number, group);
         }
         if !self.is_cluster_healthy(cx.now()) {
             self.unneeded.clear();
-            return self.log(cx, Told::warning("ClusterUnhealthy", "Cluster is unhealthy"));
+            return self.record_status_event(
+                cx,
+                EventDetails::warning("ClusterUnhealthy", "Cluster is unhealthy"),
+            );
         }
-        let mut trial = self.snapshot.cluster.clone();
-        self.add_upcoming(&mut trial, groups, cx.now());
-        let waiting = self.without_place(&mut trial);
-        let may_remove = self.scale_up(cx, (&trial, groups), &waiting);
+        let mut snapshot = self.snapshot.cluster.clone();
+        self.add_upcoming(&mut snapshot, groups, cx.now());
+        let unschedulable = self.filter_out_schedulable(&mut snapshot);
+        let may_remove = self.scale_up(cx, (&snapshot, groups), &unschedulable);
         if self.config.scale_down_enabled {
-            self.scale_down(cx, (&mut trial, groups), may_remove);
+            self.scale_down(cx, (&mut snapshot, groups), may_remove);
         }
     }
 
-    /// Tells something about an object.
-    fn tell(&mut self, cx: &mut Cx<'_>, about: &ObjectReference, told: Told) {
-        self.recorder.record(cx, &mut self.client, about, told);
+    fn record_event(&mut self, cx: &mut Cx<'_>, object: &ObjectReference, event: EventDetails) {
+        self.recorder.record(cx, &mut self.client, object, event);
     }
 
-    /// Tells something about itself.
-    fn log(&mut self, cx: &mut Cx<'_>, told: Told) {
-        let about = ObjectReference {
+    /// Records an Event on the autoscaler's status ConfigMap.
+    fn record_status_event(&mut self, cx: &mut Cx<'_>, event: EventDetails) {
+        let object = ObjectReference {
             kind: Kind::ConfigMap,
             namespace: well_known_constants::NS_KUBE_SYSTEM,
-            name: STATUS,
+            name: STATUS_CONFIG_MAP,
             ..ObjectReference::default()
         };
-        self.tell(cx, &about, told);
+        self.record_event(cx, &object, event);
     }
 }

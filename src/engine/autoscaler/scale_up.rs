@@ -9,67 +9,70 @@ use std::sync::Arc;
 use crate::api::{
     Condition, ConditionStatus, Kind, Node, ObjectReference, Pod, Str, Uid, well_known_constants,
 };
-use crate::client::Told;
+use crate::client::EventDetails;
 use crate::kernel::{OrderedMap, Purpose, SimTime, Span};
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::framework::Profile;
 use crate::scheduler::node_info::{NodeId, PodInfo};
 use crate::wire::Cx;
-use crate::wire::cloud_provider_messages::{CloudIn, GroupShown};
+use crate::wire::cloud_provider_messages::{CloudIn, NodeGroupInfo};
 
 use super::Autoscaler;
-use super::cluster_snapshot::EXPENDABLE_BELOW;
-use super::scheduling_simulation::{named, place, reasons_message, with_daemons};
+use super::cluster_snapshot::EXPENDABLE_PRIORITY_CUTOFF;
+use super::scheduling_simulation::{
+    node_from_template, reasons_message, subtract_daemon_requests, try_schedule,
+};
 use super::similar_pods_cache::SimilarPods;
 
 /// Breaks ties between groups that waste equally little.
-const TIE: Purpose = Purpose::named("autoscaler-tie");
+const TIE_BREAK: Purpose = Purpose::named("autoscaler-tie");
 
-/// Pods so young are probably not alone: the next look will see more of them.
+/// If all pending pods are younger than this, wait for the next scan, because more are likely to follow.
 /// Source: core/static_autoscaler.go `unschedulablePodTimeBuffer`.
-const ALL_NEW: Span = Span::secs(2);
+const NEW_POD_DELAY: Span = Span::secs(2);
 
-/// What a group could do for the pods.
+/// A possible scale-up of one group, and the pods that it would fit.
 #[derive(Debug)]
-struct Choice {
+struct ExpansionOption {
     group: usize,
     count: u32,
     pods: Vec<Arc<PodInfo>>,
-    /// The parts of the new CPU and memory that nobody would ask for, added up.
+    /// The sum of the unrequested fractions of the new CPU and memory.
     waste: f64,
 }
 
-/// Why pods got no machine from each of the groups.
-type Refusals = OrderedMap<Uid, Vec<String>>;
+/// The reasons why each pod did not fit the node groups.
+type NoScaleUpReasons = OrderedMap<Uid, Vec<String>>;
 
 /// Whether the scheduler has found no node for the pod.
 fn is_unschedulable(pod: &Pod) -> bool {
-    let told = pod.status.conditions.get(&well_known_constants::POD_SCHEDULED);
-    let is_refusal =
-        |own: &Condition| own.status == ConditionStatus::False && own.reason == "Unschedulable";
-    let of_set = pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::DaemonSet);
+    let scheduled = pod.status.conditions.get(&well_known_constants::POD_SCHEDULED);
+    let is_rejected = |condition: &Condition| {
+        condition.status == ConditionStatus::False && condition.reason == "Unschedulable"
+    };
+    let is_daemon = pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::DaemonSet);
     pod.spec.node_name.is_empty()
         && !pod.is_terminal()
         && !pod.metadata.is_terminating()
-        && pod.spec.priority >= EXPENDABLE_BELOW
-        && !of_set
-        && told.is_some_and(is_refusal)
+        && pod.spec.priority >= EXPENDABLE_PRIORITY_CUTOFF
+        && !is_daemon
+        && scheduled.is_some_and(is_rejected)
 }
 
 impl Autoscaler {
-    /// The pods for which there is no place, not even on machines that are on their way; the others take
-    /// theirs in `trial`.
-    pub(super) fn without_place(&self, trial: &mut Snapshot) -> Vec<Arc<PodInfo>> {
+    /// Returns the pods that fit neither existing nor upcoming nodes. The others are placed in `snapshot`.
+    pub(super) fn filter_out_schedulable(&self, snapshot: &mut Snapshot) -> Vec<Arc<PodInfo>> {
         let pods = self.snapshot.pods.lister().iter().filter(|pod| is_unschedulable(pod));
         let mut pods: Vec<Arc<PodInfo>> =
             pods.map(|pod| Arc::new(PodInfo::of(Arc::clone(pod)))).collect();
         pods.sort_by_key(|pod| Reverse(pod.pod.spec.priority));
-        let nodes = trial.order().to_vec();
+        let nodes = snapshot.order().to_vec();
         let mut refused = SimilarPods::new();
         pods.retain(|pod| {
-            let known = refused.get(&pod.pod).is_some();
-            let is_refused = known || place((&self.profile, pod), trial, &nodes).is_err();
-            if is_refused && !known {
+            let cached = refused.get(&pod.pod).is_some();
+            let is_refused =
+                cached || try_schedule((&self.profile, pod), snapshot, &nodes).is_err();
+            if is_refused && !cached {
                 refused.set(&pod.pod, ());
             }
             is_refused
@@ -77,163 +80,182 @@ impl Autoscaler {
         pods
     }
 
-    /// Orders machines for `waiting`, if any group helps. Whether nodes may be removed in this round.
+    /// Requests machines for `waiting` if any group helps. Returns whether scale-down may run in this
+    /// iteration.
     pub(super) fn scale_up(
         &mut self,
         cx: &mut Cx<'_>,
-        (trial, groups): (&Snapshot, &[GroupShown]),
+        (snapshot, groups): (&Snapshot, &[NodeGroupInfo]),
         waiting: &[Arc<PodInfo>],
     ) -> bool {
         let now = cx.now();
-        let made = waiting.iter().filter_map(|pod| pod.pod.metadata.creation_timestamp).min();
-        let Some(oldest) = made else { return true };
-        if oldest.0 + ALL_NEW > now {
+        let created = waiting.iter().filter_map(|pod| pod.pod.metadata.creation_timestamp).min();
+        let Some(oldest) = created else { return true };
+        if oldest.0 + NEW_POD_DELAY > now {
             return false;
         }
         let mut choices = Vec::new();
-        let mut refusals = Refusals::new();
+        let mut reasons = NoScaleUpReasons::new();
         let mut skipped = Vec::new();
-        for (number, shown) in groups.iter().enumerate() {
-            match self.why_skipped(number, shown, now) {
-                Some(why) => skipped.push(why.to_owned()),
+        for (number, status) in groups.iter().enumerate() {
+            match self.skip_reason(number, status, now) {
+                Some(reason) => skipped.push(reason.to_owned()),
                 None => {
-                    let room = self.groups[number].max.saturating_sub(shown.target);
-                    choices.extend(self.choice((number, room), trial, waiting, &mut refusals));
+                    let headroom = self.groups[number].max.saturating_sub(status.target);
+                    choices.extend(self.expansion_option(
+                        (number, headroom),
+                        snapshot,
+                        waiting,
+                        &mut reasons,
+                    ));
                 }
             }
         }
-        let least = choices.iter().map(|own| own.waste).fold(f64::INFINITY, f64::min);
-        choices.retain(|own| own.waste <= least);
+        let min = choices.iter().map(|choice| choice.waste).fold(f64::INFINITY, f64::min);
+        choices.retain(|choice| choice.waste <= min);
         if choices.is_empty() {
-            self.tell_of_refusals(cx, waiting, (&refusals, &skipped));
+            self.record_no_scale_up_events(cx, waiting, (&reasons, &skipped));
             return true;
         }
-        let best = if choices.len() > 1 { cx.chance(TIE).index(choices.len()) } else { 0 };
-        self.order(cx, &choices[best], groups);
+        let best = if choices.len() > 1 { cx.chance(TIE_BREAK).index(choices.len()) } else { 0 };
+        self.execute_scale_up(cx, &choices[best], groups);
         true
     }
 
     /// Why a group can't grow at all.
     /// Source: core/scaleup/orchestrator/skippedreasons.go.
-    fn why_skipped(&self, group: usize, shown: &GroupShown, now: SimTime) -> Option<&'static str> {
+    fn skip_reason(
+        &self,
+        group: usize,
+        status: &NodeGroupInfo,
+        now: SimTime,
+    ) -> Option<&'static str> {
         if self.is_backed_off(group, now) {
             Some("in backoff after failed scale-up")
-        } else if shown.target >= self.groups[group].max {
+        } else if status.target >= self.groups[group].max {
             Some("max node group size reached")
         } else {
             None
         }
     }
 
-    /// A new machine of a group, without what DaemonSets will take of it.
-    pub(super) fn template(&self, group: usize) -> Arc<Node> {
+    /// A group's template node, minus the requests of DaemonSet pods.
+    pub(super) fn template_node(&self, group: usize) -> Arc<Node> {
         let sets = self.snapshot.daemon_sets.lister().iter();
-        with_daemons(&self.profile, &self.groups[group].template, sets)
+        subtract_daemon_requests(&self.profile, &self.groups[group].template, sets)
     }
 
-    /// What a group with `room` for more machines could do.
-    fn choice(
+    /// Estimates the scale-up of a group that can grow by `headroom` machines.
+    fn expansion_option(
         &self,
-        (group, room): (usize, u32),
-        trial: &Snapshot,
+        (group, headroom): (usize, u32),
+        snapshot: &Snapshot,
         waiting: &[Arc<PodInfo>],
-        refusals: &mut Refusals,
-    ) -> Option<Choice> {
-        let template = self.template(group);
-        let mut cluster = trial.clone();
-        let one = add(&mut cluster, named(&template, &"template-node".into()));
+        reasons: &mut NoScaleUpReasons,
+    ) -> Option<ExpansionOption> {
+        let template = self.template_node(group);
+        let mut cluster = snapshot.clone();
+        let ids = add_node(&mut cluster, node_from_template(&template, &"template-node".into()));
         let mut fit: Vec<Arc<PodInfo>> = Vec::new();
-        let mut alike: SimilarPods<Result<(), Vec<String>>> = SimilarPods::new();
+        let mut similar: SimilarPods<Result<(), Vec<String>>> = SimilarPods::new();
         for pod in waiting {
             let uid = pod.pod.metadata.uid;
-            let found = alike.get(&pod.pod).cloned().unwrap_or_else(|| {
-                let found = place((&self.profile, pod), &mut cluster, &one);
-                // The next one has the machine for itself, too.
+            let found = similar.get(&pod.pod).cloned().unwrap_or_else(|| {
+                let found = try_schedule((&self.profile, pod), &mut cluster, &ids);
+                // Test each pod against an empty node.
                 cluster.remove_pod(uid);
-                let found = found.map_err(|why| why.map_or_else(Vec::new, |why| why.texts()));
-                alike.set(&pod.pod, found.clone());
+                let found =
+                    found.map_err(|reason| reason.map_or_else(Vec::new, |reason| reason.texts()));
+                similar.set(&pod.pod, found.clone());
                 found
             });
             match found {
                 Ok(()) => fit.push(Arc::clone(pod)),
-                Err(texts) => refusals.entry(uid).or_default().extend(texts),
+                Err(texts) => reasons.entry(uid).or_default().extend(texts),
             }
         }
         cluster.remove_node("template-node");
-        let size = Size::of(&template);
-        // The sum of parts of the machine; larger ones first.
-        fit.sort_by(|one, other| size.part(other).total_cmp(&size.part(one)));
-        let (count, pods) = pack(&self.profile, cluster, (&template, room), &fit);
+        let size = MachineCapacity::from_node(&template);
+        // Sort the largest pods first.
+        fit.sort_by(|left, right| {
+            size.requested_fraction(right).total_cmp(&size.requested_fraction(left))
+        });
+        let (count, pods) = bin_pack(&self.profile, cluster, (&template, headroom), &fit);
         if count == 0 {
             return None;
         }
         let waste = size.waste(count, &pods);
-        Some(Choice { group, count, pods, waste })
+        Some(ExpansionOption { group, count, pods, waste })
     }
 
-    fn order(&mut self, cx: &mut Cx<'_>, choice: &Choice, groups: &[GroupShown]) {
+    fn execute_scale_up(
+        &mut self,
+        cx: &mut Cx<'_>,
+        choice: &ExpansionOption,
+        groups: &[NodeGroupInfo],
+    ) {
         let (now, from) = (cx.now(), groups[choice.group].target);
         let group = &self.groups[choice.group];
         let to = from + choice.count;
         let (name, max) = (group.name.clone(), group.max);
         self.last_scale_up = Some(now);
-        self.awaited[choice.group] = Some(now + self.config.max_node_provision_time);
+        self.scale_up_deadlines[choice.group] = Some(now + self.config.max_node_provision_time);
         let text =
             format!("Scale-up: setting group {name} size to {to} instead of {from} (max: {max})");
-        self.log(cx, Told::normal("ScaledUpGroup", text));
+        self.record_status_event(cx, EventDetails::normal("ScaledUpGroup", text));
         for pod in &choice.pods {
-            let about = ObjectReference::to(Kind::Pod, &pod.pod.metadata);
+            let reference = ObjectReference::to(Kind::Pod, &pod.pod.metadata);
             let text = format!("pod triggered scale-up: [{{{name} {from}->{to} (max: {max})}}]");
-            self.tell(cx, &about, Told::normal("TriggeredScaleUp", text));
+            self.record_event(cx, &reference, EventDetails::normal("TriggeredScaleUp", text));
         }
         let pod = choice.pods.first().map(|pod| pod.pod.metadata.key()).unwrap_or_default();
         let group = u32::try_from(choice.group).unwrap_or(u32::MAX);
         cx.stream(self.cloud, CloudIn::Increase { group, by: choice.count, pod: Arc::new(pod) });
     }
 
-    /// Says to each pod why no machine comes for it.
-    fn tell_of_refusals(
+    /// Records a `NotTriggerScaleUp` Event with the reasons on each pod.
+    fn record_no_scale_up_events(
         &mut self,
         cx: &mut Cx<'_>,
         waiting: &[Arc<PodInfo>],
-        (refusals, skipped): (&Refusals, &[String]),
+        (reasons, skipped): (&NoScaleUpReasons, &[String]),
     ) {
         for pod in waiting {
             let meta = &pod.pod.metadata;
-            let own = refusals.get(&meta.uid).into_iter().flatten();
-            let why = reasons_message(own.chain(skipped).cloned());
-            let about = ObjectReference::to(Kind::Pod, meta);
-            let text = format!("pod didn't trigger scale-up: {why}");
-            self.tell(cx, &about, Told::normal("NotTriggerScaleUp", text));
+            let filtered = reasons.get(&meta.uid).into_iter().flatten();
+            let reason = reasons_message(filtered.chain(skipped).cloned());
+            let reference = ObjectReference::to(Kind::Pod, meta);
+            let text = format!("pod didn't trigger scale-up: {reason}");
+            self.record_event(cx, &reference, EventDetails::normal("NotTriggerScaleUp", text));
         }
     }
 }
 
-/// Adds a node; its place.
-fn add(cluster: &mut Snapshot, node: Arc<Node>) -> Vec<NodeId> {
+/// Adds a node and returns its ID.
+fn add_node(cluster: &mut Snapshot, node: Arc<Node>) -> Vec<NodeId> {
     let name = node.metadata.name.clone();
     cluster.set_node(node);
-    cluster.find(&name).map(|own| own.id).into_iter().collect()
+    cluster.find(&name).map(|info| info.id).into_iter().collect()
 }
 
-/// How many new machines the pods need, at most `room`, and which pods find a place on them.
-fn pack(
+/// Returns the number of new machines needed, at most `headroom`, and the pods that fit on them.
+fn bin_pack(
     profile: &Profile,
     mut cluster: Snapshot,
-    (template, room): (&Node, u32),
+    (template, headroom): (&Node, u32),
     pods: &[Arc<PodInfo>],
 ) -> (u32, Vec<Arc<PodInfo>>) {
     let mut new: Vec<NodeId> = Vec::new();
     let mut placed = Vec::new();
     let is_used = |cluster: &Snapshot, id: &NodeId| !cluster.node(*id).pods.is_empty();
     for pod in pods {
-        let mut found = place((profile, pod), &mut cluster, &new).is_ok();
-        let may_add = (new.len() as u64) < u64::from(room)
+        let mut found = try_schedule((profile, pod), &mut cluster, &new).is_ok();
+        let may_add = (new.len() as u64) < u64::from(headroom)
             && new.last().is_none_or(|last| is_used(&cluster, last));
         if !found && may_add {
-            let next = named(template, &arcstr::format!("e-{}", new.len()));
-            let next = add(&mut cluster, next);
-            found = place((profile, pod), &mut cluster, &next).is_ok();
+            let next = node_from_template(template, &arcstr::format!("e-{}", new.len()));
+            let next = add_node(&mut cluster, next);
+            found = try_schedule((profile, pod), &mut cluster, &next).is_ok();
             new.extend(next);
         }
         if found {
@@ -244,30 +266,31 @@ fn pack(
     (u32::try_from(used).unwrap_or(u32::MAX), placed)
 }
 
-/// CPU and memory of a machine.
-struct Size {
+struct MachineCapacity {
     cpu: f64,
     memory: f64,
 }
 
-impl Size {
+impl MachineCapacity {
     #[expect(clippy::cast_precision_loss, reason = "parts of a machine, not amounts")]
-    fn of(node: &Node) -> Size {
-        let has = |name: &Str| node.status.capacity.get(name);
-        let cpu = has(&well_known_constants::CPU).map_or(1, |own| own.milli_value().max(1));
-        let memory = has(&well_known_constants::MEMORY).map_or(1, |own| own.value().max(1));
-        Size { cpu: cpu as f64, memory: memory as f64 }
+    fn from_node(node: &Node) -> MachineCapacity {
+        let capacity = |name: &Str| node.status.capacity.get(name);
+        let cpu =
+            capacity(&well_known_constants::CPU).map_or(1, |amount| amount.milli_value().max(1));
+        let memory =
+            capacity(&well_known_constants::MEMORY).map_or(1, |amount| amount.value().max(1));
+        MachineCapacity { cpu: cpu as f64, memory: memory as f64 }
     }
 
-    /// The parts of both that a pod asks for, added up.
+    /// The sum of the CPU and memory fractions that a pod requests.
     #[expect(clippy::cast_precision_loss, reason = "parts of a machine, not amounts")]
-    fn part(&self, pod: &PodInfo) -> f64 {
-        let asks = &pod.requests.requested;
-        asks.milli_cpu as f64 / self.cpu + asks.memory as f64 / self.memory
+    fn requested_fraction(&self, pod: &PodInfo) -> f64 {
+        let requests = &pod.requests.requested;
+        requests.milli_cpu as f64 / self.cpu + requests.memory as f64 / self.memory
     }
 
     fn waste(&self, count: u32, pods: &[Arc<PodInfo>]) -> f64 {
-        let asked: f64 = pods.iter().map(|pod| self.part(pod)).sum();
-        2.0 - asked / f64::from(count)
+        let requested: f64 = pods.iter().map(|pod| self.requested_fraction(pod)).sum();
+        2.0 - requested / f64::from(count)
     }
 }

@@ -8,35 +8,34 @@ use std::sync::Arc;
 use crate::api::{Pod, Uid};
 use crate::kernel::OrderedMap;
 
-/// So many different pods of one controller are remembered; more would cost more than they spare.
+/// The maximum number of distinct pods cached per controller. More would cost more than they save.
 /// Source: `maxPodsPerOwnerRef`.
-const OF_ONE_MAX: usize = 10;
+const MAX_PODS_PER_OWNER: usize = 10;
 
-/// What was found out about pods, by their controllers.
+/// Cached results for pods, by controller UID.
 #[derive(Debug)]
 pub(super) struct SimilarPods<T> {
-    known: OrderedMap<Uid, Vec<(Arc<Pod>, T)>>,
+    by_owner: OrderedMap<Uid, Vec<(Arc<Pod>, T)>>,
 }
 
 impl<T> SimilarPods<T> {
     pub(super) const fn new() -> Self {
-        SimilarPods { known: OrderedMap::new() }
+        SimilarPods { by_owner: OrderedMap::new() }
     }
 
-    /// What is known of a pod of the same controller with the same labels and the same spec.
+    /// The cached result for a pod with the same controller, labels and spec.
     pub(super) fn get(&self, pod: &Pod) -> Option<&T> {
-        let of_same = self.known.get(&pod.metadata.controller()?.uid)?;
-        let is_alike =
+        let entries = self.by_owner.get(&pod.metadata.controller()?.uid)?;
+        let is_similar =
             |other: &Pod| other.metadata.labels == pod.metadata.labels && other.spec == pod.spec;
-        of_same.iter().find(|(other, _)| is_alike(other)).map(|(_, found)| found)
+        entries.iter().find(|(other, _)| is_similar(other)).map(|(_, result)| result)
     }
 
-    /// Remembers what was found out about a pod.
-    pub(super) fn set(&mut self, pod: &Arc<Pod>, found: T) {
+    pub(super) fn set(&mut self, pod: &Arc<Pod>, result: T) {
         let Some(owner) = pod.metadata.controller() else { return };
-        let of_same = self.known.entry(owner.uid).or_default();
-        if of_same.len() < OF_ONE_MAX {
-            of_same.push((Arc::clone(pod), found));
+        let entries = self.by_owner.entry(owner.uid).or_default();
+        if entries.len() < MAX_PODS_PER_OWNER {
+            entries.push((Arc::clone(pod), result));
         }
     }
 }

@@ -8,121 +8,119 @@ use crate::kernel::{SimTime, Slot};
 use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::api::{
-    ApiCall, ApiOk, ApiReply, ApiRequest, CallId, ClientTimer, Pace, Scope, Spelling, Status,
-    StatusReason,
+    ApiCall, ApiOk, ApiReply, ApiRequest, CallId, ClientTimer, Scope, Spelling, Status,
+    StatusReason, WatchPace,
 };
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::credentials::Login;
 
 use super::config::{CallOptions, ClientConfig, Signer};
-use super::connection::{Connection, Turn};
-use super::deadline_timer::Alarm;
+use super::connection::{ConnectionEvent, ServerConnection};
+use super::deadline_timer::DeadlineTimer;
 use super::event_recorder::EventsInput;
-use super::in_flight_table::UnderWay;
-use super::informer::{Feed, Informer, InformerId};
+use super::in_flight_table::InFlightTable;
+use super::informer::{Informer, InformerId, InformerUpdate};
 use super::leader_election::LeaderInput;
 use super::ratelimit::TokenBucket;
-use super::reflector::{Numbers, Reflector};
+use super::reflector::{Reflector, RequestIds};
 
 mod calls_for_other_accounts;
 mod list_watch;
 mod retry;
 
-/// What came of messages and timers; a component takes them one by one from [`ApiClient::next`].
+/// An output of the client, which the component takes from [`ApiClient::next`].
 #[derive(Clone, Debug)]
 pub enum Incoming<T> {
-    /// The answer to a call, with the tag it was made with.
+    /// The response to a call.
     Answer {
-        /// The component's own tag.
+        /// The tag that the component passed with the call.
         tag: T,
-        /// What came of it; `ConnectionLost` when nobody knows (a write may have happened).
+        /// The result. `ConnectionLost` means that the outcome is unknown, so a write may have been applied.
         result: Result<ApiOk, Status>,
     },
-    /// News for an informer: hand it to [`Informer::apply`].
-    Feed(InformerId, Feed),
+    /// An update to pass to [`Informer::apply`].
+    Feed(InformerId, InformerUpdate),
     /// For the component's [`super::LeaderElector`].
     Leader(LeaderInput),
     /// For the component's [`super::EventRecorder`].
     Events(EventsInput),
 }
 
-/// Who made a call.
+/// The part of a component that made a call.
 #[derive(Clone, Debug)]
-pub(super) enum Origin<T> {
+pub(super) enum CallOrigin<T> {
     /// The component.
     Caller(T),
     /// A reflector.
     List(InformerId),
     /// The leader elector.
     Leader,
-    /// The event recorder; its own number.
+    /// The event recorder, with its write ID.
     Event(u64),
 }
 
-/// A call that was sent.
 #[derive(Clone, Debug)]
-struct Pending<T> {
-    origin: Origin<T>,
+struct SentCall<T> {
+    origin: CallOrigin<T>,
     deadline: SimTime,
-    /// How often it was sent away and made again.
+    /// The number of retries after 429 responses.
     retries: u8,
 }
 
 /// A call that could not be sent yet.
 #[derive(Clone, Debug)]
-struct Waiting<T> {
-    origin: Origin<T>,
+struct QueuedCall<T> {
+    origin: CallOrigin<T>,
     call: ApiCall,
     options: CallOptions,
-    /// As whom, where it is not the client's own user.
+    /// Overrides the client's identity for this call.
     signer: Option<Signer>,
-    spelled: Option<Spelling>,
+    spelling: Option<Spelling>,
 }
 
 /// The API client of one component.
 ///
-/// `T` tells the component's calls apart. All outcomes, immediate or late, arrive through
-/// [`ApiClient::next`] after a call of [`ApiClient::handle`] or [`ApiClient::timer`]; nothing
-/// else produces any.
+/// `T` is the tag that identifies the component's calls. All results are delivered through
+/// [`ApiClient::next`], and only after [`ApiClient::handle`] or [`ApiClient::timer`].
 #[derive(Clone, Debug)]
 pub struct ApiClient<T> {
     config: ClientConfig,
     wrap: fn(ClientTimer) -> Msg,
-    connection: Connection,
-    numbers: Numbers,
-    pending: UnderWay<Pending<T>>,
-    limited: VecDeque<Waiting<T>>,
-    unlimited: VecDeque<Waiting<T>>,
+    connection: ServerConnection,
+    ids: RequestIds,
+    pending: InFlightTable<SentCall<T>>,
+    limited: VecDeque<QueuedCall<T>>,
+    unlimited: VecDeque<QueuedCall<T>>,
     bucket: TokenBucket,
     reflectors: Vec<Reflector>,
     incoming: VecDeque<Incoming<T>>,
-    send: Alarm,
-    health: Alarm,
-    /// Calls that the server had no time for, and when they are made again.
+    send_timer: DeadlineTimer,
+    health_timer: DeadlineTimer,
+    /// The calls rejected with `Retry-After`, with their retry times.
     postponed: Vec<(SimTime, Box<ApiRequest>)>,
-    again: Alarm,
+    retry_timer: DeadlineTimer,
 }
 
 impl<T: Clone + std::fmt::Debug> ApiClient<T> {
-    /// A client that reaches the API servers through `balancer`; `wrap` makes a message to the
-    /// component itself of a timer of the client.
+    /// Creates a client that reaches the API servers through `balancer`. `wrap` converts a client timer to a
+    /// message for the component.
     #[must_use]
     pub fn new(config: ClientConfig, balancer: Slot, wrap: fn(ClientTimer) -> Msg) -> Self {
         ApiClient {
-            connection: Connection::new(&config, balancer, wrap),
+            connection: ServerConnection::new(&config, balancer, wrap),
             bucket: TokenBucket::new(config.qps, config.burst),
             config,
             wrap,
-            numbers: Numbers::default(),
-            pending: UnderWay::default(),
+            ids: RequestIds::default(),
+            pending: InFlightTable::default(),
             limited: VecDeque::new(),
             unlimited: VecDeque::new(),
             reflectors: Vec::new(),
             incoming: VecDeque::new(),
-            send: Alarm::default(),
-            health: Alarm::default(),
+            send_timer: DeadlineTimer::default(),
+            health_timer: DeadlineTimer::default(),
             postponed: Vec::new(),
-            again: Alarm::default(),
+            retry_timer: DeadlineTimer::default(),
         }
     }
 
@@ -131,7 +129,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.connection.dial(cx, &self.config);
     }
 
-    /// Forgets everything a process forgets when it dies; informers have to be announced again.
+    /// Discards all in-memory state. Informers must be registered again.
     pub fn crash(&mut self) {
         self.connection.crash();
         self.bucket = TokenBucket::new(self.config.qps, self.config.burst);
@@ -142,77 +140,80 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
             reflector.retire();
         }
         self.incoming.clear();
-        self.send.stop();
-        self.health.stop();
+        self.send_timer.stop();
+        self.health_timer.stop();
         self.postponed.clear();
-        self.again.stop();
+        self.retry_timer.stop();
     }
 
-    /// Keeps `informer` up to date from now on: lists, watches, and starts again as needed.
+    /// Starts listing and watching for `informer`, retrying as needed.
     pub fn inform<R: Resource>(&mut self, cx: &mut Cx<'_>, informer: &Informer<R>) {
-        let what = (R::KIND, informer.scope().clone());
-        let mut reflector = Reflector::new(informer.id(), what, &self.config);
+        let resource = (R::KIND, informer.scope().clone());
+        let mut reflector = Reflector::new(informer.id(), resource, &self.config);
         reflector.resync = informer.resync_period();
-        self.reflect(cx, reflector);
+        self.start_reflector(cx, reflector);
     }
 
-    /// Keeps `informer` up to date, but not more often than `pace` says.
-    pub fn inform_at<R: Resource>(&mut self, cx: &mut Cx<'_>, informer: &Informer<R>, pace: Pace) {
-        let what = (R::KIND, informer.scope().clone());
-        let mut reflector = Reflector::new(informer.id(), what, &self.config);
+    /// Keeps `informer` up to date, with updates batched according to `pace`.
+    pub fn inform_at<R: Resource>(
+        &mut self,
+        cx: &mut Cx<'_>,
+        informer: &Informer<R>,
+        pace: WatchPace,
+    ) {
+        let resource = (R::KIND, informer.scope().clone());
+        let mut reflector = Reflector::new(informer.id(), resource, &self.config);
         reflector.pace = Some(pace);
-        self.reflect(cx, reflector);
+        self.start_reflector(cx, reflector);
     }
 
-    /// Brings the news of all objects of a kind from now on, as for an informer of that number. Its
-    /// lists do not count against the client's limit.
+    /// Lists and watches all objects of a kind under informer ID `id`. The lists bypass the rate limit.
     pub fn follow(&mut self, cx: &mut Cx<'_>, id: InformerId, kind: Kind) {
         let mut reflector = Reflector::new(id, (kind, Scope::default()), &self.config);
         reflector.unlimited = true;
-        self.reflect(cx, reflector);
+        self.start_reflector(cx, reflector);
     }
 
-    fn reflect(&mut self, cx: &mut Cx<'_>, mut reflector: Reflector) {
-        let place = match self.place(reflector.id) {
-            Some(place) => {
-                reflector.succeed(&self.reflectors[place]);
-                self.reflectors[place] = reflector;
-                place
+    fn start_reflector(&mut self, cx: &mut Cx<'_>, mut reflector: Reflector) {
+        let index = match self.reflector_index(reflector.id) {
+            Some(index) => {
+                reflector.inherit_timers(&self.reflectors[index]);
+                self.reflectors[index] = reflector;
+                index
             }
             None => {
                 self.reflectors.push(reflector);
                 self.reflectors.len() - 1
             }
         };
-        self.arm_resync(cx, place);
+        self.arm_resync(cx, index);
         if self.connection.server().is_some() {
-            self.ask(cx, place);
+            self.list_or_watch(cx, index);
         }
     }
 
-    /// Makes a call under the client's limit; the answer comes back with `tag`.
+    /// Makes a rate-limited call. The response is returned with `tag`.
     pub fn call(&mut self, cx: &mut Cx<'_>, tag: T, call: ApiCall) {
         self.call_with(cx, tag, call, CallOptions::default());
     }
 
-    /// Makes a call in another way than usual.
+    /// Makes a call with custom options.
     pub fn call_with(&mut self, cx: &mut Cx<'_>, tag: T, call: ApiCall, options: CallOptions) {
-        self.call_as(cx, Origin::Caller(tag), call, options);
+        self.call_from(cx, CallOrigin::Caller(tag), call, options);
     }
 
-    /// Makes a call for `origin`.
-    pub(super) fn call_as(
+    pub(super) fn call_from(
         &mut self,
         cx: &mut Cx<'_>,
-        origin: Origin<T>,
+        origin: CallOrigin<T>,
         call: ApiCall,
         options: CallOptions,
     ) {
-        self.begin(cx, Waiting { origin, call, options, signer: None, spelled: None });
+        self.send_or_queue(cx, QueuedCall { origin, call, options, signer: None, spelling: None });
     }
 
-    /// Sends a call, or lets it wait for its turn.
-    fn begin(&mut self, cx: &mut Cx<'_>, waiting: Waiting<T>) {
+    /// Sends a call, or queues it until the connection and rate limit allow.
+    fn send_or_queue(&mut self, cx: &mut Cx<'_>, waiting: QueuedCall<T>) {
         let options = waiting.options;
         let is_next = self.unlimited.is_empty() && self.limited.is_empty();
         if is_next
@@ -226,25 +227,25 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         } else {
             self.limited.push_back(waiting);
         }
-        self.pump(cx);
+        self.send_queued(cx);
     }
 
-    /// Gives the connection up and makes a new one, as a kubelet does after failed heart-beats.
+    /// Closes the connection and opens a new one, as a kubelet does after failed heartbeats.
     ///
     /// Calls without an answer fail with `ConnectionLost`.
     pub fn reconnect(&mut self, cx: &mut Cx<'_>) {
         if self.connection.server().is_some() {
-            self.lose(cx);
+            self.on_connection_lost(cx);
         }
     }
 
-    /// Calls as somebody else from now on.
+    /// Changes the user and credentials for later calls.
     pub fn sign_as(&mut self, user: Str, login: Option<Arc<Login>>) {
         self.config.user = user;
         self.config.login = login;
     }
 
-    /// What it shows to the API server.
+    /// The credentials that the client presents.
     #[must_use]
     pub const fn login(&self) -> Option<&Arc<Login>> {
         self.config.login.as_ref()
@@ -256,38 +257,38 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.connection.server()
     }
 
-    /// How many calls have no answer yet.
+    /// The number of queued and unanswered calls.
     #[must_use]
     pub fn in_flight(&self) -> usize {
         self.pending.len() + self.limited.len() + self.unlimited.len()
     }
 
-    /// As whom the client calls.
+    /// The client's user name.
     #[must_use]
     pub const fn user(&self) -> &Str {
         &self.config.user
     }
 
-    /// The next outcome; none when there is no more for now.
+    /// Takes the next output, if any.
     #[expect(clippy::should_implement_trait, reason = "a queue that is drained, not an iterator")]
     pub fn next(&mut self) -> Option<Incoming<T>> {
         self.incoming.pop_front()
     }
 
-    /// A message from the API server, the balancer or the network. Drain [`ApiClient::next`] after.
+    /// Handles a message from the API server, load balancer or network. Drain [`ApiClient::next`] afterwards.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, reply: ApiReply) {
         let current = self.connection.server() == Some(from);
-        let turn = self.connection.receive(cx, (from, &reply), &self.config);
+        let event = self.connection.receive(cx, (from, &reply), &self.config);
         match reply {
             ApiReply::Response(response) if current => match response.retry {
-                Some(retry) => self.postpone(cx, response.id, *retry),
+                Some(retry) => self.schedule_retry(cx, response.id, *retry),
                 None => {
-                    if let Some(pending) = self.pending.end(response.id) {
-                        self.answer(cx, pending.origin, response.result);
+                    if let Some(pending) = self.pending.remove(response.id) {
+                        self.deliver_result(cx, pending.origin, response.result);
                     }
                 }
             },
-            ApiReply::Watch(event) if current => self.watch_event(cx, event),
+            ApiReply::Watch(event) if current => self.handle_watch_event(cx, event),
             ApiReply::Response(_)
             | ApiReply::Watch(_)
             | ApiReply::Opened
@@ -295,26 +296,26 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
             | ApiReply::Connected(_)
             | ApiReply::Refused(_) => {}
         }
-        self.turn(cx, turn);
+        self.handle_connection_event(cx, event);
     }
 
-    /// A timer of the client. Drain [`ApiClient::next`] after.
+    /// Handles a client timer. Drain [`ApiClient::next`] afterwards.
     pub fn timer(&mut self, cx: &mut Cx<'_>, timer: ClientTimer) {
         match timer {
             ClientTimer::Send(ticket) => {
-                if self.send.rings(ticket) {
-                    self.pump(cx);
+                if self.send_timer.rings(ticket) {
+                    self.send_queued(cx);
                 }
             }
             ClientTimer::Health(ticket) => {
-                if self.health.rings(ticket) {
-                    self.look(cx);
+                if self.health_timer.rings(ticket) {
+                    self.check_health(cx);
                 }
             }
-            ClientTimer::Again(ticket) => self.try_again(cx, ticket),
+            ClientTimer::Again(ticket) => self.send_due_retries(cx, ticket),
             ClientTimer::Connect(ticket) => {
-                let turn = self.connection.timer(cx, ticket, &self.config);
-                self.turn(cx, turn);
+                let event = self.connection.on_timer(cx, ticket, &self.config);
+                self.handle_connection_event(cx, event);
             }
             ClientTimer::Relist(informer, ticket) => self.relist(cx, InformerId(informer), ticket),
             ClientTimer::Resync(informer, ticket) => self.resync(cx, InformerId(informer), ticket),
@@ -327,48 +328,52 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         }
     }
 
-    /// The message for a timer of the client's helpers.
-    pub(super) fn wrap(&self) -> fn(ClientTimer) -> Msg {
+    /// The function that converts a client timer to a message.
+    pub(super) fn timer_wrapper(&self) -> fn(ClientTimer) -> Msg {
         self.wrap
     }
 
-    fn turn(&mut self, cx: &mut Cx<'_>, turn: Turn) {
-        match turn {
-            Turn::None => {}
-            Turn::Opened => {
-                self.pump(cx);
-                for place in 0..self.reflectors.len() {
-                    if !self.reflectors[place].is_retired() {
-                        self.ask(cx, place);
+    fn handle_connection_event(&mut self, cx: &mut Cx<'_>, event: ConnectionEvent) {
+        match event {
+            ConnectionEvent::None => {}
+            ConnectionEvent::Opened => {
+                self.send_queued(cx);
+                for index in 0..self.reflectors.len() {
+                    if !self.reflectors[index].is_retired() {
+                        self.list_or_watch(cx, index);
                     }
                 }
             }
-            Turn::Failed => {
-                let unsent: Vec<Waiting<T>> =
+            ConnectionEvent::Failed => {
+                let unsent: Vec<QueuedCall<T>> =
                     self.unlimited.drain(..).chain(self.limited.drain(..)).collect();
                 for waiting in unsent {
-                    self.answer(cx, waiting.origin, Err(lost("no API server can be reached")));
+                    self.deliver_result(
+                        cx,
+                        waiting.origin,
+                        Err(connection_lost("no API server can be reached")),
+                    );
                 }
             }
-            Turn::Lost => self.lose(cx),
+            ConnectionEvent::Lost => self.on_connection_lost(cx),
         }
     }
 
-    /// The connection is broken: what was under way is lost, and a new one is made.
-    fn lose(&mut self, cx: &mut Cx<'_>) {
-        self.connection.give_up(cx, &self.config);
+    /// Fails all in-flight calls and reconnects.
+    fn on_connection_lost(&mut self, cx: &mut Cx<'_>) {
+        self.connection.reconnect(cx, &self.config);
         for reflector in &mut self.reflectors {
-            reflector.disconnected();
+            reflector.on_disconnected();
         }
-        let is_list = |waiting: &Waiting<T>| matches!(waiting.origin, Origin::List(_));
+        let is_list = |waiting: &QueuedCall<T>| matches!(waiting.origin, CallOrigin::List(_));
         self.limited.retain(|waiting| !is_list(waiting));
-        for pending in self.pending.take() {
-            self.answer(cx, pending.origin, Err(lost("the connection broke")));
+        for pending in self.pending.drain() {
+            self.deliver_result(cx, pending.origin, Err(connection_lost("the connection broke")));
         }
     }
 
-    /// Sends what may be sent.
-    fn pump(&mut self, cx: &mut Cx<'_>) {
+    /// Sends as many queued calls as the rate limit allows.
+    fn send_queued(&mut self, cx: &mut Cx<'_>) {
         if self.connection.server().is_none() {
             return;
         }
@@ -383,49 +388,55 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         }
         if !self.limited.is_empty() {
             let (at, wrap) = (now + self.bucket.wait(now), self.wrap);
-            self.send.set(cx, at, |ticket| wrap(ClientTimer::Send(ticket)));
+            self.send_timer.set(cx, at, |ticket| wrap(ClientTimer::Send(ticket)));
         }
     }
 
-    fn transmit(&mut self, cx: &mut Cx<'_>, waiting: Waiting<T>) {
-        let Waiting { origin, call, options, signer, spelled } = waiting;
-        let id = self.numbers.next_call();
-        if !self.is_listening() {
-            self.connection.begin_to_listen(cx.now());
+    fn transmit(&mut self, cx: &mut Cx<'_>, waiting: QueuedCall<T>) {
+        let QueuedCall { origin, call, options, signer, spelling } = waiting;
+        let id = self.ids.next_call();
+        if !self.expects_traffic() {
+            self.connection.reset_idle_timer(cx.now());
         }
-        let own = || Signer { user: self.config.user.clone(), login: self.config.login.clone() };
-        let Signer { user, login } = signer.unwrap_or_else(own);
-        let request = ApiRequest { id, user, login, call, spelled };
+        let default =
+            || Signer { user: self.config.user.clone(), login: self.config.login.clone() };
+        let Signer { user, login } = signer.unwrap_or_else(default);
+        let request = ApiRequest { id, user, login, call, spelled: spelling };
         self.connection.send(cx, ApiServerIn::Request(Box::new(request)));
         let deadline = cx.now() + options.timeout.unwrap_or(self.config.timeout);
-        self.pending.begin(id, Pending { origin, deadline, retries: 0 });
-        let look = self.connection.look_at(&self.config);
-        self.arm_health(cx, deadline.min(look));
+        self.pending.insert(id, SentCall { origin, deadline, retries: 0 });
+        let check_at = self.connection.next_check_at(&self.config);
+        self.arm_health(cx, deadline.min(check_at));
     }
 
-    /// An answer, for whoever made the call.
-    fn answer(&mut self, cx: &mut Cx<'_>, origin: Origin<T>, result: Result<ApiOk, Status>) {
+    /// Routes a result to the origin of the call.
+    fn deliver_result(
+        &mut self,
+        cx: &mut Cx<'_>,
+        origin: CallOrigin<T>,
+        result: Result<ApiOk, Status>,
+    ) {
         let incoming = match origin {
-            Origin::Caller(tag) => Incoming::Answer { tag, result },
-            Origin::List(informer) => return self.listed(cx, informer, result),
-            Origin::Leader => Incoming::Leader(LeaderInput::Answer(result)),
-            Origin::Event(number) => Incoming::Events(EventsInput::Answer(number, result)),
+            CallOrigin::Caller(tag) => Incoming::Answer { tag, result },
+            CallOrigin::List(informer) => return self.handle_list_result(cx, informer, result),
+            CallOrigin::Leader => Incoming::Leader(LeaderInput::Answer(result)),
+            CallOrigin::Event(number) => Incoming::Events(EventsInput::Answer(number, result)),
         };
         self.incoming.push_back(incoming);
     }
 
-    /// Whether anything is expected on the connection, so that its silence means something.
-    fn is_listening(&self) -> bool {
+    /// Whether a call or watch is active, so that an idle connection may indicate a failure.
+    fn expects_traffic(&self) -> bool {
         !self.pending.is_empty() || self.reflectors.iter().any(Reflector::is_watching)
     }
 
     fn arm_health(&mut self, cx: &mut Cx<'_>, at: SimTime) {
         let wrap = self.wrap;
-        self.health.set(cx, at, |ticket| wrap(ClientTimer::Health(ticket)));
+        self.health_timer.set(cx, at, |ticket| wrap(ClientTimer::Health(ticket)));
     }
 
-    /// Ends calls that took too long, looks whether the connection lives.
-    fn look(&mut self, cx: &mut Cx<'_>) {
+    /// Fails timed-out calls and checks that the connection is alive.
+    fn check_health(&mut self, cx: &mut Cx<'_>) {
         let now = cx.now();
         let late: Vec<CallId> = self
             .pending
@@ -434,28 +445,28 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
             .map(|(id, _)| id)
             .collect();
         for id in late {
-            if let Some(pending) = self.pending.end(id) {
-                self.answer(cx, pending.origin, Err(lost("no answer in time")));
+            if let Some(pending) = self.pending.remove(id) {
+                self.deliver_result(cx, pending.origin, Err(connection_lost("no answer in time")));
             }
         }
-        if self.is_listening() {
-            let turn = self.connection.look(cx, &self.config);
-            self.turn(cx, turn);
+        if self.expects_traffic() {
+            let event = self.connection.check_liveness(cx, &self.config);
+            self.handle_connection_event(cx, event);
         }
-        self.look_again(cx);
+        self.schedule_health_check(cx);
     }
 
-    fn look_again(&mut self, cx: &mut Cx<'_>) {
+    fn schedule_health_check(&mut self, cx: &mut Cx<'_>) {
         let deadline = self.pending.iter().map(|(_, pending)| pending.deadline).min();
-        let open = self.connection.server().is_some() && self.is_listening();
-        let look = open.then(|| self.connection.look_at(&self.config));
-        if let Some(at) = deadline.into_iter().chain(look).min() {
+        let open = self.connection.server().is_some() && self.expects_traffic();
+        let check_at = open.then(|| self.connection.next_check_at(&self.config));
+        if let Some(at) = deadline.into_iter().chain(check_at).min() {
             self.arm_health(cx, at);
         }
     }
 }
 
-/// Nobody knows what became of a call.
-fn lost(why: &'static str) -> Status {
-    Status::new(StatusReason::ConnectionLost, why)
+/// The error for a call whose outcome is unknown.
+fn connection_lost(message: &'static str) -> Status {
+    Status::new(StatusReason::ConnectionLost, message)
 }

@@ -8,43 +8,44 @@ use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::kernel::Span;
 use crate::wire::credentials::Login;
 
-use super::backoff::StepsConfig;
+use super::backoff::ExponentialBackoffConfig;
 
-/// How one component talks to the API server.
+/// The configuration of a component's API client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClientConfig {
-    /// As whom: `system:kube-scheduler`, `system:node:n1`, …
+    /// The user name, such as `system:kube-scheduler` or `system:node:n1`.
     pub user: Str,
-    /// What shows it; none: the certificate that the cluster has made for it.
+    /// The credentials. `None` means the component's cluster-issued certificate.
     pub login: Option<Arc<Login>>,
     /// Calls per second; 0 means no limit. Default: 5 (client-go's; components set their own
     /// `kube-api-qps`). Source: kubernetes/client-go:rest/config.go `DefaultQPS`.
     pub qps: u32,
-    /// Calls at once. Default: 10. Source: kubernetes/client-go:rest/config.go `DefaultBurst`.
+    /// The rate limiter's burst size. Default: 10. Source: kubernetes/client-go:rest/config.go
+    /// `DefaultBurst`.
     pub burst: u32,
     /// How long a call may take. Default: 60 s.
     ///
     /// Simplified: client-go has no limit of its own here; the API server's `request-timeout`
     /// (60 s) ends a call, and a call whose answer was lost would be ended by TCP.
     pub timeout: Span,
-    /// Nothing read for so long: ping. Default: 30 s.
+    /// The idle time after which the client sends a ping. Default: 30 s.
     /// Source: kubernetes/apimachinery:pkg/util/net/http.go `HTTP2_READ_IDLE_TIMEOUT_SECONDS`.
     pub read_idle: Span,
-    /// No answer to a ping for so long: the connection is lost. Default: 15 s.
+    /// The time to wait for a ping response before closing the connection. Default: 15 s.
     /// Source: kubernetes/apimachinery:pkg/util/net/http.go `HTTP2_PING_TIMEOUT_SECONDS`.
     pub ping_timeout: Span,
     /// How long opening a connection may take. Default: 5 s (`timeout connect` of the balancer
     /// in the kubeadm guide). Source: kubernetes/kubeadm:docs/ha-considerations.md.
     pub dial_timeout: Span,
-    /// Between two attempts to connect. Default: 200 ms doubling to 7 s, with jitter.
+    /// The backoff between connection attempts. Default: 200 ms doubling to 7 s, with jitter.
     ///
-    /// Simplified: client-go dials for every call afresh and leaves waiting to each caller; here
-    /// a process has one dial loop, as patient as the node's heart-beat, its most eager caller.
+    /// Simplified: client-go dials per call and leaves retries to each caller. Here a process has one dial
+    /// loop, with the backoff of the node heartbeat, which retries fastest.
     /// Source: kubernetes/component-helpers:apimachinery/lease/controller.go.
-    pub redial: StepsConfig,
-    /// Between two lists or watches that fail. Default: 800 ms doubling to 30 s, jitter 1.0,
-    /// afresh after 2 min. Source: kubernetes/client-go:tools/cache/reflector.go.
-    pub relist: StepsConfig,
+    pub redial: ExponentialBackoffConfig,
+    /// The backoff after a failed list or watch. Default: 800 ms doubling to 30 s, jitter 1.0, reset after 2
+    /// min. Source: kubernetes/client-go:tools/cache/reflector.go.
+    pub relist: ExponentialBackoffConfig,
 }
 
 impl ClientConfig {
@@ -54,14 +55,14 @@ impl ClientConfig {
         ClientConfig { user: user.into(), ..ClientConfig::default() }
     }
 
-    /// The defaults for a component that calls with an account of `kube-system`.
+    /// The defaults for a component that uses a `kube-system` service account.
     #[must_use]
     pub fn of_account(name: &str) -> Self {
         let Signer { user, login } = Signer::of_system(name);
         ClientConfig { user, login, ..ClientConfig::default() }
     }
 
-    /// With another limit: `qps` calls per second, `burst` at once; 0 means no limit.
+    /// Sets the rate limit. A `qps` of 0 means no limit.
     #[must_use]
     pub const fn limited_to(mut self, qps: u32, burst: u32) -> Self {
         self.qps = qps;
@@ -81,14 +82,14 @@ impl Default for ClientConfig {
             read_idle: Span::secs(30),
             ping_timeout: Span::secs(15),
             dial_timeout: Span::secs(5),
-            redial: StepsConfig {
+            redial: ExponentialBackoffConfig {
                 initial: Span::millis(200),
                 factor: 2,
                 cap: Span::secs(7),
                 jitter_permille: 500,
                 reset: None,
             },
-            relist: StepsConfig {
+            relist: ExponentialBackoffConfig {
                 initial: Span::millis(800),
                 factor: 2,
                 cap: Span::secs(30),
@@ -99,40 +100,40 @@ impl Default for ClientConfig {
     }
 }
 
-/// As whom single calls are made, where several programs share one client.
+/// The identity for individual calls, when several programs share one client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Signer {
     /// The user name.
     pub user: Str,
-    /// What shows it; none: the name is believed.
+    /// The credentials. With `None`, the user name is trusted.
     pub login: Option<Arc<Login>>,
 }
 
 impl Signer {
-    /// A service account, by its user name, with the token that the cluster has issued for it.
+    /// A service account with a cluster-issued token, given its full user name.
     #[must_use]
     pub fn issued(user: Str) -> Self {
         Signer { user, login: Some(Arc::new(Login::issued())) }
     }
 
-    /// The same for an account of `kube-system`, by its own name.
+    /// The `kube-system` service account called `name`.
     #[must_use]
     pub fn of_system(name: &str) -> Self {
         Signer::issued(user_name(&NS_KUBE_SYSTEM, name))
     }
 }
 
-/// How one call differs from the client's usual ones.
+/// Per-call overrides of the client configuration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CallOptions {
-    /// How long it may take; none means the client's own time-out.
+    /// The timeout. `None` uses the client's default.
     pub timeout: Option<Span>,
-    /// Whether it passes by the client's limit (heart-beats have a client without one upstream).
+    /// Whether the call bypasses the rate limit, as upstream's heartbeat client does.
     pub unlimited: bool,
 }
 
 impl CallOptions {
-    /// What a kubelet's heart-beat client has: no limit, and `timeout` (the renew interval).
+    /// The options of a kubelet's heartbeat client: no rate limit, and the renew interval as `timeout`.
     ///
     /// Source: kubernetes/kubernetes:cmd/kubelet/app/server.go (`heartbeatClientConfig`).
     #[must_use]

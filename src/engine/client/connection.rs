@@ -3,90 +3,86 @@
 use crate::kernel::{Purpose, SimTime, Slot, Span, Ticket};
 use crate::wire::Cx;
 use crate::wire::Msg;
-use crate::wire::api::{ApiReply, ClientTimer, Tally};
+use crate::wire::api::{ApiReply, ClientTimer, ConnectionCounters};
 use crate::wire::apiserver_balancer_messages::BalancerIn;
 use crate::wire::apiserver_messages::ApiServerIn;
 
-use super::backoff::Steps;
+use super::backoff::ExponentialBackoff;
 use super::config::ClientConfig;
-use super::deadline_timer::Alarm;
+use super::deadline_timer::DeadlineTimer;
 
-/// After so many idle times a ping is due even on a busy connection; see [`Connection::look`].
-const AUDIT_IDLES: u64 = 2;
+/// A busy connection is also pinged, after this many `read_idle` periods. See
+/// [`ServerConnection::check_liveness`].
+const BUSY_PING_FACTOR: u64 = 2;
 
-/// Where the connection stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Link {
-    /// There is none; the alarm is set for the next attempt, or the client was not started.
+enum DialState {
+    /// Not started, or waiting for the next attempt.
     Down,
-    /// The balancer was asked.
-    Asking,
-    /// This server was told to open.
+    /// Waiting for the load balancer to pick a server.
+    Resolving,
+    /// Waiting for this server to accept the connection.
     Opening(Slot),
-    /// It stands.
     Open(Slot),
 }
 
-/// What a message or a timer did to the connection.
+/// A change of the connection state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Turn {
-    /// Nothing.
+pub(super) enum ConnectionEvent {
     None,
-    /// It stands now.
     Opened,
     /// The attempt failed; another follows.
     Failed,
-    /// It stood and is broken.
+    /// An open connection broke.
     Lost,
 }
 
-/// The connection of one client.
 #[derive(Clone, Debug)]
-pub(super) struct Connection {
+pub(super) struct ServerConnection {
     balancer: Slot,
     wrap: fn(ClientTimer) -> Msg,
-    link: Link,
-    redial: Steps,
-    attempt: Alarm,
+    state: DialState,
+    redial: ExponentialBackoff,
+    attempt: DeadlineTimer,
     last_read: SimTime,
     last_pong: SimTime,
     pinged: Option<SimTime>,
-    /// As the client counts it.
-    tally: Tally,
-    /// The client's messages when it pinged.
+    /// The client's message counts.
+    counts: ConnectionCounters,
+    /// The number of messages sent before the last ping.
     sent_at_ping: u32,
 }
 
-impl Connection {
+impl ServerConnection {
     pub(super) fn new(config: &ClientConfig, balancer: Slot, wrap: fn(ClientTimer) -> Msg) -> Self {
-        Connection {
+        ServerConnection {
             balancer,
             wrap,
-            link: Link::Down,
-            redial: Steps::new(config.redial),
-            attempt: Alarm::default(),
+            state: DialState::Down,
+            redial: ExponentialBackoff::new(config.redial),
+            attempt: DeadlineTimer::default(),
             last_read: SimTime::ZERO,
             last_pong: SimTime::ZERO,
             pinged: None,
-            tally: Tally::default(),
+            counts: ConnectionCounters::default(),
             sent_at_ping: 0,
         }
     }
 
-    /// The server, when the connection stands.
+    /// The server, if the connection is open.
     pub(super) const fn server(&self) -> Option<Slot> {
-        if let Link::Open(server) = self.link { Some(server) } else { None }
+        if let DialState::Open(server) = self.state { Some(server) } else { None }
     }
 
     /// Asks the balancer for a server.
     pub(super) fn dial(&mut self, cx: &mut Cx<'_>, config: &ClientConfig) {
-        self.link = Link::Asking;
+        self.state = DialState::Resolving;
         cx.stream(self.balancer, BalancerIn::Connect);
         self.attempt.stop();
-        self.alarm(cx, config.dial_timeout);
+        self.set_attempt_timer(cx, config.dial_timeout);
     }
 
-    fn alarm(&mut self, cx: &mut Cx<'_>, span: Span) {
+    fn set_attempt_timer(&mut self, cx: &mut Cx<'_>, span: Span) {
         let wrap = self.wrap;
         let at = cx.now() + span;
         self.attempt.set(cx, at, |ticket| wrap(ClientTimer::Connect(ticket)));
@@ -94,157 +90,175 @@ impl Connection {
 
     /// Sends on the open connection; false when there is none.
     pub(super) fn send(&mut self, cx: &mut Cx<'_>, msg: ApiServerIn) -> bool {
-        let Link::Open(server) = self.link else { return false };
-        self.tally.sent += 1;
+        let DialState::Open(server) = self.state else { return false };
+        self.counts.sent += 1;
         cx.stream(server, msg);
         true
     }
 
-    /// A message of the connection's own arrived, not an answer to a call and no change.
+    /// Updates the connection state for a received message.
     pub(super) fn receive(
         &mut self,
         cx: &mut Cx<'_>,
         (from, reply): (Slot, &ApiReply),
         config: &ClientConfig,
-    ) -> Turn {
+    ) -> ConnectionEvent {
         match reply {
-            ApiReply::Connected(server) => self.connected(cx, *server, config),
-            ApiReply::Opened if self.link == Link::Opening(from) => self.opened(cx),
-            ApiReply::Pong(tally) if self.link == Link::Open(from) => self.ponged(cx, *tally),
-            ApiReply::Refused(slot) => self.refused(cx, *slot),
-            ApiReply::Response(_) | ApiReply::Watch(_) => self.read(cx, from),
-            ApiReply::Opened | ApiReply::Pong(_) => Turn::None,
+            ApiReply::Connected(server) => self.on_server_assigned(cx, *server, config),
+            ApiReply::Opened if self.state == DialState::Opening(from) => self.on_opened(cx),
+            ApiReply::Pong(counts) if self.state == DialState::Open(from) => {
+                self.on_pong(cx, *counts)
+            }
+            ApiReply::Refused(slot) => self.on_refused(cx, *slot),
+            ApiReply::Response(_) | ApiReply::Watch(_) => self.on_data(cx, from),
+            ApiReply::Opened | ApiReply::Pong(_) => ConnectionEvent::None,
         }
     }
 
-    fn connected(&mut self, cx: &mut Cx<'_>, server: Option<Slot>, config: &ClientConfig) -> Turn {
-        if self.link != Link::Asking {
-            return Turn::None;
+    fn on_server_assigned(
+        &mut self,
+        cx: &mut Cx<'_>,
+        server: Option<Slot>,
+        config: &ClientConfig,
+    ) -> ConnectionEvent {
+        if self.state != DialState::Resolving {
+            return ConnectionEvent::None;
         }
-        let Some(server) = server else { return self.fail(cx) };
-        self.link = Link::Opening(server);
+        let Some(server) = server else { return self.fail_attempt(cx) };
+        self.state = DialState::Opening(server);
         cx.stream(server, ApiServerIn::Open);
         self.attempt.stop();
-        self.alarm(cx, config.dial_timeout);
-        Turn::None
+        self.set_attempt_timer(cx, config.dial_timeout);
+        ConnectionEvent::None
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) -> Turn {
-        let Link::Opening(server) = self.link else { return Turn::None };
-        self.link = Link::Open(server);
+    fn on_opened(&mut self, cx: &mut Cx<'_>) -> ConnectionEvent {
+        let DialState::Opening(server) = self.state else { return ConnectionEvent::None };
+        self.state = DialState::Open(server);
         self.attempt.stop();
         self.redial.reset();
         self.last_read = cx.now();
         self.last_pong = cx.now();
         self.pinged = None;
-        self.tally = Tally::default();
-        Turn::Opened
+        self.counts = ConnectionCounters::default();
+        ConnectionEvent::Opened
     }
 
-    fn ponged(&mut self, cx: &mut Cx<'_>, theirs: Tally) -> Turn {
+    fn on_pong(&mut self, cx: &mut Cx<'_>, remote: ConnectionCounters) -> ConnectionEvent {
         self.last_read = cx.now();
         self.last_pong = cx.now();
-        let asked = self.pinged.take().is_some();
-        let whole = theirs.received == self.sent_at_ping && theirs.sent == self.tally.received;
-        if asked && !whole { Turn::Lost } else { Turn::None }
+        let was_pinged = self.pinged.take().is_some();
+        let counts_match =
+            remote.received == self.sent_at_ping && remote.sent == self.counts.received;
+        if was_pinged && !counts_match { ConnectionEvent::Lost } else { ConnectionEvent::None }
     }
 
-    fn refused(&mut self, cx: &mut Cx<'_>, slot: Slot) -> Turn {
-        match self.link {
-            Link::Open(server) if server == slot => Turn::Lost,
-            Link::Opening(server) if server == slot => self.fail(cx),
-            Link::Asking if slot == self.balancer => self.fail(cx),
-            Link::Down | Link::Asking | Link::Opening(_) | Link::Open(_) => Turn::None,
+    fn on_refused(&mut self, cx: &mut Cx<'_>, slot: Slot) -> ConnectionEvent {
+        match self.state {
+            DialState::Open(server) if server == slot => ConnectionEvent::Lost,
+            DialState::Opening(server) if server == slot => self.fail_attempt(cx),
+            DialState::Resolving if slot == self.balancer => self.fail_attempt(cx),
+            DialState::Down | DialState::Resolving | DialState::Opening(_) | DialState::Open(_) => {
+                ConnectionEvent::None
+            }
         }
     }
 
-    /// Counts what the server sent; what a server sends on a connection that was given up is
-    /// answered with `Close`, as TCP answers with a reset.
-    fn read(&mut self, cx: &mut Cx<'_>, from: Slot) -> Turn {
-        match self.link {
-            Link::Open(server) if server == from => {
-                self.tally.received += 1;
+    /// Counts a received message. A message on an abandoned connection is answered with `Close`, like a TCP
+    /// reset.
+    fn on_data(&mut self, cx: &mut Cx<'_>, from: Slot) -> ConnectionEvent {
+        match self.state {
+            DialState::Open(server) if server == from => {
+                self.counts.received += 1;
                 self.last_read = cx.now();
             }
-            Link::Opening(server) if server == from => {}
-            Link::Down | Link::Asking | Link::Opening(_) | Link::Open(_) => {
+            DialState::Opening(server) if server == from => {}
+            DialState::Down | DialState::Resolving | DialState::Opening(_) | DialState::Open(_) => {
                 cx.stream(from, ApiServerIn::Close);
             }
         }
-        Turn::None
+        ConnectionEvent::None
     }
 
-    /// The attempt failed: waits, then dials again.
-    fn fail(&mut self, cx: &mut Cx<'_>) -> Turn {
-        self.link = Link::Down;
+    /// Schedules another attempt after a backoff.
+    fn fail_attempt(&mut self, cx: &mut Cx<'_>) -> ConnectionEvent {
+        self.state = DialState::Down;
         let now = cx.now();
         let wait = self.redial.next(now, cx.chance(Purpose::named("client.redial")));
         self.attempt.stop();
-        self.alarm(cx, wait);
-        Turn::Failed
+        self.set_attempt_timer(cx, wait);
+        ConnectionEvent::Failed
     }
 
-    /// The timer of an attempt, or of the pause between two.
-    pub(super) fn timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket, config: &ClientConfig) -> Turn {
+    /// Handles a dial timeout or the end of a backoff.
+    pub(super) fn on_timer(
+        &mut self,
+        cx: &mut Cx<'_>,
+        ticket: Ticket,
+        config: &ClientConfig,
+    ) -> ConnectionEvent {
         if !self.attempt.rings(ticket) {
-            return Turn::None;
+            return ConnectionEvent::None;
         }
-        match self.link {
-            Link::Down => self.dial(cx, config),
-            Link::Asking => return self.fail(cx),
-            Link::Opening(server) => {
+        match self.state {
+            DialState::Down => self.dial(cx, config),
+            DialState::Resolving => return self.fail_attempt(cx),
+            DialState::Opening(server) => {
                 cx.stream(server, ApiServerIn::Close);
-                return self.fail(cx);
+                return self.fail_attempt(cx);
             }
-            Link::Open(_) => {}
+            DialState::Open(_) => {}
         }
-        Turn::None
+        ConnectionEvent::None
     }
 
-    /// Gives the open connection up and dials at once.
-    pub(super) fn give_up(&mut self, cx: &mut Cx<'_>, config: &ClientConfig) {
-        if let Link::Open(server) = self.link {
+    /// Closes the connection and redials immediately.
+    pub(super) fn reconnect(&mut self, cx: &mut Cx<'_>, config: &ClientConfig) {
+        if let DialState::Open(server) = self.state {
             cx.stream(server, ApiServerIn::Close);
         }
         self.dial(cx, config);
     }
 
-    /// The connection begins to be of interest: silence before now does not count.
-    pub(super) fn begin_to_listen(&mut self, now: SimTime) {
+    /// Restarts the idle period when the client begins to expect traffic.
+    pub(super) fn reset_idle_timer(&mut self, now: SimTime) {
         self.last_read = now;
     }
 
-    /// Looks whether the connection lives; pings when it was silent for long.
+    /// Pings an idle connection, or reports it lost if a ping timed out.
     ///
-    /// As HTTP/2 clients do: silent for `read_idle` → ping; then silent for `ping_timeout` → lost.
-    /// Simplified: a busy connection is pinged as well, at twice the idle time, since the pong
-    /// also carries the counts that stand for TCP's acknowledgements.
-    pub(super) fn look(&mut self, cx: &mut Cx<'_>, config: &ClientConfig) -> Turn {
-        let Link::Open(server) = self.link else { return Turn::None };
-        if cx.now() < self.look_at(config) {
-            return Turn::None;
+    /// As in HTTP/2 clients, the ping is sent after `read_idle` and must be answered within `ping_timeout`.
+    /// Simplified: a busy connection is also pinged, at twice the idle time, because the pong carries the
+    /// message counts that replace TCP acknowledgements.
+    pub(super) fn check_liveness(
+        &mut self,
+        cx: &mut Cx<'_>,
+        config: &ClientConfig,
+    ) -> ConnectionEvent {
+        let DialState::Open(server) = self.state else { return ConnectionEvent::None };
+        if cx.now() < self.next_check_at(config) {
+            return ConnectionEvent::None;
         }
         if self.pinged.is_some() {
-            return Turn::Lost;
+            return ConnectionEvent::Lost;
         }
         self.pinged = Some(cx.now());
-        self.sent_at_ping = self.tally.sent;
+        self.sent_at_ping = self.counts.sent;
         cx.stream(server, ApiServerIn::Ping);
-        Turn::None
+        ConnectionEvent::None
     }
 
-    /// When to look next.
-    pub(super) fn look_at(&self, config: &ClientConfig) -> SimTime {
+    pub(super) fn next_check_at(&self, config: &ClientConfig) -> SimTime {
         let idle = self.last_read + config.read_idle;
         match self.pinged {
             Some(pinged) => (pinged + config.ping_timeout).max(idle + config.ping_timeout),
-            None => idle.min(self.last_pong + config.read_idle * AUDIT_IDLES),
+            None => idle.min(self.last_pong + config.read_idle * BUSY_PING_FACTOR),
         }
     }
 
-    /// Forgets the connection, as a process that died.
+    /// Resets the connection after a process crash.
     pub(super) fn crash(&mut self) {
-        self.link = Link::Down;
+        self.state = DialState::Down;
         self.redial.reset();
         self.attempt.stop();
         self.pinged = None;

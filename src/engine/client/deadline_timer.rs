@@ -4,20 +4,19 @@ use crate::kernel::{SimTime, Ticket, Timer};
 use crate::wire::Cx;
 use crate::wire::Msg;
 
-/// A timer that is set to a moment and only ever moved forward in line.
+/// A timer whose deadline can only be moved earlier.
 ///
-/// An owner with many due times (calls, retries, delayed keys) sets it to the earliest and, when
-/// it rings, does what is due and sets it again. Setting it to a later moment than the one it
-/// already stands at costs nothing and changes nothing: it rings early, finds little to do, and
-/// is set again. That is far cheaper than a timer per due time.
+/// An owner with many deadlines (calls, retries, delayed keys) sets it to the earliest. When it fires, the
+/// owner handles whatever is due and sets it again. Setting a later deadline is a no-op, so the timer may
+/// fire early. This is much cheaper than one timer per deadline.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Alarm {
+pub struct DeadlineTimer {
     timer: Timer,
     at: SimTime,
 }
 
-impl Alarm {
-    /// Rings at `at` or earlier; a moment in the past means now.
+impl DeadlineTimer {
+    /// Makes the timer fire no later than `at`. A time in the past means now.
     pub fn set(&mut self, cx: &mut Cx<'_>, at: SimTime, msg: impl FnOnce(Ticket) -> Msg) {
         if !self.timer.armed() || at < self.at {
             self.at = at;
@@ -25,7 +24,7 @@ impl Alarm {
         }
     }
 
-    /// Rings at `at` if there is such a moment.
+    /// Sets the timer if `at` is `Some`.
     pub fn set_if(
         &mut self,
         cx: &mut Cx<'_>,
@@ -37,18 +36,18 @@ impl Alarm {
         }
     }
 
-    /// Whether `ticket` is the one that counts; the alarm then is off until it is set again.
+    /// Returns whether `ticket` is the current one, and disarms the timer if so.
     pub fn rings(&mut self, ticket: Ticket) -> bool {
         self.timer.rings(ticket)
     }
 
-    /// Whether it is set.
+    /// Whether the timer is set.
     #[must_use]
     pub const fn armed(&self) -> bool {
         self.timer.armed()
     }
 
-    /// Switches it off.
+    /// Cancels the timer.
     pub fn stop(&mut self) {
         self.timer.stop();
     }

@@ -1,8 +1,8 @@
 //! The Event recorder: builds Events, correlates them, and writes them one at a time.
 //!
-//! Telling is never in the way: a component tells and goes on. What is told is correlated
-//! (`correlate`), waits in a queue of bounded length, and is written through the component's own
-//! API client under a limit of its own. When the queue is full, an event is dropped, as upstream.
+//! Recording never blocks a component. Each Event is correlated (`event_correlator`), put in a bounded queue,
+//! and written through the component's API client with a separate rate limit. If the queue is full, the Event
+//! is dropped, as upstream does.
 //! Source: kubernetes/client-go:tools/record/event.go.
 
 use std::collections::VecDeque;
@@ -17,24 +17,24 @@ use crate::wire::Cx;
 use crate::wire::Note;
 use crate::wire::api::{ApiCall, ApiOk, ClientTimer, Patch, Status, StatusReason};
 
-use super::apiclient::{ApiClient, Origin};
+use super::apiclient::{ApiClient, CallOrigin};
 use super::config::Signer;
-use super::deadline_timer::Alarm;
+use super::deadline_timer::DeadlineTimer;
 use super::event_correlator::{CorrelateConfig, Correlated, Correlator};
-use super::in_flight_table::UnderWay;
+use super::in_flight_table::InFlightTable;
 use super::ratelimit::TokenBucket;
 
-/// What the client brings for the recorder.
+/// An input that the API client passes to the recorder.
 #[derive(Clone, Debug)]
 pub enum EventsInput {
-    /// The answer to the write with this number.
+    /// The response to the write with this ID.
     Answer(u64, Result<ApiOk, Status>),
-    /// Its timer.
+    /// The recorder's timer fired.
     Timer(Ticket),
 }
 
 impl EventsInput {
-    /// Which of a client's recorders it is for; a timer may be for any of them.
+    /// The lane of the recorder that this input is for. `None` for timers, which go to all recorders.
     #[must_use]
     pub const fn lane(&self) -> Option<u64> {
         match self {
@@ -44,60 +44,60 @@ impl EventsInput {
     }
 }
 
-/// Writes are numbered below the lane.
+/// The low bits of a write ID hold a counter, and the rest hold the lane.
 const LANE_BITS: u32 = 48;
 
-/// What is told: type, reason, message.
+/// The type, reason and message of an Event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Told {
-    /// Good or worrying.
+pub struct EventDetails {
+    /// `Normal` or `Warning`.
     pub kind: EventType,
-    /// A word for programs.
+    /// A short, machine-readable reason.
     pub reason: Str,
-    /// A sentence for people.
+    /// A human-readable description.
     pub message: Str,
 }
 
-impl Told {
-    /// As planned.
+impl EventDetails {
+    /// Describes a `Normal` Event.
     pub fn normal(reason: impl Into<Str>, message: impl Into<Str>) -> Self {
-        Told { kind: EventType::Normal, reason: reason.into(), message: message.into() }
+        EventDetails { kind: EventType::Normal, reason: reason.into(), message: message.into() }
     }
 
-    /// Worth a look.
+    /// Describes a `Warning` Event.
     pub fn warning(reason: impl Into<Str>, message: impl Into<Str>) -> Self {
-        Told { kind: EventType::Warning, reason: reason.into(), message: message.into() }
+        EventDetails { kind: EventType::Warning, reason: reason.into(), message: message.into() }
     }
 }
 
-/// How events are recorded.
+/// The configuration of an Event recorder.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EventsConfig {
-    /// Who tells them.
+    /// The reporting component and host.
     pub source: EventSource,
-    /// As whom they are written. Default: as the client itself.
+    /// The identity used to write Events. Default: the client's.
     pub signer: Option<Signer>,
     /// Writes per second; 0 means no limit. Default: 5 (client-go's; the kubelet's
     /// `event-qps` is 50).
     pub qps: u32,
-    /// Writes at once. Default: 10 (the kubelet's `event-burst` is 100).
+    /// The burst size for writes. Default: 10 (the kubelet's `event-burst` is 100).
     pub burst: u32,
-    /// Writes under way at once. Default: 1; the scheduler, which uses the newer recorder of
-    /// `tools/events`, has no such limit.
+    /// The maximum number of concurrent writes. Default: 1. The scheduler uses the newer `tools/events`
+    /// recorder, which has no such limit.
     pub in_flight_max: usize,
-    /// Events that wait; more are dropped. Default: 1000 (`maxQueuedEvents`).
+    /// The queue length above which Events are dropped. Default: 1000 (`maxQueuedEvents`).
     pub queue_max: usize,
-    /// How often a write is tried. Default: 12 (`maxTriesPerEvent`).
+    /// The maximum number of attempts per write. Default: 12 (`maxTriesPerEvent`).
     pub tries_max: u32,
-    /// Between two tries; the first pause is a random part of it. Default: 10 s
+    /// The delay between attempts. The first delay is a random fraction of it. Default: 10 s
     /// (`defaultSleepDuration`).
     pub retry_pause: Span,
-    /// How they are kept few.
+    /// The aggregation and rate limiting settings.
     pub correlate: CorrelateConfig,
 }
 
 impl EventsConfig {
-    /// The defaults, for a component (on a host, for a kubelet).
+    /// The defaults for a component. `host` is set for kubelets.
     #[must_use]
     pub fn new(component: impl Into<Str>, host: impl Into<Str>) -> Self {
         EventsConfig {
@@ -113,7 +113,7 @@ impl EventsConfig {
         }
     }
 
-    /// With another limit of writes.
+    /// Sets the rate and concurrency limits for writes.
     #[must_use]
     pub const fn limited_to(mut self, qps: u32, burst: u32, in_flight_max: usize) -> Self {
         self.qps = qps;
@@ -123,15 +123,15 @@ impl EventsConfig {
     }
 }
 
-/// One write, until it is done or given up.
+/// A pending write of an Event.
 #[derive(Clone, Debug)]
-struct Write {
+struct EventWrite {
     event: Arc<Event>,
-    /// What was handled when it was told.
-    because: EventId,
+    /// The simulation event being handled when the Event was recorded.
+    cause: EventId,
     tries: u32,
-    /// Whether the Event has to be made although its count is more than one.
-    anew: bool,
+    /// Whether to create the Event instead of patching it, even if its count is above one.
+    recreate: bool,
 }
 
 /// Records what happened to objects, as Kubernetes Events.
@@ -140,19 +140,19 @@ pub struct EventRecorder {
     config: EventsConfig,
     correlator: Shared<Correlator>,
     bucket: TokenBucket,
-    queue: VecDeque<Write>,
-    in_flight: UnderWay<Write>,
-    /// Writes that failed and are tried again then; each keeps its place in flight.
-    asleep: Vec<(SimTime, Write)>,
-    alarm: Alarm,
-    written: u64,
-    /// The number in the last name, so that names differ.
+    queue: VecDeque<EventWrite>,
+    in_flight: InFlightTable<EventWrite>,
+    /// Failed writes with their retry times. They count toward the in-flight limit.
+    retries: Vec<(SimTime, EventWrite)>,
+    alarm: DeadlineTimer,
+    last_write_id: u64,
+    /// The suffix of the last generated name, used to keep names unique.
     last_number: u64,
     dropped: u64,
 }
 
 impl EventRecorder {
-    /// A recorder.
+    /// Creates a recorder.
     #[must_use]
     pub fn new(config: EventsConfig) -> Self {
         EventRecorder {
@@ -160,49 +160,49 @@ impl EventRecorder {
             bucket: TokenBucket::new(config.qps, config.burst),
             config,
             queue: VecDeque::new(),
-            in_flight: UnderWay::default(),
-            asleep: Vec::new(),
-            alarm: Alarm::default(),
-            written: 0,
+            in_flight: InFlightTable::default(),
+            retries: Vec::new(),
+            alarm: DeadlineTimer::default(),
+            last_write_id: 0,
             last_number: 0,
             dropped: 0,
         }
     }
 
-    /// One of several recorders on one client, each with its own lane: an answer is for the lane
-    /// in [`EventsInput::lane`], a timer is shown to all of them. Default: 0.
+    /// Sets the lane, which lets several recorders share a client. Route responses by [`EventsInput::lane`]
+    /// and pass timers to all recorders. Default: 0.
     #[must_use]
     pub const fn in_lane(mut self, lane: u8) -> Self {
-        self.written = (lane as u64) << LANE_BITS;
+        self.last_write_id = (lane as u64) << LANE_BITS;
         self
     }
 
-    /// Tells that something happened to `about`.
+    /// Records an Event about an object.
     pub fn record<T: Clone + std::fmt::Debug>(
         &mut self,
         cx: &mut Cx<'_>,
         client: &mut ApiClient<T>,
-        about: &ObjectReference,
-        told: Told,
+        involved: &ObjectReference,
+        details: EventDetails,
     ) {
         if self.queue.len() >= self.config.queue_max {
             self.dropped += 1;
             return;
         }
         let now = cx.now();
-        let Some(correlated) = self.correlator.correlate(about, &told, now) else { return };
-        let event = Arc::new(self.event(cx, about, told, correlated));
-        let because = cx.event();
-        let write = Write { event, because, tries: 0, anew: false };
-        if self.queue.is_empty() && self.has_room() && self.bucket.try_take(now) {
-            self.write(cx, client, write);
+        let Some(correlated) = self.correlator.correlate(involved, &details, now) else { return };
+        let event = Arc::new(self.build_event(cx, involved, details, correlated));
+        let cause = cx.event();
+        let write = EventWrite { event, cause, tries: 0, recreate: false };
+        if self.queue.is_empty() && self.can_send() && self.bucket.try_take(now) {
+            self.send_write(cx, client, write);
         } else {
             self.queue.push_back(write);
         }
-        self.pump(cx, client);
+        self.send_queued(cx, client);
     }
 
-    /// What the client brought as `Incoming::Events`.
+    /// Handles an `Incoming::Events` input from the client.
     pub fn handle<T: Clone + std::fmt::Debug>(
         &mut self,
         cx: &mut Cx<'_>,
@@ -211,17 +211,17 @@ impl EventRecorder {
     ) {
         match input {
             EventsInput::Answer(number, result) => {
-                if let Some(write) = self.in_flight.end(number) {
-                    self.answer(cx, write, result);
+                if let Some(write) = self.in_flight.remove(number) {
+                    self.handle_result(cx, write, result);
                 }
             }
             EventsInput::Timer(ticket) => {
                 if self.alarm.rings(ticket) {
-                    self.wake(cx.now());
+                    self.requeue_due_retries(cx.now());
                 }
             }
         }
-        self.pump(cx, client);
+        self.send_queued(cx, client);
     }
 
     /// How many events were dropped because the queue was full.
@@ -233,41 +233,40 @@ impl EventRecorder {
     /// How many events are not written yet.
     #[must_use]
     pub fn pending(&self) -> usize {
-        self.queue.len() + self.in_flight.len() + self.asleep.len()
+        self.queue.len() + self.in_flight.len() + self.retries.len()
     }
 
-    /// Forgets everything, as a process that died.
+    /// Discards all in-memory state after a process crash.
     pub fn crash(&mut self) {
         self.correlator.clear();
         self.bucket = TokenBucket::new(self.config.qps, self.config.burst);
         self.queue.clear();
         self.in_flight.clear();
-        self.asleep.clear();
+        self.retries.clear();
         self.alarm.stop();
     }
 
-    /// Builds the Event.
-    fn event(
+    fn build_event(
         &mut self,
         cx: &mut Cx<'_>,
-        about: &ObjectReference,
-        told: Told,
+        involved: &ObjectReference,
+        details: EventDetails,
         correlated: Correlated,
     ) -> Event {
         let Correlated { message, count, first, name, key } = correlated;
         let name = name.unwrap_or_else(|| {
-            let name = self.name(cx, about);
-            self.correlator.named(key, name.clone());
+            let name = self.generate_name(cx, involved);
+            self.correlator.set_event_name(key, name.clone());
             name
         });
         let namespace =
-            if about.namespace.is_empty() { NS_DEFAULT } else { about.namespace.clone() };
+            if involved.namespace.is_empty() { NS_DEFAULT } else { involved.namespace.clone() };
         Event {
             metadata: ObjectMeta::named(namespace, name),
-            involved_object: about.clone(),
-            reason: self.correlator.texts.share(told.reason),
-            message: self.correlator.texts.share(message),
-            kind: told.kind,
+            involved_object: involved.clone(),
+            reason: self.correlator.texts.intern(details.reason),
+            message: self.correlator.texts.intern(message),
+            kind: details.kind,
             count,
             first_timestamp: Some(whole_seconds(first)),
             last_timestamp: Some(whole_seconds(cx.now())),
@@ -275,72 +274,81 @@ impl EventRecorder {
         }
     }
 
-    /// The object's name, a dot, and the moment in hexadecimal nanoseconds.
+    /// Generates `<object name>.<timestamp in hexadecimal nanoseconds>`.
     ///
-    /// Within one instant, which is common here and not upstream, numbers are counted on, and
-    /// different components begin at different ones.
-    fn name(&mut self, cx: &mut Cx<'_>, about: &ObjectReference) -> Str {
-        let moment = EPOCH_UNIX_SECS * 1_000_000_000 + cx.now().as_nanos();
-        let own = moment.wrapping_add(u64::from(cx.me().0));
-        self.last_number = own.max(self.last_number + 1);
-        let mut name = String::with_capacity(about.name.len() + 17);
-        name.push_str(&about.name);
+    /// Unlike upstream, many Events share an instant here. The number is therefore incremented, from a
+    /// different offset in each component.
+    fn generate_name(&mut self, cx: &mut Cx<'_>, involved: &ObjectReference) -> Str {
+        let nanos = EPOCH_UNIX_SECS * 1_000_000_000 + cx.now().as_nanos();
+        let suffix = nanos.wrapping_add(u64::from(cx.me().0));
+        self.last_number = suffix.max(self.last_number + 1);
+        let mut name = String::with_capacity(involved.name.len() + 17);
+        name.push_str(&involved.name);
         name.push('.');
         let digits = (0..=self.last_number.ilog2() / 4).rev();
-        let digits = digits.map(|place| (self.last_number >> (4 * place)).to_le_bytes()[0] % 16);
+        let digits =
+            digits.map(|position| (self.last_number >> (4 * position)).to_le_bytes()[0] % 16);
         name.extend(digits.filter_map(|digit| char::from_digit(digit.into(), 16)));
         Str::from(name)
     }
 
-    /// Writes what may be written.
-    fn pump<T: Clone + std::fmt::Debug>(&mut self, cx: &mut Cx<'_>, client: &mut ApiClient<T>) {
-        let now = cx.now();
-        while !self.queue.is_empty() && self.has_room() && self.bucket.try_take(now) {
-            if let Some(write) = self.queue.pop_front() {
-                self.write(cx, client, write);
-            }
-        }
-        let token =
-            (!self.queue.is_empty() && self.has_room()).then(|| now + self.bucket.wait(now));
-        let awake = self.asleep.iter().map(|(at, _)| *at).min();
-        let wrap = client.wrap();
-        let at = token.into_iter().chain(awake).min();
-        self.alarm.set_if(cx, at, |ticket| wrap(ClientTimer::Events(ticket)));
-    }
-
-    fn has_room(&self) -> bool {
-        self.in_flight.len() + self.asleep.len() < self.config.in_flight_max
-    }
-
-    fn write<T: Clone + std::fmt::Debug>(
+    /// Sends as many queued writes as the limits allow.
+    fn send_queued<T: Clone + std::fmt::Debug>(
         &mut self,
         cx: &mut Cx<'_>,
         client: &mut ApiClient<T>,
-        write: Write,
     ) {
-        self.written += 1;
-        let (event, because) = (&write.event, write.because);
-        if because != cx.event() {
-            cx.note_in_detail(|| Note::Because(because));
+        let now = cx.now();
+        while !self.queue.is_empty() && self.can_send() && self.bucket.try_take(now) {
+            if let Some(write) = self.queue.pop_front() {
+                self.send_write(cx, client, write);
+            }
         }
-        let call = if event.count > 1 && !write.anew {
-            let patch = Box::new(Patch::Merge(changes(event)));
+        let token =
+            (!self.queue.is_empty() && self.can_send()).then(|| now + self.bucket.wait(now));
+        let retry_at = self.retries.iter().map(|(at, _)| *at).min();
+        let wrap = client.timer_wrapper();
+        let at = token.into_iter().chain(retry_at).min();
+        self.alarm.set_if(cx, at, |ticket| wrap(ClientTimer::Events(ticket)));
+    }
+
+    fn can_send(&self) -> bool {
+        self.in_flight.len() + self.retries.len() < self.config.in_flight_max
+    }
+
+    fn send_write<T: Clone + std::fmt::Debug>(
+        &mut self,
+        cx: &mut Cx<'_>,
+        client: &mut ApiClient<T>,
+        write: EventWrite,
+    ) {
+        self.last_write_id += 1;
+        let (event, cause) = (&write.event, write.cause);
+        if cause != cx.event() {
+            cx.note_in_detail(|| Note::Because(cause));
+        }
+        let call = if event.count > 1 && !write.recreate {
+            let patch = Box::new(Patch::Merge(repeat_patch(event)));
             ApiCall::Patch { kind: Kind::Event, key: event.key(), patch }
         } else {
             ApiCall::Create { object: Arc::clone(event).into_object() }
         };
-        self.in_flight.begin(self.written, write);
+        self.in_flight.insert(self.last_write_id, write);
         let signer = self.config.signer.clone();
-        client.call_beside(cx, (Origin::Event(self.written), signer), (call, None));
+        client.call_unlimited(cx, (CallOrigin::Event(self.last_write_id), signer), (call, None));
     }
 
-    /// A write succeeded, is pointless, or is tried again: an Event that has expired is made
-    /// anew, a lost connection is waited for, a refusal is final.
-    fn answer(&mut self, cx: &mut Cx<'_>, mut write: Write, result: Result<ApiOk, Status>) {
+    /// Recreates an Event that has expired, and retries after a lost connection. Other errors are final.
+    fn handle_result(
+        &mut self,
+        cx: &mut Cx<'_>,
+        mut write: EventWrite,
+        result: Result<ApiOk, Status>,
+    ) {
         let Err(status) = result else { return };
-        let patched = write.event.count > 1 && !write.anew;
+        let patched = write.event.count > 1 && !write.recreate;
         if status.reason == StatusReason::NotFound && patched {
-            write.anew = true;
+            write.recreate = true;
             self.queue.push_front(write);
             return;
         }
@@ -348,17 +356,17 @@ impl EventRecorder {
         if status.reason == StatusReason::ConnectionLost && write.tries < self.config.tries_max {
             let mut pause = self.config.retry_pause;
             if write.tries == 1 {
-                let chance = cx.chance(Purpose::named("client.events"));
-                pause = Span::nanos(chance.below(pause.as_nanos()));
+                let rng = cx.chance(Purpose::named("client.events"));
+                pause = Span::nanos(rng.below(pause.as_nanos()));
             }
-            self.asleep.push((cx.now() + pause, write));
+            self.retries.push((cx.now() + pause, write));
         }
     }
 
-    /// Puts writes whose pause is over before all others.
-    fn wake(&mut self, now: SimTime) {
+    /// Moves the retries that are due to the front of the queue.
+    fn requeue_due_retries(&mut self, now: SimTime) {
         let queue = &mut self.queue;
-        self.asleep.retain(|(at, write)| {
+        self.retries.retain(|(at, write)| {
             let due = *at <= now;
             if due {
                 queue.push_front(write.clone());
@@ -368,8 +376,8 @@ impl EventRecorder {
     }
 }
 
-/// What changes in an Event that is told again.
-fn changes(event: &Event) -> serde_json::Value {
+/// The merge patch for a repeated Event.
+fn repeat_patch(event: &Event) -> serde_json::Value {
     serde_json::json!({
         "count": event.count,
         "message": event.message.as_str(),

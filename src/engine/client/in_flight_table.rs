@@ -1,51 +1,48 @@
 //! A table of in-flight operations, keyed by increasing sequence numbers.
 //!
-//! A kubelet has one or two calls under way. A tree would make and drop a node for each of them, and
-//! a cluster has thousands of kubelets; here they lie in one piece of memory that stays.
+//! Each of thousands of kubelets has only one or two calls in flight. A reused deque avoids the per-entry
+//! allocation of a tree.
 
 use std::collections::VecDeque;
 
-/// The things under way, by number.
 #[derive(Clone, Debug)]
-pub(super) struct UnderWay<V>(VecDeque<(u64, V)>);
+pub(super) struct InFlightTable<V>(VecDeque<(u64, V)>);
 
-impl<V> Default for UnderWay<V> {
+impl<V> Default for InFlightTable<V> {
     fn default() -> Self {
-        UnderWay(VecDeque::new())
+        InFlightTable(VecDeque::new())
     }
 }
 
-impl<V> UnderWay<V> {
-    /// One more. Its number is higher than all before it.
-    pub(super) fn begin(&mut self, number: u64, value: V) {
+impl<V> InFlightTable<V> {
+    /// Adds an entry. `number` must be greater than all earlier ones.
+    pub(super) fn insert(&mut self, number: u64, value: V) {
         let newest = self.0.back().map(|(newest, _)| *newest);
         assert!(newest.is_none_or(|newest| newest < number), "numbers only grow");
         self.0.push_back((number, value));
     }
 
-    /// It is over: what it was; none when there is nothing of that number.
-    pub(super) fn end(&mut self, number: u64) -> Option<V> {
-        // Answers mostly come in the order of their calls.
+    pub(super) fn remove(&mut self, number: u64) -> Option<V> {
+        // Fast path: responses usually arrive in request order.
         if self.0.front()?.0 == number {
             return self.0.pop_front().map(|(_, value)| value);
         }
-        let place = self.0.binary_search_by_key(&number, |(known, _)| *known).ok()?;
-        self.0.remove(place).map(|(_, value)| value)
+        let index = self.0.binary_search_by_key(&number, |(id, _)| *id).ok()?;
+        self.0.remove(index).map(|(_, value)| value)
     }
 
-    /// What has this number, to change it.
     pub(super) fn get_mut(&mut self, number: u64) -> Option<&mut V> {
-        let place = self.0.binary_search_by_key(&number, |(known, _)| *known).ok()?;
-        self.0.get_mut(place).map(|(_, value)| value)
+        let index = self.0.binary_search_by_key(&number, |(id, _)| *id).ok()?;
+        self.0.get_mut(index).map(|(_, value)| value)
     }
 
-    /// All of them, oldest first.
+    /// Iterates over the entries, oldest first.
     pub(super) fn iter(&self) -> impl Iterator<Item = (u64, &V)> {
         self.0.iter().map(|(number, value)| (*number, value))
     }
 
-    /// Takes all of them out, oldest first.
-    pub(super) fn take(&mut self) -> impl Iterator<Item = V> + use<V> {
+    /// Removes and returns all entries, oldest first.
+    pub(super) fn drain(&mut self) -> impl Iterator<Item = V> + use<V> {
         std::mem::take(&mut self.0).into_iter().map(|(_, value)| value)
     }
 
@@ -67,13 +64,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whatever_ends_is_found_by_its_number() {
-        let mut calls = UnderWay::default();
+    fn entries_are_removed_by_sequence_number() {
+        let mut calls = InFlightTable::default();
         for number in [3, 5, 6, 9] {
-            calls.begin(number, number * 10);
+            calls.insert(number, number * 10);
         }
-        assert_eq!((calls.end(5), calls.end(5), calls.end(4)), (Some(50), None, None));
+        assert_eq!((calls.remove(5), calls.remove(5), calls.remove(4)), (Some(50), None, None));
         assert!(calls.iter().map(|(number, _)| number).eq([3, 6, 9]));
-        assert!(calls.take().eq([30, 60, 90]) && calls.is_empty());
+        assert!(calls.drain().eq([30, 60, 90]) && calls.is_empty());
     }
 }

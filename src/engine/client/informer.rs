@@ -8,14 +8,14 @@ use crate::wire::api::{Scope, WatchChange};
 
 use super::lister::{IndexFn, Lister};
 
-/// Which informer of a component; a constant to match on.
+/// Identifies one of a component's informers. Define it as a constant to use it in patterns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct InformerId(pub u16);
 
-/// News for an informer.
+/// An update for an informer's store.
 #[derive(Clone, Debug)]
-pub enum Feed {
-    /// A list: these are all objects there are.
+pub enum InformerUpdate {
+    /// A complete list that replaces the store's contents.
     Replace {
         /// All objects in scope.
         items: Arc<[Object]>,
@@ -24,34 +24,33 @@ pub enum Feed {
     },
     /// One change from the watch.
     Change(WatchChange),
-    /// The resync period is over: look at everything once more.
+    /// The resync period elapsed, so every object is delivered again.
     Resync,
 }
 
-/// What happened to one object, as the store saw it.
+/// A change to one object in the store.
 ///
-/// `old` none: it is new. `new` none: it is gone. Both the same: a resync.
+/// `old` is `None` for an addition and `new` is `None` for a deletion. They are equal for a resync.
 #[derive(Clone, Debug)]
 pub struct Delta<R> {
-    /// The object before.
+    /// The previous version of the object.
     pub old: Option<Arc<R>>,
-    /// The object now.
+    /// The current version of the object.
     pub new: Option<Arc<R>>,
 }
 
-/// The deltas of one feed; nearly always there is exactly one, and then nothing is allocated.
+/// The deltas from one update. The common case of a single delta does not allocate.
 #[derive(Clone, Debug)]
 pub struct Deltas<R> {
-    one: Option<Delta<R>>,
-    more: std::vec::IntoIter<Delta<R>>,
+    first: Option<Delta<R>>,
+    rest: std::vec::IntoIter<Delta<R>>,
 }
 
-/// A store that the client keeps equal to the API server's objects of kind `R` in a scope.
+/// A local cache of the API server's objects of kind `R` within a scope.
 ///
-/// The client lists, watches and starts again after failures (see [`super::ApiClient::inform`]);
-/// the informer turns what arrives into [`Delta`]s by comparison with its store, so that a
-/// component hears of every difference once, also of a deletion that happened while nobody
-/// listened.
+/// The client lists, watches and retries (see [`super::ApiClient::inform`]). The informer compares each
+/// update with its store to produce [`Delta`]s, so a component sees every difference exactly once, including
+/// deletions missed while disconnected.
 /// Source: kubernetes/client-go:tools/cache/{reflector,delta_fifo,shared_informer,store}.go.
 #[derive(Clone, Debug)]
 pub struct Informer<R> {
@@ -70,34 +69,34 @@ impl<R: Resource> Informer<R> {
         Informer { id, scope, resync: None, lister: Lister::default(), synced: false }
     }
 
-    /// Only objects in `scope`.
+    /// Restricts the informer to objects in `scope`.
     #[must_use]
     pub fn within(mut self, scope: Scope) -> Self {
         self.scope = scope;
         self
     }
 
-    /// With one more index; the first one is `IndexId(0)`, and so on.
+    /// Adds an index. Indexes are numbered from `IndexId(0)` in the order they are added.
     #[must_use]
     pub fn index(mut self, key: IndexFn<R>) -> Self {
         self.lister.add_index(key);
         self
     }
 
-    /// Shows every object again each `period`. Default: never.
+    /// Redelivers every object once per `period`. Default: never.
     #[must_use]
     pub const fn resync(mut self, period: Span) -> Self {
         self.resync = Some(period);
         self
     }
 
-    /// Its number.
+    /// The ID of this informer.
     #[must_use]
     pub const fn id(&self) -> InformerId {
         self.id
     }
 
-    /// Which objects it is about.
+    /// The namespace and selectors that the informer watches.
     #[must_use]
     pub const fn scope(&self) -> &Scope {
         &self.scope
@@ -113,41 +112,43 @@ impl<R: Resource> Informer<R> {
         self.synced
     }
 
-    /// The store.
+    /// The indexed cache of objects.
     #[must_use]
     pub const fn lister(&self) -> &Lister<R> {
         &self.lister
     }
 
-    /// The object called `key`.
+    /// Looks up a cached object by key.
     #[must_use]
     pub fn get(&self, key: &ObjectKey) -> Option<&Arc<R>> {
         self.lister.get(key)
     }
 
-    /// Takes news in; returns what is different now.
+    /// Applies an update to the store and returns the resulting deltas.
     ///
-    /// The returned iterator owns its deltas, so the component is free while it walks them.
-    pub fn apply(&mut self, feed: Feed) -> Deltas<R> {
+    /// The iterator does not borrow the informer, so the component can be mutated during iteration.
+    pub fn apply(&mut self, feed: InformerUpdate) -> Deltas<R> {
         match feed {
-            Feed::Change(WatchChange::Several(changes)) => {
+            InformerUpdate::Change(WatchChange::Several(changes)) => {
                 let changes = changes.iter().cloned();
-                Deltas::many(changes.filter_map(|change| self.change(change)).collect())
+                Deltas::many(changes.filter_map(|change| self.apply_change(change)).collect())
             }
-            Feed::Change(change) => Deltas::one(self.change(change)),
-            Feed::Replace { items, .. } => Deltas::many(self.replace(&items)),
-            Feed::Resync => Deltas::many(self.lister.iter().map(Delta::same).collect()),
+            InformerUpdate::Change(change) => Deltas::single(self.apply_change(change)),
+            InformerUpdate::Replace { items, .. } => Deltas::many(self.replace(&items)),
+            InformerUpdate::Resync => {
+                Deltas::many(self.lister.iter().map(Delta::unchanged).collect())
+            }
         }
     }
 
-    /// Forgets everything, as a process that died.
+    /// Clears the store after a process crash.
     pub fn crash(&mut self) {
         drop(self.lister.take());
         self.synced = false;
     }
 
     #[inline(never)]
-    fn change(&mut self, change: WatchChange) -> Option<Delta<R>> {
+    fn apply_change(&mut self, change: WatchChange) -> Option<Delta<R>> {
         match change {
             WatchChange::Added(object) | WatchChange::Modified(object) => {
                 let new = R::out_of(object)?;
@@ -164,7 +165,7 @@ impl<R: Resource> Informer<R> {
         }
     }
 
-    /// Takes a list for the store; the deltas are the differences, by namespace and name.
+    /// Replaces the store with a list and returns the differences in key order.
     fn replace(&mut self, items: &[Object]) -> Vec<Delta<R>> {
         self.synced = true;
         let mut deltas = Vec::new();
@@ -177,9 +178,9 @@ impl<R: Resource> Informer<R> {
             }
             let old = before.next_if(|old| old.key() == key);
             let version = |object: &R| object.meta().resource_version;
-            let known = old.as_ref().is_some_and(|old| version(old) == version(new));
+            let unchanged = old.as_ref().is_some_and(|old| version(old) == version(new));
             self.lister.insert(new);
-            if !known {
+            if !unchanged {
                 deltas.push(Delta { old, new: Some(Arc::clone(new)) });
             }
         }
@@ -189,23 +190,23 @@ impl<R: Resource> Informer<R> {
 }
 
 impl<R: Resource> Delta<R> {
-    fn same(object: &Arc<R>) -> Self {
+    fn unchanged(object: &Arc<R>) -> Self {
         Delta { old: Some(Arc::clone(object)), new: Some(Arc::clone(object)) }
     }
 
-    /// The object as it is, or as it last was.
+    /// The current object, or its last version if it was deleted.
     #[must_use]
     pub fn object(&self) -> &Arc<R> {
         self.new.as_ref().or(self.old.as_ref()).expect("a delta has an old or a new object")
     }
 
-    /// Namespace and name.
+    /// The object's namespace and name.
     #[must_use]
     pub fn key(&self) -> ObjectKey {
         self.object().key()
     }
 
-    /// Whether the object is gone.
+    /// Whether the object was deleted.
     #[must_use]
     pub const fn is_deletion(&self) -> bool {
         self.new.is_none()
@@ -213,12 +214,12 @@ impl<R: Resource> Delta<R> {
 }
 
 impl<R> Deltas<R> {
-    fn one(delta: Option<Delta<R>>) -> Self {
-        Deltas { one: delta, more: Vec::new().into_iter() }
+    fn single(delta: Option<Delta<R>>) -> Self {
+        Deltas { first: delta, rest: Vec::new().into_iter() }
     }
 
     fn many(deltas: Vec<Delta<R>>) -> Self {
-        Deltas { one: None, more: deltas.into_iter() }
+        Deltas { first: None, rest: deltas.into_iter() }
     }
 }
 
@@ -226,6 +227,6 @@ impl<R> Iterator for Deltas<R> {
     type Item = Delta<R>;
 
     fn next(&mut self) -> Option<Delta<R>> {
-        self.one.take().or_else(|| self.more.next())
+        self.first.take().or_else(|| self.rest.next())
     }
 }

@@ -1,62 +1,60 @@
 //! Two indexes that answer label queries without a scan: [`LabelIndex`] finds what a selector
 //! selects, and [`SelectorIndex`] finds the selectors that select a label set.
 //!
-//! Both answer in the order of their keys, so the result never depends on how it was found. Clones
-//! share whatever neither of them changes.
+//! Both return results in key order, so the lookup strategy never affects the result. Clones are
+//! copy-on-write.
 
 use crate::api::{LabelRequirement, LabelSelector, Labels, Operator, Str};
 use crate::kernel::{OrderedMap, Shared, SharedMap};
 
-/// Labels that every pod of a set has for itself. Pods are told apart by them, so they would make
-/// a class of its own of each.
+/// Labels that are unique to each pod of a workload. They would prevent grouping pods by their labels.
 ///
 /// Source: kubernetes/api:apps/v1/types.go `StatefulSetPodNameLabel`, `PodIndexLabel`;
 /// batch/v1/types.go `JobCompletionIndexAnnotation`.
-pub(crate) const OWN_LABELS: [&str; 3] = [
+pub(crate) const PER_POD_LABELS: [&str; 3] = [
     "statefulset.kubernetes.io/pod-name",
     "apps.kubernetes.io/pod-index",
     "batch.kubernetes.io/job-completion-index",
 ];
 
-/// The labels that a pod shares with others of its kind.
+/// Returns the labels without `PER_POD_LABELS`.
 pub(crate) fn shared_labels(labels: &Labels) -> Labels {
     let mut shared = labels.clone();
-    for key in OWN_LABELS.into_iter().filter(|key| labels.get(key).is_some()) {
+    for key in PER_POD_LABELS.into_iter().filter(|key| labels.get(key).is_some()) {
         shared = shared.without(key);
     }
     shared
 }
 
-/// A property that label sets are filed under.
+/// An index term for label sets.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-enum Term {
+enum LabelTerm {
     /// Every label set of a namespace.
     Any(Str),
-    /// Those with a key.
+    /// The label sets of a namespace that have this key.
     Key(Str, Str),
-    /// Those with a key and a value.
+    /// The label sets of a namespace that have this key and value.
     Pair(Str, Str, Str),
 }
 
-/// The terms that a label set has.
-fn terms_of(namespace: &Str, labels: &Labels) -> impl Iterator<Item = Term> {
-    let of_label = |(key, value): (&Str, &Str)| {
-        let pair = Term::Pair(namespace.clone(), key.clone(), value.clone());
-        [Term::Key(namespace.clone(), key.clone()), pair]
+fn terms_of(namespace: &Str, labels: &Labels) -> impl Iterator<Item = LabelTerm> {
+    let label_terms = |(key, value): (&Str, &Str)| {
+        let pair = LabelTerm::Pair(namespace.clone(), key.clone(), value.clone());
+        [LabelTerm::Key(namespace.clone(), key.clone()), pair]
     };
-    std::iter::once(Term::Any(namespace.clone())).chain(labels.iter().flat_map(of_label))
+    std::iter::once(LabelTerm::Any(namespace.clone())).chain(labels.iter().flat_map(label_terms))
 }
 
 /// Entries by term. An empty bucket is removed.
 #[derive(Clone, Debug)]
-struct Buckets<K, V>(SharedMap<Term, Shared<OrderedMap<K, V>>>);
+struct Buckets<K, V>(SharedMap<LabelTerm, Shared<OrderedMap<K, V>>>);
 
 impl<K: Ord + Clone, V: Clone> Buckets<K, V> {
-    fn insert(&mut self, term: &Term, key: K, value: V) {
+    fn insert(&mut self, term: &LabelTerm, key: K, value: V) {
         self.0.get_or_default(term).insert(key, value);
     }
 
-    fn remove(&mut self, term: &Term, key: &K) {
+    fn remove(&mut self, term: &LabelTerm, key: &K) {
         let Some(bucket) = self.0.get_mut(term) else { return };
         bucket.remove(key);
         if bucket.is_empty() {
@@ -64,51 +62,55 @@ impl<K: Ord + Clone, V: Clone> Buckets<K, V> {
         }
     }
 
-    fn count(&self, terms: &[Term]) -> usize {
+    fn count(&self, terms: &[LabelTerm]) -> usize {
         terms.iter().filter_map(|term| self.0.get(term)).map(|bucket| bucket.len()).sum()
     }
 
-    /// The keys under `terms` whose values fit, sorted.
-    fn find(&self, terms: impl Iterator<Item = Term>, fits: impl Fn(&V) -> bool) -> Vec<&K> {
+    /// The sorted keys under `terms` whose values match.
+    fn find(
+        &self,
+        terms: impl Iterator<Item = LabelTerm>,
+        matches: impl Fn(&V) -> bool,
+    ) -> Vec<&K> {
         if self.0.is_empty() {
             return Vec::new();
         }
         let entries = terms.filter_map(|term| self.0.get(&term)).flat_map(|bucket| bucket.iter());
-        let mut found: Vec<&K> = entries.filter(|(_, it)| fits(it)).map(|(key, _)| key).collect();
+        let mut found: Vec<&K> =
+            entries.filter(|(_, value)| matches(value)).map(|(key, _)| key).collect();
         found.sort_unstable();
         found.dedup();
         found
     }
 
-    /// Terms of which every selected label set has one: those of the requirement with the fewest
-    /// entries, so that a label that everything shares costs nothing.
-    fn narrowest(&self, namespace: &Str, selector: Requirements<'_>) -> Vec<Term> {
+    /// The terms of the selector's most selective requirement. Every matching label set has one of them, and
+    /// widely shared labels are avoided.
+    fn narrowest_terms(&self, namespace: &Str, selector: Requirements<'_>) -> Vec<LabelTerm> {
         let pair =
-            |key: &Str, value: &Str| Term::Pair(namespace.clone(), key.clone(), value.clone());
-        let of_expression =
+            |key: &Str, value: &Str| LabelTerm::Pair(namespace.clone(), key.clone(), value.clone());
+        let expression_terms =
             |LabelRequirement { key, operator, values }: &LabelRequirement| match operator {
                 Operator::In => Some(values.iter().map(|value| pair(key, value)).collect()),
                 Operator::Exists | Operator::Gt | Operator::Lt => {
-                    Some(vec![Term::Key(namespace.clone(), key.clone())])
+                    Some(vec![LabelTerm::Key(namespace.clone(), key.clone())])
                 }
                 Operator::NotIn | Operator::DoesNotExist => None,
             };
         let pairs = selector.0.iter().map(|(key, value)| vec![pair(key, value)]);
-        let choices = pairs.chain(selector.1.iter().filter_map(of_expression));
+        let choices = pairs.chain(selector.1.iter().filter_map(expression_terms));
         let best = choices.min_by_key(|terms| self.count(terms));
-        best.unwrap_or_else(|| vec![Term::Any(namespace.clone())])
+        best.unwrap_or_else(|| vec![LabelTerm::Any(namespace.clone())])
     }
 }
 
 /// The pairs and the expressions of a selector.
 pub(crate) type Requirements<'s> = (&'s Labels, &'s [LabelRequirement]);
 
-/// The requirements of a selector.
 pub(crate) fn requirements(selector: &LabelSelector) -> Requirements<'_> {
     (&selector.match_labels, &selector.match_expressions)
 }
 
-/// Label sets, each under a key, to be found by selectors.
+/// Finds the keys whose labels match a selector.
 #[derive(Clone, Debug)]
 pub(crate) struct LabelIndex<K>(Buckets<K, Labels>);
 
@@ -132,33 +134,34 @@ impl<K: Ord + Clone> LabelIndex<K> {
     }
 
     /// The keys of a namespace whose labels meet all requirements, sorted.
-    pub(crate) fn selected(&self, namespace: &Str, selector: Requirements<'_>) -> Vec<&K> {
+    pub(crate) fn matching_keys(&self, namespace: &Str, selector: Requirements<'_>) -> Vec<&K> {
         if self.0.0.is_empty() {
             return Vec::new();
         }
-        let fits = |labels: &Labels| {
-            labels.contains_all(selector.0) && selector.1.iter().all(|it| it.matches(labels))
+        let matches = |labels: &Labels| {
+            labels.contains_all(selector.0)
+                && selector.1.iter().all(|requirement| requirement.matches(labels))
         };
-        self.0.find(self.0.narrowest(namespace, selector).into_iter(), fits)
+        self.0.find(self.0.narrowest_terms(namespace, selector).into_iter(), matches)
     }
 
-    /// How many label sets [`Self::selected`] has to test.
-    pub(crate) fn candidates(&self, namespace: &Str, selector: Requirements<'_>) -> usize {
-        self.0.count(&self.0.narrowest(namespace, selector))
+    /// How many label sets [`Self::matching_keys`] has to test.
+    pub(crate) fn candidate_count(&self, namespace: &Str, selector: Requirements<'_>) -> usize {
+        self.0.count(&self.0.narrowest_terms(namespace, selector))
     }
 }
 
-/// Selectors, each under a key, to be found by label sets.
+/// Finds the keys whose selectors match a label set.
 #[derive(Clone, Debug)]
 pub(crate) struct SelectorIndex<K> {
     buckets: Buckets<K, LabelSelector>,
-    /// Each selector, and the terms that it is filed under.
-    filed: SharedMap<(Str, K), (LabelSelector, Vec<Term>)>,
+    /// Each selector, with the terms that it is indexed under.
+    entries: SharedMap<(Str, K), (LabelSelector, Vec<LabelTerm>)>,
 }
 
 impl<K> Default for SelectorIndex<K> {
     fn default() -> Self {
-        SelectorIndex { buckets: Buckets(SharedMap::default()), filed: SharedMap::default() }
+        SelectorIndex { buckets: Buckets(SharedMap::default()), entries: SharedMap::default() }
     }
 }
 
@@ -170,30 +173,30 @@ impl<K: Ord + Clone + std::hash::Hash> SelectorIndex<K> {
         key: K,
         selector: Option<&LabelSelector>,
     ) -> bool {
-        let place = (namespace.clone(), key);
-        if self.filed.get(&place).map(|(known, _)| known) == selector {
+        let entry_key = (namespace.clone(), key);
+        if self.entries.get(&entry_key).map(|(existing, _)| existing) == selector {
             return false;
         }
-        if let Some((_, terms)) = self.filed.remove(&place) {
-            terms.iter().for_each(|term| self.buckets.remove(term, &place.1));
+        if let Some((_, terms)) = self.entries.remove(&entry_key) {
+            terms.iter().for_each(|term| self.buckets.remove(term, &entry_key.1));
         }
         if let Some(selector) = selector {
-            let terms = self.buckets.narrowest(namespace, requirements(selector));
+            let terms = self.buckets.narrowest_terms(namespace, requirements(selector));
             for term in &terms {
-                self.buckets.insert(term, place.1.clone(), selector.clone());
+                self.buckets.insert(term, entry_key.1.clone(), selector.clone());
             }
-            self.filed.insert(place, (selector.clone(), terms));
+            self.entries.insert(entry_key, (selector.clone(), terms));
         }
         true
     }
 
     /// The selector of a key.
     pub(crate) fn get(&self, namespace: &Str, key: &K) -> Option<&LabelSelector> {
-        self.filed.get(&(namespace.clone(), key.clone())).map(|(selector, _)| selector)
+        self.entries.get(&(namespace.clone(), key.clone())).map(|(selector, _)| selector)
     }
 
     /// The keys of a namespace whose selectors select `labels`, sorted.
-    pub(crate) fn selecting(&self, namespace: &Str, labels: &Labels) -> Vec<&K> {
+    pub(crate) fn matching_selectors(&self, namespace: &Str, labels: &Labels) -> Vec<&K> {
         self.buckets.find(terms_of(namespace, labels), |selector| selector.matches(labels))
     }
 }
@@ -208,8 +211,8 @@ mod tests {
         prop::sample::select(vec!["a", "b", "1", "2"]).prop_map(Str::from)
     }
 
-    fn labels(most: usize) -> impl Strategy<Value = Labels> {
-        prop::collection::vec((word(), word()), 0..=most).prop_map(Labels::from_iter)
+    fn labels(max: usize) -> impl Strategy<Value = Labels> {
+        prop::collection::vec((word(), word()), 0..=max).prop_map(Labels::from_iter)
     }
 
     fn selector() -> impl Strategy<Value = LabelSelector> {
@@ -222,63 +225,64 @@ mod tests {
         )
     }
 
-    fn place() -> impl Strategy<Value = (Str, u8)> {
+    fn namespaced_key() -> impl Strategy<Value = (Str, u8)> {
         (prop::sample::select(vec!["x", "y"]).prop_map(Str::from), 0u8..6)
     }
 
     proptest! {
         #[test]
-        fn the_label_index_finds_what_a_scan_finds(
-            steps in prop::collection::vec((place(), prop::option::of(labels(4)), selector()), 0..30)
+        fn label_index_matches_a_full_scan(
+            steps in prop::collection::vec((namespaced_key(), prop::option::of(labels(4)), selector()), 0..30)
         ) {
-            let (mut index, mut all) = (LabelIndex::default(), OrderedMap::new());
+            let (mut index, mut model) = (LabelIndex::default(), OrderedMap::new());
             for ((namespace, key), labels, selector) in steps {
-                if let Some(old) = all.remove(&(namespace.clone(), key)) {
+                if let Some(old) = model.remove(&(namespace.clone(), key)) {
                     index.remove(&namespace, &key, &old);
                 }
                 if let Some(labels) = labels {
                     index.insert(&namespace, &key, &labels);
-                    all.insert((namespace.clone(), key), labels);
+                    model.insert((namespace.clone(), key), labels);
                 }
-                let scan = all.iter().filter(|(at, it)| at.0 == namespace && selector.matches(it));
-                let scan: Vec<&u8> = scan.map(|(at, _)| &at.1).collect();
-                prop_assert_eq!(index.selected(&namespace, requirements(&selector)), scan);
+                let scan = model.iter().filter(|(key, labels)| key.0 == namespace && selector.matches(labels));
+                let scan: Vec<&u8> = scan.map(|(key, _)| &key.1).collect();
+                prop_assert_eq!(index.matching_keys(&namespace, requirements(&selector)), scan);
             }
-            all.iter().for_each(|((namespace, key), labels)| index.remove(namespace, key, labels));
+            model.iter().for_each(|((namespace, key), labels)| index.remove(namespace, key, labels));
             prop_assert!(index.0.0.is_empty());
         }
 
         #[test]
-        fn the_selector_index_finds_what_a_scan_finds(
-            steps in prop::collection::vec((place(), prop::option::of(selector()), labels(4)), 0..30)
+        fn selector_index_matches_a_full_scan(
+            steps in prop::collection::vec((namespaced_key(), prop::option::of(selector()), labels(4)), 0..30)
         ) {
-            let (mut index, mut all) = (SelectorIndex::default(), OrderedMap::new());
+            let (mut index, mut model) = (SelectorIndex::default(), OrderedMap::new());
             for ((namespace, key), selector, labels) in steps {
-                let old = all.remove(&(namespace.clone(), key));
+                let old = model.remove(&(namespace.clone(), key));
                 prop_assert_eq!(index.set(&namespace, key, selector.as_ref()), old != selector);
-                all.extend(selector.map(|selector| ((namespace.clone(), key), selector)));
-                let scan = all.iter().filter(|(at, it)| at.0 == namespace && it.matches(&labels));
-                let scan: Vec<&u8> = scan.map(|(at, _)| &at.1).collect();
-                prop_assert_eq!(index.selecting(&namespace, &labels), scan);
+                model.extend(selector.map(|selector| ((namespace.clone(), key), selector)));
+                let scan = model.iter().filter(|(key, selector)| key.0 == namespace && selector.matches(&labels));
+                let scan: Vec<&u8> = scan.map(|(key, _)| &key.1).collect();
+                prop_assert_eq!(index.matching_selectors(&namespace, &labels), scan);
             }
-            for (namespace, key) in all.keys() {
+            for (namespace, key) in model.keys() {
                 index.set(namespace, *key, None);
             }
-            prop_assert!(index.buckets.0.is_empty() && index.filed.is_empty());
+            prop_assert!(index.buckets.0.is_empty() && index.entries.is_empty());
         }
     }
 
     #[test]
-    fn a_query_tests_no_more_entries_when_many_share_a_label() {
+    fn widely_shared_label_does_not_increase_query_cost() {
         let namespace = Str::from("default");
-        let of = |app: u32| Labels::from_iter([("a-tier", "web".into()), ("app", app.to_string())]);
+        let app_labels =
+            |app: u32| Labels::from_iter([("a-tier", "web".into()), ("app", app.to_string())]);
         let (mut sets, mut selectors) = (LabelIndex::default(), SelectorIndex::default());
         for app in 0..1000 {
-            sets.insert(&namespace, &app, &of(app));
-            selectors.set(&namespace, app, Some(&LabelSelector::of(of(app))));
+            sets.insert(&namespace, &app, &app_labels(app));
+            selectors.set(&namespace, app, Some(&LabelSelector::of(app_labels(app))));
         }
-        assert_eq!(sets.candidates(&namespace, (&of(7), &[])), 1);
-        let terms: Vec<Term> = terms_of(&namespace, &of(7)).collect();
+        assert_eq!(sets.candidate_count(&namespace, (&app_labels(7), &[])), 1);
+        let terms: Vec<LabelTerm> = terms_of(&namespace, &app_labels(7)).collect();
         assert!(selectors.buckets.count(&terms) <= 2);
     }
 }

@@ -1,11 +1,9 @@
 //! Leader election by Lease: one replica of a component is active, the others stand by.
 //!
-//! A candidate that finds the Lease free, or not renewed for `lease_duration`, writes its own
-//! name into it; the version in the write makes sure that only one of two succeeds. The leader
-//! renews every `retry_period`. No clock is ever compared with another: a candidate takes a
-//! Lease for expired when *it* has seen no change of it for that long by its own clock.
-//! `renew_deadline` < `lease_duration` is what keeps two from leading at once: the old leader
-//! gives up before anybody else may take over.
+//! A candidate that finds the Lease free, or not renewed for `lease_duration`, writes its identity into it.
+//! The resource version ensures that only one write succeeds. The leader renews every `retry_period`. Clocks
+//! are never compared: a candidate measures expiry on its local clock from the last change it observed.
+//! Because `renew_deadline` < `lease_duration`, the old leader steps down before another can take over.
 //! Source: kubernetes/client-go:tools/leaderelection/leaderelection.go.
 
 use std::sync::Arc;
@@ -15,48 +13,48 @@ use crate::api::{Kind, Lease, ObjectKey, ObjectMeta, Resource, Str, Time, Uid};
 use crate::kernel::{Purpose, SimTime, Span, Ticket};
 use crate::wire::Cx;
 use crate::wire::Note;
-use crate::wire::api::{ApiCall, ApiOk, ClientTimer, Part, Status, StatusReason};
+use crate::wire::api::{ApiCall, ApiOk, ClientTimer, ObjectPart, Status, StatusReason};
 
-use super::apiclient::{ApiClient, Origin};
+use super::apiclient::{ApiClient, CallOrigin};
 use super::backoff::jitter;
 use super::config::CallOptions;
-use super::deadline_timer::Alarm;
+use super::deadline_timer::DeadlineTimer;
 
 /// Candidates wait `retry_period` plus a random part of up to 1.2 times it.
 ///
 /// Source: kubernetes/client-go:tools/leaderelection/leaderelection.go `JitterFactor`.
 const JITTER_PERMILLE: u32 = 1200;
 
-/// What the client brings for the elector.
+/// An input that the API client passes to the elector.
 #[derive(Clone, Debug)]
 pub enum LeaderInput {
-    /// The answer to the call under way.
+    /// The response to the in-flight call.
     Answer(Result<ApiOk, Status>),
-    /// Its timer.
+    /// The elector's timer fired.
     Timer(Ticket),
 }
 
-/// How leadership is fought for.
+/// The leader election settings.
 ///
 /// Source: kubernetes/component-base:config/v1alpha1/defaults.go.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LeaderConfig {
     /// The Lease: `kube-system/kube-scheduler`, …
     pub lease: ObjectKey,
-    /// This candidate; each life adds a random number of its own, as upstream.
+    /// The candidate's name. A random suffix is added on each start, as upstream does.
     pub identity: Str,
-    /// Others wait so long after the last renewal they saw.
-    /// Default: 15 s (`leader-elect-lease-duration`).
+    /// How long other candidates wait after the last observed renewal. Default: 15 s
+    /// (`leader-elect-lease-duration`).
     pub lease_duration: Span,
-    /// The leader gives up when it could not renew for so long.
-    /// Default: 10 s (`leader-elect-renew-deadline`).
+    /// How long the leader tries to renew before stepping down. Default: 10 s
+    /// (`leader-elect-renew-deadline`).
     pub renew_deadline: Span,
-    /// Between two attempts. Default: 2 s (`leader-elect-retry-period`).
+    /// The interval between attempts. Default: 2 s (`leader-elect-retry-period`).
     pub retry_period: Span,
 }
 
 impl LeaderConfig {
-    /// The defaults, for one candidate for one Lease.
+    /// Creates the default settings for a Lease and a candidate.
     #[must_use]
     pub fn new(lease: ObjectKey, identity: impl Into<Str>) -> Self {
         LeaderConfig {
@@ -69,65 +67,64 @@ impl LeaderConfig {
     }
 }
 
-/// What the component has to do.
+/// A change in leadership that the component must act on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[must_use]
-pub enum Leadership {
-    /// Nothing.
+pub enum LeadershipChange {
+    /// No action is needed.
     Unchanged,
-    /// It leads from now on: begin to work.
+    /// The component became the leader and should start working.
     Won,
-    /// It leads no more: stop at once. The real process exits and is started again, so forget all
-    /// volatile state (`crash()` of everything, this elector too) and start afresh.
+    /// The component must stop immediately. The real process exits and restarts, so call `crash()` on
+    /// everything, including this elector, and start again.
     Lost,
 }
 
-/// What an elector is waiting for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Phase {
-    /// It was not started, or has lost.
+enum ElectorPhase {
+    /// Not started, or leadership was lost.
     Stopped,
-    /// For the next attempt.
-    Resting,
-    /// For the Lease.
+    /// Waiting for the next attempt.
+    Idle,
+    /// Reading the Lease.
     Getting,
-    /// For its first Lease to be made.
+    /// Creating the Lease.
     Creating,
-    /// For its renewal of the Lease it last wrote: the leader does not read first.
+    /// Renewing the last written Lease without reading it first.
     Renewing,
-    /// For its claim on the Lease it has just read.
+    /// Acquiring the Lease that was just read.
     Claiming,
 }
 
-/// One candidate.
+/// A candidate in a leader election.
 ///
-/// Simplified: a leader that ends well does not release its Lease; nobody ends well in a play.
+/// Simplified: the Lease is not released on shutdown, because simulated processes never exit gracefully.
 #[derive(Clone, Debug)]
 pub struct LeaderElector {
     config: LeaderConfig,
     identity: Str,
-    phase: Phase,
-    leads: bool,
-    alarm: Alarm,
+    phase: ElectorPhase,
+    is_leader: bool,
+    alarm: DeadlineTimer,
     retry_at: Option<SimTime>,
     /// When leadership ends unless it is renewed before.
     deadline: Option<SimTime>,
     /// The Lease as last seen or written.
     observed: Option<Arc<Lease>>,
-    /// When its claim was last seen to change, by this candidate's own clock.
+    /// When the Lease was last seen to change, on this candidate's clock.
     observed_at: SimTime,
 }
 
 impl LeaderElector {
-    /// A candidate.
+    /// Creates a stopped elector.
     #[must_use]
     pub fn new(config: LeaderConfig) -> Self {
         LeaderElector {
             identity: config.identity.clone(),
             config,
-            phase: Phase::Stopped,
-            leads: false,
-            alarm: Alarm::default(),
+            phase: ElectorPhase::Stopped,
+            is_leader: false,
+            alarm: DeadlineTimer::default(),
             retry_at: None,
             deadline: None,
             observed: None,
@@ -135,7 +132,7 @@ impl LeaderElector {
         }
     }
 
-    /// Begins to fight for the Lease.
+    /// Starts trying to acquire the Lease.
     pub fn start<T: Clone + std::fmt::Debug>(
         &mut self,
         cx: &mut Cx<'_>,
@@ -143,46 +140,46 @@ impl LeaderElector {
     ) {
         let number = Uid::new(cx.chance(Purpose::named("client.leader.identity")).bits());
         self.identity = Str::from(format!("{}_{number}", self.config.identity));
-        self.attempt(cx, client);
+        self.try_acquire_or_renew(cx, client);
     }
 
-    /// What the client brought as `Incoming::Leader`.
+    /// Handles an `Incoming::Leader` input from the client.
     pub fn handle<T: Clone + std::fmt::Debug>(
         &mut self,
         cx: &mut Cx<'_>,
         client: &mut ApiClient<T>,
         input: LeaderInput,
-    ) -> Leadership {
+    ) -> LeadershipChange {
         let outcome = match input {
-            LeaderInput::Answer(result) => self.answer(cx, client, result),
-            LeaderInput::Timer(ticket) => self.timer(cx, client, ticket),
+            LeaderInput::Answer(result) => self.handle_response(cx, client, result),
+            LeaderInput::Timer(ticket) => self.on_timer(cx, client, ticket),
         };
-        self.arm(cx, client);
+        self.arm_timer(cx, client);
         outcome
     }
 
-    /// Whether this candidate leads.
+    /// Whether this candidate is the leader.
     #[must_use]
     pub const fn is_leader(&self) -> bool {
-        self.leads
+        self.is_leader
     }
 
-    /// Who leads, as far as this candidate knows.
+    /// The last observed holder of the Lease.
     #[must_use]
     pub fn leader(&self) -> Option<&Str> {
         self.observed.as_ref().map(|lease| &lease.spec.holder_identity)
     }
 
-    /// Under which name this life of the candidate fights.
+    /// The candidate's identity, including its random suffix.
     #[must_use]
     pub const fn identity(&self) -> &Str {
         &self.identity
     }
 
-    /// Forgets everything, as a process that died.
+    /// Discards all in-memory state after a process crash.
     pub fn crash(&mut self) {
-        self.phase = Phase::Stopped;
-        self.leads = false;
+        self.phase = ElectorPhase::Stopped;
+        self.is_leader = false;
         self.alarm.stop();
         self.retry_at = None;
         self.deadline = None;
@@ -190,95 +187,108 @@ impl LeaderElector {
         self.observed_at = SimTime::ZERO;
     }
 
-    fn timer<T: Clone + std::fmt::Debug>(
+    fn on_timer<T: Clone + std::fmt::Debug>(
         &mut self,
         cx: &mut Cx<'_>,
         client: &mut ApiClient<T>,
         ticket: Ticket,
-    ) -> Leadership {
-        if !self.alarm.rings(ticket) || self.phase == Phase::Stopped {
-            return Leadership::Unchanged;
+    ) -> LeadershipChange {
+        if !self.alarm.rings(ticket) || self.phase == ElectorPhase::Stopped {
+            return LeadershipChange::Unchanged;
         }
         if self.deadline.is_some_and(|deadline| deadline <= cx.now()) {
-            return self.lose(cx);
+            return self.step_down(cx);
         }
         if self.retry_at.is_some_and(|at| at <= cx.now()) {
-            self.attempt(cx, client);
+            self.try_acquire_or_renew(cx, client);
         }
-        Leadership::Unchanged
+        LeadershipChange::Unchanged
     }
 
-    /// Tries to get or to keep the Lease.
-    fn attempt<T: Clone + std::fmt::Debug>(&mut self, cx: &mut Cx<'_>, client: &mut ApiClient<T>) {
+    fn try_acquire_or_renew<T: Clone + std::fmt::Debug>(
+        &mut self,
+        cx: &mut Cx<'_>,
+        client: &mut ApiClient<T>,
+    ) {
         self.retry_at = None;
-        let own = self.observed.clone().filter(|_| self.leads && self.is_valid(cx.now()));
-        match own {
-            Some(lease) => self.write(cx, client, Some(&lease), Phase::Renewing),
-            None => self.get(cx, client),
+        let held =
+            self.observed.clone().filter(|_| self.is_leader && self.is_lease_valid(cx.now()));
+        match held {
+            Some(lease) => self.write_lease(cx, client, Some(&lease), ElectorPhase::Renewing),
+            None => self.get_lease(cx, client),
         }
-        self.arm(cx, client);
+        self.arm_timer(cx, client);
     }
 
-    fn get<T: Clone + std::fmt::Debug>(&mut self, cx: &mut Cx<'_>, client: &mut ApiClient<T>) {
-        self.phase = Phase::Getting;
+    fn get_lease<T: Clone + std::fmt::Debug>(
+        &mut self,
+        cx: &mut Cx<'_>,
+        client: &mut ApiClient<T>,
+    ) {
+        self.phase = ElectorPhase::Getting;
         let call = ApiCall::Get { kind: Kind::Lease, key: self.config.lease.clone() };
-        client.call_as(cx, Origin::Leader, call, self.options());
+        client.call_from(cx, CallOrigin::Leader, call, self.call_options());
     }
 
-    fn answer<T: Clone + std::fmt::Debug>(
+    fn handle_response<T: Clone + std::fmt::Debug>(
         &mut self,
         cx: &mut Cx<'_>,
         client: &mut ApiClient<T>,
         result: Result<ApiOk, Status>,
-    ) -> Leadership {
+    ) -> LeadershipChange {
         let lease = match &result {
             Ok(ApiOk::Object(object)) => Lease::of(object).cloned(),
             Ok(ApiOk::List { .. } | ApiOk::Token(_) | ApiOk::Done) | Err(_) => None,
         };
         let missing = matches!(&result, Err(status) if status.reason == StatusReason::NotFound);
         match (self.phase, lease) {
-            (Phase::Getting, Some(lease)) => self.found(cx, client, lease),
-            (Phase::Getting, None) if missing => {
-                self.write(cx, client, None, Phase::Creating);
+            (ElectorPhase::Getting, Some(lease)) => self.on_lease_read(cx, client, lease),
+            (ElectorPhase::Getting, None) if missing => {
+                self.write_lease(cx, client, None, ElectorPhase::Creating);
             }
-            (Phase::Creating | Phase::Renewing | Phase::Claiming, Some(lease)) => {
-                return self.written(cx, lease);
+            (
+                ElectorPhase::Creating | ElectorPhase::Renewing | ElectorPhase::Claiming,
+                Some(lease),
+            ) => {
+                return self.on_lease_written(cx, lease);
             }
             // The optimistic renewal failed; perhaps only its version was old, so read first.
-            (Phase::Renewing, None) => self.get(cx, client),
-            (Phase::Getting | Phase::Creating | Phase::Claiming, None) => self.rest(cx),
-            (Phase::Stopped | Phase::Resting, _) => {}
+            (ElectorPhase::Renewing, None) => self.get_lease(cx, client),
+            (ElectorPhase::Getting | ElectorPhase::Creating | ElectorPhase::Claiming, None) => {
+                self.schedule_retry(cx)
+            }
+            (ElectorPhase::Stopped | ElectorPhase::Idle, _) => {}
         }
-        Leadership::Unchanged
+        LeadershipChange::Unchanged
     }
 
-    /// The Lease as it stands now: claims it, if that is right.
-    fn found<T: Clone + std::fmt::Debug>(
+    /// Tries to acquire the Lease unless another candidate holds it.
+    fn on_lease_read<T: Clone + std::fmt::Debug>(
         &mut self,
         cx: &mut Cx<'_>,
         client: &mut ApiClient<T>,
         lease: Arc<Lease>,
     ) {
-        if self.observed.as_ref().is_none_or(|known| known.spec != lease.spec) {
+        if self.observed.as_ref().is_none_or(|previous| previous.spec != lease.spec) {
             self.observed_at = cx.now();
         }
         self.observed = Some(Arc::clone(&lease));
         let holder = &lease.spec.holder_identity;
-        let foreign = !holder.is_empty() && *holder != self.identity;
-        if foreign && self.is_valid(cx.now()) {
-            self.rest(cx);
+        let held_by_other = !holder.is_empty() && *holder != self.identity;
+        if held_by_other && self.is_lease_valid(cx.now()) {
+            self.schedule_retry(cx);
         } else {
-            self.write(cx, client, Some(&lease), Phase::Claiming);
+            self.write_lease(cx, client, Some(&lease), ElectorPhase::Claiming);
         }
     }
 
-    /// Writes this candidate into the Lease.
-    fn write<T: Clone + std::fmt::Debug>(
+    /// Creates or updates the Lease with this candidate as the holder.
+    fn write_lease<T: Clone + std::fmt::Debug>(
         &mut self,
         cx: &mut Cx<'_>,
         client: &mut ApiClient<T>,
         before: Option<&Lease>,
-        phase: Phase,
+        phase: ElectorPhase,
     ) {
         self.phase = phase;
         let now = Some(Time(cx.now()));
@@ -291,74 +301,73 @@ impl LeaderElector {
             lease_transitions: 0,
         };
         let call = if let Some(before) = before {
-            let own = before.spec.holder_identity == self.identity;
-            spec.lease_transitions = before.spec.lease_transitions + i32::from(!own);
-            if own {
+            let is_holder = before.spec.holder_identity == self.identity;
+            spec.lease_transitions = before.spec.lease_transitions + i32::from(!is_holder);
+            if is_holder {
                 spec.acquire_time = before.spec.acquire_time;
             }
             let object = Lease { metadata: before.metadata.clone(), spec }.into();
-            ApiCall::Update { object, part: Part::Main }
+            ApiCall::Update { object, part: ObjectPart::Main }
         } else {
             let key = self.config.lease.clone();
             let metadata = ObjectMeta::named(key.namespace, key.name);
             ApiCall::Create { object: Lease { metadata, spec }.into() }
         };
-        client.call_as(cx, Origin::Leader, call, self.options());
+        client.call_from(cx, CallOrigin::Leader, call, self.call_options());
     }
 
-    /// The Lease now carries this candidate's name.
-    fn written(&mut self, cx: &mut Cx<'_>, lease: Arc<Lease>) -> Leadership {
+    /// Handles a successful acquisition or renewal.
+    fn on_lease_written(&mut self, cx: &mut Cx<'_>, lease: Arc<Lease>) -> LeadershipChange {
         let now = cx.now();
         self.observed = Some(lease);
         self.observed_at = now;
-        self.phase = Phase::Resting;
-        let won = !self.leads;
-        self.leads = true;
-        // Having won, the renewing loop begins at once; its first round counts from now.
+        self.phase = ElectorPhase::Idle;
+        let won = !self.is_leader;
+        self.is_leader = true;
+        // A new leader starts its first renewal immediately.
         let next = if won { Span::ZERO } else { self.config.retry_period };
         self.retry_at = Some(now + next);
         self.deadline = Some(now + next + self.config.renew_deadline);
-        if won { self.report(cx, Leadership::Won) } else { Leadership::Unchanged }
+        if won { self.report(cx, LeadershipChange::Won) } else { LeadershipChange::Unchanged }
     }
 
-    /// The attempt failed: tries again later.
-    fn rest(&mut self, cx: &mut Cx<'_>) {
-        self.phase = Phase::Resting;
+    fn schedule_retry(&mut self, cx: &mut Cx<'_>) {
+        self.phase = ElectorPhase::Idle;
         let mut wait = self.config.retry_period;
-        if !self.leads {
+        if !self.is_leader {
             wait = jitter(wait, JITTER_PERMILLE, cx.chance(Purpose::named("client.leader")));
         }
         self.retry_at = Some(cx.now() + wait);
     }
 
-    fn lose(&mut self, cx: &mut Cx<'_>) -> Leadership {
+    fn step_down(&mut self, cx: &mut Cx<'_>) -> LeadershipChange {
         self.crash();
-        self.report(cx, Leadership::Lost)
+        self.report(cx, LeadershipChange::Lost)
     }
 
-    fn report(&self, cx: &mut Cx<'_>, leadership: Leadership) -> Leadership {
+    fn report(&self, cx: &mut Cx<'_>, leadership: LeadershipChange) -> LeadershipChange {
         cx.note(|| Note::Leading {
             lease: self.config.lease.name.clone(),
             identity: self.identity.clone(),
-            leads: leadership == Leadership::Won,
+            leads: leadership == LeadershipChange::Won,
         });
         leadership
     }
 
-    /// Whether the claim last seen still holds, by this candidate's own clock.
-    fn is_valid(&self, now: SimTime) -> bool {
+    /// Whether the last observed Lease is unexpired on this candidate's clock.
+    fn is_lease_valid(&self, now: SimTime) -> bool {
         self.observed_at + self.config.lease_duration > now
     }
 
-    fn arm<T: Clone + std::fmt::Debug>(&mut self, cx: &mut Cx<'_>, client: &ApiClient<T>) {
-        let wrap = client.wrap();
+    fn arm_timer<T: Clone + std::fmt::Debug>(&mut self, cx: &mut Cx<'_>, client: &ApiClient<T>) {
+        let wrap = client.timer_wrapper();
         let at = self.retry_at.into_iter().chain(self.deadline).min();
         self.alarm.set_if(cx, at, |ticket| wrap(ClientTimer::Leader(ticket)));
     }
 
     /// Source: kubernetes/client-go:tools/leaderelection/resourcelock/interface.go
     /// `NewFromKubeconfig`: a client of its own with half the renew deadline as time-out.
-    fn options(&self) -> CallOptions {
+    fn call_options(&self) -> CallOptions {
         let timeout = (self.config.renew_deadline / 2).max(Span::secs(1));
         CallOptions { timeout: Some(timeout), unlimited: true }
     }

@@ -5,54 +5,54 @@ use std::sync::Arc;
 use crate::api::{ObjectKey, Resource, Str, Uid};
 use crate::kernel::OrderedSet;
 
-use super::type_erased_store::Store;
+use super::type_erased_store::ErasedStore;
 
-/// Which index of a [`Lister`]: its place in the order of [`super::Informer::index`] calls.
+/// Identifies an index of a [`Lister`] by the order of [`super::Informer::index`] calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct IndexId(pub usize);
 
-/// What an index sorts objects under.
+/// The key under which an index stores an object.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum IndexKey {
-    /// A name: of a node, of a Service.
+    /// A name, such as that of a node or Service.
     Name(Str),
-    /// An identity: of an owner.
+    /// A UID, such as that of an owner.
     Uid(Uid),
-    /// Another object.
+    /// The key of another object.
     Object(ObjectKey),
 }
 
-/// How an index finds the key of an object; objects without one are not in the index.
+/// Computes an object's index key. Objects without one are not indexed.
 pub type IndexFn<R> = fn(&R) -> Option<IndexKey>;
 
-/// All objects of one kind that the API server has shown, sorted by namespace and name.
+/// The cached objects of one kind, sorted by namespace and name.
 #[derive(Clone, Debug)]
 pub struct Lister<R> {
-    store: Store,
-    /// How each index finds its keys.
+    store: ErasedStore,
+    /// The key function of each index.
     indexes: Vec<IndexFn<R>>,
 }
 
 impl<R: Resource> Default for Lister<R> {
     fn default() -> Self {
-        Lister { store: Store::default(), indexes: Vec::new() }
+        Lister { store: ErasedStore::default(), indexes: Vec::new() }
     }
 }
 
 impl<R: Resource> Lister<R> {
-    /// The object called `key`.
+    /// Looks up an object by key.
     #[must_use]
     pub fn get(&self, key: &ObjectKey) -> Option<&Arc<R>> {
         self.store.get(key).and_then(R::of)
     }
 
-    /// How many objects there are.
+    /// The number of cached objects.
     #[must_use]
     pub fn len(&self) -> usize {
         self.store.len()
     }
 
-    /// Whether there is no object.
+    /// Whether the cache is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
@@ -60,12 +60,12 @@ impl<R: Resource> Lister<R> {
 
     /// All objects, by namespace and name.
     pub fn iter(&self) -> impl Iterator<Item = &Arc<R>> {
-        self.store.walk(None).filter_map(R::of)
+        self.store.list(None).filter_map(R::of)
     }
 
     /// The objects of one namespace, by name.
     pub fn in_namespace<'l>(&'l self, namespace: &'l str) -> impl Iterator<Item = &'l Arc<R>> {
-        self.store.walk(Some(namespace)).filter_map(R::of)
+        self.store.list(Some(namespace)).filter_map(R::of)
     }
 
     /// The objects under `key` in one index, by namespace and name.
@@ -74,27 +74,27 @@ impl<R: Resource> Lister<R> {
         index: IndexId,
         key: &IndexKey,
     ) -> impl Iterator<Item = &'l Arc<R>> + use<'l, R> {
-        self.store.by(index, key).filter_map(R::of)
+        self.store.by_index(index, key).filter_map(R::of)
     }
 
     /// How many objects are under `key` in one index.
     #[must_use]
     pub fn count(&self, index: IndexId, key: &IndexKey) -> usize {
-        self.store.under(index, key).map_or(0, OrderedSet::len)
+        self.store.indexed_keys(index, key).map_or(0, OrderedSet::len)
     }
 
-    /// The keys of one index, in their order.
+    /// The keys of an index, sorted.
     pub fn keys_of(&self, index: IndexId) -> impl Iterator<Item = &IndexKey> {
         self.store.keys_of(index)
     }
 
-    /// Declares one more index; the store is still empty.
+    /// Adds an index. The store must be empty.
     pub(super) fn add_index(&mut self, key: IndexFn<R>) {
         self.store.add_index();
         self.indexes.push(key);
     }
 
-    /// Stores an object; returns the one that stood there.
+    /// Stores an object and returns the previous version.
     #[inline(never)]
     pub(super) fn insert(&mut self, object: &Arc<R>) -> Option<Arc<R>> {
         let old = self.store.insert(Arc::clone(object).into_object()).and_then(R::out_of);
@@ -102,7 +102,6 @@ impl<R: Resource> Lister<R> {
         old
     }
 
-    /// Removes an object.
     pub(super) fn remove(&mut self, key: &ObjectKey) -> Option<Arc<R>> {
         let old = self.store.remove(key).and_then(R::out_of)?;
         self.reindex(&old, [Some(&old), None]);
@@ -111,15 +110,15 @@ impl<R: Resource> Lister<R> {
 
     #[inline(never)]
     fn reindex(&mut self, object: &R, [old, new]: [Option<&R>; 2]) {
-        for (place, key_of) in self.indexes.iter().enumerate() {
+        for (index, key_of) in self.indexes.iter().enumerate() {
             let (before, after) = (old.and_then(key_of), new.and_then(key_of));
             if before != after {
-                self.store.reindex(IndexId(place), object.key(), [before, after]);
+                self.store.reindex(IndexId(index), object.key(), [before, after]);
             }
         }
     }
 
-    /// Takes all objects out, in their order; the indexes are empty then.
+    /// Removes and returns all objects in key order, clearing the indexes.
     pub(super) fn take(&mut self) -> impl Iterator<Item = Arc<R>> + use<R> {
         self.store.take().into_iter().filter_map(R::out_of)
     }
@@ -151,20 +150,20 @@ mod tests {
 
     proptest! {
         #[test]
-        fn an_index_holds_what_a_search_through_everything_finds(
+        fn index_lookup_matches_a_full_scan(
             ops in prop::collection::vec((0u8..8, 0u8..4, any::<bool>()), 0..80)
         ) {
             let mut lister = Lister::default();
             lister.add_index(node);
-            for (name, on, keep) in ops {
-                let pod = pod(name, on);
+            for (name, node_id, keep) in ops {
+                let pod = pod(name, node_id);
                 if keep {
                     lister.insert(&pod);
                 } else {
                     lister.remove(&pod.key());
                 }
-                for on in 1..4 {
-                    let key = IndexKey::Name(format!("n{on}").into());
+                for node_id in 1..4 {
+                    let key = IndexKey::Name(format!("n{node_id}").into());
                     let indexed: Vec<_> = lister.by(BY_NODE, &key).cloned().collect();
                     let searched: Vec<_> =
                         lister.iter().filter(|pod| node(pod) == Some(key.clone())).cloned().collect();

@@ -2,21 +2,21 @@
 
 use crate::kernel::FixedMap;
 
-/// The end of the chain.
+/// The null index in the linked list.
 const NONE: u32 = u32::MAX;
 
-/// A table of at most so many entries; a new one pushes out the one not used for longest.
+/// A bounded map that evicts the least recently used entry.
 #[derive(Clone, Debug)]
 pub(super) struct Lru<V> {
     max: usize,
-    places: FixedMap<u64, u32>,
-    entries: Vec<Entry<V>>,
+    indexes: FixedMap<u64, u32>,
+    entries: Vec<LruEntry<V>>,
     newest: u32,
     oldest: u32,
 }
 
 #[derive(Clone, Debug)]
-struct Entry<V> {
+struct LruEntry<V> {
     key: u64,
     value: V,
     newer: u32,
@@ -27,23 +27,22 @@ impl<V: Default> Lru<V> {
     /// An empty table for at most `max` entries (at least one).
     pub(super) fn new(max: usize) -> Self {
         let max = max.max(1);
-        Lru { max, places: FixedMap::default(), entries: Vec::new(), newest: NONE, oldest: NONE }
+        Lru { max, indexes: FixedMap::default(), entries: Vec::new(), newest: NONE, oldest: NONE }
     }
 
-    /// The entry under `key`, made if it is missing; it is the one used last now.
+    /// Returns the value for `key`, inserting a default if needed, and marks it most recently used.
     pub(super) fn entry(&mut self, key: u64) -> &mut V {
-        let place = match self.places.get(&key).copied() {
-            Some(place) => {
-                self.unlink(place);
-                place
+        let index = match self.indexes.get(&key).copied() {
+            Some(index) => {
+                self.unlink(index);
+                index
             }
-            None => self.make(key),
+            None => self.allocate(key),
         };
-        self.link(place);
-        &mut self.entries[place as usize].value
+        self.link_as_newest(index);
+        &mut self.entries[index as usize].value
     }
 
-    /// How many entries there are.
     #[cfg(test)]
     fn len(&self) -> usize {
         self.entries.len()
@@ -53,25 +52,25 @@ impl<V: Default> Lru<V> {
         *self = Lru::new(self.max);
     }
 
-    /// A place for a new entry, not linked yet.
-    fn make(&mut self, key: u64) -> u32 {
-        let entry = Entry { key, value: V::default(), newer: NONE, older: NONE };
-        let place = if self.entries.len() < self.max {
+    /// Stores a new, unlinked entry, evicting the oldest if the cache is full.
+    fn allocate(&mut self, key: u64) -> u32 {
+        let entry = LruEntry { key, value: V::default(), newer: NONE, older: NONE };
+        let index = if self.entries.len() < self.max {
             self.entries.push(entry);
             u32::try_from(self.entries.len() - 1).expect("a cache has fewer than 2^32 entries")
         } else {
-            let place = self.oldest;
-            self.unlink(place);
-            let old = std::mem::replace(&mut self.entries[place as usize], entry);
-            self.places.remove(&old.key);
-            place
+            let index = self.oldest;
+            self.unlink(index);
+            let old = std::mem::replace(&mut self.entries[index as usize], entry);
+            self.indexes.remove(&old.key);
+            index
         };
-        self.places.insert(key, place);
-        place
+        self.indexes.insert(key, index);
+        index
     }
 
-    fn unlink(&mut self, place: u32) {
-        let Entry { newer, older, .. } = self.entries[place as usize];
+    fn unlink(&mut self, index: u32) {
+        let LruEntry { newer, older, .. } = self.entries[index as usize];
         match self.entries.get_mut(newer as usize) {
             Some(entry) => entry.older = older,
             None => self.newest = older,
@@ -82,15 +81,15 @@ impl<V: Default> Lru<V> {
         }
     }
 
-    fn link(&mut self, place: u32) {
+    fn link_as_newest(&mut self, index: u32) {
         let older = self.newest;
-        let entry = &mut self.entries[place as usize];
+        let entry = &mut self.entries[index as usize];
         (entry.newer, entry.older) = (NONE, older);
         match self.entries.get_mut(older as usize) {
-            Some(entry) => entry.newer = place,
-            None => self.oldest = place,
+            Some(entry) => entry.newer = index,
+            None => self.oldest = index,
         }
-        self.newest = place;
+        self.newest = index;
     }
 }
 
@@ -99,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_entry_not_used_for_longest_goes_first() {
+    fn least_recently_used_entry_is_evicted() {
         let mut lru: Lru<u32> = Lru::new(3);
         for key in [1, 2, 3] {
             *lru.entry(key) = 10 + u32::try_from(key).unwrap();
@@ -114,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_life_stays_within_its_bound() {
+    fn size_never_exceeds_the_capacity() {
         let mut lru: Lru<u64> = Lru::new(16);
         for key in 0..10_000u64 {
             *lru.entry(key * key % 97) += 1;

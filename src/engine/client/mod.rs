@@ -2,7 +2,7 @@
 //!
 //! | file | what lives there |
 //! |---|---|
-//! | `apiclient` | [`ApiClient`]: tagged requests, rate limit, timeouts; `watching`: list/watch |
+//! | `apiclient` | [`ApiClient`]: tagged requests, rate limit, timeouts, lists and watches |
 //! | `connection` | one connection: dialing, keepalives, counts |
 //! | `in_flight_table` | in-flight operations by sequence number |
 //! | `reflector` | the list-and-watch loop |
@@ -15,8 +15,8 @@
 //! | `config` | defaults |
 //! | `testing` | a test harness with fake API servers |
 //!
-//! A component owns one [`ApiClient`] and an [`Informer`] per kind it wants to know. Whatever
-//! arrives goes into the client; what it means comes out one by one, and a `match` routes it:
+//! A component owns one [`ApiClient`] and one [`Informer`] per kind that it watches. It passes each message
+//! to the client, then drains the client's outputs and routes them with a `match`:
 //!
 //! ```
 //! use prova_engine::api::{Node, Pod};
@@ -101,16 +101,21 @@ mod volume_index;
 mod workqueue;
 
 pub use apiclient::{ApiClient, Incoming};
-pub use backoff::{BackOff, BackOffEntry, Steps, StepsConfig, jitter};
+pub use backoff::{BackOff, BackOffEntry, ExponentialBackoff, ExponentialBackoffConfig, jitter};
 pub use config::{CallOptions, ClientConfig, Signer};
-pub use deadline_timer::Alarm;
+pub use deadline_timer::DeadlineTimer;
 pub use event_correlator::CorrelateConfig;
-pub use event_recorder::{EventRecorder, EventsConfig, EventsInput, Told};
-pub use informer::{Delta, Deltas, Feed, Informer, InformerId};
-pub(crate) use label_index::{LabelIndex, OWN_LABELS, SelectorIndex, requirements, shared_labels};
-pub use leader_election::{LeaderConfig, LeaderElector, LeaderInput, Leadership};
+pub use event_recorder::{EventDetails, EventRecorder, EventsConfig, EventsInput};
+pub use informer::{Delta, Deltas, Informer, InformerId, InformerUpdate};
+pub(crate) use label_index::{
+    LabelIndex, PER_POD_LABELS, SelectorIndex, requirements, shared_labels,
+};
+pub use leader_election::{LeaderConfig, LeaderElector, LeaderInput, LeadershipChange};
 pub use lister::{IndexFn, IndexId, IndexKey, Lister};
 pub use ratelimit::TokenBucket;
 pub(crate) use volume_index::VolumeIndex;
 
 pub use workqueue::{RetryLimit, WorkQueue, requeue_delay};
+
+#[doc(hidden)]
+pub use crate::aliases::client::*;

@@ -4,31 +4,30 @@ use crate::kernel::{SimTime, Span};
 
 const SECOND_NS: u64 = 1_000_000_000;
 
-/// A token bucket, kept as one moment in time (the generic cell rate algorithm).
+/// A token bucket stored as a single timestamp (the generic cell rate algorithm).
 ///
-/// The bucket starts full. Instead of counting tokens that drip in, it remembers when it will be
-/// full again; each token taken moves that moment by one interval. So it needs no timer and no
-/// fractions: whole nanoseconds, rounded down once in the interval.
+/// The bucket starts full. It stores the time at which it will be full again, and each token taken adds one
+/// interval. This needs no timer or fractions: the interval is rounded down once to whole nanoseconds.
 /// Source: golang.org/x/time/rate `Limiter`; kubernetes/client-go:util/flowcontrol/throttle.go.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TokenBucket {
-    /// Between two tokens; zero means no limit.
+    /// The time to refill one token. Zero means no limit.
     interval: Span,
-    /// How much time's worth of tokens may be taken ahead.
+    /// The burst size, expressed as refill time.
     tolerance: Span,
     /// When the bucket is full again.
     full_at: SimTime,
 }
 
 impl TokenBucket {
-    /// `qps` tokens a second, `burst` of them at once; `qps` 0 means no limit.
+    /// Creates a bucket with this rate and burst size. A `qps` of 0 means no limit.
     #[must_use]
     pub fn new(qps: u32, burst: u32) -> Self {
         let interval = Span::nanos(SECOND_NS.checked_div(u64::from(qps)).unwrap_or(0));
         TokenBucket::every(interval, burst)
     }
 
-    /// One token each `interval`, `burst` of them at once (at least one).
+    /// Creates a bucket that refills one token per `interval` and holds `burst` tokens (at least one).
     #[must_use]
     pub fn every(interval: Span, burst: u32) -> Self {
         let tolerance = interval * u64::from(burst.max(1));
@@ -44,7 +43,7 @@ impl TokenBucket {
         free
     }
 
-    /// Takes a token, present or future; returns how long to wait until it may be used.
+    /// Reserves a token and returns the delay until it may be used.
     pub fn reserve(&mut self, now: SimTime) -> Span {
         let wait = self.wait(now);
         self.full_at = self.full_at.max(now) + self.interval;
@@ -64,7 +63,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_full_bucket_gives_its_burst_at_once_and_then_its_rate() {
+    fn full_bucket_allows_a_burst_then_limits_to_the_rate() {
         let mut bucket = TokenBucket::new(10, 3);
         let now = SimTime::from_secs(7);
         assert_eq!((0..5).filter(|_| bucket.try_take(now)).count(), 3);
@@ -88,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn no_rate_means_no_limit() {
+    fn zero_qps_means_no_limit() {
         let mut bucket = TokenBucket::new(0, 0);
         assert!((0..1000).all(|_| bucket.try_take(SimTime::ZERO)));
     }

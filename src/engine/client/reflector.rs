@@ -3,85 +3,77 @@
 use crate::api::Kind;
 use crate::kernel::{Purpose, SimTime, Span};
 use crate::wire::Cx;
-use crate::wire::api::{CallId, Pace, Scope, WatchChange, WatchEvent, WatchId};
+use crate::wire::api::{CallId, Scope, WatchChange, WatchEvent, WatchId, WatchPace};
 
-use super::backoff::Steps;
+use super::backoff::ExponentialBackoff;
 use super::config::ClientConfig;
-use super::deadline_timer::Alarm;
-use super::informer::{Feed, InformerId};
+use super::deadline_timer::DeadlineTimer;
+use super::informer::{InformerId, InformerUpdate};
 
 /// A watch that ends before this without any event has failed; upstream: "very short watch".
 ///
 /// Source: kubernetes/client-go:tools/cache/reflector.go.
 const VERY_SHORT_WATCH: Span = Span::secs(1);
 
-/// How often a list that lags behind what was already seen is asked for again.
+/// The maximum number of retries for a list older than the highest version seen.
 const STALE_LISTS_MAX: u8 = 3;
 
-/// What a reflector is doing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Phase {
-    /// Belongs to an earlier life of the process; only its alarms' tickets still matter.
+enum ReflectorPhase {
+    /// Left over from before a crash. Only its timer tickets still matter.
     Retired,
-    /// Waits for a connection.
-    Nothing,
-    /// A list is on its way.
+    Disconnected,
     Listing,
-    /// A watch is open.
     Watching {
         watch: WatchId,
-        /// The place of the next message.
-        place: u32,
+        /// The sequence number of the next expected event.
+        sequence: u32,
         since: SimTime,
     },
-    /// Something failed; the alarm is set.
-    Waiting,
+    /// Waiting to retry after a failure.
+    BackingOff,
 }
 
-/// What a message on a watch means.
+/// The action to take for a watch event.
 #[derive(Debug)]
-pub(super) enum Seen {
-    /// Nothing for the store.
-    Nothing,
-    /// A change for the store.
+pub(super) enum WatchAction {
+    Ignore,
+    /// Apply this change to the store.
     Change(WatchChange),
     /// Messages are missing: the connection is broken.
     Gap,
-    /// Start again at once.
-    Again,
-    /// Start again after a while.
-    Later,
+    RestartNow,
+    /// Restart after a backoff.
+    RestartLater,
 }
 
-/// What to ask the server for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Ask {
-    /// A list.
+pub(super) enum ReflectorRequest {
     List,
     /// A watch from this version.
     Watch(u64),
 }
 
-/// One informer's part of the client.
+/// The list-and-watch state of one informer.
 #[derive(Clone, Debug)]
 pub(super) struct Reflector {
     pub(super) id: InformerId,
     pub(super) kind: Kind,
     pub(super) scope: Scope,
-    /// Whether its lists pass the client's limit.
+    /// Whether lists bypass the client's rate limit.
     pub(super) unlimited: bool,
-    /// How often it wants to hear of changes at most.
-    pub(super) pace: Option<Pace>,
-    pub(super) again: Alarm,
+    /// The rate limit for batched watch events.
+    pub(super) pace: Option<WatchPace>,
+    pub(super) retry_alarm: DeadlineTimer,
     pub(super) resync: Option<Span>,
-    pub(super) resync_alarm: Alarm,
-    doing: Phase,
+    pub(super) resync_alarm: DeadlineTimer,
+    phase: ReflectorPhase,
     /// The version of the store; none means that a list is needed.
     version: Option<u64>,
-    /// The highest version ever seen; a list below it lags behind.
-    seen: u64,
+    /// A list with a lower version than this is stale.
+    highest_version: u64,
     stale_lists: u8,
-    steps: Steps,
+    backoff: ExponentialBackoff,
 }
 
 impl Reflector {
@@ -92,142 +84,140 @@ impl Reflector {
             scope,
             unlimited: false,
             pace: None,
-            again: Alarm::default(),
+            retry_alarm: DeadlineTimer::default(),
             resync: None,
-            resync_alarm: Alarm::default(),
-            doing: Phase::Nothing,
+            resync_alarm: DeadlineTimer::default(),
+            phase: ReflectorPhase::Disconnected,
             version: None,
-            seen: 0,
+            highest_version: 0,
             stale_lists: 0,
-            steps: Steps::new(config.relist),
+            backoff: ExponentialBackoff::new(config.relist),
         }
     }
 
-    /// Whether it has something open on the connection.
     pub(super) const fn is_watching(&self) -> bool {
-        matches!(self.doing, Phase::Watching { .. })
+        matches!(self.phase, ReflectorPhase::Watching { .. })
     }
 
-    /// The process died.
+    /// Stops the reflector after a process crash.
     pub(super) fn retire(&mut self) {
-        self.doing = Phase::Retired;
-        self.again.stop();
+        self.phase = ReflectorPhase::Retired;
+        self.retry_alarm.stop();
         self.resync_alarm.stop();
     }
 
-    /// Whether it belongs to an earlier life.
     pub(super) fn is_retired(&self) -> bool {
-        self.doing == Phase::Retired
+        self.phase == ReflectorPhase::Retired
     }
 
-    /// Takes the place of a retired one: its stale timers must not be taken for new ones.
-    pub(super) fn succeed(&mut self, retired: &Reflector) {
+    /// Takes over a retired reflector's timers, so that their stale tickets are not mistaken for new ones.
+    pub(super) fn inherit_timers(&mut self, retired: &Reflector) {
         assert!(retired.is_retired(), "an informer is announced once a life");
-        self.again = retired.again;
+        self.retry_alarm = retired.retry_alarm;
         self.resync_alarm = retired.resync_alarm;
     }
 
-    /// The connection stands: what to ask for.
-    pub(super) const fn ask(&self) -> Ask {
+    /// Lists if the store has no version, and watches otherwise.
+    pub(super) const fn next_request(&self) -> ReflectorRequest {
         match self.version {
-            Some(version) => Ask::Watch(version),
-            None => Ask::List,
+            Some(version) => ReflectorRequest::Watch(version),
+            None => ReflectorRequest::List,
         }
     }
 
-    /// A list was asked for.
-    pub(super) fn listing(&mut self) {
-        self.doing = Phase::Listing;
+    pub(super) fn mark_listing(&mut self) {
+        self.phase = ReflectorPhase::Listing;
     }
 
-    /// A watch was asked for.
-    pub(super) fn watching(&mut self, watch: WatchId, now: SimTime) {
-        self.doing = Phase::Watching { watch, place: 0, since: now };
+    pub(super) fn mark_watching(&mut self, watch: WatchId, now: SimTime) {
+        self.phase = ReflectorPhase::Watching { watch, sequence: 0, since: now };
     }
 
-    /// The connection is gone.
-    pub(super) fn disconnected(&mut self) {
+    pub(super) fn on_disconnected(&mut self) {
         if !self.is_retired() {
-            self.again.stop();
-            self.doing = Phase::Nothing;
+            self.retry_alarm.stop();
+            self.phase = ReflectorPhase::Disconnected;
         }
     }
 
-    /// How long to wait after a failure.
-    pub(super) fn later(&mut self, cx: &mut Cx<'_>) -> Span {
-        self.doing = Phase::Waiting;
+    /// Enters backoff and returns the delay.
+    pub(super) fn start_backoff(&mut self, cx: &mut Cx<'_>) -> Span {
+        self.phase = ReflectorPhase::BackingOff;
         let now = cx.now();
-        self.steps.next(now, cx.chance(Purpose::named("client.relist")))
+        self.backoff.next(now, cx.chance(Purpose::named("client.relist")))
     }
 
-    /// A list arrived; none when it lags behind and has to be asked for again.
-    pub(super) fn listed(&mut self, feed: Feed, version: u64) -> Option<Feed> {
-        let stale = version < self.seen && self.stale_lists < STALE_LISTS_MAX;
+    /// Records a list result. Returns `None` if the list is stale and must be retried.
+    pub(super) fn accept_list(
+        &mut self,
+        feed: InformerUpdate,
+        version: u64,
+    ) -> Option<InformerUpdate> {
+        let stale = version < self.highest_version && self.stale_lists < STALE_LISTS_MAX;
         if stale {
             self.stale_lists += 1;
             return None;
         }
         self.stale_lists = 0;
         self.version = Some(version);
-        self.seen = version;
+        self.highest_version = version;
         Some(feed)
     }
 
-    /// A message arrived on some watch of this client.
-    pub(super) fn event(&mut self, event: WatchEvent, now: SimTime) -> Seen {
-        let Phase::Watching { watch, place, since } = &mut self.doing else {
-            return Seen::Nothing;
+    /// Checks a watch event's ID and sequence number, and decides what to do with it.
+    pub(super) fn handle_event(&mut self, event: WatchEvent, now: SimTime) -> WatchAction {
+        let ReflectorPhase::Watching { watch, sequence, since } = &mut self.phase else {
+            return WatchAction::Ignore;
         };
         if *watch != event.watch {
-            return Seen::Nothing;
+            return WatchAction::Ignore;
         }
-        if *place != event.place {
-            return Seen::Gap;
+        if *sequence != event.place {
+            return WatchAction::Gap;
         }
-        *place += 1;
-        let very_short = *place == 1 && now.since(*since) < VERY_SHORT_WATCH;
+        *sequence += 1;
+        let very_short = *sequence == 1 && now.since(*since) < VERY_SHORT_WATCH;
         match event.change {
             WatchChange::Bookmark(version) => {
-                self.advance(version);
-                Seen::Nothing
+                self.advance_version(version);
+                WatchAction::Ignore
             }
             WatchChange::Expired => {
                 self.version = None;
-                Seen::Later
+                WatchAction::RestartLater
             }
-            WatchChange::Closed if very_short => Seen::Later,
-            WatchChange::Closed => Seen::Again,
+            WatchChange::Closed if very_short => WatchAction::RestartLater,
+            WatchChange::Closed => WatchAction::RestartNow,
             change @ (WatchChange::Added(_)
             | WatchChange::Modified(_)
             | WatchChange::Deleted(_)
             | WatchChange::Several(_)) => {
-                self.advance(change.version());
-                Seen::Change(change)
+                self.advance_version(change.version());
+                WatchAction::Change(change)
             }
         }
     }
 
-    fn advance(&mut self, version: u64) {
+    fn advance_version(&mut self, version: u64) {
         let reached = self.version.unwrap_or(0).max(version);
         self.version = Some(reached);
-        self.seen = reached;
+        self.highest_version = reached;
     }
 
-    /// Whether this reflector has `watch` open.
-    pub(super) fn has(&self, wanted: WatchId) -> bool {
-        matches!(self.doing, Phase::Watching { watch, .. } if watch == wanted)
+    pub(super) fn has_watch(&self, id: WatchId) -> bool {
+        matches!(self.phase, ReflectorPhase::Watching { watch, .. } if watch == id)
     }
 }
 
-/// Calls and watches are numbered over all lives of a process, as ports are: an answer to an
-/// earlier life must not be taken for one to this.
+/// Call and watch IDs keep increasing across restarts, so a response to a previous incarnation is never
+/// mistaken for a current one.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Numbers {
+pub(super) struct RequestIds {
     call: CallId,
     watch: WatchId,
 }
 
-impl Numbers {
+impl RequestIds {
     pub(super) fn next_call(&mut self) -> CallId {
         self.call += 1;
         self.call

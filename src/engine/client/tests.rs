@@ -9,7 +9,7 @@ use crate::wire::api::{ApiCall, ApiOk, ApiReply, ClientTimer, Status, StatusReas
 use crate::wire::apiserver_balancer_messages::BalancerIn;
 use crate::wire::scheduler_messages::SchedulerIn;
 
-use super::testing::{BALANCER, Component, Counts, Stage, cut_off, write};
+use super::testing::{BALANCER, ClientHarness, MessageCounts, TestComponent, cut_off, write};
 use super::{ApiClient, ClientConfig, Delta, Incoming, IndexId, IndexKey, Informer, InformerId};
 
 const PODS: InformerId = InformerId(0);
@@ -44,7 +44,7 @@ impl Mirror {
         }
     }
 
-    fn take(&mut self, delta: &Delta<Pod>) {
+    fn apply_delta(&mut self, delta: &Delta<Pod>) {
         self.deltas += 1;
         let version = |pod: &Pod| pod.metadata.resource_version;
         let old = delta.old.as_deref().map(version);
@@ -64,7 +64,7 @@ impl Mirror {
                 }
                 Incoming::Feed(PODS, feed) => {
                     for delta in self.pods.apply(feed) {
-                        self.take(&delta);
+                        self.apply_delta(&delta);
                     }
                 }
                 Incoming::Feed(_, feed) => drop(self.nodes.apply(feed)),
@@ -74,7 +74,7 @@ impl Mirror {
     }
 }
 
-impl Component for Mirror {
+impl TestComponent for Mirror {
     fn start(&mut self, cx: &mut Cx<'_>, _: Start) {
         self.client.start(cx);
         self.client.inform(cx, &self.pods);
@@ -87,7 +87,7 @@ impl Component for Mirror {
         } else if let Msg::Scheduler(SchedulerIn::Client(timer)) = msg {
             self.client.timer(cx, timer);
         } else {
-            // Anything else makes it call.
+            // Any other message triggers an API call.
             let key = ObjectKey::new("default", "web-1");
             let tag = u32::try_from(self.answers.len()).unwrap();
             self.client.call(cx, tag, ApiCall::Get { kind: Kind::Pod, key });
@@ -103,17 +103,17 @@ impl Component for Mirror {
     }
 }
 
-fn stage(servers: usize) -> Sim<Stage<Mirror>> {
+fn setup(servers: usize) -> Sim<ClientHarness<Mirror>> {
     let reply = |reply: ApiReply| Msg::from(SchedulerIn::Api(reply));
-    let mut sim = Stage::run(servers, vec![Mirror::new()], reply);
+    let mut sim = ClientHarness::run(servers, vec![Mirror::new()], reply);
     for n in 0..5 {
-        put(&mut sim, n, "n1");
+        put_pod(&mut sim, n, "n1");
     }
     sim.run_for(Span::secs(1));
     sim
 }
 
-fn put(sim: &mut Sim<Stage<Mirror>>, n: usize, node: &'static str) {
+fn put_pod(sim: &mut Sim<ClientHarness<Mirror>>, n: usize, node: &'static str) {
     let mut pod = Pod::default();
     pod.metadata.name = format!("web-{n}").into();
     pod.metadata.namespace = "default".into();
@@ -121,78 +121,78 @@ fn put(sim: &mut Sim<Stage<Mirror>>, n: usize, node: &'static str) {
     write(sim, |store| drop(store.put(Object::from(pod))));
 }
 
-fn remove(sim: &mut Sim<Stage<Mirror>>, n: usize) {
+fn remove_pod(sim: &mut Sim<ClientHarness<Mirror>>, n: usize) {
     write(sim, |store| {
         store.remove(Kind::Pod, &ObjectKey::new("default", format!("web-{n}"))).unwrap();
     });
 }
 
-fn mirror(sim: &Sim<Stage<Mirror>>) -> &Mirror {
+fn mirror(sim: &Sim<ClientHarness<Mirror>>) -> &Mirror {
     &sim.world().components[0]
 }
 
-/// The mirror, the store of the informer and the servers' store hold the same.
-fn in_step(sim: &Sim<Stage<Mirror>>) -> bool {
+/// Whether the mirror, the informer's cache and the servers' store are equal.
+fn is_in_sync(sim: &Sim<ClientHarness<Mirror>>) -> bool {
     let component = mirror(sim);
-    let truth: OrderedMap<ObjectKey, u64> = sim
+    let expected: OrderedMap<ObjectKey, u64> = sim
         .world()
         .store
         .all(Kind::Pod)
         .map(|pod| (pod.key(), pod.meta().resource_version))
         .collect();
     let listed = component.pods.lister().iter().map(|pod| (pod.key(), pod.meta().resource_version));
-    component.mirror == truth && listed.collect::<OrderedMap<_, _>>() == truth
+    component.mirror == expected && listed.collect::<OrderedMap<_, _>>() == expected
 }
 
-fn call(sim: &mut Sim<Stage<Mirror>>) {
+fn trigger_call(sim: &mut Sim<ClientHarness<Mirror>>) {
     let slot = sim.world().component(0);
     sim.inject(slot, BalancerIn::Connect);
 }
 
 #[test]
-fn an_informer_lists_watches_and_follows() {
-    let mut sim = stage(1);
-    assert!(in_step(&sim) && mirror(&sim).pods.has_synced() && mirror(&sim).nodes.has_synced());
-    put(&mut sim, 7, "n2");
-    remove(&mut sim, 0);
-    put(&mut sim, 1, "n2");
+fn informer_lists_then_applies_watch_events() {
+    let mut sim = setup(1);
+    assert!(is_in_sync(&sim) && mirror(&sim).pods.has_synced() && mirror(&sim).nodes.has_synced());
+    put_pod(&mut sim, 7, "n2");
+    remove_pod(&mut sim, 0);
+    put_pod(&mut sim, 1, "n2");
     sim.run_for(Span::millis(10));
-    assert!(in_step(&sim));
+    assert!(is_in_sync(&sim));
     let lister = mirror(&sim).pods.lister();
-    let on = |node: &'static str| {
+    let pods_on = |node: &'static str| {
         let key = IndexKey::Name(node.into());
         lister.by(BY_NODE, &key).map(|pod| pod.metadata.name.to_string()).collect::<Vec<_>>()
     };
-    assert_eq!(on("n2"), ["web-1", "web-7"]);
-    assert_eq!(on("n1"), ["web-2", "web-3", "web-4"]);
+    assert_eq!(pods_on("n2"), ["web-1", "web-7"]);
+    assert_eq!(pods_on("n1"), ["web-2", "web-3", "web-4"]);
     assert_eq!(lister.in_namespace("default").count(), 5);
     assert_eq!(lister.in_namespace("defaul").count(), 0);
     assert_eq!(mirror(&sim).deltas, 8, "one delta for each difference");
 }
 
 #[test]
-fn after_a_minute_of_partition_nothing_is_lost_and_nothing_comes_twice() {
+fn informer_recovers_from_a_partition_without_lost_or_duplicate_deltas() {
     for seconds in [5, 20, 40, 60, 300] {
-        let mut sim = stage(2);
+        let mut sim = setup(2);
         cut_off(&mut sim, 0);
-        put(&mut sim, 8, "n1");
-        remove(&mut sim, 2);
+        put_pod(&mut sim, 8, "n1");
+        remove_pod(&mut sim, 2);
         sim.run_for(Span::secs(seconds / 2));
-        put(&mut sim, 3, "n3");
+        put_pod(&mut sim, 3, "n3");
         sim.run_for(Span::secs(seconds / 2));
-        assert!(!in_step(&sim));
+        assert!(!is_in_sync(&sim));
         sim.links_mut().heal_all();
         sim.run_for(Span::secs(50));
-        assert!(in_step(&sim), "in step again after {seconds} s");
-        put(&mut sim, 9, "n3");
+        assert!(is_in_sync(&sim), "in step again after {seconds} s");
+        put_pod(&mut sim, 9, "n3");
         sim.run_for(Span::millis(10));
-        assert!(in_step(&sim), "and still following after {seconds} s");
+        assert!(is_in_sync(&sim), "and still following after {seconds} s");
     }
 }
 
 #[test]
-fn a_silent_server_is_given_up_after_45_seconds() {
-    let mut sim = stage(2);
+fn unresponsive_connection_is_dropped_after_45_seconds() {
+    let mut sim = setup(2);
     let before = mirror(&sim).client.server();
     cut_off(&mut sim, 0);
     sim.run_for(Span::secs(44));
@@ -202,54 +202,54 @@ fn a_silent_server_is_given_up_after_45_seconds() {
 }
 
 #[test]
-fn when_its_server_crashes_a_client_goes_to_another() {
-    let mut sim = stage(2);
+fn client_fails_over_when_its_server_crashes() {
+    let mut sim = setup(2);
     let first = mirror(&sim).client.server().unwrap();
     sim.world_mut().healthy[first.index() - 1] = false;
     sim.crash(first);
-    put(&mut sim, 6, "n1");
-    call(&mut sim);
+    put_pod(&mut sim, 6, "n1");
+    trigger_call(&mut sim);
     sim.run_for(Span::secs(1));
     let second = mirror(&sim).client.server().unwrap();
     assert_ne!(first, second);
-    assert!(in_step(&sim), "it learned of the crash by its call, and watches again");
+    assert!(is_in_sync(&sim), "it learned of the crash by its call, and watches again");
     assert_eq!(mirror(&sim).answers[0].2, Err(StatusReason::ConnectionLost));
 }
 
 #[test]
-fn a_server_that_was_restarted_between_two_messages_does_not_deceive() {
-    let mut sim = stage(1);
+fn ping_detects_a_server_restart() {
+    let mut sim = setup(1);
     let server = mirror(&sim).client.server().unwrap();
     sim.crash(server);
     sim.restart(server);
-    put(&mut sim, 6, "n1");
+    put_pod(&mut sim, 6, "n1");
     sim.run_for(Span::secs(1));
-    assert!(!in_step(&sim), "the watch is gone and nobody said so");
+    assert!(!is_in_sync(&sim), "the watch is gone and nobody said so");
     sim.run_for(Span::secs(32));
-    assert!(in_step(&sim), "a ping on an unknown connection is refused");
+    assert!(is_in_sync(&sim), "a ping on an unknown connection is refused");
 }
 
 #[test]
-fn a_forgotten_version_means_a_new_list_and_missed_deletions_are_found() {
-    let mut sim = stage(1);
+fn expired_watch_relists_and_detects_missed_deletions() {
+    let mut sim = setup(1);
     cut_off(&mut sim, 0);
-    remove(&mut sim, 0);
-    remove(&mut sim, 4);
-    put(&mut sim, 5, "n1");
-    put(&mut sim, 1, "n2");
+    remove_pod(&mut sim, 0);
+    remove_pod(&mut sim, 4);
+    put_pod(&mut sim, 5, "n1");
+    put_pod(&mut sim, 1, "n2");
     sim.world_mut().store.compact();
     sim.run_for(Span::secs(60));
     sim.links_mut().heal_all();
     sim.run_for(Span::secs(20));
-    assert!(in_step(&sim));
+    assert!(is_in_sync(&sim));
     assert_eq!(mirror(&sim).deltas, 5 + 4, "two gone, one new, one changed, and no more");
 }
 
 #[test]
-fn a_call_without_an_answer_ends_after_its_time() {
-    let mut sim = stage(1);
+fn unanswered_call_times_out() {
+    let mut sim = setup(1);
     sim.world_mut().servers[0].mute = true;
-    call(&mut sim);
+    trigger_call(&mut sim);
     sim.run_for(Span::secs(59));
     assert!(mirror(&sim).answers.is_empty());
     sim.run_for(Span::secs(2));
@@ -262,29 +262,29 @@ fn a_call_without_an_answer_ends_after_its_time() {
 
 #[test]
 fn without_any_server_calls_fail_and_the_client_keeps_trying() {
-    let mut sim = stage(2);
+    let mut sim = setup(2);
     for n in 0..2 {
-        sim.crash(Stage::<Mirror>::server(n));
+        sim.crash(ClientHarness::<Mirror>::server(n));
         sim.world_mut().healthy[n] = false;
     }
-    call(&mut sim);
+    trigger_call(&mut sim);
     sim.run_for(Span::secs(1));
-    call(&mut sim);
+    trigger_call(&mut sim);
     sim.run_for(Span::secs(30));
     let failed: Vec<_> = mirror(&sim).answers.iter().map(|(_, _, result)| *result).collect();
     assert_eq!(failed, [Err(StatusReason::ConnectionLost); 2]);
-    sim.restart(Stage::<Mirror>::server(1));
+    sim.restart(ClientHarness::<Mirror>::server(1));
     sim.world_mut().healthy[1] = true;
-    put(&mut sim, 3, "n9");
+    put_pod(&mut sim, 3, "n9");
     sim.run_for(Span::secs(12));
-    assert!(in_step(&sim));
+    assert!(is_in_sync(&sim));
 }
 
 #[test]
-fn calls_keep_to_the_rate_and_their_order() {
-    let mut sim = stage(1);
+fn calls_are_limited_to_the_burst_and_qps() {
+    let mut sim = setup(1);
     for _ in 0..30 {
-        call(&mut sim);
+        trigger_call(&mut sim);
     }
     let begin = sim.now();
     sim.run_for(Span::secs(10));
@@ -296,20 +296,20 @@ fn calls_keep_to_the_rate_and_their_order() {
 }
 
 #[test]
-fn a_component_that_died_starts_afresh() {
-    let mut sim = stage(1);
+fn restarted_component_resyncs_its_informers() {
+    let mut sim = setup(1);
     let me = sim.world().component(0);
     sim.crash(me);
-    remove(&mut sim, 2);
+    remove_pod(&mut sim, 2);
     sim.restart(me);
     sim.run_for(Span::secs(1));
-    assert!(in_step(&sim));
+    assert!(is_in_sync(&sim));
 }
 
 #[test]
-fn an_idle_hour_costs_little() {
-    let mut sim = stage(1);
-    let mut counts = Counts::default();
+fn idle_client_uses_few_pings_and_timers() {
+    let mut sim = setup(1);
+    let mut counts = MessageCounts::default();
     let until = sim.now() + Span::hours(1);
     sim.run_until(until, &mut counts);
     assert_eq!(counts.0.get("Ping"), counts.0.get("Pong"));
@@ -317,34 +317,34 @@ fn an_idle_hour_costs_little() {
 }
 
 #[test]
-fn storms_of_faults_leave_everybody_in_step() {
+fn informer_converges_after_random_faults() {
     for seed in 0..40u64 {
-        let mut sim = stage(3);
-        let mut draw = Stream::new(seed, Slot(99), Purpose::named("storm"));
+        let mut sim = setup(3);
+        let mut rng = Stream::new(seed, Slot(99), Purpose::named("storm"));
         for _ in 0..60 {
-            let server = Stage::<Mirror>::server(draw.index(3));
-            let pod = draw.index(12);
-            match draw.below(9) {
+            let server = ClientHarness::<Mirror>::server(rng.index(3));
+            let pod = rng.index(12);
+            match rng.below(9) {
                 0 => sim.crash(server),
                 1 | 2 => sim.restart(server),
                 3 => cut_off(&mut sim, 0),
                 4 => sim.links_mut().heal_all(),
                 5 => sim.world_mut().store.compact(),
                 6 if sim.world().store.get(Kind::Pod, &pod_key(pod)).is_some() => {
-                    remove(&mut sim, pod);
+                    remove_pod(&mut sim, pod);
                 }
-                _ => put(&mut sim, pod, "n1"),
+                _ => put_pod(&mut sim, pod, "n1"),
             }
-            let pause = Span::millis(draw.below(8000));
+            let pause = Span::millis(rng.below(8000));
             let until = sim.now() + pause;
             sim.run_until(until, &mut Quiet);
         }
         sim.links_mut().heal_all();
         for n in 0..3 {
-            sim.restart(Stage::<Mirror>::server(n));
+            sim.restart(ClientHarness::<Mirror>::server(n));
         }
         sim.run_for(Span::secs(120));
-        assert!(in_step(&sim), "seed {seed}");
+        assert!(is_in_sync(&sim), "seed {seed}");
     }
 }
 

@@ -7,24 +7,24 @@ use super::lister::{IndexId, IndexKey};
 
 /// Objects by namespace and name, and their indexes.
 ///
-/// Nearly every change is one of an object that is known already: it is found by its hash, and
-/// the order, which costs a walk down a tree of texts, is only touched when one comes or goes.
+/// Most changes update an existing object and need only a hash lookup. The slower sorted map changes only on
+/// additions and deletions.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Store {
+pub(super) struct ErasedStore {
     objects: SharedMap<ObjectKey, Object>,
     order: SortedMap<ObjectKey, ()>,
-    indexes: Vec<Index>,
+    indexes: Vec<StoreIndex>,
 }
 
-/// One index: the names of the objects under each key. Since it does not hold the objects, a change
-/// of one that leaves its key as it is does not touch the index.
+/// Maps index keys to object keys. It holds no objects, so an update that keeps its index key does not touch
+/// it.
 #[derive(Clone, Debug, Default)]
-struct Index {
+struct StoreIndex {
     entries: SharedMap<IndexKey, Shared<OrderedSet<ObjectKey>>>,
     keys: SortedMap<IndexKey, ()>,
 }
 
-impl Store {
+impl ErasedStore {
     pub(super) fn get(&self, key: &ObjectKey) -> Option<&Object> {
         self.objects.get(key)
     }
@@ -34,45 +34,53 @@ impl Store {
     }
 
     /// All objects or those of one namespace, by namespace and name.
-    pub(super) fn walk<'s>(&'s self, only: Option<&'s str>) -> impl Iterator<Item = &'s Object> {
-        // Many ask for kinds of which there is nothing.
-        let first = only.filter(|_| !self.objects.is_empty()).map_or_else(Str::new, Str::from);
+    pub(super) fn list<'s>(
+        &'s self,
+        namespace: Option<&'s str>,
+    ) -> impl Iterator<Item = &'s Object> {
+        // Avoid allocating for an empty store, which is common.
+        let first = namespace.filter(|_| !self.objects.is_empty()).map_or_else(Str::new, Str::from);
         let keys = self.order.from(&ObjectKey::new(first, Str::new())).map(|(key, ())| key);
-        let is_inside = move |key: &&ObjectKey| only.is_none_or(|only| key.namespace == only);
-        Found { store: self, keys: keys.take_while(is_inside) }
+        let in_namespace =
+            move |key: &&ObjectKey| namespace.is_none_or(|namespace| key.namespace == namespace);
+        ObjectsByKey { store: self, keys: keys.take_while(in_namespace) }
     }
 
     /// The objects under `key` in one index, by namespace and name.
-    pub(super) fn by<'s>(
+    pub(super) fn by_index<'s>(
         &'s self,
         index: IndexId,
         key: &IndexKey,
     ) -> impl Iterator<Item = &'s Object> + use<'s> {
-        Found { store: self, keys: self.under(index, key).into_iter().flatten() }
+        ObjectsByKey { store: self, keys: self.indexed_keys(index, key).into_iter().flatten() }
     }
 
-    /// Their names.
-    pub(super) fn under(&self, index: IndexId, key: &IndexKey) -> Option<&OrderedSet<ObjectKey>> {
+    /// The object keys stored under `key` in an index.
+    pub(super) fn indexed_keys(
+        &self,
+        index: IndexId,
+        key: &IndexKey,
+    ) -> Option<&OrderedSet<ObjectKey>> {
         let index = self.indexes.get(index.0).expect("an index is declared before it is used");
         index.entries.get(key).map(|keys| &**keys)
     }
 
-    /// The keys of one index, in their order.
+    /// The keys of an index, sorted.
     pub(super) fn keys_of(&self, index: IndexId) -> impl Iterator<Item = &IndexKey> {
         self.indexes.get(index.0).into_iter().flat_map(|index| index.keys.keys())
     }
 
-    /// Declares one more index; the store is still empty.
+    /// Adds an index. The store must be empty.
     pub(super) fn add_index(&mut self) {
         assert!(self.objects.is_empty(), "indexes are declared before objects arrive");
-        self.indexes.push(Index::default());
+        self.indexes.push(StoreIndex::default());
     }
 
-    /// Stores an object; returns the one that stood there.
+    /// Stores an object and returns the previous version.
     #[inline(never)]
     pub(super) fn insert(&mut self, object: Object) -> Option<Object> {
-        if let Some(known) = self.objects.get_mut(&KeyRef::from(object.meta())) {
-            return Some(std::mem::replace(known, object));
+        if let Some(existing) = self.objects.get_mut(&KeyRef::from(object.meta())) {
+            return Some(std::mem::replace(existing, object));
         }
         self.order.add(object.key(), ());
         self.objects.insert(object.key(), object)
@@ -85,7 +93,7 @@ impl Store {
         Some(old)
     }
 
-    /// Moves an object from one key of an index to another; none is outside the index.
+    /// Moves an object between two index keys. `None` means not indexed.
     #[inline(never)]
     pub(super) fn reindex(&mut self, index: IndexId, name: ObjectKey, keys: [Option<IndexKey>; 2]) {
         let (index, [before, after]) = (&mut self.indexes[index.0], keys);
@@ -106,22 +114,25 @@ impl Store {
         names.insert(name);
     }
 
-    /// Takes all objects out, in their order; the indexes are empty then.
+    /// Removes and returns all objects in key order, clearing the indexes.
     #[inline(never)]
     pub(super) fn take(&mut self) -> Vec<Object> {
-        let all = self.walk(None).cloned().collect();
-        *self = Store { indexes: vec![Index::default(); self.indexes.len()], ..Store::default() };
-        all
+        let objects = self.list(None).cloned().collect();
+        *self = ErasedStore {
+            indexes: vec![StoreIndex::default(); self.indexes.len()],
+            ..ErasedStore::default()
+        };
+        objects
     }
 }
 
-/// The objects with some names.
-struct Found<'s, I> {
-    store: &'s Store,
+/// An iterator that looks up the object for each key.
+struct ObjectsByKey<'s, I> {
+    store: &'s ErasedStore,
     keys: I,
 }
 
-impl<'s, I: Iterator<Item = &'s ObjectKey>> Iterator for Found<'s, I> {
+impl<'s, I: Iterator<Item = &'s ObjectKey>> Iterator for ObjectsByKey<'s, I> {
     type Item = &'s Object;
 
     #[inline(never)]

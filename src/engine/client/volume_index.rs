@@ -1,5 +1,5 @@
-//! An index of the PersistentVolumes that a claim may still get: those reserved for it, and free
-//! ones by class and size. The volume binder and the scheduler use it instead of a scan.
+//! An index of the PersistentVolumes that a claim can bind to: those reserved for it, and free ones by class
+//! and size. The volume binder and the scheduler use it instead of a scan.
 
 use std::sync::Arc;
 
@@ -9,37 +9,36 @@ use crate::kernel::{OrderedMap, Shared, SharedMap};
 
 use super::label_index::{LabelIndex, requirements};
 
-/// A claim's selector that leaves at most so many volumes is quicker than going by size.
-const FEW: usize = 64;
+/// Searching by label is faster than by size if the selector has at most this many candidates.
+const SELECTOR_SCAN_MAX: usize = 64;
 
-/// Free volumes that differ in no way that decides between them but size and name.
-type Pool = OrderedMap<(i128, Str), Arc<PersistentVolume>>;
+/// Free volumes that are interchangeable except for size and name.
+type VolumePool = OrderedMap<(i128, Str), Arc<PersistentVolume>>;
 
-/// The index.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct VolumeIndex {
-    /// By the claim that they name.
+    /// Volumes with a `claimRef`, by claim.
     reserved: SharedMap<ObjectKey, Vec<Arc<PersistentVolume>>>,
-    /// By class, then by [`pool_of`].
-    pools: SharedMap<Str, OrderedMap<String, Shared<Pool>>>,
-    /// The free ones by name, and by their labels with the class in place of a namespace.
+    /// Free volumes by storage class, then by [`pool_key`].
+    pools: SharedMap<Str, OrderedMap<String, Shared<VolumePool>>>,
+    /// Free volumes by name. `labels` indexes them with the storage class as the namespace.
     free: SharedMap<Str, Arc<PersistentVolume>>,
     labels: LabelIndex<Str>,
 }
 
-fn size(list: &ResourceList) -> i128 {
+fn storage_size(list: &ResourceList) -> i128 {
     list.get("storage").map_or(0, |size| size.nano)
 }
 
-fn pool_of(volume: &PersistentVolume) -> String {
+fn pool_key(volume: &PersistentVolume) -> String {
     let spec = &volume.spec;
     serde_json::to_string(&(&spec.access_modes, &spec.volume_mode, &spec.node_affinity))
         .unwrap_or_else(|_| volume.metadata.name.to_string())
 }
 
 impl VolumeIndex {
-    /// A volume was added, changed or deleted.
-    pub(crate) fn change(
+    /// Updates the index for an added, changed or deleted volume.
+    pub(crate) fn update(
         &mut self,
         old: Option<&Arc<PersistentVolume>>,
         new: Option<&Arc<PersistentVolume>>,
@@ -53,8 +52,8 @@ impl VolumeIndex {
             self.reserved.get_or_default(&claim).push(volume.clone());
         } else if volume.status.phase == AVAILABLE {
             let (class, name) = (Str::from(volume.class()), &volume.metadata.name);
-            let pool = self.pools.get_or_default(&class).entry(pool_of(volume)).or_default();
-            pool.insert((size(&volume.spec.capacity), name.clone()), volume.clone());
+            let pool = self.pools.get_or_default(&class).entry(pool_key(volume)).or_default();
+            pool.insert((storage_size(&volume.spec.capacity), name.clone()), volume.clone());
             self.labels.insert(&class, name, &volume.metadata.labels);
             self.free.insert(name.clone(), volume.clone());
         }
@@ -64,18 +63,18 @@ impl VolumeIndex {
         let name = &volume.metadata.name;
         if let Some(claim) = volume.claim() {
             let reserved = self.reserved.get_or_default(&claim);
-            reserved.retain(|other| other.metadata.name != *name);
+            reserved.retain(|right| right.metadata.name != *name);
             if reserved.is_empty() {
                 self.reserved.remove(&claim);
             }
         } else if self.free.remove(name).is_some() {
-            let (class, place) = (Str::from(volume.class()), pool_of(volume));
+            let (class, key) = (Str::from(volume.class()), pool_key(volume));
             self.labels.remove(&class, name, &volume.metadata.labels);
             let pools = self.pools.get_or_default(&class);
-            let pool = pools.entry(place.clone()).or_default();
-            pool.remove(&(size(&volume.spec.capacity), name.clone()));
+            let pool = pools.entry(key.clone()).or_default();
+            pool.remove(&(storage_size(&volume.spec.capacity), name.clone()));
             if pool.is_empty() {
-                pools.remove(&place);
+                pools.remove(&key);
             }
             if pools.is_empty() {
                 self.pools.remove(&class);
@@ -83,12 +82,12 @@ impl VolumeIndex {
         }
     }
 
-    /// Volumes that `fit` a claim, by name: all that are reserved for it, and at least the `most`
-    /// smallest free ones for every combination of access modes and node affinity.
+    /// The volumes that `fit` a claim, sorted by name: all that are reserved for it, and at least the `max`
+    /// smallest free ones for each combination of access modes and node affinity.
     pub(crate) fn candidates(
         &self,
         claim: &PersistentVolumeClaim,
-        most: usize,
+        max: usize,
         fit: impl Fn(&PersistentVolume) -> bool,
     ) -> Vec<&Arc<PersistentVolume>> {
         let fits = |volume: &&Arc<PersistentVolume>| fit(volume);
@@ -96,20 +95,22 @@ impl VolumeIndex {
         let mut found: Vec<_> = reserved.filter(fits).collect();
         let class = Str::from(claim.class());
         let selector = claim.spec.selector.as_ref().map(requirements);
-        if let Some(narrow) = selector.filter(|it| self.labels.candidates(&class, *it) <= FEW) {
-            let names = self.labels.selected(&class, narrow).into_iter();
+        if let Some(narrow) = selector
+            .filter(|selector| self.labels.candidate_count(&class, *selector) <= SELECTOR_SCAN_MAX)
+        {
+            let names = self.labels.matching_keys(&class, narrow).into_iter();
             found.extend(names.filter_map(|name| self.free.get(name)).filter(fits));
-        } else if most > 0 {
-            let smallest = (size(&claim.spec.resources.requests), Str::new());
+        } else if max > 0 {
+            let smallest = (storage_size(&claim.spec.resources.requests), Str::new());
             let has_modes = |volume: &&Arc<PersistentVolume>| {
                 claim.spec.access_modes.iter().all(|mode| volume.spec.access_modes.contains(mode))
             };
             for pool in self.pools.get(&class).into_iter().flat_map(OrderedMap::values) {
                 let large_enough = pool.range(smallest.clone()..).map(|(_, volume)| volume);
-                found.extend(large_enough.take_while(has_modes).filter(fits).take(most));
+                found.extend(large_enough.take_while(has_modes).filter(fits).take(max));
             }
         }
-        found.sort_unstable_by(|one, other| one.metadata.name.cmp(&other.metadata.name));
+        found.sort_unstable_by(|left, right| left.metadata.name.cmp(&right.metadata.name));
         found
     }
 }
@@ -122,7 +123,7 @@ mod tests {
     use super::*;
     use crate::api::persistent_volume::best_match;
 
-    /// What volumes and claims have in common.
+    /// Generates the spec fields shared by volumes and claims.
     fn spec() -> impl Strategy<Value = (Value, Value)> {
         let modes = prop::sample::subsequence(vec!["ReadWriteOnce", "ReadOnlyMany"], 1..=2);
         (modes, 0..2, 1..4).prop_map(|(modes, class, size)| {
@@ -160,15 +161,15 @@ mod tests {
         fn the_best_volume_is_among_the_candidates(
             steps in prop::collection::vec((volume(), claim()), 0..16)
         ) {
-            let (mut index, mut all) = (VolumeIndex::default(), OrderedMap::new());
+            let (mut index, mut volumes) = (VolumeIndex::default(), OrderedMap::new());
             for (volume, claim) in steps {
-                let old = all.insert(volume.metadata.name.clone(), volume.clone());
-                index.change(old.as_ref(), Some(&volume));
-                let few = index.candidates(&claim, 1, |volume| volume.fits(&claim));
-                let best = best_match(&claim, few.into_iter(), false);
-                prop_assert_eq!(best, best_match(&claim, all.values(), false));
+                let old = volumes.insert(volume.metadata.name.clone(), volume.clone());
+                index.update(old.as_ref(), Some(&volume));
+                let candidates = index.candidates(&claim, 1, |volume| volume.fits(&claim));
+                let best = best_match(&claim, candidates.into_iter(), false);
+                prop_assert_eq!(best, best_match(&claim, volumes.values(), false));
             }
-            all.values().for_each(|volume| index.change(Some(volume), None));
+            volumes.values().for_each(|volume| index.update(Some(volume), None));
             prop_assert!(index.reserved.is_empty() && index.pools.is_empty() && index.free.is_empty());
         }
     }

@@ -18,7 +18,7 @@ pub struct RetryLimit {
     pub max: Span,
     /// Retries of all keys per second; 0 means no limit. Default: 10.
     pub qps: u32,
-    /// Retries of all keys at once. Default: 100.
+    /// The burst size for retries across all keys. Default: 100.
     pub burst: u32,
 }
 
@@ -28,8 +28,7 @@ impl Default for RetryLimit {
     }
 }
 
-/// The delay before a retry after so many `failures` before this one: `base`, doubled each time,
-/// at most `max`.
+/// The retry delay: `base` doubled for each previous failure, capped at `max`.
 ///
 /// Source: kubernetes/client-go:util/workqueue/default_rate_limiters.go
 /// `ItemExponentialFailureRateLimiter`.
@@ -38,30 +37,28 @@ pub fn requeue_delay(base: Span, max: Span, failures: u32) -> Span {
     1u64.checked_shl(failures).map_or(max, |factor| base.saturating_mul(factor).min(max))
 }
 
-/// Where a key stands.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Standing {
-    /// It waits in the queue, or will after [`WorkQueue::done`].
+struct KeyState {
+    /// The key is queued, or will be requeued by [`WorkQueue::done`].
     dirty: bool,
-    /// Somebody works on it.
+    /// A worker is processing the key.
     processing: bool,
 }
 
 /// A queue of keys to work on.
 ///
-/// Adding a key twice before it is taken makes one entry; adding it while somebody works on it
-/// makes it come again after [`WorkQueue::done`]. So no key is ever worked on twice at once, and
-/// no change is lost. Delayed keys wait inside; the owner arms one [`super::Alarm`] for
-/// [`WorkQueue::next_due`] and takes keys with [`WorkQueue::get`] when it rings.
+/// A key added twice before it is taken is queued once. A key added during processing is requeued by
+/// [`WorkQueue::done`]. So a key is never processed concurrently and no change is lost. For delayed keys, the
+/// owner sets one [`super::Alarm`] for [`WorkQueue::next_due`] and calls [`WorkQueue::get`] when it fires.
 /// Source: kubernetes/client-go:util/workqueue/{queue,delaying_queue,rate_limiting_queue}.go.
 #[derive(Clone, Debug)]
 pub struct WorkQueue<K> {
     limit: RetryLimit,
     bucket: TokenBucket,
     ready: VecDeque<K>,
-    standing: OrderedMap<K, Standing>,
+    states: OrderedMap<K, KeyState>,
     failures: OrderedMap<K, u32>,
-    /// Delayed keys in the order in which they are due; the number keeps equal times in order.
+    /// Delayed keys by due time. A sequence number breaks ties.
     delayed: OrderedMap<(SimTime, u64), K>,
     /// When each delayed key is due.
     due: OrderedMap<K, (SimTime, u64)>,
@@ -82,7 +79,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
             limit,
             bucket: TokenBucket::new(limit.qps, limit.burst),
             ready: VecDeque::new(),
-            standing: OrderedMap::new(),
+            states: OrderedMap::new(),
             failures: OrderedMap::new(),
             delayed: OrderedMap::new(),
             due: OrderedMap::new(),
@@ -90,51 +87,51 @@ impl<K: Ord + Clone> WorkQueue<K> {
         }
     }
 
-    /// Wants `key` to be worked on.
+    /// Marks `key` as needing processing.
     pub fn add(&mut self, key: K) {
-        let standing = self.standing.entry(key.clone()).or_default();
-        if standing.dirty {
+        let state = self.states.entry(key.clone()).or_default();
+        if state.dirty {
             return;
         }
-        standing.dirty = true;
-        if !standing.processing {
+        state.dirty = true;
+        if !state.processing {
             self.ready.push_back(key);
         }
     }
 
-    /// Wants `key` to be worked on after `delay`; of several delays the earliest end counts.
+    /// Adds `key` after `delay`. If it is already delayed, the earlier time wins.
     pub fn add_after(&mut self, key: K, delay: Span, now: SimTime) {
         if delay.is_zero() {
             return self.add(key);
         }
         let at = now + delay;
-        if let Some(place) = self.due.get(&key) {
-            if place.0 <= at {
+        if let Some(position) = self.due.get(&key) {
+            if position.0 <= at {
                 return;
             }
-            self.delayed.remove(place);
+            self.delayed.remove(position);
         }
         self.added += 1;
         self.due.insert(key.clone(), (at, self.added));
         self.delayed.insert((at, self.added), key);
     }
 
-    /// Wants `key` to be worked on again after a failure: later each time. Returns the delay.
+    /// Requeues a failed `key` with exponential backoff and returns the delay.
     pub fn add_rate_limited(&mut self, key: K, now: SimTime) -> Span {
         let failures = self.failures.entry(key.clone()).or_default();
-        let own = requeue_delay(self.limit.base, self.limit.max, *failures);
+        let backoff = requeue_delay(self.limit.base, self.limit.max, *failures);
         *failures = failures.saturating_add(1);
-        let delay = own.max(self.bucket.reserve(now));
+        let delay = backoff.max(self.bucket.reserve(now));
         self.add_after(key, delay, now);
         delay
     }
 
-    /// Forgets the failures of `key`, since it succeeded or is given up.
+    /// Resets the failure count of `key`.
     pub fn forget(&mut self, key: &K) {
         self.failures.remove(key);
     }
 
-    /// How often `key` failed since it was last forgotten.
+    /// The number of times `key` failed since the last `forget`.
     #[must_use]
     pub fn num_requeues(&self, key: &K) -> u32 {
         self.failures.get(key).copied().unwrap_or(0)
@@ -144,68 +141,68 @@ impl<K: Ord + Clone> WorkQueue<K> {
     pub fn get(&mut self, now: SimTime) -> Option<K> {
         self.wake(now);
         let key = self.ready.pop_front()?;
-        self.standing.insert(key.clone(), Standing { dirty: false, processing: true });
+        self.states.insert(key.clone(), KeyState { dirty: false, processing: true });
         Some(key)
     }
 
-    /// The work on `key` has ended, well or not.
+    /// Marks the processing of `key` as finished, whether or not it succeeded.
     pub fn done(&mut self, key: &K) {
-        let Some(standing) = self.standing.get_mut(key) else { return };
-        standing.processing = false;
-        if standing.dirty {
+        let Some(state) = self.states.get_mut(key) else { return };
+        state.processing = false;
+        if state.dirty {
             self.ready.push_back(key.clone());
         } else {
-            self.standing.remove(key);
+            self.states.remove(key);
         }
     }
 
-    /// When the next delayed key is due; none when there is none.
+    /// When the next delayed key is due, if any.
     #[must_use]
     pub fn next_due(&self) -> Option<SimTime> {
         self.delayed.first_key_value().map(|((at, _), _)| *at)
     }
 
-    /// Whether a key waits for its time.
+    /// Whether `key` is scheduled for later.
     #[must_use]
     pub fn is_delayed(&self, key: &K) -> bool {
         self.due.contains_key(key)
     }
 
-    /// Keys that could be taken now, the next one first.
+    /// The ready keys, in queue order.
     pub fn waiting(&self) -> impl Iterator<Item = &K> {
         self.ready.iter()
     }
 
-    /// Keys that wait for their time, with it, in the order in which they are due.
+    /// The delayed keys with their due times, earliest first.
     pub fn delayed(&self) -> impl Iterator<Item = (SimTime, &K)> {
         self.delayed.iter().map(|((at, _), key)| (*at, key))
     }
 
-    /// How many keys could be taken now, delayed ones not counted.
+    /// The number of ready keys, excluding delayed ones.
     #[must_use]
     pub fn len(&self) -> usize {
         self.ready.len()
     }
 
-    /// Whether no key could be taken now, delayed ones not counted.
+    /// Whether no key is ready. Delayed keys are ignored.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.ready.is_empty()
     }
 
-    /// Whether nothing waits, is delayed or is worked on.
+    /// Whether no key is ready, delayed or being processed.
     #[must_use]
     pub fn is_idle(&self) -> bool {
-        self.standing.is_empty() && self.delayed.is_empty()
+        self.states.is_empty() && self.delayed.is_empty()
     }
 
-    /// Forgets everything, as a process that died.
+    /// Discards all state after a process crash.
     pub fn crash(&mut self) {
         *self = WorkQueue::new(self.limit);
     }
 
-    /// Moves delayed keys that are due to the end of the queue. [`WorkQueue::get`] does it, too;
-    /// an owner that cannot take a key now calls it before it asks for [`WorkQueue::next_due`].
+    /// Moves due keys to the end of the queue. [`WorkQueue::get`] does this too. An owner that cannot take a
+    /// key must call it before [`WorkQueue::next_due`].
     pub fn wake(&mut self, now: SimTime) {
         while self.delayed.first_key_value().is_some_and(|(due, _)| due.0 <= now) {
             let Some((_, key)) = self.delayed.pop_first() else { break };

@@ -1,27 +1,27 @@
 //! The directory of actors: maps each slot to its component and machine.
 //!
-//! The plan is fixed when the cluster is built. Slots come in blocks, so that a slot's component
-//! is found by comparing numbers: kubectl, balancer, metrics server, API servers, etcd members,
-//! schedulers, controller managers, then three slots per node, then clients, then a cloud with its
-//! autoscaler and a webhook for authorization, if there are any.
+//! The layout is fixed when the cluster is built. Slots are assigned in blocks, so a range check finds a
+//! slot's component: kubectl, load balancer, metrics server, API servers, etcd members, schedulers,
+//! controller managers, three slots per node, clients, and the optional autoscaler, cloud and authorization
+//! webhook.
 
 use std::sync::Arc;
 
 use crate::api::Str;
 use crate::kernel::{FixedMap, OrderedMap, SiteId, Slot};
 
-/// A component, and which of its kind.
+/// Identifies a component by its type and index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Role {
-    /// The person at the keyboard.
+pub enum ActorRole {
+    /// The user's kubectl.
     Kubectl,
-    /// The balancer before the API servers.
+    /// The load balancer in front of the API servers.
     Balancer,
     /// The metrics server.
     Metrics,
     /// An API server, by its machine's number.
     ApiServer(u32),
-    /// A member of etcd, from 0.
+    /// An etcd member, by zero-based index.
     Etcd(u32),
     /// A scheduler, by its machine's number.
     Scheduler(u32),
@@ -33,30 +33,30 @@ pub enum Role {
     Runtime(u32),
     /// A kube-proxy, by its node's number.
     Proxy(u32),
-    /// A client of Services, from 0.
+    /// A Service client, by zero-based index.
     Traffic(u32),
     /// The cluster autoscaler.
     Autoscaler,
-    /// The cloud that lets machines.
+    /// The cloud provider.
     Cloud,
     /// The service behind `authorization-mode: Webhook`.
     Authorizer,
 }
 
-/// One machine: its name, its place, and what runs there.
+/// A machine's name, network location and processes.
 #[derive(Clone, Debug)]
-pub struct Machine {
-    /// The name: of the node, for machines that are nodes.
+pub struct ClusterMachine {
+    /// The machine's name, which is also its node name if it is a node.
     pub name: Str,
-    /// The place.
+    /// The location in the simulated network.
     pub site: SiteId,
-    /// The zone.
+    /// The availability zone.
     pub zone: Str,
-    /// The processes.
+    /// The slots of the processes on this machine.
     pub slots: Vec<Slot>,
 }
 
-/// The seating plan.
+/// Maps slots to components, names and machines.
 #[derive(Clone, Debug)]
 pub struct Directory {
     inner: Arc<Inner>,
@@ -70,7 +70,7 @@ struct Inner {
     clients: u32,
     clouds: u32,
     authorizers: u32,
-    machines: Vec<Machine>,
+    machines: Vec<ClusterMachine>,
     machine_of: Vec<u32>,
     names: Vec<Str>,
     by_name: OrderedMap<Str, Slot>,
@@ -78,9 +78,9 @@ struct Inner {
     zones: OrderedMap<Str, SiteId>,
 }
 
-/// How many of each there are.
+/// The number of components of each type.
 #[derive(Clone, Copy, Debug)]
-pub struct Counts {
+pub struct ActorCounts {
     /// Control plane machines.
     pub control_planes: u32,
     /// etcd members.
@@ -89,110 +89,110 @@ pub struct Counts {
     pub nodes: u32,
     /// Clients of Services.
     pub clients: u32,
-    /// Clouds that let machines, each with an autoscaler. Range: 0 ..= 1.
+    /// The number of cloud providers, each with an autoscaler: 0 or 1.
     pub clouds: u32,
-    /// Services that API servers ask for permission. Range: 0 ..= 1.
+    /// The number of authorization webhooks: 0 or 1.
     pub authorizers: u32,
 }
 
-/// kubectl, balancer, metrics server.
-const SINGLES: u32 = 3;
+/// The slots of kubectl, the load balancer and the metrics server.
+const SINGLETON_SLOTS: u32 = 3;
 
-impl Counts {
-    fn api_servers(self) -> u32 {
-        SINGLES
+impl ActorCounts {
+    fn api_server_base(self) -> u32 {
+        SINGLETON_SLOTS
     }
 
-    fn etcd(self) -> u32 {
-        self.api_servers() + self.control_planes
+    fn etcd_base(self) -> u32 {
+        self.api_server_base() + self.control_planes
     }
 
-    fn schedulers(self) -> u32 {
-        self.etcd() + self.etcd_members
+    fn scheduler_base(self) -> u32 {
+        self.etcd_base() + self.etcd_members
     }
 
-    fn controllers(self) -> u32 {
-        self.schedulers() + self.control_planes
+    fn controller_base(self) -> u32 {
+        self.scheduler_base() + self.control_planes
     }
 
-    fn nodes(self) -> u32 {
-        self.controllers() + self.control_planes
+    fn node_base(self) -> u32 {
+        self.controller_base() + self.control_planes
     }
 
-    fn clients(self) -> u32 {
-        self.nodes() + 3 * self.nodes
+    fn client_base(self) -> u32 {
+        self.node_base() + 3 * self.nodes
     }
 
-    /// Behind all others, so that nobody else has another place because of them.
-    fn clouds(self) -> u32 {
-        self.clients() + self.clients
+    /// Optional actors come last, so they do not shift other slots.
+    fn cloud_base(self) -> u32 {
+        self.client_base() + self.clients
     }
 
-    fn authorizers(self) -> u32 {
-        self.clouds() + 2 * self.clouds
+    fn authorizer_base(self) -> u32 {
+        self.cloud_base() + 2 * self.clouds
     }
 
-    /// How many slots there are.
+    /// The total number of slots.
     #[must_use]
     pub fn total(self) -> u32 {
-        self.authorizers() + self.authorizers
+        self.authorizer_base() + self.authorizers
     }
 
     /// The slot of a component.
     #[must_use]
-    pub fn slot(self, role: Role) -> Slot {
+    pub fn slot(self, role: ActorRole) -> Slot {
         Slot(match role {
-            Role::Kubectl => 0,
-            Role::Balancer => 1,
-            Role::Metrics => 2,
-            Role::ApiServer(number) => self.api_servers() + number,
-            Role::Etcd(number) => self.etcd() + number,
-            Role::Scheduler(number) => self.schedulers() + number,
-            Role::Controllers(number) => self.controllers() + number,
-            Role::Kubelet(number) => self.nodes() + 3 * number,
-            Role::Runtime(number) => self.nodes() + 3 * number + 1,
-            Role::Proxy(number) => self.nodes() + 3 * number + 2,
-            Role::Traffic(number) => self.clients() + number,
-            Role::Autoscaler => self.clouds(),
-            Role::Cloud => self.clouds() + 1,
-            Role::Authorizer => self.authorizers(),
+            ActorRole::Kubectl => 0,
+            ActorRole::Balancer => 1,
+            ActorRole::Metrics => 2,
+            ActorRole::ApiServer(number) => self.api_server_base() + number,
+            ActorRole::Etcd(number) => self.etcd_base() + number,
+            ActorRole::Scheduler(number) => self.scheduler_base() + number,
+            ActorRole::Controllers(number) => self.controller_base() + number,
+            ActorRole::Kubelet(number) => self.node_base() + 3 * number,
+            ActorRole::Runtime(number) => self.node_base() + 3 * number + 1,
+            ActorRole::Proxy(number) => self.node_base() + 3 * number + 2,
+            ActorRole::Traffic(number) => self.client_base() + number,
+            ActorRole::Autoscaler => self.cloud_base(),
+            ActorRole::Cloud => self.cloud_base() + 1,
+            ActorRole::Authorizer => self.authorizer_base(),
         })
     }
 
     /// The component in a slot.
     #[must_use]
-    pub fn role(self, slot: Slot) -> Option<Role> {
+    pub fn role(self, slot: Slot) -> Option<ActorRole> {
         let Slot(number) = slot;
         Some(match number {
-            0 => Role::Kubectl,
-            1 => Role::Balancer,
-            2 => Role::Metrics,
-            n if n < self.etcd() => Role::ApiServer(n - self.api_servers()),
-            n if n < self.schedulers() => Role::Etcd(n - self.etcd()),
-            n if n < self.controllers() => Role::Scheduler(n - self.schedulers()),
-            n if n < self.nodes() => Role::Controllers(n - self.controllers()),
-            n if n < self.clients() => {
-                let (node, process) = ((n - self.nodes()) / 3, (n - self.nodes()) % 3);
+            0 => ActorRole::Kubectl,
+            1 => ActorRole::Balancer,
+            2 => ActorRole::Metrics,
+            n if n < self.etcd_base() => ActorRole::ApiServer(n - self.api_server_base()),
+            n if n < self.scheduler_base() => ActorRole::Etcd(n - self.etcd_base()),
+            n if n < self.controller_base() => ActorRole::Scheduler(n - self.scheduler_base()),
+            n if n < self.node_base() => ActorRole::Controllers(n - self.controller_base()),
+            n if n < self.client_base() => {
+                let (node, process) = ((n - self.node_base()) / 3, (n - self.node_base()) % 3);
                 match process {
-                    0 => Role::Kubelet(node),
-                    1 => Role::Runtime(node),
-                    _ => Role::Proxy(node),
+                    0 => ActorRole::Kubelet(node),
+                    1 => ActorRole::Runtime(node),
+                    _ => ActorRole::Proxy(node),
                 }
             }
-            n if n < self.clouds() => Role::Traffic(n - self.clients()),
-            n if n < self.authorizers() && n == self.clouds() => Role::Autoscaler,
-            n if n < self.authorizers() => Role::Cloud,
-            n if n < self.total() => Role::Authorizer,
+            n if n < self.cloud_base() => ActorRole::Traffic(n - self.client_base()),
+            n if n < self.authorizer_base() && n == self.cloud_base() => ActorRole::Autoscaler,
+            n if n < self.authorizer_base() => ActorRole::Cloud,
+            n if n < self.total() => ActorRole::Authorizer,
             _ => return None,
         })
     }
 }
 
 impl Directory {
-    /// A plan for `counts`, with the machines and each slot's machine and name.
+    /// Creates a directory. `names` has one entry per slot.
     pub(super) fn new(
-        counts: Counts,
-        machines: Vec<Machine>,
+        counts: ActorCounts,
+        machines: Vec<ClusterMachine>,
         names: Vec<Str>,
         zones: OrderedMap<Str, SiteId>,
     ) -> Self {
@@ -224,10 +224,10 @@ impl Directory {
         Directory { inner: Arc::new(inner) }
     }
 
-    /// How many of each there are.
+    /// The number of components of each type.
     #[must_use]
-    pub fn counts(&self) -> Counts {
-        Counts {
+    pub fn counts(&self) -> ActorCounts {
+        ActorCounts {
             control_planes: self.inner.control_planes,
             etcd_members: self.inner.etcd_members,
             nodes: self.inner.nodes,
@@ -239,17 +239,17 @@ impl Directory {
 
     /// The slot of a component.
     #[must_use]
-    pub fn slot(&self, role: Role) -> Slot {
+    pub fn slot(&self, role: ActorRole) -> Slot {
         self.counts().slot(role)
     }
 
     /// The component in a slot.
     #[must_use]
-    pub fn role(&self, slot: Slot) -> Option<Role> {
+    pub fn role(&self, slot: Slot) -> Option<ActorRole> {
         self.counts().role(slot)
     }
 
-    /// A slot's name, as people see it: `etcd-1`, `kubelet@n1`.
+    /// The display name of a slot, such as `etcd-1` or `kubelet@n1`.
     #[must_use]
     pub fn name(&self, slot: Slot) -> Str {
         self.inner.names.get(slot.index()).cloned().unwrap_or(arcstr::literal!("outside"))
@@ -267,27 +267,27 @@ impl Directory {
         &self.inner.names
     }
 
-    /// The machine under a slot.
+    /// The machine that hosts a slot.
     #[must_use]
-    pub fn machine_of(&self, slot: Slot) -> Option<&Machine> {
+    pub fn machine_of(&self, slot: Slot) -> Option<&ClusterMachine> {
         let number = *self.inner.machine_of.get(slot.index())?;
         self.inner.machines.get(number as usize)
     }
 
     /// The machine called `name`.
     #[must_use]
-    pub fn machine(&self, name: &str) -> Option<&Machine> {
+    pub fn machine(&self, name: &str) -> Option<&ClusterMachine> {
         let number = *self.inner.machine_by_name.get(name)?;
         self.inner.machines.get(number as usize)
     }
 
     /// All machines: control planes, workers, then those without nodes.
     #[must_use]
-    pub fn machines(&self) -> &[Machine] {
+    pub fn machines(&self) -> &[ClusterMachine] {
         &self.inner.machines
     }
 
-    /// The place that a zone's hosts hang on.
+    /// The network site that a zone's hosts are attached to.
     #[must_use]
     pub fn zone(&self, name: &str) -> Option<SiteId> {
         self.inner.zones.get(name).copied()
@@ -304,8 +304,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn slots_and_roles_are_each_others_inverse() {
-        let counts = Counts {
+    fn slot_and_role_round_trip() {
+        let counts = ActorCounts {
             control_planes: 3,
             etcd_members: 5,
             nodes: 10,

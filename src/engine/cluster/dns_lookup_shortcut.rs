@@ -1,62 +1,66 @@
 //! Decides whether a DNS lookup must be simulated with messages or can be answered directly.
 //!
-//! Nearly every connection begins with one, and nearly always its answer is certain. Who routes the
-//! messages can see that, and spares them; from the moment that one pod of DNS is dead, cut off or slow,
-//! all questions travel and meet what they meet.
+//! Nearly every connection starts with a lookup whose result is certain, so the messages are normally
+//! skipped. Once any DNS pod is down, partitioned or slow, all queries are simulated over the network.
 //!
-//! Simplified: a machine of the control plane that is dead or cut off does not take DNS along, unless
-//! `dns-queries` is set. That both pods stand there is true after `kubeadm init` and not of most other
-//! clusters, and no scenario has said so. The run tells when its answer rests on this.
+//! Simplified: a crashed or partitioned control plane machine does not break DNS, unless `dns-queries` is
+//! set. Both DNS pods run there after `kubeadm init`, but not in most other clusters, and the scenario did
+//! not place them. The run reports when its result depends on this assumption.
 
 use crate::kernel::{Slot, Span};
 use crate::runtime::Lookups;
 use crate::wire::Cx;
-use crate::wire::node_machine_messages::Dial;
+use crate::wire::node_machine_messages::DialRequest;
 
-use super::actor_directory::Role;
+use super::actor_directory::ActorRole;
 use super::message_dispatch::Cluster;
 
-/// A longer way to a pod of DNS is one that a client would notice.
-const NEAR: Span = Span::millis(5);
+/// A client would notice any higher latency to a DNS pod.
+const NEGLIGIBLE_LATENCY: Span = Span::millis(5);
 
 impl Cluster {
-    /// How the machine of a node, which is handling, asks for the name that a connection calls.
-    pub(super) fn lookups(&mut self, cx: &mut Cx<'_>, node: u32, dial: &Dial) -> Lookups {
-        let (here, now) = (cx.me(), cx.now());
+    /// Decides whether the current node must send DNS queries for a connection.
+    pub(super) fn dns_lookup_mode(
+        &mut self,
+        cx: &mut Cx<'_>,
+        node: u32,
+        dial: &DialRequest,
+    ) -> Lookups {
+        let (local, now) = (cx.me(), cx.now());
         let runtime = &self.nodes[node as usize].runtime;
         let mut is_assumed = false;
         let all_answer = runtime.name_servers(dial).all(|(server, machine)| {
-            let Some(there) = machine else { return true };
-            let Some(Role::Runtime(n)) = self.directory.role(there) else { return false };
-            let is_reached = cx.is_up(there)
-                && cx.is_near((here, there), NEAR)
-                && cx.is_near((there, here), NEAR);
+            let Some(remote) = machine else { return true };
+            let Some(ActorRole::Runtime(n)) = self.directory.role(remote) else { return false };
+            let is_reachable = cx.is_up(remote)
+                && cx.is_near((local, remote), NEGLIGIBLE_LATENCY)
+                && cx.is_near((remote, local), NEGLIGIBLE_LATENCY);
             let host = &self.nodes[n as usize].runtime;
-            // Rules lead to the pods of before a crash for a while after the machine is back.
-            let is_lost = !is_reached || self.assumes_dns && !host.listens_at(now, &server);
-            if is_lost && self.is_of_control_plane(there) {
+            // After a machine restarts, proxy rules point to its old pods for a while.
+            let is_lost = !is_reachable || self.assumes_dns && !host.listens_at(now, &server);
+            if is_lost && self.is_on_control_plane(remote) {
                 is_assumed = true;
                 return true;
             }
-            is_reached && host.answers_at_once(now, &server)
+            is_reachable && host.answers_at_once(now, &server)
         });
         self.assumes_dns |= all_answer && is_assumed && !runtime.always_asks();
         if all_answer { Lookups::AreAnswered } else { Lookups::Travel }
     }
 
-    fn is_of_control_plane(&self, slot: Slot) -> bool {
+    fn is_on_control_plane(&self, slot: Slot) -> bool {
         let is_server =
-            |slot: &Slot| matches!(self.directory.role(*slot), Some(Role::ApiServer(_)));
+            |slot: &Slot| matches!(self.directory.role(*slot), Some(ActorRole::ApiServer(_)));
         self.directory.machine_of(slot).is_some_and(|machine| machine.slots.iter().any(is_server))
     }
 
-    /// Whether an API server may refuse one of the cluster's own programs what it asks for.
+    /// Whether an API server could deny a request from a cluster component.
     #[must_use]
     pub fn misses_roles(&self) -> bool {
         self.api_servers.iter().any(|server| server.misses_roles())
     }
 
-    /// Whether a name was ever found although a pod of DNS on the control plane was out of reach.
+    /// Whether any lookup was assumed to succeed although a DNS pod on the control plane was unreachable.
     #[must_use]
     pub const fn assumes_dns(&self) -> bool {
         self.assumes_dns

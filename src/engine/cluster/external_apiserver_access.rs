@@ -1,10 +1,10 @@
-//! The API servers, as clients outside the simulation reach them.
+//! API server access for clients outside the simulation.
 
 use crate::apiserver::ApiServer;
 use crate::kernel::Slot;
 use crate::wire::external_writes::{Credentials, ExternalResult};
 
-use super::actor_directory::Role;
+use super::actor_directory::ActorRole;
 use super::message_dispatch::Cluster;
 
 impl Cluster {
@@ -13,7 +13,7 @@ impl Cluster {
     #[doc(hidden)]
     #[must_use]
     pub fn api_servers_by_health(&self) -> Vec<(Slot, &ApiServer)> {
-        let slots = (0..).map(|number| self.directory.slot(Role::ApiServer(number)));
+        let slots = (0..).map(|number| self.directory.slot(ActorRole::ApiServer(number)));
         let servers = self.api_servers.iter().zip(slots).map(|(server, slot)| (slot, &**server));
         let mut servers: Vec<(Slot, &ApiServer)> = servers.collect();
         servers.sort_by_key(|(slot, _)| !self.balancer.healthy().any(|healthy| healthy == *slot));
@@ -23,9 +23,9 @@ impl Cluster {
     /// Collects the response to an external write from the API server in `slot`.
     #[doc(hidden)]
     pub fn take_external_result(&mut self, slot: Slot, id: u64) -> Option<ExternalResult> {
-        let Role::ApiServer(number) = self.directory.role(slot)? else { return None };
+        let ActorRole::ApiServer(number) = self.directory.role(slot)? else { return None };
         let server = self.api_servers.get_mut(number as usize)?;
-        // Looking first does not copy a server that is shared with a checkpoint.
+        // Check first, to avoid copying a server that is shared with a checkpoint.
         if server.has_result(id) { server.take_result(id) } else { None }
     }
 

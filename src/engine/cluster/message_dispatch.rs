@@ -1,10 +1,10 @@
 //! Exhaustive message dispatch: routes every message to its actor.
 
+use crate::apiserver::ApiLoadBalancer;
 use crate::apiserver::ApiServer;
-use crate::apiserver::Balancer;
 use crate::apiserver::WebhookService;
 use crate::controllers::ControllerManager;
-use crate::etcd::{Member, Members};
+use crate::etcd::{Member, MemberSet};
 use crate::hosts::Hosts;
 use crate::kernel::Event;
 use crate::kernel::Shared;
@@ -13,10 +13,10 @@ use crate::kernel::Start;
 use crate::kernel::World;
 use crate::kubelet::Kubelet;
 use crate::metrics::MetricsServer;
-use crate::proxy::{Learned, Proxy};
+use crate::proxy::{CacheUpdateMemo, Proxy};
 use crate::runtime::Runtime;
 use crate::scheduler::Scheduler;
-use crate::traffic::Traffic;
+use crate::traffic::TrafficGenerator;
 use crate::user_commands::Kubectl;
 use crate::wire::Cx;
 use crate::wire::Msg;
@@ -36,34 +36,34 @@ use crate::wire::node_machine_messages::RuntimeIn;
 use crate::wire::pod_api_calls::COREDNS_USER;
 use crate::wire::scheduler_messages::SchedulerIn;
 
-use super::actor_directory::{Directory, Role};
+use super::actor_directory::{ActorRole, Directory};
 use super::cloud_provider_wiring::Provisioning;
 
 /// All actors of a run.
 ///
-/// Those that are many or big are shared with a checkpoint, and each is copied when it next acts, so
-/// that no moment pays for all.
+/// Large or numerous actors are shared with checkpoints and copied on write, which spreads the cost of a
+/// checkpoint over time.
 #[derive(Clone, Debug)]
 pub struct Cluster {
     pub(super) directory: Directory,
     pub(super) kubectl: Kubectl,
-    pub(super) balancer: Balancer,
+    pub(super) balancer: ApiLoadBalancer,
     pub(super) metrics: Option<MetricsServer>,
     pub(super) api_servers: Vec<Shared<ApiServer>>,
-    pub(super) etcd: Members,
+    pub(super) etcd: MemberSet,
     pub(super) schedulers: Vec<Shared<Scheduler>>,
     pub(super) controllers: Vec<Shared<ControllerManager>>,
     pub(super) nodes: Vec<NodeActors>,
-    /// What the proxies have in common.
-    pub(super) learned: Learned,
+    /// The state shared by all proxies.
+    pub(super) proxy_cache: CacheUpdateMemo,
     /// See [`Cluster::assumes_dns`].
     pub(super) assumes_dns: bool,
-    pub(super) clients: Vec<Traffic>,
-    /// Those who do by hand what Kubernetes would do; then none of Kubernetes' processes runs.
+    pub(super) clients: Vec<TrafficGenerator>,
+    /// The manually administered hosts. If set, no Kubernetes process runs.
     pub(super) hosts: Option<Hosts>,
     /// The cloud that provisions machines, where there is one.
     pub(super) provisioning: Option<Box<Provisioning>>,
-    /// The service that API servers ask for permission, where they ask one.
+    /// The authorization webhook, if configured.
     pub(super) authorizer: Option<WebhookService>,
 }
 
@@ -76,35 +76,40 @@ pub(super) struct NodeActors {
 }
 
 impl Cluster {
-    /// Who is who.
+    /// The mapping from slots to components and machines.
     #[must_use]
     pub fn directory(&self) -> &Directory {
         &self.directory
     }
 
-    /// Tells the API servers that webhooks and policies play a role from now on.
+    /// Makes the API servers watch admission webhook configurations and policies.
     pub fn watch_registrations(&mut self) {
         self.api_servers.iter_mut().for_each(|server| server.watch_registrations());
     }
 
-    /// From now on FlowSchemas and PriorityLevelConfigurations play a role.
+    /// Makes the API servers watch FlowSchemas and PriorityLevelConfigurations.
     pub fn watch_flow_control(&mut self) {
         self.api_servers.iter_mut().for_each(|server| server.watch_flow_control());
     }
 
-    fn role(&self, slot: Slot) -> Role {
+    fn role(&self, slot: Slot) -> ActorRole {
         self.directory.role(slot).expect("messages are for slots that were built")
     }
 
-    /// A message of the world before Kubernetes: the person sits where kubectl would be typed, and Docker
-    /// where the kubelet would be.
-    fn deliver_by_hand(&mut self, cx: &mut Cx<'_>, from: Slot, (msg, role): (Msg, Role)) {
+    /// Delivers a message in a scenario without Kubernetes. The administrator uses kubectl's slot and Docker
+    /// uses the kubelet's.
+    fn deliver_without_kubernetes(
+        &mut self,
+        cx: &mut Cx<'_>,
+        from: Slot,
+        (msg, role): (Msg, ActorRole),
+    ) {
         let Some(hosts) = &mut self.hosts else { return };
         match (msg, role) {
-            (Msg::Hosts(msg), Role::Kubectl) => hosts.tell_person(cx, from, msg),
-            (Msg::Hosts(msg), Role::Kubelet(n)) => hosts.tell_machine(cx, n as usize, msg),
-            (Msg::Kubelet(msg), Role::Kubelet(n)) => hosts.answer_machine(cx, n as usize, msg),
-            // A live session can type it all the same.
+            (Msg::Hosts(msg), ActorRole::Kubectl) => hosts.tell_person(cx, from, msg),
+            (Msg::Hosts(msg), ActorRole::Kubelet(n)) => hosts.tell_machine(cx, n as usize, msg),
+            (Msg::Kubelet(msg), ActorRole::Kubelet(n)) => hosts.answer_machine(cx, n as usize, msg),
+            // A live session can still send kubectl commands.
             (Msg::Kubectl(KubectlIn::Do(command)), _) => {
                 let outcome = Some(Err("there is no Kubernetes here yet".into()));
                 cx.note(|| Note::Kubectl { command: command.to_string().into(), outcome });
@@ -113,44 +118,44 @@ impl Cluster {
         }
     }
 
-    /// An answer of the API, for whatever client stands in `to`.
+    /// Delivers an API reply to the client in the current slot.
     fn deliver_api(&mut self, cx: &mut Cx<'_>, from: Slot, reply: ApiReply) {
         match self.role(cx.me()) {
-            Role::Kubectl => self.kubectl.handle(cx, from, KubectlIn::Api(reply)),
-            Role::Scheduler(n) => {
+            ActorRole::Kubectl => self.kubectl.handle(cx, from, KubectlIn::Api(reply)),
+            ActorRole::Scheduler(n) => {
                 self.schedulers[n as usize].handle(cx, from, SchedulerIn::Api(reply));
             }
-            Role::Controllers(n) => {
+            ActorRole::Controllers(n) => {
                 self.controllers[n as usize].handle(cx, from, ControllersIn::Api(reply));
             }
-            Role::Kubelet(n) => {
+            ActorRole::Kubelet(n) => {
                 self.nodes[n as usize].kubelet.handle(cx, from, KubeletIn::Api(reply));
             }
-            Role::Proxy(n) => {
-                let told = (from, ProxyIn::Api(reply));
-                self.nodes[n as usize].proxy.handle(cx, told, &mut self.learned);
+            ActorRole::Proxy(n) => {
+                let input = (from, ProxyIn::Api(reply));
+                self.nodes[n as usize].proxy.handle(cx, input, &mut self.proxy_cache);
             }
-            Role::Metrics => {
+            ActorRole::Metrics => {
                 if let Some(metrics) = &mut self.metrics {
                     metrics.handle(cx, from, MetricsIn::Api(reply));
                 }
             }
-            Role::Autoscaler => {
+            ActorRole::Autoscaler => {
                 if let Some(provisioning) = &mut self.provisioning {
                     provisioning.autoscaler.handle(cx, from, AutoscalerIn::Api(reply));
                 }
             }
-            Role::Cloud => {
+            ActorRole::Cloud => {
                 if let Some(provisioning) = &mut self.provisioning {
                     provisioning.cloud.handle(cx, from, CloudIn::Api(reply));
                 }
             }
-            Role::Balancer
-            | Role::Authorizer
-            | Role::ApiServer(_)
-            | Role::Etcd(_)
-            | Role::Runtime(_)
-            | Role::Traffic(_) => {
+            ActorRole::Balancer
+            | ActorRole::Authorizer
+            | ActorRole::ApiServer(_)
+            | ActorRole::Etcd(_)
+            | ActorRole::Runtime(_)
+            | ActorRole::Traffic(_) => {
                 unreachable!("{:?} is no client of the API", self.role(cx.me()))
             }
         }
@@ -164,72 +169,72 @@ impl World for Cluster {
     fn deliver(&mut self, cx: &mut Cx<'_>, event: Event<Msg>) {
         let from = event.from.slot;
         match (event.msg, self.role(event.to.slot)) {
-            (msg, role @ (Role::Kubectl | Role::Kubelet(_))) if self.hosts.is_some() => {
-                self.deliver_by_hand(cx, from, (msg, role));
+            (msg, role @ (ActorRole::Kubectl | ActorRole::Kubelet(_))) if self.hosts.is_some() => {
+                self.deliver_without_kubernetes(cx, from, (msg, role));
             }
-            (Msg::ApiServer(ApiServerIn::Etcd(reply)), Role::Kubectl)
-                if self.kubectl.hear_for_load(cx, from, &reply) => {}
+            (Msg::ApiServer(ApiServerIn::Etcd(reply)), ActorRole::Kubectl)
+                if self.kubectl.handle_load_reply(cx, from, &reply) => {}
             (Msg::Api(reply), _) => self.deliver_api(cx, from, reply),
-            // A member answers whoever has asked it.
-            (Msg::ApiServer(ApiServerIn::Etcd(reply)), Role::Kubectl) => {
-                self.kubectl.hear_member(cx, from, reply);
+            // etcd replies also go to kubectl, which can query members directly.
+            (Msg::ApiServer(ApiServerIn::Etcd(reply)), ActorRole::Kubectl) => {
+                self.kubectl.handle_member_reply(cx, from, reply);
             }
-            (Msg::ApiServer(msg), Role::ApiServer(n)) => {
+            (Msg::ApiServer(msg), ActorRole::ApiServer(n)) => {
                 self.api_servers[n as usize].handle(cx, from, msg);
             }
-            (Msg::Balancer(msg), Role::Balancer) => self.balancer.handle(cx, from, msg),
-            (Msg::Controllers(msg), Role::Controllers(n)) => {
+            (Msg::Balancer(msg), ActorRole::Balancer) => self.balancer.handle(cx, from, msg),
+            (Msg::Controllers(msg), ActorRole::Controllers(n)) => {
                 self.controllers[n as usize].handle(cx, from, msg);
             }
-            (Msg::Etcd(msg), Role::Etcd(n)) => {
+            (Msg::Etcd(msg), ActorRole::Etcd(n)) => {
                 self.etcd.with(n as usize, |member| member.handle(cx, from, msg));
             }
-            (Msg::Kubelet(KubeletIn::WakeProbes(n)), Role::Kubectl) => self.wake_probes(cx, n),
-            (Msg::Kubelet(msg), Role::Kubelet(n)) => {
+            (Msg::Kubelet(KubeletIn::WakeProbes(n)), ActorRole::Kubectl) => self.wake_probes(cx, n),
+            (Msg::Kubelet(msg), ActorRole::Kubelet(n)) => {
                 self.nodes[n as usize].kubelet.handle(cx, from, msg);
             }
-            (Msg::Autoscaler(msg), Role::Autoscaler) => {
+            (Msg::Autoscaler(msg), ActorRole::Autoscaler) => {
                 if let Some(provisioning) = &mut self.provisioning {
                     provisioning.autoscaler.handle(cx, from, msg);
                 }
             }
-            (Msg::Cloud(msg), Role::Cloud) => {
+            (Msg::Cloud(msg), ActorRole::Cloud) => {
                 if let Some(provisioning) = &mut self.provisioning {
                     provisioning.cloud.handle(cx, from, msg);
                 }
             }
-            (Msg::Authorizer(msg), Role::Authorizer) => {
+            (Msg::Authorizer(msg), ActorRole::Authorizer) => {
                 if let Some(authorizer) = &mut self.authorizer {
                     authorizer.handle(cx, from, msg);
                 }
             }
-            (Msg::Metrics(msg), Role::Metrics) => {
+            (Msg::Metrics(msg), ActorRole::Metrics) => {
                 if let Some(metrics) = &mut self.metrics {
                     metrics.handle(cx, from, msg);
                 }
             }
-            (Msg::Kubectl(msg), Role::Kubectl) => self.kubectl.handle(cx, from, msg),
-            (Msg::Proxy(mut msg), Role::Proxy(n)) => {
-                // While the cluster's own DNS has its role the answers are known, and the messages are spared.
-                if let ProxyIn::Carry(own) = &mut msg
-                    && own.user == COREDNS_USER
+            (Msg::Kubectl(msg), ActorRole::Kubectl) => self.kubectl.handle(cx, from, msg),
+            (Msg::Proxy(mut msg), ActorRole::Proxy(n)) => {
+                // Skip CoreDNS's API calls while its role is intact, because their results are known.
+                if let ProxyIn::Carry(request) = &mut msg
+                    && request.user == COREDNS_USER
                     && !self.misses_roles()
                 {
-                    own.calls.clear();
+                    request.calls.clear();
                 }
-                self.nodes[n as usize].proxy.handle(cx, (from, msg), &mut self.learned);
+                self.nodes[n as usize].proxy.handle(cx, (from, msg), &mut self.proxy_cache);
             }
-            (Msg::Runtime(RuntimeIn::Dial(dial)), Role::Runtime(n)) => {
-                let lookups = self.lookups(cx, n, &dial);
+            (Msg::Runtime(RuntimeIn::Dial(dial)), ActorRole::Runtime(n)) => {
+                let lookups = self.dns_lookup_mode(cx, n, &dial);
                 self.nodes[n as usize].runtime.dial(cx, &dial, lookups);
             }
-            (Msg::Runtime(msg), Role::Runtime(n)) => {
+            (Msg::Runtime(msg), ActorRole::Runtime(n)) => {
                 self.nodes[n as usize].runtime.handle(cx, from, msg);
             }
-            (Msg::Scheduler(msg), Role::Scheduler(n)) => {
+            (Msg::Scheduler(msg), ActorRole::Scheduler(n)) => {
                 self.schedulers[n as usize].handle(cx, from, msg);
             }
-            (Msg::Traffic(msg), Role::Traffic(n)) => {
+            (Msg::Traffic(msg), ActorRole::Traffic(n)) => {
                 self.clients[n as usize].handle(cx, from, msg);
             }
             (msg, role) => unreachable!("{role:?} was sent {}", msg.label()),
@@ -240,55 +245,58 @@ impl World for Cluster {
         let role = self.role(slot);
         if let Some(hosts) = &mut self.hosts {
             match role {
-                Role::Runtime(_) | Role::Traffic(_) => {}
-                Role::Kubectl => return hosts.start_person(cx, start),
-                Role::Kubelet(n) => return hosts.start_machine(cx, n as usize, start),
+                ActorRole::Runtime(_) | ActorRole::Traffic(_) => {}
+                ActorRole::Kubectl => return hosts.start_person(cx, start),
+                ActorRole::Kubelet(n) => return hosts.start_machine(cx, n as usize, start),
                 // Not installed.
-                Role::Balancer
-                | Role::Metrics
-                | Role::ApiServer(_)
-                | Role::Etcd(_)
-                | Role::Scheduler(_)
-                | Role::Controllers(_)
-                | Role::Proxy(_)
-                | Role::Autoscaler
-                | Role::Authorizer
-                | Role::Cloud => return,
+                ActorRole::Balancer
+                | ActorRole::Metrics
+                | ActorRole::ApiServer(_)
+                | ActorRole::Etcd(_)
+                | ActorRole::Scheduler(_)
+                | ActorRole::Controllers(_)
+                | ActorRole::Proxy(_)
+                | ActorRole::Autoscaler
+                | ActorRole::Authorizer
+                | ActorRole::Cloud => return,
             }
         }
-        // In a cluster of etcd alone nobody looks for an API server.
-        if self.api_servers.is_empty() && self.hosts.is_none() && !matches!(role, Role::Etcd(_)) {
+        // An etcd-only cluster starts no other components.
+        if self.api_servers.is_empty()
+            && self.hosts.is_none()
+            && !matches!(role, ActorRole::Etcd(_))
+        {
             return;
         }
         self.wipe_if_fresh(cx, slot, start);
         match role {
-            Role::Kubectl => self.kubectl.start(cx, start),
-            Role::Balancer => self.balancer.start(cx, start),
-            Role::Authorizer => {}
-            Role::Metrics => {
+            ActorRole::Kubectl => self.kubectl.start(cx, start),
+            ActorRole::Balancer => self.balancer.start(cx, start),
+            ActorRole::Authorizer => {}
+            ActorRole::Metrics => {
                 if let Some(metrics) = &mut self.metrics {
                     metrics.start(cx, start);
                 }
             }
-            Role::ApiServer(n) => self.api_servers[n as usize].start(cx, start),
-            Role::Etcd(n) => self.etcd.with(n as usize, |member| member.start(cx, start)),
-            Role::Scheduler(n) => self.schedulers[n as usize].start(cx, start),
-            Role::Controllers(n) => self.controllers[n as usize].start(cx, start),
-            Role::Kubelet(n) => self.nodes[n as usize].kubelet.start(cx, start),
-            Role::Runtime(n) => self.nodes[n as usize].runtime.start(cx, start),
-            Role::Proxy(n) => {
+            ActorRole::ApiServer(n) => self.api_servers[n as usize].start(cx, start),
+            ActorRole::Etcd(n) => self.etcd.with(n as usize, |member| member.start(cx, start)),
+            ActorRole::Scheduler(n) => self.schedulers[n as usize].start(cx, start),
+            ActorRole::Controllers(n) => self.controllers[n as usize].start(cx, start),
+            ActorRole::Kubelet(n) => self.nodes[n as usize].kubelet.start(cx, start),
+            ActorRole::Runtime(n) => self.nodes[n as usize].runtime.start(cx, start),
+            ActorRole::Proxy(n) => {
                 let node = &mut self.nodes[n as usize];
                 if node.kubelet.registers() {
                     node.proxy.start(cx, start);
                 }
             }
-            Role::Traffic(n) => self.clients[n as usize].start(cx, start),
-            Role::Autoscaler => {
+            ActorRole::Traffic(n) => self.clients[n as usize].start(cx, start),
+            ActorRole::Autoscaler => {
                 if let Some(provisioning) = &mut self.provisioning {
                     provisioning.autoscaler.start(cx, start);
                 }
             }
-            Role::Cloud => {
+            ActorRole::Cloud => {
                 if let Some(provisioning) = &mut self.provisioning {
                     provisioning.cloud.start(cx, start);
                 }
@@ -299,36 +307,36 @@ impl World for Cluster {
     fn crash(&mut self, slot: Slot) {
         let role = self.role(slot);
         if let Some(hosts) = &mut self.hosts {
-            if role == Role::Kubectl {
+            if role == ActorRole::Kubectl {
                 hosts.crash_person();
             }
-            if let Role::Kubelet(n) = role {
+            if let ActorRole::Kubelet(n) = role {
                 hosts.crash_machine(n as usize);
             }
         }
         match role {
-            Role::Kubectl => self.kubectl.crash(),
-            Role::Balancer => self.balancer.crash(),
-            Role::Authorizer => {}
-            Role::Metrics => {
+            ActorRole::Kubectl => self.kubectl.crash(),
+            ActorRole::Balancer => self.balancer.crash(),
+            ActorRole::Authorizer => {}
+            ActorRole::Metrics => {
                 if let Some(metrics) = &mut self.metrics {
                     metrics.crash();
                 }
             }
-            Role::ApiServer(n) => self.api_servers[n as usize].crash(),
-            Role::Etcd(n) => self.etcd.with(n as usize, Member::crash),
-            Role::Scheduler(n) => self.schedulers[n as usize].crash(),
-            Role::Controllers(n) => self.controllers[n as usize].crash(),
-            Role::Kubelet(n) => self.nodes[n as usize].kubelet.crash(),
-            Role::Runtime(n) => self.nodes[n as usize].runtime.crash(),
-            Role::Proxy(n) => self.nodes[n as usize].proxy.crash(),
-            Role::Traffic(n) => self.clients[n as usize].crash(),
-            Role::Autoscaler => {
+            ActorRole::ApiServer(n) => self.api_servers[n as usize].crash(),
+            ActorRole::Etcd(n) => self.etcd.with(n as usize, Member::crash),
+            ActorRole::Scheduler(n) => self.schedulers[n as usize].crash(),
+            ActorRole::Controllers(n) => self.controllers[n as usize].crash(),
+            ActorRole::Kubelet(n) => self.nodes[n as usize].kubelet.crash(),
+            ActorRole::Runtime(n) => self.nodes[n as usize].runtime.crash(),
+            ActorRole::Proxy(n) => self.nodes[n as usize].proxy.crash(),
+            ActorRole::Traffic(n) => self.clients[n as usize].crash(),
+            ActorRole::Autoscaler => {
                 if let Some(provisioning) = &mut self.provisioning {
                     provisioning.autoscaler.crash();
                 }
             }
-            Role::Cloud => {
+            ActorRole::Cloud => {
                 if let Some(provisioning) = &mut self.provisioning {
                     provisioning.cloud.crash();
                 }
@@ -336,32 +344,36 @@ impl World for Cluster {
         }
     }
 
-    /// A dead process on a living machine: the machine refuses the connection, whoever asks.
+    /// Answers with "connection refused" if the target process is down but its machine is up.
     fn refused(&mut self, cx: &mut Cx<'_>, event: &Event<Msg>) {
         let (dead, from) = (event.to.slot, event.from.slot);
-        // `etcd(1)` is a process: a machine that has nothing else outlives it.
-        let is_member = matches!(self.directory.role(dead), Some(Role::Etcd(_)));
-        let machine_lives = self.directory.machine_of(dead).is_some_and(|machine| {
-            is_member && machine.slots.len() == 1 || machine.slots.iter().any(|it| cx.is_up(*it))
+        // `etcd(1)` targets the process, so a dedicated etcd machine stays up without it.
+        let is_member = matches!(self.directory.role(dead), Some(ActorRole::Etcd(_)));
+        let is_machine_up = self.directory.machine_of(dead).is_some_and(|machine| {
+            is_member && machine.slots.len() == 1
+                || machine.slots.iter().any(|slot| cx.is_up(*slot))
         });
-        if !machine_lives {
+        if !is_machine_up {
             return;
         }
         match (&event.msg, self.directory.role(from)) {
-            (Msg::Api(_), Some(Role::ApiServer(_))) => cx.stream(from, ApiServerIn::Refused(dead)),
-            (Msg::ApiServer(_), Some(Role::Balancer)) => cx.stream(from, BalancerIn::Refused(dead)),
+            (Msg::Api(_), Some(ActorRole::ApiServer(_))) => {
+                cx.stream(from, ApiServerIn::Refused(dead))
+            }
+            (Msg::ApiServer(_), Some(ActorRole::Balancer)) => {
+                cx.stream(from, BalancerIn::Refused(dead))
+            }
             (Msg::ApiServer(ApiServerIn::Etcd(_) | ApiServerIn::Timer(_)), _)
             | (Msg::Etcd(EtcdIn::PeerRefused), _)
-            | (Msg::ApiServer(_), Some(Role::Runtime(_) | Role::Authorizer)) => {}
+            | (Msg::ApiServer(_), Some(ActorRole::Runtime(_) | ActorRole::Authorizer)) => {}
             (Msg::ApiServer(_) | Msg::Balancer(_), Some(_)) => {
                 cx.stream(from, ApiReply::Refused(dead));
             }
-            (Msg::Etcd(_), Some(Role::ApiServer(_) | Role::Kubectl)) => {
+            (Msg::Etcd(_), Some(ActorRole::ApiServer(_) | ActorRole::Kubectl)) => {
                 cx.stream(from, ApiServerIn::Etcd(EtcdReply::Refused));
             }
-            (Msg::Etcd(_), Some(Role::Etcd(_))) => cx.stream(from, EtcdIn::PeerRefused),
-            // CRI calls and clients' requests are not answered for the dead:
-            // their senders have time-outs of their own.
+            (Msg::Etcd(_), Some(ActorRole::Etcd(_))) => cx.stream(from, EtcdIn::PeerRefused),
+            // CRI calls and client requests get no reset. Their senders time out instead.
             (
                 Msg::Api(_)
                 | Msg::ApiServer(_)

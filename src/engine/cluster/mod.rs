@@ -1,9 +1,8 @@
 //! The only module that knows every component: it builds the cluster and dispatches messages.
 //!
-//! [`Cluster`] owns all actors and implements [`kernel::World`](crate::kernel::World): a message
-//! is handed to the actor in its slot, and that is all the module does. It takes no decision of
-//! Kubernetes. When a process is dead but its machine is not, it answers for the machine's
-//! network ("connection refused"); when the machine is dead, nobody answers.
+//! [`Cluster`] owns all actors and implements [`kernel::World`](crate::kernel::World) by passing each message
+//! to the actor in its slot. It contains no Kubernetes logic. If a process is down but its machine is up, it
+//! replies "connection refused". If the machine is down, there is no reply.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -48,16 +47,19 @@ mod spec;
 
 pub use crate::apiserver::{Encryption, EncryptionRule};
 pub use crate::controllers::WallClock;
-pub use actor_directory::{Counts, Directory, Machine, Role};
+pub use actor_directory::{ActorCounts, ActorRole, ClusterMachine, Directory};
 pub use build::{BuildError, build};
 pub use etcd_data::Backup;
 pub use kubeadm::{SYSTEM_PODS, kube_system};
-pub use kubernetes_versions::{CHANGED, Changed, Version};
+pub use kubernetes_versions::{CHANGED_DEFAULTS, ChangedDefault, KubernetesVersion};
 pub use message_dispatch::Cluster;
-pub use queries::Group;
+pub use queries::ElectionGroup;
 pub use settings_by_flag_name::{Configs, SettingError, settings};
-pub use snapshot::Snapshot;
+pub use snapshot::InitialSnapshot;
 pub use spec::{
-    CONTAINERD, CRI_O, ClientPlace, ClusterSpec, DEFAULT_ZONE, GroupSpec, HOST_LINK, ImageSpec,
+    CONTAINERD, CRI_O, ClientLocation, ClusterSpec, DEFAULT_ZONE, GroupSpec, HOST_LINK, ImageSpec,
     NodeSpec, OUTSIDE_LINK, OUTSIDE_ZONE, PODS_MAX, TrafficSpec, ZONE_LINK, ZoneLink,
 };
+
+#[doc(hidden)]
+pub use crate::aliases::cluster::*;

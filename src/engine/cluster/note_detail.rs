@@ -1,10 +1,10 @@
-//! How much the components put into their notes for observers.
+//! The level of detail in the notes that components send to observers.
 
 use super::message_dispatch::Cluster;
 
 impl Cluster {
-    /// Leaves out of notes what only the dashboard shows: the stages of a call, the fields that admission
-    /// has set, and each plugin's score for each node. The run and its facts stay the same.
+    /// Omits details that only the dashboard shows: request stages, fields set by admission, and per-plugin
+    /// node scores. The run and its facts are unaffected.
     #[doc(hidden)]
     pub fn shorten_notes(&mut self) {
         self.api_servers.iter_mut().for_each(|server| server.describes_calls = false);

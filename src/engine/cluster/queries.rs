@@ -1,8 +1,7 @@
 //! Read-only queries over the whole cluster: leaders, stored objects, pod placement.
 //!
-//! Faults that are aimed late ("the leader", "the machine of that pod") are aimed with these, so
-//! they look at the actors themselves and not at what observers noted: a run must be the same
-//! with observers and without.
+//! Faults use these queries to resolve targets such as "the leader" at run time. They read the actors
+//! directly, because a run must be identical with and without observers.
 
 use std::sync::Arc;
 
@@ -20,19 +19,19 @@ use crate::kernel::Slot;
 use crate::kernel::Span;
 use crate::kubelet::Kubelet;
 use crate::raft::Role as RaftRole;
-use crate::runtime::{Life, Runtime};
-use crate::traffic::Traffic;
+use crate::runtime::{PodActivity, Runtime};
+use crate::traffic::TrafficGenerator;
 use crate::wire::etcd::KeyRange;
 use crate::wire::node_machine_messages::ServiceRules;
-use crate::wire::node_machine_messages::Target;
+use crate::wire::node_machine_messages::TargetEndpoint;
 use crate::wire::observer_notes::AppliedRevision;
 
-use super::actor_directory::Role;
+use super::actor_directory::ActorRole;
 use super::message_dispatch::Cluster;
 
-/// A group of equal processes that elects a leader.
+/// A group of replicas that elects a leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Group {
+pub enum ElectionGroup {
     /// The etcd members, by Raft.
     Etcd,
     /// The schedulers, by Lease.
@@ -42,33 +41,33 @@ pub enum Group {
 }
 
 impl Cluster {
-    /// The slot of a group's leader, when one leads.
+    /// The slot of a group's leader, if it has one.
     #[must_use]
-    pub fn leader(&self, group: Group, alive: impl Fn(Slot) -> bool) -> Option<Slot> {
-        let slot = |role: fn(u32) -> Role, n: usize| {
+    pub fn leader(&self, group: ElectionGroup, alive: impl Fn(Slot) -> bool) -> Option<Slot> {
+        let slot = |role: fn(u32) -> ActorRole, n: usize| {
             self.directory.slot(role(u32::try_from(n).unwrap_or(u32::MAX)))
         };
         let mut slots: Vec<Slot> = match group {
-            Group::Etcd => {
-                self.etcd_leader(&alive).into_iter().map(|n| slot(Role::Etcd, n)).collect()
+            ElectionGroup::Etcd => {
+                self.etcd_leader(&alive).into_iter().map(|n| slot(ActorRole::Etcd, n)).collect()
             }
-            Group::Scheduler => (0..self.schedulers.len())
+            ElectionGroup::Scheduler => (0..self.schedulers.len())
                 .filter(|n| self.schedulers[*n].is_leader())
-                .map(|n| slot(Role::Scheduler, n))
+                .map(|n| slot(ActorRole::Scheduler, n))
                 .collect(),
-            Group::Controllers => (0..self.controllers.len())
+            ElectionGroup::Controllers => (0..self.controllers.len())
                 .filter(|n| self.controllers[*n].is_leader())
-                .map(|n| slot(Role::Controllers, n))
+                .map(|n| slot(ActorRole::Controllers, n))
                 .collect(),
         };
         slots.retain(|slot| alive(*slot));
         slots.first().copied()
     }
 
-    /// The member that leads in the highest term.
+    /// The live leader with the highest term.
     fn etcd_leader(&self, alive: &impl Fn(Slot) -> bool) -> Option<usize> {
         let alive = |n: &usize| {
-            alive(self.directory.slot(Role::Etcd(u32::try_from(*n).unwrap_or(u32::MAX))))
+            alive(self.directory.slot(ActorRole::Etcd(u32::try_from(*n).unwrap_or(u32::MAX))))
         };
         let leaders = self.etcd.iter().map(Member::node).enumerate();
         let leaders = leaders.filter(|(n, node)| alive(n) && node.role() == RaftRole::Leader);
@@ -83,21 +82,20 @@ impl Cluster {
         pairs.filter_map(|pair| pair.value.object_at(pair.mod_revision)).collect()
     }
 
-    /// Everything that is stored, as if one revision had brought it: for who begins to look at a
-    /// cluster that was there before.
+    /// All stored keys as a single revision, used to initialize observers of a pre-existing cluster.
     #[must_use]
     pub fn everything(&self) -> AppliedRevision {
         let range = KeyRange::from_key("\0");
         let pairs = self.etcd.newest().newest(&range);
-        let mut all = AppliedRevision { member: 0, revision: 0, changes: Vec::new() };
+        let mut applied = AppliedRevision { member: 0, revision: 0, changes: Vec::new() };
         for pair in pairs {
-            all.revision = all.revision.max(pair.mod_revision);
-            all.changes.push((pair.key.clone(), Some(pair.value.clone())));
+            applied.revision = applied.revision.max(pair.mod_revision);
+            applied.changes.push((pair.key.clone(), Some(pair.value.clone())));
         }
-        all
+        applied
     }
 
-    /// One stored object.
+    /// Looks up an object in etcd.
     #[must_use]
     pub fn find(&self, kind: Kind, key: &ObjectKey) -> Option<Object> {
         let range = KeyRange::single(crate::apiserver::etcd_keys::key(kind, key));
@@ -105,29 +103,29 @@ impl Cluster {
         pair.and_then(|pair| pair.value.object_at(pair.mod_revision))
     }
 
-    /// The machine's runtime on the node called `name`.
+    /// The slot of a node's container runtime.
     #[must_use]
     pub fn runtime_of(&self, name: &str) -> Option<Slot> {
         let machine = self.directory.machine(name)?;
         let is_runtime =
-            |slot: &&Slot| matches!(self.directory.role(**slot), Some(Role::Runtime(_)));
+            |slot: &&Slot| matches!(self.directory.role(**slot), Some(ActorRole::Runtime(_)));
         machine.slots.iter().find(is_runtime).copied()
     }
 
-    /// What runs containers on the node called `name`.
+    /// The container runtime of a node.
     #[must_use]
     pub fn runtime(&self, name: &str) -> Option<&Runtime> {
-        let Role::Runtime(number) = self.directory.role(self.runtime_of(name)?)? else {
+        let ActorRole::Runtime(number) = self.directory.role(self.runtime_of(name)?)? else {
             return None;
         };
         Some(&self.nodes.get(usize::try_from(number).ok()?)?.runtime)
     }
 
-    /// Whether the kubelet of a node holds its machine back no longer.
+    /// Whether a node's kubelet has stopped delaying the machine's shutdown.
     #[must_use]
     pub fn lets_go(&self, name: &str) -> bool {
         let role = self.runtime_of(name).and_then(|slot| self.directory.role(slot));
-        let Some(Role::Runtime(number)) = role else { return true };
+        let Some(ActorRole::Runtime(number)) = role else { return true };
         let found = usize::try_from(number).ok().and_then(|number| self.nodes.get(number));
         found.is_none_or(|node| node.kubelet.lets_go())
     }
@@ -144,33 +142,33 @@ impl Cluster {
         self.runtime(name)?.rules(service)
     }
 
-    /// Whether a program takes connections at one of the ports of an endpoint; one that is on no machine
-    /// here is believed to.
+    /// Whether a program is listening on one of an endpoint's ports. Endpoints outside the simulation are
+    /// assumed to listen.
     #[must_use]
-    pub fn listens(&self, slice: &EndpointSlice, end: &Endpoint, now: SimTime) -> bool {
-        let Some(runtime) = self.runtime(&end.node_name) else { return true };
-        let pod = end.target_ref.as_ref().map(|pod| pod.key()).unwrap_or_default();
-        let address = end.addresses.first().cloned().unwrap_or_default();
-        slice.ports.iter().any(|own| {
-            let (address, protocol, pod) = (address.clone(), own.protocol.clone(), pod.clone());
-            runtime.listens_at(now, &Target { address, port: own.port, protocol, pod })
+    pub fn listens(&self, slice: &EndpointSlice, endpoint: &Endpoint, now: SimTime) -> bool {
+        let Some(runtime) = self.runtime(&endpoint.node_name) else { return true };
+        let pod = endpoint.target_ref.as_ref().map(|pod| pod.key()).unwrap_or_default();
+        let address = endpoint.addresses.first().cloned().unwrap_or_default();
+        slice.ports.iter().any(|port| {
+            let (address, protocol, pod) = (address.clone(), port.protocol.clone(), pod.clone());
+            runtime.listens_at(now, &TargetEndpoint { address, port: port.port, protocol, pod })
         })
     }
 
-    /// How long records of the cluster's DNS may be kept.
+    /// The TTL of cluster DNS records.
     #[must_use]
     pub fn dns_ttl(&self) -> crate::kernel::Span {
         self.nodes.first().map(|node| node.runtime.dns_ttl()).unwrap_or_default()
     }
 
-    /// The pods on the machine of a node as they are at `now`, whoever knows of it.
+    /// The actual state of a node's pods at `now`, regardless of what has been reported.
     #[must_use]
-    pub fn aboard(&self, name: &str, now: SimTime) -> Vec<(Arc<Pod>, Life)> {
+    pub fn aboard(&self, name: &str, now: SimTime) -> Vec<(Arc<Pod>, PodActivity)> {
         let pods = self.runtime(name).into_iter().flat_map(|runtime| runtime.aboard(now));
-        pods.map(|(pod, life)| (pod.clone(), life)).collect()
+        pods.map(|(pod, activity)| (pod.clone(), activity)).collect()
     }
 
-    /// Whoever looks after the machines where there is no Kubernetes.
+    /// The manually administered hosts of a scenario without Kubernetes.
     #[must_use]
     pub fn hosts(&self) -> Option<&Hosts> {
         self.hosts.as_ref()
@@ -178,32 +176,32 @@ impl Cluster {
 
     /// All clients of Services.
     #[must_use]
-    pub fn clients(&self) -> &[Traffic] {
+    pub fn clients(&self) -> &[TrafficGenerator] {
         &self.clients
     }
 
-    /// How long a node may be silent before it is given up.
+    /// The node monitor grace period, after which a node without heartbeats is marked `Unknown`.
     #[must_use]
     pub fn silence_allowed(&self) -> Option<Span> {
         let manager = self.controllers.first()?;
         Some(manager.config().node_lifecycle.monitor_grace_period)
     }
 
-    /// When the autoscaler next looks, while somebody does its work.
+    /// The time of the next HorizontalPodAutoscaler sync, if a controller manager is active.
     #[must_use]
     pub fn next_scaling(&self, now: SimTime) -> Option<SimTime> {
         let working = self.controllers.iter().find(|manager| manager.works())?;
         working.next_look("horizontal-pod-autoscaler-controller", now)
     }
 
-    /// Pods in a scheduler's queue: to be tried, backing off, waiting for an event, being tried.
+    /// A scheduler's queue sizes: active, backoff, unschedulable and in flight.
     #[must_use]
     pub fn scheduler_queue(&self, number: u32) -> Option<[usize; 4]> {
         let sizes = self.schedulers.get(usize::try_from(number).ok()?)?.queue().sizes();
         Some([sizes.active, sizes.backoff, sizes.unschedulable, sizes.in_flight])
     }
 
-    /// The controllers of a controller manager: name, keys that wait, keys being worked on.
+    /// The name, queued key count and active key count of each controller in a controller manager.
     #[must_use]
     pub fn controller_loads(&self, number: u32) -> Vec<(&'static str, usize, usize)> {
         let manager = usize::try_from(number).ok().and_then(|n| self.controllers.get(n));
@@ -211,29 +209,28 @@ impl Cluster {
         loads.map(|(name, (waiting, working))| (name, waiting, working)).collect()
     }
 
-    /// The controllers of a controller manager with what lies before each; of very many keys only the
-    /// first `most`.
+    /// The queue status of each controller in a controller manager, listing at most `max` keys.
     #[must_use]
-    pub fn controller_desks(&self, number: u32, most: usize) -> Vec<(&'static str, QueueStatus)> {
+    pub fn controller_desks(&self, number: u32, max: usize) -> Vec<(&'static str, QueueStatus)> {
         let manager = usize::try_from(number).ok().and_then(|n| self.controllers.get(n));
-        manager.into_iter().flat_map(|manager| manager.desks(most)).collect()
+        manager.into_iter().flat_map(|manager| manager.desks(max)).collect()
     }
 
-    /// A member of etcd, from 0.
+    /// The etcd member with this zero-based index.
     #[must_use]
     pub fn etcd_member(&self, number: usize) -> Option<&Member> {
         self.etcd.get(number)
     }
 
-    /// Puts the manifest of a static pod into the folder of the node called `name`; gives the kubelet
-    /// that has to be told. None: there is no such node.
+    /// Adds a static pod manifest to a node. Returns the kubelet to notify, or `None` if the node does not
+    /// exist.
     pub fn put_manifest(&mut self, name: &str, pod: &Pod) -> Option<Slot> {
         let (slot, kubelet) = self.kubelet_mut(name)?;
         kubelet.put_manifest(pod);
         Some(slot)
     }
 
-    /// Takes the manifest of a static pod out of the folder again, by the name that stands in it.
+    /// Removes a static pod manifest, identified by the pod name in it.
     pub fn remove_manifest(&mut self, name: &str, pod: &ObjectKey) -> Option<Slot> {
         let (slot, kubelet) = self.kubelet_mut(name)?;
         kubelet.remove_manifest(pod);
@@ -241,14 +238,14 @@ impl Cluster {
     }
 
     fn kubelet_mut(&mut self, name: &str) -> Option<(Slot, &mut Kubelet)> {
-        let Role::Runtime(number) = self.directory.role(self.runtime_of(name)?)? else {
+        let ActorRole::Runtime(number) = self.directory.role(self.runtime_of(name)?)? else {
             return None;
         };
-        let slot = self.directory.slot(Role::Kubelet(number));
+        let slot = self.directory.slot(ActorRole::Kubelet(number));
         Some((slot, &mut self.nodes.get_mut(number as usize)?.kubelet))
     }
 
-    /// A member of etcd, from 0, for faults of its disk.
+    /// Mutable access to an etcd member, for injecting disk faults.
     pub fn etcd_member_mut(&mut self, number: usize) -> Option<&mut Member> {
         self.etcd.get_mut(number)
     }
@@ -264,7 +261,7 @@ impl Cluster {
         self.nodes.iter().map(|node| node.kubelet.node())
     }
 
-    /// How many commands of kubectl are not finished.
+    /// The number of unfinished kubectl commands.
     #[must_use]
     pub fn kubectl_busy(&self) -> usize {
         self.kubectl.busy()

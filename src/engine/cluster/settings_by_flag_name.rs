@@ -1,7 +1,7 @@
 //! All configurable defaults of all components, by the names of the real flags.
 //!
-//! A name is `component.flag` (`kube-scheduler.kube-api-qps`); the flag alone does where only one
-//! component has it.
+//! A name has the form `component.flag` (`kube-scheduler.kube-api-qps`). The component can be omitted if the
+//! flag is unique.
 
 use std::fmt;
 
@@ -17,7 +17,7 @@ macro_rules! components {
             $(#[doc = concat!("Of `", $name, "`.")] pub $field: $config,)*
         }
 
-        /// Every setting: component, flag, source, present value in `configs`.
+        /// Lists the component, flag, source and current value of every setting.
         #[must_use]
         pub fn settings(configs: &Configs) -> Vec<(&'static str, &'static str, &'static str, String)> {
             let mut all = Vec::new();
@@ -30,11 +30,11 @@ macro_rules! components {
         impl Configs {
             /// Changes one default.
             ///
-            /// Errors: no component has such a flag, several have, or the value does not fit.
+            /// Errors: the flag is unknown or ambiguous, or the value is invalid.
             pub fn set(&mut self, name: &str, value: &str) -> Result<(), SettingError> {
                 let name = with_component(name);
                 let mut found: Vec<&'static str> = Vec::new();
-                $(found.extend(find($settings, $name, name).map(|_| $name));)*
+                $(found.extend(find_setting($settings, $name, name).map(|_| $name));)*
                 match found.as_slice() {
                     [] => return Err(SettingError::Unknown(name.to_owned())),
                     [_] => {}
@@ -43,7 +43,7 @@ macro_rules! components {
                         return Err(SettingError::Ambiguous(name.to_owned(), several));
                     }
                 }
-                $(if let Some(setting) = find($settings, $name, name) {
+                $(if let Some(setting) = find_setting($settings, $name, name) {
                     return (setting.set)(&mut self.$field, value).map_err(|expected| {
                         SettingError::Value(name.to_owned(), value.to_owned(), expected)
                     });
@@ -74,9 +74,9 @@ components! {
 pub enum SettingError {
     /// No component has such a flag.
     Unknown(String),
-    /// Several components have it.
+    /// Several components have this flag.
     Ambiguous(String, Vec<String>),
-    /// The value does not fit: name, value, what was expected.
+    /// An invalid value: the setting name, the value and the expected format.
     Value(String, String, &'static str),
 }
 
@@ -84,8 +84,8 @@ impl fmt::Display for SettingError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             SettingError::Unknown(name) => write!(f, "no component has a setting {name:?}"),
-            SettingError::Ambiguous(name, several) => {
-                write!(f, "{name:?} is a setting of {}: name the component", several.join(", "))
+            SettingError::Ambiguous(name, components) => {
+                write!(f, "{name:?} is a setting of {}: name the component", components.join(", "))
             }
             SettingError::Value(name, value, expected) => {
                 write!(f, "{name}: {value:?} is not {expected}")
@@ -112,15 +112,14 @@ fn with_component(name: &str) -> &str {
     }
 }
 
-/// The setting of a component that `name` means.
-fn find<C>(
+fn find_setting<C>(
     settings: &'static [Setting<C>],
     component: &str,
     name: &str,
 ) -> Option<&'static Setting<C>> {
     let name = name.trim_start_matches("--");
     let flag = match name.split_once('.') {
-        Some((of, flag)) if of == component => flag,
+        Some((prefix, flag)) if prefix == component => flag,
         Some(_) => return None,
         None => name,
     };
@@ -128,9 +127,9 @@ fn find<C>(
 }
 
 impl Configs {
-    /// The defaults of a specification's version, with its changes.
+    /// The defaults for a specification's Kubernetes version, with its overrides applied.
     ///
-    /// Errors: as [`Configs::set`], for the first change that does not fit.
+    /// Errors: as [`Configs::set`], for the first invalid override.
     pub fn of(spec: &ClusterSpec) -> Result<Self, SettingError> {
         let mut configs = Configs::default();
         for (name, value) in spec.kubernetes.older_defaults() {
@@ -150,7 +149,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_setting_takes_its_own_value_back() {
+    fn every_setting_round_trips() {
         let mut configs = Configs::default();
         for (component, flag, source, value) in settings(&Configs::default()) {
             assert!(!source.is_empty(), "{component}.{flag} has no source");
@@ -162,10 +161,12 @@ mod tests {
     }
 
     #[test]
-    fn a_flag_of_several_components_needs_its_component() {
+    fn ambiguous_flag_requires_a_component_prefix() {
         let mut configs = Configs::default();
-        let refused = configs.set("kube-api-qps", "100");
-        assert!(matches!(refused, Err(SettingError::Ambiguous(_, several)) if several.len() > 1));
+        let result = configs.set("kube-api-qps", "100");
+        assert!(
+            matches!(result, Err(SettingError::Ambiguous(_, components)) if components.len() > 1)
+        );
         assert_eq!(configs.set("kube-scheduler.kube-api-qps", "100"), Ok(()));
         assert!(configs.set("no-such-flag", "1").is_err());
     }

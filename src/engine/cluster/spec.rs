@@ -4,177 +4,177 @@ use std::sync::Arc;
 
 use crate::api::resource_claims::DriverDevices;
 use crate::api::{Labels, Node, ObjectKey, Str, Taint};
-use crate::hosts::ByHand;
+use crate::hosts::ManualDeployment;
 use crate::kernel::{LinkSpec, OrderedMap, Span};
-use crate::wire::admission_webhook_messages::WebhookSaid;
+use crate::wire::admission_webhook_messages::WebhookResponseSpec;
 use crate::wire::ingress_routing_table::Url;
-use crate::wire::node_machine_messages::AppSaid;
+use crate::wire::node_machine_messages::AppModelOverrides;
 use crate::wire::traffic_client_messages::RateCurve;
 
-use super::kubernetes_versions::Version;
-use super::snapshot::Snapshot;
+use super::kubernetes_versions::KubernetesVersion;
+use super::snapshot::InitialSnapshot;
 
-/// A whole cluster, as it is before anything happens.
+/// The initial configuration of a cluster.
 #[derive(Clone, Debug)]
 pub struct ClusterSpec {
-    /// The version of Kubernetes: it decides the defaults. Default: the newest.
-    pub kubernetes: Version,
+    /// The Kubernetes version, which determines the defaults. Default: the newest.
+    pub kubernetes: KubernetesVersion,
     /// Control plane machines (each runs an API server, a scheduler and a controller manager).
     /// Range: 1 ..= 7, or 0 without nodes for a cluster of etcd alone. Default: 1.
     pub control_planes: u32,
     /// Members of etcd, on the control plane machines first. Range: 1, 3, 5, 7. Default: 1.
     pub etcd_members: u32,
-    /// Whether each member has a machine of its own instead: an external etcd beside a stacked one.
-    /// Default: false.
+    /// Whether etcd runs on dedicated machines (external) instead of the control plane (stacked). Default:
+    /// false.
     ///
     /// Source: kubernetes.io/docs/setup/production-environment/tools/kubeadm/ha-topology.
     pub external_etcd: bool,
-    /// The zones of the control plane machines, one after the other. Default: the nodes' zones.
+    /// The zones assigned round-robin to control plane machines. Default: the nodes' zones.
     pub control_plane_zones: Vec<Str>,
-    /// The control plane machines, where they are not the usual `cp-1`, `cp-2`, …
+    /// Overrides for the default control plane machines `cp-1`, `cp-2`, …
     pub control_plane_nodes: Vec<NodeSpec>,
     /// Worker machines.
     pub nodes: Vec<NodeSpec>,
-    /// What was there before the run. Default: an empty cluster.
-    pub snapshot: Option<Arc<Snapshot>>,
-    /// Groups of workers that a cluster autoscaler makes larger and smaller. Default: none, and then
-    /// there is no autoscaler and no cloud.
+    /// The existing cluster state to start from. Default: an empty cluster.
+    pub snapshot: Option<Arc<InitialSnapshot>>,
+    /// The node groups that the cluster autoscaler scales. Default: none, which disables the autoscaler and
+    /// the cloud.
     pub node_groups: Vec<GroupSpec>,
-    /// Links that are not the default ones.
+    /// Overrides for the links between zones.
     pub links: Vec<ZoneLink>,
-    /// What is known of images.
+    /// The properties of container images, by name.
     pub images: OrderedMap<Str, ImageSpec>,
-    /// What is known of their programs. Default: the built-in entries.
+    /// The catalog of program behaviors. Default: the built-in entries.
     pub catalog: crate::programs::Catalog,
     /// Clients of Services.
     pub traffic: Vec<TrafficSpec>,
     /// Changed defaults, by the names of the real flags.
     pub settings: Vec<(Str, Str)>,
-    /// What a person runs by hand on the machines, in place of Kubernetes: then there is no control
-    /// plane, and `control_planes` and `etcd_members` are 0. Default: Kubernetes.
-    pub by_hand: Option<ByHand>,
-    /// What admission webhooks answer, by name.
-    pub webhooks: OrderedMap<Str, WebhookSaid>,
-    /// Whether webhooks and policies play a role from the beginning. Default: no.
+    /// The manually run containers of a scenario without Kubernetes. If set, `control_planes` and
+    /// `etcd_members` are 0. Default: none.
+    pub by_hand: Option<ManualDeployment>,
+    /// The simulated responses of admission webhooks, by name.
+    pub webhooks: OrderedMap<Str, WebhookResponseSpec>,
+    /// Whether admission webhooks and policies are enabled from the start. Default: no.
     pub registrations: bool,
-    /// Whether network policies play a role from the beginning. Default: no.
+    /// Whether network policies are enabled from the start. Default: no.
     pub network_policies: bool,
-    /// Whether there are Ingresses, now or later. Default: no.
+    /// Whether the run uses Ingresses at any point. Default: no.
     pub ingresses: bool,
-    /// Whether anybody uses the Gateway API, now or later. Default: no.
+    /// Whether the run uses the Gateway API at any point. Default: no.
     pub gateways: bool,
-    /// Whether somebody says from the beginning whose turn it is at the API servers. Default: no.
+    /// Whether FlowSchemas and PriorityLevelConfigurations are watched from the start. Default: no.
     pub flow_control: bool,
     /// Whether the metrics server is installed. Default: yes.
     pub metrics_server: bool,
-    /// Whether claims that name no class get volumes by a class called `standard`. A cluster that was
-    /// there before has the classes that it has. Default: true.
+    /// Whether to create a default StorageClass called `standard`. Ignored when starting from a snapshot.
+    /// Default: true.
     pub default_storage_class: bool,
 }
 
 /// One worker machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeSpec {
-    /// The name.
+    /// The node name.
     pub name: Str,
-    /// Processors, in thousandths.
+    /// The CPU capacity in millicores.
     pub cpu_milli: i64,
     /// Memory \[bytes\].
     pub memory: i64,
-    /// Most pods. Default: 110.
+    /// The maximum number of pods. Default: 110.
     pub pods: i64,
     /// Disk for logs, layers and emptyDir \[bytes\].
     pub ephemeral_storage: i64,
-    /// Other resources, by name.
+    /// Extended resources, by name.
     pub extended: OrderedMap<Str, i64>,
     /// Devices that drivers offer to pods (DRA).
     pub devices: Vec<DriverDevices>,
-    /// The zone: its place in the network.
+    /// The zone, which determines the node's network location.
     pub zone: Str,
-    /// Whether labels tell of the zone, as a cloud provider sets them. Default: no, as on machines that
-    /// kubeadm joins.
+    /// Whether the node has zone labels, as set by a cloud provider. Default: no, as with kubeadm.
     /// Source: kubernetes/cloud-provider:controllers/node/node_controller.go `getNodeModifiersFromCloudProvider`.
     pub tells_zone: bool,
-    /// Further labels.
+    /// Additional node labels.
     pub labels: Labels,
-    /// Taints it registers with.
+    /// The taints that the node registers with.
     pub taints: Vec<Taint>,
-    /// The node as it was registered before the run; it counts more than all of the above.
+    /// The Node object from a snapshot. It overrides the fields above.
     pub known: Option<Arc<Node>>,
-    /// Whether the machine is a node. Those of a managed control plane are none.
+    /// Whether the machine registers as a Node. Managed control plane machines do not.
     pub registers: bool,
     /// Whether it is a new machine, on which no system pod has run yet. Default: no.
     pub joins_later: bool,
-    /// What runs its containers, as `containerRuntimeVersion` names it: `cri-o://1.34.0`. Default:
-    /// containerd.
+    /// The `containerRuntimeVersion`, such as `cri-o://1.34.0`. Default: containerd.
     pub runtime: Str,
-    /// Whether it is a cloud's, and nobody has ordered it yet. Default: no.
+    /// Whether this is a cloud machine that has not been provisioned yet. Default: no.
     pub is_spare: bool,
 }
 
-/// Workers that a cloud lets.
+/// A group of worker nodes provided by the cloud.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupSpec {
-    /// The name.
+    /// The name of the group.
     pub name: Str,
-    /// The autoscaler leaves at least so many.
+    /// The minimum number of nodes.
     pub min: u32,
-    /// The autoscaler orders at most so many.
+    /// The maximum number of nodes.
     pub max: u32,
-    /// From the order of a machine until its kubelet begins.
+    /// The time from requesting a machine until its kubelet starts.
     pub boots_in: Span,
-    /// How many machines of this sort the cloud has. Default: as many as are wanted.
+    /// The cloud's capacity for this machine type. Default: unlimited.
     pub available: Option<u32>,
-    /// The names of its machines among the workers, those that are spare included; at least one.
+    /// The names of the group's workers, including spares. Must not be empty.
     pub machines: Vec<Str>,
 }
 
 /// The link between two zones, in place of the default.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ZoneLink {
-    /// One zone; `outside` is where clients without a node stand.
+    /// The first zone. External clients are in the zone `outside`.
     pub a: Str,
-    /// The other.
+    /// The second zone.
     pub b: Str,
-    /// What it does to messages.
+    /// The link's latency and other network properties.
     pub link: LinkSpec,
 }
 
-/// What is known of an image.
+/// The properties of a container image.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ImageSpec {
     /// Size \[bytes\]; unset means guessed from the name.
     pub size: Option<i64>,
     /// How long a pull takes; unset means by size.
     pub pull: Option<Span>,
-    /// How its programs behave.
-    pub app: AppSaid,
+    /// The behavior of the image's programs.
+    pub app: AppModelOverrides,
 }
 
-/// Where a client stands.
+/// The network location of a client.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub enum ClientPlace {
-    /// Outside where the Service has a door there, else in pods all over the cluster.
+pub enum ClientLocation {
+    /// Outside the cluster if the Service is exposed, otherwise in pods across the cluster.
     ///
-    /// Simplified: such a pod has the way of a client outside, so that a scenario does not change by
-    /// the type of its Service.
+    /// Simplified: such pods use an external client's network path, so that the Service type does not change
+    /// a scenario's outcome.
     #[default]
     Anywhere,
-    /// Outside, whatever the Service says.
+    /// Outside the cluster, regardless of the Service type.
     Outside,
-    /// Outside, and it calls the port of this node only.
+    /// Outside the cluster, calling only this node's port.
     OutsideAt(Str),
     /// On this node.
     Node(Str),
 }
 
-impl ClientPlace {
-    /// The node it stands on; none outside.
+impl ClientLocation {
+    /// The node that the client runs on, or `None` if it is external.
     #[must_use]
     pub const fn node(&self) -> Option<&Str> {
         match self {
-            ClientPlace::Node(name) => Some(name),
-            ClientPlace::Anywhere | ClientPlace::Outside | ClientPlace::OutsideAt(_) => None,
+            ClientLocation::Node(name) => Some(name),
+            ClientLocation::Anywhere | ClientLocation::Outside | ClientLocation::OutsideAt(_) => {
+                None
+            }
         }
     }
 }
@@ -184,60 +184,60 @@ impl ClientPlace {
 pub struct TrafficSpec {
     /// The client's name.
     pub name: Str,
-    /// Whom it calls.
+    /// The Service to call.
     pub service: ObjectKey,
-    /// What it asks the Service for, so that an ingress controller behind it sends the request on.
+    /// The URL to request, which an ingress controller uses for routing.
     pub url: Option<Arc<Url>>,
-    /// Which port of it; 0 means the first.
+    /// The Service port, or 0 for the first one.
     pub port: i32,
-    /// Where it stands, and through which door of the Service it goes.
-    pub from: ClientPlace,
-    /// From how many addresses it calls, one after the other; at least 1.
+    /// The client's location, which determines how it reaches the Service.
+    pub from: ClientLocation,
+    /// The number of source addresses, used round-robin. At least 1.
     pub sources: u32,
-    /// The Services that each request passes after that one; the last one keeps what it brings.
+    /// The downstream Services that each request passes through. The last one stores its data.
     pub through: Vec<ObjectKey>,
-    /// How often it calls; the curve begins at `start`.
+    /// The request rate over time, measured from `start`.
     pub curve: RateCurve,
-    /// How long it waits for an answer.
+    /// The request timeout.
     pub timeout: Span,
-    /// When it begins, from the start of the run.
+    /// When the client starts, relative to the start of the run.
     pub start: Span,
-    /// When it stops; none means never.
+    /// When the client stops. `None` means never.
     pub until: Option<Span>,
 }
 
-/// Most pods on a node.
+/// The default maximum number of pods per node.
 /// Source: kubernetes/kubernetes:pkg/kubelet/apis/config/v1beta1/defaults.go.
 pub const PODS_MAX: i64 = 110;
 
-/// What runs the containers where nothing else is said.
+/// The default container runtime.
 /// Simplified: one version for all versions of Kubernetes.
 pub const CONTAINERD: Str = arcstr::literal!("containerd://2.1.0");
 
-/// Another program behind the same interface; its versions follow those of Kubernetes.
+/// An alternative CRI runtime, versioned in step with Kubernetes.
 pub const CRI_O: Str = arcstr::literal!("cri-o://1.37.0");
 
-/// The zone of nodes that name none.
+/// The default zone of a node.
 pub const DEFAULT_ZONE: Str = arcstr::literal!("a");
 
-/// The zone of whatever stands outside the cluster.
+/// The zone of everything outside the cluster.
 pub const OUTSIDE_ZONE: Str = arcstr::literal!("outside");
 
-/// Host to its zone's switch; two of them lie between two hosts of a zone.
+/// The link from a host to its zone's switch. Traffic within a zone crosses two of them.
 /// Simplified: the usual quarter of a millisecond inside a data centre.
 pub const HOST_LINK: LinkSpec = LinkSpec::clean(Span::micros(100), Span::micros(50));
 
-/// Zone to zone, inside one region.
+/// The link between two zones of a region.
 /// Simplified: the usual half to one millisecond between zones of a cloud.
 pub const ZONE_LINK: LinkSpec = LinkSpec::clean(Span::micros(500), Span::micros(200));
 
-/// Clients outside to a zone.
+/// The link between external clients and a zone.
 pub const OUTSIDE_LINK: LinkSpec = LinkSpec::clean(Span::millis(2), Span::millis(1));
 
 impl Default for ClusterSpec {
     fn default() -> Self {
         ClusterSpec {
-            kubernetes: Version::default(),
+            kubernetes: KubernetesVersion::default(),
             control_planes: 1,
             etcd_members: 1,
             external_etcd: false,
@@ -301,9 +301,9 @@ impl ClusterSpec {
     #[must_use]
     pub fn zones(&self) -> Vec<Str> {
         let machines = self.nodes.iter().chain(&self.control_plane_nodes);
-        let named = machines.map(|node| node.zone.clone());
+        let node_zones = machines.map(|node| node.zone.clone());
         let control = self.control_plane_zones.iter().cloned();
-        let mut zones: Vec<Str> = named.chain(control).collect();
+        let mut zones: Vec<Str> = node_zones.chain(control).collect();
         zones.sort_unstable();
         zones.dedup();
         if zones.is_empty() {
@@ -315,8 +315,8 @@ impl ClusterSpec {
     /// The zone of a control plane machine, by its number from 0.
     #[must_use]
     pub fn control_plane_zone(&self, number: u32) -> Str {
-        let own = &self.control_plane_zones;
-        let zones = if own.is_empty() { self.zones() } else { own.clone() };
+        let configured = &self.control_plane_zones;
+        let zones = if configured.is_empty() { self.zones() } else { configured.clone() };
         zones[number as usize % zones.len()].clone()
     }
 }

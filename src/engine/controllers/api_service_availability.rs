@@ -17,13 +17,14 @@ use crate::api::{
 use crate::api::{ConditionStatus, Str};
 
 use super::config::Config;
-use super::controller_trait::{Controller, Plan, Queue, View, write_status};
-use super::informers::{Caches, Change};
+use super::controller_trait::{
+    Controller, ControllerView, QueueHandle, ReconcilePlan, write_status,
+};
+use super::informers::{Caches, InformerEvent};
 
 /// The default of `spec.service.port`.
 const HTTPS_PORT: i64 = 443;
 
-/// The APIService availability controller.
 #[derive(Clone, Debug)]
 pub(super) struct ApiServiceController;
 
@@ -40,77 +41,87 @@ impl Controller for ApiServiceController {
         ApiServiceController
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if change.kind() == Kind::APIService {
             return queue.add(change.key());
         }
         let meta = change.object().meta();
-        for api in all(view.caches) {
+        for api in api_services(view.caches) {
             let name = meta.labels.get(&SERVICE_NAME_LABEL);
             let name = name.filter(|_| change.kind() == Kind::EndpointSlice).unwrap_or(&meta.name);
-            if backend(api).is_some_and(|key| key.namespace == meta.namespace && key.name == *name)
+            if backend_service(api)
+                .is_some_and(|key| key.namespace == meta.namespace && key.name == *name)
             {
                 queue.add(api.metadata.key());
             }
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
         let Some(Object::Stored(api)) = view.caches.object(Kind::APIService, key) else {
-            return Plan::done();
+            return ReconcilePlan::done();
         };
-        let (holds, reason, message) = match backend(&api) {
+        let (is_available, reason, message) = match backend_service(&api) {
             None => (true, "Local", "Local APIServices are always available".to_owned()),
-            Some(service) => match check(view.caches, &api, &service) {
+            Some(service) => match check_backend(view.caches, &api, &service) {
                 Ok(()) => (true, "Passed", "all checks passed".to_owned()),
                 Err((reason, message)) => (false, reason, message),
             },
         };
-        let available = Condition::new(AVAILABLE, holds, reason.into(), message.into());
+        let available = Condition::new(AVAILABLE, is_available, reason.into(), message.into());
         let mut conditions = conditions(&api);
         if !conditions.set(available, view.now) {
-            return Plan::done();
+            return ReconcilePlan::done();
         }
-        Plan::last(vec![write_status(&api, json!({"conditions": conditions}))])
+        ReconcilePlan::last(vec![write_status(&api, json!({"conditions": conditions}))])
     }
 }
 
 /// The group versions whose APIService is not available, sorted: `metrics.k8s.io/v1beta1`.
-pub(super) fn unavailable(caches: &Caches) -> Vec<String> {
+pub(super) fn unavailable_group_versions(caches: &Caches) -> Vec<String> {
     let is_down =
         |api: &&Unstructured| conditions(api).status(&AVAILABLE) == Some(ConditionStatus::False);
-    let name =
-        |api: &Unstructured| format!("{}/{}", text(api, "/spec/group"), text(api, "/spec/version"));
-    let mut names: Vec<String> = all(caches).filter(is_down).map(name).collect();
+    let name = |api: &Unstructured| {
+        format!("{}/{}", string_at(api, "/spec/group"), string_at(api, "/spec/version"))
+    };
+    let mut names: Vec<String> = api_services(caches).filter(is_down).map(name).collect();
     names.sort();
     names
 }
 
-fn all(caches: &Caches) -> impl Iterator<Item = &Unstructured> {
+fn api_services(caches: &Caches) -> impl Iterator<Item = &Unstructured> {
     caches.all_stored(Kind::APIService).filter_map(|object| {
         if let Object::Stored(api) = object { Some(api.as_ref()) } else { None }
     })
 }
 
-fn text(api: &Unstructured, pointer: &str) -> Str {
+fn string_at(api: &Unstructured, pointer: &str) -> Str {
     api.at(pointer).and_then(Value::as_str).unwrap_or_default().into()
 }
 
 fn conditions(api: &Unstructured) -> Conditions {
-    let written = api.at("/status/conditions");
-    written.and_then(|list| crate::api::json_deserializer::read(list).ok()).unwrap_or_default()
+    let raw = api.at("/status/conditions");
+    raw.and_then(|list| crate::api::json_deserializer::read(list).ok()).unwrap_or_default()
 }
 
-/// The Service that serves the API; none when the API server does so itself.
-fn backend(api: &Unstructured) -> Option<ObjectKey> {
+/// The Service that serves the API, or `None` if the API server serves it locally.
+fn backend_service(api: &Unstructured) -> Option<ObjectKey> {
     api.at("/spec/service")?;
-    Some(ObjectKey::new(text(api, "/spec/service/namespace"), text(api, "/spec/service/name")))
+    Some(ObjectKey::new(
+        string_at(api, "/spec/service/namespace"),
+        string_at(api, "/spec/service/name"),
+    ))
 }
 
 /// Checks that the Service has a ready endpoint for the port of the APIService.
 ///
 /// Errors: the reason and the message of the condition.
-fn check(
+fn check_backend(
     caches: &Caches,
     api: &Unstructured,
     key: &ObjectKey,
@@ -134,13 +145,14 @@ fn check(
         return Err(("EndpointsNotFound", format!("cannot find endpointslices for {subject}")));
     }
     let name = &port.name;
-    let answers = slices.any(|slice| {
+    let has_ready_endpoint = slices.any(|slice| {
         slice.ports.iter().any(|port| port.name == *name)
             && slice.endpoints.iter().any(|endpoint| endpoint.conditions.ready)
     });
-    if answers {
+    if has_ready_endpoint {
         return Ok(());
     }
-    let why = format!("endpointslices for {subject} have no addresses with port name \"{name}\"");
-    Err(("MissingEndpoints", why))
+    let message =
+        format!("endpointslices for {subject} have no addresses with port name \"{name}\"");
+    Err(("MissingEndpoints", message))
 }

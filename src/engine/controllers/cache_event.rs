@@ -4,40 +4,38 @@ use std::sync::Arc;
 
 use crate::api::{Kind, Object, ObjectKey, Resource};
 
-/// A difference that an informer saw. `old` none: new. `new` none: gone. Both the same: a resync.
+/// An informer event: an add if `old` is `None`, a delete if `new` is `None`, a resync if both are equal.
 #[derive(Clone, Debug)]
-pub struct Change {
-    /// The object before.
+pub struct InformerEvent {
+    /// The object before the change.
     pub old: Option<Object>,
-    /// The object now.
+    /// The object after the change.
     pub new: Option<Object>,
 }
 
-/// The two sides of a [`Change`], as one kind.
-pub type Sides<'a, R> = (Option<&'a Arc<R>>, Option<&'a Arc<R>>);
+/// The old and new objects of a [`InformerEvent`], downcast to one kind.
+pub type OldAndNew<'a, R> = (Option<&'a Arc<R>>, Option<&'a Arc<R>>);
 
-impl Change {
-    /// The object as it is, or as it last was.
+impl InformerEvent {
+    /// The new object, or the last known state of a deleted one.
     #[must_use]
     pub fn object(&self) -> &Object {
         self.new.as_ref().or(self.old.as_ref()).expect("a change has an old or a new object")
     }
 
-    /// Its kind.
     #[must_use]
     pub fn kind(&self) -> Kind {
         self.object().kind()
     }
 
-    /// Its namespace and name.
     #[must_use]
     pub fn key(&self) -> ObjectKey {
         self.object().key()
     }
 
-    /// Before and now as kind `R`; none when it is another kind.
+    /// The old and new objects as kind `R`, or `None` for another kind.
     #[must_use]
-    pub fn of<R: Resource>(&self) -> Option<Sides<'_, R>> {
+    pub fn of<R: Resource>(&self) -> Option<OldAndNew<'_, R>> {
         if self.kind() != R::KIND {
             return None;
         }

@@ -1,9 +1,9 @@
 //! The CSR approver and signer for kubelet client certificates: two independent controllers.
 //! Without them a kubelet's request stays pending and its certificate expires.
 //!
-//! Simplified: `SubjectAccessReview` is not asked, since kubeadm binds the group `system:nodes` to the role
-//! `system:certificates.k8s.io:certificatesigningrequests:selfnodeclient`; requests for other signers are
-//! never signed, approved or not; old requests stay.
+//! Simplified: there is no `SubjectAccessReview`, since kubeadm binds the group `system:nodes` to the role
+//! `system:certificates.k8s.io:certificatesigningrequests:selfnodeclient`. Requests for other signers are
+//! never signed, and old requests are not cleaned up.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/certificates/{approver/sarapprove,signer/signer}.go.
 
@@ -19,37 +19,38 @@ use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Spelling};
 
 use super::config::Config;
-use super::controller_trait::{Controller, Plan, Queue, View, write_status};
-use super::informers::Change;
+use super::controller_trait::{
+    Controller, ControllerView, QueueHandle, ReconcilePlan, write_status,
+};
+use super::informers::InformerEvent;
 
-/// Says yes to kubelets that ask for themselves.
+/// Approves CSRs in which a kubelet requests its own client certificate.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct CertificateApprover;
 
-/// Signs what was approved.
+/// Signs approved CSRs.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct CertificateSigner;
 
-/// A shorter certificate loses nothing by holding since some time before it was signed.
+/// Below this duration, backdating does not shorten a certificate's validity.
 /// Source: pkg/controller/certificates/signer/signer.go `sign`.
-const SHORT: Span = Span::hours(8);
-/// How many requests each of them works on at once.
+const SHORT_VALIDITY: Span = Span::hours(8);
+/// The number of workers of each controller.
 /// Source: cmd/kube-controller-manager/app/certificates.go.
 const WORKERS: u32 = 5;
 
 const KINDS: &[Kind] = &[Kind::CertificateSigningRequest];
 
-fn request_of(view: &View<'_>, key: &ObjectKey) -> Option<Arc<Unstructured>> {
-    let found = view.caches.object(Kind::CertificateSigningRequest, key)?;
-    let Object::Stored(request) = found else { return None };
+fn unsigned_kubelet_csr(view: &ControllerView<'_>, key: &ObjectKey) -> Option<Arc<Unstructured>> {
+    let object = view.caches.object(Kind::CertificateSigningRequest, key)?;
+    let Object::Stored(request) = object else { return None };
     (is_self_node_client_csr(&request) && certificate_expiry(&request).is_none()).then_some(request)
 }
 
-/// Writes a field of the status.
-fn write(request: &Unstructured, field: &str, value: Value) -> Plan<()> {
+fn write_status_field(request: &Unstructured, field: &str, value: Value) -> ReconcilePlan<()> {
     let mut status = request.at("/status").cloned().unwrap_or_else(|| json!({}));
     status[field] = value;
-    Plan::last(vec![write_status(request, status)])
+    ReconcilePlan::last(vec![write_status(request, status)])
 }
 
 impl Controller for CertificateApprover {
@@ -72,19 +73,24 @@ impl Controller for CertificateApprover {
         Some(("update", "approval"))
     }
 
-    fn observe(&mut self, _: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        _: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         queue.add(change.key());
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
-        let Some(request) = request_of(view, key) else { return Plan::done() };
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
+        let Some(request) = unsigned_kubelet_csr(view, key) else { return ReconcilePlan::done() };
         if ["Approved", "Denied"].into_iter().any(|kind| has_condition(&request, kind)) {
-            return Plan::done();
+            return ReconcilePlan::done();
         }
         let message = "Auto approving self kubelet client certificate after SubjectAccessReview.";
         let approved = json!({"type": "Approved", "status": "True", "reason": "AutoApproved",
             "message": message, "lastUpdateTime": view.now});
-        write(&request, "conditions", json!([approved]))
+        write_status_field(&request, "conditions", json!([approved]))
     }
 }
 
@@ -104,53 +110,65 @@ impl Controller for CertificateSigner {
         WORKERS
     }
 
-    fn observe(&mut self, _: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        _: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         queue.add(change.key());
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
-        let Some(request) = request_of(view, key) else { return Plan::done() };
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
+        let Some(request) = unsigned_kubelet_csr(view, key) else { return ReconcilePlan::done() };
         if !has_condition(&request, "Approved") || has_condition(&request, "Failed") {
-            return Plan::done();
+            return ReconcilePlan::done();
         }
-        let life = view.config.cluster_signing_duration;
-        let life = if life < SHORT { life } else { life.saturating_sub(BACKDATE) };
-        write(&request, "certificate", issue_certificate(&request, Time(view.now.0 + life)).into())
+        let validity = view.config.cluster_signing_duration;
+        let validity =
+            if validity < SHORT_VALIDITY { validity } else { validity.saturating_sub(BACKDATE) };
+        write_status_field(
+            &request,
+            "certificate",
+            issue_certificate(&request, Time(view.now.0 + validity)).into(),
+        )
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::Rig;
+    use super::super::test_harness::Harness;
     use super::super::work_queue_runner::Runner;
     use super::*;
     use crate::api::certificate_signing_request::{
         kubelet_client_csr, node_user_name, set_requester,
     };
 
-    /// What became of the request of a kubelet that `caller` wrote.
-    fn asked(caller: &str) -> Unstructured {
+    /// Submits a kubelet CSR as `caller` and returns its final state.
+    fn submit_csr(caller: &str) -> Unstructured {
         let entries = [Runner::<CertificateApprover>::ENTRY, Runner::<CertificateSigner>::ENTRY];
-        let mut rig = Rig::new(&entries);
-        rig.config.cluster_signing_duration = Span::hours(1);
-        let Some(Object::Stored(mut own)) = kubelet_client_csr("n1") else { panic!("a request") };
-        set_requester(&mut own, (&caller.into(), &[]));
-        Arc::make_mut(&mut own).metadata.name = "csr-1".into();
-        rig.create(Object::Stored(own));
-        rig.settle();
+        let mut harness = Harness::new(&entries);
+        harness.config.cluster_signing_duration = Span::hours(1);
+        let Some(Object::Stored(mut csr)) = kubelet_client_csr("n1") else { panic!("a request") };
+        set_requester(&mut csr, (&caller.into(), &[]));
+        Arc::make_mut(&mut csr).metadata.name = "csr-1".into();
+        harness.create(Object::Stored(csr));
+        harness.run_until_idle();
         let key = (Kind::CertificateSigningRequest, ObjectKey::new("", "csr-1"));
-        let Some(Object::Stored(own)) = rig.store.objects.get(&key) else { panic!("it is there") };
-        Unstructured::clone(own)
+        let Some(Object::Stored(csr)) = harness.store.objects.get(&key) else {
+            panic!("it is there")
+        };
+        Unstructured::clone(csr)
     }
 
     #[test]
-    fn only_a_kubelet_that_asks_for_itself_gets_a_certificate() {
-        let own = asked(&node_user_name("n1"));
-        let since = own.metadata.creation_timestamp.expect("it was made");
-        let until = certificate_expiry(&own).expect("it was signed");
-        assert!(has_condition(&own, "Approved"));
+    fn csr_is_signed_only_for_the_requesting_kubelet() {
+        let csr = submit_csr(&node_user_name("n1"));
+        let since = csr.metadata.creation_timestamp.expect("it was made");
+        let until = certificate_expiry(&csr).expect("it was signed");
+        assert!(has_condition(&csr, "Approved"));
         assert_eq!(until.0.since(since.0), Span::hours(1));
-        let other = asked(&node_user_name("n2"));
+        let other = submit_csr(&node_user_name("n2"));
         assert!(!has_condition(&other, "Approved") && certificate_expiry(&other).is_none());
     }
 }

@@ -13,72 +13,72 @@ use super::{hpa, node_lifecycle, service_lb, volume_binder};
 /// Every field is the flag of `kube-controller-manager` of the same name.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Config {
-    /// Calls per second of each controller's own client. Default: 20.
+    /// The QPS limit of each controller's client. Default: 20.
     pub kube_api_qps: u32,
-    /// Calls at once of each controller's own client. Default: 30.
+    /// The burst limit of each controller's client. Default: 30.
     pub kube_api_burst: u32,
-    /// Whether only one of several managers works. Default: true.
+    /// Whether leader election is enabled. Default: true.
     pub leader_elect: bool,
-    /// How long a leader may be silent. Default: 15 s.
+    /// How long the lease stays valid without renewal. Default: 15 s.
     pub leader_elect_lease_duration: Span,
     /// How long a leader tries to renew before it gives up. Default: 10 s.
     pub leader_elect_renew_deadline: Span,
-    /// Between two tries. Default: 2 s.
+    /// The interval between attempts to acquire or renew the lease. Default: 2 s.
     pub leader_elect_retry_period: Span,
-    /// Deployments that are worked on at once. Default: 5.
+    /// The number of Deployment workers. Default: 5.
     pub concurrent_deployment_syncs: u32,
-    /// ReplicaSets that are worked on at once. Default: 5.
+    /// The number of ReplicaSet workers. Default: 5.
     pub concurrent_replicaset_syncs: u32,
-    /// StatefulSets that are worked on at once. Default: 5.
+    /// The number of StatefulSet workers. Default: 5.
     pub concurrent_statefulset_syncs: u32,
-    /// DaemonSets that are worked on at once. Default: 2.
+    /// The number of DaemonSet workers. Default: 2.
     pub concurrent_daemonset_syncs: u32,
-    /// Jobs that are worked on at once. Default: 5.
+    /// The number of Job workers. Default: 5.
     pub concurrent_job_syncs: u32,
-    /// CronJobs that are worked on at once. Default: 5.
+    /// The number of CronJob workers. Default: 5.
     pub concurrent_cron_job_syncs: u32,
-    /// Jobs that are deleted after their time at once. Default: 5.
+    /// The number of TTL-after-finished workers. Default: 5.
     pub concurrent_ttl_after_finished_syncs: u32,
-    /// ReplicationControllers that are worked on at once. Default: 5.
+    /// The number of ReplicationController workers. Default: 5.
     pub concurrent_rc_syncs: u32,
-    /// What the clock on the wall shows when virtual time begins; CronJobs go by it.
-    /// Default: 2026-01-01T00:00:00Z, a Thursday.
+    /// The wall-clock time at the start of the simulation, used by CronJobs. Default: 2026-01-01T00:00:00Z, a
+    /// Thursday.
     ///
     /// Simplified: timestamps in objects always count from the default.
     pub wall_clock: WallClock,
-    /// Feature gate MaxUnavailableStatefulSet: whether `maxUnavailable` counts in a StatefulSet.
-    /// Default: true (since 1.37).
+    /// Feature gate MaxUnavailableStatefulSet: whether StatefulSets honor `maxUnavailable`. Default: true
+    /// (since 1.37).
     /// Source: kubernetes/kubernetes:pkg/features/kube_features.go.
     pub max_unavailable_stateful_set: bool,
-    /// Quotas that are counted again at once. Default: 5.
+    /// The number of ResourceQuota workers. Default: 5.
     pub concurrent_resource_quota_syncs: u32,
-    /// Between two full counts of all quotas. Default: 5 min.
+    /// The interval between full recalculations of quota usage. Default: 5 min.
     pub resource_quota_sync_period: Span,
-    /// Objects that the garbage collector works on at once. Default: 20.
+    /// The number of garbage collector workers. Default: 20.
     pub concurrent_gc_syncs: u32,
-    /// Namespaces that are emptied at once. Default: 10.
+    /// The number of namespace deletion workers. Default: 10.
     pub concurrent_namespace_syncs: u32,
-    /// Ended pods beyond this number are deleted; 0 or less switches it off. Default: 12,500.
+    /// Terminated pods beyond this number are deleted; 0 or less disables this. Default: 12,500.
     pub terminated_pod_gc_threshold: i32,
-    /// Services whose EndpointSlices are worked on at once. Default: 5.
+    /// The number of EndpointSlice workers. Default: 5.
     pub concurrent_service_endpoint_syncs: u32,
-    /// Endpoints in one EndpointSlice. Default: 100.
+    /// The maximum number of endpoints per EndpointSlice. Default: 100.
     pub max_endpoints_per_slice: u32,
-    /// How long changes of pods are gathered before their Service is looked at. Default: 0 s.
+    /// How long pod changes are batched before their Service is synced. Default: 0 s.
     pub endpointslice_updates_batch_period: Span,
-    /// How long the certificates hold that the cluster signs. Default: a year.
+    /// The validity period of certificates signed by the cluster. Default: one year.
     pub cluster_signing_duration: Span,
     /// How often a claim without a volume is checked again. Default: 15 s.
     pub pvclaimbinder_sync_period: Span,
-    /// The HorizontalPodAutoscaler controller's own flags.
+    /// The flags of the HorizontalPodAutoscaler controller.
     pub hpa: hpa::Config,
-    /// The node lifecycle controller's own flags.
+    /// The flags of the node lifecycle controller.
     pub node_lifecycle: node_lifecycle::Config,
-    /// The cloud around the cluster.
-    pub cloud: service_lb::Cloud,
+    /// The cloud provider settings.
+    pub cloud: service_lb::CloudConfig,
 }
 
-/// How long certificates hold if nobody says otherwise: longer than any run.
+/// The default certificate validity period, longer than any run.
 pub const SIGNING_DURATION: Span = Span::hours(8760);
 
 impl Default for Config {
@@ -112,27 +112,27 @@ impl Default for Config {
             pvclaimbinder_sync_period: volume_binder::SYNC_PERIOD,
             hpa: hpa::Config::default(),
             node_lifecycle: node_lifecycle::Config::default(),
-            cloud: service_lb::Cloud::default(),
+            cloud: service_lb::CloudConfig::default(),
         }
     }
 }
 
-/// A moment on the wall clock \[s since 1970\].
+/// A wall-clock time in seconds since the Unix epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WallClock(pub UnixSeconds);
 
 impl SettingValue for WallClock {
     const EXPECTED: &'static str = "a date and a time such as 2026-03-29T01:55:00+01:00";
 
-    /// Without an offset it is UTC.
+    /// A time without an offset is parsed as UTC.
     fn read(text: &str) -> Option<Self> {
         let number = |range: std::ops::Range<usize>| text.get(range)?.parse::<i64>().ok();
         let (year, month, day) = (number(0..4)?, number(5..7)?, number(8..10)?);
         let days = days(year, month, day);
         let (hour, minute) = (number(11..13)?, number(14..16)?);
-        let stated = text.get(16..17) == Some(":");
-        let second = if stated { number(17..19)? } else { 0 };
-        let rest = text.get(if stated { 19.. } else { 16.. })?;
+        let has_seconds = text.get(16..17) == Some(":");
+        let second = if has_seconds { number(17..19)? } else { 0 };
+        let rest = text.get(if has_seconds { 19.. } else { 16.. })?;
         let offset = match rest.get(0..1) {
             None | Some("Z") if rest.len() <= 1 => 0,
             Some(sign @ ("+" | "-")) => {
@@ -142,8 +142,8 @@ impl SettingValue for WallClock {
             }
             _ => return None,
         };
-        let real = date(days) == (year, month, day) && hour < 24 && minute < 60 && second < 60;
-        real.then_some(WallClock(days * 86_400 + hour * 3600 + minute * 60 + second - offset))
+        let valid = date(days) == (year, month, day) && hour < 24 && minute < 60 && second < 60;
+        valid.then_some(WallClock(days * 86_400 + hour * 3600 + minute * 60 + second - offset))
     }
 
     fn write(&self) -> String {
@@ -154,37 +154,50 @@ impl SettingValue for WallClock {
     }
 }
 
-/// Where the defaults of the common flags stand.
-const COMMON: &str = "kubernetes/kubernetes:pkg/controller/apis/config/v1alpha1/defaults.go";
-/// Where the defaults of leader election stand.
-const ELECTION: &str = "kubernetes/component-base:config/v1alpha1/defaults.go";
+/// The upstream file that defines the defaults of the common flags.
+const COMMON_SOURCE: &str = "kubernetes/kubernetes:pkg/controller/apis/config/v1alpha1/defaults.go";
+const ELECTION_SOURCE: &str = "kubernetes/component-base:config/v1alpha1/defaults.go";
 
-/// Where the defaults of the node lifecycle controller stand.
-const NODES: &str =
+const NODES_SOURCE: &str =
     "kubernetes/kubernetes:pkg/controller/nodelifecycle/config/v1alpha1/defaults.go";
-/// Where the defaults of its rates stand.
-const RATES: &str =
+const RATES_SOURCE: &str =
     "kubernetes/kubernetes:cmd/kube-controller-manager/app/options/nodelifecyclecontroller.go";
 
-/// Where the defaults of the quota controller stand.
-const QUOTA: &str =
+const QUOTA_SOURCE: &str =
     "kubernetes/kubernetes:pkg/controller/resourcequota/config/v1alpha1/defaults.go";
 
-/// Where the defaults of the EndpointSlice controller stand.
-const SLICES: &str =
+const SLICES_SOURCE: &str =
     "kubernetes/kubernetes:pkg/controller/endpointslice/config/v1alpha1/defaults.go";
 
-/// Where the defaults of the HorizontalPodAutoscaler controller stand.
-const HPA: &str = "kubernetes/kubernetes:pkg/controller/podautoscaler/config/v1alpha1/defaults.go";
+const HPA_SOURCE: &str =
+    "kubernetes/kubernetes:pkg/controller/podautoscaler/config/v1alpha1/defaults.go";
 
 /// The flags by name.
 pub const SETTINGS: &[Setting<Config>] = &[
-    setting!(Config, kube_api_qps, "kube-api-qps", COMMON, "0"),
-    setting!(Config, kube_api_burst, "kube-api-burst", COMMON, "1"),
-    setting!(Config, leader_elect, "leader-elect", ELECTION),
-    setting!(Config, leader_elect_lease_duration, "leader-elect-lease-duration", ELECTION, "1s"),
-    setting!(Config, leader_elect_renew_deadline, "leader-elect-renew-deadline", ELECTION, "100ms"),
-    setting!(Config, leader_elect_retry_period, "leader-elect-retry-period", ELECTION, "100ms"),
+    setting!(Config, kube_api_qps, "kube-api-qps", COMMON_SOURCE, "0"),
+    setting!(Config, kube_api_burst, "kube-api-burst", COMMON_SOURCE, "1"),
+    setting!(Config, leader_elect, "leader-elect", ELECTION_SOURCE),
+    setting!(
+        Config,
+        leader_elect_lease_duration,
+        "leader-elect-lease-duration",
+        ELECTION_SOURCE,
+        "1s"
+    ),
+    setting!(
+        Config,
+        leader_elect_renew_deadline,
+        "leader-elect-renew-deadline",
+        ELECTION_SOURCE,
+        "100ms"
+    ),
+    setting!(
+        Config,
+        leader_elect_retry_period,
+        "leader-elect-retry-period",
+        ELECTION_SOURCE,
+        "100ms"
+    ),
     setting!(
         Config,
         cluster_signing_duration,
@@ -252,10 +265,10 @@ pub const SETTINGS: &[Setting<Config>] = &[
         Config,
         concurrent_resource_quota_syncs,
         "concurrent-resource-quota-syncs",
-        QUOTA,
+        QUOTA_SOURCE,
         "1"
     ),
-    setting!(Config, resource_quota_sync_period, "resource-quota-sync-period", QUOTA, "1s"),
+    setting!(Config, resource_quota_sync_period, "resource-quota-sync-period", QUOTA_SOURCE, "1s"),
     setting!(
         Config,
         concurrent_gc_syncs,
@@ -281,15 +294,15 @@ pub const SETTINGS: &[Setting<Config>] = &[
         Config,
         concurrent_service_endpoint_syncs,
         "concurrent-service-endpoint-syncs",
-        SLICES,
+        SLICES_SOURCE,
         "1"
     ),
-    setting!(Config, max_endpoints_per_slice, "max-endpoints-per-slice", SLICES, "1"),
+    setting!(Config, max_endpoints_per_slice, "max-endpoints-per-slice", SLICES_SOURCE, "1"),
     setting!(
         Config,
         endpointslice_updates_batch_period,
         "endpointslice-updates-batch-period",
-        SLICES,
+        SLICES_SOURCE,
         "0s"
     ),
     setting!(
@@ -306,53 +319,71 @@ pub const SETTINGS: &[Setting<Config>] = &[
         "1s"
     ),
     setting!(Config, wall_clock, "wall-clock", "no flag: the clock of the machine"),
-    setting!(Config, hpa.sync_period, "horizontal-pod-autoscaler-sync-period", HPA, "1s"),
-    setting!(Config, hpa.tolerance, "horizontal-pod-autoscaler-tolerance", HPA, "0"),
+    setting!(Config, hpa.sync_period, "horizontal-pod-autoscaler-sync-period", HPA_SOURCE, "1s"),
+    setting!(Config, hpa.tolerance, "horizontal-pod-autoscaler-tolerance", HPA_SOURCE, "0"),
     setting!(
         Config,
         hpa.downscale_stabilization,
         "horizontal-pod-autoscaler-downscale-stabilization",
-        HPA,
+        HPA_SOURCE,
         "0s"
     ),
     setting!(
         Config,
         hpa.cpu_initialization_period,
         "horizontal-pod-autoscaler-cpu-initialization-period",
-        HPA,
+        HPA_SOURCE,
         "0s"
     ),
     setting!(
         Config,
         hpa.initial_readiness_delay,
         "horizontal-pod-autoscaler-initial-readiness-delay",
-        HPA,
+        HPA_SOURCE,
         "0s"
     ),
-    setting!(Config, hpa.concurrent_syncs, "concurrent-horizontal-pod-autoscaler-syncs", HPA, "1"),
-    setting!(Config, node_lifecycle.monitor_period, "node-monitor-period", COMMON, "100ms"),
-    setting!(Config, node_lifecycle.monitor_grace_period, "node-monitor-grace-period", NODES, "1s"),
-    setting!(Config, node_lifecycle.startup_grace_period, "node-startup-grace-period", NODES, "1s"),
-    setting!(Config, node_lifecycle.eviction_rate, "node-eviction-rate", RATES, "0"),
+    setting!(
+        Config,
+        hpa.concurrent_syncs,
+        "concurrent-horizontal-pod-autoscaler-syncs",
+        HPA_SOURCE,
+        "1"
+    ),
+    setting!(Config, node_lifecycle.monitor_period, "node-monitor-period", COMMON_SOURCE, "100ms"),
+    setting!(
+        Config,
+        node_lifecycle.monitor_grace_period,
+        "node-monitor-grace-period",
+        NODES_SOURCE,
+        "1s"
+    ),
+    setting!(
+        Config,
+        node_lifecycle.startup_grace_period,
+        "node-startup-grace-period",
+        NODES_SOURCE,
+        "1s"
+    ),
+    setting!(Config, node_lifecycle.eviction_rate, "node-eviction-rate", RATES_SOURCE, "0"),
     setting!(
         Config,
         node_lifecycle.secondary_eviction_rate,
         "secondary-node-eviction-rate",
-        RATES,
+        RATES_SOURCE,
         "0"
     ),
     setting!(
         Config,
         node_lifecycle.unhealthy_zone_threshold,
         "unhealthy-zone-threshold",
-        RATES,
+        RATES_SOURCE,
         "0"
     ),
     setting!(
         Config,
         node_lifecycle.large_cluster_size_threshold,
         "large-cluster-size-threshold",
-        RATES,
+        RATES_SOURCE,
         "0"
     ),
     setting!(
@@ -369,7 +400,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_time_on_the_wall_is_read_with_its_offset() {
+    fn wall_clock_parses_the_utc_offset() {
         let read = |text| WallClock::read(text).map(|clock| clock.write());
         assert_eq!(read("2026-03-29 01:55").as_deref(), Some("2026-03-29T01:55:00Z"));
         assert_eq!(read("2026-03-29T01:55:30+03:00").as_deref(), Some("2026-03-28T22:55:30Z"));

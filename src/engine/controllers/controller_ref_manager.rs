@@ -1,9 +1,8 @@
 //! The ControllerRef manager: keeps owned objects that still match the selector, adopts matching
 //! orphans, and releases those that no longer match.
 //!
-//! Nobody takes an object away from another owner. And because the cache may be old, the owner
-//! is read afresh from the API server before anything is adopted: one that is being deleted, or
-//! is another object of the same name, must not adopt.
+//! An object controlled by another owner is never adopted. Because the cache may be stale, the owner is
+//! re-read from the API server first: it must not adopt if it is terminating or has a different UID.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/controller_ref_manager.go.
 
@@ -12,56 +11,59 @@ use std::sync::Arc;
 use crate::api::{Kind, LabelSelector, ObjectMeta, OwnerReference, Resource, Str};
 use crate::wire::api::{ApiCall, Patch};
 
-use super::controller_trait::{Answer, answered_object};
+use super::controller_trait::{CallResult, response_object};
 
-/// The outcome of looking through the candidates.
+#[doc(hidden)]
+pub use crate::aliases::controllers_controller_ref_manager::*;
+
+/// The candidate objects, classified as owned, to adopt or to release.
 #[derive(Clone, Debug)]
-pub struct Claims<R> {
-    /// Owned and selected.
+pub struct OwnershipClaims<R> {
+    /// Owned objects that match the selector.
     pub owned: Vec<Arc<R>>,
-    /// Selected orphans, to adopt.
+    /// Orphans that match the selector.
     pub adopt: Vec<Arc<R>>,
-    /// Owned, but no longer selected, to release.
+    /// Owned objects that no longer match the selector.
     pub release: Vec<Arc<R>>,
-    /// A finalizer that objects get when they are adopted, and lose when they are released.
+    /// A finalizer that is added on adoption and removed on release.
     pub finalizer: Option<Str>,
 }
 
-/// Looks through `owned` (whose controller is `owner`) and `orphans` (without a controller).
+/// Classifies `owned` (controlled by `owner`) and `orphans` (without a controller).
 #[must_use]
-pub fn claim<'a, R: Resource>(
+pub fn claim_objects<'a, R: Resource>(
     owner: &ObjectMeta,
     selector: &LabelSelector,
     owned: impl Iterator<Item = &'a Arc<R>>,
     orphans: impl Iterator<Item = &'a Arc<R>>,
-) -> Claims<R> {
+) -> OwnershipClaims<R> {
     let selected = |object: &&Arc<R>| selector.matches(&object.meta().labels);
     let (owned, release): (Vec<_>, Vec<_>) = owned.cloned().partition(|object| selected(&object));
     if owner.is_terminating() {
-        return Claims { owned, adopt: Vec::new(), release: Vec::new(), finalizer: None };
+        return OwnershipClaims { owned, adopt: Vec::new(), release: Vec::new(), finalizer: None };
     }
-    let free = |object: &&Arc<R>| !object.meta().is_terminating() && selected(object);
-    let adopt = orphans.filter(free).cloned().collect();
-    Claims { owned, adopt, release, finalizer: None }
+    let adoptable = |object: &&Arc<R>| !object.meta().is_terminating() && selected(object);
+    let adopt = orphans.filter(adoptable).cloned().collect();
+    OwnershipClaims { owned, adopt, release, finalizer: None }
 }
 
-impl<R: Resource> Claims<R> {
-    /// Whether nothing has to be written.
+impl<R: Resource> OwnershipClaims<R> {
+    /// Whether there is nothing to adopt or release.
     #[must_use]
     pub fn is_settled(&self) -> bool {
         self.adopt.is_empty() && self.release.is_empty()
     }
 
-    /// Reads the owner afresh, if anything is to be adopted.
+    /// The call that re-reads the owner, if there is anything to adopt.
     #[must_use]
     pub fn recheck(&self, kind: Kind, owner: &ObjectMeta) -> Option<ApiCall> {
         (!self.adopt.is_empty()).then(|| ApiCall::Get { kind, key: owner.key() })
     }
 
-    /// Whether the fresh owner may adopt.
+    /// Whether the re-read owner has the same UID and is not terminating.
     #[must_use]
-    pub fn may_adopt(owner: &ObjectMeta, fresh: &Answer) -> bool {
-        answered_object(fresh)
+    pub fn may_adopt(owner: &ObjectMeta, fresh: &CallResult) -> bool {
+        response_object(fresh)
             .is_some_and(|object| object.meta().uid == owner.uid && !object.meta().is_terminating())
     }
 

@@ -1,8 +1,7 @@
 //! The revision history of a StatefulSet's or DaemonSet's template, in ControllerRevisions.
 //!
-//! The revision with the present template is found, brought to the end of the history when the
-//! template came back, or made. Its name is a hash; when two templates have one hash, a count makes
-//! it another.
+//! The revision for the current template is reused, renumbered as the newest after a rollback, or created.
+//! Its name contains a hash of the template; a collision count resolves hash collisions.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/history/controller_history.go.
 
@@ -14,23 +13,26 @@ use crate::api::{
     ControllerRevision, Kind, LabelSelector, Labels, Object, ObjectKey, ObjectMeta,
     PodTemplateSpec, Resource, Str,
 };
-use crate::wire::api::{ApiCall, DeleteOptions, Part, StatusReason};
+use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, StatusReason};
 
-use super::controller_ref_manager::{claim, owner_reference};
-use super::controller_trait::{Answer, View, answered_object};
+use super::controller_ref_manager::{claim_objects, owner_reference};
+use super::controller_trait::{CallResult, ControllerView, response_object};
 use super::deployment::template_hash;
-use super::pod_control::{Claimed, Claiming};
+use super::pod_control::{AdoptionProgress, AdoptionState};
 
-/// Label of a revision: the hash in its name.
+#[doc(hidden)]
+pub use crate::aliases::controllers_controller_revisions::*;
+
+/// The ControllerRevision label that holds the hash in its name.
 /// Source: kubernetes/kubernetes:pkg/controller/history/controller_history.go.
 pub const LABEL_HASH: Str = arcstr::literal!("controller.kubernetes.io/hash");
-/// Label of a pod: the revision that it was made from.
+/// The pod label that names the revision the pod was created from.
 /// Source: kubernetes/api:apps/v1/types.go `ControllerRevisionHashLabelKey`.
 pub const LABEL_REVISION: Str = arcstr::literal!("controller-revision-hash");
 
-/// The template whose revision is looked for, and whose it is.
+/// The template and owner of the revision to find or create.
 #[derive(Clone, Debug)]
-pub struct Wanted {
+pub struct DesiredRevision {
     data: Arc<Value>,
     labels: Labels,
     owner: (Kind, ObjectMeta),
@@ -38,136 +40,144 @@ pub struct Wanted {
     collisions: i32,
 }
 
-/// How the revision comes about.
+/// The result of one step of finding or creating the revision.
 #[derive(Clone, Debug)]
-pub enum Found {
-    /// This is it; how many collisions there were so far.
+pub enum RevisionLookup {
+    /// The revision and the collision count.
     There(Arc<ControllerRevision>, i32),
-    /// A call to make first.
-    Asks(ApiCall, Box<Seeking>),
-    /// It must be tried again.
+    /// An API call is needed first.
+    Asks(ApiCall, Box<PendingRevisionCall>),
+    /// The sync must be retried.
     Failed,
 }
 
-/// What the call under way is for.
+/// The purpose of the in-flight API call.
 #[derive(Clone, Debug)]
-pub enum Seeking {
-    /// An old revision gets a new number.
-    Renumber(Wanted),
-    /// A new one is made.
-    Create(Wanted),
-    /// One of that name exists; is it the same?
-    Compare(Wanted),
+pub enum PendingRevisionCall {
+    /// Giving an old revision a new number.
+    Renumber(DesiredRevision),
+    /// Creating a revision.
+    Create(DesiredRevision),
+    /// Fetching an existing revision of the same name to compare its data.
+    Compare(DesiredRevision),
 }
 
-/// Whose history it is.
+/// The StatefulSet or DaemonSet that owns the history.
 #[derive(Clone, Copy, Debug)]
-pub struct Subject<'a> {
-    /// The kind of the set.
+pub struct RevisionOwner<'a> {
     pub kind: Kind,
-    /// Its metadata.
     pub meta: &'a ObjectMeta,
-    /// Which revisions are its own.
+    /// Selects the owner's revisions.
     pub selector: &'a LabelSelector,
-    /// The present template.
     pub template: &'a PodTemplateSpec,
-    /// How many collisions there were so far.
     pub collisions: Option<i32>,
     /// Whether revisions that are no longer selected are released.
     pub releases: bool,
 }
 
-/// A history in which the present template has its place.
+/// A revision history that includes the current template.
 #[derive(Clone, Debug, Default)]
-pub struct History {
-    /// What was known when it was looked for, the oldest first.
+pub struct RevisionHistory {
+    /// The revisions known at the start of the search, oldest first.
     pub revisions: Vec<Arc<ControllerRevision>>,
-    /// The revision of the present template.
+    /// The revision of the current template.
     pub present: Arc<ControllerRevision>,
-    /// How many collisions there were so far.
     pub collisions: i32,
 }
 
-/// Where the search for the present revision stands.
+/// The state of the search for the current revision.
 #[derive(Clone, Debug)]
-pub enum Search {
-    /// Revisions are adopted and released.
-    Claim(Claiming<ControllerRevision>),
-    /// The known ones are these; the right one comes about.
-    Seek(Vec<Arc<ControllerRevision>>, Box<Seeking>),
+pub enum RevisionSearch {
+    /// Adopting and releasing revisions.
+    Claim(AdoptionState<ControllerRevision>),
+    /// Creating or renumbering the current revision. Holds the existing revisions.
+    Seek(Vec<Arc<ControllerRevision>>, Box<PendingRevisionCall>),
 }
 
-/// What comes of one step of it.
+/// The result of one step of the search.
 #[derive(Clone, Debug)]
-pub enum Searched {
-    /// It is there.
-    There(History),
-    /// Calls to make first.
-    Asks(Vec<ApiCall>, Search),
-    /// It must be tried again.
+pub enum RevisionSearchStep {
+    /// The search is complete.
+    There(RevisionHistory),
+    /// API calls are needed first.
+    Asks(Vec<ApiCall>, RevisionSearch),
+    /// The sync must be retried.
     Failed,
 }
 
-impl Search {
-    /// Begins with what the caches know.
+impl RevisionSearch {
+    /// Starts the search from the cached revisions.
     #[must_use]
-    pub fn begin(view: &View<'_>, of: &Subject<'_>) -> Searched {
-        let owned = view.caches.controlled_by::<ControllerRevision>(of.meta.uid);
-        let orphans = view.caches.adoptable::<ControllerRevision>(&of.meta.namespace, of.selector);
-        let mut claims = claim(of.meta, of.selector, owned, orphans);
-        if !of.releases {
+    pub fn begin(view: &ControllerView<'_>, owner: &RevisionOwner<'_>) -> RevisionSearchStep {
+        let owned = view.caches.controlled_by::<ControllerRevision>(owner.meta.uid);
+        let orphans =
+            view.caches.adoptable::<ControllerRevision>(&owner.meta.namespace, owner.selector);
+        let mut claims = claim_objects(owner.meta, owner.selector, owned, orphans);
+        if !owner.releases {
             claims.owned.append(&mut claims.release);
         }
-        Search::claimed(Claiming::begin(claims, (of.kind, of.meta)), of)
+        RevisionSearch::on_claimed(AdoptionState::begin(claims, (owner.kind, owner.meta)), owner)
     }
 
-    /// Goes on after the answers.
+    /// Continues with the API responses.
     #[must_use]
-    pub fn answered(self, of: &Subject<'_>, answers: &[Answer]) -> Searched {
+    pub fn answered(self, owner: &RevisionOwner<'_>, answers: &[CallResult]) -> RevisionSearchStep {
         match self {
-            Search::Claim(claiming) => {
-                Search::claimed(claiming.answered((of.kind, of.meta), answers), of)
+            RevisionSearch::Claim(claiming) => RevisionSearch::on_claimed(
+                claiming.answered((owner.kind, owner.meta), answers),
+                owner,
+            ),
+            RevisionSearch::Seek(revisions, pending) => {
+                RevisionSearch::on_lookup(revisions, pending.answered(answers))
             }
-            Search::Seek(known, seeking) => Search::found(known, seeking.answered(answers)),
         }
     }
 
-    fn claimed(claimed: Claimed<ControllerRevision>, of: &Subject<'_>) -> Searched {
-        let mut known = match claimed {
-            Claimed::Failed => return Searched::Failed,
-            Claimed::Asks(calls, claiming) => {
-                return Searched::Asks(calls, Search::Claim(claiming));
+    fn on_claimed(
+        claimed: AdoptionProgress<ControllerRevision>,
+        owner: &RevisionOwner<'_>,
+    ) -> RevisionSearchStep {
+        let mut revisions = match claimed {
+            AdoptionProgress::Failed => return RevisionSearchStep::Failed,
+            AdoptionProgress::Asks(calls, claiming) => {
+                return RevisionSearchStep::Asks(calls, RevisionSearch::Claim(claiming));
             }
-            Claimed::Owned(revisions) => revisions,
+            AdoptionProgress::Owned(revisions) => revisions,
         };
-        sort(&mut known);
-        let found = Wanted::new((of.kind, of.meta), of.template, of.collisions).find(&known);
-        Search::found(known, found)
+        sort_revisions(&mut revisions);
+        let lookup =
+            DesiredRevision::new((owner.kind, owner.meta), owner.template, owner.collisions)
+                .find(&revisions);
+        RevisionSearch::on_lookup(revisions, lookup)
     }
 
-    fn found(revisions: Vec<Arc<ControllerRevision>>, found: Found) -> Searched {
-        match found {
-            Found::Failed => Searched::Failed,
-            Found::Asks(call, seeking) => {
-                Searched::Asks(vec![call], Search::Seek(revisions, seeking))
+    fn on_lookup(
+        revisions: Vec<Arc<ControllerRevision>>,
+        lookup: RevisionLookup,
+    ) -> RevisionSearchStep {
+        match lookup {
+            RevisionLookup::Failed => RevisionSearchStep::Failed,
+            RevisionLookup::Asks(call, pending) => {
+                RevisionSearchStep::Asks(vec![call], RevisionSearch::Seek(revisions, pending))
             }
-            Found::There(present, collisions) => {
-                Searched::There(History { revisions, present, collisions })
+            RevisionLookup::There(present, collisions) => {
+                RevisionSearchStep::There(RevisionHistory { revisions, present, collisions })
             }
         }
     }
 }
 
-/// Older first.
-pub fn sort(revisions: &mut [Arc<ControllerRevision>]) {
+/// Sorts oldest first.
+pub fn sort_revisions(revisions: &mut [Arc<ControllerRevision>]) {
     revisions.sort_by(|a, b| {
-        let meta =
-            |of: &ControllerRevision| (of.metadata.creation_timestamp, of.metadata.name.clone());
+        let meta = |revision: &ControllerRevision| {
+            (revision.metadata.creation_timestamp, revision.metadata.name.clone())
+        };
         a.revision.cmp(&b.revision).then_with(|| meta(a).cmp(&meta(b)))
     });
 }
 
-impl Wanted {
+impl DesiredRevision {
     /// The revision of `template` for its owner.
     #[must_use]
     pub fn new(
@@ -175,7 +185,7 @@ impl Wanted {
         template: &PodTemplateSpec,
         collisions: Option<i32>,
     ) -> Self {
-        Wanted {
+        DesiredRevision {
             data: Arc::new(ControllerRevision::data_of(template)),
             labels: template.metadata.labels.clone(),
             owner: (kind, owner.clone()),
@@ -184,32 +194,32 @@ impl Wanted {
         }
     }
 
-    /// Looks for it among the known ones, the oldest first.
+    /// Searches the existing revisions, which must be sorted oldest first.
     #[must_use]
-    pub fn find(mut self, known: &[Arc<ControllerRevision>]) -> Found {
-        let last = known.last();
+    pub fn find(mut self, revisions: &[Arc<ControllerRevision>]) -> RevisionLookup {
+        let last = revisions.last();
         self.revision = last.map_or(1, |last| last.revision + 1);
-        let same = known.iter().rev().find(|revision| revision.data == self.data);
-        match (same, last) {
-            (Some(same), Some(last)) if same.data == last.data => {
-                Found::There(last.clone(), self.collisions)
+        let matching = revisions.iter().rev().find(|revision| revision.data == self.data);
+        match (matching, last) {
+            (Some(matching), Some(last)) if matching.data == last.data => {
+                RevisionLookup::There(last.clone(), self.collisions)
             }
-            (Some(same), _) => {
-                let mut again = ControllerRevision::clone(same);
-                again.revision = self.revision;
-                let call = ApiCall::Update { object: again.into(), part: Part::Main };
-                Found::Asks(call, Box::new(Seeking::Renumber(self)))
+            (Some(matching), _) => {
+                let mut renumbered = ControllerRevision::clone(matching);
+                renumbered.revision = self.revision;
+                let call = ApiCall::Update { object: renumbered.into(), part: ObjectPart::Main };
+                RevisionLookup::Asks(call, Box::new(PendingRevisionCall::Renumber(self)))
             }
             (None, _) => self.create(),
         }
     }
 
-    fn create(self) -> Found {
+    fn create(self) -> RevisionLookup {
         let call = ApiCall::Create { object: self.object().into() };
-        Found::Asks(call, Box::new(Seeking::Create(self)))
+        RevisionLookup::Asks(call, Box::new(PendingRevisionCall::Create(self)))
     }
 
-    /// The new revision.
+    /// Builds the ControllerRevision.
     #[must_use]
     pub fn object(&self) -> ControllerRevision {
         let (kind, owner) = &self.owner;
@@ -227,48 +237,54 @@ impl Wanted {
     }
 }
 
-impl Seeking {
-    /// Goes on after the answer.
+impl PendingRevisionCall {
+    /// Continues with the API response.
     #[must_use]
-    pub fn answered(self, answers: &[Answer]) -> Found {
-        let object = answers.first().and_then(answered_object);
+    pub fn answered(self, answers: &[CallResult]) -> RevisionLookup {
+        let object = answers.first().and_then(response_object);
         let revision = object.and_then(Object::as_kind::<ControllerRevision>).cloned();
         match (self, revision) {
-            (Seeking::Renumber(wanted) | Seeking::Create(wanted), Some(revision)) => {
-                Found::There(revision, wanted.collisions)
-            }
-            (Seeking::Create(wanted), None) => {
-                let exists = |answer: &Answer| {
-                    answer.as_ref().is_err_and(|it| it.reason == StatusReason::AlreadyExists)
+            (
+                PendingRevisionCall::Renumber(desired) | PendingRevisionCall::Create(desired),
+                Some(revision),
+            ) => RevisionLookup::There(revision, desired.collisions),
+            (PendingRevisionCall::Create(desired), None) => {
+                let exists = |answer: &CallResult| {
+                    answer
+                        .as_ref()
+                        .is_err_and(|status| status.reason == StatusReason::AlreadyExists)
                 };
                 if !answers.first().is_some_and(exists) {
-                    return Found::Failed;
+                    return RevisionLookup::Failed;
                 }
-                let key = wanted.object().key();
+                let key = desired.object().key();
                 let call = ApiCall::Get { kind: Kind::ControllerRevision, key };
-                Found::Asks(call, Box::new(Seeking::Compare(wanted)))
+                RevisionLookup::Asks(call, Box::new(PendingRevisionCall::Compare(desired)))
             }
-            (Seeking::Compare(wanted), Some(revision)) if revision.data == wanted.data => {
-                Found::There(revision, wanted.collisions)
+            (PendingRevisionCall::Compare(desired), Some(revision))
+                if revision.data == desired.data =>
+            {
+                RevisionLookup::There(revision, desired.collisions)
             }
-            (Seeking::Compare(mut wanted), Some(_)) => {
-                wanted.collisions += 1;
-                wanted.create()
+            (PendingRevisionCall::Compare(mut desired), Some(_)) => {
+                desired.collisions += 1;
+                desired.create()
             }
-            (Seeking::Renumber(_) | Seeking::Compare(_), None) => Found::Failed,
+            (PendingRevisionCall::Renumber(_) | PendingRevisionCall::Compare(_), None) => {
+                RevisionLookup::Failed
+            }
         }
     }
 }
 
-/// Deletes a revision.
 #[must_use]
-pub fn delete(revision: &ControllerRevision) -> ApiCall {
+pub fn delete_revision(revision: &ControllerRevision) -> ApiCall {
     let key: ObjectKey = revision.key();
     ApiCall::Delete { kind: Kind::ControllerRevision, key, options: DeleteOptions::default() }
 }
 
 /// The hash in the name of a revision.
 #[must_use]
-pub fn hash_of(revision: &ControllerRevision) -> Str {
+pub fn revision_hash(revision: &ControllerRevision) -> Str {
     revision.metadata.labels.get(&LABEL_HASH).cloned().unwrap_or_default()
 }

@@ -1,16 +1,14 @@
 //! The controller interface: handle changes, enqueue keys, and reconcile desired with actual state
 //! for one key at a time.
 //!
-//! A controller never waits and never sends. [`Controller::reconcile`] reads the caches and
-//! returns a [`Plan`]: calls to make, Events to record, and what comes next. The frame makes the
-//! calls, keeps the key in work until every answer is in, and then either lets the controller go
-//! on ([`Next::Resume`]) or ends the work. So the whole state is a value, and a controller can be
-//! tested without a cluster.
+//! A controller never blocks or does I/O. [`Controller::reconcile`] reads the caches and returns a
+//! [`ReconcilePlan`]: API calls, Events to record, and the next step. The runner makes the calls, holds the
+//! key until all responses have arrived, and then resumes the controller ([`NextStep::Resume`]) or finishes
+//! the sync. All state is therefore plain data, and a controller can be tested without a cluster.
 //!
-//! Controllers are *level-triggered*: a key says only "look there"; what to do follows from the
-//! present state, however it came about. What a controller remembers between two looks must be
-//! such that forgetting it costs time, never correctness; each lists it in its header as
-//! `Soft state:`.
+//! Controllers are *level-triggered*: a key only identifies what to sync, and the actions depend on the
+//! current state alone. Losing state kept between syncs may cost time, but never correctness. Each controller
+//! lists such state in its header under `Soft state:`.
 //!
 //! **To add a controller**: one new file with a type that implements [`Controller`], and one line
 //! in [`CONTROLLERS`].
@@ -28,8 +26,8 @@ use crate::api::{
 };
 use crate::client::{RetryLimit, WorkQueue};
 use crate::kernel::{EventId, SimTime, Span};
-use crate::wire::api::{ApiCall, ApiOk, Part, Spelling, Status, StatusReason};
-use crate::wire::metrics_server_messages::{PodPlace, Usage};
+use crate::wire::api::{ApiCall, ApiOk, ObjectPart, Spelling, Status, StatusReason};
+use crate::wire::metrics_server_messages::{MetricsResponse, PodLocation};
 
 use super::api_service_availability::ApiServiceController;
 use super::attach_detach::AttachDetachController;
@@ -42,12 +40,12 @@ use super::device_taint_eviction::DeviceTaintEvictionController;
 use super::disruption::DisruptionController;
 use super::endpoint_slice::EndpointSliceController;
 use super::endpoint_slice_mirroring::EndpointSliceMirroringController;
-use super::enqueue_causes::Causes;
+use super::enqueue_causes::EnqueueCauses;
 use super::ephemeral_volume::EphemeralVolumeController;
 use super::garbage_collector::GarbageCollector;
 use super::gateway::GatewayController;
 use super::hpa::HorizontalPodAutoscalerController;
-use super::informers::{Caches, Change};
+use super::informers::{Caches, InformerEvent};
 use super::ingress::IngressController;
 use super::job::JobController;
 use super::job::ttl_after_finished::TtlAfterFinishedController;
@@ -69,13 +67,13 @@ use super::statefulset::StatefulSetController;
 use super::taint_eviction::TaintEvictionController;
 use super::volume_binder::VolumeBinderController;
 use super::volume_provisioner::VolumeProvisioner;
-use super::work_queue_runner::{Entry, Runner};
+use super::work_queue_runner::{ControllerEntry, Runner};
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_reconcile::*;
 
 /// Every controller of the manager, in the order in which they start.
-pub const CONTROLLERS: &[Entry] = &[
+pub const CONTROLLERS: &[ControllerEntry] = &[
     Runner::<NamespaceController>::ENTRY,
     Runner::<ServiceAccountController>::ENTRY,
     Runner::<ServiceAccountTokenController>::ENTRY,
@@ -115,11 +113,11 @@ pub const CONTROLLERS: &[Entry] = &[
     Runner::<ApiServiceController>::ENTRY,
 ];
 
-/// One controller.
+/// A controller run by the controller manager.
 pub trait Controller: Clone + Debug + Send + Sync + 'static {
-    /// What names one piece of work.
+    /// The work queue key.
     type Key: Clone + Ord + Debug + Display + Send + Sync;
-    /// Where a piece of work stands while it waits for answers.
+    /// The state of a sync that is waiting for API responses.
     type Progress: Clone + Debug + Send + Sync;
 
     /// Upstream's name, as `--controllers` takes it.
@@ -127,284 +125,303 @@ pub trait Controller: Clone + Debug + Send + Sync + 'static {
     const NAME: &'static str;
     /// The `source.component` of its Events.
     const EVENT_SOURCE: &'static str = Self::NAME;
-    /// The service account in `kube-system` as which it calls; empty: as the manager itself.
+    /// The controller's service account in `kube-system`. If empty, it uses the manager's identity.
     /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/app/{apps,batch,core}.go (`NewClient`, with
     /// `--use-service-account-credentials`, which kubeadm sets).
     const ACCOUNT: &'static str = Self::NAME;
-    /// The kinds whose changes it hears of.
+    /// The kinds that the controller watches.
     const KINDS: &'static [Kind];
-    /// After so many failures in a row a key is dropped; none means never.
+    /// The number of consecutive failures after which a key is dropped. `None` retries forever.
     const MAX_RETRIES: Option<u32> = None;
-    /// How long it takes to go through one object ([`Controller::looks_through`]).
+    /// The simulated time to scan one object ([`Controller::looks_through`]).
     ///
     /// Measured: `syncReplicaSet` of Kubernetes 1.20 takes 0.6 to 1 µs of processor time for each
     /// of 100 to 4,000 pods (Go 1.19, one core of a server).
     const LOOK_TIME: Span = Span::micros(1);
 
-    /// The controller as its process starts.
+    /// Creates the controller at process start.
     fn new(config: &Config) -> Self;
 
-    /// How many keys it works on at once. Default: 1.
+    /// The number of keys synced concurrently. Default: 1.
     fn workers(config: &Config) -> u32 {
         let _ = config;
         1
     }
 
-    /// The user name for a call that another program makes in a real cluster; none: [`Controller::ACCOUNT`].
+    /// The user name for a call that another component makes in a real cluster. `None` means
+    /// [`Controller::ACCOUNT`].
     fn caller(&self, call: &ApiCall) -> Option<Str> {
         let _ = call;
         None
     }
 
-    /// The verb and the subresource by which the real controller makes the same change, if they are others.
+    /// The verb and subresource that the upstream controller uses for this call, if they differ.
     #[must_use]
     fn spelled(call: &ApiCall) -> Option<Spelling> {
         let _ = call;
         None
     }
 
-    /// How retries are limited.
+    /// The rate limit for retries.
     #[must_use]
     fn retry_limit() -> RetryLimit {
         RetryLimit::default()
     }
 
-    /// How often [`Controller::tick`] is called; none means never.
+    /// How often [`Controller::tick`] is called, if at all.
     fn period(config: &Config) -> Option<Span> {
         let _ = config;
         None
     }
 
-    /// Whether it hears of changes of `kind`.
+    /// Whether the controller watches `kind`.
     #[must_use]
     fn hears_of(kind: Kind) -> bool {
         Self::KINDS.contains(&kind)
     }
 
-    /// An object of a kind that it hears of changed: which keys must be looked at?
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, Self::Key>);
+    /// Handles a change to a watched object by enqueuing the affected keys.
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, Self::Key>,
+    );
 
-    /// A period is over.
-    fn tick(&mut self, view: &View<'_>, queue: &mut Queue<'_, Self::Key>) {
+    /// Called once per period.
+    fn tick(&mut self, view: &ControllerView<'_>, queue: &mut QueueHandle<'_, Self::Key>) {
         let _ = (view, queue);
     }
 
-    /// How many objects a look at `key` goes through, if more than a few: it takes longer by that,
-    /// and whatever changes meanwhile is left to one next look.
-    fn looks_through(&self, view: &View<'_>, key: &Self::Key) -> usize {
+    /// The number of objects that a sync of `key` scans, if significant. The sync takes proportionally
+    /// longer, and changes in the meantime are coalesced into the next sync.
+    fn looks_through(&self, view: &ControllerView<'_>, key: &Self::Key) -> usize {
         let _ = (view, key);
         0
     }
 
-    /// Looks at `key`.
-    fn reconcile(&mut self, view: &View<'_>, key: &Self::Key) -> Plan<Self::Progress>;
+    /// Starts a sync of `key`.
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &Self::Key,
+    ) -> ReconcilePlan<Self::Progress>;
 
-    /// Goes on after the calls of the last plan were answered, in their order. Default: it is done, as
-    /// one whose plans are each its [last](Plan::last).
+    /// Continues a sync with the results of the previous plan's calls, in call order. The default ends the
+    /// sync, which suits controllers that only use [last](ReconcilePlan::last).
     fn resume(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         key: &Self::Key,
         progress: Self::Progress,
-        answers: Vec<Answer>,
-    ) -> Plan<Self::Progress> {
-        let _ = (view, key, progress, answers);
-        Plan::done()
+        results: Vec<CallResult>,
+    ) -> ReconcilePlan<Self::Progress> {
+        let _ = (view, key, progress, results);
+        ReconcilePlan::done()
     }
 
-    /// What it wants to ask the metrics server since the last time.
-    fn questions(&mut self) -> Vec<Question> {
+    /// Takes the pending queries for the metrics server.
+    fn questions(&mut self) -> Vec<MetricsQuery> {
         Vec::new()
     }
 
-    /// The metrics server answered; none: there is no metrics server. An answer may never come.
-    fn told(&mut self, id: u64, usage: Option<&Arc<Usage>>, queue: &mut Queue<'_, Self::Key>) {
+    /// Handles a metrics response, which may never arrive. `usage` is `None` if there is no metrics server.
+    fn told(
+        &mut self,
+        id: u64,
+        usage: Option<&Arc<MetricsResponse>>,
+        queue: &mut QueueHandle<'_, Self::Key>,
+    ) {
         let _ = (id, usage, queue);
     }
 }
 
-/// The call that writes the status of an object whose kind is kept as it was written.
+/// Builds the status update for an unstructured object.
 pub(super) fn write_status(object: &Unstructured, status: Value) -> ApiCall {
     let mut new = object.clone();
     new.metadata.rest.set("status", Some(status));
-    ApiCall::Update { object: Object::Stored(Arc::new(new)), part: Part::Status }
+    ApiCall::Update { object: Object::Stored(Arc::new(new)), part: ObjectPart::Status }
 }
 
-/// A question to the metrics server.
+/// A query to the metrics server.
 #[derive(Clone, Debug)]
-pub struct Question {
-    /// The controller's number for it.
+pub struct MetricsQuery {
+    /// The query ID, chosen by the controller.
     pub id: u64,
-    /// The pods it is about.
-    pub pods: Arc<[PodPlace]>,
+    /// The pods to fetch metrics for.
+    pub pods: Arc<[PodLocation]>,
 }
 
-/// What came of one call.
-pub type Answer = Result<ApiOk, Status>;
+/// The result of one API call.
+pub type CallResult = Result<ApiOk, Status>;
 
-/// What a controller can see.
+/// The read-only state available to a controller.
 #[derive(Clone, Copy, Debug)]
-pub struct View<'a> {
-    /// The moment.
+pub struct ControllerView<'a> {
     pub now: Time,
-    /// The event that is being handled; none when no observer wants to know why somebody works.
+    /// The event being handled, or `None` if no observer tracks causes.
     pub event: Option<EventId>,
-    /// What the informers know; behind the API server by the length of the way.
+    /// The informer caches, which lag the API server by the network latency.
     pub caches: &'a Caches,
-    /// The configuration.
     pub config: &'a Config,
 }
 
-/// What to do about a key.
+/// The actions produced by one step of a sync.
 #[derive(Clone, Debug)]
 #[must_use]
-pub struct Plan<P> {
-    /// Calls to make, all at once.
+pub struct ReconcilePlan<P> {
+    /// API calls to make concurrently.
     pub calls: Vec<ApiCall>,
-    /// Events to record.
     pub events: Vec<PendingEvent>,
-    /// What comes after the answers.
-    pub next: Next<P>,
+    pub next: NextStep<P>,
 }
 
-/// What comes after the answers.
+/// The step to take once all calls have returned.
 #[derive(Clone, Debug)]
-pub enum Next<P> {
-    /// The controller goes on from here.
+pub enum NextStep<P> {
+    /// Resume the sync from this state.
     Resume(P),
-    /// The work is done if every call succeeded, and is retried if not. `NotFound` counts as
-    /// success: whatever was to be changed or deleted is gone.
+    /// Finish if every call succeeded, otherwise retry. `NotFound` counts as success, because the target
+    /// object no longer exists.
     Done {
-        /// Look again after this long, even if nothing changes.
+        /// Requeue after this delay, even if nothing changes.
         after: Option<Span>,
     },
-    /// The work failed: look again, later after each failure.
+    /// The sync failed; requeue with backoff.
     Retry,
 }
 
 /// An Event to record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PendingEvent {
-    /// What it is about.
+    /// The involved object.
     pub about: ObjectReference,
-    /// Good or worrying.
+    /// `Normal` or `Warning`.
     pub kind: EventType,
-    /// A word for programs.
+    /// The machine-readable reason.
     pub reason: Str,
-    /// A sentence for people.
+    /// The human-readable message.
     pub message: Str,
 }
 
 impl PendingEvent {
-    /// As planned.
+    /// Creates a `Normal` Event.
     #[must_use]
     pub fn normal(about: ObjectReference, reason: Str, message: impl Into<Str>) -> Self {
         PendingEvent { about, kind: EventType::Normal, reason, message: message.into() }
     }
 
-    /// Worth a look.
+    /// Creates a `Warning` Event.
     #[must_use]
     pub fn warning(about: ObjectReference, reason: Str, message: impl Into<Str>) -> Self {
         PendingEvent { about, kind: EventType::Warning, reason, message: message.into() }
     }
 }
 
-/// The Events that a piece of work has to record about its object.
+/// Collects the Events that a sync records about its object.
 #[derive(Clone, Debug)]
-pub struct Voice {
+pub struct EventBuilder {
     about: ObjectReference,
-    /// What was said and is not recorded yet.
+    /// The Events not yet recorded.
     pub said: Vec<PendingEvent>,
 }
 
-impl Voice {
-    /// Nothing yet about the object of this kind.
+impl EventBuilder {
+    /// Creates an empty builder for the given object.
     #[must_use]
     pub fn about(kind: Kind, meta: &ObjectMeta) -> Self {
-        Voice { about: ObjectReference::to(kind, meta), said: Vec::new() }
+        EventBuilder { about: ObjectReference::to(kind, meta), said: Vec::new() }
     }
 
-    /// As planned.
+    /// Adds a `Normal` Event.
     pub fn say(&mut self, reason: impl Into<Str>, message: impl Into<Str>) {
         self.said.push(PendingEvent::normal(self.about.clone(), reason.into(), message));
     }
 
-    /// Worth a look.
+    /// Adds a `Warning` Event.
     pub fn warn(&mut self, reason: impl Into<Str>, message: impl Into<Str>) {
         self.said.push(PendingEvent::warning(self.about.clone(), reason.into(), message));
     }
 
-    /// Everything that was said since the last time.
+    /// Takes the collected Events.
     pub fn take(&mut self) -> Vec<PendingEvent> {
         std::mem::take(&mut self.said)
     }
 }
 
-impl<P> Plan<P> {
-    /// Nothing to do.
+impl<P> ReconcilePlan<P> {
+    /// Ends the sync.
     pub const fn done() -> Self {
-        Plan { calls: Vec::new(), events: Vec::new(), next: Next::Done { after: None } }
+        ReconcilePlan {
+            calls: Vec::new(),
+            events: Vec::new(),
+            next: NextStep::Done { after: None },
+        }
     }
 
-    /// Nothing to do now; look again after `span`.
+    /// Ends the sync and requeues the key after `span`.
     pub const fn done_until(span: Span) -> Self {
-        Plan { calls: Vec::new(), events: Vec::new(), next: Next::Done { after: Some(span) } }
+        ReconcilePlan {
+            calls: Vec::new(),
+            events: Vec::new(),
+            next: NextStep::Done { after: Some(span) },
+        }
     }
 
-    /// It failed.
+    /// Fails the sync, so that it is retried with backoff.
     pub const fn retry() -> Self {
-        Plan { calls: Vec::new(), events: Vec::new(), next: Next::Retry }
+        ReconcilePlan { calls: Vec::new(), events: Vec::new(), next: NextStep::Retry }
     }
 
-    /// Makes these calls, and that is all.
+    /// Makes `calls` and ends the sync.
     pub const fn last(calls: Vec<ApiCall>) -> Self {
-        Plan { calls, events: Vec::new(), next: Next::Done { after: None } }
+        ReconcilePlan { calls, events: Vec::new(), next: NextStep::Done { after: None } }
     }
 
-    /// Makes these calls and goes on with their answers.
+    /// Makes `calls` and resumes with their results.
     pub const fn then(calls: Vec<ApiCall>, progress: P) -> Self {
-        Plan { calls, events: Vec::new(), next: Next::Resume(progress) }
+        ReconcilePlan { calls, events: Vec::new(), next: NextStep::Resume(progress) }
     }
 
-    /// With these Events.
+    /// Sets the Events to record.
     pub fn saying(mut self, events: Vec<PendingEvent>) -> Self {
         self.events = events;
         self
     }
 }
 
-/// The controller's own queue of keys, as far as it may touch it.
+/// A controller's restricted handle to its work queue.
 #[derive(Debug)]
-pub struct Queue<'a, K> {
-    /// The queue itself.
+pub struct QueueHandle<'a, K> {
     pub(super) inner: &'a mut WorkQueue<K>,
-    /// The moment.
     pub(super) now: SimTime,
-    /// Why keys wait.
-    pub(super) causes: &'a mut Causes<K>,
-    /// The event that is being handled: why they are added.
+    /// The events that caused each key to be enqueued.
+    pub(super) causes: &'a mut EnqueueCauses<K>,
+    /// The event being handled, recorded as the cause of added keys.
     pub(super) event: Option<EventId>,
-    /// Whether anything was added.
-    pub(super) grew: bool,
+    pub(super) keys_added: bool,
 }
 
-/// The object of a successful answer.
+/// The object in a successful response.
 #[must_use]
-pub fn answered_object(answer: &Answer) -> Option<&Object> {
-    if let Ok(ApiOk::Object(object)) = answer { Some(object) } else { None }
+pub fn response_object(result: &CallResult) -> Option<&Object> {
+    if let Ok(ApiOk::Object(object)) = result { Some(object) } else { None }
 }
 
-/// The object that was read afresh; none when it is gone, or another one has its name.
+/// The re-read object, or `None` if it was deleted or has a different UID.
 #[must_use]
-pub fn same_object<'a, R: Resource>(answers: &'a [Answer], known: &R) -> Option<&'a Arc<R>> {
-    let fresh = answers.first().and_then(answered_object).and_then(Object::as_kind::<R>);
-    fresh.filter(|fresh| fresh.meta().uid == known.meta().uid)
+pub fn refetched_object<'a, R: Resource>(
+    results: &'a [CallResult],
+    cached: &R,
+) -> Option<&'a Arc<R>> {
+    let fresh = results.first().and_then(response_object).and_then(Object::as_kind::<R>);
+    fresh.filter(|fresh| fresh.meta().uid == cached.meta().uid)
 }
 
-/// Whether a call failed in another way than that its object is gone.
+/// Whether a call failed with an error other than `NotFound`.
 #[must_use]
-pub fn is_failure(answer: &Answer) -> bool {
-    answer.as_ref().is_err_and(|status| status.reason != StatusReason::NotFound)
+pub fn is_failure(result: &CallResult) -> bool {
+    result.as_ref().is_err_and(|status| status.reason != StatusReason::NotFound)
 }
 
 #[cfg(test)]

@@ -1,10 +1,10 @@
 //! Device taint eviction controller: evicts pods whose claims hold a device with a NoExecute taint,
 //! when the claims' tolerations expire.
 //!
-//! Soft state: when the pods of each such claim go. A new manager counts anew from its start.
+//! Soft state: the eviction time of each such claim. The timers restart with the controller manager.
 //!
-//! Simplified: a taint without `timeAdded` counts from the moment when it is first seen on a claim. A rule gets
-//! no condition `EvictionInProgress`, and no Event says that an eviction is called off.
+//! Simplified: a taint without `timeAdded` counts from when it is first seen on a claim. Rules get no
+//! `EvictionInProgress` condition, and no Event reports a cancelled eviction.
 //! Source: kubernetes/kubernetes:pkg/controller/devicetainteviction/device_taint_eviction.go.
 
 use std::sync::Arc;
@@ -20,71 +20,82 @@ use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Patch};
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View, Voice, is_failure};
-use super::informers::Change;
+use super::controller_trait::{
+    CallResult, Controller, ControllerView, EventBuilder, QueueHandle, ReconcilePlan, is_failure,
+};
+use super::informers::InformerEvent;
 
-/// A pod that has its claim is bound a moment later; then it is looked at again.
-const UNTIL_BOUND: Span = Span::secs(1);
-/// A longer toleration has no end here \[s\]: a hundred years.
-const SECONDS_MAX: u64 = 100 * 365 * 86_400;
+/// A pod is bound shortly after its claim is reserved, so recheck after this delay.
+const UNBOUND_POD_RECHECK_DELAY: Span = Span::secs(1);
+/// Tolerations longer than a hundred years are treated as unlimited.
+const MAX_TOLERATION_SECONDS: u64 = 100 * 365 * 86_400;
 
 /// The device taint eviction controller.
 #[derive(Clone, Debug, Default)]
 pub struct DeviceTaintEvictionController {
-    /// When the pods of a claim go, by the claim.
-    due: OrderedMap<ObjectKey, Time>,
-    /// Whether any device was ever tainted; in most clusters none is, and no claim need be looked at.
+    /// Keyed by claim.
+    eviction_times: OrderedMap<ObjectKey, Time>,
+    /// Whether any device was ever tainted. Lets most clusters skip checking claims.
     has_seen_taints: bool,
 }
 
-/// Whether it is a rule, or a slice with a tainted device.
+/// Whether the object is a DeviceTaintRule or a ResourceSlice with a tainted device.
 fn taints_devices(object: &Object) -> bool {
     let devices = object.meta().rest.at("/spec/devices").and_then(Value::as_array);
     object.kind() == Kind::DeviceTaintRule
-        || devices.is_some_and(|all| all.iter().any(|own| own.get("taints").is_some()))
+        || devices
+            .is_some_and(|devices| devices.iter().any(|device| device.get("taints").is_some()))
 }
 
 /// The entry of a device in its slice.
-fn entry<'v>(view: &View<'v>, id: &DeviceId) -> Option<&'v Value> {
+fn find_device<'v>(view: &ControllerView<'v>, id: &DeviceId) -> Option<&'v Value> {
     let mut slices = view.caches.all_stored(Kind::ResourceSlice);
     slices.find_map(|slice| {
         let spec = slice.meta().rest.get("spec")?;
         if spec["driver"] != id.driver.as_str() || spec["pool"]["name"] != id.pool.as_str() {
             return None;
         }
-        spec["devices"].as_array()?.iter().find(|own| own["name"] == id.device.as_str())
+        spec["devices"].as_array()?.iter().find(|device| device["name"] == id.device.as_str())
     })
 }
 
-/// How long a taint with NoExecute is borne; none: for ever. Only a toleration that names this effect counts.
+/// How long a NoExecute taint is tolerated; `None` means forever. Only tolerations with an explicit NoExecute
+/// effect count.
 ///
 /// Source: device_taint_eviction.go `claimEvictionTime`.
-fn borne(taint: &DeviceTaint, tolerations: &[DeviceToleration]) -> Option<Span> {
-    let used = tolerations.iter().filter(|own| own.effect == NO_EXECUTE && own.tolerates(taint));
-    let times: Vec<i64> = used.map(|own| own.toleration_seconds).collect::<Option<_>>()?;
-    let seconds = times.into_iter().min().and_then(|own| u64::try_from(own).ok()).unwrap_or(0);
-    (seconds <= SECONDS_MAX).then(|| Span::secs(seconds))
+fn toleration_duration(taint: &DeviceTaint, tolerations: &[DeviceToleration]) -> Option<Span> {
+    let matching = tolerations
+        .iter()
+        .filter(|toleration| toleration.effect == NO_EXECUTE && toleration.tolerates(taint));
+    let times: Vec<i64> =
+        matching.map(|toleration| toleration.toleration_seconds).collect::<Option<_>>()?;
+    let seconds =
+        times.into_iter().min().and_then(|seconds| u64::try_from(seconds).ok()).unwrap_or(0);
+    (seconds <= MAX_TOLERATION_SECONDS).then(|| Span::secs(seconds))
 }
 
-/// When the pods of a claim must go; none: they may stay.
-fn eviction_time(view: &View<'_>, claim: &Object) -> Option<Time> {
+/// When the claim's pods must be evicted, if ever.
+fn eviction_time(view: &ControllerView<'_>, claim: &Object) -> Option<Time> {
     let rules: Vec<&Object> = view.caches.all_stored(Kind::DeviceTaintRule).collect();
     let mut times = Vec::new();
     for device in claim_allocation(claim)?.devices.results {
-        let taints = taints_of(&device.id, entry(view, &device.id).unwrap_or(&Value::Null), &rules);
-        for taint in taints.iter().filter(|own| own.effect == NO_EXECUTE) {
+        let taints =
+            taints_of(&device.id, find_device(view, &device.id).unwrap_or(&Value::Null), &rules);
+        for taint in taints.iter().filter(|taint| taint.effect == NO_EXECUTE) {
             let since = taint.time_added.unwrap_or(view.now);
-            times.extend(borne(taint, &device.tolerations).map(|span| Time(since.0 + span)));
+            times.extend(
+                toleration_duration(taint, &device.tolerations).map(|span| Time(since.0 + span)),
+            );
         }
     }
     times.into_iter().min()
 }
 
-/// The pods that a claim is kept for and that are not leaving yet.
-fn users<'v>(view: &View<'v>, claim: &Object) -> Vec<&'v Arc<Pod>> {
+/// The non-terminating pods that the claim is reserved for.
+fn consuming_pods<'v>(view: &ControllerView<'v>, claim: &Object) -> Vec<&'v Arc<Pod>> {
     let (meta, uids) = (claim.meta(), reserved_for(claim));
     let entries = meta.rest.at("/status/reservedFor").and_then(Value::as_array);
-    let names = entries.into_iter().flatten().filter_map(|own| own["name"].as_str());
+    let names = entries.into_iter().flatten().filter_map(|consumer| consumer["name"].as_str());
     let pods = names
         .filter_map(|name| view.caches.get::<Pod>(&ObjectKey::new(meta.namespace.clone(), name)));
     pods.filter(|pod| uids.contains(&pod.metadata.uid) && !pod.metadata.is_terminating()).collect()
@@ -93,7 +104,7 @@ fn users<'v>(view: &View<'v>, claim: &Object) -> Vec<&'v Arc<Pod>> {
 impl Controller for DeviceTaintEvictionController {
     /// A claim.
     type Key = ObjectKey;
-    /// The pods that are marked; now they are deleted.
+    /// The pods that were marked with DisruptionTarget and are deleted next.
     type Progress = Vec<(ObjectKey, Uid)>;
 
     const NAME: &'static str = "device-taint-eviction-controller";
@@ -104,42 +115,51 @@ impl Controller for DeviceTaintEvictionController {
         DeviceTaintEvictionController::default()
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         self.has_seen_taints |= change.new.iter().any(taints_devices);
         if !self.has_seen_taints {
             return;
         }
         let is_tainted = |claim: &&Object| eviction_time(view, claim).is_some();
         if change.kind() != Kind::ResourceClaim {
-            self.due.keys().for_each(|key| queue.add(key.clone()));
+            self.eviction_times.keys().for_each(|key| queue.add(key.clone()));
             let claims = view.caches.all_stored(Kind::ResourceClaim);
             claims.filter(is_tainted).for_each(|claim| queue.add(claim.key()));
-        } else if self.due.contains_key(&change.key())
-            || change.new.iter().any(|own| is_tainted(&own))
+        } else if self.eviction_times.contains_key(&change.key())
+            || change.new.iter().any(|claim| is_tainted(&claim))
         {
             queue.add(change.key());
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Self::Progress> {
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ObjectKey,
+    ) -> ReconcilePlan<Self::Progress> {
         let claim = view.caches.object(Kind::ResourceClaim, key);
         let Some((claim, time)) =
-            claim.and_then(|own| Some((own.clone(), eviction_time(view, &own)?)))
+            claim.and_then(|claim| Some((claim.clone(), eviction_time(view, &claim)?)))
         else {
-            self.due.remove(key);
-            return Plan::done();
+            self.eviction_times.remove(key);
+            return ReconcilePlan::done();
         };
-        let due = self.due.get(key).map_or(time, |known| time.min(*known));
-        self.due.insert(key.clone(), due);
+        let due = self.eviction_times.get(key).map_or(time, |previous| time.min(*previous));
+        self.eviction_times.insert(key.clone(), due);
         if due > view.now {
-            return Plan::done_until(due.0.since(view.now.0));
+            return ReconcilePlan::done_until(due.0.since(view.now.0));
         }
-        let users = users(view, &claim);
+        let users = consuming_pods(view, &claim);
         let (mut calls, mut events, mut marked) = (Vec::new(), Vec::new(), Vec::new());
         for pod in users.iter().filter(|pod| !pod.spec.node_name.is_empty()) {
-            let mut voice = Voice::about(Kind::Pod, &pod.metadata);
-            voice.say("DeviceTaintManagerEviction", "Marking for deletion");
-            events.extend(voice.take());
+            let mut builder = EventBuilder::about(Kind::Pod, &pod.metadata);
+            builder.say("DeviceTaintManagerEviction", "Marking for deletion");
+            events.extend(builder.take());
             let reason = arcstr::literal!("DeletionByDeviceTaintManager");
             let message = arcstr::literal!("Device Taint manager: deleting due to NoExecute taint");
             let mut condition = Condition::new(DISRUPTION_TARGET, true, reason, message);
@@ -149,28 +169,31 @@ impl Controller for DeviceTaintEvictionController {
             marked.push((key, pod.metadata.uid));
         }
         match (marked.is_empty(), users.is_empty()) {
-            (false, _) => Plan::then(calls, marked).saying(events),
-            (true, false) => Plan::done_until(UNTIL_BOUND),
-            (true, true) => Plan::done(),
+            (false, _) => ReconcilePlan::then(calls, marked).saying(events),
+            (true, false) => ReconcilePlan::done_until(UNBOUND_POD_RECHECK_DELAY),
+            (true, true) => ReconcilePlan::done(),
         }
     }
 
     fn resume(
         &mut self,
-        _: &View<'_>,
+        _: &ControllerView<'_>,
         _: &ObjectKey,
         marked: Self::Progress,
-        answers: Vec<Answer>,
-    ) -> Plan<Self::Progress> {
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<Self::Progress> {
         if answers.iter().any(is_failure) {
-            return Plan::retry();
+            return ReconcilePlan::retry();
         }
         let delete = |(key, uid): (ObjectKey, Uid)| {
             let options = DeleteOptions { uid: Some(uid), ..DeleteOptions::default() };
             ApiCall::Delete { kind: Kind::Pod, key, options }
         };
         // Another pod of the claim may not have been bound yet.
-        Plan { calls: marked.into_iter().map(delete).collect(), ..Plan::done_until(UNTIL_BOUND) }
+        ReconcilePlan {
+            calls: marked.into_iter().map(delete).collect(),
+            ..ReconcilePlan::done_until(UNBOUND_POD_RECHECK_DELAY)
+        }
     }
 }
 
@@ -181,15 +204,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_taint_is_borne_for_the_shortest_time_unless_a_toleration_has_none() {
+    fn shortest_toleration_applies_unless_one_is_unlimited() {
         let taint =
             DeviceTaint { key: "hot".into(), effect: NO_EXECUTE.into(), ..DeviceTaint::default() };
-        let of = |all: Value| borne(&taint, &DeviceToleration::of(&json!({"tolerations": all})));
-        let during = |seconds: Value| json!({"key": "hot", "effect": NO_EXECUTE, "tolerationSeconds": seconds});
-        assert_eq!(of(json!([])), Some(Span::ZERO));
-        assert_eq!(of(json!([during(json!(60)), during(json!(20))])), Some(Span::secs(20)));
-        assert_eq!(of(json!([during(json!(-5))])), Some(Span::ZERO));
-        assert_eq!(of(json!([during(json!(20)), during(Value::Null)])), None);
-        assert_eq!(of(json!([{"operator": "Exists"}])), Some(Span::ZERO));
+        let duration = |tolerations: Value| {
+            toleration_duration(&taint, &DeviceToleration::of(&json!({"tolerations": tolerations})))
+        };
+        let toleration = |seconds: Value| json!({"key": "hot", "effect": NO_EXECUTE, "tolerationSeconds": seconds});
+        assert_eq!(duration(json!([])), Some(Span::ZERO));
+        assert_eq!(
+            duration(json!([toleration(json!(60)), toleration(json!(20))])),
+            Some(Span::secs(20))
+        );
+        assert_eq!(duration(json!([toleration(json!(-5))])), Some(Span::ZERO));
+        assert_eq!(duration(json!([toleration(json!(20)), toleration(Value::Null)])), None);
+        assert_eq!(duration(json!([{"operator": "Exists"}])), Some(Span::ZERO));
     }
 }

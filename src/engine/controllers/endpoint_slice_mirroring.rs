@@ -20,14 +20,14 @@ use crate::api::{
 };
 use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, Span};
-use crate::wire::api::{ApiCall, DeleteOptions, Part};
+use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart};
 
 use super::config::Config;
 use super::controller_ref_manager::owner_reference;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View};
+use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::endpoint_slice::reconciler::MANAGED_BY_LABEL;
 use super::expectations::Expectations;
-use super::informers::Change;
+use super::informers::InformerEvent;
 
 const MANAGED_BY: Str = arcstr::literal!("endpointslicemirroring-controller.k8s.io");
 const SKIP_MIRROR_LABEL: &str = "endpointslice.kubernetes.io/skip-mirror";
@@ -35,7 +35,7 @@ const SKIP_MIRROR_LABEL: &str = "endpointslice.kubernetes.io/skip-mirror";
 const LEADER_ANNOTATION: &str = "control-plane.alpha.kubernetes.io/leader";
 const TRIGGER_TIME_ANNOTATION: &str = "endpoints.kubernetes.io/last-change-trigger-time";
 /// Source: `--mirroring-max-endpoints-per-subset`.
-const ENDPOINTS_MAX: usize = 1_000;
+const MAX_ENDPOINTS: usize = 1_000;
 
 /// The EndpointSlice mirroring controller.
 #[derive(Clone, Debug, Default)]
@@ -46,7 +46,7 @@ pub(super) struct EndpointSliceMirroringController {
 impl Controller for EndpointSliceMirroringController {
     /// An Endpoints object, and the Service of the same name.
     type Key = ObjectKey;
-    /// How many of the calls under way, the first ones, create a slice.
+    /// The number of creates at the start of the in-flight calls.
     type Progress = usize;
 
     const NAME: &'static str = "endpointslice-mirroring-controller";
@@ -62,7 +62,12 @@ impl Controller for EndpointSliceMirroringController {
         RetryLimit { base: Span::secs(1), max: Span::secs(100), ..RetryLimit::default() }
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if change.kind() == Kind::EndpointSlice {
             let meta = change.object().meta();
             let name = meta.labels.get(&SERVICE_NAME_LABEL).filter(|_| is_mirrored(meta));
@@ -79,38 +84,40 @@ impl Controller for EndpointSliceMirroringController {
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<usize> {
-        let Some(endpoints) = view.caches.object(Kind::Endpoints, key) else { return Plan::done() };
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<usize> {
+        let Some(endpoints) = view.caches.object(Kind::Endpoints, key) else {
+            return ReconcilePlan::done();
+        };
         if !self.expectations.satisfied(key, view.now) {
-            return Plan::done();
+            return ReconcilePlan::done();
         }
         let meta = endpoints.meta();
         let service = view.caches.get::<Service>(key);
         let mirrors = service.is_some_and(|service| service.spec.selector.is_empty())
             && meta.labels.get(SKIP_MIRROR_LABEL).is_none_or(|skip| skip != "true")
             && meta.annotations.get(LEADER_ANNOTATION).is_none();
-        let wanted = if mirrors { slices(&endpoints) } else { Vec::new() };
+        let desired = if mirrors { mirrored_slices(&endpoints) } else { Vec::new() };
         let existing = view.caches.controlled_by::<EndpointSlice>(meta.uid);
         let existing = existing.filter(|slice| is_mirrored(&slice.metadata));
-        let (mut create, others) = changes(wanted, existing.collect());
+        let (mut create, others) = plan_slice_calls(desired, existing.collect());
         if meta.is_terminating() {
             create.clear();
         }
         let created = create.len();
         self.expectations.expect_creations(key, created, view.now);
-        Plan::then(create.into_iter().chain(others).collect(), created)
+        ReconcilePlan::then(create.into_iter().chain(others).collect(), created)
     }
 
     fn resume(
         &mut self,
-        _: &View<'_>,
+        _: &ControllerView<'_>,
         key: &ObjectKey,
         created: usize,
-        answers: Vec<Answer>,
-    ) -> Plan<usize> {
-        let refused = answers.iter().take(created).filter(|answer| answer.is_err()).count();
-        self.expectations.creations_observed(key, refused);
-        super::made_or_there(&answers)
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<usize> {
+        let failed = answers.iter().take(created).filter(|answer| answer.is_err()).count();
+        self.expectations.creations_observed(key, failed);
+        super::finish_after_create(&answers)
     }
 }
 
@@ -123,19 +130,20 @@ fn items<'v>(owner: &'v Value, field: &str) -> impl Iterator<Item = &'v Value> +
 }
 
 /// The slices, without names, that mirror an Endpoints object.
-fn slices(endpoints: &Object) -> Vec<EndpointSlice> {
+fn mirrored_slices(endpoints: &Object) -> Vec<EndpointSlice> {
     type ByAddress = OrderedMap<Vec<Str>, Endpoint>;
     let mut groups: OrderedMap<(&str, Vec<EndpointPort>), ByAddress> = OrderedMap::new();
-    let written = endpoints.to_json();
-    for subset in items(&written, "subsets") {
-        let mut ports: Vec<EndpointPort> = items(subset, "ports").filter_map(port).collect();
+    let raw = endpoints.to_json();
+    for subset in items(&raw, "subsets") {
+        let mut ports: Vec<EndpointPort> = items(subset, "ports").filter_map(parse_port).collect();
         ports.sort();
         for (list, ready) in [("addresses", true), ("notReadyAddresses", false)] {
-            for endpoint in items(subset, list).filter_map(|address| endpoint(address, ready)) {
+            for endpoint in items(subset, list).filter_map(|address| parse_endpoint(address, ready))
+            {
                 let is_v6 = endpoint.addresses.iter().any(|address| address.contains(':'));
                 let family = if is_v6 { "IPv6" } else { "IPv4" };
                 let group = groups.entry((family, ports.clone())).or_default();
-                if group.len() < ENDPOINTS_MAX {
+                if group.len() < MAX_ENDPOINTS {
                     group.insert(endpoint.addresses.clone(), endpoint);
                 }
             }
@@ -164,15 +172,15 @@ fn slice_metadata(endpoints: &ObjectMeta) -> ObjectMeta {
     }
 }
 
-fn port(written: &Value) -> Option<EndpointPort> {
-    let mut port: EndpointPort = json_deserializer::read(written).ok()?;
+fn parse_port(raw: &Value) -> Option<EndpointPort> {
+    let mut port: EndpointPort = json_deserializer::read(raw).ok()?;
     if port.protocol.is_empty() {
         port.protocol = arcstr::literal!("TCP");
     }
     Some(port)
 }
 
-fn endpoint(address: &Value, ready: bool) -> Option<Endpoint> {
+fn parse_endpoint(address: &Value, ready: bool) -> Option<Endpoint> {
     let text = |field: &str| address.get(field).and_then(Value::as_str).map(Str::from);
     Some(Endpoint {
         addresses: vec![text("ip")?],
@@ -187,27 +195,27 @@ fn endpoint(address: &Value, ready: bool) -> Option<Endpoint> {
     })
 }
 
-/// The calls that turn `existing` into `wanted`: those that create a slice, and the others. A slice
-/// that is no longer wanted is reused for other ports of its family.
-fn changes(
-    wanted: Vec<EndpointSlice>,
+/// The create calls and other calls that turn `existing` into `desired`. Obsolete slices are reused within
+/// their address family.
+fn plan_slice_calls(
+    desired: Vec<EndpointSlice>,
     mut existing: Vec<&Arc<EndpointSlice>>,
 ) -> (Vec<ApiCall>, Vec<ApiCall>) {
     let mut missing = Vec::new();
-    for slice in wanted {
-        match existing.iter().position(|known| says_the_same(known, &slice)) {
-            Some(place) => _ = existing.remove(place),
+    for slice in desired {
+        match existing.iter().position(|current| is_up_to_date(current, &slice)) {
+            Some(index) => _ = existing.remove(index),
             None => missing.push(slice),
         }
     }
     let (mut create, mut others) = (Vec::new(), Vec::new());
     for mut slice in missing {
-        match existing.iter().position(|known| known.address_type == slice.address_type) {
-            Some(place) => {
-                let known = existing.remove(place);
+        match existing.iter().position(|current| current.address_type == slice.address_type) {
+            Some(index) => {
+                let current = existing.remove(index);
                 let ObjectMeta { labels, annotations, .. } = slice.metadata;
-                slice.metadata = ObjectMeta { labels, annotations, ..known.metadata.clone() };
-                others.push(ApiCall::Update { object: slice.into(), part: Part::Main });
+                slice.metadata = ObjectMeta { labels, annotations, ..current.metadata.clone() };
+                others.push(ApiCall::Update { object: slice.into(), part: ObjectPart::Main });
             }
             None => create.push(ApiCall::Create { object: slice.into() }),
         }
@@ -220,18 +228,17 @@ fn changes(
     (create, others)
 }
 
-/// Whether a slice needs no write. The order of ports and endpoints does not count: a slice from a
-/// real cluster has them in any order.
-fn says_the_same(known: &EndpointSlice, wanted: &EndpointSlice) -> bool {
-    fn essence(of: &Endpoint) -> (&[Str], bool, &Str, &Str) {
-        (&of.addresses, of.conditions.ready, &of.hostname, &of.node_name)
+/// Ignores the order of ports and endpoints, which is arbitrary in slices from a real cluster.
+fn is_up_to_date(current: &EndpointSlice, desired: &EndpointSlice) -> bool {
+    fn compared_fields(endpoint: &Endpoint) -> (&[Str], bool, &Str, &Str) {
+        (&endpoint.addresses, endpoint.conditions.ready, &endpoint.hostname, &endpoint.node_name)
     }
-    let (mut ports, mut endpoints) = (known.ports.clone(), known.endpoints.clone());
+    let (mut ports, mut endpoints) = (current.ports.clone(), current.endpoints.clone());
     ports.sort();
-    endpoints.sort_by(|one, other| one.addresses.cmp(&other.addresses));
-    known.address_type == wanted.address_type
-        && known.metadata.labels == wanted.metadata.labels
-        && known.metadata.annotations == wanted.metadata.annotations
-        && ports == wanted.ports
-        && endpoints.iter().map(essence).eq(wanted.endpoints.iter().map(essence))
+    endpoints.sort_by(|a, b| a.addresses.cmp(&b.addresses));
+    current.address_type == desired.address_type
+        && current.metadata.labels == desired.metadata.labels
+        && current.metadata.annotations == desired.metadata.annotations
+        && ports == desired.ports
+        && endpoints.iter().map(compared_fields).eq(desired.endpoints.iter().map(compared_fields))
 }

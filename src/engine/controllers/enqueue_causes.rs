@@ -1,44 +1,46 @@
 //! Records the event that enqueued each work queue key, for the observers.
 //!
-//! The observers follow a deed to the event in which it was done, but a key is worked on when a
-//! timer rings, and that timer may have been set for another key. So the frame remembers what
-//! brought each key and notes it ([`crate::wire::Note::Because`]). Nothing that a controller does
-//! depends on it.
+//! Observers attribute an action to the event that ran it, but a key is synced when a timer fires, possibly
+//! one set for another key. So the runner records each key's cause and emits it as
+//! [`crate::wire::Note::Because`]. This does not affect controller behavior.
 
 use crate::kernel::{EventId, OrderedMap};
 
-/// Why keys wait.
+#[doc(hidden)]
+pub use crate::aliases::controllers_enqueue_causes::*;
+
+/// The event that caused each key to be enqueued.
 #[derive(Clone, Debug)]
-pub struct Causes<K> {
+pub struct EnqueueCauses<K> {
     ready: OrderedMap<K, EventId>,
     delayed: OrderedMap<K, EventId>,
 }
 
-impl<K: Ord> Default for Causes<K> {
+impl<K: Ord> Default for EnqueueCauses<K> {
     fn default() -> Self {
-        Causes { ready: OrderedMap::new(), delayed: OrderedMap::new() }
+        EnqueueCauses { ready: OrderedMap::new(), delayed: OrderedMap::new() }
     }
 }
 
-impl<K: Ord + Clone> Causes<K> {
-    /// A key waits for a worker, because of `event`; of several reasons the latest counts. None: no
-    /// observer will ask.
+impl<K: Ord + Clone> EnqueueCauses<K> {
+    /// Records the cause of a ready key; the latest cause wins. `event` is `None` if no observer tracks
+    /// causes.
     pub(super) fn add(&mut self, key: &K, event: Option<EventId>) {
         if let Some(event) = event {
             self.ready.insert(key.clone(), event);
         }
     }
 
-    /// A key waits for its time, because of `event`.
+    /// Records the cause of a delayed key.
     pub(super) fn add_after(&mut self, key: &K, event: Option<EventId>) {
         if let Some(event) = event {
             self.delayed.insert(key.clone(), event);
         }
     }
 
-    /// Why a key is taken now; whether it waits for its time besides.
-    pub(super) fn take(&mut self, key: &K, waits: bool) -> Option<EventId> {
-        let delayed = if waits { None } else { self.delayed.remove(key) };
+    /// Takes the cause of a dequeued key. Keeps the cause of a delayed entry that is still pending.
+    pub(super) fn take(&mut self, key: &K, still_delayed: bool) -> Option<EventId> {
+        let delayed = if still_delayed { None } else { self.delayed.remove(key) };
         self.ready.remove(key).or(delayed)
     }
 }

@@ -1,7 +1,7 @@
 //! Ephemeral volume controller: creates a PersistentVolumeClaim from a pod's claim template. It is
 //! named `POD-VOLUME` and is deleted with the pod.
 //!
-//! A claim of that name that is somebody else's is left alone, and the pod waits.
+//! If a claim of that name exists and the pod does not own it, it is not modified and the pod stays pending.
 //!
 //! Soft state: none.
 //!
@@ -15,24 +15,25 @@ use crate::wire::api::ApiCall;
 
 use super::config::Config;
 use super::controller_ref_manager::owner_reference;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View, Voice};
-use super::informers::Change;
+use super::controller_trait::{
+    CallResult, Controller, ControllerView, EventBuilder, QueueHandle, ReconcilePlan,
+};
+use super::informers::InformerEvent;
 
 /// The ephemeral volume controller.
 #[derive(Clone, Debug)]
 pub struct EphemeralVolumeController;
 
-/// The volumes of a pod that get a claim of their own.
-fn own_volumes(pod: &Pod) -> impl Iterator<Item = &Volume> {
-    pod.spec.volumes.iter().filter(|own| !own.ephemeral.is_none())
+fn ephemeral_volumes(pod: &Pod) -> impl Iterator<Item = &Volume> {
+    pod.spec.volumes.iter().filter(|volume| !volume.ephemeral.is_none())
 }
 
-/// The claim of one volume; none when the template is no template of a claim.
-fn claim(pod: &Pod, volume: &Volume) -> Option<Object> {
+/// Builds the volume's claim, or returns `None` if the template is invalid.
+fn claim_from_template(pod: &Pod, volume: &Volume) -> Option<Object> {
     let template = &volume.ephemeral.get()?.volume_claim_template;
     let part = |field: &str| template.get(field).cloned().unwrap_or_else(|| json!({}));
-    let wanted = json!({"metadata": part("metadata"), "spec": part("spec")});
-    let mut claim = Object::from_json(Kind::PersistentVolumeClaim, wanted).ok()?;
+    let manifest = json!({"metadata": part("metadata"), "spec": part("spec")});
+    let mut claim = Object::from_json(Kind::PersistentVolumeClaim, manifest).ok()?;
     let meta = claim.meta_mut();
     meta.name = volume.claim_of(&pod.metadata.name)?;
     meta.namespace = pod.metadata.namespace.clone();
@@ -57,48 +58,63 @@ impl Controller for EphemeralVolumeController {
         5
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if let Some((None, Some(pod))) = change.of::<Pod>() {
-            if own_volumes(pod).next().is_some() {
+            if ephemeral_volumes(pod).next().is_some() {
                 queue.add(change.key());
             }
         } else if change.kind() == Kind::PersistentVolumeClaim && change.new.is_none() {
             let users = view.caches.pods_with_claim(&change.key());
-            let concerned = users.filter(|pod| own_volumes(pod).next().is_some());
-            concerned.for_each(|pod| queue.add(pod.metadata.key()));
+            let affected = users.filter(|pod| ephemeral_volumes(pod).next().is_some());
+            affected.for_each(|pod| queue.add(pod.metadata.key()));
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
-        let pod = view.caches.get::<Pod>(key).filter(|own| !own.metadata.is_terminating());
-        let Some(pod) = pod else { return Plan::done() };
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
+        let pod = view.caches.get::<Pod>(key).filter(|pod| !pod.metadata.is_terminating());
+        let Some(pod) = pod else { return ReconcilePlan::done() };
         let mut calls = Vec::new();
-        for volume in own_volumes(pod) {
-            let Some(object) = claim(pod, volume) else { continue };
+        for volume in ephemeral_volumes(pod) {
+            let Some(object) = claim_from_template(pod, volume) else { continue };
             match view.caches.get::<PersistentVolumeClaim>(&object.key()) {
                 None => calls.push(ApiCall::Create { object }),
-                Some(known) if pod.owns_claim(known) => {}
-                Some(known) => {
-                    let mut voice = Voice::about(Kind::Pod, &pod.metadata);
-                    let why = pod.foreign_claim(&known.metadata.name);
-                    let told = format!("ephemeral volume {}: {why}", volume.name);
-                    voice.warn("FailedBinding", told);
-                    return Plan::retry().saying(voice.take());
+                Some(existing) if pod.owns_claim(existing) => {}
+                Some(existing) => {
+                    let mut events = EventBuilder::about(Kind::Pod, &pod.metadata);
+                    let error = pod.foreign_claim(&existing.metadata.name);
+                    let message = format!("ephemeral volume {}: {error}", volume.name);
+                    events.warn("FailedBinding", message);
+                    return ReconcilePlan::retry().saying(events.take());
                 }
             }
         }
-        if calls.is_empty() { Plan::done() } else { Plan::then(calls, ()) }
+        if calls.is_empty() { ReconcilePlan::done() } else { ReconcilePlan::then(calls, ()) }
     }
 
-    fn resume(&mut self, _: &View<'_>, _: &ObjectKey, (): (), answers: Vec<Answer>) -> Plan<()> {
-        // A claim that came in between may be somebody else's: look again.
-        if answers.iter().any(Result::is_err) { Plan::retry() } else { Plan::done() }
+    fn resume(
+        &mut self,
+        _: &ControllerView<'_>,
+        _: &ObjectKey,
+        (): (),
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<()> {
+        // A concurrently created claim may have another owner, so retry.
+        if answers.iter().any(Result::is_err) {
+            ReconcilePlan::retry()
+        } else {
+            ReconcilePlan::done()
+        }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::{Rig, key};
+    use super::super::test_harness::{Harness, key};
     use super::*;
 
     fn pod() -> Object {
@@ -111,32 +127,32 @@ mod tests {
     }
 
     #[test]
-    fn a_pod_gets_its_claims_and_gets_them_again() {
-        let mut rig = Rig::of::<EphemeralVolumeController>();
-        rig.create(pod());
-        rig.settle();
-        assert_eq!(rig.take_writes(), ["create PersistentVolumeClaim"]);
-        let claim = rig.all::<PersistentVolumeClaim>().remove(0);
+    fn claim_is_created_and_recreated_after_deletion() {
+        let mut harness = Harness::with_controller::<EphemeralVolumeController>();
+        harness.create(pod());
+        harness.run_until_idle();
+        assert_eq!(harness.take_writes(), ["create PersistentVolumeClaim"]);
+        let claim = harness.all::<PersistentVolumeClaim>().remove(0);
         let meta = &claim.metadata;
         assert_eq!(
-            (meta.name.as_str(), meta.labels.get("of").map(|own| own.as_str())),
+            (meta.name.as_str(), meta.labels.get("of").map(|value| value.as_str())),
             ("web-data", Some("cache"))
         );
         assert!(
             meta.controller().is_some_and(|owner| owner.kind == Kind::Pod && owner.name == "web")
         );
-        rig.remove(Kind::PersistentVolumeClaim, &key("web-data"));
-        rig.settle();
-        assert_eq!(rig.take_writes(), ["create PersistentVolumeClaim"]);
+        harness.remove(Kind::PersistentVolumeClaim, &key("web-data"));
+        harness.run_until_idle();
+        assert_eq!(harness.take_writes(), ["create PersistentVolumeClaim"]);
     }
 
     #[test]
-    fn a_claim_of_somebody_else_is_left_alone() {
-        let mut rig = Rig::of::<EphemeralVolumeController>();
+    fn claim_not_owned_by_the_pod_is_not_modified() {
+        let mut harness = Harness::with_controller::<EphemeralVolumeController>();
         let foreign = json!({"metadata": {"name": "web-data", "namespace": "default"}});
-        rig.create(Object::from_json(Kind::PersistentVolumeClaim, foreign).expect("a claim"));
-        rig.create(pod());
-        rig.settle();
-        assert_eq!(rig.take_writes(), [""; 0]);
+        harness.create(Object::from_json(Kind::PersistentVolumeClaim, foreign).expect("a claim"));
+        harness.create(pod());
+        harness.run_until_idle();
+        assert_eq!(harness.take_writes(), [""; 0]);
     }
 }

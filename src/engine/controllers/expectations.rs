@@ -1,12 +1,12 @@
 //! Controller expectations: creations and deletions that were requested but not yet seen in the
 //! cache.
 //!
-//! The cache lags behind the API server. A ReplicaSet that has just made three pods would see
-//! none of them and make three more; so it writes down what it expects and leaves its pods alone
-//! until the informer has shown it all (or five minutes have passed, in case something was lost).
+//! The cache lags behind the API server. A ReplicaSet that has just created three pods would not see them and
+//! create three more. So it records expectations and does not manage pods until the informer has delivered
+//! them all, or five minutes have passed.
 //!
-//! Creations are counted, since a pod's name is not known before; deletions are kept by uid, since
-//! the informer may tell of one deletion twice (the mark, then the end).
+//! Creations are counted, since pod names are not known in advance. Deletions are tracked by UID, since the
+//! informer may report one twice (deletion timestamp, then removal).
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/controller_utils.go
 //! (`UIDTrackingControllerExpectations`).
@@ -14,32 +14,32 @@
 use crate::api::{ObjectKey, Time, Uid};
 use crate::kernel::{FixedMap, OrderedSet, Span};
 
-/// After so long an expectation is given up.
+/// How long until unfulfilled expectations expire.
 /// Source: kubernetes/kubernetes:pkg/controller/controller_utils.go `ExpectationsTimeout`.
 pub const EXPECTATIONS_TIMEOUT: Span = Span::mins(5);
 
 /// The expectations of one controller, by the key of its objects.
 #[derive(Clone, Debug, Default)]
 pub struct Expectations {
-    by_key: FixedMap<ObjectKey, Expected>,
+    by_key: FixedMap<ObjectKey, PendingChanges>,
 }
 
-/// What one object expects.
+/// The unfulfilled expectations of one owner.
 #[derive(Clone, Debug, Default)]
-struct Expected {
+struct PendingChanges {
     creations: usize,
     deletions: OrderedSet<Uid>,
     since: Time,
 }
 
 impl Expectations {
-    /// `count` objects will appear.
+    /// Expects `count` creations.
     pub fn expect_creations(&mut self, key: &ObjectKey, count: usize, now: Time) {
-        let expected = Expected { creations: count, since: now, ..Expected::default() };
+        let expected = PendingChanges { creations: count, since: now, ..PendingChanges::default() };
         self.by_key.insert(key.clone(), expected);
     }
 
-    /// These objects will go.
+    /// Expects the deletion of `uids`.
     pub fn expect_deletions(
         &mut self,
         key: &ObjectKey,
@@ -47,10 +47,10 @@ impl Expectations {
         now: Time,
     ) {
         let deletions = uids.into_iter().collect();
-        self.by_key.insert(key.clone(), Expected { creations: 0, deletions, since: now });
+        self.by_key.insert(key.clone(), PendingChanges { creations: 0, deletions, since: now });
     }
 
-    /// `creations` objects will appear and these will go; whatever was expected before is forgotten.
+    /// Replaces the expectations with these creations and deletions.
     pub fn expect(
         &mut self,
         key: &ObjectKey,
@@ -59,29 +59,29 @@ impl Expectations {
         now: Time,
     ) {
         let deletions = uids.into_iter().collect();
-        self.by_key.insert(key.clone(), Expected { creations, deletions, since: now });
+        self.by_key.insert(key.clone(), PendingChanges { creations, deletions, since: now });
     }
 
-    /// An object appeared, or will not appear after all.
+    /// Records that a creation was observed or failed.
     pub fn creation_observed(&mut self, key: &ObjectKey) {
         self.creations_observed(key, 1);
     }
 
-    /// `count` objects appeared, or will not appear after all.
+    /// Records that `count` creations were observed or failed.
     pub fn creations_observed(&mut self, key: &ObjectKey, count: usize) {
         if let Some(expected) = self.by_key.get_mut(key) {
             expected.creations = expected.creations.saturating_sub(count);
         }
     }
 
-    /// An object goes, or will not go after all.
+    /// Records that a deletion was observed or failed.
     pub fn deletion_observed(&mut self, key: &ObjectKey, uid: Uid) {
         if let Some(expected) = self.by_key.get_mut(key) {
             expected.deletions.remove(&uid);
         }
     }
 
-    /// Whether the cache can be believed as to this object.
+    /// Whether the expectations for `key` are fulfilled or expired.
     #[must_use]
     pub fn satisfied(&self, key: &ObjectKey, now: Time) -> bool {
         self.by_key.get(key).is_none_or(|expected| {
@@ -90,7 +90,7 @@ impl Expectations {
         })
     }
 
-    /// The object is gone: nothing is expected of it any more.
+    /// Drops the expectations of a deleted owner.
     pub fn forget(&mut self, key: &ObjectKey) {
         self.by_key.remove(key);
     }
@@ -104,7 +104,7 @@ mod tests {
     const NOW: Time = Time(SimTime::ZERO);
 
     #[test]
-    fn a_deletion_that_is_told_twice_counts_once() {
+    fn deletion_observed_twice_counts_once() {
         let key = ObjectKey::new("default", "web");
         let mut expectations = Expectations::default();
         assert!(expectations.satisfied(&key, NOW));
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn what_never_comes_is_given_up_after_five_minutes() {
+    fn expectations_expire_after_five_minutes() {
         let key = ObjectKey::new("default", "web");
         let mut expectations = Expectations::default();
         expectations.expect_creations(&key, 2, NOW);

@@ -1,22 +1,19 @@
 //! Garbage collector: deletes dependents when their last owner is gone.
 //!
-//! The graph of owners is not kept apart: the caches' indexes *are* the graph. An edge in them may
-//! be old, so nothing is deleted before the object and its owners were read afresh from the API
-//! server.
+//! There is no separate owner graph; the cache indexes serve as one. They may be stale, so an object and its
+//! owners are re-read from the API server before it is deleted.
 //!
-//! Three ways of deleting an owner: in the *background* it goes at once and its dependents after
-//! it; in the *foreground* it carries the finalizer `foregroundDeletion` until every dependent that
-//! blocks it is gone; an *orphaning* deletion carries the finalizer `orphan` until every dependent
-//! has lost the reference.
+//! There are three propagation policies. *Background* deletes the owner immediately and its dependents
+//! afterwards. *Foreground* keeps the `foregroundDeletion` finalizer until all blocking dependents are
+//! deleted. *Orphan* keeps the `orphan` finalizer until the reference is removed from all dependents.
 //!
-//! Objects of every kind are looked after, custom ones included. A reference holds only in the
-//! namespace of its object; one to a kind that nobody serves is left as it is.
+//! All kinds are collected, including custom resources. An owner reference is valid only within the
+//! dependent's namespace. References to kinds that are not served are left unchanged.
 //!
-//! Soft state: owners that were found to be absent (a uid never comes back, so this only saves
-//! questions).
+//! Soft state: a cache of absent owners. UIDs are never reused, so it only saves requests.
 //!
-//! Simplified: upstream also keeps nodes for objects it has only heard of. The objects of a custom
-//! kind go after its definition; upstream's API server lets the definition wait for them.
+//! Simplified: upstream also keeps virtual nodes for unobserved objects. Custom resources are deleted after
+//! their CRD; upstream makes the CRD wait for them.
 //! Source: kubernetes/kubernetes:pkg/controller/garbagecollector/{garbagecollector,graph_builder}.go.
 
 use std::collections::VecDeque;
@@ -27,9 +24,10 @@ use crate::wire::api::{ApiCall, DeleteOptions, Patch, Propagation, StatusReason}
 
 use super::config::Config;
 use super::controller_trait::{
-    Answer, Controller, PendingEvent, Plan, Queue, View, answered_object, is_failure,
+    CallResult, Controller, ControllerView, PendingEvent, QueueHandle, ReconcilePlan, is_failure,
+    response_object,
 };
-use super::informers::Change;
+use super::informers::InformerEvent;
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_garbage_collector::*;
@@ -41,62 +39,61 @@ pub const FINALIZER_FOREGROUND: Str = arcstr::literal!("foregroundDeletion");
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/types.go `FinalizerOrphanDependents`.
 pub const FINALIZER_ORPHAN: Str = arcstr::literal!("orphan");
 const OWNER_REF_INVALID_NAMESPACE: Str = arcstr::literal!("OwnerRefInvalidNamespace");
-/// How many absent owners are remembered.
+/// The capacity of the absent owner cache.
 /// Source: kubernetes/kubernetes:pkg/controller/garbagecollector/garbagecollector.go.
-const ABSENT_OWNERS_MAX: usize = 500;
+const MAX_ABSENT_OWNERS: usize = 500;
 
-/// One object in one of its lives.
+/// Identifies an object by kind, key and UID.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Identity {
+pub struct ObjectIdentity {
     pub(super) kind: Kind,
     pub(super) key: ObjectKey,
     uid: Uid,
 }
 
-/// One piece of work.
+/// A work queue item.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Work {
-    /// See whether the object must go.
-    Delete(Identity),
-    /// Free the object's dependents of it.
-    Orphan(Identity),
-    /// Delete the object: its kind is no more.
-    Remove(Identity),
+pub enum GcTask {
+    /// Check whether the object must be deleted.
+    Delete(ObjectIdentity),
+    /// Orphan the object's dependents.
+    Orphan(ObjectIdentity),
+    /// Delete the object because its CRD was deleted.
+    Remove(ObjectIdentity),
 }
 
-/// What the calls under way are for.
+/// The purpose of the in-flight calls.
 #[derive(Clone, Debug)]
-pub enum Phase {
-    /// The object is read afresh.
+pub enum GcPhase {
+    /// Re-reading the object.
     Fresh,
-    /// Its owners are.
+    /// Re-reading its owners.
     Owners {
-        /// The object.
+        /// The latest version of the object.
         latest: Object,
-        /// Those who are asked for, in the order of the calls.
+        /// The owners being fetched, in call order.
         asked: Vec<OwnerReference>,
-        /// Those who are known to be absent.
+        /// The owners already known to be absent.
         absent: Vec<OwnerReference>,
     },
-    /// Its dependents lose their reference to it.
+    /// Removing the owner reference from the dependents.
     Orphaning,
-    /// Its references no longer make its owners wait; then it goes in the foreground.
+    /// Clearing `blockOwnerDeletion` before a foreground deletion.
     Unblocking(Object),
 }
 
-/// An owner as a reference describes it.
-type Owner = (Kind, ObjectKey, Uid);
+type OwnerIdentity = (Kind, ObjectKey, Uid);
 
 /// The garbage collector.
 #[derive(Clone, Debug, Default)]
 pub struct GarbageCollector {
-    absent: OrderedSet<Owner>,
-    absent_in_order: VecDeque<Owner>,
+    absent: OrderedSet<OwnerIdentity>,
+    absent_in_order: VecDeque<OwnerIdentity>,
 }
 
 impl Controller for GarbageCollector {
-    type Key = Work;
-    type Progress = Phase;
+    type Key = GcTask;
+    type Progress = GcPhase;
 
     const NAME: &'static str = "garbage-collector-controller";
     const ACCOUNT: &'static str = "generic-garbage-collector";
@@ -114,163 +111,182 @@ impl Controller for GarbageCollector {
         matches!(kind, Kind::Custom(_)) || Self::KINDS.contains(&kind)
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, Work>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, GcTask>,
+    ) {
         let (old, new) = (change.old.as_ref(), change.new.as_ref());
-        let same_life = matches!((old, new), (Some(old), Some(new))
+        let same_uid = matches!((old, new), (Some(old), Some(new))
             if old.meta().uid == new.meta().uid);
-        let gone = old.filter(|_| !same_life);
-        if let Some(gone) = gone {
-            enqueue_dependents(view, gone.meta().uid, queue);
-            for object in view.caches.defined_by(gone) {
-                queue.add(Work::Remove(identity(object)));
+        let deleted = old.filter(|_| !same_uid);
+        if let Some(deleted) = deleted {
+            enqueue_dependents(view, deleted.meta().uid, queue);
+            for object in view.caches.defined_by(deleted) {
+                queue.add(GcTask::Remove(identity(object)));
             }
         }
         if let Some(new) = new {
-            came_or_changed(view, old.filter(|_| same_life), new, queue);
+            on_added_or_updated(view, old.filter(|_| same_uid), new, queue);
         }
         // An owner that waits for its dependents may have one fewer now.
         let lost = |old: &&Object| {
             let owners = &old.meta().owner_references;
-            gone.is_some() || new.is_some_and(|new| new.meta().owner_references != *owners)
+            deleted.is_some() || new.is_some_and(|new| new.meta().owner_references != *owners)
         };
         if let Some(old) = old.filter(lost) {
             for owner in &old.meta().owner_references {
-                let waits = |owner: &Object| is_waiting(owner.meta(), &FINALIZER_FOREGROUND);
+                let waits = |owner: &Object| awaits_finalizer(owner.meta(), &FINALIZER_FOREGROUND);
                 if let Some(owner) = cached_owner(view, old.meta(), owner).filter(waits) {
-                    queue.add(Work::Delete(identity(&owner)));
+                    queue.add(GcTask::Delete(identity(&owner)));
                 }
             }
         }
     }
 
-    fn looks_through(&self, view: &View<'_>, key: &Work) -> usize {
+    fn looks_through(&self, view: &ControllerView<'_>, key: &GcTask) -> usize {
         match key {
-            Work::Delete(_) | Work::Remove(_) => 0,
-            Work::Orphan(id) => view.caches.count_dependents(id.uid),
+            GcTask::Delete(_) | GcTask::Remove(_) => 0,
+            GcTask::Orphan(id) => view.caches.count_dependents(id.uid),
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &Work) -> Plan<Phase> {
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &GcTask) -> ReconcilePlan<GcPhase> {
         match key {
-            Work::Delete(id) => {
+            GcTask::Delete(id) => {
                 let cached = view.caches.object(id.kind, &id.key);
-                // Whatever is being deleted already needs no help, unless it waits for dependents.
-                let goes = |object: &Object| {
+                // Skip terminating objects, unless they are waiting for dependents.
+                let is_deleting = |object: &Object| {
                     let meta = object.meta();
                     meta.uid == id.uid
                         && meta.is_terminating()
-                        && !is_waiting(meta, &FINALIZER_FOREGROUND)
+                        && !awaits_finalizer(meta, &FINALIZER_FOREGROUND)
                 };
-                if cached.as_ref().is_some_and(goes) {
-                    return Plan::done();
+                if cached.as_ref().is_some_and(is_deleting) {
+                    return ReconcilePlan::done();
                 }
-                Plan::then(vec![get(id.kind, id.key.clone())], Phase::Fresh)
+                ReconcilePlan::then(vec![get(id.kind, id.key.clone())], GcPhase::Fresh)
             }
-            Work::Orphan(id) => {
+            GcTask::Orphan(id) => {
                 let dependents = view.caches.dependents(id.uid);
-                let calls = dependents.filter_map(|object| disown(&object, id.uid));
-                Plan::then(calls.collect(), Phase::Orphaning)
+                let calls = dependents.filter_map(|object| remove_owner_reference(&object, id.uid));
+                ReconcilePlan::then(calls.collect(), GcPhase::Orphaning)
             }
-            Work::Remove(id) => {
+            GcTask::Remove(id) => {
                 let options = DeleteOptions { uid: Some(id.uid), ..DeleteOptions::default() };
-                Plan::last(vec![ApiCall::Delete { kind: id.kind, key: id.key.clone(), options }])
+                ReconcilePlan::last(vec![ApiCall::Delete {
+                    kind: id.kind,
+                    key: id.key.clone(),
+                    options,
+                }])
             }
         }
     }
 
     fn resume(
         &mut self,
-        view: &View<'_>,
-        key: &Work,
-        progress: Phase,
-        answers: Vec<Answer>,
-    ) -> Plan<Phase> {
-        let (Work::Delete(id) | Work::Orphan(id) | Work::Remove(id)) = key;
+        view: &ControllerView<'_>,
+        key: &GcTask,
+        progress: GcPhase,
+        results: Vec<CallResult>,
+    ) -> ReconcilePlan<GcPhase> {
+        let (GcTask::Delete(id) | GcTask::Orphan(id) | GcTask::Remove(id)) = key;
         match progress {
-            Phase::Fresh => self.fresh(view, id, answers.into_iter().next()),
-            Phase::Owners { latest, asked, absent } => {
-                self.owners(view, &latest, (asked, absent), &answers)
+            GcPhase::Fresh => self.on_object_fetched(view, id, results.into_iter().next()),
+            GcPhase::Owners { latest, asked: requested, absent } => {
+                self.on_owners_fetched(view, &latest, (requested, absent), &results)
             }
-            Phase::Orphaning | Phase::Unblocking(_) if answers.iter().any(is_failure) => {
-                Plan::retry()
+            GcPhase::Orphaning | GcPhase::Unblocking(_) if results.iter().any(is_failure) => {
+                ReconcilePlan::retry()
             }
-            Phase::Orphaning => Plan::last(vec![remove_finalizer(id, FINALIZER_ORPHAN)]),
-            Phase::Unblocking(latest) => Plan::last(vec![delete(&latest, Propagation::Foreground)]),
+            GcPhase::Orphaning => ReconcilePlan::last(vec![remove_finalizer(id, FINALIZER_ORPHAN)]),
+            GcPhase::Unblocking(latest) => {
+                ReconcilePlan::last(vec![delete(&latest, Propagation::Foreground)])
+            }
         }
     }
 }
 
 impl GarbageCollector {
-    /// The object as it really is.
-    fn fresh(&mut self, view: &View<'_>, id: &Identity, answer: Option<Answer>) -> Plan<Phase> {
-        let latest = match answer {
-            Some(Ok(_)) => answer.as_ref().and_then(answered_object).cloned(),
-            // It is gone; the informer will say so, and its dependents have their turn then.
-            Some(Err(status)) if status.reason == StatusReason::NotFound => return Plan::done(),
-            Some(Err(_)) | None => return Plan::retry(),
+    fn on_object_fetched(
+        &mut self,
+        view: &ControllerView<'_>,
+        id: &ObjectIdentity,
+        result: Option<CallResult>,
+    ) -> ReconcilePlan<GcPhase> {
+        let latest = match result {
+            Some(Ok(_)) => result.as_ref().and_then(response_object).cloned(),
+            // Already deleted. The informer event will enqueue its dependents.
+            Some(Err(status)) if status.reason == StatusReason::NotFound => {
+                return ReconcilePlan::done();
+            }
+            Some(Err(_)) | None => return ReconcilePlan::retry(),
         };
         let Some(latest) = latest.filter(|latest| latest.meta().uid == id.uid) else {
-            return Plan::done();
+            return ReconcilePlan::done();
         };
-        if is_waiting(latest.meta(), &FINALIZER_FOREGROUND) {
+        if awaits_finalizer(latest.meta(), &FINALIZER_FOREGROUND) {
             let blocks = |object: &Object| {
                 let owners = &object.meta().owner_references;
                 owners.iter().any(|owner| owner.uid == id.uid && owner.block_owner_deletion)
             };
             if view.caches.dependents(id.uid).any(|dependent| blocks(&dependent)) {
-                return Plan::done();
+                return ReconcilePlan::done();
             }
-            return Plan::last(vec![remove_finalizer(id, FINALIZER_FOREGROUND)]);
+            return ReconcilePlan::last(vec![remove_finalizer(id, FINALIZER_FOREGROUND)]);
         }
         let owners = latest.meta().owner_references.clone();
         if owners.is_empty() {
-            return Plan::done();
+            return ReconcilePlan::done();
         }
-        let (mut calls, mut asked, mut absent) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut calls, mut requested, mut absent) = (Vec::new(), Vec::new(), Vec::new());
         for owner in owners {
-            // The kind may be served one day: until then nobody knows whether the owner is there.
-            let Some((kind, key)) = place_of(view, latest.meta(), &owner) else {
-                return Plan::retry();
+            // The owner cannot be checked until its kind is served.
+            let Some((kind, key)) = resolve_owner(view, latest.meta(), &owner) else {
+                return ReconcilePlan::retry();
             };
             if kind.is_namespaced() && key.namespace.is_empty() {
-                // An object of the whole cluster cannot belong to one in a namespace; upstream
-                // leaves it alone.
-                return Plan::done();
+                // A cluster-scoped object cannot have a namespaced owner; upstream skips it.
+                return ReconcilePlan::done();
             }
             if self.absent.contains(&(kind, key.clone(), owner.uid)) {
                 absent.push(owner);
             } else {
                 calls.push(get(kind, key));
-                asked.push(owner);
+                requested.push(owner);
             }
         }
-        Plan::then(calls, Phase::Owners { latest: latest.clone(), asked, absent })
+        ReconcilePlan::then(
+            calls,
+            GcPhase::Owners { latest: latest.clone(), asked: requested, absent },
+        )
     }
 
-    /// The owners as they really are: solid ones keep the object, dangling ones are dropped, and
-    /// those that wait for their dependents make it go first.
-    fn owners(
+    /// Classifies the owners: solid ones keep the object, dangling ones are dropped, and waiting ones require
+    /// it to be deleted first.
+    fn on_owners_fetched(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         latest: &Object,
-        (asked, mut dangling): (Vec<OwnerReference>, Vec<OwnerReference>),
-        answers: &[Answer],
-    ) -> Plan<Phase> {
+        (requested, mut dangling): (Vec<OwnerReference>, Vec<OwnerReference>),
+        results: &[CallResult],
+    ) -> ReconcilePlan<GcPhase> {
         let (mut solid, mut waiting, mut events) = (0, Vec::new(), Vec::new());
-        for (owner, answer) in asked.into_iter().zip(answers) {
-            if is_failure(answer) {
-                return Plan::retry();
+        for (owner, result) in requested.into_iter().zip(results) {
+            if is_failure(result) {
+                return ReconcilePlan::retry();
             }
-            let found = answered_object(answer).filter(|found| found.meta().uid == owner.uid);
+            let found = response_object(result).filter(|found| found.meta().uid == owner.uid);
             match found {
                 None => {
-                    if let Some((kind, key)) = place_of(view, latest.meta(), &owner) {
-                        events.extend(wrong_namespace(view, latest, (kind, &owner)));
+                    if let Some((kind, key)) = resolve_owner(view, latest.meta(), &owner) {
+                        events.extend(invalid_namespace_event(view, latest, (kind, &owner)));
                         self.remember_absent((kind, key, owner.uid));
                     }
                     dangling.push(owner);
                 }
-                Some(found) if is_waiting(found.meta(), &FINALIZER_FOREGROUND) => {
+                Some(found) if awaits_finalizer(found.meta(), &FINALIZER_FOREGROUND) => {
                     waiting.push(owner);
                 }
                 Some(_) => solid += 1,
@@ -279,15 +295,17 @@ impl GarbageCollector {
         let uid = latest.meta().uid;
         if solid > 0 {
             let lost = dangling.iter().chain(&waiting);
-            let calls = lost.filter_map(|owner| disown(latest, owner.uid)).collect();
-            return Plan::last(calls).saying(events);
+            let calls =
+                lost.filter_map(|owner| remove_owner_reference(latest, owner.uid)).collect();
+            return ReconcilePlan::last(calls).saying(events);
         }
         let propagation = if !waiting.is_empty() && view.caches.count_dependents(uid) > 0 {
-            let waits = |object: Object| is_waiting(object.meta(), &FINALIZER_FOREGROUND);
+            let waits = |object: Object| awaits_finalizer(object.meta(), &FINALIZER_FOREGROUND);
             if view.caches.dependents(uid).any(waits) {
-                // Perhaps a circle, in which each would wait for the next.
-                let calls = unblock(latest);
-                return Plan::then(calls, Phase::Unblocking(latest.clone())).saying(events);
+                // A possible ownership cycle, which would deadlock.
+                let calls = unblock_owner_deletion(latest);
+                return ReconcilePlan::then(calls, GcPhase::Unblocking(latest.clone()))
+                    .saying(events);
             }
             Propagation::Foreground
         } else if has_finalizer(latest.meta(), &FINALIZER_ORPHAN) {
@@ -297,14 +315,14 @@ impl GarbageCollector {
         } else {
             Propagation::Background
         };
-        Plan::last(vec![delete(latest, propagation)]).saying(events)
+        ReconcilePlan::last(vec![delete(latest, propagation)]).saying(events)
     }
 
-    fn remember_absent(&mut self, owner: Owner) {
+    fn remember_absent(&mut self, owner: OwnerIdentity) {
         if self.absent.insert(owner.clone()) {
             self.absent_in_order.push_back(owner);
         }
-        if self.absent.len() > ABSENT_OWNERS_MAX
+        if self.absent.len() > MAX_ABSENT_OWNERS
             && let Some(oldest) = self.absent_in_order.pop_front()
         {
             self.absent.remove(&oldest);
@@ -312,49 +330,48 @@ impl GarbageCollector {
     }
 }
 
-/// An object is new (`old` none) or changed.
-fn came_or_changed(
-    view: &View<'_>,
+fn on_added_or_updated(
+    view: &ControllerView<'_>,
     old: Option<&Object>,
     new: &Object,
-    queue: &mut Queue<'_, Work>,
+    queue: &mut QueueHandle<'_, GcTask>,
 ) {
     let owners = &new.meta().owner_references;
     if old.is_none_or(|old| old.meta().owner_references != *owners) {
-        // An owner that waits for its dependents must not wait for a newcomer for ever.
+        // A new dependent must not block a foreground deletion forever.
         let absent_or_waiting = |owner: &OwnerReference| {
             cached_owner(view, new.meta(), owner)
-                .is_none_or(|cached| is_waiting(cached.meta(), &FINALIZER_FOREGROUND))
+                .is_none_or(|cached| awaits_finalizer(cached.meta(), &FINALIZER_FOREGROUND))
         };
         if owners.iter().any(absent_or_waiting) {
-            queue.add(Work::Delete(identity(new)));
+            queue.add(GcTask::Delete(identity(new)));
         }
     }
     let begins = |finalizer: &Str| {
-        is_waiting(new.meta(), finalizer)
-            && !old.is_some_and(|old| is_waiting(old.meta(), finalizer))
+        awaits_finalizer(new.meta(), finalizer)
+            && !old.is_some_and(|old| awaits_finalizer(old.meta(), finalizer))
     };
     if begins(&FINALIZER_ORPHAN) {
-        queue.add(Work::Orphan(identity(new)));
+        queue.add(GcTask::Orphan(identity(new)));
     } else if begins(&FINALIZER_FOREGROUND) {
         enqueue_dependents(view, new.meta().uid, queue);
-        queue.add(Work::Delete(identity(new)));
+        queue.add(GcTask::Delete(identity(new)));
     }
 }
 
-fn enqueue_dependents(view: &View<'_>, uid: Uid, queue: &mut Queue<'_, Work>) {
+fn enqueue_dependents(view: &ControllerView<'_>, uid: Uid, queue: &mut QueueHandle<'_, GcTask>) {
     for dependent in view.caches.dependents(uid) {
-        queue.add(Work::Delete(identity(&dependent)));
+        queue.add(GcTask::Delete(identity(&dependent)));
     }
 }
 
-fn identity(object: &Object) -> Identity {
-    Identity { kind: object.kind(), key: object.key(), uid: object.meta().uid }
+fn identity(object: &Object) -> ObjectIdentity {
+    ObjectIdentity { kind: object.kind(), key: object.key(), uid: object.meta().uid }
 }
 
-/// Where an owner of an object is found: in its namespace, or in none. None: nobody serves its kind.
-fn place_of(
-    view: &View<'_>,
+/// The kind and key of an owner, or `None` if its kind is not served.
+fn resolve_owner(
+    view: &ControllerView<'_>,
     dependent: &ObjectMeta,
     owner: &OwnerReference,
 ) -> Option<(Kind, ObjectKey)> {
@@ -363,18 +380,21 @@ fn place_of(
     Some((kind, ObjectKey { namespace, name: owner.name.clone() }))
 }
 
-/// An owner as the caches know it.
-fn cached_owner(view: &View<'_>, dependent: &ObjectMeta, owner: &OwnerReference) -> Option<Object> {
-    let (kind, key) = place_of(view, dependent, owner)?;
+fn cached_owner(
+    view: &ControllerView<'_>,
+    dependent: &ObjectMeta,
+    owner: &OwnerReference,
+) -> Option<Object> {
+    let (kind, key) = resolve_owner(view, dependent, owner)?;
     view.caches.object(kind, &key).filter(|cached| cached.meta().uid == owner.uid)
 }
 
-/// Says that an object refers to an owner in another namespace, which does not hold.
+/// The warning Event for a cross-namespace owner reference.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/garbagecollector/graph_builder.go
 /// `reportInvalidNamespaceOwnerRef`.
-fn wrong_namespace(
-    view: &View<'_>,
+fn invalid_namespace_event(
+    view: &ControllerView<'_>,
     object: &Object,
     (kind, owner): (Kind, &OwnerReference),
 ) -> Option<PendingEvent> {
@@ -395,8 +415,8 @@ fn has_finalizer(meta: &ObjectMeta, finalizer: &Str) -> bool {
     meta.finalizers.contains(finalizer)
 }
 
-/// Whether a deletion waits for the garbage collector to do its part.
-fn is_waiting(meta: &ObjectMeta, finalizer: &Str) -> bool {
+/// Whether the object is terminating and has `finalizer`.
+fn awaits_finalizer(meta: &ObjectMeta, finalizer: &Str) -> bool {
     meta.is_terminating() && has_finalizer(meta, finalizer)
 }
 
@@ -410,8 +430,8 @@ fn delete(object: &Object, propagation: Propagation) -> ApiCall {
     ApiCall::Delete { kind: object.kind(), key: object.key(), options }
 }
 
-/// Lets the owners of an object go before it.
-fn unblock(object: &Object) -> Vec<ApiCall> {
+/// Clears `blockOwnerDeletion` on the object's owner references.
+fn unblock_owner_deletion(object: &Object) -> Vec<ApiCall> {
     let meta = object.meta();
     let blocking = meta.owner_references.iter().filter(|owner| owner.block_owner_deletion);
     let free = |owner: &OwnerReference| {
@@ -422,15 +442,14 @@ fn unblock(object: &Object) -> Vec<ApiCall> {
     blocking.map(free).collect()
 }
 
-/// Takes the reference to `owner` off an object.
-fn disown(object: &Object, owner: Uid) -> Option<ApiCall> {
+fn remove_owner_reference(object: &Object, owner: Uid) -> Option<ApiCall> {
     let meta = object.meta();
-    let owner = meta.owner_references.iter().find(|known| known.uid == owner)?.clone();
+    let owner = meta.owner_references.iter().find(|reference| reference.uid == owner)?.clone();
     let patch = Box::new(Patch::Owner { owner, adopt: false, uid: meta.uid, finalizer: None });
     Some(ApiCall::Patch { kind: object.kind(), key: object.key(), patch })
 }
 
-fn remove_finalizer(id: &Identity, finalizer: Str) -> ApiCall {
+fn remove_finalizer(id: &ObjectIdentity, finalizer: Str) -> ApiCall {
     let patch = Box::new(Patch::RemoveFinalizers(vec![finalizer]));
     ApiCall::Patch { kind: id.kind, key: id.key.clone(), patch }
 }

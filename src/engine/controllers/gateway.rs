@@ -2,12 +2,12 @@
 //! HTTPRoute is accepted, why not, and each Gateway's address. Without controller pods they all
 //! stay pending.
 //!
-//! The other half, the way that each request takes, is in the pods themselves (`runtime`).
+//! Request routing is implemented in the pods themselves (`runtime`).
 //!
-//! Like the real one it goes through everything whenever anything changes.
+//! Like the real controller, it resyncs all objects on any change.
 //!
-//! Simplified: the controller's own pods do this; here the controller manager does, with their account.
-//! What was said stays when the pods are gone.
+//! Simplified: the controller manager does this on behalf of the controller pods, using their service
+//! account. The status remains after the pods are deleted.
 //!
 //! Source: traefik/traefik:pkg/provider/kubernetes/gateway/kubernetes.go `loadConfigurationFromGateways`;
 //! kubernetes-sigs/gateway-api:apis/v1/{gatewayclass,gateway,shared}_types.go for conditions and reasons.
@@ -28,31 +28,36 @@ use crate::wire::api::ApiCall;
 use crate::wire::gateway_routing_table::{GatewayProgram, GatewayTable};
 
 use super::config::Config;
-use super::controller_trait::{Controller, Plan, Queue, View, write_status};
-use super::informers::{Caches, Change};
+use super::controller_trait::{
+    Controller, ControllerView, QueueHandle, ReconcilePlan, write_status,
+};
+use super::informers::{Caches, InformerEvent};
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_gateway::*;
 
 /// The controller of the Gateway API.
 ///
-/// Soft state: the objects as it understands them.
+/// Soft state: the parsed Gateway API objects.
 #[derive(Clone, Debug, Default)]
 pub struct GatewayController {
     table: GatewayTable,
-    /// As whom the pods call for which it works just now.
+    /// The user name of the active controller pod.
     user: Option<Str>,
 }
 
-/// The one thing it looks at: everything.
+/// The single queue key, which stands for a full resync.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Everything;
+pub struct GatewaySyncKey;
 
-impl Display for Everything {
+impl Display for GatewaySyncKey {
     fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
         f.write_str("*")
     }
 }
 
 impl Controller for GatewayController {
-    type Key = Everything;
+    type Key = GatewaySyncKey;
     type Progress = ();
 
     const NAME: &'static str = "gateway-controller";
@@ -75,8 +80,13 @@ impl Controller for GatewayController {
         self.user.clone()
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, Everything>) {
-        // What it wrote itself: a status is no news. One that was deleted and made anew is.
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, GatewaySyncKey>,
+    ) {
+        // Ignore status-only updates, but not recreated objects.
         if let (Some(Object::Stored(old)), Some(Object::Stored(new))) = (&change.old, &change.new)
             && (old.metadata.uid, old.metadata.generation)
                 == (new.metadata.uid, new.metadata.generation)
@@ -85,93 +95,94 @@ impl Controller for GatewayController {
         }
         let object = change.new.as_ref().or(change.old.as_ref());
         if let Some(Object::Stored(_)) = object {
-            let new = change.new.as_ref().and_then(|own| {
-                if let Object::Stored(own) = own { Some(own.as_ref()) } else { None }
+            let new = change.new.as_ref().and_then(|changed| {
+                if let Object::Stored(stored) = changed { Some(stored.as_ref()) } else { None }
             });
             self.table.set(change.kind(), &change.key(), new);
-            return queue.add(Everything);
+            return queue.add(GatewaySyncKey);
         }
         if self.table.is_empty() {
             return;
         }
-        let matters = match object {
-            Some(Object::EndpointSlice(slice)) => has_program(slice, view.caches),
+        let is_relevant = match object {
+            Some(Object::EndpointSlice(slice)) => has_controller_pod(slice, view.caches),
             Some(Object::Service(service)) => {
-                self.leads_to(&service.metadata.key()) || leads_to_program(service, view.caches)
+                self.is_route_backend(&service.metadata.key())
+                    || selects_controller_pod(service, view.caches)
             }
             Some(_) | None => true,
         };
-        if matters {
-            queue.add(Everything);
+        if is_relevant {
+            queue.add(GatewaySyncKey);
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, _key: &Everything) -> Plan<()> {
-        let Some((pod, program)) = program_at_work(view.caches) else { return Plan::done() };
+    fn reconcile(&mut self, view: &ControllerView<'_>, _key: &GatewaySyncKey) -> ReconcilePlan<()> {
+        let Some((pod, program)) = active_controller(view.caches) else {
+            return ReconcilePlan::done();
+        };
         self.user = Some(user_of_pods(&pod.metadata.namespace, &pod.spec));
         for namespace in view.caches.all::<Namespace>().iter() {
             self.table.set_namespace(&namespace.metadata.name, Some(namespace));
         }
-        let report = status::Report { view, table: &self.table, program: &program };
+        let builder = status::GatewayStatusBuilder { view, table: &self.table, program: &program };
         let mut calls = Vec::new();
-        let mut write = |kind: Kind, key: &ObjectKey, make: &dyn Fn(&Unstructured) -> Value| {
-            if let Some(Object::Stored(own)) = view.caches.object(kind, key) {
-                calls.extend(written(&own, make(&own)));
+        let mut write = |kind: Kind, key: &ObjectKey, build: &dyn Fn(&Unstructured) -> Value| {
+            if let Some(Object::Stored(object)) = view.caches.object(kind, key) {
+                calls.extend(update_status_if_changed(&object, build(&object)));
             }
         };
         for class in self.table.classes_of(program.controller) {
             let key = ObjectKey::new("", class.clone());
-            write(GATEWAY_CLASS, &key, &|own| report.class(own));
+            write(GATEWAY_CLASS, &key, &|object| builder.class_status(object));
         }
         for gateway in self.table.gateways_of(program.controller) {
-            write(GATEWAY, &gateway.key, &|own| report.gateway((own, gateway)));
+            write(GATEWAY, &gateway.key, &|object| builder.gateway_status((object, gateway)));
         }
         for route in self.table.routes() {
-            write(HTTP_ROUTE, &route.key, &|own| report.route(own, route));
+            write(HTTP_ROUTE, &route.key, &|object| builder.route_status(object, route));
         }
-        Plan::last(calls)
+        ReconcilePlan::last(calls)
     }
 }
 
 impl GatewayController {
-    /// Whether a route names this Service.
-    fn leads_to(&self, service: &ObjectKey) -> bool {
+    fn is_route_backend(&self, service: &ObjectKey) -> bool {
         self.table.routes().any(|route| {
             let mut backends = route.rules.iter().flat_map(|rule| &rule.backend_refs);
-            backends.any(|own| own.service(&route.key.namespace) == *service)
+            backends.any(|backend| backend.service(&route.key.namespace) == *service)
         })
     }
 }
 
-/// The call that writes a status; none when it stands there already.
-fn written(object: &Unstructured, status: Value) -> Option<ApiCall> {
+fn update_status_if_changed(object: &Unstructured, status: Value) -> Option<ApiCall> {
     if status.is_null() || object.at("/status") == Some(&status) {
         return None;
     }
     Some(write_status(object, status))
 }
 
-/// Whether a slice names pods of such a controller.
-fn has_program(slice: &EndpointSlice, caches: &Caches) -> bool {
-    let mut pods = slice.endpoints.iter().filter_map(|end| end.target_ref.as_ref());
+/// Whether the slice contains a Gateway controller pod.
+fn has_controller_pod(slice: &EndpointSlice, caches: &Caches) -> bool {
+    let mut pods = slice.endpoints.iter().filter_map(|endpoint| endpoint.target_ref.as_ref());
     pods.any(|pod| {
         let pod = caches.get::<Pod>(&pod.key());
         pod.is_some_and(|pod| GatewayProgram::of(&pod.spec).is_some())
     })
 }
 
-/// The program that acts on Gateways: a ready pod behind a Service has it.
-fn program_at_work(caches: &Caches) -> Option<(&Arc<Pod>, GatewayProgram)> {
+/// The first ready Gateway controller pod behind any Service.
+fn active_controller(caches: &Caches) -> Option<(&Arc<Pod>, GatewayProgram)> {
     let mut services = caches.all::<Service>().iter();
-    services.find_map(|service| programs(service, caches).find(|(pod, _)| pod.is_ready()))
+    services.find_map(|service| controller_pods(service, caches).find(|(pod, _)| pod.is_ready()))
 }
 
-fn leads_to_program(service: &Service, caches: &Caches) -> bool {
-    programs(service, caches).next().is_some()
+fn selects_controller_pod(service: &Service, caches: &Caches) -> bool {
+    controller_pods(service, caches).next().is_some()
 }
 
-/// The pods behind a Service that act on Gateways.
-fn programs<'c>(
+/// The Gateway controller pods that a Service selects.
+fn controller_pods<'c>(
     service: &'c Service,
     caches: &'c Caches,
 ) -> impl Iterator<Item = (&'c Arc<Pod>, GatewayProgram)> {

@@ -18,22 +18,27 @@ use crate::api::{
     ReplicationController, Resource, ResourceQuota, Secret, Service, ServiceAccount, StatefulSet,
     StorageClass, Str, Uid, VolumeAttachment,
 };
-use crate::client::{ApiClient, Feed, IndexId, IndexKey, Informer, InformerId, VolumeIndex};
+use crate::client::{
+    ApiClient, IndexId, IndexKey, Informer, InformerId, InformerUpdate, VolumeIndex,
+};
 use crate::kernel::{OrderedMap, OrderedSet, SharedMap};
 use crate::wire::Cx;
 
-use super::job::sync_plan::is_tracked;
-use super::metadata_cache::{Others, informer_of};
+use super::job::sync_plan::has_tracking_finalizer;
+use super::metadata_cache::{MetadataCache, builtin_informer_id};
 use super::pod_counts_by_owner::PodCounts;
-use super::pods_by_pvc::ClaimUsers;
+use super::pods_by_pvc::PodsByPvc;
 use balancer_addresses::BalancerAddresses;
 use budget_counts::BudgetCounts;
 use label_indexes::LabelIndexes;
 use quota_totals::QuotaTotals;
 use zone_totals::ZoneTotals;
 
-pub use super::cache_event::{Change, Sides};
-pub use super::pod_counts_by_owner::Selects;
+pub use super::cache_event::{InformerEvent, OldAndNew};
+pub use super::pod_counts_by_owner::PodSelector;
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_informers::*;
 
 /// Index of every kind: the uid of the managing controller.
 const BY_CONTROLLER: IndexId = IndexId(0);
@@ -41,10 +46,10 @@ const BY_CONTROLLER: IndexId = IndexId(0);
 const ORPHANS: IndexId = IndexId(1);
 /// Index of pods: the node.
 const BY_NODE: IndexId = IndexId(2);
-/// Index of pods: [`ENDED`], or else [`TERMINATING`].
-const BY_END: IndexId = IndexId(3);
-/// Index of the pods of Jobs: the Job's uid; as text if the pod has succeeded, is counted, and has
-/// that uid as a label.
+/// Index of pods: [`TERMINATED`], or else [`TERMINATING`].
+const BY_TERMINATION: IndexId = IndexId(3);
+/// Index of Job pods: the Job's UID. Pods that have succeeded, are counted and carry that UID as a label use
+/// its string form.
 const BY_JOB: IndexId = IndexId(4);
 /// Index of attachments: the volume.
 const BY_VOLUME: IndexId = IndexId(2);
@@ -54,7 +59,7 @@ const BY_ACCOUNT: IndexId = IndexId(2);
 const EXPOSED: IndexId = IndexId(2);
 
 /// Pods whose phase is Succeeded or Failed.
-const ENDED: Str = arcstr::literal!("ended");
+const TERMINATED: Str = arcstr::literal!("ended");
 /// Other pods that are being deleted.
 const TERMINATING: Str = arcstr::literal!("terminating");
 
@@ -65,42 +70,41 @@ macro_rules! caches {
             matches!(kind, $(Kind::$kind)|*)
         }
 
-        /// The informers of the kinds that the controllers act on, and what there is of others.
+        /// The typed informers, the metadata cache for all other kinds, and their indexes.
         #[derive(Clone, Debug)]
         pub struct Caches {
             $($field: Informer<$kind>,)*
-            others: Others,
+            others: MetadataCache,
             /// Objects by their labels and by their selectors.
             labels: LabelIndexes,
-            /// The volumes that claims may get.
+            /// Volumes available for binding.
             volume_index: VolumeIndex,
-            /// Where each object is.
+            /// Object keys by kind and UID.
             places: SharedMap<(Kind, Uid), ObjectKey>,
             /// How many pods each controller object has.
             pod_counts: PodCounts,
             /// The pods of each budget.
             budget_counts: OrderedMap<ObjectKey, BudgetCounts>,
-            /// What pods use of each quota, by namespace and name.
+            /// Pod usage per quota, by namespace and name.
             quota_totals: OrderedMap<Str, OrderedMap<Str, QuotaTotals>>,
             /// The nodes and the CPU of each zone.
             zones: ZoneTotals,
             /// The addresses of load balancers.
             balancer_addresses: BalancerAddresses,
-            /// Pods by the claims that they name.
-            claim_users: ClaimUsers,
-            /// Objects by owners, as far as the informers' indexes do not hold them: by those that
-            /// are not their managing controller, and all objects of the other kinds.
+            /// Pods by the PersistentVolumeClaims they reference.
+            claim_users: PodsByPvc,
+            /// Dependents by owner UID that the informer indexes do not cover: non-controller references and
+            /// metadata-only kinds.
             further_owners: OrderedMap<Uid, OrderedSet<(Kind, ObjectKey)>>,
         }
 
         impl Caches {
-            /// Empty caches.
             #[must_use]
             pub fn new() -> Self {
-                let others = Kind::ALL.into_iter().filter(|kind| is_followed(*kind));
+                let others = Kind::ALL.into_iter().filter(|kind| uses_metadata_cache(*kind));
                 let mut caches = Caches {
                     $($field: informer(),)*
-                    others: Others::new(others),
+                    others: MetadataCache::new(others),
                     labels: LabelIndexes::default(),
                     volume_index: VolumeIndex::default(),
                     places: SharedMap::default(),
@@ -109,64 +113,64 @@ macro_rules! caches {
                     quota_totals: OrderedMap::new(),
                     zones: ZoneTotals::default(),
                     balancer_addresses: BalancerAddresses::default(),
-                    claim_users: ClaimUsers::default(),
+                    claim_users: PodsByPvc::default(),
                     further_owners: OrderedMap::new(),
                 };
-                caches.pods = informer().index(node_key).index(end_key).index(job_key);
+                caches.pods = informer().index(node_key).index(termination_key).index(job_key);
                 caches.attachments = informer().index(volume_key);
                 caches.secrets = informer().index(account_key);
                 caches.services = informer().index(exposed_key);
                 caches
             }
 
-            /// Asks the client to fill them and to keep them filled.
+            /// Starts listing and watching all kinds.
             pub fn inform<T: Clone + std::fmt::Debug>(
                 &self,
                 cx: &mut Cx<'_>,
                 client: &mut ApiClient<T>,
             ) {
                 $(client.inform(cx, &self.$field);)*
-                self.others.follow(cx, client);
+                self.others.watch_all(cx, client);
             }
 
-            /// Whether every first list has arrived.
+            /// Whether all informers have received their initial list.
             #[must_use]
             pub fn have_synced(&self) -> bool {
                 self.others.have_synced() $(&& self.$field.has_synced())*
             }
 
-            /// Takes in what the client brought and shows each difference to `each`.
+            /// Applies a list or watch update and passes each change to the callback.
             pub fn apply(
                 &mut self,
                 id: InformerId,
-                feed: Feed,
-                each: &mut dyn FnMut(&Caches, &Change),
+                feed: InformerUpdate,
+                each: &mut dyn FnMut(&Caches, &InformerEvent),
             ) {
                 $(if id == self.$field.id() {
                     for delta in self.$field.apply(feed) {
-                        let change = Change {
+                        let change = InformerEvent {
                             old: delta.old.map(Resource::into_object),
                             new: delta.new.map(Resource::into_object),
                         };
-                        self.index(&change);
+                        self.update_indexes(&change);
                         each(self, &change);
                     }
                     return;
                 })*
                 for change in self.others.apply(id, feed) {
-                    self.index(&change);
+                    self.update_indexes(&change);
                     each(self, &change);
                 }
             }
 
-            /// Shows every object as if it were new.
-            pub fn each(&self, each: &mut dyn FnMut(&Change)) {
+            /// Replays every cached object as an add.
+            pub fn each(&self, each: &mut dyn FnMut(&InformerEvent)) {
                 $(for object in self.$field.lister().iter() {
                     let new = Some(object.clone().into_object());
-                    each(&Change { old: None, new });
+                    each(&InformerEvent { old: None, new });
                 })*
                 for object in self.others.iter() {
-                    each(&Change { old: None, new: Some(object.clone()) });
+                    each(&InformerEvent { old: None, new: Some(object.clone()) });
                 }
             }
 
@@ -189,13 +193,13 @@ macro_rules! caches {
                 self.others.in_namespace(kind, namespace).cloned().collect()
             }
 
-            /// Where the object with this identity is.
+            /// The key of the object with this kind and UID.
             #[must_use]
             pub fn find(&self, kind: Kind, uid: Uid) -> Option<ObjectKey> {
                 self.places.get(&(kind, uid)).cloned()
             }
 
-            /// Everything that `uid` owns, as its controller or not; found as it is asked for.
+            /// Lazily yields all dependents of `uid`, controlled or not.
             pub fn dependents(&self, uid: Uid) -> impl Iterator<Item = Object> {
                 let further = self.further_owners.get(&uid).into_iter().flatten();
                 let further = further.filter_map(|(kind, key)| self.object(*kind, key));
@@ -247,25 +251,23 @@ caches! {
     quotas: ResourceQuota,
 }
 
-/// A kind that the manager has a cache of.
+/// A kind with a typed informer.
 pub trait Cached: Resource {
-    /// Its cache.
     fn cache(caches: &Caches) -> &Informer<Self>;
 }
 
-/// Whether the objects of a kind without an informer are kept: all but Events, which own nothing and
-/// are owned by nobody.
+/// Whether the metadata cache holds this kind. Events are excluded because they have no owners or dependents.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/garbagecollector/graph_builder.go
 /// `DefaultIgnoredResources`.
-fn is_followed(kind: Kind) -> bool {
+fn uses_metadata_cache(kind: Kind) -> bool {
     !has_informer(kind) && kind != Kind::Event && !UNWATCHED.contains(&kind)
 }
 
-/// Kinds that nobody makes here but people.
+/// Kinds that only users create in the simulator.
 ///
-/// Simplified: upstream's garbage collector watches them, too; here they stay when their owner or their
-/// namespace goes. The rules that taint devices are watched from the first claim to a device on.
+/// Simplified: upstream's garbage collector watches these too; here they outlive their owner and namespace.
+/// DeviceTaintRules are watched once a ResourceClaim exists.
 const UNWATCHED: &[Kind] = &[
     Kind::ClusterTrustBundle,
     Kind::DeviceTaintRule,
@@ -275,7 +277,7 @@ const UNWATCHED: &[Kind] = &[
 
 /// An informer with the indexes that every kind has.
 fn informer<R: Resource>() -> Informer<R> {
-    Informer::new(informer_of(R::KIND)).index(controller_key).index(orphan_key)
+    Informer::new(builtin_informer_id(R::KIND)).index(controller_key).index(orphan_key)
 }
 
 fn controller_key<R: Resource>(object: &R) -> Option<IndexKey> {
@@ -291,16 +293,16 @@ fn node_key(pod: &Pod) -> Option<IndexKey> {
     (!pod.spec.node_name.is_empty()).then(|| IndexKey::Name(pod.spec.node_name.clone()))
 }
 
-fn end_key(pod: &Pod) -> Option<IndexKey> {
+fn termination_key(pod: &Pod) -> Option<IndexKey> {
     if pod.is_terminal() {
-        return Some(IndexKey::Name(ENDED));
+        return Some(IndexKey::Name(TERMINATED));
     }
     pod.metadata.is_terminating().then_some(IndexKey::Name(TERMINATING))
 }
 
 fn job_key(pod: &Pod) -> Option<IndexKey> {
     let uid = pod.metadata.controller().filter(|owner| owner.kind == Kind::Job)?.uid;
-    let is_counted = pod.status.phase == PodPhase::Succeeded && !is_tracked(pod);
+    let is_counted = pod.status.phase == PodPhase::Succeeded && !has_tracking_finalizer(pod);
     let label = pod.metadata.labels.get(&LABEL_CONTROLLER_UID);
     let label = label.filter(|label| is_counted && label.as_str() == uid.to_string());
     Some(label.map_or(IndexKey::Uid(uid), |label| IndexKey::Name(label.clone())))
@@ -311,7 +313,7 @@ fn volume_key(attachment: &VolumeAttachment) -> Option<IndexKey> {
 }
 
 fn account_key(secret: &Secret) -> Option<IndexKey> {
-    super::service_account_token::account(secret).map(IndexKey::Object)
+    super::service_account_token::token_account_key(secret).map(IndexKey::Object)
 }
 
 fn exposed_key(service: &Service) -> Option<IndexKey> {
@@ -325,16 +327,16 @@ impl Default for Caches {
 }
 
 impl Caches {
-    /// Begins to follow the custom kinds whose definitions were seen since the last time.
+    /// Starts watching newly discovered custom kinds.
     pub fn follow_found<T: Clone + std::fmt::Debug>(
         &mut self,
         cx: &mut Cx<'_>,
         client: &mut ApiClient<T>,
     ) {
-        self.others.follow_found(cx, client);
+        self.others.watch_new_kinds(cx, client);
     }
 
-    /// The objects of the kind that `definition` brings, if it is a definition.
+    /// The custom resources defined by `definition`, if it is a CRD.
     pub fn defined_by<'a>(&'a self, definition: &'a Object) -> impl Iterator<Item = &'a Object> {
         let stored = if let Object::Stored(stored) = definition { Some(stored) } else { None };
         let definition = stored.and_then(|stored| stored.definition());
@@ -343,55 +345,58 @@ impl Caches {
         })
     }
 
-    /// All objects of a kind without an informer of its own.
+    /// All objects of a kind in the metadata cache.
     pub fn all_stored(&self, kind: Kind) -> impl Iterator<Item = &Object> {
         self.others.of_kind(kind)
     }
 
-    /// The custom kinds that there are.
     pub fn custom_kinds(&self) -> impl Iterator<Item = Kind> {
         self.others.custom_kinds()
     }
 
-    /// The kind as it is served: a reference knows only the name of a custom one. None: there is no
-    /// such kind.
+    /// Resolves a referenced kind, which for a custom resource is only a name. Returns `None` if it is not
+    /// served.
     #[must_use]
     pub fn served(&self, kind: Kind) -> Option<Kind> {
         if matches!(kind, Kind::Custom(_)) {
-            return self.custom_kinds().find(|known| *known == kind);
+            return self.custom_kinds().find(|custom| *custom == kind);
         }
         Some(kind)
     }
 
-    /// The number under which news of `kind` come, if anybody listens.
+    /// The ID of the informer that watches `kind`, if any.
     #[cfg(test)]
-    pub(super) fn number_of(&self, kind: Kind) -> Option<InformerId> {
-        if has_informer(kind) { Some(informer_of(kind)) } else { self.others.number_of(kind) }
+    pub(super) fn informer_id(&self, kind: Kind) -> Option<InformerId> {
+        if has_informer(kind) {
+            Some(builtin_informer_id(kind))
+        } else {
+            self.others.informer_id(kind)
+        }
     }
 
-    /// Forgets everything, as a process that died.
+    /// Clears all caches, as in a process crash.
     pub fn crash(&mut self) {
         *self = Caches::new();
     }
 
-    /// Keeps what the informers' own indexes do not hold.
-    fn index(&mut self, change: &Change) {
-        self.labels.change(change);
+    /// Updates the indexes that are kept outside the informers.
+    fn update_indexes(&mut self, change: &InformerEvent) {
+        self.labels.update(change);
         self.index_uid(change);
         self.index_budgets(change);
         self.index_quotas(change);
         if let Some((old, new)) = change.of::<Node>() {
-            self.zones.change(old, new);
+            self.zones.update(old, new);
         }
         if let Some((old, new)) = change.of::<Service>() {
-            self.balancer_addresses.change(old, new);
+            self.balancer_addresses.update(old, new);
         }
         if let Some((old, new)) = change.of::<PersistentVolume>() {
-            self.volume_index.change(old, new);
+            self.volume_index.update(old, new);
         }
         if let Some((old, new)) = change.of::<Pod>() {
             self.pod_counts.change(old, new);
-            self.claim_users.change(old.map(AsRef::as_ref), new.map(AsRef::as_ref));
+            self.claim_users.update(old.map(AsRef::as_ref), new.map(AsRef::as_ref));
         }
         if let (Some(old), Some(new)) = (&change.old, &change.new)
             && old.meta().owner_references == new.meta().owner_references
@@ -399,31 +404,32 @@ impl Caches {
             return;
         }
         let indexed = has_informer(change.kind());
-        let further = |object: Option<&Object>| -> Vec<OwnerReference> {
+        let extra_owners = |object: Option<&Object>| -> Vec<OwnerReference> {
             let owners = object.map_or(&[][..], |object| &object.meta().owner_references);
             owners.iter().filter(|owner| !(indexed && owner.controller)).cloned().collect()
         };
-        let (before, after) = (further(change.old.as_ref()), further(change.new.as_ref()));
+        let (before, after) =
+            (extra_owners(change.old.as_ref()), extra_owners(change.new.as_ref()));
         if before == after {
             return;
         }
-        let item = (change.kind(), change.key());
+        let dependent = (change.kind(), change.key());
         for owner in before {
-            if let Some(items) = self.further_owners.get_mut(&owner.uid) {
-                items.remove(&item);
-                if items.is_empty() {
+            if let Some(dependents) = self.further_owners.get_mut(&owner.uid) {
+                dependents.remove(&dependent);
+                if dependents.is_empty() {
                     self.further_owners.remove(&owner.uid);
                 }
             }
         }
         for owner in after {
-            self.further_owners.entry(owner.uid).or_default().insert(item.clone());
+            self.further_owners.entry(owner.uid).or_default().insert(dependent.clone());
         }
     }
 
-    fn index_uid(&mut self, change: &Change) {
-        let place = |object: &Object| (object.kind(), object.meta().uid);
-        let (before, after) = (change.old.as_ref().map(place), change.new.as_ref().map(place));
+    fn index_uid(&mut self, change: &InformerEvent) {
+        let uid_key = |object: &Object| (object.kind(), object.meta().uid);
+        let (before, after) = (change.old.as_ref().map(uid_key), change.new.as_ref().map(uid_key));
         if before == after {
             return;
         }

@@ -1,10 +1,10 @@
 //! The status half of an ingress controller: writes the address of its pods into each Ingress.
 //! Without such pods the Ingress gets no address.
 //!
-//! The other half, the way that each request takes, is in the pods themselves (`runtime`).
+//! Request routing is implemented in the pods themselves (`runtime`).
 //!
-//! Simplified: the leader among the controller's own pods does this, once a minute; here it is done by
-//! the controller manager, at once, with their account. An address stays when the pods are gone.
+//! Simplified: upstream, the leader pod does this once a minute. Here the controller manager does it
+//! immediately, using the pod's service account. The address remains after the pods are deleted.
 //!
 //! Source: kubernetes/ingress-nginx:internal/ingress/status/status.go.
 
@@ -16,18 +16,20 @@ use crate::api::service_account::user_of_pods;
 use crate::api::{EndpointSlice, Kind, Object, ObjectKey, Pod, Service, Str};
 use crate::kernel::OrderedSet;
 use crate::wire::api::ApiCall;
-use crate::wire::ingress_routing_table::{IngressTable, controller_of};
+use crate::wire::ingress_routing_table::{IngressTable, controller_for_image};
 
 use super::config::Config;
-use super::controller_trait::{Controller, Plan, Queue, View, Voice, write_status};
-use super::informers::{Caches, Change};
+use super::controller_trait::{
+    Controller, ControllerView, EventBuilder, QueueHandle, ReconcilePlan, write_status,
+};
+use super::informers::{Caches, InformerEvent};
 
 /// The controller of Ingresses.
 #[derive(Clone, Debug, Default)]
 pub struct IngressController {
-    /// All Ingresses: where there is none, nothing else matters.
-    known: OrderedSet<ObjectKey>,
-    /// As whom the pods call for which it works just now.
+    /// The keys of all Ingresses. While it is empty, other changes are ignored.
+    ingresses: OrderedSet<ObjectKey>,
+    /// The user name of the active controller pod.
     user: Option<Str>,
 }
 
@@ -49,84 +51,91 @@ impl Controller for IngressController {
         self.user.clone()
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if change.kind() == Kind::Ingress {
             let key = change.key();
             if change.new.is_some() {
-                self.known.insert(key.clone());
+                self.ingresses.insert(key.clone());
                 queue.add(key);
             } else {
-                self.known.remove(&key);
+                self.ingresses.remove(&key);
             }
             return;
         }
-        let matters = || match change.new.as_ref().or(change.old.as_ref()) {
-            Some(Object::Service(service)) => program_behind(service, view.caches).is_some(),
-            Some(Object::EndpointSlice(slice)) => serves_ingresses(slice, view.caches),
+        let is_relevant = || match change.new.as_ref().or(change.old.as_ref()) {
+            Some(Object::Service(service)) => ready_controller(service, view.caches).is_some(),
+            Some(Object::EndpointSlice(slice)) => has_controller_pod(slice, view.caches),
             Some(_) | None => true,
         };
-        if !self.known.is_empty() && matters() {
-            self.known.iter().for_each(|key| queue.add(key.clone()));
+        if !self.ingresses.is_empty() && is_relevant() {
+            self.ingresses.iter().for_each(|key| queue.add(key.clone()));
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
         let Some(Object::Stored(ingress)) = view.caches.object(Kind::Ingress, key) else {
-            return Plan::done();
+            return ReconcilePlan::done();
         };
-        let addresses = IngressRules::of(&ingress).and_then(|own| addresses(&own, view.caches));
-        let known = ingress.at("/status/loadBalancer/ingress");
-        let Some((addresses, user)) = addresses.filter(|(own, _)| Some(own) != known) else {
-            return Plan::done();
+        let addresses =
+            IngressRules::of(&ingress).and_then(|rules| ingress_addresses(&rules, view.caches));
+        let current = ingress.at("/status/loadBalancer/ingress");
+        let Some((addresses, user)) = addresses.filter(|(desired, _)| Some(desired) != current)
+        else {
+            return ReconcilePlan::done();
         };
         self.user = Some(user);
-        let reachable = write_status(&ingress, json!({"loadBalancer": {"ingress": addresses}}));
-        let mut voice = Voice::about(Kind::Ingress, &ingress.metadata);
-        voice.say("Sync", "Scheduled for sync");
-        Plan::last(vec![reachable]).saying(voice.take())
+        let call = write_status(&ingress, json!({"loadBalancer": {"ingress": addresses}}));
+        let mut events = EventBuilder::about(Kind::Ingress, &ingress.metadata);
+        events.say("Sync", "Scheduled for sync");
+        ReconcilePlan::last(vec![call]).saying(events.take())
     }
 }
 
-/// Whether a slice names pods of an ingress controller.
-fn serves_ingresses(slice: &EndpointSlice, caches: &Caches) -> bool {
-    let mut pods = slice.endpoints.iter().filter_map(|end| end.target_ref.as_ref());
-    pods.any(|pod| caches.get::<Pod>(&pod.key()).and_then(|pod| program_of(pod)).is_some())
+/// Whether the slice contains an ingress controller pod.
+fn has_controller_pod(slice: &EndpointSlice, caches: &Caches) -> bool {
+    let mut pods = slice.endpoints.iter().filter_map(|endpoint| endpoint.target_ref.as_ref());
+    pods.any(|pod| caches.get::<Pod>(&pod.key()).and_then(|pod| controller_in_pod(pod)).is_some())
 }
 
 /// The ingress controller that runs in a pod.
-fn program_of(pod: &Pod) -> Option<&'static str> {
-    pod.spec.containers.iter().find_map(|own| controller_of(&own.image))
+fn controller_in_pod(pod: &Pod) -> Option<&'static str> {
+    pod.spec.containers.iter().find_map(|container| controller_for_image(&container.image))
 }
 
-/// The ingress controller with a ready pod behind a Service, and as whom that calls.
-fn program_behind(service: &Service, caches: &Caches) -> Option<(&'static str, Str)> {
+/// The controller name and user name of a ready ingress controller pod behind the Service.
+fn ready_controller(service: &Service, caches: &Caches) -> Option<(&'static str, Str)> {
     let selector = &service.spec.selector;
     if selector.is_empty() {
         return None;
     }
     let mut pods = caches.pods_with(&service.metadata.namespace, selector);
     let (pod, program) =
-        pods.find_map(|pod| Some((pod, program_of(pod).filter(|_| pod.is_ready())?)))?;
+        pods.find_map(|pod| Some((pod, controller_in_pod(pod).filter(|_| pod.is_ready())?)))?;
     Some((program, user_of_pods(&pod.metadata.namespace, &pod.spec)))
 }
 
-/// Where the controller of an Ingress can be reached, and as whom it calls; none when nobody can say yet.
-fn addresses(ingress: &IngressRules, caches: &Caches) -> Option<(Value, Str)> {
+/// The addresses and user name of the Ingress's controller, if it has an address yet.
+fn ingress_addresses(ingress: &IngressRules, caches: &Caches) -> Option<(Value, Str)> {
     let mut table = IngressTable::default();
     for class in caches.objects_in(Kind::IngressClass, "") {
-        if let Object::Stored(own) = &class {
-            table.set_class(&own.metadata.name, Some(own));
+        if let Object::Stored(stored) = &class {
+            table.set_class(&stored.metadata.name, Some(stored));
         }
     }
     let mut services = caches.exposed_services();
-    let (service, user) = services.find_map(|own| {
-        let (program, user) = program_behind(own, caches)?;
-        table.belongs(ingress, program).then_some((own, user))
+    let (service, user) = services.find_map(|service| {
+        let (program, user) = ready_controller(service, caches)?;
+        table.belongs(ingress, program).then_some((service, user))
     })?;
-    let given: Vec<Value> = if service.spec.kind == ServiceType::LoadBalancer {
+    let entries: Vec<Value> = if service.spec.kind == ServiceType::LoadBalancer {
         service.ingress().map(|ip| json!({"ip": ip})).collect()
     } else {
         vec![json!({"ip": service.spec.cluster_ip})]
     };
-    (!given.is_empty()).then(|| (given.into(), user))
+    (!entries.is_empty()).then(|| (entries.into(), user))
 }

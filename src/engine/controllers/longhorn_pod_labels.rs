@@ -3,8 +3,8 @@
 //!
 //! Soft state: none.
 //!
-//! Simplified: each manager does this itself; here the controller manager does, with their account, for
-//! those that are ready. Nothing else that they do is simulated.
+//! Simplified: upstream, each manager pod labels itself. Here the controller manager labels the ready pods,
+//! using their service account. Nothing else of Longhorn is simulated.
 //!
 //! Source: longhorn/longhorn-manager:app/daemon.go `startManager`, types/types.go.
 
@@ -14,31 +14,34 @@ use crate::programs::reference::repository;
 use crate::wire::api::{ApiCall, Patch, Spelling};
 
 use super::config::Config;
-use super::controller_trait::{Controller, Plan, Queue, View};
-use super::informers::Change;
+use super::controller_trait::{Controller, ControllerView, QueueHandle, ReconcilePlan};
+use super::informers::InformerEvent;
 
-/// What they listen for; each has a label and a Service.
+#[doc(hidden)]
+pub use crate::aliases::controllers_longhorn_pod_labels::*;
+
+/// The servers in a manager pod. Each has a label and a Service.
 const SERVERS: [&str; 3] = ["admission-webhook", "conversion-webhook", "recovery-backend"];
 
-/// The labels that the pods of an object give themselves; none unless they are Longhorn's managers.
+/// The labels that the pods add to themselves, if `object` is the Longhorn manager DaemonSet.
 #[must_use]
-pub fn own_labels(object: &Object) -> Option<Labels> {
+pub fn manager_pod_labels(object: &Object) -> Option<Labels> {
     let mut containers = object.as_kind::<DaemonSet>()?.spec.template.spec.containers.iter();
-    let label = |own| (format!("longhorn.io/{own}"), format!("longhorn-{own}"));
+    let label = |server| (format!("longhorn.io/{server}"), format!("longhorn-{server}"));
     containers
-        .any(|own| repository(&own.image).ends_with("longhorn-manager"))
+        .any(|container| repository(&container.image).ends_with("longhorn-manager"))
         .then(|| SERVERS.into_iter().map(label).collect())
 }
 
-/// The managers of Longhorn.
+/// Simulates the self-labeling of Longhorn manager pods.
 #[derive(Clone, Debug, Default)]
 pub struct LonghornManager {
-    /// As whom the pods call for which it works just now.
+    /// The user name of the manager pods.
     user: Option<Str>,
 }
 
 impl Controller for LonghornManager {
-    /// Their DaemonSet, whose status tells when one more is ready.
+    /// The manager DaemonSet, whose status changes when a pod becomes ready.
     type Key = ObjectKey;
     type Progress = ();
 
@@ -51,31 +54,39 @@ impl Controller for LonghornManager {
     }
 
     fn spelled(call: &ApiCall) -> Option<Spelling> {
-        super::as_update(call)
+        super::patch_as_update(call)
     }
 
     fn caller(&self, _call: &ApiCall) -> Option<Str> {
         self.user.clone()
     }
 
-    fn observe(&mut self, _view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
-        if change.new.as_ref().and_then(own_labels).is_some() {
+    fn observe(
+        &mut self,
+        _view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
+        if change.new.as_ref().and_then(manager_pod_labels).is_some() {
             queue.add(change.key());
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
-        let Some(set) = view.caches.object(Kind::DaemonSet, key) else { return Plan::done() };
-        let Some(labels) = own_labels(&set) else { return Plan::done() };
-        self.user = set.pod_spec().map(|own| user_of_pods(&key.namespace, own));
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
+        let Some(set) = view.caches.object(Kind::DaemonSet, key) else {
+            return ReconcilePlan::done();
+        };
+        let Some(labels) = manager_pod_labels(&set) else { return ReconcilePlan::done() };
+        self.user = set.pod_spec().map(|spec| user_of_pods(&key.namespace, spec));
         let set_all = || labels.iter().map(|(key, value)| (key.clone(), Some(value.clone())));
         let pods = view.caches.controlled_by::<Pod>(set.meta().uid);
-        let bare = pods.filter(|pod| pod.is_ready() && !pod.metadata.labels.contains_all(&labels));
-        let calls = bare.map(|pod| ApiCall::Patch {
+        let unlabeled =
+            pods.filter(|pod| pod.is_ready() && !pod.metadata.labels.contains_all(&labels));
+        let calls = unlabeled.map(|pod| ApiCall::Patch {
             kind: Kind::Pod,
             key: pod.metadata.key(),
             patch: Box::new(Patch::Labels(set_all().collect())),
         });
-        Plan::last(calls.collect())
+        ReconcilePlan::last(calls.collect())
     }
 }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, ObjectKey, Str, Time};
 use crate::client::{
-    Alarm, ApiClient, ClientConfig, EventRecorder, EventsConfig, Incoming, LeaderConfig,
-    LeaderElector, Leadership, Signer, Told,
+    ApiClient, ClientConfig, DeadlineTimer, EventDetails, EventRecorder, EventsConfig, Incoming,
+    LeaderConfig, LeaderElector, LeadershipChange, Signer,
 };
 use crate::kernel::{EventId, SimTime, Slot, Span, Start, Ticket, Timer};
 use crate::wire::Cx;
@@ -14,54 +14,55 @@ use crate::wire::Msg;
 use crate::wire::Note;
 use crate::wire::api::ClientTimer;
 use crate::wire::controller_manager_messages::{ControllersIn, ControllersTimer};
-use crate::wire::metrics_server_messages::{MetricsIn, Usage};
+use crate::wire::metrics_server_messages::{MetricsIn, MetricsResponse};
 
 use super::config::Config;
-use super::controller_trait::{Answer, CONTROLLERS, PendingEvent, Question, View};
-use super::informers::{Caches, Change};
-use super::work_queue_runner::{Place, QueueStatus, Run};
+use super::controller_trait::{
+    CONTROLLERS, CallResult, ControllerView, MetricsQuery, PendingEvent,
+};
+use super::informers::{Caches, InformerEvent};
+use super::work_queue_runner::{DynRunner, QueueStatus, WorkerCallId};
 
-/// The Lease that the working manager holds.
+/// The name of the leader election Lease.
 const LEASE: Str = arcstr::literal!("kube-controller-manager");
-/// As whom the manager watches and holds its Lease; each controller calls with an account of its own.
+/// The user for watches and leader election. Each controller uses its own service account.
 const USER: Str = arcstr::literal!("system:kube-controller-manager");
-/// How long until a manager that ended itself is started again.
+/// The delay before a manager that exited is restarted.
 ///
-/// Simplified: the kubelet starts the static pod's container again when it next looks, and later
-/// and later when that happens often.
-const RESTART_TIME: Span = Span::secs(2);
+/// Simplified: a real kubelet restarts the static pod's container at its next sync, with backoff.
+const RESTART_DELAY: Span = Span::secs(2);
 
-/// Which call: the controller, and its worker and place.
+/// Identifies an API call by controller, worker and position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Tag {
+struct ControllerCallTag {
     controller: u8,
-    place: Place,
+    call_id: WorkerCallId,
 }
 
 /// The controller manager's process.
 #[derive(Clone, Debug)]
 pub struct ControllerManager {
     config: Config,
-    client: ApiClient<Tag>,
+    client: ApiClient<ControllerCallTag>,
     elector: LeaderElector,
-    /// One for each controller, since each tells its Events in its own name.
+    /// One recorder per controller, since each has its own Event source.
     recorders: Vec<EventRecorder>,
-    /// As whom each controller calls; none: as the manager.
+    /// The credentials of each controller. `None` means the manager's.
     signers: Arc<[Option<Signer>]>,
     caches: Caches,
-    runners: Vec<Box<dyn Run>>,
-    /// By the number of a built-in kind, a bit for each controller that hears of it.
+    runners: Vec<Box<dyn DynRunner>>,
+    /// For each built-in kind, a bitmask of the controllers that watch it.
     listeners: Arc<[u64]>,
     ticks: Vec<Timer>,
-    wake: Alarm,
+    wake: DeadlineTimer,
     restart: Timer,
-    works: bool,
+    running: bool,
     metrics: Option<Slot>,
 }
 
 impl ControllerManager {
-    /// A manager that reaches the API servers through `balancer`. `identity` tells it from the
-    /// other candidates; upstream: the host's name and a random number.
+    /// Creates a manager that reaches the API servers through `balancer`. `identity` is its leader election
+    /// ID (upstream: the host name and a random suffix).
     #[must_use]
     pub fn new(config: Config, balancer: Slot, identity: Str) -> Self {
         let limits = (config.kube_api_qps, config.kube_api_burst);
@@ -73,22 +74,24 @@ impl ControllerManager {
             renew_deadline: config.leader_elect_renew_deadline,
             retry_period: config.leader_elect_retry_period,
         };
-        let runners: Vec<Box<dyn Run>> =
+        let runners: Vec<Box<dyn DynRunner>> =
             CONTROLLERS.iter().map(|entry| (entry.make)(&config)).collect();
-        let accounts = CONTROLLERS.iter().map(|own| Some(own.account).filter(|it| !it.is_empty()));
-        let signers: Arc<[_]> = accounts.map(|own| own.map(Signer::of_system)).collect();
+        let accounts = CONTROLLERS
+            .iter()
+            .map(|entry| Some(entry.account).filter(|account| !account.is_empty()));
+        let signers: Arc<[_]> = accounts.map(|account| account.map(Signer::of_system)).collect();
         let recorder = |(source, lane): (&'static str, u8)| {
             let signer = signers[usize::from(lane)].clone();
             let events = EventsConfig { signer, ..EventsConfig::new(source, Str::new()) };
             EventRecorder::new(events.limited_to(limits.0, limits.1, 1)).in_lane(lane)
         };
         let listeners = |kind: Kind| {
-            let hear = runners.iter().rev().map(|runner| u64::from(runner.hears_of(kind)));
-            hear.fold(0, |all, hears| all << 1 | hears)
+            let bits = runners.iter().rev().map(|runner| u64::from(runner.hears_of(kind)));
+            bits.fold(0, |mask, bit| mask << 1 | bit)
         };
         let sources = runners.iter().map(|runner| runner.event_source());
         ControllerManager {
-            client: ApiClient::new(client, balancer, wrap),
+            client: ApiClient::new(client, balancer, client_timer_msg),
             elector: LeaderElector::new(lease),
             recorders: sources.zip(0..).map(recorder).collect(),
             signers,
@@ -96,22 +99,22 @@ impl ControllerManager {
             listeners: Kind::ALL.into_iter().map(listeners).collect(),
             runners,
             ticks: vec![Timer::default(); CONTROLLERS.len()],
-            wake: Alarm::default(),
+            wake: DeadlineTimer::default(),
             restart: Timer::default(),
-            works: false,
+            running: false,
             metrics: None,
             config,
         }
     }
 
-    /// Asks this metrics server what pods use; without one, nothing can be scaled by its load.
+    /// Sets the metrics server, which autoscaling requires.
     #[must_use]
     pub fn with_metrics(mut self, server: Option<Slot>) -> Self {
         self.metrics = server;
         self
     }
 
-    /// Begins: connects, and fights for the Lease.
+    /// Connects and starts leader election.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
         self.client.start(cx);
         if self.config.leader_elect {
@@ -119,10 +122,10 @@ impl ControllerManager {
         } else {
             self.caches.inform(cx, &mut self.client);
         }
-        self.drain(cx);
+        self.drain_client(cx);
     }
 
-    /// Forgets everything: a controller manager keeps nothing on disk.
+    /// Drops all state; a controller manager persists nothing.
     pub fn crash(&mut self) {
         self.client.crash();
         self.elector.crash();
@@ -132,18 +135,18 @@ impl ControllerManager {
         self.ticks.iter_mut().for_each(Timer::stop);
         self.wake.stop();
         self.restart.stop();
-        self.works = false;
+        self.running = false;
     }
 
-    /// A message or a timer.
+    /// Handles a message or timer.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: ControllersIn) {
         match msg {
             ControllersIn::Api(reply) => self.client.handle(cx, from, reply),
             ControllersIn::Client(timer) => self.client.timer(cx, timer),
-            ControllersIn::Metrics(usage) => self.measured(cx, &usage),
-            ControllersIn::Timer(timer) => self.timer(cx, timer),
+            ControllersIn::Metrics(usage) => self.on_metrics(cx, &usage),
+            ControllersIn::Timer(timer) => self.on_timer(cx, timer),
         }
-        self.drain(cx);
+        self.drain_client(cx);
     }
 
     /// Whether this manager holds the Lease.
@@ -152,53 +155,53 @@ impl ControllerManager {
         self.elector.is_leader()
     }
 
-    /// Whether its caches are filled and its controllers work.
+    /// Whether the caches have synced and the controllers are running.
     #[must_use]
     pub const fn works(&self) -> bool {
-        self.works
+        self.running
     }
 
-    /// What it knows.
     #[must_use]
     pub const fn caches(&self) -> &Caches {
         &self.caches
     }
 
-    /// Each controller's name, how many keys wait, and how many are worked on.
+    /// Each controller's name and its numbers of queued and in-progress keys.
     pub fn loads(&self) -> impl Iterator<Item = (&'static str, (usize, usize))> {
         self.runners.iter().map(|runner| (runner.name(), runner.load()))
     }
 
-    /// Each controller's name, and what lies before it; of very many keys only the first `most`.
-    pub fn desks(&self, most: usize) -> impl Iterator<Item = (&'static str, QueueStatus)> {
-        self.runners.iter().map(move |runner| (runner.name(), runner.desk(most)))
+    /// Each controller's name and queue status, listing at most `max` keys.
+    pub fn desks(&self, max: usize) -> impl Iterator<Item = (&'static str, QueueStatus)> {
+        self.runners.iter().map(move |runner| (runner.name(), runner.desk(max)))
     }
 
-    /// When a controller next has something to do, as far as that is known.
+    /// When the named controller's next work is due, if known.
     #[must_use]
     pub fn next_look(&self, name: &str, now: SimTime) -> Option<SimTime> {
         self.runners.iter().find(|runner| runner.name() == name)?.next_due(now)
     }
 
-    /// Its flags.
     #[must_use]
     pub const fn config(&self) -> &Config {
         &self.config
     }
 
-    fn timer(&mut self, cx: &mut Cx<'_>, timer: ControllersTimer) {
+    fn on_timer(&mut self, cx: &mut Cx<'_>, timer: ControllersTimer) {
         match timer {
             ControllersTimer::Work { controller, worker } => {
-                self.because(cx, usize::from(controller), worker);
-                self.run(cx, usize::from(controller), |runner, view| runner.work(view, worker));
-                self.pump(cx, usize::from(controller));
+                self.note_cause(cx, usize::from(controller), worker);
+                self.run_controller(cx, usize::from(controller), |runner, view| {
+                    runner.work(view, worker)
+                });
+                self.dispatch(cx, usize::from(controller));
             }
             ControllersTimer::Tick { controller, ticket } => {
                 self.tick(cx, usize::from(controller), ticket);
             }
             ControllersTimer::Wake(ticket) => {
                 if self.wake.rings(ticket) {
-                    (0..self.runners.len()).for_each(|controller| self.pump(cx, controller));
+                    (0..self.runners.len()).for_each(|controller| self.dispatch(cx, controller));
                 }
             }
             ControllersTimer::Restart(ticket) => {
@@ -209,38 +212,38 @@ impl ControllerManager {
         }
     }
 
-    /// Takes what the client brought.
-    fn drain(&mut self, cx: &mut Cx<'_>) {
+    /// Processes all pending input from the API client.
+    fn drain_client(&mut self, cx: &mut Cx<'_>) {
         while let Some(incoming) = self.client.next() {
             match incoming {
-                Incoming::Answer { tag, result } => self.answered(cx, tag, result),
+                Incoming::Answer { tag, result } => self.on_response(cx, tag, result),
                 Incoming::Feed(id, feed) => {
-                    let works = self.works;
+                    let running = self.running;
                     let (config, runners) = (&self.config, &mut self.runners);
                     let listeners = &*self.listeners;
                     let (now, event) = (Time(cx.now()), cx.event_in_detail());
                     let mut busy = 0u64;
                     self.caches.apply(id, feed, &mut |caches, change| {
-                        if works {
-                            let view = View { now, event, caches, config };
-                            busy |= show((runners, listeners), &view, change);
+                        if running {
+                            let view = ControllerView { now, event, caches, config };
+                            busy |= notify_controllers((runners, listeners), &view, change);
                         }
                     });
                     self.caches.follow_found(cx, &mut self.client);
-                    if works {
-                        self.pump_each(cx, busy);
+                    if running {
+                        self.dispatch_each(cx, busy);
                     } else if self.caches.have_synced() {
-                        self.begin_to_work(cx);
+                        self.start_controllers(cx);
                     }
                 }
                 Incoming::Leader(input) => match self.elector.handle(cx, &mut self.client, input) {
-                    Leadership::Unchanged => {}
-                    Leadership::Won => self.won(cx),
-                    Leadership::Lost => self.lost(cx),
+                    LeadershipChange::Unchanged => {}
+                    LeadershipChange::Won => self.on_leadership_won(cx),
+                    LeadershipChange::Lost => self.on_leadership_lost(cx),
                 },
                 Incoming::Events(input) => {
                     for (recorder, lane) in self.recorders.iter_mut().zip(0..) {
-                        if input.lane().is_none_or(|of| of == lane) {
+                        if input.lane().is_none_or(|target| target == lane) {
                             recorder.handle(cx, &mut self.client, input.clone());
                         }
                     }
@@ -249,148 +252,157 @@ impl ControllerManager {
         }
     }
 
-    fn won(&mut self, cx: &mut Cx<'_>) {
+    fn on_leadership_won(&mut self, cx: &mut Cx<'_>) {
         self.caches.inform(cx, &mut self.client);
     }
 
-    /// The process ends and is started again.
-    fn lost(&mut self, cx: &mut Cx<'_>) {
+    /// Exits and schedules a restart.
+    fn on_leadership_lost(&mut self, cx: &mut Cx<'_>) {
         self.crash();
-        self.restart.arm(cx, RESTART_TIME, |ticket| own(ControllersTimer::Restart(ticket)));
+        self.restart.arm(cx, RESTART_DELAY, |ticket| timer_msg(ControllersTimer::Restart(ticket)));
     }
 
-    /// The caches are filled: every object is shown to the controllers, and they begin.
-    fn begin_to_work(&mut self, cx: &mut Cx<'_>) {
-        self.works = true;
+    /// Replays the synced caches to the controllers and starts them.
+    fn start_controllers(&mut self, cx: &mut Cx<'_>) {
+        self.running = true;
         let (now, event) = (Time(cx.now()), cx.event_in_detail());
-        let view = View { now, event, caches: &self.caches, config: &self.config };
+        let view = ControllerView { now, event, caches: &self.caches, config: &self.config };
         let runners = &mut self.runners;
         self.caches.each(&mut |change| {
-            show((runners, &self.listeners), &view, change);
+            notify_controllers((runners, &self.listeners), &view, change);
         });
         for controller in 0..self.runners.len() {
             self.arm_tick(cx, controller);
-            self.pump(cx, controller);
+            self.dispatch(cx, controller);
         }
     }
 
     fn arm_tick(&mut self, cx: &mut Cx<'_>, controller: usize) {
         let Some(period) = self.runners[controller].period(&self.config) else { return };
-        let number = number(controller);
-        self.ticks[controller]
-            .arm(cx, period, |ticket| own(ControllersTimer::Tick { controller: number, ticket }));
+        let number = to_controller_id(controller);
+        self.ticks[controller].arm(cx, period, |ticket| {
+            timer_msg(ControllersTimer::Tick { controller: number, ticket })
+        });
     }
 
     fn tick(&mut self, cx: &mut Cx<'_>, controller: usize, ticket: Ticket) {
         if !self.ticks.get_mut(controller).is_some_and(|timer| timer.rings(ticket)) {
             return;
         }
-        // A look around follows from nothing but the time.
+        // A periodic tick has no causing event.
         cx.note_in_detail(|| Note::Because(EventId::NONE));
-        self.run(cx, controller, |runner, view| {
+        self.run_controller(cx, controller, |runner, view| {
             runner.tick(view);
             Vec::new()
         });
         self.arm_tick(cx, controller);
-        self.pump(cx, controller);
+        self.dispatch(cx, controller);
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_>, tag: Tag, answer: Answer) {
+    fn on_response(&mut self, cx: &mut Cx<'_>, tag: ControllerCallTag, answer: CallResult) {
         let controller = usize::from(tag.controller);
-        self.run(cx, controller, |runner, view| runner.answer(view, tag.place, answer));
-        self.pump(cx, controller);
+        self.run_controller(cx, controller, |runner, view| {
+            runner.answer(view, tag.call_id, answer)
+        });
+        self.dispatch(cx, controller);
     }
 
-    /// Lets one controller do something and records the Events it tells.
-    fn run(
+    /// Runs `action` on one controller, then sends its metrics queries and records its Events.
+    fn run_controller(
         &mut self,
         cx: &mut Cx<'_>,
         controller: usize,
-        act: impl FnOnce(&mut Box<dyn Run>, &View<'_>) -> Vec<PendingEvent>,
+        action: impl FnOnce(&mut Box<dyn DynRunner>, &ControllerView<'_>) -> Vec<PendingEvent>,
     ) {
         let (now, event) = (Time(cx.now()), cx.event_in_detail());
-        let view = View { now, event, caches: &self.caches, config: &self.config };
+        let view = ControllerView { now, event, caches: &self.caches, config: &self.config };
         let Some(runner) = self.runners.get_mut(controller) else { return };
-        let events = act(runner, &view);
-        for Question { id, pods } in runner.questions() {
+        let events = action(runner, &view);
+        for MetricsQuery { id, pods } in runner.questions() {
             match self.metrics {
                 Some(server) => cx.stream(server, MetricsIn::Query { id, pods }),
                 None => runner.told(&view, id, None),
             }
         }
-        for said in events {
-            let told = Told { kind: said.kind, reason: said.reason, message: said.message };
-            self.recorders[controller].record(cx, &mut self.client, &said.about, told);
+        for pending in events {
+            let event = EventDetails {
+                kind: pending.kind,
+                reason: pending.reason,
+                message: pending.message,
+            };
+            self.recorders[controller].record(cx, &mut self.client, &pending.about, event);
         }
     }
 
-    /// The metrics server answered whoever asked.
-    fn measured(&mut self, cx: &mut Cx<'_>, usage: &Arc<Usage>) {
+    fn on_metrics(&mut self, cx: &mut Cx<'_>, usage: &Arc<MetricsResponse>) {
         let (now, event) = (Time(cx.now()), cx.event_in_detail());
-        let view = View { now, event, caches: &self.caches, config: &self.config };
+        let view = ControllerView { now, event, caches: &self.caches, config: &self.config };
         for runner in &mut self.runners {
             runner.told(&view, usage.id, Some(usage));
         }
-        (0..self.runners.len()).for_each(|controller| self.pump(cx, controller));
+        (0..self.runners.len()).for_each(|controller| self.dispatch(cx, controller));
     }
 
-    /// Tells the observers why a worker works.
-    fn because(&self, cx: &mut Cx<'_>, controller: usize, worker: u16) {
-        if let Some(cause) = self.runners.get(controller).and_then(|it| it.cause(worker)) {
+    /// Reports the cause of a worker's sync to the observers.
+    fn note_cause(&self, cx: &mut Cx<'_>, controller: usize, worker: u16) {
+        if let Some(cause) = self.runners.get(controller).and_then(|runner| runner.cause(worker)) {
             cx.note_in_detail(|| Note::Because(cause));
         }
     }
 
-    fn pump_each(&mut self, cx: &mut Cx<'_>, busy: u64) {
-        places(busy).for_each(|controller| self.pump(cx, controller));
+    fn dispatch_each(&mut self, cx: &mut Cx<'_>, busy: u64) {
+        set_bits(busy).for_each(|controller| self.dispatch(cx, controller));
     }
 
-    /// Hands keys to free workers, sends the calls that may be sent, and sets the alarm.
-    fn pump(&mut self, cx: &mut Cx<'_>, controller: usize) {
+    /// Assigns keys to idle workers, sends the calls that the rate limit allows, and sets the wake-up timer.
+    fn dispatch(&mut self, cx: &mut Cx<'_>, controller: usize) {
         let now = cx.now();
-        let place_in_list = number(controller);
+        let controller_id = to_controller_id(controller);
         let runner = &mut self.runners[controller];
-        let view = View {
+        let view = ControllerView {
             now: Time(now),
             event: cx.event_in_detail(),
             caches: &self.caches,
             config: &self.config,
         };
-        while let Some((worker, thinks)) = runner.take(&view) {
-            cx.after(thinks, own(ControllersTimer::Work { controller: place_in_list, worker }));
+        while let Some((worker, sync_time)) = runner.take(&view) {
+            cx.after(
+                sync_time,
+                timer_msg(ControllersTimer::Work { controller: controller_id, worker }),
+            );
         }
-        while let Some((place, call)) = runner.send(now) {
-            if let Some(cause) = runner.cause(place.worker) {
+        while let Some((call_id, call)) = runner.send(now) {
+            if let Some(cause) = runner.cause(call_id.worker) {
                 cx.note_in_detail(|| Note::Because(cause));
             }
-            let tag = Tag { controller: place_in_list, place };
-            let (other, spelled) = runner.in_life(&call);
-            let signer = other.map(Signer::issued).or_else(|| self.signers[controller].clone());
-            // The controller's own limit has let it pass already.
-            self.client.call_for(cx, (tag, signer), (call, spelled));
+            let tag = ControllerCallTag { controller: controller_id, call_id };
+            let (user, verb) = runner.in_life(&call);
+            let signer = user.map(Signer::issued).or_else(|| self.signers[controller].clone());
+            // The call has already passed the controller's rate limiter.
+            self.client.call_for(cx, (tag, signer), (call, verb));
         }
         let due = runner.next_due(now);
-        self.wake.set_if(cx, due, |ticket| own(ControllersTimer::Wake(ticket)));
+        self.wake.set_if(cx, due, |ticket| timer_msg(ControllersTimer::Wake(ticket)));
     }
 }
 
-/// Shows a change to every controller; a bit for each to which it brings work.
-fn show(
-    (runners, listeners): (&mut [Box<dyn Run>], &[u64]),
-    view: &View<'_>,
-    change: &Change,
+/// Delivers a change to its watchers and returns a bitmask of those that enqueued keys.
+fn notify_controllers(
+    (runners, listeners): (&mut [Box<dyn DynRunner>], &[u64]),
+    view: &ControllerView<'_>,
+    change: &InformerEvent,
 ) -> u64 {
-    let all = u64::MAX >> (64 - runners.len());
-    let listeners = listeners.get(change.kind().index()).copied().unwrap_or(all);
+    let mask = u64::MAX >> (64 - runners.len());
+    let listeners = listeners.get(change.kind().index()).copied().unwrap_or(mask);
     let mut busy = 0;
-    for place in places(listeners) {
-        busy |= u64::from(runners[place].observe(view, change)) << place;
+    for index in set_bits(listeners) {
+        busy |= u64::from(runners[index].observe(view, change)) << index;
     }
     busy
 }
 
-/// The controllers whose bits are set, in their order.
-fn places(mut bits: u64) -> impl Iterator<Item = usize> {
+/// The indexes of the set bits, in ascending order.
+fn set_bits(mut bits: u64) -> impl Iterator<Item = usize> {
     std::iter::from_fn(move || {
         let lowest = (bits != 0).then_some(bits.trailing_zeros() as usize);
         bits &= bits.wrapping_sub(1);
@@ -398,15 +410,14 @@ fn places(mut bits: u64) -> impl Iterator<Item = usize> {
     })
 }
 
-fn wrap(timer: ClientTimer) -> Msg {
+fn client_timer_msg(timer: ClientTimer) -> Msg {
     ControllersIn::Client(timer).into()
 }
 
-fn own(timer: ControllersTimer) -> Msg {
+fn timer_msg(timer: ControllersTimer) -> Msg {
     ControllersIn::Timer(timer).into()
 }
 
-/// A controller's place in the list, as messages carry it.
-fn number(controller: usize) -> u8 {
+fn to_controller_id(controller: usize) -> u8 {
     u8::try_from(controller).expect("there are fewer than 64 controllers")
 }

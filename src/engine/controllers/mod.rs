@@ -1,10 +1,9 @@
 //! The controller manager: the control loops that reconcile actual state with desired state.
 //!
-//! One process with many controllers; each is one file (or folder) and knows nothing of the
-//! others. They meet only in objects: the Deployment controller writes a ReplicaSet, the
-//! ReplicaSet controller sees it and writes pods. Of several managers one works, the holder of the
-//! Lease `kube-system/kube-controller-manager`; a manager that loses it ends at once and is
-//! started again with an empty memory.
+//! One process runs many independent controllers, each in its own module. They interact only through API
+//! objects: the Deployment controller writes a ReplicaSet, and the ReplicaSet controller then creates pods.
+//! Only the holder of the Lease `kube-system/kube-controller-manager` is active. A manager that loses the
+//! Lease exits and restarts with empty state.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -81,22 +80,28 @@ pub use crate::aliases::controllers::*;
 use crate::wire::api::{ApiCall, Spelling, Status, StatusReason};
 
 pub use config::{Config, SETTINGS, SIGNING_DURATION, WallClock};
-use controller_trait::Answer;
+use controller_trait::CallResult;
 pub use manager::ControllerManager;
 pub use work_queue_runner::QueueStatus;
 
-/// The end of a look that made an object, unless somebody else was first or its namespace goes.
-fn made_or_there<P>(answers: &[Answer]) -> controller_trait::Plan<P> {
-    let passes = |status: &Status| {
+/// Ends a sync after creates. Retries on errors other than `AlreadyExists`, `NotFound` or a terminating
+/// namespace.
+fn finish_after_create<P>(answers: &[CallResult]) -> controller_trait::ReconcilePlan<P> {
+    let is_benign = |status: &Status| {
         status.reason == StatusReason::AlreadyExists
             || replicaset::is_namespace_terminating(status)
             || status.reason == StatusReason::NotFound
     };
-    let failed = answers.iter().filter_map(|answer| answer.as_ref().err()).any(|it| !passes(it));
-    if failed { controller_trait::Plan::retry() } else { controller_trait::Plan::done() }
+    let failed =
+        answers.iter().filter_map(|answer| answer.as_ref().err()).any(|status| !is_benign(status));
+    if failed {
+        controller_trait::ReconcilePlan::retry()
+    } else {
+        controller_trait::ReconcilePlan::done()
+    }
 }
 
-/// How a patch is spelled where the real controller reads the object and writes it whole.
-fn as_update(call: &ApiCall) -> Option<Spelling> {
+/// Reports a patch as an update, for upstream controllers that write the whole object.
+fn patch_as_update(call: &ApiCall) -> Option<Spelling> {
     matches!(call, ApiCall::Patch { .. }).then(|| ("update", call.subresource()))
 }

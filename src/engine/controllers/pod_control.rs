@@ -10,155 +10,173 @@ use crate::api::well_known_constants::READY;
 use crate::api::{Kind, LabelSelector, Object, ObjectKey, ObjectMeta, Pod, Resource, Str};
 use crate::wire::api::{ApiCall, Status, StatusReason};
 
-use super::controller_ref_manager::Claims;
-use super::controller_trait::{Answer, View, Voice, answered_object, is_failure};
+use super::controller_ref_manager::OwnershipClaims;
+use super::controller_trait::{
+    CallResult, ControllerView, EventBuilder, is_failure, response_object,
+};
 use super::expectations::Expectations;
 use super::informers::Cached;
 use super::replicaset::is_namespace_terminating;
 use super::replicaset::status::{FAILED_CREATE, FAILED_DELETE};
 
+#[doc(hidden)]
+pub use crate::aliases::controllers_pod_control::*;
+
 const SUCCESSFUL_CREATE: Str = arcstr::literal!("SuccessfulCreate");
 const SUCCESSFUL_DELETE: Str = arcstr::literal!("SuccessfulDelete");
 
-/// Where adoption stands.
+/// The current step of adopting and releasing objects.
 #[derive(Clone, Debug)]
-pub enum Claiming<R> {
-    /// The owner is read afresh.
-    Recheck(Claims<R>),
-    /// Owner references are written.
-    Write(Claims<R>),
+pub enum AdoptionState<R> {
+    /// Rereading the owner before adoption.
+    Recheck(OwnershipClaims<R>),
+    /// Writing the owner references.
+    Write(OwnershipClaims<R>),
 }
 
-/// What comes of one step.
+/// The result of one adoption step.
 #[derive(Clone, Debug)]
-pub enum Claimed<R> {
-    /// These objects are owned, and nothing is left to write.
+pub enum AdoptionProgress<R> {
+    /// Adoption is complete, and these are the owned objects.
     Owned(Vec<Arc<R>>),
-    /// Calls to make first.
-    Asks(Vec<ApiCall>, Claiming<R>),
-    /// It must be tried again.
+    /// Make these calls, then continue from this state.
+    Asks(Vec<ApiCall>, AdoptionState<R>),
+    /// Adoption failed and the sync must be retried.
     Failed,
 }
 
-impl<R: Resource> Claiming<R> {
-    /// Begins to adopt and release for the object `owner` of this kind.
+impl<R: Resource> AdoptionState<R> {
+    /// Starts adopting and releasing objects for `owner`.
     #[must_use]
-    pub fn begin(claims: Claims<R>, (kind, owner): (Kind, &ObjectMeta)) -> Claimed<R> {
+    pub fn begin(
+        claims: OwnershipClaims<R>,
+        (kind, owner): (Kind, &ObjectMeta),
+    ) -> AdoptionProgress<R> {
         if claims.is_settled() {
-            return Claimed::Owned(claims.owned);
+            return AdoptionProgress::Owned(claims.owned);
         }
         match claims.recheck(kind, owner) {
-            Some(call) => Claimed::Asks(vec![call], Claiming::Recheck(claims)),
-            None => Claimed::Asks(claims.patches(kind, owner), Claiming::Write(claims)),
+            Some(call) => AdoptionProgress::Asks(vec![call], AdoptionState::Recheck(claims)),
+            None => {
+                AdoptionProgress::Asks(claims.patches(kind, owner), AdoptionState::Write(claims))
+            }
         }
     }
 
-    /// Goes on after the answers.
+    /// Continues with the responses to the previous step's calls.
     #[must_use]
-    pub fn answered(self, (kind, owner): (Kind, &ObjectMeta), answers: &[Answer]) -> Claimed<R> {
+    pub fn answered(
+        self,
+        (kind, owner): (Kind, &ObjectMeta),
+        answers: &[CallResult],
+    ) -> AdoptionProgress<R> {
         match self {
-            Claiming::Recheck(claims) => {
+            AdoptionState::Recheck(claims) => {
                 let fresh = answers.first();
-                if !fresh.is_some_and(|fresh| Claims::<R>::may_adopt(owner, fresh)) {
-                    return Claimed::Failed;
+                if !fresh.is_some_and(|fresh| OwnershipClaims::<R>::may_adopt(owner, fresh)) {
+                    return AdoptionProgress::Failed;
                 }
-                Claimed::Asks(claims.patches(kind, owner), Claiming::Write(claims))
+                AdoptionProgress::Asks(claims.patches(kind, owner), AdoptionState::Write(claims))
             }
-            Claiming::Write(_) if answers.iter().any(is_failure) => Claimed::Failed,
-            Claiming::Write(claims) => {
-                let adopted = answers.iter().take(claims.adopt.len()).filter_map(answered_object);
+            AdoptionState::Write(_) if answers.iter().any(is_failure) => AdoptionProgress::Failed,
+            AdoptionState::Write(claims) => {
+                let adopted = answers.iter().take(claims.adopt.len()).filter_map(response_object);
                 let mut owned = claims.owned;
                 owned.extend(adopted.filter_map(Object::as_kind::<R>).cloned());
-                Claimed::Owned(owned)
+                AdoptionProgress::Owned(owned)
             }
         }
     }
 }
 
-/// Tells what came of making pods; the refusals.
+/// Records an Event for each pod creation and returns the errors.
 ///
-/// A namespace that goes is no reason to try again: every pod would be refused, and those that are
-/// there go with it.
-pub fn creations<'a>(voice: &mut Voice, answers: &'a [Answer]) -> Vec<&'a Status> {
-    let mut refused = Vec::new();
+/// Errors from a terminating namespace are ignored: retries would fail too, and its pods are being deleted.
+pub fn record_pod_creations<'a>(
+    events: &mut EventBuilder,
+    answers: &'a [CallResult],
+) -> Vec<&'a Status> {
+    let mut errors = Vec::new();
     for answer in answers {
         match answer {
             Ok(_) => {
-                let name = answered_object(answer).map(|pod| pod.meta().name.clone());
+                let name = response_object(answer).map(|pod| pod.meta().name.clone());
                 let text = format!("Created pod: {}", name.unwrap_or_default());
-                voice.say(SUCCESSFUL_CREATE, text);
+                events.say(SUCCESSFUL_CREATE, text);
             }
             Err(status) if is_namespace_terminating(status) => {}
             Err(status) => {
-                voice.warn(FAILED_CREATE, format!("Error creating: {}", status.message));
-                refused.push(status);
+                events.warn(FAILED_CREATE, format!("Error creating: {}", status.message));
+                errors.push(status);
             }
         }
     }
-    refused
+    errors
 }
 
-/// Tells what came of deleting these pods; the refusals. Nobody waits any more to see those go that
-/// were not deleted now.
-pub fn deletions<'a>(
-    voice: &mut Voice,
+/// Records an Event for each pod deletion and returns the errors. Clears the deletion expectations of failed
+/// calls.
+pub fn record_pod_deletions<'a>(
+    events: &mut EventBuilder,
     (expectations, key): (&mut Expectations, &ObjectKey),
     pods: &[Arc<Pod>],
-    answers: &'a [Answer],
+    answers: &'a [CallResult],
 ) -> Vec<&'a Status> {
-    let mut refused = Vec::new();
+    let mut errors = Vec::new();
     for (pod, answer) in pods.iter().zip(answers) {
         let Err(status) = answer else {
-            voice.say(SUCCESSFUL_DELETE, format!("Deleted pod: {}", pod.metadata.name));
+            events.say(SUCCESSFUL_DELETE, format!("Deleted pod: {}", pod.metadata.name));
             continue;
         };
         expectations.deletion_observed(key, pod.metadata.uid);
         if status.reason != StatusReason::NotFound {
-            voice.warn(FAILED_DELETE, format!("Error deleting: {}", status.message));
-            refused.push(status);
+            events.warn(FAILED_DELETE, format!("Error deleting: {}", status.message));
+            errors.push(status);
         }
     }
-    refused
+    errors
 }
 
-/// The object of kind `O` that manages the object with this metadata, if it is known.
+/// The key of an object's controller, if it is of kind `O` and is in the cache.
 #[must_use]
-pub fn owner_of<O: Cached>(view: &View<'_>, meta: &ObjectMeta) -> Option<ObjectKey> {
+pub fn owner_of<O: Cached>(view: &ControllerView<'_>, meta: &ObjectMeta) -> Option<ObjectKey> {
     let owner = meta.controller().filter(|owner| owner.kind == O::KIND)?;
     let key = ObjectKey { namespace: meta.namespace.clone(), name: owner.name.clone() };
     let found = view.caches.get::<O>(&key)?;
     (found.meta().uid == owner.uid).then_some(key)
 }
 
-/// The objects of kind `O` that a change of a pod concerns: who manages it, who did, and, when
-/// nobody does, all that could adopt it.
+/// The objects of kind `O` to sync after a pod change: its old and new controllers and, for an orphan, all
+/// that could adopt it.
 #[must_use]
-pub fn concerned<O: Cached>(
-    view: &View<'_>,
+pub fn affected_owners<O: Cached>(
+    view: &ControllerView<'_>,
     (old, new): (Option<&Arc<Pod>>, Option<&Arc<Pod>>),
     selector: fn(&O) -> &LabelSelector,
 ) -> Vec<ObjectKey> {
-    let of = |pod: Option<&Arc<Pod>>| pod.and_then(|pod| owner_of::<O>(view, &pod.metadata));
-    let (before, after) = (of(old), of(new));
+    let owner_key = |pod: Option<&Arc<Pod>>| pod.and_then(|pod| owner_of::<O>(view, &pod.metadata));
+    let (before, after) = (owner_key(old), owner_key(new));
     let mut keys: Vec<ObjectKey> = before.into_iter().chain(after).collect();
     keys.dedup();
     let Some(pod) = new.filter(|pod| pod.metadata.controller().is_none()) else { return keys };
-    let same = |old: &Arc<Pod>| {
+    let is_unchanged = |old: &Arc<Pod>| {
         old.metadata.labels == pod.metadata.labels
             && old.metadata.owner_references == pod.metadata.owner_references
     };
-    if !pod.metadata.is_terminating() && !old.is_some_and(same) {
-        let all = view.caches.selecting::<O>(&pod.metadata);
-        keys.extend(all.filter(|owner| !selector(owner).is_empty()).map(|owner| owner.key()));
+    if !pod.metadata.is_terminating() && !old.is_some_and(is_unchanged) {
+        let candidates = view.caches.selecting::<O>(&pod.metadata);
+        keys.extend(
+            candidates.filter(|owner| !selector(owner).is_empty()).map(|owner| owner.key()),
+        );
     }
     keys
 }
 
-/// Whether a change of a pod can mean anything to whoever manages it.
+/// Whether a pod change can affect its controller.
 ///
-/// Upstream looks after every change; a look after any other finds nothing to do.
+/// Upstream syncs after every change, but the syncs skipped here would do nothing.
 #[must_use]
-pub fn matters(old: Option<&Arc<Pod>>, new: Option<&Arc<Pod>>) -> bool {
+pub fn is_relevant_pod_change(old: Option<&Arc<Pod>>, new: Option<&Arc<Pod>>) -> bool {
     let (Some(old), Some(new)) = (old, new) else { return true };
     let ready = |pod: &Pod| {
         let ready = pod.status.conditions.get(&READY);

@@ -4,36 +4,39 @@
 use std::sync::Arc;
 
 use crate::api::{LabelRequirement, LabelSelector, Labels, Pod, Uid};
-use crate::client::OWN_LABELS;
+use crate::client::PER_POD_LABELS;
 use crate::kernel::SharedMap;
 
-/// The labels that a pod shares with others of its kind.
+#[doc(hidden)]
+pub use crate::aliases::controllers_pod_counts_by_owner::*;
+
+/// A pod's labels without the per-pod ones.
 #[must_use]
 pub fn shared_labels(labels: &Labels) -> Labels {
     crate::client::shared_labels(labels)
 }
 
-/// The labels that a pod of a set has for itself.
-pub(super) fn own_labels(labels: &Labels) -> Labels {
-    let own = labels.iter().filter(|(key, _)| OWN_LABELS.contains(&key.as_str()));
-    own.map(|(key, value)| (key.clone(), value.clone())).collect()
+/// The labels whose values differ between the pods of one workload.
+pub(super) fn per_pod_labels(labels: &Labels) -> Labels {
+    let pairs = labels.iter().filter(|(key, _)| PER_POD_LABELS.contains(&key.as_str()));
+    pairs.map(|(key, value)| (key.clone(), value.clone())).collect()
 }
 
-/// What selects pods by their labels.
-pub trait Selects {
+/// A label selector for pods.
+pub trait PodSelector {
     /// Whether it selects a pod with these labels.
     fn selects(&self, labels: &Labels) -> bool;
     /// Whether it depends on the label `key`.
     fn names(&self, key: &str) -> bool;
-    /// Pairs and expressions that every selected pod meets; an index narrows the search by them.
+    /// The labels and expressions that every match satisfies, for index lookups.
     #[doc(hidden)]
     fn requirements(&self) -> Option<(&Labels, &[LabelRequirement])> {
         None
     }
 }
 
-/// Every pair must be there, as in a Service's selector.
-impl Selects for Labels {
+/// All labels must match, as in a Service selector.
+impl PodSelector for Labels {
     fn selects(&self, labels: &Labels) -> bool {
         labels.contains_all(self)
     }
@@ -47,14 +50,14 @@ impl Selects for Labels {
     }
 }
 
-impl Selects for LabelSelector {
+impl PodSelector for LabelSelector {
     fn selects(&self, labels: &Labels) -> bool {
         self.matches(labels)
     }
 
     fn names(&self, key: &str) -> bool {
         let expressions = &self.match_expressions;
-        self.match_labels.names(key) || expressions.iter().any(|it| it.key == *key)
+        self.match_labels.names(key) || expressions.iter().any(|expression| expression.key == *key)
     }
 
     fn requirements(&self) -> Option<(&Labels, &[LabelRequirement])> {
@@ -62,34 +65,34 @@ impl Selects for LabelSelector {
     }
 }
 
-/// Whether a selector tells pods of one class apart.
+/// Whether the selector refers to a per-pod label.
 #[must_use]
-pub fn tells_apart(selector: &impl Selects) -> bool {
-    OWN_LABELS.iter().any(|key| selector.names(key))
+pub fn uses_per_pod_labels(selector: &impl PodSelector) -> bool {
+    PER_POD_LABELS.iter().any(|key| selector.names(key))
 }
 
 /// Active pods with the same labels and the same controller.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Class {
-    /// What they share.
+pub struct PodGroupCounts {
+    /// The shared labels.
     pub labels: Labels,
-    /// How many they are.
+    /// The number of active pods.
     pub active: i32,
-    /// How many of them are ready.
+    /// The number of ready pods.
     pub ready: i32,
 }
 
-/// The classes of pods by the controller object that manages them.
+/// Pod counts by controller UID and label set.
 #[derive(Clone, Debug, Default)]
 pub struct PodCounts {
-    classes: SharedMap<Uid, Vec<Class>>,
+    groups: SharedMap<Uid, Vec<PodGroupCounts>>,
 }
 
-/// What of a pod is counted: its controller, its labels, and whether it is ready.
-type Counted<'p> = (Uid, &'p Labels, bool);
+/// A pod's controller UID, labels and readiness.
+type CountedFields<'p> = (Uid, &'p Labels, bool);
 
-/// None for a pod that has ended, is being deleted, or belongs to nobody.
-fn counted(pod: &Arc<Pod>) -> Option<Counted<'_>> {
+/// Returns `None` for terminated, terminating and unowned pods.
+fn counted_fields(pod: &Arc<Pod>) -> Option<CountedFields<'_>> {
     let active = !pod.is_terminal() && !pod.metadata.is_terminating();
     let owner = pod.metadata.controller().filter(|_| active)?;
     Some((owner.uid, &pod.metadata.labels, pod.is_ready()))
@@ -98,34 +101,34 @@ fn counted(pod: &Arc<Pod>) -> Option<Counted<'_>> {
 impl PodCounts {
     /// The active pods of a controller object.
     #[must_use]
-    pub fn of(&self, controller: Uid) -> &[Class] {
-        self.classes.get(&controller).map_or(&[], Vec::as_slice)
+    pub fn of(&self, controller: Uid) -> &[PodGroupCounts] {
+        self.groups.get(&controller).map_or(&[], Vec::as_slice)
     }
 
-    /// A pod came, changed or went.
+    /// Updates the counts for an added, changed or deleted pod.
     pub fn change(&mut self, old: Option<&Arc<Pod>>, new: Option<&Arc<Pod>>) {
-        let (old, new) = (old.and_then(counted), new.and_then(counted));
+        let (old, new) = (old.and_then(counted_fields), new.and_then(counted_fields));
         if old != new {
-            old.into_iter().for_each(|pod| self.count(pod, -1));
-            new.into_iter().for_each(|pod| self.count(pod, 1));
+            old.into_iter().for_each(|pod| self.add_pod(pod, -1));
+            new.into_iter().for_each(|pod| self.add_pod(pod, 1));
         }
     }
 
-    fn count(&mut self, (controller, labels, ready): Counted<'_>, by: i32) {
+    fn add_pod(&mut self, (controller, labels, ready): CountedFields<'_>, delta: i32) {
         let labels = shared_labels(labels);
-        let classes = self.classes.get_or_default(&controller);
-        let place = classes.iter().position(|class| class.labels == labels).unwrap_or_else(|| {
-            classes.push(Class { labels, active: 0, ready: 0 });
-            classes.len() - 1
+        let groups = self.groups.get_or_default(&controller);
+        let index = groups.iter().position(|group| group.labels == labels).unwrap_or_else(|| {
+            groups.push(PodGroupCounts { labels, active: 0, ready: 0 });
+            groups.len() - 1
         });
-        let class = &mut classes[place];
-        class.active += by;
-        class.ready += if ready { by } else { 0 };
-        if class.active == 0 {
-            classes.remove(place);
+        let group = &mut groups[index];
+        group.active += delta;
+        group.ready += if ready { delta } else { 0 };
+        if group.active == 0 {
+            groups.remove(index);
         }
-        if classes.is_empty() {
-            self.classes.remove(&controller);
+        if groups.is_empty() {
+            self.groups.remove(&controller);
         }
     }
 }

@@ -1,10 +1,9 @@
 //! Pod garbage collector: deletes pods that no other component will remove.
 //!
-//! Four kinds, looked for every 20 s: ended pods beyond a threshold, oldest first; pods on a node
-//! that is not ready and marked as out of service; pods on a node that no longer exists (first
-//! seen missing 40 s ago, and then asked for once more); pods that are being deleted and never had
-//! a node. Each is first marked as Failed, so that whoever counts it knows, and then deleted
-//! without grace.
+//! Every 20 s it collects: terminated pods beyond a threshold, oldest first; terminating pods on unready,
+//! out-of-service nodes; pods on deleted nodes (missing for 40 s and confirmed with the API server); and
+//! unscheduled terminating pods. Each pod is marked Failed, so that its controller can count it, and then
+//! force-deleted.
 //!
 //! Soft state: since when each node has been missing.
 //!
@@ -18,16 +17,16 @@ use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Patch, StatusReason};
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View};
-use super::informers::Change;
+use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
+use super::informers::InformerEvent;
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_pod_gc::*;
 
-/// How often it looks.
+/// The interval between collections.
 /// Source: kubernetes/kubernetes:pkg/controller/podgc/gc_controller.go `gcCheckPeriod`.
 pub const GC_CHECK_PERIOD: Span = Span::secs(20);
-/// How long a node must be missing before its pods go.
+/// How long a node must be missing before its pods are deleted.
 /// Source: kubernetes/kubernetes:pkg/controller/podgc/gc_controller.go `quarantineTime`.
 pub const QUARANTINE_TIME: Span = Span::secs(40);
 
@@ -40,30 +39,30 @@ pub struct PodGarbageCollector {
     missing_since: OrderedMap<Str, Time>,
 }
 
-/// The one thing it looks at: everything.
+/// The single queue key, which stands for a full scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Sweep;
+pub struct PodGcKey;
 
-/// What the calls under way are for.
+/// The purpose of the in-flight calls.
 #[derive(Clone, Debug)]
-pub enum Phase {
-    /// Missing nodes are asked for once more.
+pub enum PodGcPhase {
+    /// Confirming that the missing nodes were deleted.
     Ask(Vec<Str>),
-    /// Pods are marked as Failed.
+    /// Marking pods as Failed.
     Mark {
-        /// Those that are marked, in the order of the calls.
-        marked: Vec<Doomed>,
-        /// Those that have ended already.
-        ended: Vec<Doomed>,
+        /// The pods being marked, in call order.
+        marked: Vec<PodToDelete>,
+        /// The pods that have already terminated.
+        ended: Vec<PodToDelete>,
     },
 }
 
-/// A pod that is about to be deleted, in one of its lives.
-pub type Doomed = (ObjectKey, Uid);
+/// A pod's key and UID.
+pub type PodToDelete = (ObjectKey, Uid);
 
 impl Controller for PodGarbageCollector {
-    type Key = Sweep;
-    type Progress = Phase;
+    type Key = PodGcKey;
+    type Progress = PodGcPhase;
 
     const NAME: &'static str = "pod-garbage-collector-controller";
     const ACCOUNT: &'static str = "pod-garbage-collector";
@@ -77,79 +76,91 @@ impl Controller for PodGarbageCollector {
         Some(GC_CHECK_PERIOD)
     }
 
-    fn observe(&mut self, _view: &View<'_>, _change: &Change, _queue: &mut Queue<'_, Sweep>) {}
-
-    fn tick(&mut self, _view: &View<'_>, queue: &mut Queue<'_, Sweep>) {
-        queue.add(Sweep);
+    fn observe(
+        &mut self,
+        _view: &ControllerView<'_>,
+        _change: &InformerEvent,
+        _queue: &mut QueueHandle<'_, PodGcKey>,
+    ) {
     }
 
-    /// Upstream goes through all pods.
-    fn looks_through(&self, view: &View<'_>, _key: &Sweep) -> usize {
+    fn tick(&mut self, _view: &ControllerView<'_>, queue: &mut QueueHandle<'_, PodGcKey>) {
+        queue.add(PodGcKey);
+    }
+
+    /// Upstream scans all pods.
+    fn looks_through(&self, view: &ControllerView<'_>, _key: &PodGcKey) -> usize {
         view.caches.all::<Pod>().len()
     }
 
-    fn reconcile(&mut self, view: &View<'_>, _key: &Sweep) -> Plan<Phase> {
-        let missing = self.quarantined(view);
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        _key: &PodGcKey,
+    ) -> ReconcilePlan<PodGcPhase> {
+        let missing = self.nodes_past_quarantine(view);
         if missing.is_empty() {
-            return mark(victims(view, &[]), view.now);
+            return mark_failed_and_delete(find_candidates(view, &[]), view.now);
         }
-        let ask = |name: &Str| ApiCall::Get {
+        let get_node = |name: &Str| ApiCall::Get {
             kind: Kind::Node,
             key: ObjectKey { namespace: Str::new(), name: name.clone() },
         };
-        Plan::then(missing.iter().map(ask).collect(), Phase::Ask(missing))
+        ReconcilePlan::then(missing.iter().map(get_node).collect(), PodGcPhase::Ask(missing))
     }
 
     fn resume(
         &mut self,
-        view: &View<'_>,
-        _key: &Sweep,
-        progress: Phase,
-        answers: Vec<Answer>,
-    ) -> Plan<Phase> {
+        view: &ControllerView<'_>,
+        _key: &PodGcKey,
+        progress: PodGcPhase,
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<PodGcPhase> {
         match progress {
-            Phase::Ask(names) => {
-                let gone = |answer: &Answer| {
+            PodGcPhase::Ask(names) => {
+                let not_found = |answer: &CallResult| {
                     answer.as_ref().is_err_and(|status| status.reason == StatusReason::NotFound)
                 };
                 let answered = names.into_iter().zip(&answers);
-                let nodes: Vec<Str> =
-                    answered.filter(|(_, answer)| gone(answer)).map(|(name, _)| name).collect();
-                mark(victims(view, &nodes), view.now)
+                let nodes: Vec<Str> = answered
+                    .filter(|(_, answer)| not_found(answer))
+                    .map(|(name, _)| name)
+                    .collect();
+                mark_failed_and_delete(find_candidates(view, &nodes), view.now)
             }
-            Phase::Mark { marked, ended } => {
+            PodGcPhase::Mark { marked, ended } => {
                 let marked = marked.into_iter().zip(&answers);
                 let marked = marked.filter(|(_, answer)| answer.is_ok()).map(|(pod, _)| pod);
-                Plan::last(ended.into_iter().chain(marked).map(delete).collect())
+                ReconcilePlan::last(ended.into_iter().chain(marked).map(force_delete).collect())
             }
         }
     }
 }
 
 impl PodGarbageCollector {
-    /// Nodes with pods that have been missing for long enough.
-    fn quarantined(&mut self, view: &View<'_>) -> Vec<Str> {
+    /// The nodes that have pods and have been missing for the quarantine time.
+    fn nodes_past_quarantine(&mut self, view: &ControllerView<'_>) -> Vec<Str> {
         let is_missing = |name: &&Str| {
             let key = ObjectKey { namespace: Str::new(), name: (*name).clone() };
             view.caches.get::<Node>(&key).is_none()
         };
         let missing: Vec<Str> = view.caches.nodes_with_pods().filter(is_missing).cloned().collect();
-        let known = std::mem::take(&mut self.missing_since);
+        let previous = std::mem::take(&mut self.missing_since);
         for name in &missing {
-            let since = known.get(name).copied().unwrap_or(view.now);
+            let since = previous.get(name).copied().unwrap_or(view.now);
             self.missing_since.insert(name.clone(), since);
         }
-        let long = |since: &Time| view.now.0.since(since.0) >= QUARANTINE_TIME;
-        let ripe = self.missing_since.iter().filter(|(_, since)| long(since));
-        ripe.map(|(name, _)| name.clone()).collect()
+        let has_expired = |since: &Time| view.now.0.since(since.0) >= QUARANTINE_TIME;
+        let expired = self.missing_since.iter().filter(|(_, since)| has_expired(since));
+        expired.map(|(name, _)| name.clone()).collect()
     }
 }
 
-/// A pod that must go, and what its condition DisruptionTarget says, if anything.
-type Victim = (Arc<Pod>, Option<Str>);
+/// A pod to delete and its DisruptionTarget message, if any.
+type GcCandidate = (Arc<Pod>, Option<Str>);
 
-fn victims(view: &View<'_>, gone_nodes: &[Str]) -> Vec<Victim> {
-    let mut victims: Vec<Victim> = Vec::new();
+fn find_candidates(view: &ControllerView<'_>, deleted_nodes: &[Str]) -> Vec<GcCandidate> {
+    let mut candidates: Vec<GcCandidate> = Vec::new();
     let threshold = usize::try_from(view.config.terminated_pod_gc_threshold).unwrap_or(0);
     if threshold > 0 {
         let excess = view.caches.ended_pods().count().saturating_sub(threshold);
@@ -162,28 +173,27 @@ fn victims(view: &View<'_>, gone_nodes: &[Str]) -> Vec<Victim> {
                 let evicted = status.phase == PodPhase::Failed && status.reason == "Evicted";
                 (!evicted, pod.metadata.creation_timestamp, pod.key())
             });
-            victims.extend(ended.into_iter().take(excess).map(|pod| (pod.clone(), None)));
+            candidates.extend(ended.into_iter().take(excess).map(|pod| (pod.clone(), None)));
         }
     }
     let ended = view.caches.ended_pods().filter(|pod| pod.metadata.is_terminating());
     for pod in view.caches.terminating_pods().chain(ended) {
         if pod.spec.node_name.is_empty() || is_out_of_service(view, &pod.spec.node_name) {
-            victims.push((pod.clone(), None));
+            candidates.push((pod.clone(), None));
         }
     }
     let message = arcstr::literal!("PodGC: node no longer exists");
-    for node in gone_nodes {
+    for node in deleted_nodes {
         let pods = view.caches.pods_on(node);
-        victims.extend(pods.map(|pod| (pod.clone(), Some(message.clone()))));
+        candidates.extend(pods.map(|pod| (pod.clone(), Some(message.clone()))));
     }
-    victims.retain(|(pod, _)| !waits_for_finalizers(pod));
-    victims.sort_by_key(|(pod, _)| pod.key());
-    victims.dedup_by(|a, b| a.0.metadata.uid == b.0.metadata.uid);
-    victims
+    candidates.retain(|(pod, _)| !waits_for_finalizers(pod));
+    candidates.sort_by_key(|(pod, _)| pod.key());
+    candidates.dedup_by(|a, b| a.0.metadata.uid == b.0.metadata.uid);
+    candidates
 }
 
-/// Whether a pod has ended and its deletion was accepted: only finalizers hold it, and to delete it
-/// once more changes nothing.
+/// Whether the pod is terminated and already force-deleted, so that only finalizers keep it.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/podgc/gc_controller.go `isPodBlockedOnFinalizers`.
 fn waits_for_finalizers(pod: &Pod) -> bool {
@@ -194,8 +204,8 @@ fn waits_for_finalizers(pod: &Pod) -> bool {
         && !meta.finalizers.is_empty()
 }
 
-/// Whether somebody has said that the node will not come back.
-fn is_out_of_service(view: &View<'_>, node: &Str) -> bool {
+/// Whether the node is unready and has the out-of-service taint.
+fn is_out_of_service(view: &ControllerView<'_>, node: &Str) -> bool {
     let key = ObjectKey { namespace: Str::new(), name: node.clone() };
     view.caches.get::<Node>(&key).is_some_and(|node| {
         !node.status.conditions.is_true(&READY)
@@ -203,17 +213,19 @@ fn is_out_of_service(view: &View<'_>, node: &Str) -> bool {
     })
 }
 
-/// Marks those that have not ended, and then deletes all of them.
-fn mark(victims: Vec<Victim>, now: Time) -> Plan<Phase> {
-    let (ended, running): (Vec<Victim>, Vec<Victim>) =
-        victims.into_iter().partition(|(pod, _)| pod.is_terminal());
-    let doomed = |(pod, _): &Victim| (pod.key(), pod.metadata.uid);
-    let calls = running.iter().map(|victim| fail(victim, now)).collect();
-    let marked = running.iter().map(doomed).collect();
-    Plan::then(calls, Phase::Mark { marked, ended: ended.iter().map(doomed).collect() })
+fn mark_failed_and_delete(candidates: Vec<GcCandidate>, now: Time) -> ReconcilePlan<PodGcPhase> {
+    let (ended, running): (Vec<GcCandidate>, Vec<GcCandidate>) =
+        candidates.into_iter().partition(|(pod, _)| pod.is_terminal());
+    let identity = |(pod, _): &GcCandidate| (pod.key(), pod.metadata.uid);
+    let calls = running.iter().map(|candidate| mark_failed(candidate, now)).collect();
+    let marked = running.iter().map(identity).collect();
+    ReconcilePlan::then(
+        calls,
+        PodGcPhase::Mark { marked, ended: ended.iter().map(identity).collect() },
+    )
 }
 
-fn fail((pod, message): &Victim, now: Time) -> ApiCall {
+fn mark_failed((pod, message): &GcCandidate, now: Time) -> ApiCall {
     let mut failed = Pod::clone(pod);
     failed.status.phase = PodPhase::Failed;
     if let Some(message) = message {
@@ -225,7 +237,7 @@ fn fail((pod, message): &Victim, now: Time) -> ApiCall {
     ApiCall::Patch { kind: Kind::Pod, key: pod.key(), patch }
 }
 
-fn delete((key, uid): Doomed) -> ApiCall {
+fn force_delete((key, uid): PodToDelete) -> ApiCall {
     let options =
         DeleteOptions { grace_period_seconds: Some(0), uid: Some(uid), ..Default::default() };
     ApiCall::Delete { kind: Kind::Pod, key, options }
@@ -233,99 +245,99 @@ fn delete((key, uid): Doomed) -> ApiCall {
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::{Rig, key};
+    use super::super::test_harness::{Harness, key};
     use super::*;
     use crate::api::{ObjectMeta, Taint};
 
-    fn rig() -> Rig {
-        Rig::of::<PodGarbageCollector>()
+    fn harness() -> Harness {
+        Harness::with_controller::<PodGarbageCollector>()
     }
 
-    fn pod(rig: &mut Rig, name: &str, change: impl FnOnce(&mut Pod)) {
+    fn create_pod(harness: &mut Harness, name: &str, change: impl FnOnce(&mut Pod)) {
         let mut pod = Pod { metadata: ObjectMeta::named("default", name), ..Pod::default() };
         change(&mut pod);
-        rig.create(pod);
-        rig.settle();
+        harness.create(pod);
+        harness.run_until_idle();
     }
 
-    fn left(rig: &Rig) -> Vec<Str> {
-        rig.all::<Pod>().iter().map(|pod| pod.metadata.name.clone()).collect()
-    }
-
-    #[test]
-    fn pods_of_a_node_that_is_gone_go_after_the_quarantine() {
-        let mut rig = rig();
-        pod(&mut rig, "lost", |pod| pod.spec.node_name = "n1".into());
-        rig.tick();
-        rig.pass(Span::secs(20));
-        rig.tick();
-        assert_eq!(left(&rig), ["lost"]);
-        rig.pass(Span::secs(20));
-        rig.tick();
-        assert_eq!(rig.take_writes(), ["patch Pod", "delete Pod"]);
-        assert_eq!(left(&rig), [""; 0]);
+    fn remaining_pods(harness: &Harness) -> Vec<Str> {
+        harness.all::<Pod>().iter().map(|pod| pod.metadata.name.clone()).collect()
     }
 
     #[test]
-    fn a_node_that_only_the_cache_misses_keeps_its_pods() {
-        let mut rig = rig();
-        rig.watching = false;
+    fn pods_of_a_deleted_node_are_collected_after_the_quarantine() {
+        let mut harness = harness();
+        create_pod(&mut harness, "lost", |pod| pod.spec.node_name = "n1".into());
+        harness.tick();
+        harness.advance(Span::secs(20));
+        harness.tick();
+        assert_eq!(remaining_pods(&harness), ["lost"]);
+        harness.advance(Span::secs(20));
+        harness.tick();
+        assert_eq!(harness.take_writes(), ["patch Pod", "delete Pod"]);
+        assert_eq!(remaining_pods(&harness), [""; 0]);
+    }
+
+    #[test]
+    fn node_missing_only_from_the_cache_keeps_its_pods() {
+        let mut harness = harness();
+        harness.watching = false;
         let mut node = Node::default();
         node.metadata.name = "n1".into();
-        rig.create(node);
-        rig.hush();
-        rig.watching = true;
-        pod(&mut rig, "kept", |pod| pod.spec.node_name = "n1".into());
+        harness.create(node);
+        harness.drop_pending_changes();
+        harness.watching = true;
+        create_pod(&mut harness, "kept", |pod| pod.spec.node_name = "n1".into());
         for _ in 0..4 {
-            rig.tick();
-            rig.pass(Span::secs(20));
+            harness.tick();
+            harness.advance(Span::secs(20));
         }
-        assert_eq!(left(&rig), ["kept"]);
+        assert_eq!(remaining_pods(&harness), ["kept"]);
     }
 
     #[test]
-    fn a_pod_that_never_had_a_node_needs_no_kubelet_to_end() {
-        let mut rig = rig();
-        let now = Time(rig.now);
-        pod(&mut rig, "stuck", |pod| pod.metadata.deletion_timestamp = Some(now));
-        pod(&mut rig, "pending", |_| {});
-        rig.tick();
-        assert_eq!(left(&rig), ["pending"]);
+    fn unscheduled_terminating_pod_is_force_deleted() {
+        let mut harness = harness();
+        let now = Time(harness.now);
+        create_pod(&mut harness, "stuck", |pod| pod.metadata.deletion_timestamp = Some(now));
+        create_pod(&mut harness, "pending", |_| {});
+        harness.tick();
+        assert_eq!(remaining_pods(&harness), ["pending"]);
     }
 
     #[test]
-    fn a_node_out_of_service_gives_its_terminating_pods_free() {
-        let mut rig = rig();
+    fn terminating_pod_on_an_out_of_service_node_is_force_deleted() {
+        let mut harness = harness();
         let mut node = Node::default();
         node.metadata.name = "n1".into();
-        rig.create(node);
-        let now = Time(rig.now);
-        pod(&mut rig, "ending", |pod| {
+        harness.create(node);
+        let now = Time(harness.now);
+        create_pod(&mut harness, "ending", |pod| {
             pod.metadata.deletion_timestamp = Some(now);
             pod.spec.node_name = "n1".into();
         });
-        rig.tick();
-        assert_eq!(left(&rig), ["ending"]);
-        rig.change::<Node>(&ObjectKey::new("", "n1"), |node| {
+        harness.tick();
+        assert_eq!(remaining_pods(&harness), ["ending"]);
+        harness.modify::<Node>(&ObjectKey::new("", "n1"), |node| {
             let taint = Taint { key: TAINT_OUT_OF_SERVICE, ..Taint::default() };
             node.spec.taints.push(taint);
         });
-        rig.settle();
-        rig.tick();
-        assert_eq!(left(&rig), [""; 0]);
+        harness.run_until_idle();
+        harness.tick();
+        assert_eq!(remaining_pods(&harness), [""; 0]);
     }
 
     #[test]
-    fn ended_pods_beyond_the_threshold_go_oldest_first() {
-        let mut rig = rig();
-        rig.config.terminated_pod_gc_threshold = 1;
+    fn terminated_pods_beyond_the_threshold_are_deleted_oldest_first() {
+        let mut harness = harness();
+        harness.config.terminated_pod_gc_threshold = 1;
         for name in ["first", "second", "third"] {
-            pod(&mut rig, name, |pod| pod.status.phase = PodPhase::Succeeded);
-            rig.pass(Span::secs(1));
+            create_pod(&mut harness, name, |pod| pod.status.phase = PodPhase::Succeeded);
+            harness.advance(Span::secs(1));
         }
-        rig.tick();
-        assert_eq!(left(&rig), ["third"]);
-        assert_eq!(rig.take_writes(), ["delete Pod", "delete Pod"]);
-        assert!(rig.get::<Pod>(&key("third")).unwrap().is_terminal());
+        harness.tick();
+        assert_eq!(remaining_pods(&harness), ["third"]);
+        assert_eq!(harness.take_writes(), ["delete Pod", "delete Pod"]);
+        assert!(harness.get::<Pod>(&key("third")).unwrap().is_terminal());
     }
 }

@@ -3,24 +3,27 @@
 use crate::api::{ObjectKey, Pod, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
 
-/// The claims that a pod names.
-pub fn claims(pod: &Pod) -> impl Iterator<Item = ObjectKey> {
+#[doc(hidden)]
+pub use crate::aliases::controllers_pods_by_pvc::*;
+
+/// The keys of the claims that a pod references.
+pub fn claim_keys(pod: &Pod) -> impl Iterator<Item = ObjectKey> {
     pod.claim_names().map(|name| ObjectKey::new(pod.metadata.namespace.clone(), name))
 }
 
-/// The names of the pods by the claims that they name.
+/// Pod names by claim.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ClaimUsers(OrderedMap<ObjectKey, OrderedSet<Str>>);
+pub(super) struct PodsByPvc(OrderedMap<ObjectKey, OrderedSet<Str>>);
 
-impl ClaimUsers {
-    /// A pod came, changed or went.
-    pub(super) fn change(&mut self, old: Option<&Pod>, new: Option<&Pod>) {
+impl PodsByPvc {
+    pub(super) fn update(&mut self, old: Option<&Pod>, new: Option<&Pod>) {
         if let (Some(old), Some(new)) = (old, new)
             && old.metadata.uid == new.metadata.uid
         {
-            return; // Nobody can change the volumes of a pod.
+            return; // A pod's volumes are immutable.
         }
-        for (pod, key) in old.into_iter().flat_map(|pod| claims(pod).map(move |key| (pod, key))) {
+        for (pod, key) in old.into_iter().flat_map(|pod| claim_keys(pod).map(move |key| (pod, key)))
+        {
             if let Some(users) = self.0.get_mut(&key) {
                 users.remove(&pod.metadata.name);
                 if users.is_empty() {
@@ -29,14 +32,16 @@ impl ClaimUsers {
             }
         }
         if let Some(pod) = new {
-            for key in claims(pod) {
+            for key in claim_keys(pod) {
                 self.0.entry(key).or_default().insert(pod.metadata.name.clone());
             }
         }
     }
 
-    /// The names of the pods that name a claim.
-    pub(super) fn of<'u>(&'u self, claim: &ObjectKey) -> impl Iterator<Item = &'u Str> + use<'u> {
+    pub(super) fn pods_using<'u>(
+        &'u self,
+        claim: &ObjectKey,
+    ) -> impl Iterator<Item = &'u Str> + use<'u> {
         self.0.get(claim).into_iter().flatten()
     }
 }
@@ -47,9 +52,10 @@ mod tests {
     use crate::api::Uid;
     use serde_json::json;
 
-    fn pod(name: &str, uid: u64, named: &[&str]) -> Pod {
-        let volume = |own: &&str| json!({"name": own, "persistentVolumeClaim": {"claimName": own}});
-        let volumes: Vec<_> = named.iter().map(volume).collect();
+    fn pod(name: &str, uid: u64, claims: &[&str]) -> Pod {
+        let volume =
+            |claim: &&str| json!({"name": claim, "persistentVolumeClaim": {"claimName": claim}});
+        let volumes: Vec<_> = claims.iter().map(volume).collect();
         let mut pod: Pod = serde_json::from_value(json!({
             "metadata": {"name": name, "namespace": "default"},
             "spec": {"containers": [], "volumes": volumes},
@@ -60,24 +66,27 @@ mod tests {
     }
 
     #[test]
-    fn a_claim_knows_its_pods() {
-        let mut users = ClaimUsers::default();
-        let of = |users: &ClaimUsers, claim: &str| -> Vec<String> {
-            users.of(&ObjectKey::new("default", claim)).map(ToString::to_string).collect()
+    fn index_tracks_the_pods_of_each_claim() {
+        let mut users = PodsByPvc::default();
+        let pods_using = |users: &PodsByPvc, claim: &str| -> Vec<String> {
+            users.pods_using(&ObjectKey::new("default", claim)).map(ToString::to_string).collect()
         };
         let (first, second) = (pod("a", 1, &["x", "y"]), pod("b", 2, &["x"]));
-        users.change(None, Some(&first));
-        users.change(None, Some(&second));
+        users.update(None, Some(&first));
+        users.update(None, Some(&second));
         assert_eq!(
-            (of(&users, "x"), of(&users, "y")),
+            (pods_using(&users, "x"), pods_using(&users, "y")),
             (vec!["a".into(), "b".into()], vec!["a".into()])
         );
-        // Another pod of the same name: the first one went unseen.
+        // The pod was recreated and its deletion was not observed.
         let next = pod("a", 3, &["z"]);
-        users.change(Some(&first), Some(&next));
-        assert_eq!((of(&users, "x"), of(&users, "z")), (vec!["b".into()], vec!["a".into()]));
-        users.change(Some(&next), None);
-        users.change(Some(&second), None);
+        users.update(Some(&first), Some(&next));
+        assert_eq!(
+            (pods_using(&users, "x"), pods_using(&users, "z")),
+            (vec!["b".into()], vec!["a".into()])
+        );
+        users.update(Some(&next), None);
+        users.update(Some(&second), None);
         assert!(users.0.is_empty());
     }
 }

@@ -1,12 +1,12 @@
 //! The Prometheus operator: reconciles a StatefulSet for each Prometheus and Alertmanager resource,
 //! but only while an operator pod is ready.
 //!
-//! It is the pattern of every operator: a controller like those of Kubernetes, for a kind of its own.
+//! Like any operator, it is an ordinary controller for a custom resource.
 //!
-//! Soft state: the Deployments of operators that are at work.
+//! Soft state: the operator Deployments that have a ready pod.
 //!
-//! Simplified: the operator's own pod does this; here the controller manager does, with its account.
-//! Neither the configuration that it writes for the servers nor their governing Service nor a status is made.
+//! Simplified: the controller manager does this on behalf of the operator pod, using its service account. The
+//! server configuration, the governing Service and the status are not created.
 //!
 //! Source: prometheus-operator/prometheus-operator:pkg/prometheus/server/operator.go,
 //! pkg/alertmanager/operator.go.
@@ -18,32 +18,35 @@ use crate::api::service_account::user_of_pods;
 use crate::api::{Container, Deployment, Kind, Object, ObjectKey, StatefulSet, Str};
 use crate::kernel::OrderedSet;
 use crate::programs::reference::repository;
-use crate::wire::api::{ApiCall, DeleteOptions, Part, StatusReason};
+use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, StatusReason};
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View};
-use super::informers::Change;
+use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
+use super::informers::InformerEvent;
 
 pub use stateful_set::{key as set_of, stateful_set, unknown_fields};
 
-/// The operator's container among those of an object's pods.
+#[doc(hidden)]
+pub use crate::aliases::controllers_prometheus_operator::*;
+
+/// The operator container, if `object` is the operator's Deployment.
 #[must_use]
-pub fn operator_in(object: &Object) -> Option<&Container> {
+pub fn operator_container(object: &Object) -> Option<&Container> {
     let deployment = object.as_kind::<Deployment>()?;
     let mut containers = deployment.spec.template.spec.containers.iter();
-    containers.find(|own| repository(&own.image).ends_with("prometheus-operator"))
+    containers.find(|container| repository(&container.image).ends_with("prometheus-operator"))
 }
 
 /// The controller of Prometheus and Alertmanager objects.
 #[derive(Clone, Debug, Default)]
 pub struct PrometheusOperator {
-    at_work: OrderedSet<ObjectKey>,
-    /// As whom the pods call for which it works just now.
+    ready_operators: OrderedSet<ObjectKey>,
+    /// The user name of the active operator pod.
     user: Option<Str>,
 }
 
 impl Controller for PrometheusOperator {
-    /// A StatefulSet: `prometheus-k8s` is that of the Prometheus `k8s`.
+    /// A StatefulSet, such as `prometheus-k8s` for the Prometheus `k8s`.
     type Key = ObjectKey;
     type Progress = ();
 
@@ -59,63 +62,80 @@ impl Controller for PrometheusOperator {
         self.user.clone()
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if let Some((_, new)) = change.of::<Deployment>() {
-            let is_ready = new.is_some_and(|own| own.status.ready_replicas > 0);
-            if !is_ready || operator_in(change.object()).is_none() {
-                self.at_work.remove(&change.key());
-            } else if self.at_work.insert(change.key()) {
-                let all = prometheus_operator::KINDS
+            let is_ready = new.is_some_and(|deployment| deployment.status.ready_replicas > 0);
+            if !is_ready || operator_container(change.object()).is_none() {
+                self.ready_operators.remove(&change.key());
+            } else if self.ready_operators.insert(change.key()) {
+                let resources = prometheus_operator::KINDS
                     .iter()
                     .flat_map(|kind| view.caches.all_stored(*kind));
-                all.for_each(|own| queue.add(stateful_set::key(own)));
+                resources.for_each(|resource| queue.add(stateful_set::key(resource)));
             }
         } else if change.kind() != Kind::StatefulSet {
             queue.add(stateful_set::key(change.object()));
-        } else if owner(view, &change.key()).is_some() {
+        } else if owning_resource(view, &change.key()).is_some() {
             queue.add(change.key());
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
         let operator =
-            self.at_work.first().and_then(|own| view.caches.object(Kind::Deployment, own));
-        let user = |own: &Object| Some(user_of_pods(&own.meta().namespace, own.pod_spec()?));
-        self.user = operator.as_ref().and_then(user).or(self.user.take());
-        let Some(operator) = operator.as_ref().and_then(operator_in) else { return Plan::done() };
-        let Some(owner) = owner(view, key) else { return Plan::done() };
-        let Some(mut wanted) = stateful_set(&owner, operator) else { return Plan::done() };
-        let Some(known) = view.caches.get::<StatefulSet>(key) else {
-            return Plan::then(vec![ApiCall::Create { object: wanted.into() }], ());
+            self.ready_operators.first().and_then(|key| view.caches.object(Kind::Deployment, key));
+        let user = |deployment: &Object| {
+            Some(user_of_pods(&deployment.meta().namespace, deployment.pod_spec()?))
         };
-        if known.metadata.is_terminating() || !stateful_set::is_behind(known, &wanted, &owner) {
-            return Plan::done();
+        self.user = operator.as_ref().and_then(user).or(self.user.take());
+        let Some(operator) = operator.as_ref().and_then(operator_container) else {
+            return ReconcilePlan::done();
+        };
+        let Some(owner) = owning_resource(view, key) else { return ReconcilePlan::done() };
+        let Some(mut desired) = stateful_set(&owner, operator) else {
+            return ReconcilePlan::done();
+        };
+        let Some(existing) = view.caches.get::<StatefulSet>(key) else {
+            return ReconcilePlan::then(vec![ApiCall::Create { object: desired.into() }], ());
+        };
+        if existing.metadata.is_terminating()
+            || !stateful_set::needs_update(existing, &desired, &owner)
+        {
+            return ReconcilePlan::done();
         }
-        wanted.metadata.uid = known.metadata.uid;
-        wanted.metadata.resource_version = known.metadata.resource_version;
-        Plan::then(vec![ApiCall::Update { object: wanted.into(), part: Part::Main }], ())
+        desired.metadata.uid = existing.metadata.uid;
+        desired.metadata.resource_version = existing.metadata.resource_version;
+        ReconcilePlan::then(
+            vec![ApiCall::Update { object: desired.into(), part: ObjectPart::Main }],
+            (),
+        )
     }
 
     fn resume(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         key: &ObjectKey,
         (): (),
-        answers: Vec<Answer>,
-    ) -> Plan<()> {
-        let is_invalid =
-            |own: &Answer| own.as_ref().is_err_and(|it| it.reason == StatusReason::Invalid);
-        // A field that cannot change has changed: the set is made anew.
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<()> {
+        let is_invalid = |result: &CallResult| {
+            result.as_ref().is_err_and(|status| status.reason == StatusReason::Invalid)
+        };
+        // An immutable field changed, so recreate the StatefulSet.
         if answers.iter().any(is_invalid) && view.caches.get::<StatefulSet>(key).is_some() {
             let (kind, key, options) = (Kind::StatefulSet, key.clone(), DeleteOptions::default());
-            return Plan::last(vec![ApiCall::Delete { kind, key, options }]);
+            return ReconcilePlan::last(vec![ApiCall::Delete { kind, key, options }]);
         }
-        super::made_or_there(&answers)
+        super::finish_after_create(&answers)
     }
 }
 
-/// The custom resource for which a StatefulSet of this name would be made.
-fn owner(view: &View<'_>, set: &ObjectKey) -> Option<Object> {
+/// The custom resource that a StatefulSet with this name belongs to.
+fn owning_resource(view: &ControllerView<'_>, set: &ObjectKey) -> Option<Object> {
     let (kind, name) = stateful_set::owner_of(&set.name)?;
     let owner = view.caches.object(kind, &ObjectKey::new(set.namespace.clone(), name))?;
     (!owner.meta().is_terminating()).then_some(owner)

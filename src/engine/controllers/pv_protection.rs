@@ -1,6 +1,6 @@
 //! PV protection controller: keeps a deleted PersistentVolume until it is no longer bound.
 //!
-//! Admission has put a finalizer on it (`StorageObjectInUseProtection`); here it comes off.
+//! It removes the finalizer that the `StorageObjectInUseProtection` admission plugin adds.
 //!
 //! Soft state: none.
 //!
@@ -12,8 +12,8 @@ use crate::api::{Kind, ObjectKey, PersistentVolume};
 use crate::wire::api::{ApiCall, Patch, Spelling};
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View};
-use super::informers::Change;
+use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
+use super::informers::InformerEvent;
 
 /// The PV protection controller.
 #[derive(Clone, Debug)]
@@ -33,30 +33,41 @@ impl Controller for PvProtectionController {
     }
 
     fn spelled(call: &ApiCall) -> Option<Spelling> {
-        super::as_update(call)
+        super::patch_as_update(call)
     }
 
-    fn observe(&mut self, _view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
-        if change.new.as_ref().is_some_and(|own| own.meta().is_terminating()) {
+    fn observe(
+        &mut self,
+        _view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
+        if change.new.as_ref().is_some_and(|volume| volume.meta().is_terminating()) {
             queue.add(change.key());
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
-        let free = view.caches.get::<PersistentVolume>(key).is_some_and(|own| {
-            let meta = &own.metadata;
-            let held = meta.finalizers.contains(&FINALIZER_PV_PROTECTION);
-            meta.is_terminating() && held && own.status.phase != BOUND
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
+        let releasable = view.caches.get::<PersistentVolume>(key).is_some_and(|volume| {
+            let meta = &volume.metadata;
+            let protected = meta.finalizers.contains(&FINALIZER_PV_PROTECTION);
+            meta.is_terminating() && protected && volume.status.phase != BOUND
         });
-        if !free {
-            return Plan::done();
+        if !releasable {
+            return ReconcilePlan::done();
         }
         let patch = Box::new(Patch::RemoveFinalizers(vec![FINALIZER_PV_PROTECTION]));
         let kind = Kind::PersistentVolume;
-        Plan::then(vec![ApiCall::Patch { kind, key: key.clone(), patch }], ())
+        ReconcilePlan::then(vec![ApiCall::Patch { kind, key: key.clone(), patch }], ())
     }
 
-    fn resume(&mut self, _: &View<'_>, _: &ObjectKey, (): (), answers: Vec<Answer>) -> Plan<()> {
-        super::made_or_there(&answers)
+    fn resume(
+        &mut self,
+        _: &ControllerView<'_>,
+        _: &ObjectKey,
+        (): (),
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<()> {
+        super::finish_after_create(&answers)
     }
 }

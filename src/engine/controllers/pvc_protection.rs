@@ -1,11 +1,11 @@
 //! PVC protection controller: keeps a deleted PersistentVolumeClaim until no pod uses it.
 //!
-//! Admission has put a finalizer on it (`StorageObjectInUseProtection`); here it comes off.
+//! It removes the finalizer that the `StorageObjectInUseProtection` admission plugin adds.
 //!
 //! Soft state: none.
 //!
-//! Simplified: a claim that was made before there was this finalizer does not get it later, and the
-//! cache alone decides, without a look at the API server.
+//! Simplified: the finalizer is not added to existing claims, and the cache is not double-checked against the
+//! API server.
 //! Source: kubernetes/kubernetes:pkg/controller/volume/pvcprotection/pvc_protection_controller.go.
 
 use crate::api::well_known_constants::FINALIZER_PVC_PROTECTION;
@@ -13,9 +13,9 @@ use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Pod};
 use crate::wire::api::{ApiCall, Patch, Spelling};
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View};
-use super::informers::Change;
-use super::pods_by_pvc::claims;
+use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
+use super::informers::InformerEvent;
+use super::pods_by_pvc::claim_keys;
 
 /// The PVC protection controller.
 #[derive(Clone, Debug)]
@@ -35,54 +35,65 @@ impl Controller for PvcProtectionController {
     }
 
     fn spelled(call: &ApiCall) -> Option<Spelling> {
-        super::as_update(call)
+        super::patch_as_update(call)
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         let is_deleted = |key: &ObjectKey| {
             let claim = view.caches.get::<PersistentVolumeClaim>(key);
-            claim.is_some_and(|own| own.metadata.is_terminating())
+            claim.is_some_and(|claim| claim.metadata.is_terminating())
         };
         if change.kind() == Kind::PersistentVolumeClaim {
-            if change.new.as_ref().is_some_and(|own| own.meta().is_terminating()) {
+            if change.new.as_ref().is_some_and(|claim| claim.meta().is_terminating()) {
                 queue.add(change.key());
             }
         } else if let Some((Some(pod), None)) = change.of::<Pod>() {
-            claims(pod).filter(is_deleted).for_each(|key| queue.add(key));
+            claim_keys(pod).filter(is_deleted).for_each(|key| queue.add(key));
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
         let claim = view.caches.get::<PersistentVolumeClaim>(key);
-        let is_held = claim.is_some_and(|own| {
-            let meta = &own.metadata;
+        let is_protected = claim.is_some_and(|claim| {
+            let meta = &claim.metadata;
             meta.is_terminating() && meta.finalizers.contains(&FINALIZER_PVC_PROTECTION)
         });
-        // A pod without a node has not got its volumes yet.
+        // Unscheduled pods do not use the claim yet.
         let mut pods = view.caches.pods_with_claim(key);
-        if !is_held || pods.any(|pod| !pod.spec.node_name.is_empty()) {
-            return Plan::done();
+        if !is_protected || pods.any(|pod| !pod.spec.node_name.is_empty()) {
+            return ReconcilePlan::done();
         }
         let patch = Box::new(Patch::RemoveFinalizers(vec![FINALIZER_PVC_PROTECTION]));
         let kind = Kind::PersistentVolumeClaim;
-        Plan::then(vec![ApiCall::Patch { kind, key: key.clone(), patch }], ())
+        ReconcilePlan::then(vec![ApiCall::Patch { kind, key: key.clone(), patch }], ())
     }
 
-    fn resume(&mut self, _: &View<'_>, _: &ObjectKey, (): (), answers: Vec<Answer>) -> Plan<()> {
-        super::made_or_there(&answers)
+    fn resume(
+        &mut self,
+        _: &ControllerView<'_>,
+        _: &ObjectKey,
+        (): (),
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<()> {
+        super::finish_after_create(&answers)
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::{Rig, key};
+    use super::super::test_harness::{Harness, key};
     use super::*;
     use crate::api::Object;
 
     #[test]
-    fn a_deleted_claim_goes_with_its_last_pod() {
-        let mut rig = Rig::of::<PvcProtectionController>();
-        let made =
+    fn deleted_claim_is_removed_after_its_last_pod() {
+        let mut harness = Harness::with_controller::<PvcProtectionController>();
+        let object =
             |kind: Kind, json: serde_json::Value| Object::from_json(kind, json).expect("an object");
         let claim = serde_json::json!({
             "metadata": {
@@ -96,16 +107,16 @@ mod tests {
                 {"name": "v", "persistentVolumeClaim": {"claimName": "data"}},
             ]},
         });
-        rig.create(made(Kind::Pod, pod));
-        rig.create(made(Kind::PersistentVolumeClaim, claim));
-        rig.change::<PersistentVolumeClaim>(&key("data"), |own| {
-            own.metadata.deletion_timestamp = Some(crate::api::Time::default());
+        harness.create(object(Kind::Pod, pod));
+        harness.create(object(Kind::PersistentVolumeClaim, claim));
+        harness.modify::<PersistentVolumeClaim>(&key("data"), |claim| {
+            claim.metadata.deletion_timestamp = Some(crate::api::Time::default());
         });
-        rig.settle();
-        assert_eq!(rig.take_writes(), [""; 0]);
-        rig.remove(Kind::Pod, &key("db"));
-        rig.settle();
-        assert_eq!(rig.take_writes(), ["patch PersistentVolumeClaim"]);
-        assert!(rig.all::<PersistentVolumeClaim>().is_empty());
+        harness.run_until_idle();
+        assert_eq!(harness.take_writes(), [""; 0]);
+        harness.remove(Kind::Pod, &key("db"));
+        harness.run_until_idle();
+        assert_eq!(harness.take_writes(), ["patch PersistentVolumeClaim"]);
+        assert!(harness.all::<PersistentVolumeClaim>().is_empty());
     }
 }

@@ -7,64 +7,63 @@ use super::{
     volume_provisioner,
 };
 
-impl Display for garbage_collector::Work {
+impl Display for garbage_collector::GcTask {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        use garbage_collector::Work::{Delete, Orphan, Remove};
-        let (Delete(of) | Orphan(of) | Remove(of)) = self;
-        write!(f, "{} {}", of.kind, of.key)
+        use garbage_collector::GcTask::{Delete, Orphan, Remove};
+        let (Delete(id) | Orphan(id) | Remove(id)) = self;
+        write!(f, "{} {}", id.kind, id.key)
     }
 }
 
-impl Display for job::Key {
+impl Display for job::JobQueueKey {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
-            job::Key::Job(key) => key.fmt(f),
-            job::Key::Orphan(key) => write!(f, "Pod {key}"),
+            job::JobQueueKey::Job(key) => key.fmt(f),
+            job::JobQueueKey::Orphan(key) => write!(f, "Pod {key}"),
         }
     }
 }
 
-impl Display for node_lifecycle::Key {
+impl Display for node_lifecycle::NodeLifecycleKey {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
-            node_lifecycle::Key::Health(node) | node_lifecycle::Key::NoSchedule(node) => {
-                f.write_str(node)
-            }
-            node_lifecycle::Key::Turn(zone) => write!(f, "zone {}", zone.zone),
-            node_lifecycle::Key::Pod(key) => write!(f, "Pod {key}"),
+            node_lifecycle::NodeLifecycleKey::Health(node)
+            | node_lifecycle::NodeLifecycleKey::NoSchedule(node) => f.write_str(node),
+            node_lifecycle::NodeLifecycleKey::Turn(zone) => write!(f, "zone {}", zone.zone),
+            node_lifecycle::NodeLifecycleKey::Pod(key) => write!(f, "Pod {key}"),
         }
     }
 }
 
-impl Display for volume_binder::Key {
+impl Display for volume_binder::VolumeBinderKey {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
-            volume_binder::Key::Claim(key) | volume_binder::Key::Volume(key) => key.fmt(f),
+            volume_binder::VolumeBinderKey::Claim(key)
+            | volume_binder::VolumeBinderKey::Volume(key) => key.fmt(f),
         }
     }
 }
 
-impl Display for volume_provisioner::Key {
+impl Display for volume_provisioner::ProvisionerKey {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
-            volume_provisioner::Key::Claim(key) | volume_provisioner::Key::Volume(key) => {
-                key.fmt(f)
-            }
+            volume_provisioner::ProvisionerKey::Claim(key)
+            | volume_provisioner::ProvisionerKey::Volume(key) => key.fmt(f),
         }
     }
 }
 
-impl Display for pod_gc::Sweep {
+impl Display for pod_gc::PodGcKey {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         f.write_str("*")
     }
 }
 
-impl Display for resource_claim::Key {
+impl Display for resource_claim::ResourceClaimKey {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
-            resource_claim::Key::Pod(key) => write!(f, "Pod {key}"),
-            resource_claim::Key::Claim(key) => key.fmt(f),
+            resource_claim::ResourceClaimKey::Pod(key) => write!(f, "Pod {key}"),
+            resource_claim::ResourceClaimKey::Claim(key) => key.fmt(f),
         }
     }
 }

@@ -1,21 +1,21 @@
 //! ResourceQuota controller: recalculates a namespace's usage after a deletion or a quota change.
 //!
-//! What comes is counted by the API server as it lets it in.
+//! New objects are counted by the API server during admission.
 //!
 //! Soft state: none.
 //!
-//! Simplified: Leases and Events come and go unnoticed until the next full count.
+//! Simplified: changes to Leases and Events are counted only at the next full resync.
 //! Source: kubernetes/kubernetes:pkg/controller/resourcequota/{resource_quota_controller,
 //! resource_quota_monitor}.go, pkg/quota/v1/install/update_filter.go.
 
 use crate::api::quota_usage::{is_used_by, usage};
 use crate::api::{Kind, Object, ObjectKey, Resource, ResourceQuota};
 use crate::kernel::Span;
-use crate::wire::api::{ApiCall, Part};
+use crate::wire::api::{ApiCall, ObjectPart};
 
 use super::config::Config;
-use super::controller_trait::{Controller, Plan, Queue, View};
-use super::informers::Change;
+use super::controller_trait::{Controller, ControllerView, QueueHandle, ReconcilePlan};
+use super::informers::InformerEvent;
 
 /// The quota controller.
 #[derive(Clone, Debug)]
@@ -45,7 +45,12 @@ impl Controller for ResourceQuotaController {
         kind.is_namespaced() && !matches!(kind, Kind::Event | Kind::Lease)
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if let (Kind::ResourceQuota, Some(Object::ResourceQuota(new))) =
             (change.kind(), &change.new)
         {
@@ -67,12 +72,14 @@ impl Controller for ResourceQuotaController {
         }
     }
 
-    fn tick(&mut self, view: &View<'_>, queue: &mut Queue<'_, ObjectKey>) {
+    fn tick(&mut self, view: &ControllerView<'_>, queue: &mut QueueHandle<'_, ObjectKey>) {
         view.caches.all::<ResourceQuota>().iter().for_each(|quota| queue.add(quota.key()));
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
-        let Some(quota) = view.caches.get::<ResourceQuota>(key) else { return Plan::done() };
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
+        let Some(quota) = view.caches.get::<ResourceQuota>(key) else {
+            return ReconcilePlan::done();
+        };
         let hard = &quota.spec.hard;
         let used_by = |with_pods: bool| {
             let kinds = Kind::ALL.into_iter().chain(view.caches.custom_kinds());
@@ -87,53 +94,56 @@ impl Controller for ResourceQuotaController {
         let used = view.caches.with_pod_usage(key, used_by(false), view.now);
         let used = used.unwrap_or_else(|| used_by(true));
         if quota.status.hard == *hard && quota.status.used == used {
-            return Plan::done();
+            return ReconcilePlan::done();
         }
         let mut next = ResourceQuota::clone(quota);
         next.status.hard = hard.clone();
         next.status.used = used;
-        Plan::last(vec![ApiCall::Update { object: Object::from(next), part: Part::Status }])
+        ReconcilePlan::last(vec![ApiCall::Update {
+            object: Object::from(next),
+            part: ObjectPart::Status,
+        }])
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::{Rig, key};
+    use super::super::test_harness::{Harness, key};
     use super::*;
     use serde_json::json;
 
-    fn make(rig: &mut Rig, kind: Kind, json: serde_json::Value) {
-        rig.create(Object::from_json(kind, json).expect("an object"));
-        rig.settle();
+    fn create(harness: &mut Harness, kind: Kind, json: serde_json::Value) {
+        harness.create(Object::from_json(kind, json).expect("an object"));
+        harness.run_until_idle();
     }
 
     #[test]
-    fn what_is_there_is_counted_and_what_goes_makes_room() {
-        let mut rig = Rig::of::<ResourceQuotaController>();
+    fn usage_counts_existing_objects_and_drops_after_deletion() {
+        let mut harness = Harness::with_controller::<ResourceQuotaController>();
         for name in ["a", "b"] {
             let container = json!({"name": "c", "resources": {"requests": {"cpu": "300m"}}});
-            make(
-                &mut rig,
+            create(
+                &mut harness,
                 Kind::Pod,
                 json!({"metadata": {"name": name, "namespace": "default"},
                 "spec": {"containers": [container]}}),
             );
         }
         let hard = json!({"requests.cpu": "1", "pods": 5, "count/secrets": 3});
-        make(
-            &mut rig,
+        create(
+            &mut harness,
             Kind::ResourceQuota,
             json!({"metadata": {"name": "cap", "namespace": "default"},
             "spec": {"hard": hard}}),
         );
-        let used = |rig: &Rig| {
-            let quota = rig.get::<ResourceQuota>(&key("cap")).expect("a quota");
+        let used = |harness: &Harness| {
+            let quota = harness.get::<ResourceQuota>(&key("cap")).expect("a quota");
             ["requests.cpu", "pods", "count/secrets"]
                 .map(|name| quota.status.used[name].to_string())
         };
-        assert_eq!(used(&rig), ["600m", "2", "0"]);
-        rig.remove(Kind::Pod, &key("a"));
-        rig.settle();
-        assert_eq!(used(&rig), ["300m", "1", "0"]);
+        assert_eq!(used(&harness), ["600m", "2", "0"]);
+        harness.remove(Kind::Pod, &key("a"));
+        harness.run_until_idle();
+        assert_eq!(used(&harness), ["300m", "1", "0"]);
     }
 }

@@ -3,15 +3,15 @@
 //!
 //! Soft state: none.
 //!
-//! Simplified: the certificate is a word, since nobody checks it.
+//! Simplified: the certificate is a placeholder, since it is never verified.
 //! Source: kubernetes/kubernetes:pkg/controller/certificates/rootcacertpublisher/publisher.go.
 
 use crate::api::{ConfigMap, Kind, Labels, Namespace, ObjectKey, ObjectMeta, Str};
 use crate::wire::api::ApiCall;
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View};
-use super::informers::Change;
+use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
+use super::informers::InformerEvent;
 
 /// The name of the ConfigMap.
 /// Source: same file, `RootCACertConfigMapName`.
@@ -42,26 +42,39 @@ impl Controller for RootCaPublisher {
         RootCaPublisher
     }
 
-    fn observe(&mut self, _view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
-        let gone = change.new.is_none();
-        if change.kind() == Kind::Namespace && !gone {
+    fn observe(
+        &mut self,
+        _view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
+        let deleted = change.new.is_none();
+        if change.kind() == Kind::Namespace && !deleted {
             queue.add(change.key());
-        } else if change.kind() == Kind::ConfigMap && gone && change.key().name == ROOT_CA {
+        } else if change.kind() == Kind::ConfigMap && deleted && change.key().name == ROOT_CA {
             queue.add(ObjectKey::new("", change.key().namespace));
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
-        let Some(namespace) = view.caches.get::<Namespace>(key) else { return Plan::done() };
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
+        let Some(namespace) = view.caches.get::<Namespace>(key) else {
+            return ReconcilePlan::done();
+        };
         let metadata = ObjectMeta::named(key.name.clone(), ROOT_CA);
-        let is_there = view.caches.get::<ConfigMap>(&metadata.key()).is_some();
-        if is_there || namespace.metadata.is_terminating() {
-            return Plan::done();
+        let exists = view.caches.get::<ConfigMap>(&metadata.key()).is_some();
+        if exists || namespace.metadata.is_terminating() {
+            return ReconcilePlan::done();
         }
-        Plan::then(vec![ApiCall::Create { object: root_ca(&key.name).into() }], ())
+        ReconcilePlan::then(vec![ApiCall::Create { object: root_ca(&key.name).into() }], ())
     }
 
-    fn resume(&mut self, _: &View<'_>, _: &ObjectKey, (): (), answers: Vec<Answer>) -> Plan<()> {
-        super::made_or_there(&answers)
+    fn resume(
+        &mut self,
+        _: &ControllerView<'_>,
+        _: &ObjectKey,
+        (): (),
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<()> {
+        super::finish_after_create(&answers)
     }
 }

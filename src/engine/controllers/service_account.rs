@@ -3,8 +3,8 @@
 //!
 //! Soft state: none.
 //!
-//! Simplified: upstream each controller makes its own account when it first calls, and kubeadm those
-//! of CoreDNS and kube-proxy.
+//! Simplified: upstream, each controller creates its account on first use, and kubeadm creates those of
+//! CoreDNS and kube-proxy.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/serviceaccount/serviceaccounts_controller.go.
 
@@ -14,10 +14,10 @@ use crate::api::{Kind, Namespace, ObjectKey, ObjectMeta, ServiceAccount, Str};
 use crate::wire::api::ApiCall;
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View};
-use super::informers::Change;
+use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
+use super::informers::InformerEvent;
 
-/// The accounts of `kube-system`, as kubeadm leaves it.
+/// The service accounts in `kube-system` of a kubeadm cluster.
 ///
 /// Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/rbac/bootstrappolicy/controller_policy.go,
 /// cmd/kubeadm/app/phases/addons.
@@ -77,63 +77,77 @@ impl Controller for ServiceAccountController {
         ServiceAccountController
     }
 
-    fn observe(&mut self, _view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
-        let gone = change.new.is_none();
-        if change.kind() == Kind::Namespace && !gone {
+    fn observe(
+        &mut self,
+        _view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
+        let deleted = change.new.is_none();
+        if change.kind() == Kind::Namespace && !deleted {
             queue.add(change.key());
-        } else if change.kind() == Kind::ServiceAccount && gone {
+        } else if change.kind() == Kind::ServiceAccount && deleted {
             queue.add(ObjectKey::new("", change.key().namespace));
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
-        let Some(namespace) = view.caches.get::<Namespace>(key) else { return Plan::done() };
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
+        let Some(namespace) = view.caches.get::<Namespace>(key) else {
+            return ReconcilePlan::done();
+        };
         if namespace.metadata.is_terminating() {
-            return Plan::done();
+            return ReconcilePlan::done();
         }
         let system = if key.name == NS_KUBE_SYSTEM { SYSTEM_ACCOUNTS } else { &[] };
         let names = system.iter().map(|name| Str::from(*name));
-        let all = std::iter::once(DEFAULT_SERVICE_ACCOUNT).chain(names);
-        let all = all.map(|name| ObjectMeta::named(key.name.clone(), name));
-        let missing = all.filter(|meta| view.caches.get::<ServiceAccount>(&meta.key()).is_none());
-        let make = |metadata| ApiCall::Create { object: ServiceAccount { metadata }.into() };
-        let calls: Vec<ApiCall> = missing.map(make).collect();
-        if calls.is_empty() { Plan::done() } else { Plan::then(calls, ()) }
+        let accounts = std::iter::once(DEFAULT_SERVICE_ACCOUNT).chain(names);
+        let accounts = accounts.map(|name| ObjectMeta::named(key.name.clone(), name));
+        let missing =
+            accounts.filter(|meta| view.caches.get::<ServiceAccount>(&meta.key()).is_none());
+        let create = |metadata| ApiCall::Create { object: ServiceAccount { metadata }.into() };
+        let calls: Vec<ApiCall> = missing.map(create).collect();
+        if calls.is_empty() { ReconcilePlan::done() } else { ReconcilePlan::then(calls, ()) }
     }
 
-    fn resume(&mut self, _: &View<'_>, _: &ObjectKey, (): (), answers: Vec<Answer>) -> Plan<()> {
-        super::made_or_there(&answers)
+    fn resume(
+        &mut self,
+        _: &ControllerView<'_>,
+        _: &ObjectKey,
+        (): (),
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<()> {
+        super::finish_after_create(&answers)
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::Rig;
+    use super::super::test_harness::Harness;
     use super::*;
 
     #[test]
-    fn a_namespace_gets_its_account_again_and_again() {
-        let mut rig = Rig::of::<ServiceAccountController>();
+    fn default_account_is_created_and_recreated() {
+        let mut harness = Harness::with_controller::<ServiceAccountController>();
         let metadata = ObjectMeta::named("", "shop");
-        rig.create(Namespace { metadata, ..Namespace::default() });
-        rig.settle();
+        harness.create(Namespace { metadata, ..Namespace::default() });
+        harness.run_until_idle();
         let key = ObjectKey::new("shop", "default");
-        assert!(rig.get::<ServiceAccount>(&key).is_some());
-        rig.remove(Kind::ServiceAccount, &key);
-        rig.settle();
-        assert!(rig.get::<ServiceAccount>(&key).is_some());
-        assert!(rig.get::<ServiceAccount>(&ObjectKey::new("shop", "coredns")).is_none());
+        assert!(harness.get::<ServiceAccount>(&key).is_some());
+        harness.remove(Kind::ServiceAccount, &key);
+        harness.run_until_idle();
+        assert!(harness.get::<ServiceAccount>(&key).is_some());
+        assert!(harness.get::<ServiceAccount>(&ObjectKey::new("shop", "coredns")).is_none());
     }
 
     #[test]
-    fn the_clusters_own_programs_have_accounts() {
-        let mut rig = Rig::of::<ServiceAccountController>();
+    fn kube_system_gets_the_system_accounts() {
+        let mut harness = Harness::with_controller::<ServiceAccountController>();
         let metadata = ObjectMeta::named("", "kube-system");
-        rig.create(Namespace { metadata, ..Namespace::default() });
-        rig.settle();
+        harness.create(Namespace { metadata, ..Namespace::default() });
+        harness.run_until_idle();
         for name in ["default", "coredns", "kube-proxy", "job-controller"] {
             let key = ObjectKey::new("kube-system", name);
-            assert!(rig.get::<ServiceAccount>(&key).is_some(), "{name}");
+            assert!(harness.get::<ServiceAccount>(&key).is_some(), "{name}");
         }
     }
 }

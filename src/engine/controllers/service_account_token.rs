@@ -1,66 +1,66 @@
 //! Tokens controller: fills a Secret of type `kubernetes.io/service-account-token` with the token
 //! of the account in its annotation, and deletes the Secret if that account does not exist.
 //!
-//! Pods have not needed such Secrets since Kubernetes 1.24: robots outside the cluster do.
+//! Since Kubernetes 1.24 only clients outside the cluster need such Secrets.
 //!
 //! Soft state: none.
 //!
-//! Simplified: the token is a word, since nobody checks it.
+//! Simplified: the token is a placeholder, since it is never verified.
 //! Source: kubernetes/kubernetes:pkg/controller/serviceaccount/tokens_controller.go.
 
 use std::sync::Arc;
 
 use crate::api::{Kind, ObjectKey, Secret, ServiceAccount, Str};
-use crate::wire::api::{ApiCall, DeleteOptions, Part, StatusReason};
+use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, StatusReason};
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View, answered_object};
-use super::informers::Change;
+use super::controller_trait::{
+    CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan, response_object,
+};
+use super::informers::InformerEvent;
 
-/// The type of the Secrets.
-const TOKEN: &str = "kubernetes.io/service-account-token";
+const TOKEN_SECRET_TYPE: &str = "kubernetes.io/service-account-token";
 /// The annotation that names the account.
 const ACCOUNT: &str = "kubernetes.io/service-account.name";
-/// The annotation that names its uid.
+/// The annotation that holds the account's UID.
 const ACCOUNT_UID: &str = "kubernetes.io/service-account.uid";
 
 /// The tokens controller.
 #[derive(Clone, Debug)]
 pub(super) struct ServiceAccountTokenController;
 
-/// Where a look at a Secret stands.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Progress {
-    /// The account was asked for.
-    Asked,
-    /// The Secret was written or deleted.
-    Wrote,
+pub(super) enum TokenSyncPhase {
+    FetchAccount,
+    /// Updating or deleting the Secret.
+    WriteSecret,
 }
 
 /// The account whose token a Secret holds.
-pub(super) fn account(secret: &Secret) -> Option<ObjectKey> {
-    let name = secret.metadata.annotations.get(ACCOUNT).filter(|_| secret.kind == TOKEN)?;
+pub(super) fn token_account_key(secret: &Secret) -> Option<ObjectKey> {
+    let name =
+        secret.metadata.annotations.get(ACCOUNT).filter(|_| secret.kind == TOKEN_SECRET_TYPE)?;
     Some(ObjectKey::new(secret.metadata.namespace.clone(), name.clone()))
 }
 
 /// Whether the Secret belongs to this account, and not to an earlier one of the same name.
 ///
 /// Source: `TokensController.getServiceAccount`.
-fn belongs(secret: &Secret, account: &ServiceAccount) -> bool {
+fn matches_account_uid(secret: &Secret, account: &ServiceAccount) -> bool {
     let uid = secret.metadata.annotations.get(ACCOUNT_UID).filter(|uid| !uid.is_empty());
     uid.is_none_or(|uid| *uid == account.metadata.uid.to_string())
 }
 
-/// The Secret with whatever of the token it lacks; none when it is whole.
-fn filled(secret: &Secret, account: &ServiceAccount) -> Option<Secret> {
+/// The Secret with its missing token fields added, or `None` if it is complete.
+fn with_token_data(secret: &Secret, account: &ServiceAccount) -> Option<Secret> {
     let uid = Str::from(account.metadata.uid.to_string());
     let values = [
         ("ca.crt", Str::from("-----BEGIN CERTIFICATE-----")),
         ("namespace", secret.metadata.namespace.clone()),
         ("token", arcstr::format!("token-of-{}", account.metadata.name)),
     ];
-    let is_whole = values.iter().all(|(key, _)| secret.data.get(key).is_some());
-    if is_whole && secret.metadata.annotations.get(ACCOUNT_UID).is_some() {
+    let is_complete = values.iter().all(|(key, _)| secret.data.get(key).is_some());
+    if is_complete && secret.metadata.annotations.get(ACCOUNT_UID).is_some() {
         return None;
     }
     let mut secret = secret.clone();
@@ -72,24 +72,30 @@ fn filled(secret: &Secret, account: &ServiceAccount) -> Option<Secret> {
 }
 
 impl ServiceAccountTokenController {
-    fn fill(secret: &Secret, account: &ServiceAccount) -> Plan<Progress> {
-        let Some(secret) = filled(secret, account) else { return Plan::done() };
+    fn populate_secret(secret: &Secret, account: &ServiceAccount) -> ReconcilePlan<TokenSyncPhase> {
+        let Some(secret) = with_token_data(secret, account) else { return ReconcilePlan::done() };
         let object = Arc::new(secret).into();
-        Plan::then(vec![ApiCall::Update { object, part: Part::Main }], Progress::Wrote)
+        ReconcilePlan::then(
+            vec![ApiCall::Update { object, part: ObjectPart::Main }],
+            TokenSyncPhase::WriteSecret,
+        )
     }
 
-    fn delete(secret: &Secret) -> Plan<Progress> {
+    fn delete(secret: &Secret) -> ReconcilePlan<TokenSyncPhase> {
         let uid = Some(secret.metadata.uid);
         let options = DeleteOptions { uid, ..DeleteOptions::default() };
         let (kind, key) = (Kind::Secret, secret.metadata.key());
-        Plan::then(vec![ApiCall::Delete { kind, key, options }], Progress::Wrote)
+        ReconcilePlan::then(
+            vec![ApiCall::Delete { kind, key, options }],
+            TokenSyncPhase::WriteSecret,
+        )
     }
 }
 
 impl Controller for ServiceAccountTokenController {
     /// A Secret.
     type Key = ObjectKey;
-    type Progress = Progress;
+    type Progress = TokenSyncPhase;
 
     const NAME: &'static str = "serviceaccount-token-controller";
     const ACCOUNT: &'static str = "";
@@ -99,53 +105,71 @@ impl Controller for ServiceAccountTokenController {
         ServiceAccountTokenController
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if let Some((_, Some(secret))) = change.of::<Secret>() {
-            if account(secret).is_some() {
+            if token_account_key(secret).is_some() {
                 queue.add(change.key());
             }
         } else if change.kind() == Kind::ServiceAccount {
-            let own = view.caches.tokens_of(change.key());
-            own.for_each(|secret| queue.add(secret.metadata.key()));
+            let secrets = view.caches.tokens_of(change.key());
+            secrets.for_each(|secret| queue.add(secret.metadata.key()));
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Progress> {
-        let Some(secret) = view.caches.get::<Secret>(key) else { return Plan::done() };
-        let Some(name) = account(secret) else { return Plan::done() };
-        let known = view.caches.get::<ServiceAccount>(&name);
-        match known.filter(|account| belongs(secret, account)) {
-            Some(account) => Self::fill(secret, account),
-            // The cache may be behind.
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ObjectKey,
+    ) -> ReconcilePlan<TokenSyncPhase> {
+        let Some(secret) = view.caches.get::<Secret>(key) else { return ReconcilePlan::done() };
+        let Some(name) = token_account_key(secret) else { return ReconcilePlan::done() };
+        let cached = view.caches.get::<ServiceAccount>(&name);
+        match cached.filter(|account| matches_account_uid(secret, account)) {
+            Some(account) => Self::populate_secret(secret, account),
+            // The cache may be stale.
             None => {
                 let call = ApiCall::Get { kind: Kind::ServiceAccount, key: name };
-                Plan::then(vec![call], Progress::Asked)
+                ReconcilePlan::then(vec![call], TokenSyncPhase::FetchAccount)
             }
         }
     }
 
     fn resume(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         key: &ObjectKey,
-        progress: Progress,
-        answers: Vec<Answer>,
-    ) -> Plan<Progress> {
-        let Some(secret) = view.caches.get::<Secret>(key) else { return Plan::done() };
-        let Some(answer) = answers.first() else { return Plan::done() };
+        progress: TokenSyncPhase,
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<TokenSyncPhase> {
+        let Some(secret) = view.caches.get::<Secret>(key) else { return ReconcilePlan::done() };
+        let Some(answer) = answers.first() else { return ReconcilePlan::done() };
         match (progress, answer) {
-            (Progress::Asked, Err(why)) if why.reason == StatusReason::NotFound => {
+            (TokenSyncPhase::FetchAccount, Err(status))
+                if status.reason == StatusReason::NotFound =>
+            {
                 Self::delete(secret)
             }
-            (Progress::Wrote, Err(why)) if why.reason == StatusReason::NotFound => Plan::done(),
-            (_, Err(_)) => Plan::retry(),
-            (Progress::Wrote, Ok(_)) => Plan::done(),
-            (Progress::Asked, Ok(_)) => {
-                let account = answered_object(answer).and_then(|it| it.as_kind::<ServiceAccount>());
+            (TokenSyncPhase::WriteSecret, Err(status))
+                if status.reason == StatusReason::NotFound =>
+            {
+                ReconcilePlan::done()
+            }
+            (_, Err(_)) => ReconcilePlan::retry(),
+            (TokenSyncPhase::WriteSecret, Ok(_)) => ReconcilePlan::done(),
+            (TokenSyncPhase::FetchAccount, Ok(_)) => {
+                let account =
+                    response_object(answer).and_then(|object| object.as_kind::<ServiceAccount>());
                 match account {
-                    Some(account) if belongs(secret, account) => Self::fill(secret, account),
+                    Some(account) if matches_account_uid(secret, account) => {
+                        Self::populate_secret(secret, account)
+                    }
                     Some(_) => Self::delete(secret),
-                    None => Plan::retry(),
+                    None => ReconcilePlan::retry(),
                 }
             }
         }
@@ -154,45 +178,45 @@ impl Controller for ServiceAccountTokenController {
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::{Rig, key};
+    use super::super::test_harness::{Harness, key};
     use super::*;
     use crate::api::{Labels, ObjectMeta};
 
-    fn token(rig: &mut Rig) {
+    fn create_token_secret(harness: &mut Harness) {
         let mut metadata = ObjectMeta::named("default", "token");
         metadata.annotations = Labels::from_iter([(ACCOUNT, "robot")]);
-        rig.create(Secret { metadata, kind: TOKEN.into(), ..Secret::default() });
-        rig.settle();
+        harness.create(Secret { metadata, kind: TOKEN_SECRET_TYPE.into(), ..Secret::default() });
+        harness.run_until_idle();
     }
 
     #[test]
     fn a_secret_gets_the_token_of_its_account() {
-        let mut rig = Rig::of::<ServiceAccountTokenController>();
-        rig.create(ServiceAccount { metadata: ObjectMeta::named("default", "robot") });
-        rig.settle();
-        token(&mut rig);
-        let secret = rig.get::<Secret>(&key("token")).expect("it stays");
+        let mut harness = Harness::with_controller::<ServiceAccountTokenController>();
+        harness.create(ServiceAccount { metadata: ObjectMeta::named("default", "robot") });
+        harness.run_until_idle();
+        create_token_secret(&mut harness);
+        let secret = harness.get::<Secret>(&key("token")).expect("it stays");
         let has = |key| secret.data.get(key).or(secret.string_data.get(key)).is_some();
         assert!(has("token") && has("ca.crt") && has("namespace"));
     }
 
     #[test]
-    fn a_token_does_not_pass_to_a_new_account_of_the_same_name() {
-        let mut rig = Rig::of::<ServiceAccountTokenController>();
+    fn token_is_deleted_when_its_account_is_recreated() {
+        let mut harness = Harness::with_controller::<ServiceAccountTokenController>();
         let account = || ServiceAccount { metadata: ObjectMeta::named("default", "robot") };
-        rig.create(account());
-        token(&mut rig);
-        assert!(rig.get::<Secret>(&key("token")).is_some());
-        rig.remove(Kind::ServiceAccount, &key("robot"));
-        rig.create(account());
-        rig.settle();
-        assert!(rig.get::<Secret>(&key("token")).is_none());
+        harness.create(account());
+        create_token_secret(&mut harness);
+        assert!(harness.get::<Secret>(&key("token")).is_some());
+        harness.remove(Kind::ServiceAccount, &key("robot"));
+        harness.create(account());
+        harness.run_until_idle();
+        assert!(harness.get::<Secret>(&key("token")).is_none());
     }
 
     #[test]
-    fn a_token_without_an_account_goes() {
-        let mut rig = Rig::of::<ServiceAccountTokenController>();
-        token(&mut rig);
-        assert!(rig.get::<Secret>(&key("token")).is_none());
+    fn token_without_an_account_is_deleted() {
+        let mut harness = Harness::with_controller::<ServiceAccountTokenController>();
+        create_token_secret(&mut harness);
+        assert!(harness.get::<Secret>(&key("token")).is_none());
     }
 }

@@ -1,13 +1,13 @@
 //! Service controller: requests a cloud load balancer for every Service of type `LoadBalancer`, and
 //! writes its address into the Service's status.
 //!
-//! Only clusters in a cloud have it (`cloud-provider`). Without it nobody gives an address, and
-//! kubectl shows `<pending>` for ever.
+//! It runs only with `cloud-provider`. Otherwise no address is assigned, and kubectl shows `<pending>`
+//! forever.
 //!
-//! Soft state: since when the cloud works on a balancer.
+//! Soft state: when each load balancer was requested.
 //!
-//! Simplified: the cloud never fails, and its balancers know the nodes by themselves; upstream the
-//! controller runs in a program of its own, `cloud-controller-manager`.
+//! Simplified: provisioning never fails, and load balancers track nodes automatically. Upstream, this
+//! controller runs in `cloud-controller-manager`.
 //!
 //! Source: kubernetes/cloud-provider:controllers/service/controller.go.
 
@@ -16,40 +16,45 @@ use std::sync::Arc;
 use crate::api::service::ServiceType;
 use crate::api::{Kind, ObjectKey, Service, Str, Time};
 use crate::kernel::{OrderedMap, Span};
-use crate::wire::api::{ApiCall, Part, Patch, Spelling};
+use crate::wire::api::{ApiCall, ObjectPart, Patch, Spelling};
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View, Voice, is_failure};
-use super::informers::Change;
+use super::controller_trait::{
+    CallResult, Controller, ControllerView, EventBuilder, QueueHandle, ReconcilePlan, is_failure,
+};
+use super::informers::InformerEvent;
 
-/// Keeps a Service until its balancer is gone.
+#[doc(hidden)]
+pub use crate::aliases::controllers_service_lb::*;
+
+/// Blocks deletion of a Service until its load balancer is deleted.
 /// Source: kubernetes/cloud-provider:service/helpers/helper.go `LoadBalancerCleanupFinalizer`.
 const FINALIZER: Str = arcstr::literal!("service.kubernetes.io/load-balancer-cleanup");
 
 /// The service controller.
 #[derive(Clone, Debug, Default)]
 pub struct ServiceLbController {
-    asked: OrderedMap<ObjectKey, Time>,
+    requested_at: OrderedMap<ObjectKey, Time>,
 }
 
-/// The cloud around a cluster.
+/// The cloud provider settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Cloud {
-    /// Whether there is one. Default: no, as for kubeadm on machines of one's own.
+pub struct CloudConfig {
+    /// Whether a cloud provider is configured. Default: false, as with kubeadm on bare metal.
     pub is_there: bool,
-    /// How long it takes to make a balancer. Default: 30 s; clouds take some seconds to some minutes.
+    /// The load balancer provisioning time. Default: 30 s; real clouds take seconds to minutes.
     pub balancer_takes: Span,
 }
 
-impl Default for Cloud {
+impl Default for CloudConfig {
     fn default() -> Self {
-        Cloud { is_there: false, balancer_takes: Span::secs(30) }
+        CloudConfig { is_there: false, balancer_takes: Span::secs(30) }
     }
 }
 
 impl Controller for ServiceLbController {
     type Key = ObjectKey;
-    /// When to look again once the calls have succeeded.
+    /// The requeue delay after the calls succeed.
     type Progress = Option<Span>;
 
     const NAME: &'static str = "service-lb-controller";
@@ -66,68 +71,82 @@ impl Controller for ServiceLbController {
         Some(("patch", "status"))
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         let Some((_, Some(service))) = change.of::<Service>() else { return };
         if view.config.cloud.is_there && (wants_balancer(service) || has_balancer(service)) {
             queue.add(change.key());
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Option<Span>> {
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ObjectKey,
+    ) -> ReconcilePlan<Option<Span>> {
         let Some(service) = view.caches.get::<Service>(key) else {
-            self.asked.remove(key);
-            return Plan::done();
+            self.requested_at.remove(key);
+            return ReconcilePlan::done();
         };
         if !wants_balancer(service) {
-            self.asked.remove(key);
-            return if has_balancer(service) { give_back(service) } else { Plan::done() };
+            self.requested_at.remove(key);
+            return if has_balancer(service) {
+                delete_load_balancer(service)
+            } else {
+                ReconcilePlan::done()
+            };
         }
         if service.ingress().next().is_some() {
-            return Plan::done();
+            return ReconcilePlan::done();
         }
-        let mut voice = Voice::about(Kind::Service, &service.metadata);
-        let takes = view.config.cloud.balancer_takes;
-        let Some(asked) = self.asked.get(key) else {
-            self.asked.insert(key.clone(), view.now);
-            voice.say("EnsuringLoadBalancer", "Ensuring load balancer");
-            let mut guarded = Service::clone(service);
-            guarded.metadata.set_finalizer(&FINALIZER, true);
-            let calls = vec![update(guarded, Part::Main)];
-            return Plan::then(calls, Some(takes)).saying(voice.take());
+        let mut events = EventBuilder::about(Kind::Service, &service.metadata);
+        let delay = view.config.cloud.balancer_takes;
+        let Some(requested_at) = self.requested_at.get(key) else {
+            self.requested_at.insert(key.clone(), view.now);
+            events.say("EnsuringLoadBalancer", "Ensuring load balancer");
+            let mut updated = Service::clone(service);
+            updated.metadata.set_finalizer(&FINALIZER, true);
+            let calls = vec![update(updated, ObjectPart::Main)];
+            return ReconcilePlan::then(calls, Some(delay)).saying(events.take());
         };
-        let passed = view.now.0.since(asked.0);
-        if passed < takes {
-            return Plan::done_until(takes.saturating_sub(passed));
+        let elapsed = view.now.0.since(requested_at.0);
+        if elapsed < delay {
+            return ReconcilePlan::done_until(delay.saturating_sub(elapsed));
         }
-        let mut reachable = Service::clone(service);
-        reachable.set_ingress(Some(&view.caches.free_balancer_address()));
-        voice.say("EnsuredLoadBalancer", "Ensured load balancer");
-        Plan::then(vec![update(reachable, Part::Status)], None).saying(voice.take())
+        let mut provisioned = Service::clone(service);
+        provisioned.set_ingress(Some(&view.caches.free_balancer_address()));
+        events.say("EnsuredLoadBalancer", "Ensured load balancer");
+        ReconcilePlan::then(vec![update(provisioned, ObjectPart::Status)], None)
+            .saying(events.take())
     }
 
     fn resume(
         &mut self,
-        _view: &View<'_>,
+        _view: &ControllerView<'_>,
         key: &ObjectKey,
-        again: Option<Span>,
-        answers: Vec<Answer>,
-    ) -> Plan<Option<Span>> {
+        requeue_after: Option<Span>,
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<Option<Span>> {
         if answers.iter().any(is_failure) {
-            if again.is_some() {
-                // The Service is not guarded yet, so the cloud has not begun.
-                self.asked.remove(key);
+            if requeue_after.is_some() {
+                // The finalizer was not added, so provisioning has not started.
+                self.requested_at.remove(key);
             }
-            return Plan::retry();
+            return ReconcilePlan::retry();
         }
-        again.map_or_else(Plan::done, Plan::done_until)
+        requeue_after.map_or_else(ReconcilePlan::done, ReconcilePlan::done_until)
     }
 }
 
-fn update(service: Service, part: Part) -> ApiCall {
+fn update(service: Service, part: ObjectPart) -> ApiCall {
     ApiCall::Update { object: Arc::new(service).into(), part }
 }
 
-/// Whether the cloud of the cluster is to make a balancer for it: a class means somebody else's.
+/// Services with a `loadBalancerClass` belong to another controller.
 fn wants_balancer(service: &Service) -> bool {
     let class = service.metadata.rest.at("/spec/loadBalancerClass");
     service.spec.kind == ServiceType::LoadBalancer
@@ -139,80 +158,82 @@ fn has_balancer(service: &Service) -> bool {
     service.metadata.finalizers.contains(&FINALIZER)
 }
 
-/// The cloud takes its balancer away, and the Service may go: first its address, then the finalizer.
-fn give_back(service: &Arc<Service>) -> Plan<Option<Span>> {
+/// Clears the Service's address, then removes the finalizer.
+fn delete_load_balancer(service: &Arc<Service>) -> ReconcilePlan<Option<Span>> {
     if service.ingress().next().is_some() && !service.metadata.is_terminating() {
-        let mut bare = Service::clone(service);
-        bare.set_ingress(None);
-        return Plan::last(vec![update(bare, Part::Status)]);
+        let mut cleared = Service::clone(service);
+        cleared.set_ingress(None);
+        return ReconcilePlan::last(vec![update(cleared, ObjectPart::Status)]);
     }
-    let mut voice = Voice::about(Kind::Service, &service.metadata);
-    voice.say("DeletingLoadBalancer", "Deleting load balancer");
-    voice.say("DeletedLoadBalancer", "Deleted load balancer");
+    let mut events = EventBuilder::about(Kind::Service, &service.metadata);
+    events.say("DeletingLoadBalancer", "Deleting load balancer");
+    events.say("DeletedLoadBalancer", "Deleted load balancer");
     let patch = Box::new(Patch::RemoveFinalizers(vec![FINALIZER]));
     let call = ApiCall::Patch { kind: Kind::Service, key: service.metadata.key(), patch };
-    Plan::last(vec![call]).saying(voice.take())
+    ReconcilePlan::last(vec![call]).saying(events.take())
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_harness::{Rig, key};
+    use super::super::test_harness::{Harness, key};
     use super::*;
 
-    fn rig() -> Rig {
-        let mut rig = Rig::of::<ServiceLbController>();
-        rig.config.cloud.is_there = true;
-        rig
+    fn harness() -> Harness {
+        let mut harness = Harness::with_controller::<ServiceLbController>();
+        harness.config.cloud.is_there = true;
+        harness
     }
 
-    fn make(rig: &mut Rig, name: &str) {
+    fn create_service(harness: &mut Harness, name: &str) {
         let mut service = Service::default();
         (service.metadata.namespace, service.metadata.name) = ("default".into(), name.into());
         service.spec.kind = ServiceType::LoadBalancer;
-        rig.create(service);
+        harness.create(service);
     }
 
-    fn address(rig: &Rig, name: &str) -> Option<String> {
-        rig.get::<Service>(&key(name))?.ingress().next().map(str::to_owned)
-    }
-
-    #[test]
-    fn a_cloud_gives_an_address_after_a_while_and_each_service_its_own() {
-        let mut rig = rig();
-        make(&mut rig, "a");
-        make(&mut rig, "b");
-        rig.pass(Span::secs(29));
-        assert_eq!((address(&rig, "a"), address(&rig, "b")), (None, None));
-        rig.pass(Span::secs(2));
-        assert_eq!(address(&rig, "a").as_deref(), Some("203.0.113.1"));
-        assert_eq!(address(&rig, "b").as_deref(), Some("203.0.113.2"));
-        assert_eq!(rig.told().len(), 4, "{:?}", rig.told());
+    fn address(harness: &Harness, name: &str) -> Option<String> {
+        harness.get::<Service>(&key(name))?.ingress().next().map(str::to_owned)
     }
 
     #[test]
-    fn a_service_goes_only_after_its_balancer() {
-        let mut rig = rig();
-        make(&mut rig, "a");
-        rig.pass(Span::secs(31));
-        rig.change::<Service>(&key("a"), |own| {
-            own.metadata.deletion_timestamp = Some(Time::default());
+    fn each_service_gets_a_distinct_address_after_provisioning() {
+        let mut harness = harness();
+        create_service(&mut harness, "a");
+        create_service(&mut harness, "b");
+        harness.advance(Span::secs(29));
+        assert_eq!((address(&harness, "a"), address(&harness, "b")), (None, None));
+        harness.advance(Span::secs(2));
+        assert_eq!(address(&harness, "a").as_deref(), Some("203.0.113.1"));
+        assert_eq!(address(&harness, "b").as_deref(), Some("203.0.113.2"));
+        assert_eq!(harness.event_messages().len(), 4, "{:?}", harness.event_messages());
+    }
+
+    #[test]
+    fn deleted_service_is_removed_after_load_balancer_cleanup() {
+        let mut harness = harness();
+        create_service(&mut harness, "a");
+        harness.advance(Span::secs(31));
+        harness.modify::<Service>(&key("a"), |service| {
+            service.metadata.deletion_timestamp = Some(Time::default());
         });
-        assert!(address(&rig, "a").is_some(), "the finalizer keeps the Service");
+        assert!(address(&harness, "a").is_some(), "the finalizer keeps the Service");
         let mut states = Vec::new();
-        rig.settle_with(&mut |rig| {
-            let balancer_exists =
-                !rig.told().iter().any(|event| event.starts_with("DeletedLoadBalancer"));
-            states.push((balancer_exists, rig.get::<Service>(&key("a")).is_some()));
+        harness.run_until_idle_with(&mut |harness| {
+            let balancer_exists = !harness
+                .event_messages()
+                .iter()
+                .any(|event| event.starts_with("DeletedLoadBalancer"));
+            states.push((balancer_exists, harness.get::<Service>(&key("a")).is_some()));
         });
         assert!(!states.contains(&(true, false)), "the balancer outlived the Service: {states:?}");
         assert_eq!(states.last(), Some(&(false, false)));
     }
 
     #[test]
-    fn without_a_cloud_nobody_gives_an_address() {
-        let mut rig = Rig::of::<ServiceLbController>();
-        make(&mut rig, "a");
-        rig.pass(Span::hours(1));
-        assert_eq!((address(&rig, "a"), rig.take_writes()), (None, vec![]));
+    fn no_address_is_assigned_without_a_cloud_provider() {
+        let mut harness = Harness::with_controller::<ServiceLbController>();
+        create_service(&mut harness, "a");
+        harness.advance(Span::hours(1));
+        assert_eq!((address(&harness, "a"), harness.take_writes()), (None, vec![]));
     }
 }

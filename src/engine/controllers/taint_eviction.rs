@@ -1,21 +1,19 @@
 //! Taint eviction controller: evicts the pods of a node with a NoExecute taint when their
 //! tolerations expire.
 //!
-//! A pod that does not tolerate a taint of its node goes at once. One that tolerates all of them
-//! stays for the shortest of the `tolerationSeconds` that it uses, or for ever when none is set
-//! (every pod gets 300 s for `not-ready` and `unreachable` at its admission). When the taints go
-//! in time, the pod stays. A timer that runs is kept as long as the pod may stay for some time:
-//! neither another taint nor a longer toleration moves it.
+//! A pod that does not tolerate a taint is evicted immediately. A pod that tolerates all of them stays for
+//! the shortest matching `tolerationSeconds`, or forever if none is set (admission adds 300 s for `not-ready`
+//! and `unreachable`). Removing the taints in time cancels the eviction. Neither another tolerated taint nor
+//! a longer toleration changes a running timer.
 //!
-//! Whenever a timer is stopped, an Event says so: also when the pod is to go at once instead, and
-//! when somebody else deleted it before its time.
+//! Every cancelled timer is reported in an Event, even if the pod is evicted immediately instead or was
+//! deleted by another client.
 //!
-//! All timers are delayed keys of the one work queue.
+//! The timers are implemented as delayed work queue keys.
 //!
-//! Soft state: the timers. A new manager begins them anew.
+//! Soft state: the timers, which restart with the controller manager.
 //!
-//! Simplified: upstream gives a deletion up after five tries 10 ms apart; here the queue tries
-//! it on, later each time.
+//! Simplified: upstream abandons a deletion after five attempts 10 ms apart; here it is retried with backoff.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/tainteviction/{taint_eviction,timed_workers}.go.
 
@@ -32,14 +30,19 @@ use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Patch};
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, PendingEvent, Plan, Queue, View, is_failure};
-use super::informers::Change;
+use super::controller_trait::{
+    CallResult, Controller, ControllerView, PendingEvent, QueueHandle, ReconcilePlan, is_failure,
+};
+use super::informers::InformerEvent;
 
-/// How many pods are ended at once.
+#[doc(hidden)]
+pub use crate::aliases::controllers_taint_eviction::*;
+
+/// The number of workers.
 /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go
 /// `UpdateWorkerSize`.
 const WORKERS: u32 = 8;
-/// Between two tries to end a pod.
+/// The initial delay before retrying a deletion.
 /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go
 /// `deletePodHandler`.
 const RETRY_BASE: Span = Span::millis(10);
@@ -51,60 +54,61 @@ const DELETING: Str = arcstr::literal!("Taint manager: deleting due to NoExecute
 /// The taint eviction controller.
 #[derive(Clone, Debug, Default)]
 pub struct TaintEvictionController {
-    evictions: OrderedMap<ObjectKey, Eviction>,
-    /// Pods whose timers were stopped; that must be told.
+    evictions: OrderedMap<ObjectKey, TaintEvictionState>,
+    /// Pods whose cancellation Event is still pending.
     cancelled: OrderedSet<ObjectKey>,
 }
 
-/// Where the eviction of a pod stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Eviction {
-    /// A timer runs.
-    Waits(Timer),
-    /// The pod goes without a timer; that has not been told.
+enum TaintEvictionState {
+    Scheduled(EvictionTimer),
+    /// Evict immediately. The Event has not been recorded yet.
     Due,
     /// The pod is being marked and deleted.
-    Ends,
-    /// It was deleted and takes its time. No timer starts any more.
-    Ended,
+    Deleting,
+    /// The pod is terminating. No new timer is started.
+    Deleted,
 }
 
-/// How long a pod that tolerates its node's taints for a time has left.
+/// The timer of a pod that tolerates its node's taints for a limited time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Timer {
-    /// When it was started.
+pub struct EvictionTimer {
     pub since: Time,
-    /// When the pod goes.
+    /// When the pod is evicted.
     pub due: Time,
 }
 
-/// What becomes of a pod's timer when its node's taints or its tolerations changed.
+/// How to update a pod's timer after its tolerations or its node's taints changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Decision {
-    /// The timer that runs goes on.
+pub enum TimerDecision {
+    /// Keep the running timer.
     Keep,
-    /// The pod may stay; a timer that runs is stopped.
+    /// Do not evict, and cancel any timer.
     Stay,
-    /// The pod goes at once; a timer that runs is stopped.
+    /// Evict immediately, and cancel any timer.
     Go,
-    /// This timer starts.
-    Start(Timer),
+    /// Start this timer.
+    Start(EvictionTimer),
 }
 
-impl Timer {
-    /// Decides about a pod that may `stay` so long from `now` on, while the timer `known` runs.
+impl EvictionTimer {
+    /// Decides from the pod's toleration time and its running timer, if any.
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go
     /// `processPodOnNode`.
     #[must_use]
-    pub fn decide(known: Option<Timer>, stay: Stay, now: Time) -> Decision {
-        match (stay, known) {
-            (Stay::Forever, _) => Decision::Stay,
-            (Stay::No, _) => Decision::Go,
-            (Stay::For(_), Some(_)) => Decision::Keep,
-            (Stay::For(span), None) if span.is_zero() => Decision::Go,
-            (Stay::For(span), None) => {
-                Decision::Start(Timer { since: now, due: Time(now.0 + span) })
+    pub fn decide(
+        running: Option<EvictionTimer>,
+        tolerated: TolerationTime,
+        now: Time,
+    ) -> TimerDecision {
+        match (tolerated, running) {
+            (TolerationTime::Forever, _) => TimerDecision::Stay,
+            (TolerationTime::No, _) => TimerDecision::Go,
+            (TolerationTime::For(_), Some(_)) => TimerDecision::Keep,
+            (TolerationTime::For(span), None) if span.is_zero() => TimerDecision::Go,
+            (TolerationTime::For(span), None) => {
+                TimerDecision::Start(EvictionTimer { since: now, due: Time(now.0 + span) })
             }
         }
     }
@@ -112,54 +116,54 @@ impl Timer {
 
 /// How long a pod may stay on a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Stay {
-    /// It goes at once.
+pub enum TolerationTime {
+    /// A taint is not tolerated.
     No,
-    /// So long.
+    /// The taints are tolerated for this duration.
     For(Span),
-    /// For ever.
+    /// The taints are tolerated indefinitely.
     Forever,
 }
 
 /// How long a pod with `tolerations` may stay on a node with these NoExecute `taints`.
 #[must_use]
-pub fn stay(taints: &[Taint], tolerations: &[Toleration]) -> Stay {
+pub fn toleration_time(taints: &[Taint], tolerations: &[Toleration]) -> TolerationTime {
     if taints.is_empty() {
-        return Stay::Forever;
+        return TolerationTime::Forever;
     }
     let mut used = Vec::with_capacity(taints.len());
     for taint in taints {
         match tolerations.iter().find(|toleration| toleration.tolerates(taint, false)) {
             Some(toleration) => used.push(toleration.toleration_seconds),
-            None => return Stay::No,
+            None => return TolerationTime::No,
         }
     }
-    shortest(&used)
+    min_toleration_time(&used)
 }
 
-/// The shortest of the times \[s\] of the tolerations in use; unset ones have no end.
+/// The minimum of the matching `tolerationSeconds`. Unset values are unlimited.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go
 /// `getMinTolerationTime`.
 #[must_use]
-pub fn shortest(times: &[Option<i64>]) -> Stay {
+pub fn min_toleration_time(times: &[Option<i64>]) -> TolerationTime {
     if times.is_empty() {
-        return Stay::For(Span::ZERO);
+        return TolerationTime::For(Span::ZERO);
     }
     let shortest = times.iter().flatten().map(|secs| u64::try_from(*secs).unwrap_or(0)).min();
-    shortest.map_or(Stay::Forever, |secs| Stay::For(Span::secs(1).saturating_mul(secs)))
+    shortest.map_or(TolerationTime::Forever, |secs| {
+        TolerationTime::For(Span::secs(1).saturating_mul(secs))
+    })
 }
 
-/// The taints that end pods.
 #[must_use]
-pub fn no_execute(taints: &[Taint]) -> Vec<Taint> {
+pub fn no_execute_taints(taints: &[Taint]) -> Vec<Taint> {
     taints.iter().filter(|taint| taint.effect == TaintEffect::NoExecute).cloned().collect()
 }
 
 impl Controller for TaintEvictionController {
     type Key = ObjectKey;
-    /// The pod is marked; now it is deleted.
-    type Progress = Step;
+    type Progress = TaintEvictionStep;
 
     const NAME: &'static str = "taint-eviction-controller";
     const ACCOUNT: &'static str = "node-controller";
@@ -177,155 +181,171 @@ impl Controller for TaintEvictionController {
         RetryLimit { base: RETRY_BASE, ..RetryLimit::default() }
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if let Some((old, new)) = change.of::<Pod>() {
-            let Some(pod) = new else { return self.stop(&change.key(), queue) };
-            if old.is_some_and(|old| same_stay(old, pod)) || pod.spec.node_name.is_empty() {
+            let Some(pod) = new else { return self.cancel_eviction(&change.key(), queue) };
+            if old.is_some_and(|old| same_node_and_tolerations(old, pod))
+                || pod.spec.node_name.is_empty()
+            {
                 return;
             }
             let name = pod.spec.node_name.clone();
             let node = view.caches.get::<Node>(&ObjectKey { namespace: Str::new(), name });
-            let taints = node.map_or_else(Vec::new, |node| no_execute(&node.spec.taints));
+            let taints = node.map_or_else(Vec::new, |node| no_execute_taints(&node.spec.taints));
             if !taints.is_empty() {
-                self.look_at(view.now, pod, &taints, queue);
+                self.process_pod_on_node(view.now, pod, &taints, queue);
             }
         } else if let Some((old, Some(node))) = change.of::<Node>() {
-            let before = old.map(|old| no_execute(&old.spec.taints));
-            let taints = no_execute(&node.spec.taints);
+            let before = old.map(|old| no_execute_taints(&old.spec.taints));
+            let taints = no_execute_taints(&node.spec.taints);
             let nothing_to_do = taints.is_empty() && self.evictions.is_empty();
-            // A node that was made anew without taints keeps its pods, too.
+            // Recreating a node without taints also cancels its evictions.
             if before.as_ref() != Some(&taints) && !nothing_to_do {
                 for pod in view.caches.pods_on(&node.metadata.name) {
-                    self.look_at(view.now, pod, &taints, queue);
+                    self.process_pod_on_node(view.now, pod, &taints, queue);
                 }
             }
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Step> {
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ObjectKey,
+    ) -> ReconcilePlan<TaintEvictionStep> {
         let mut events = Vec::new();
         if self.cancelled.remove(key) {
-            events.push(Notice::Cancelled.about(key));
+            events.push(EvictionEvent::Cancelled.about(key));
         }
         match self.evictions.get(key).copied() {
-            None | Some(Eviction::Ended) => Plan::done().saying(events),
-            Some(Eviction::Waits(timer)) if timer.due > view.now => {
-                Plan::done_until(timer.due.0.since(view.now.0)).saying(events)
+            None | Some(TaintEvictionState::Deleted) => ReconcilePlan::done().saying(events),
+            Some(TaintEvictionState::Scheduled(timer)) if timer.due > view.now => {
+                ReconcilePlan::done_until(timer.due.0.since(view.now.0)).saying(events)
             }
-            Some(Eviction::Waits(_) | Eviction::Due) => {
-                events.push(Notice::Marked.about(key));
-                self.evictions.insert(key.clone(), Eviction::Ends);
-                mark(view.now, key).saying(events)
+            Some(TaintEvictionState::Scheduled(_) | TaintEvictionState::Due) => {
+                events.push(EvictionEvent::Marked.about(key));
+                self.evictions.insert(key.clone(), TaintEvictionState::Deleting);
+                add_disruption_target(view.now, key).saying(events)
             }
-            Some(Eviction::Ends) => mark(view.now, key).saying(events),
+            Some(TaintEvictionState::Deleting) => {
+                add_disruption_target(view.now, key).saying(events)
+            }
         }
     }
 
     fn resume(
         &mut self,
-        _view: &View<'_>,
+        _view: &ControllerView<'_>,
         key: &ObjectKey,
-        progress: Step,
-        answers: Vec<Answer>,
-    ) -> Plan<Step> {
+        progress: TaintEvictionStep,
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<TaintEvictionStep> {
         if answers.iter().any(is_failure) {
-            return Plan::retry();
+            return ReconcilePlan::retry();
         }
         match progress {
-            Step::Mark => {
+            TaintEvictionStep::Mark => {
                 let options = DeleteOptions::default();
                 let delete = ApiCall::Delete { kind: Kind::Pod, key: key.clone(), options };
-                Plan::then(vec![delete], Step::Delete)
+                ReconcilePlan::then(vec![delete], TaintEvictionStep::Delete)
             }
-            Step::Delete => {
-                if let Some(eviction @ Eviction::Ends) = self.evictions.get_mut(key) {
-                    *eviction = Eviction::Ended;
+            TaintEvictionStep::Delete => {
+                if let Some(eviction @ TaintEvictionState::Deleting) = self.evictions.get_mut(key) {
+                    *eviction = TaintEvictionState::Deleted;
                 }
-                Plan::done()
+                ReconcilePlan::done()
             }
         }
     }
 }
 
-/// Where the end of a pod stands.
+/// The current step of an eviction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Step {
-    /// It gets the condition DisruptionTarget.
+pub enum TaintEvictionStep {
+    /// Adding the DisruptionTarget condition.
     Mark,
-    /// It is deleted.
+    /// Deleting the pod.
     Delete,
 }
 
 impl TaintEvictionController {
-    /// Decides about a pod whose node has `taints`.
-    fn look_at(
+    fn process_pod_on_node(
         &mut self,
         now: Time,
         pod: &Arc<Pod>,
         taints: &[Taint],
-        queue: &mut Queue<'_, ObjectKey>,
+        queue: &mut QueueHandle<'_, ObjectKey>,
     ) {
         let key = pod.key();
-        let stay = stay(taints, &pod.spec.tolerations);
-        let known = match self.evictions.get(&key) {
-            Some(Eviction::Waits(timer)) => Some(*timer),
-            // What has begun is not taken back, and not begun twice.
-            Some(Eviction::Due | Eviction::Ends) => return,
+        let tolerated = toleration_time(taints, &pod.spec.tolerations);
+        let running = match self.evictions.get(&key) {
+            Some(TaintEvictionState::Scheduled(timer)) => Some(*timer),
+            // An eviction in progress is neither cancelled nor restarted.
+            Some(TaintEvictionState::Due | TaintEvictionState::Deleting) => return,
             // Another taint that is not tolerated deletes the pod once more.
-            Some(Eviction::Ended) if matches!(stay, Stay::For(_)) => return,
-            Some(Eviction::Ended) | None => None,
+            Some(TaintEvictionState::Deleted) if matches!(tolerated, TolerationTime::For(_)) => {
+                return;
+            }
+            Some(TaintEvictionState::Deleted) | None => None,
         };
-        match Timer::decide(known, stay, now) {
-            Decision::Keep => {}
-            Decision::Stay => self.stop(&key, queue),
-            Decision::Go => {
-                self.stop(&key, queue);
-                self.evictions.insert(key.clone(), Eviction::Due);
+        match EvictionTimer::decide(running, tolerated, now) {
+            TimerDecision::Keep => {}
+            TimerDecision::Stay => self.cancel_eviction(&key, queue),
+            TimerDecision::Go => {
+                self.cancel_eviction(&key, queue);
+                self.evictions.insert(key.clone(), TaintEvictionState::Due);
                 queue.add(key);
             }
-            Decision::Start(timer) => {
-                self.evictions.insert(key.clone(), Eviction::Waits(timer));
+            TimerDecision::Start(timer) => {
+                self.evictions.insert(key.clone(), TaintEvictionState::Scheduled(timer));
                 queue.add_after(key, timer.due.0.since(now.0));
             }
         }
     }
 
-    /// Forgets the eviction of a pod; if its timer was running, that is told.
-    fn stop(&mut self, key: &ObjectKey, queue: &mut Queue<'_, ObjectKey>) {
-        if let Some(Eviction::Waits(_)) = self.evictions.remove(key) {
+    /// Cancels a pod's eviction, and queues an Event if its timer was running.
+    fn cancel_eviction(&mut self, key: &ObjectKey, queue: &mut QueueHandle<'_, ObjectKey>) {
+        if let Some(TaintEvictionState::Scheduled(_)) = self.evictions.remove(key) {
             self.cancelled.insert(key.clone());
             queue.add(key.clone());
         }
     }
 }
 
-/// Marks the pod; its deletion follows.
-fn mark(now: Time, key: &ObjectKey) -> Plan<Step> {
+/// Adds the DisruptionTarget condition ahead of the deletion.
+fn add_disruption_target(now: Time, key: &ObjectKey) -> ReconcilePlan<TaintEvictionStep> {
     let (reason, message) = (DELETION_BY_TAINT_MANAGER, DELETING);
     let mut condition = Condition::new(DISRUPTION_TARGET, true, reason, message);
     condition.last_transition_time = Some(now);
     let patch = Box::new(Patch::Conditions(vec![condition]));
-    Plan::then(vec![ApiCall::Patch { kind: Kind::Pod, key: key.clone(), patch }], Step::Mark)
+    ReconcilePlan::then(
+        vec![ApiCall::Patch { kind: Kind::Pod, key: key.clone(), patch }],
+        TaintEvictionStep::Mark,
+    )
 }
 
-/// Whether two states of a pod may stay equally long.
-fn same_stay(old: &Pod, new: &Pod) -> bool {
+fn same_node_and_tolerations(old: &Pod, new: &Pod) -> bool {
     old.spec.node_name == new.spec.node_name
         && (Arc::ptr_eq(&old.spec.tolerations, &new.spec.tolerations)
             || old.spec.tolerations == new.spec.tolerations)
 }
 
-/// What is told about an eviction.
+/// The Events recorded for an eviction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Notice {
+pub enum EvictionEvent {
     /// The pod is about to be deleted.
     Marked,
     /// A timer was stopped.
     Cancelled,
 }
 
-impl Notice {
-    /// The Event about a pod, which may be gone: it is called by its name alone.
+impl EvictionEvent {
+    /// Builds the Event. It refers to the pod by name only, since the pod may be deleted.
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go
     /// `emitPodDeletionEvent` `emitCancelPodDeletionEvent`.
@@ -333,10 +353,10 @@ impl Notice {
     pub fn about(self, pod: &ObjectKey) -> PendingEvent {
         let ObjectKey { namespace, name } = pod.clone();
         let about = ObjectReference { kind: Kind::Pod, namespace, name, uid: Uid::default() };
-        let what = match self {
-            Notice::Marked => "Marking for deletion Pod",
-            Notice::Cancelled => "Cancelling deletion of Pod",
+        let prefix = match self {
+            EvictionEvent::Marked => "Marking for deletion Pod",
+            EvictionEvent::Cancelled => "Cancelling deletion of Pod",
         };
-        PendingEvent::normal(about, TAINT_MANAGER_EVICTION, format!("{what} {pod}"))
+        PendingEvent::normal(about, TAINT_MANAGER_EVICTION, format!("{prefix} {pod}"))
     }
 }

@@ -11,89 +11,89 @@ use crate::api::{
     Condition, Deployment, Describe, Kind, Object, ObjectKey, Pod, PodPhase, ReplicaSet, Resource,
     Str, Time,
 };
-use crate::client::Feed;
+use crate::client::InformerUpdate;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::wire::api::{ApiCall, ApiOk, WatchChange};
-use crate::wire::metrics_server_messages::{ContainerSample, Measured, PodPlace, PodSample, Usage};
+use crate::wire::metrics_server_messages::{
+    ContainerSample, MetricsResponse, PodLocation, PodSample, TimestampedSample,
+};
 
 use super::config::Config;
-use super::controller_trait::{Controller, PendingEvent, Question, View};
+use super::controller_trait::{Controller, ControllerView, MetricsQuery, PendingEvent};
 use super::informers::Caches;
-use super::metadata_cache::informer_of;
-use super::work_queue_runner::{Entry, Place, Run, Runner};
+use super::metadata_cache::builtin_informer_id;
+use super::work_queue_runner::{ControllerEntry, DynRunner, Runner, WorkerCallId};
 
-use fake_api_server::Store;
+use fake_api_server::FakeApiServer;
 
-/// More steps than any test needs; a loop that never ends fails instead.
-const STEPS_MAX: usize = 200_000;
+/// Turns an infinite loop into a test failure.
+const MAX_STEPS: usize = 200_000;
 
-/// Controllers and their world.
+/// Controllers together with their caches and a fake API server.
 #[derive(Clone, Debug)]
-pub(super) struct Rig {
+pub(super) struct Harness {
     pub(super) config: Config,
-    pub(super) store: Store,
+    pub(super) store: FakeApiServer,
     pub(super) now: SimTime,
     pub(super) caches: Caches,
-    runners: Vec<Box<dyn Run>>,
-    /// Every write that was asked for, in order.
+    runners: Vec<Box<dyn DynRunner>>,
+    /// All write requests, in order.
     pub(super) writes: Vec<ApiCall>,
-    pub(super) said: Vec<PendingEvent>,
-    /// Whether the informers hear anything.
+    pub(super) events: Vec<PendingEvent>,
+    /// Whether watch events are delivered to the informers.
     pub(super) watching: bool,
-    asked: VecDeque<(usize, Place, ApiCall)>,
-    /// The processor time [thousandths of a CPU] that pods use, as the metrics server tells it.
+    pending_calls: VecDeque<(usize, WorkerCallId, ApiCall)>,
+    /// The CPU usage per pod in millicores, as reported by the metrics server.
     pub(super) cpu: OrderedMap<Str, u64>,
 }
 
-impl Rig {
-    /// A rig with these controllers, without limits of calls.
-    pub(super) fn new(entries: &[Entry]) -> Rig {
+impl Harness {
+    /// Creates a harness with these controllers and no rate limit.
+    pub(super) fn new(entries: &[ControllerEntry]) -> Harness {
         let config = Config { kube_api_qps: 0, ..Config::default() };
         let mut caches = Caches::new();
         for kind in Kind::ALL {
-            let feed = Feed::Replace { items: Arc::new([]), version: 0 };
-            caches.apply(informer_of(kind), feed, &mut |_, _| {});
+            let feed = InformerUpdate::Replace { items: Arc::new([]), version: 0 };
+            caches.apply(builtin_informer_id(kind), feed, &mut |_, _| {});
         }
-        Rig {
+        Harness {
             runners: entries.iter().map(|entry| (entry.make)(&config)).collect(),
             config,
-            store: Store::default(),
+            store: FakeApiServer::default(),
             now: SimTime::from_secs(1_000),
             caches,
             writes: Vec::new(),
-            said: Vec::new(),
+            events: Vec::new(),
             watching: true,
-            asked: VecDeque::new(),
+            pending_calls: VecDeque::new(),
             cpu: OrderedMap::new(),
         }
     }
 
-    /// A rig with one controller.
-    pub(super) fn of<C: Controller>() -> Rig {
-        Rig::new(&[Runner::<C>::ENTRY])
+    pub(super) fn with_controller<C: Controller>() -> Harness {
+        Harness::new(&[Runner::<C>::ENTRY])
     }
 
-    /// Somebody makes an object; it comes back as it is stored.
+    /// Creates an object and returns the stored version.
     pub(super) fn create(&mut self, object: impl Into<Object>) -> Object {
-        let answer = self.store.call(ApiCall::Create { object: object.into() }, self.now);
-        let Ok(ApiOk::Object(object)) = answer else { panic!("not made: {answer:?}") };
+        let result = self.store.call(ApiCall::Create { object: object.into() }, self.now);
+        let Ok(ApiOk::Object(object)) = result else { panic!("not made: {result:?}") };
         object
     }
 
-    /// Somebody writes an object whole, whatever was there.
+    /// Stores an object, replacing any existing one.
     pub(super) fn put(&mut self, object: Object) {
         self.store.replace(object);
     }
 
-    /// Somebody changes an object, whatever its version.
-    pub(super) fn change<R: Resource>(&mut self, key: &ObjectKey, change: impl FnOnce(&mut R)) {
-        let known = self.get::<R>(key).expect("the object is there");
-        let mut new = R::clone(&known);
+    /// Modifies an object without a resource version check.
+    pub(super) fn modify<R: Resource>(&mut self, key: &ObjectKey, change: impl FnOnce(&mut R)) {
+        let current = self.get::<R>(key).expect("the object is there");
+        let mut new = R::clone(&current);
         change(&mut new);
         self.store.replace(Arc::new(new).into_object());
     }
 
-    /// An object as it is stored.
     pub(super) fn get<R: Resource>(&self, key: &ObjectKey) -> Option<Arc<R>> {
         self.store.objects.get(&(R::KIND, key.clone())).and_then(R::of).cloned()
     }
@@ -103,32 +103,31 @@ impl Rig {
         self.store.objects.values().filter_map(R::of).cloned().collect()
     }
 
-    /// Removes an object for good, whatever it waits for.
+    /// Removes an object immediately, ignoring finalizers and grace periods.
     pub(super) fn remove(&mut self, kind: Kind, key: &ObjectKey) {
         self.store.remove(kind, key);
     }
 
-    /// Lets the controllers work until nothing is left to do now; `watch` looks after each step.
-    pub(super) fn settle_with(&mut self, watch: &mut dyn FnMut(&Rig)) {
-        for _ in 0..STEPS_MAX {
+    /// Runs until idle, calling `inspect` after each step.
+    pub(super) fn run_until_idle_with(&mut self, inspect: &mut dyn FnMut(&Harness)) {
+        for _ in 0..MAX_STEPS {
             if !self.step() {
                 return;
             }
-            watch(self);
+            inspect(self);
         }
         panic!("the controllers do not come to rest");
     }
 
-    /// Lets the controllers work until nothing is left to do now.
-    pub(super) fn settle(&mut self) {
-        self.settle_with(&mut |_| {});
+    pub(super) fn run_until_idle(&mut self) {
+        self.run_until_idle_with(&mut |_| {});
     }
 
-    /// Lets time pass, with everything that falls due meanwhile.
-    pub(super) fn pass(&mut self, span: Span) {
+    /// Advances the clock by `span`, running all work that becomes due.
+    pub(super) fn advance(&mut self, span: Span) {
         let until = self.now + span;
         loop {
-            self.settle();
+            self.run_until_idle();
             let due = self.runners.iter().filter_map(|runner| runner.next_due(self.now)).min();
             match due.filter(|due| *due <= until) {
                 Some(due) => self.now = due.max(self.now + Span::nanos(1)),
@@ -136,22 +135,26 @@ impl Rig {
             }
         }
         self.now = until;
-        self.settle();
+        self.run_until_idle();
     }
 
-    /// The period of every controller that has one is over.
+    /// Triggers every controller's periodic tick.
     pub(super) fn tick(&mut self) {
-        let view =
-            View { now: Time(self.now), event: None, caches: &self.caches, config: &self.config };
+        let view = ControllerView {
+            now: Time(self.now),
+            event: None,
+            caches: &self.caches,
+            config: &self.config,
+        };
         for runner in &mut self.runners {
             runner.tick(&view);
         }
-        self.settle();
+        self.run_until_idle();
     }
 
-    /// Everything that was told, as `reason: message`.
-    pub(super) fn told(&self) -> Vec<String> {
-        self.said.iter().map(|said| format!("{}: {}", said.reason, said.message)).collect()
+    /// All recorded Events, as `reason: message`.
+    pub(super) fn event_messages(&self) -> Vec<String> {
+        self.events.iter().map(|event| format!("{}: {}", event.reason, event.message)).collect()
     }
 
     /// The verbs and kinds of all writes since the last time.
@@ -160,30 +163,30 @@ impl Rig {
         writes.iter().map(|call| format!("{} {}", call.verb(), call.kind())).collect()
     }
 
-    /// One thing happens: an informer hears, a call is answered, or a worker works.
+    /// Delivers one watch event, serves one call or runs one worker. Returns `false` if idle.
     fn step(&mut self) -> bool {
         if self.watching
             && let Some(change) = self.store.changes.pop_front()
         {
-            self.hear(change);
+            self.deliver_change(change);
             return true;
         }
-        if let Some((controller, place, call)) = self.asked.pop_front() {
+        if let Some((controller, call_id, call)) = self.pending_calls.pop_front() {
             if call.is_mutating() {
                 self.writes.push(call.clone());
             }
-            let answer = self.store.call(call, self.now);
-            let view = View {
+            let result = self.store.call(call, self.now);
+            let view = ControllerView {
                 now: Time(self.now),
                 event: None,
                 caches: &self.caches,
                 config: &self.config,
             };
-            self.said.extend(self.runners[controller].answer(&view, place, answer));
+            self.events.extend(self.runners[controller].answer(&view, call_id, result));
             return true;
         }
         for (controller, runner) in self.runners.iter_mut().enumerate() {
-            let view = View {
+            let view = ControllerView {
                 now: Time(self.now),
                 event: None,
                 caches: &self.caches,
@@ -191,20 +194,20 @@ impl Rig {
             };
             let worker = runner.take(&view);
             if let Some((worker, _)) = worker {
-                self.said.extend(runner.work(&view, worker));
-                for Question { id, pods } in runner.questions() {
-                    let measured = |place: &PodPlace| measure(&self.cpu, self.now, place);
+                self.events.extend(runner.work(&view, worker));
+                for MetricsQuery { id, pods } in runner.questions() {
+                    let measured = |target: &PodLocation| sample_usage(&self.cpu, self.now, target);
                     let samples = pods.iter().filter_map(measured).collect();
                     runner.told(
                         &view,
                         id,
-                        Some(&Arc::new(Usage { id, samples, served: Arc::default() })),
+                        Some(&Arc::new(MetricsResponse { id, samples, served: Arc::default() })),
                     );
                 }
             }
             let mut sent = false;
-            while let Some((place, call)) = runner.send(self.now) {
-                self.asked.push_back((controller, place, call));
+            while let Some((call_id, call)) = runner.send(self.now) {
+                self.pending_calls.push_back((controller, call_id, call));
                 sent = true;
             }
             if sent || worker.is_some() {
@@ -214,50 +217,53 @@ impl Rig {
         false
     }
 
-    /// The informers hear of one change; everything else waits.
-    pub(super) fn hear_one(&mut self) {
+    /// Delivers one watch event without running any workers.
+    pub(super) fn deliver_one_change(&mut self) {
         let change = self.store.changes.pop_front().expect("there is something to hear");
-        self.hear(change);
+        self.deliver_change(change);
     }
 
-    /// What was to be heard is lost.
-    pub(super) fn hush(&mut self) {
+    pub(super) fn drop_pending_changes(&mut self) {
         self.store.changes.clear();
     }
 
-    /// The informers hear that an object is gone, whether it is or not.
-    pub(super) fn tell_of_deletion(&mut self, object: Object) {
-        self.hear(WatchChange::Deleted(object));
+    /// Delivers a delete event without deleting the object.
+    pub(super) fn inject_deletion(&mut self, object: Object) {
+        self.deliver_change(WatchChange::Deleted(object));
     }
 
-    fn hear(&mut self, change: WatchChange) {
+    fn deliver_change(&mut self, change: WatchChange) {
         let (WatchChange::Added(object)
         | WatchChange::Modified(object)
         | WatchChange::Deleted(object)) = &change
         else {
             panic!("the store makes nothing else");
         };
-        let Some(id) = self.caches.number_of(object.kind()) else { return };
+        let Some(id) = self.caches.informer_id(object.kind()) else { return };
         let (config, runners, now) = (&self.config, &mut self.runners, Time(self.now));
-        self.caches.apply(id, Feed::Change(change), &mut |caches, change| {
+        self.caches.apply(id, InformerUpdate::Change(change), &mut |caches, change| {
             for runner in runners.iter_mut() {
-                runner.observe(&View { now, event: None, caches, config }, change);
+                runner.observe(&ControllerView { now, event: None, caches, config }, change);
             }
         });
     }
 }
 
-/// What a pod used in the last 15 s, all in its container `app`.
-fn measure(cpu: &OrderedMap<Str, u64>, now: SimTime, place: &PodPlace) -> Option<Measured> {
-    let cpu_milli = *cpu.get(&place.pod.name)?;
-    let (pod, window) = (place.pod.clone(), Span::secs(15));
+/// A pod's usage over the last 15 s, all attributed to the container `app`.
+fn sample_usage(
+    cpu: &OrderedMap<Str, u64>,
+    now: SimTime,
+    target: &PodLocation,
+) -> Option<TimestampedSample> {
+    let cpu_milli = *cpu.get(&target.pod.name)?;
+    let (pod, window) = (target.pod.clone(), Span::secs(15));
     let containers = vec![ContainerSample { name: "app".into(), cpu_milli, memory_bytes: 0 }];
     let sample = PodSample { pod, cpu_milli, memory_bytes: 0, window, containers };
-    Some(Measured { at: Time(now), sample })
+    Some(TimestampedSample { at: Time(now), sample })
 }
 
-/// A Deployment `default/web` of so many replicas.
-pub(super) fn web(replicas: i32, image: &str) -> Deployment {
+/// The Deployment `default/web`.
+pub(super) fn web_deployment(replicas: i32, image: &str) -> Deployment {
     let mut deployment = Deployment::default();
     deployment.metadata.name = "web".into();
     deployment.metadata.namespace = "default".into();
@@ -269,13 +275,12 @@ pub(super) fn web(replicas: i32, image: &str) -> Deployment {
     deployment
 }
 
-/// Another image, so another template.
 pub(super) fn set_image(owner: &mut impl Describe, image: &str) {
     let container = crate::api::Container { image: image.into(), ..Default::default() };
     owner.pod_spec_mut().expect("it makes pods").containers = [container].into();
 }
 
-/// A ReplicaSet `default/NAME` of so many pods labelled `app=NAME`.
+/// The ReplicaSet `default/NAME`, whose pods are labelled `app=NAME`.
 pub(super) fn replica_set(name: &str, replicas: i32) -> ReplicaSet {
     let mut rs = ReplicaSet::default();
     rs.metadata.name = name.into();
@@ -286,10 +291,10 @@ pub(super) fn replica_set(name: &str, replicas: i32) -> ReplicaSet {
     rs
 }
 
-/// Makes a pod run on a node, ready since now.
-pub(super) fn make_ready(rig: &mut Rig, key: &ObjectKey) {
-    let now = Time(rig.now);
-    rig.change::<Pod>(key, |pod| {
+/// Marks a pod as running and ready on `n1`.
+pub(super) fn make_ready(harness: &mut Harness, key: &ObjectKey) {
+    let now = Time(harness.now);
+    harness.modify::<Pod>(key, |pod| {
         pod.spec.node_name = "n1".into();
         pod.status.phase = PodPhase::Running;
         let ready = Condition::new(READY, true, Str::new(), Str::new());
@@ -297,16 +302,16 @@ pub(super) fn make_ready(rig: &mut Rig, key: &ObjectKey) {
     });
 }
 
-/// What a kubelet would do at once: end what is to end, make ready what is not.
-pub(super) fn play_kubelet(rig: &mut Rig) -> bool {
-    let pods = rig.all::<Pod>();
+/// Removes terminating pods and marks the others ready. Returns whether anything changed.
+pub(super) fn simulate_kubelet(harness: &mut Harness) -> bool {
+    let pods = harness.all::<Pod>();
     let mut acted = false;
     for pod in pods {
         if pod.metadata.is_terminating() {
-            rig.remove(Kind::Pod, &pod.key());
+            harness.remove(Kind::Pod, &pod.key());
             acted = true;
         } else if !pod.is_ready() && !pod.is_terminal() {
-            make_ready(rig, &pod.key());
+            make_ready(harness, &pod.key());
             acted = true;
         }
     }

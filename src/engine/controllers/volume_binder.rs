@@ -1,12 +1,12 @@
 //! PersistentVolume binder: binds claims and volumes one to one and permanently, and maintains each
 //! volume's phase.
 //!
-//! A claim gets the smallest volume that fits; without one, whoever the class names is told to make
-//! one. A claim that waits for its first pod is left to the scheduler.
+//! A claim is bound to the smallest matching volume. If there is none, the provisioner of its StorageClass is
+//! asked to create one. `WaitForFirstConsumer` claims are left to the scheduler.
 //!
 //! Soft state: none.
 //!
-//! Simplified: a volume whose binding was interrupted is not given back.
+//! Simplified: a volume whose binding was interrupted is not unbound.
 //! Source: kubernetes/kubernetes:pkg/controller/volume/persistentvolume/pv_controller.go.
 
 mod reclaim;
@@ -26,49 +26,47 @@ use crate::api::{
     Str,
 };
 use crate::kernel::Span;
-use crate::wire::api::{ApiCall, Part, Patch, Spelling};
+use crate::wire::api::{ApiCall, ObjectPart, Patch, Spelling};
 
 use super::config::Config;
 use super::controller_trait::{
-    Answer, Controller, Plan, Queue, View, Voice, answered_object, is_failure,
+    CallResult, Controller, ControllerView, EventBuilder, QueueHandle, ReconcilePlan, is_failure,
+    response_object,
 };
-use super::informers::Change;
+use super::informers::InformerEvent;
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_volume_binder::*;
 
-/// How often a claim without a volume is looked at again, by default.
+/// The default resync period for unbound claims.
 /// Source: kubernetes/kubernetes:pkg/controller/volume/persistentvolume/config/v1alpha1/defaults.go
 /// `PVClaimBinderSyncPeriod`.
 pub const SYNC_PERIOD: Span = Span::secs(15);
 
-/// The binder.
 #[derive(Clone, Debug)]
 pub struct VolumeBinderController;
 
 /// A claim or a volume.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Key {
-    /// A claim.
+pub enum VolumeBinderKey {
     Claim(ObjectKey),
-    /// A volume.
     Volume(ObjectKey),
 }
 
-/// What the call under way is for.
+/// The purpose of the in-flight call.
 #[derive(Clone, Debug)]
-pub enum Phase {
-    /// A claim and its volume are joined, one write after the other.
+pub enum VolumeBinderPhase {
+    /// Binding a claim and a volume, one write at a time.
     Join(Arc<PersistentVolumeClaim>, Arc<PersistentVolume>),
-    /// The claim of this volume is asked for once more.
+    /// Re-reading the volume's claim.
     Ask(Arc<PersistentVolume>),
-    /// A last write.
+    /// The final write.
     End,
 }
 
 impl Controller for VolumeBinderController {
-    type Key = Key;
-    type Progress = Phase;
+    type Key = VolumeBinderKey;
+    type Progress = VolumeBinderPhase;
 
     const NAME: &'static str = "persistentvolume-binder-controller";
     const ACCOUNT: &'static str = "persistent-volume-binder";
@@ -80,87 +78,109 @@ impl Controller for VolumeBinderController {
     }
 
     fn spelled(call: &ApiCall) -> Option<Spelling> {
-        super::as_update(call)
+        super::patch_as_update(call)
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, Key>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, VolumeBinderKey>,
+    ) {
         if change.kind() == Kind::PersistentVolumeClaim {
-            let all = [&change.old, &change.new].into_iter().flatten();
-            for claim in all.filter_map(PersistentVolumeClaim::of) {
+            let versions = [&change.old, &change.new].into_iter().flatten();
+            for claim in versions.filter_map(PersistentVolumeClaim::of) {
                 if !claim.spec.volume_name.is_empty() {
-                    queue.add(Key::Volume(ObjectKey::new("", claim.spec.volume_name.clone())));
+                    queue.add(VolumeBinderKey::Volume(ObjectKey::new(
+                        "",
+                        claim.spec.volume_name.clone(),
+                    )));
                 }
             }
-            queue.add(Key::Claim(change.key()));
+            queue.add(VolumeBinderKey::Claim(change.key()));
             return;
         }
-        queue.add(Key::Volume(change.key()));
+        queue.add(VolumeBinderKey::Volume(change.key()));
         let volume = change.new.as_ref().or(change.old.as_ref()).and_then(PersistentVolume::of);
-        if let Some(key) = volume.and_then(|own| own.claim())
+        if let Some(key) = volume.and_then(|volume| volume.claim())
             && view.caches.get::<PersistentVolumeClaim>(&key).is_some()
         {
-            queue.add(Key::Claim(key));
+            queue.add(VolumeBinderKey::Claim(key));
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Phase> {
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &VolumeBinderKey,
+    ) -> ReconcilePlan<VolumeBinderPhase> {
         match key {
-            Key::Claim(key) => match view.caches.get::<PersistentVolumeClaim>(key) {
-                None => Plan::done(),
+            VolumeBinderKey::Claim(key) => match view.caches.get::<PersistentVolumeClaim>(key) {
+                None => ReconcilePlan::done(),
                 Some(claim) if claim.metadata.annotations.get(&BIND_COMPLETED).is_some() => {
-                    look_at_bound(view, claim)
+                    sync_bound_claim(view, claim)
                 }
-                Some(claim) => look_at_unbound(view, claim),
+                Some(claim) => sync_unbound_claim(view, claim),
             },
-            Key::Volume(key) => match view.caches.get::<PersistentVolume>(key) {
-                None => Plan::done(),
-                Some(volume) => look_at_volume(view, volume),
+            VolumeBinderKey::Volume(key) => match view.caches.get::<PersistentVolume>(key) {
+                None => ReconcilePlan::done(),
+                Some(volume) => sync_volume(view, volume),
             },
         }
     }
 
     fn resume(
         &mut self,
-        _: &View<'_>,
-        _: &Key,
-        progress: Phase,
-        answers: Vec<Answer>,
-    ) -> Plan<Phase> {
-        let Some(answer) = answers.first() else { return Plan::done() };
-        let object = answered_object(answer);
+        _: &ControllerView<'_>,
+        _: &VolumeBinderKey,
+        progress: VolumeBinderPhase,
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<VolumeBinderPhase> {
+        let Some(answer) = answers.first() else { return ReconcilePlan::done() };
+        let object = response_object(answer);
         match progress {
-            Phase::Join(mut claim, mut volume) => {
-                let Some(object) = object else { return Plan::retry() };
-                if let Some(own) = PersistentVolumeClaim::of(object) {
-                    claim = own.clone();
+            VolumeBinderPhase::Join(mut claim, mut volume) => {
+                let Some(object) = object else { return ReconcilePlan::retry() };
+                if let Some(updated) = PersistentVolumeClaim::of(object) {
+                    claim = updated.clone();
                 }
-                if let Some(own) = PersistentVolume::of(object) {
-                    volume = own.clone();
+                if let Some(updated) = PersistentVolume::of(object) {
+                    volume = updated.clone();
                 }
-                join(claim, volume)
+                bind(claim, volume)
             }
-            Phase::Ask(_) | Phase::End if is_failure(answer) => Plan::retry(),
-            Phase::Ask(volume) => {
-                let uid = volume.spec.claim_ref.as_ref().map(|own| own.uid).unwrap_or_default();
-                let lives = object.is_some_and(|own| own.meta().uid == uid);
-                if lives { Plan::done() } else { set_phase(&volume, &RELEASED) }
+            VolumeBinderPhase::Ask(_) | VolumeBinderPhase::End if is_failure(answer) => {
+                ReconcilePlan::retry()
             }
-            Phase::End => Plan::done(),
+            VolumeBinderPhase::Ask(volume) => {
+                let uid = volume
+                    .spec
+                    .claim_ref
+                    .as_ref()
+                    .map(|claim_ref| claim_ref.uid)
+                    .unwrap_or_default();
+                let exists = object.is_some_and(|claim| claim.meta().uid == uid);
+                if exists { ReconcilePlan::done() } else { set_phase(&volume, &RELEASED) }
+            }
+            VolumeBinderPhase::End => ReconcilePlan::done(),
         }
     }
 }
 
-/// Goes on joining a claim and a volume.
-fn join(claim: Arc<PersistentVolumeClaim>, volume: Arc<PersistentVolume>) -> Plan<Phase> {
-    match missing(&claim, &volume) {
-        Some(call) => Plan::then(vec![call], Phase::Join(claim, volume)),
-        None => Plan::done(),
+/// Performs the next step of binding a claim and a volume.
+fn bind(
+    claim: Arc<PersistentVolumeClaim>,
+    volume: Arc<PersistentVolume>,
+) -> ReconcilePlan<VolumeBinderPhase> {
+    match next_binding_write(&claim, &volume) {
+        Some(call) => ReconcilePlan::then(vec![call], VolumeBinderPhase::Join(claim, volume)),
+        None => ReconcilePlan::done(),
     }
 }
 
-/// The first write that is missing between a claim and its volume: the volume names the claim, and
-/// says so; the claim names the volume, and says so.
-fn missing(claim: &PersistentVolumeClaim, volume: &PersistentVolume) -> Option<ApiCall> {
+/// The next missing write, in order: the volume's `claimRef`, its status, the claim's `volumeName`, its
+/// status.
+fn next_binding_write(claim: &PersistentVolumeClaim, volume: &PersistentVolume) -> Option<ApiCall> {
     let meta = &claim.metadata;
     let owner = ClaimReference {
         namespace: meta.namespace.clone(),
@@ -170,10 +190,10 @@ fn missing(claim: &PersistentVolumeClaim, volume: &PersistentVolume) -> Option<A
     if volume.spec.claim_ref.as_ref() != Some(&owner) {
         let mut volume = volume.clone();
         volume.bind_to(claim);
-        return Some(ApiCall::Update { object: volume.into(), part: Part::Main });
+        return Some(ApiCall::Update { object: volume.into(), part: ObjectPart::Main });
     }
     if volume.status.phase != BOUND {
-        return Some(status_of(volume, &BOUND));
+        return Some(volume_phase_patch(volume, &BOUND));
     }
     let name = &volume.metadata.name;
     if claim.spec.volume_name != *name || meta.annotations.get(&BIND_COMPLETED).is_none() {
@@ -183,7 +203,7 @@ fn missing(claim: &PersistentVolumeClaim, volume: &PersistentVolume) -> Option<A
         }
         claim.spec.volume_name = name.clone();
         claim.metadata.annotations = claim.metadata.annotations.with(BIND_COMPLETED, "yes");
-        return Some(ApiCall::Update { object: claim.into(), part: Part::Main });
+        return Some(ApiCall::Update { object: claim.into(), part: ObjectPart::Main });
     }
     let status = PersistentVolumeClaimStatus {
         phase: BOUND,
@@ -194,63 +214,73 @@ fn missing(claim: &PersistentVolumeClaim, volume: &PersistentVolume) -> Option<A
         return None;
     }
     let claim = PersistentVolumeClaim { status, ..claim.clone() };
-    Some(patch_of(claim.into()))
+    Some(status_patch(claim.into()))
 }
 
-fn patch_of(object: Object) -> ApiCall {
+fn status_patch(object: Object) -> ApiCall {
     let (kind, key) = (object.kind(), object.key());
     ApiCall::Patch { kind, key, patch: Box::new(Patch::Status(object)) }
 }
 
-fn status_of(volume: &PersistentVolume, phase: &Str) -> ApiCall {
+fn volume_phase_patch(volume: &PersistentVolume, phase: &Str) -> ApiCall {
     let status = PersistentVolumeStatus { phase: phase.clone(), message: Str::new() };
-    patch_of(PersistentVolume { status, ..volume.clone() }.into())
+    status_patch(PersistentVolume { status, ..volume.clone() }.into())
 }
 
-/// Says of a volume how it stands, unless it says so already.
-fn set_phase(volume: &PersistentVolume, phase: &Str) -> Plan<Phase> {
+/// Sets the volume's phase if it differs.
+fn set_phase(volume: &PersistentVolume, phase: &Str) -> ReconcilePlan<VolumeBinderPhase> {
     if volume.status.phase == *phase {
-        return Plan::done();
+        return ReconcilePlan::done();
     }
-    Plan::then(vec![status_of(volume, phase)], Phase::End)
+    ReconcilePlan::then(vec![volume_phase_patch(volume, phase)], VolumeBinderPhase::End)
 }
 
 /// Source: `syncVolume`.
-fn look_at_volume(view: &View<'_>, volume: &Arc<PersistentVolume>) -> Plan<Phase> {
-    let owner = volume.spec.claim_ref.as_ref().filter(|own| !own.uid.is_unset());
+fn sync_volume(
+    view: &ControllerView<'_>,
+    volume: &Arc<PersistentVolume>,
+) -> ReconcilePlan<VolumeBinderPhase> {
+    let owner = volume.spec.claim_ref.as_ref().filter(|claim_ref| !claim_ref.uid.is_unset());
     let Some((owner, key)) = owner.zip(volume.claim()) else {
         return set_phase(volume, &AVAILABLE);
     };
     match view.caches.get::<PersistentVolumeClaim>(&key) {
         Some(claim) if claim.metadata.uid == owner.uid => {
-            let has_it = claim.spec.volume_name == volume.metadata.name;
-            if has_it { set_phase(volume, &BOUND) } else { Plan::done() }
+            let is_bound = claim.spec.volume_name == volume.metadata.name;
+            if is_bound { set_phase(volume, &BOUND) } else { ReconcilePlan::done() }
         }
-        // The cache may be a little behind.
+        // The cache may be stale.
         _ if volume.status.phase != RELEASED && volume.status.phase != reclaim::FAILED => {
             let kind = Kind::PersistentVolumeClaim;
-            Plan::then(vec![ApiCall::Get { kind, key }], Phase::Ask(volume.clone()))
+            ReconcilePlan::then(
+                vec![ApiCall::Get { kind, key }],
+                VolumeBinderPhase::Ask(volume.clone()),
+            )
         }
         _ => reclaim::reclaim(volume),
     }
 }
 
 /// Source: `syncBoundClaim`.
-fn look_at_bound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<Phase> {
+fn sync_bound_claim(
+    view: &ControllerView<'_>,
+    claim: &Arc<PersistentVolumeClaim>,
+) -> ReconcilePlan<VolumeBinderPhase> {
     let (name, uid) = (&claim.spec.volume_name, claim.metadata.uid);
     let volume = view.caches.get::<PersistentVolume>(&ObjectKey::new("", name.clone()));
     let lost = |reason: &str, message: &str| {
         if claim.status.phase == "Lost" {
-            return Plan::done();
+            return ReconcilePlan::done();
         }
-        let mut voice = Voice::about(Kind::PersistentVolumeClaim, &claim.metadata);
-        voice.warn(reason, message);
+        let mut events = EventBuilder::about(Kind::PersistentVolumeClaim, &claim.metadata);
+        events.warn(reason, message);
         let status = PersistentVolumeClaimStatus {
             phase: arcstr::literal!("Lost"),
             ..PersistentVolumeClaimStatus::default()
         };
         let claim = PersistentVolumeClaim { status, ..PersistentVolumeClaim::clone(claim) };
-        Plan::then(vec![patch_of(claim.into())], Phase::End).saying(voice.take())
+        ReconcilePlan::then(vec![status_patch(claim.into())], VolumeBinderPhase::End)
+            .saying(events.take())
     };
     match volume {
         None if name.is_empty() => lost(
@@ -261,8 +291,10 @@ fn look_at_bound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<Ph
             "ClaimLost",
             "Bound claim has lost its PersistentVolume. Data on the volume is lost!",
         ),
-        Some(volume) if volume.spec.claim_ref.as_ref().is_none_or(|own| own.uid == uid) => {
-            join(claim.clone(), volume.clone())
+        Some(volume)
+            if volume.spec.claim_ref.as_ref().is_none_or(|claim_ref| claim_ref.uid == uid) =>
+        {
+            bind(claim.clone(), volume.clone())
         }
         Some(_) => lost(
             "ClaimMisbound",
@@ -272,63 +304,75 @@ fn look_at_bound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<Ph
 }
 
 /// Source: `syncUnboundClaim`.
-fn look_at_unbound(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>) -> Plan<Phase> {
-    let mut voice = Voice::about(Kind::PersistentVolumeClaim, &claim.metadata);
+fn sync_unbound_claim(
+    view: &ControllerView<'_>,
+    claim: &Arc<PersistentVolumeClaim>,
+) -> ReconcilePlan<VolumeBinderPhase> {
+    let mut events = EventBuilder::about(Kind::PersistentVolumeClaim, &claim.metadata);
     let name = &claim.spec.volume_name;
     if !name.is_empty() {
         let volume = view.caches.get::<PersistentVolume>(&ObjectKey::new("", name.clone()));
-        let Some(volume) = volume else { return wait(view, claim, voice) };
+        let Some(volume) = volume else { return keep_pending(view, claim, events) };
         if volume.spec.claim_ref.is_some() && !volume.is_kept_for(claim) {
             let message = format!("volume \"{name}\" already bound to a different claim.");
-            voice.warn("FailedBinding", message);
+            events.warn("FailedBinding", message);
         } else if volume.spec.claim_ref.is_none()
-            && let Some(why) = volume.mismatch(claim)
+            && let Some(mismatch) = volume.mismatch(claim)
         {
-            let message = format!("Cannot bind to requested volume \"{name}\": {why}");
-            voice.warn("VolumeMismatch", message);
+            let message = format!("Cannot bind to requested volume \"{name}\": {mismatch}");
+            events.warn("VolumeMismatch", message);
         } else {
-            return join(claim.clone(), volume.clone());
+            return bind(claim.clone(), volume.clone());
         }
-        return wait(view, claim, voice);
+        return keep_pending(view, claim, events);
     }
     let class = view.caches.get::<StorageClass>(&ObjectKey::new("", claim.class()));
-    let waits = class.is_some_and(|own| own.waits());
-    // The scheduler joins a claim that waits for its pod with a volume near the pod.
-    if let Some(volume) = view.caches.best_volume(claim, waits) {
-        return join(claim.clone(), volume.clone());
+    let delay_binding = class.is_some_and(|class| class.waits());
+    // With delayed binding, the scheduler picks a volume that suits the pod's node.
+    if let Some(volume) = view.caches.best_volume(claim, delay_binding) {
+        return bind(claim.clone(), volume.clone());
     }
     if !claim.names_class()
         && let Some(class) = default_class(view.caches.all::<StorageClass>().iter())
     {
         let mut claim = PersistentVolumeClaim::clone(claim);
         claim.spec.storage_class_name = Some(class.metadata.name.clone());
-        let call = ApiCall::Update { object: claim.into(), part: Part::Main };
-        return Plan::then(vec![call], Phase::End);
+        let call = ApiCall::Update { object: claim.into(), part: ObjectPart::Main };
+        return ReconcilePlan::then(vec![call], VolumeBinderPhase::End);
     }
-    if waits && claim.metadata.annotations.get(&SELECTED_NODE).is_none() {
-        let (reason, message) = first_consumer(view, claim);
-        voice.say(reason, message);
+    if delay_binding && claim.metadata.annotations.get(&SELECTED_NODE).is_none() {
+        let (reason, message) = delayed_binding_event(view, claim);
+        events.say(reason, message);
     } else if !claim.class().is_empty() {
-        return provision(view, claim, class, voice);
+        return request_provisioning(view, claim, class, events);
     } else {
-        let why = "no persistent volumes available for this claim and no storage class is set";
-        voice.say("FailedBinding", why);
+        let message = "no persistent volumes available for this claim and no storage class is set";
+        events.say("FailedBinding", message);
     }
-    wait(view, claim, voice)
+    keep_pending(view, claim, events)
 }
 
-/// There is no volume for the claim now: it says so, and is looked at again later.
-fn wait(view: &View<'_>, claim: &Arc<PersistentVolumeClaim>, mut voice: Voice) -> Plan<Phase> {
+/// Marks an unbound claim as Pending and requeues it.
+fn keep_pending(
+    view: &ControllerView<'_>,
+    claim: &Arc<PersistentVolumeClaim>,
+    mut events: EventBuilder,
+) -> ReconcilePlan<VolumeBinderPhase> {
     if claim.status.phase == PENDING || claim.status.phase.is_empty() {
-        return Plan::done_until(view.config.pvclaimbinder_sync_period).saying(voice.take());
+        return ReconcilePlan::done_until(view.config.pvclaimbinder_sync_period)
+            .saying(events.take());
     }
     let status = PersistentVolumeClaimStatus { phase: PENDING, ..Default::default() };
     let claim = PersistentVolumeClaim { status, ..PersistentVolumeClaim::clone(claim) };
-    Plan::then(vec![patch_of(claim.into())], Phase::End).saying(voice.take())
+    ReconcilePlan::then(vec![status_patch(claim.into())], VolumeBinderPhase::End)
+        .saying(events.take())
 }
 
 /// Source: `emitEventForUnboundDelayBindingClaim`.
-fn first_consumer(view: &View<'_>, claim: &PersistentVolumeClaim) -> (&'static str, String) {
+fn delayed_binding_event(
+    view: &ControllerView<'_>,
+    claim: &PersistentVolumeClaim,
+) -> (&'static str, String) {
     let meta = &claim.metadata;
     let key = meta.key();
     let waiting = view.caches.pods_with_claim(&key).filter(|pod| pod.spec.node_name.is_empty());
@@ -339,36 +383,38 @@ fn first_consumer(view: &View<'_>, claim: &PersistentVolumeClaim) -> (&'static s
             "waiting for first consumer to be created before binding".to_owned(),
         ),
         [only] => ("WaitForPodScheduled", format!("waiting for pod {only} to be scheduled")),
-        all => {
-            ("WaitForPodScheduled", format!("waiting for pods {} to be scheduled", all.join(",")))
+        names => {
+            ("WaitForPodScheduled", format!("waiting for pods {} to be scheduled", names.join(",")))
         }
     }
 }
 
-/// Tells whoever makes the volumes of a class that one is wanted.
+/// Annotates the claim so that its external provisioner creates a volume.
 ///
 /// Source: `provisionClaim`, `findProvisionablePlugin`, `provisionClaimOperationExternal`.
-fn provision(
-    view: &View<'_>,
+fn request_provisioning(
+    view: &ControllerView<'_>,
     claim: &Arc<PersistentVolumeClaim>,
     class: Option<&Arc<StorageClass>>,
-    mut voice: Voice,
-) -> Plan<Phase> {
+    mut events: EventBuilder,
+) -> ReconcilePlan<VolumeBinderPhase> {
     let Some(class) = class else {
-        let why = format!("storageclass.storage.k8s.io \"{}\" not found", claim.class());
-        voice.warn("ProvisioningFailed", why);
-        return Plan::done_until(view.config.pvclaimbinder_sync_period).saying(voice.take());
+        let message = format!("storageclass.storage.k8s.io \"{}\" not found", claim.class());
+        events.warn("ProvisioningFailed", message);
+        return ReconcilePlan::done_until(view.config.pvclaimbinder_sync_period)
+            .saying(events.take());
     };
     let provisioner = class.driver();
     if !class.provisions() || class.is_gone() {
-        let why = format!("no volume plugin matched name: {provisioner}");
-        voice.warn("ProvisioningFailed", why);
-        return Plan::done_until(view.config.pvclaimbinder_sync_period).saying(voice.take());
+        let message = format!("no volume plugin matched name: {provisioner}");
+        events.warn("ProvisioningFailed", message);
+        return ReconcilePlan::done_until(view.config.pvclaimbinder_sync_period)
+            .saying(events.take());
     }
     if claim.metadata.annotations.get(&PROVISIONER) == Some(&provisioner) {
-        return Plan::done_until(view.config.pvclaimbinder_sync_period);
+        return ReconcilePlan::done_until(view.config.pvclaimbinder_sync_period);
     }
-    voice.say(
+    events.say(
         "ExternalProvisioning",
         format!(
             "Waiting for a volume to be created either by the external provisioner \
@@ -378,7 +424,7 @@ fn provision(
     );
     let patch = Box::new(Patch::Annotations(vec![(PROVISIONER, Some(provisioner))]));
     let call = ApiCall::Patch { kind: Kind::PersistentVolumeClaim, key: claim.key(), patch };
-    Plan::then(vec![call], Phase::End).saying(voice.take())
+    ReconcilePlan::then(vec![call], VolumeBinderPhase::End).saying(events.take())
 }
 
 #[cfg(test)]

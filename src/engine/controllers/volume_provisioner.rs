@@ -1,12 +1,12 @@
 //! External provisioner: provisions volumes for claims and deletes them again.
 //!
-//! It stands for the program that a StorageClass names. Making and deleting takes time.
+//! It simulates the provisioner that a StorageClass names. Creating and deleting a volume take time.
 //!
-//! Soft state: since when each volume is being made or deleted.
+//! Soft state: when each operation started.
 //!
-//! Simplified: upstream each driver has a program of its own, which runs in a pod; here one works for
-//! all of them beside the controllers, and knows of each driver only whether it has folders of the
-//! machines, disks of a zone or a server. It runs out of space only where a CSIStorageCapacity says so.
+//! Simplified: upstream, each driver runs in its own pod. Here one controller serves all drivers and only
+//! distinguishes node-local directories, zonal disks and file servers. Capacity is unlimited unless a
+//! CSIStorageCapacity exists.
 //! Source: kubernetes-csi/external-provisioner:pkg/controller/controller.go,
 //! rancher/local-path-provisioner:provisioner.go.
 
@@ -30,207 +30,233 @@ use crate::api::{
     Resource as _, StorageClass, Str, Time, Uid,
 };
 use crate::kernel::{OrderedMap, OrderedSet, Span};
-use crate::wire::api::{ApiCall, DeleteOptions, Part, Patch};
+use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, Patch};
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View, Voice, is_failure};
-use super::informers::Change;
+use super::controller_trait::{
+    CallResult, Controller, ControllerView, EventBuilder, QueueHandle, ReconcilePlan, is_failure,
+};
+use super::informers::InformerEvent;
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_volume_provisioner::*;
 
-/// How long it takes to make or delete a volume.
+/// How long it takes to create or delete a volume.
 ///
-/// Simplified: the usual time of a cloud's disk, and of the helper pod that makes a folder.
-pub const WORK_TIME: Span = Span::secs(3);
-/// First and longest wait after a failure; each wait is twice as long as the last.
+/// Simplified: a typical duration for a cloud disk or a local-path helper pod.
+pub const PROVISION_DURATION: Span = Span::secs(3);
+/// The initial and maximum delay of the exponential backoff.
 /// Source: kubernetes-csi/external-provisioner:cmd/csi-provisioner `--retry-interval-start`
 /// `--retry-interval-max`.
-const RETRY: (Span, Span) = (Span::secs(1), Span::mins(5));
-/// The same of who makes folders on machines.
+const CSI_BACKOFF: (Span, Span) = (Span::secs(1), Span::mins(5));
+/// The backoff of node-local provisioners.
 /// Source: kubernetes-sigs/sig-storage-lib-external-provisioner:controller/controller.go
 /// `NewProvisionController`.
-const RETRY_ON_MACHINES: (Span, Span) = (Span::secs(15), Span::secs(1000));
+const LOCAL_PATH_BACKOFF: (Span, Span) = (Span::secs(15), Span::secs(1000));
 
 /// The file system on a new disk whose class names none.
 ///
-/// Simplified: the default of AWS stands for the drivers of all disks.
+/// Simplified: the AWS default is used for all disk drivers.
 /// Source: kubernetes-sigs/aws-ebs-csi-driver:charts/aws-ebs-csi-driver/templates/controller.yaml
 /// (`--default-fstype=ext4`).
 const DEFAULT_FILE_SYSTEM: &str = "ext4";
 
-/// What real provisioners put on their volumes; clusters that were there before may have it.
+/// The finalizer that real provisioners add. Imported volumes may have it.
 const FINALIZER: Str = arcstr::literal!("external-provisioner.volume.kubernetes.io/finalizer");
 
-/// Drivers of disks that only one machine can have at a time.
-const SINGLE: [&str; 3] = ["disk.csi.azure.com", "ebs.csi.aws.com", "pd.csi.storage.gke.io"];
+/// Drivers whose disks attach to only one node at a time.
+const SINGLE_NODE_DRIVERS: [&str; 3] =
+    ["disk.csi.azure.com", "ebs.csi.aws.com", "pd.csi.storage.gke.io"];
 
 /// The provisioner of all drivers.
 #[derive(Clone, Debug, Default)]
 pub struct VolumeProvisioner {
-    since: OrderedMap<Uid, Time>,
-    /// The wait after the last failure of each claim.
+    started_at: OrderedMap<Uid, Time>,
+    /// The current backoff of each claim.
     delays: OrderedMap<Uid, Span>,
 }
 
-/// A claim that wants a volume, or a volume that nobody wants.
+/// A claim to provision or a released volume to delete.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Key {
-    /// A claim.
+pub enum ProvisionerKey {
     Claim(ObjectKey),
-    /// A volume.
     Volume(ObjectKey),
 }
 
-/// What the calls under way are for.
+/// The purpose of the in-flight calls.
 #[derive(Clone, Debug)]
-pub enum Phase {
-    /// The driver's room is written; these calls follow, which delete that volume if one is named.
+pub enum ProvisionerPhase {
+    /// Updating the CSIStorageCapacity. Holds the follow-up calls and the UID of the volume they delete, if
+    /// any.
     Room(Vec<ApiCall>, Option<Uid>),
-    /// A volume is written, or this one is deleted.
+    /// Writing a volume, or deleting the one with this UID.
     Volume(Option<Uid>),
 }
 
-/// Makes calls about a volume, after the one about the driver's room if there is one.
-fn after(room: Option<ApiCall>, calls: Vec<ApiCall>, deleted: Option<Uid>) -> Plan<Phase> {
-    match room {
-        Some(call) => Plan::then(vec![call], Phase::Room(calls, deleted)),
-        None => Plan::then(calls, Phase::Volume(deleted)),
+/// Sends the capacity update first, if any, and then `calls`.
+fn after_capacity_update(
+    capacity_call: Option<ApiCall>,
+    calls: Vec<ApiCall>,
+    deleted: Option<Uid>,
+) -> ReconcilePlan<ProvisionerPhase> {
+    match capacity_call {
+        Some(call) => ReconcilePlan::then(vec![call], ProvisionerPhase::Room(calls, deleted)),
+        None => ReconcilePlan::then(calls, ProvisionerPhase::Volume(deleted)),
     }
 }
 
 impl VolumeProvisioner {
-    /// How much of the work is left, from the first look on; and whether this is the first.
-    fn left(&mut self, of: Uid, now: Time) -> (Span, bool) {
-        let first = !self.since.contains_key(&of);
-        let since = *self.since.entry(of).or_insert(now);
-        (WORK_TIME.saturating_sub(now.0.since(since.0)), first)
+    /// The operation's remaining time, and whether it has just started.
+    fn remaining_time(&mut self, uid: Uid, now: Time) -> (Span, bool) {
+        let first = !self.started_at.contains_key(&uid);
+        let since = *self.started_at.entry(uid).or_insert(now);
+        (PROVISION_DURATION.saturating_sub(now.0.since(since.0)), first)
     }
 
-    /// How long a claim waits after one more failure.
-    fn delay(&mut self, claim: Uid, class: &StorageClass) -> Span {
-        let (first, longest) = if class.is_on_machines() { RETRY_ON_MACHINES } else { RETRY };
-        let known = self.delays.get(&claim).copied();
-        let delay = known.map_or(first, |last| (last * 2).min(longest));
+    fn next_backoff(&mut self, claim: Uid, class: &StorageClass) -> Span {
+        let (first, longest) =
+            if class.is_on_machines() { LOCAL_PATH_BACKOFF } else { CSI_BACKOFF };
+        let previous = self.delays.get(&claim).copied();
+        let delay = previous.map_or(first, |last| (last * 2).min(longest));
         self.delays.insert(claim, delay);
         delay
     }
 
-    fn make(&mut self, view: &View<'_>, claim: &PersistentVolumeClaim) -> Plan<Phase> {
+    fn provision(
+        &mut self,
+        view: &ControllerView<'_>,
+        claim: &PersistentVolumeClaim,
+    ) -> ReconcilePlan<ProvisionerPhase> {
         let meta = &claim.metadata;
         let class = view.caches.get::<StorageClass>(&ObjectKey::new("", claim.class()));
-        let asked = meta.annotations.get(&PROVISIONER);
-        let class = class.filter(|own| asked == Some(&own.driver()));
+        let requested = meta.annotations.get(&PROVISIONER);
+        let class = class.filter(|class| requested == Some(&class.driver()));
         let Some(class) = class.filter(|_| claim.spec.volume_name.is_empty()) else {
-            self.since.remove(&meta.uid);
-            return Plan::done();
+            self.started_at.remove(&meta.uid);
+            return ReconcilePlan::done();
         };
         let node = meta.annotations.get(&SELECTED_NODE);
         let node = node.map(|name| view.caches.get::<Node>(&ObjectKey::new("", name.clone())));
         if node.is_none() && class.waits() || node == Some(None) {
-            return Plan::done();
+            return ReconcilePlan::done();
         }
         let name = Str::from(format!("pvc-{}", meta.uid));
         if view.caches.get::<PersistentVolume>(&ObjectKey::new("", name.clone())).is_some() {
-            return Plan::done();
+            return ReconcilePlan::done();
         }
-        let mut voice = Voice::about(Kind::PersistentVolumeClaim, meta);
+        let mut events = EventBuilder::about(Kind::PersistentVolumeClaim, meta);
         if class.is_on_machines() && claim.spec.volume_mode == "Block" {
             let driver = &class.provisioner;
-            let why = format!("{driver} does not support block volume provisioning");
-            voice.warn("ProvisioningFailed", why);
-            return Plan::done().saying(voice.take());
+            let message = format!("{driver} does not support block volume provisioning");
+            events.warn("ProvisioningFailed", message);
+            return ReconcilePlan::done().saying(events.take());
         }
-        let (left, first) = self.left(meta.uid, view.now);
+        let (remaining, first) = self.remaining_time(meta.uid, view.now);
         if first {
             let key = claim.key();
-            let doing = format!("External provisioner is provisioning volume for claim \"{key}\"");
-            voice.say("Provisioning", doing);
+            let message =
+                format!("External provisioner is provisioning volume for claim \"{key}\"");
+            events.say("Provisioning", message);
         }
-        if !left.is_zero() {
-            return Plan::done_until(left).saying(voice.take());
+        if !remaining.is_zero() {
+            return ReconcilePlan::done_until(remaining).saying(events.take());
         }
-        self.since.remove(&meta.uid);
+        self.started_at.remove(&meta.uid);
         let node = node.flatten().map(AsRef::as_ref);
-        let mut volume = volume(view, name.clone(), (claim, class), node);
+        let mut volume = build_volume(view, name.clone(), (claim, class), node);
         volume.set_claim_ref(meta);
-        let refused = refusal(class, claim, node.is_some());
-        let taken = match refused.map_or_else(|| capacity::take(view, &mut volume, node), Err) {
-            Ok(taken) => taken,
-            Err(why) => return self.fail((claim, class), why, voice),
-        };
+        let error = driver_error(class, claim, node.is_some());
+        let capacity_call =
+            match error.map_or_else(|| capacity::reserve_capacity(view, &mut volume, node), Err) {
+                Ok(capacity_call) => capacity_call,
+                Err(message) => return self.on_provision_failed((claim, class), message, events),
+            };
         self.delays.remove(&meta.uid);
-        voice.say("ProvisioningSucceeded", format!("Successfully provisioned volume {name}"));
-        after(taken, vec![ApiCall::Create { object: volume.into() }], None).saying(voice.take())
+        events.say("ProvisioningSucceeded", format!("Successfully provisioned volume {name}"));
+        after_capacity_update(capacity_call, vec![ApiCall::Create { object: volume.into() }], None)
+            .saying(events.take())
     }
 
-    /// The driver has refused. Where it has no room near the chosen node, the scheduler shall choose again.
-    fn fail(
+    /// If the driver has no capacity for the selected node, clears the selection so that the pod is
+    /// rescheduled.
+    fn on_provision_failed(
         &mut self,
         (claim, class): (&PersistentVolumeClaim, &StorageClass),
-        why: &str,
-        mut voice: Voice,
-    ) -> Plan<Phase> {
+        message: &str,
+        mut events: EventBuilder,
+    ) -> ReconcilePlan<ProvisionerPhase> {
         let name = &class.metadata.name;
-        voice.warn(
+        events.warn(
             "ProvisioningFailed",
-            format!("failed to provision volume with StorageClass \"{name}\": {why}"),
+            format!("failed to provision volume with StorageClass \"{name}\": {message}"),
         );
-        if why == capacity::EXHAUSTED && class.waits() {
+        if message == capacity::EXHAUSTED && class.waits() {
             let patch = Box::new(Patch::Annotations(vec![(SELECTED_NODE, None)]));
             let call =
                 ApiCall::Patch { kind: Kind::PersistentVolumeClaim, key: claim.key(), patch };
-            return Plan::last(vec![call]).saying(voice.take());
+            return ReconcilePlan::last(vec![call]).saying(events.take());
         }
-        Plan::done_until(self.delay(claim.metadata.uid, class)).saying(voice.take())
+        ReconcilePlan::done_until(self.next_backoff(claim.metadata.uid, class))
+            .saying(events.take())
     }
 
-    /// A claim wants more than its volume holds.
+    /// Expands a volume whose claim requests more than its capacity.
     ///
-    /// Simplified: the resizer and the file system are one.
+    /// Simplified: the volume and its file system are resized in one step.
     /// Source: kubernetes-csi/external-resizer:pkg/controller/controller.go.
-    fn grow(&mut self, view: &View<'_>, claim: &PersistentVolumeClaim) -> Plan<Phase> {
+    fn expand_volume(
+        &mut self,
+        view: &ControllerView<'_>,
+        claim: &PersistentVolumeClaim,
+    ) -> ReconcilePlan<ProvisionerPhase> {
         let key = ObjectKey::new("", claim.spec.volume_name.clone());
-        let Some(volume) = view.caches.get::<PersistentVolume>(&key) else { return Plan::done() };
-        let wanted = claim.spec.resources.requests.get("storage").copied();
-        let held = volume.spec.capacity.get("storage").copied();
-        let ours = volume.metadata.annotations.get(&PROVISIONED_BY).is_some();
-        let Some(wanted) = wanted.filter(|own| ours && held.is_some_and(|it| it.nano < own.nano))
-        else {
-            self.since.remove(&claim.metadata.uid);
-            return Plan::done();
+        let Some(volume) = view.caches.get::<PersistentVolume>(&key) else {
+            return ReconcilePlan::done();
         };
-        let mut voice = Voice::about(Kind::PersistentVolumeClaim, &claim.metadata);
-        let (left, first) = self.left(claim.metadata.uid, view.now);
+        let requested = claim.spec.resources.requests.get("storage").copied();
+        let current = volume.spec.capacity.get("storage").copied();
+        let provisioned = volume.metadata.annotations.get(&PROVISIONED_BY).is_some();
+        let Some(requested) =
+            requested.filter(|new| provisioned && current.is_some_and(|old| old.nano < new.nano))
+        else {
+            self.started_at.remove(&claim.metadata.uid);
+            return ReconcilePlan::done();
+        };
+        let mut events = EventBuilder::about(Kind::PersistentVolumeClaim, &claim.metadata);
+        let (remaining, first) = self.remaining_time(claim.metadata.uid, view.now);
         if first {
-            voice.say("Resizing", format!("External resizer is resizing volume {}", key.name));
+            events.say("Resizing", format!("External resizer is resizing volume {}", key.name));
         }
-        if !left.is_zero() {
-            return Plan::done_until(left).saying(voice.take());
+        if !remaining.is_zero() {
+            return ReconcilePlan::done_until(remaining).saying(events.take());
         }
-        self.since.remove(&claim.metadata.uid);
-        voice.say("VolumeResizeSuccessful", "Resize volume succeeded");
+        self.started_at.remove(&claim.metadata.uid);
+        events.say("VolumeResizeSuccessful", "Resize volume succeeded");
         let mut volume = PersistentVolume::clone(volume);
-        volume.spec.capacity.insert(arcstr::literal!("storage"), wanted);
-        let call = ApiCall::Update { object: volume.into(), part: Part::Main };
-        after(None, vec![call], None).saying(voice.take())
+        volume.spec.capacity.insert(arcstr::literal!("storage"), requested);
+        let call = ApiCall::Update { object: volume.into(), part: ObjectPart::Main };
+        after_capacity_update(None, vec![call], None).saying(events.take())
     }
 
-    fn delete(&mut self, view: &View<'_>, volume: &PersistentVolume) -> Plan<Phase> {
+    fn delete(
+        &mut self,
+        view: &ControllerView<'_>,
+        volume: &PersistentVolume,
+    ) -> ReconcilePlan<ProvisionerPhase> {
         let (meta, spec) = (&volume.metadata, &volume.spec);
-        let ours = meta.annotations.get(&PROVISIONED_BY).is_some()
+        let provisioned = meta.annotations.get(&PROVISIONED_BY).is_some()
             && spec.persistent_volume_reclaim_policy == "Delete"
             && volume.status.phase == RELEASED;
-        if !ours || meta.is_terminating() {
-            self.since.remove(&meta.uid);
-            return Plan::done();
+        if !provisioned || meta.is_terminating() {
+            self.started_at.remove(&meta.uid);
+            return ReconcilePlan::done();
         }
         if view.caches.attachments_of(&meta.name).next().is_some() {
-            return Plan::done_until(WORK_TIME);
+            return ReconcilePlan::done_until(PROVISION_DURATION);
         }
-        let (left, _) = self.left(meta.uid, view.now);
-        if !left.is_zero() {
-            return Plan::done_until(left);
+        let (remaining, _) = self.remaining_time(meta.uid, view.now);
+        if !remaining.is_zero() {
+            return ReconcilePlan::done_until(remaining);
         }
         let options = DeleteOptions { uid: Some(meta.uid), ..DeleteOptions::default() };
         let (kind, key) = (Kind::PersistentVolume, volume.key());
@@ -239,17 +265,17 @@ impl VolumeProvisioner {
             let patch = Box::new(Patch::RemoveFinalizers(vec![FINALIZER]));
             calls.push(ApiCall::Patch { kind, key, patch });
         }
-        after(capacity::give_back(view, volume), calls, Some(meta.uid))
+        after_capacity_update(capacity::release_capacity(view, volume), calls, Some(meta.uid))
     }
 }
 
-/// Why a driver refuses to make the volume; none when it makes it. `has_node`: the scheduler has chosen a
-/// node for the claim (annotation `selected-node`).
+/// The error with which the driver rejects the claim, if any. `has_node` is whether the `selected-node`
+/// annotation is set.
 ///
 /// Source: rancher/local-path-provisioner:provisioner.go `provisionFor`;
 /// kubernetes-csi/external-provisioner:pkg/controller/controller.go `prepareProvision`;
 /// kubernetes-csi/csi-driver-nfs:pkg/nfs/controllerserver.go `isValidVolumeCapabilities`.
-fn refusal(
+fn driver_error(
     class: &StorageClass,
     claim: &PersistentVolumeClaim,
     has_node: bool,
@@ -267,7 +293,7 @@ fn refusal(
         }
     } else if selects {
         Some("claim Selector is not supported")
-    } else if claim.is_shared() && SINGLE.contains(&driver.as_str()) {
+    } else if claim.is_shared() && SINGLE_NODE_DRIVERS.contains(&driver.as_str()) {
         Some(
             "rpc error: code = InvalidArgument desc = Volume capabilities not supported: only \
              ReadWriteOnce is",
@@ -279,46 +305,45 @@ fn refusal(
     }
 }
 
-/// Fields of a new volume's `spec` that the types here leave out: the name of its VolumeAttributesClass, and
-/// the file system of a disk (`csi.fsType`).
+/// The untyped fields of a new volume's `spec`: `volumeAttributesClassName` and `csi.fsType`.
 ///
 /// Source: kubernetes-csi/external-provisioner:pkg/controller/controller.go `Provision` (`fsType`).
-fn unread(claim: &PersistentVolumeClaim, class: &StorageClass) -> Option<Value> {
+fn untyped_spec_fields(claim: &PersistentVolumeClaim, class: &StorageClass) -> Option<Value> {
     let mut spec = Map::new();
     if let Some(name) = claim.metadata.rest.at("/spec/volumeAttributesClassName") {
         spec.insert("volumeAttributesClassName".to_owned(), name.clone());
     }
     if class.is_zonal() && claim.spec.volume_mode != "Block" {
-        let wanted = class.metadata.rest.at("/parameters/csi.storage.k8s.io~1fstype");
-        let kind = wanted.cloned().unwrap_or_else(|| DEFAULT_FILE_SYSTEM.into());
+        let requested = class.metadata.rest.at("/parameters/csi.storage.k8s.io~1fstype");
+        let kind = requested.cloned().unwrap_or_else(|| DEFAULT_FILE_SYSTEM.into());
         spec.insert("csi".to_owned(), json!({"fsType": kind}));
     }
     (!spec.is_empty()).then_some(Value::Object(spec))
 }
 
-/// The volume for a claim; `node` is where its first pod shall run.
+/// Builds the volume for a claim. `node` is the node selected for its first pod.
 ///
-/// Simplified: whoever is neither a CSI driver nor makes folders on machines has a file server; the volume
-/// of a CSI driver that has taken over from a part of Kubernetes is not written in the old form.
-fn volume(
-    view: &View<'_>,
+/// Simplified: provisioners that are neither CSI nor node-local get an NFS volume. Migrated in-tree plugins
+/// get a CSI source rather than the legacy one.
+fn build_volume(
+    view: &ControllerView<'_>,
     name: Str,
     (claim, class): (&PersistentVolumeClaim, &StorageClass),
     node: Option<&Node>,
 ) -> PersistentVolume {
-    let (meta, wanted) = (&claim.metadata, &claim.spec);
+    let (meta, requested) = (&claim.metadata, &claim.spec);
     let mut metadata = ObjectMeta::named("", name.clone());
     metadata.annotations = metadata.annotations.with(PROVISIONED_BY, class.provisioner.clone());
-    metadata.rest.set("spec", unread(claim, class));
+    metadata.rest.set("spec", untyped_spec_fields(claim, class));
     let mut spec = PersistentVolumeSpec {
-        capacity: wanted.resources.requests.clone(),
-        access_modes: wanted.access_modes.clone(),
+        capacity: requested.resources.requests.clone(),
+        access_modes: requested.access_modes.clone(),
         storage_class_name: class.metadata.name.clone(),
         persistent_volume_reclaim_policy: class.reclaim_policy.clone(),
-        volume_mode: wanted.volume_mode.clone(),
+        volume_mode: requested.volume_mode.clone(),
         ..PersistentVolumeSpec::default()
     };
-    let near = if class.provisioner == HOST_PATH {
+    let topology = if class.provisioner == HOST_PATH {
         let path = format!("/tmp/hostpath-provisioner/{}/{}", meta.namespace, meta.name);
         spec.host_path = Some(HostPathVolumeSource { path: path.into(), kind: Str::new() });
         None
@@ -334,19 +359,18 @@ fn volume(
         None
     } else {
         spec.csi = csi_source(class.driver(), name);
-        let zone = || zone(view, class, claim, node);
+        let zone = || choose_zone(view, class, claim, node);
         class.is_zonal().then(zone).flatten().map(|zone| (LABEL_ZONE, zone))
     };
-    spec.node_affinity = near.map(|(key, value)| only_where(key, value));
+    spec.node_affinity = topology.map(|(key, value)| node_affinity_for(key, value));
     PersistentVolume { metadata, spec, ..PersistentVolume::default() }
 }
 
-/// The zone of a new disk: that of the pod's machine; without one, claims are spread over the zones
-/// by their names and numbers.
+/// The zone of the selected node. Without one, claims are spread over the zones by name and ordinal.
 ///
 /// Source: kubernetes-csi/external-provisioner:pkg/controller/topology.go.
-fn zone(
-    view: &View<'_>,
+fn choose_zone(
+    view: &ControllerView<'_>,
     class: &StorageClass,
     claim: &PersistentVolumeClaim,
     node: Option<&Node>,
@@ -370,8 +394,8 @@ fn zone(
     zones.iter().nth((hash + number).checked_rem(zones.len())?).map(|zone| (*zone).clone())
 }
 
-/// Only machines whose label has this value.
-fn only_where(key: Str, value: Str) -> VolumeNodeAffinity {
+/// A node affinity that requires the label `key=value`.
+fn node_affinity_for(key: Str, value: Str) -> VolumeNodeAffinity {
     let requirement = LabelRequirement { key, operator: Operator::In, values: vec![value] };
     let term =
         NodeSelectorTerm { match_expressions: vec![requirement], ..NodeSelectorTerm::default() };
@@ -379,8 +403,8 @@ fn only_where(key: Str, value: Str) -> VolumeNodeAffinity {
 }
 
 impl Controller for VolumeProvisioner {
-    type Key = Key;
-    type Progress = Phase;
+    type Key = ProvisionerKey;
+    type Progress = ProvisionerPhase;
 
     const NAME: &'static str = "external-provisioner";
     const KINDS: &'static [Kind] = &[Kind::PersistentVolumeClaim, Kind::PersistentVolume];
@@ -394,46 +418,63 @@ impl Controller for VolumeProvisioner {
         100
     }
 
-    fn observe(&mut self, _view: &View<'_>, change: &Change, queue: &mut Queue<'_, Key>) {
+    fn observe(
+        &mut self,
+        _view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ProvisionerKey>,
+    ) {
         let Some(new) = &change.new else {
-            if let Some(gone) = &change.old {
-                self.delays.remove(&gone.meta().uid);
+            if let Some(deleted) = &change.old {
+                self.delays.remove(&deleted.meta().uid);
             }
             return;
         };
         if let Some(claim) = PersistentVolumeClaim::of(new) {
             if claim.metadata.annotations.get(&PROVISIONER).is_some() {
-                queue.add(Key::Claim(change.key()));
+                queue.add(ProvisionerKey::Claim(change.key()));
             }
-        } else if PersistentVolume::of(new).is_some_and(|own| own.status.phase == RELEASED) {
-            queue.add(Key::Volume(change.key()));
+        } else if PersistentVolume::of(new).is_some_and(|volume| volume.status.phase == RELEASED) {
+            queue.add(ProvisionerKey::Volume(change.key()));
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Phase> {
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ProvisionerKey,
+    ) -> ReconcilePlan<ProvisionerPhase> {
         match key {
-            Key::Claim(key) => match view.caches.get::<PersistentVolumeClaim>(key) {
-                Some(claim) if claim.is_bound() => self.grow(view, claim),
-                Some(claim) => self.make(view, claim),
-                None => Plan::done(),
+            ProvisionerKey::Claim(key) => match view.caches.get::<PersistentVolumeClaim>(key) {
+                Some(claim) if claim.is_bound() => self.expand_volume(view, claim),
+                Some(claim) => self.provision(view, claim),
+                None => ReconcilePlan::done(),
             },
-            Key::Volume(key) => match view.caches.get::<PersistentVolume>(key) {
+            ProvisionerKey::Volume(key) => match view.caches.get::<PersistentVolume>(key) {
                 Some(volume) => self.delete(view, volume),
-                None => Plan::done(),
+                None => ReconcilePlan::done(),
             },
         }
     }
 
-    fn resume(&mut self, _: &View<'_>, _: &Key, doing: Phase, answers: Vec<Answer>) -> Plan<Phase> {
+    fn resume(
+        &mut self,
+        _: &ControllerView<'_>,
+        _: &ProvisionerKey,
+        phase: ProvisionerPhase,
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<ProvisionerPhase> {
         if answers.iter().any(is_failure) {
-            return super::made_or_there(&answers);
+            return super::finish_after_create(&answers);
         }
-        match doing {
-            Phase::Room(calls, deleted) => return after(None, calls, deleted),
-            Phase::Volume(Some(uid)) => drop(self.since.remove(&uid)),
-            Phase::Volume(None) => {}
+        match phase {
+            ProvisionerPhase::Room(calls, deleted) => {
+                return after_capacity_update(None, calls, deleted);
+            }
+            ProvisionerPhase::Volume(Some(uid)) => drop(self.started_at.remove(&uid)),
+            ProvisionerPhase::Volume(None) => {}
         }
-        Plan::done()
+        ReconcilePlan::done()
     }
 }
 

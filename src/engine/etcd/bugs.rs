@@ -1,34 +1,34 @@
-//! The bug switches: one list of those of the Raft node and those of the member around it.
+//! The injectable bugs of the Raft node and the etcd member.
 //!
-//! The member's wrong code is in `member/bugs.rs`.
+//! The member's bugs are implemented in `member/bugs.rs`.
 
 use crate::raft;
 use crate::wire::setting_definition::SettingValue;
 
-/// A mistake that every member makes on purpose, to prove that a checker finds it.
+/// A bug injected into every member, to prove that a checker detects it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
-pub enum Bug {
-    /// One of the Raft node.
+pub enum EtcdBug {
+    /// A bug in the Raft node.
     Raft(raft::Bug),
-    /// A follower acknowledges entries while they are still on their way to its disk.
+    /// A follower acknowledges entries before they are synced to disk.
     AckBeforeFsync,
     /// The applied index is saved later than the data, so a restart applies entries again.
     AppliedIndexNotAtomic,
-    /// A member proposes an unanswered request again, and nothing recognizes the copy.
+    /// A member re-proposes an unanswered request without deduplication.
     RetryWithoutId,
-    /// A watch takes its start revision for one that its client has seen already.
+    /// A watch skips its start revision.
     WatchSkipsRevision,
-    /// Followers end leases by their own clocks, although only the leader hears the renewals.
+    /// Followers expire leases by their own clocks, although only the leader receives renewals.
     FollowerExpiresLeases,
-    /// The leader trusts its clock instead of asking a quorum. Safe while all clocks are good.
+    /// The leader serves reads from its lease instead of a quorum. Safe only with accurate clocks.
     LeaseReads,
-    /// A member with an empty disk believes any peer, even a dead one, that it has never started.
+    /// A member with an empty disk trusts any peer, even a dead one, that reports it as never started.
     JoinTrustsDeadMember,
 }
 
-impl Bug {
-    const OF_THE_MEMBER: [Bug; 7] = [
+impl EtcdBug {
+    const MEMBER_BUGS: [EtcdBug; 7] = [
         Self::AckBeforeFsync,
         Self::AppliedIndexNotAtomic,
         Self::RetryWithoutId,
@@ -38,9 +38,9 @@ impl Bug {
         Self::JoinTrustsDeadMember,
     ];
 
-    /// Every switch, those of the Raft node first.
-    pub fn all() -> impl Iterator<Item = Bug> {
-        raft::Bug::ALL.into_iter().map(Bug::Raft).chain(Self::OF_THE_MEMBER)
+    /// All bugs, Raft bugs first.
+    pub fn all() -> impl Iterator<Item = EtcdBug> {
+        raft::Bug::ALL.into_iter().map(EtcdBug::Raft).chain(Self::MEMBER_BUGS)
     }
 
     /// The name that `etcd.bug` and `--bug` take.
@@ -58,22 +58,22 @@ impl Bug {
         }
     }
 
-    /// Finds a switch by its name.
+    /// Looks up a bug by name.
     #[must_use]
     pub fn named(name: &str) -> Option<Self> {
         Self::all().find(|bug| bug.name() == name)
     }
 }
 
-impl SettingValue for Option<Bug> {
+impl SettingValue for Option<EtcdBug> {
     const EXPECTED: &'static str =
         "none, or a bug of etcd that `prova run --help` lists, such as commit-old-term";
 
     fn read(text: &str) -> Option<Self> {
-        if text == "none" { Some(None) } else { Bug::named(text).map(Some) }
+        if text == "none" { Some(None) } else { EtcdBug::named(text).map(Some) }
     }
 
     fn write(&self) -> String {
-        self.map_or("none", Bug::name).to_owned()
+        self.map_or("none", EtcdBug::name).to_owned()
     }
 }

@@ -1,58 +1,63 @@
-//! The clocks of a member's machine, which faults can make wrong.
+//! The clocks of a member's host, which faults can skew.
 //!
-//! Go measures durations with the monotonic clock, so ticks, leases and time-outs follow only that
-//! one. Setting the wall clock changes none of them.
+//! Go measures durations with the monotonic clock, so setting the wall clock does not affect ticks, leases or
+//! timeouts.
 //! Source: pkg.go.dev/time, "Monotonic Clocks"; etcd-io/etcd:server/lease/lease.go.
 
 use crate::kernel::{SimTime, Span};
 
-/// The rate of a good clock. Unit: millionths.
-pub(super) const TRUE_RATE: u32 = 1_000_000;
+/// The rate of an accurate clock, in parts per million.
+pub(super) const NOMINAL_RATE: u32 = 1_000_000;
 
 /// A monotonic clock and a wall clock.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Clock {
-    /// From this true time on it runs; before that it stands at `shown`.
-    from: SimTime,
-    shown: SimTime,
-    /// Unit: millionths of the true rate.
+pub(super) struct MemberClock {
+    /// Before this simulation time, the clock is stopped at `reading`.
+    running_since: SimTime,
+    reading: SimTime,
+    /// In parts per million of the nominal rate.
     rate: u32,
     /// How far the wall clock was set ahead of the monotonic one. Unit: milliseconds.
     wall_ahead_ms: i64,
 }
 
-impl Default for Clock {
+impl Default for MemberClock {
     fn default() -> Self {
-        Clock { from: SimTime::ZERO, shown: SimTime::ZERO, rate: TRUE_RATE, wall_ahead_ms: 0 }
+        MemberClock {
+            running_since: SimTime::ZERO,
+            reading: SimTime::ZERO,
+            rate: NOMINAL_RATE,
+            wall_ahead_ms: 0,
+        }
     }
 }
 
-impl Clock {
-    /// What the monotonic clock shows at a true time.
-    pub(super) fn at(&self, now: SimTime) -> SimTime {
-        let passed = now.since(self.from);
-        if self.rate == TRUE_RATE {
-            return self.shown + passed;
+impl MemberClock {
+    /// The monotonic clock's reading at simulation time `now`.
+    pub(super) fn monotonic_at(&self, now: SimTime) -> SimTime {
+        let elapsed = now.since(self.running_since);
+        if self.rate == NOMINAL_RATE {
+            return self.reading + elapsed;
         }
-        self.shown + passed.scaled(self.rate.into(), TRUE_RATE.into())
+        self.reading + elapsed.scaled(self.rate.into(), NOMINAL_RATE.into())
     }
 
-    /// The true time until it shows `deadline`, but no more than `most`: its rate may change.
-    pub(super) fn until(&self, deadline: SimTime, now: SimTime, most: Span) -> Span {
-        let left = deadline.since(self.at(now));
+    /// The simulation time until the clock reads `deadline`, capped at `max` because the rate may change.
+    pub(super) fn time_until(&self, deadline: SimTime, now: SimTime, max: Span) -> Span {
+        let remaining = deadline.since(self.monotonic_at(now));
         let running = match self.rate {
-            0 => most,
-            TRUE_RATE => left,
-            // Rounded up, so that the deadline has passed when the timer rings.
-            rate => left.scaled(TRUE_RATE.into(), rate.into()).min(most) + Span::nanos(1),
+            0 => max,
+            NOMINAL_RATE => remaining,
+            // Round up, so that the deadline has passed when the timer fires.
+            rate => remaining.scaled(NOMINAL_RATE.into(), rate.into()).min(max) + Span::nanos(1),
         };
-        (self.from.since(now) + running).min(most)
+        (self.running_since.since(now) + running).min(max)
     }
 
-    /// How far the wall clock is ahead of the true time. Unit: milliseconds.
+    /// The wall clock's offset from simulation time.
     pub(super) fn skew_ms(&self, now: SimTime) -> i64 {
-        let shown = self.at(now);
-        self.wall_ahead_ms.saturating_add(millis(shown.since(now)) - millis(now.since(shown)))
+        let reading = self.monotonic_at(now);
+        self.wall_ahead_ms.saturating_add(millis(reading.since(now)) - millis(now.since(reading)))
     }
 
     pub(super) fn set_rate(&mut self, rate: u32, now: SimTime) {
@@ -60,23 +65,23 @@ impl Clock {
         self.rate = rate;
     }
 
-    pub(super) fn set_wall(&mut self, by: Span, back: bool) {
-        let by = if back { -millis(by) } else { millis(by) };
-        self.wall_ahead_ms = self.wall_ahead_ms.saturating_add(by);
+    pub(super) fn shift_wall_clock(&mut self, offset: Span, back: bool) {
+        let offset = if back { -millis(offset) } else { millis(offset) };
+        self.wall_ahead_ms = self.wall_ahead_ms.saturating_add(offset);
     }
 
-    /// A monotonic clock never goes back: it stands still until it has lost that much.
-    pub(super) fn jump(&mut self, by: Span, back: bool, now: SimTime) {
+    /// A monotonic clock cannot go backwards, so a backward jump pauses it instead.
+    pub(super) fn jump(&mut self, offset: Span, back: bool, now: SimTime) {
         self.rebase(now);
         if back {
-            self.from += by;
+            self.running_since += offset;
         } else {
-            self.shown += by;
+            self.reading += offset;
         }
     }
 
     fn rebase(&mut self, now: SimTime) {
-        (self.shown, self.from) = (self.at(now), self.from.max(now));
+        (self.reading, self.running_since) = (self.monotonic_at(now), self.running_since.max(now));
     }
 }
 

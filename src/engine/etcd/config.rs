@@ -1,6 +1,6 @@
-//! The configuration of an etcd member: each default once, with its source.
+//! The configuration of an etcd member, with the source of each default.
 
-use crate::etcd::Bug;
+use crate::etcd::EtcdBug;
 use crate::etcd::request_validation::RequestLimits;
 use crate::etcd::store::StoreConfig;
 use crate::etcd::timing::{TimeoutRange, fine_ticks};
@@ -10,7 +10,7 @@ use crate::raft::{ElectionTimer, NodeId, ReadOnly};
 use crate::setting;
 use crate::wire::setting_definition::{Setting, SettingValue};
 
-/// How one member behaves. All members of a cluster should have the same settings.
+/// The settings of one member. They should be the same across the cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EtcdConfig {
     /// The length of a Raft tick, which is also the heartbeat interval. Default: 100 ms.
@@ -21,23 +21,23 @@ pub struct EtcdConfig {
     ///
     /// Source: etcd-io/etcd:server/embed/config.go, `NewConfig`, `ElectionMs`.
     pub election_timeout: Span,
-    /// Ask before raising the term. Default: true.
+    /// Whether to run a pre-vote before incrementing the term. Default: true.
     ///
     /// Source: etcd-io/etcd:server/embed/config.go, `NewConfig`, `PreVote`, since 3.5.
     pub pre_vote: bool,
-    /// A leader without a majority steps down. Default: true; the real one cannot turn it off.
+    /// Whether a leader without a quorum steps down. Default: true; etcd cannot disable it.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/bootstrap.go, `raftConfig`.
     pub check_quorum: bool,
-    /// A member that starts lets all but the last ticks of its first time-out pass as soon as two
-    /// peers are connected. Default: true.
+    /// Whether a starting member fast-forwards most of its first election timeout once two peers are
+    /// connected. Default: true.
     ///
     /// Source: etcd-io/etcd:server/embed/config.go, `InitialElectionTickAdvance`.
     pub initial_election_tick_advance: bool,
-    /// Has no effect: a member that starts keeps its clients waiting until it has found its cluster.
+    /// Has no effect: a starting member blocks its clients until it has joined the cluster.
     #[doc(hidden)]
     pub wait_cluster_ready_timeout: Span,
-    /// After how long an unconfirmed linearizable read asks again. Default: 500 ms.
+    /// The retry interval of an unconfirmed linearizable read. Default: 500 ms.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/read/read.go, `readIndexRetryTime`.
     pub read_index_retry: Span,
@@ -53,12 +53,12 @@ pub struct EtcdConfig {
     ///
     /// Source: etcd-io/etcd:server/etcdserver/v3_server.go, `maxGapBetweenApplyAndCommitIndex`.
     pub apply_gap_max: u64,
-    /// When the sender of a snapshot takes it for lost. Default: 5 s.
+    /// How long until the sender considers a snapshot lost. Default: 5 s.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/api/rafthttp/peer.go, `ConnWriteTimeout`.
     pub snapshot_timeout: Span,
-    /// How long one fsync takes. Default: half of them below 3 ms, one in six above 4.5 ms, as a
-    /// local solid-state disk does it; etcd's advice is a 99th percentile below 10 ms.
+    /// The fsync latency. Default: that of a local SSD, with a median of 3 ms and one in six above 4.5 ms.
+    /// etcd recommends a 99th percentile below 10 ms.
     ///
     /// Source: etcd.io/docs, "What does the etcd warning about slow fdatasync mean"; measured.
     pub fsync: Dist,
@@ -66,13 +66,13 @@ pub struct EtcdConfig {
     pub store: StoreConfig,
     /// Limits on requests.
     pub limits: RequestLimits,
-    /// What etcd has no flag for.
+    /// Raft settings that etcd has no flags for.
     pub raft: RaftSettings,
-    /// The mistake that the member makes on purpose. Default: none.
-    pub bug: Option<Bug>,
+    /// The injected bug. Default: none.
+    pub bug: Option<EtcdBug>,
 }
 
-/// The settings of the Raft library that etcd fixes in its code.
+/// The Raft library settings that etcd hard-codes.
 ///
 /// Source: etcd-io/etcd:server/etcdserver/bootstrap.go, `raftConfig`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -80,13 +80,13 @@ pub struct EtcdConfig {
 pub struct RaftSettings {
     /// How a leader confirms reads. Default: by a quorum.
     pub read_only: ReadOnly,
-    /// The most payload in one append message. Unit: bytes. Default: 1 MiB.
+    /// The maximum payload of an append message in bytes. Default: 1 MiB.
     pub max_size_per_msg: raft::Bytes,
-    /// The most append messages under way to one follower. Default: 512.
+    /// The maximum number of in-flight append messages per follower. Default: 512.
     pub max_inflight_msgs: usize,
-    /// What restarts the election timer. Default: etcd's rule.
+    /// The rule for resetting the election timer. Default: etcd's.
     pub election_timer: ElectionTimer,
-    /// Continuous election time-outs, in place of the heartbeat interval and the election time-out.
+    /// A continuous election timeout range. Overrides the heartbeat interval and the election timeout.
     pub(super) election_timeout: Option<TimeoutRange>,
 }
 
@@ -138,8 +138,7 @@ impl Default for EtcdConfig {
 }
 
 impl EtcdConfig {
-    /// How long a request may take inside the server: time for a disk to be slow and for an
-    /// election to happen. With the defaults: 7 s.
+    /// The server-side request timeout, which allows for a slow disk and an election. 7 s by default.
     ///
     /// Source: etcd-io/etcd:server/config/config.go, `ReqTimeout`.
     #[must_use]
@@ -147,15 +146,15 @@ impl EtcdConfig {
         Span::secs(5) + self.election_timeout + self.election_timeout
     }
 
-    /// The election time-out in ticks, more than one.
+    /// The election timeout in ticks, at least 2.
     #[must_use]
     pub fn election_ticks(&self) -> u32 {
         let ticks = self.election_timeout.as_nanos() / self.heartbeat_interval.as_nanos().max(1);
         u32::try_from(ticks).unwrap_or(u32::MAX).max(2)
     }
 
-    /// The same settings with the two durations that a range of election time-outs implies.
-    pub(super) fn resolved(self) -> Self {
+    /// Derives the heartbeat interval and election timeout from the timeout range, if set.
+    pub(super) fn with_derived_timeouts(self) -> Self {
         let Some(TimeoutRange { shortest, .. }) = self.raft.election_timeout else { return self };
         EtcdConfig { heartbeat_interval: shortest / 2, election_timeout: shortest, ..self }
     }
@@ -177,7 +176,7 @@ impl EtcdConfig {
 
     /// The options of the member's Raft node.
     pub(super) fn raft_options(&self) -> raft::Options {
-        let trusts_clock = self.bug == Some(Bug::LeaseReads);
+        let trusts_clock = self.bug == Some(EtcdBug::LeaseReads);
         let read_only = if trusts_clock { ReadOnly::Lease } else { self.raft.read_only };
         let range = self.raft.election_timeout;
         raft::Options {
@@ -185,22 +184,22 @@ impl EtcdConfig {
             read_only: if range.is_some() { ReadOnly::Safe } else { read_only },
             max_election_tick: range.map(|range| fine_ticks(range.longest)),
             election_timer: self.raft.election_timer,
-            bug: if let Some(Bug::Raft(bug)) = self.bug { Some(bug) } else { None },
+            bug: if let Some(EtcdBug::Raft(bug)) = self.bug { Some(bug) } else { None },
             ..raft::Options::default()
         }
     }
 
-    /// The settings of the store. A lease lives at least one and a half election time-outs, rounded
-    /// up to seconds, unless the store's settings name another minimum than their default.
+    /// The store settings. Unless overridden, the minimum lease TTL is 1.5 election timeouts, rounded up to
+    /// seconds.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `NewServer`, `minTTL`.
     pub(super) fn store_config(&self) -> StoreConfig {
         if self.store.min_lease_ttl != StoreConfig::default().min_lease_ttl {
             return self.store;
         }
-        let least =
+        let min_ttl =
             self.heartbeat_interval.saturating_mul(3 * u64::from(self.election_ticks()) / 2);
-        let seconds = least.as_nanos().div_ceil(Span::secs(1).as_nanos());
+        let seconds = min_ttl.as_nanos().div_ceil(Span::secs(1).as_nanos());
         StoreConfig { min_lease_ttl: i64::try_from(seconds).unwrap_or(i64::MAX), ..self.store }
     }
 }
@@ -278,14 +277,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_request_may_take_seven_seconds() {
+    fn default_request_timeout_is_seven_seconds() {
         let config = EtcdConfig::default();
         assert_eq!(config.request_timeout(), Span::secs(7));
         assert_eq!(config.election_ticks(), 10);
     }
 
     #[test]
-    fn every_setting_reads_back_what_it_writes_and_has_its_own_name() {
+    fn settings_round_trip_and_have_unique_names() {
         let mut config = EtcdConfig::default();
         for setting in SETTINGS {
             let text = (setting.get)(&config);

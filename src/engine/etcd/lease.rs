@@ -1,17 +1,17 @@
-//! Leases: the keys attached to one are deleted together when it is not renewed.
+//! etcd leases. When a lease expires, all keys attached to it are deleted.
 //!
-//! Which leases exist, and which keys they hold, is replicated. *When* a lease ends is not: only
-//! the leader's clock counts. It asks for the revocation through the log, and only that deletes
-//! the keys. A new leader does not know how much of each life has passed, so it extends them all.
+//! Leases and their keys are replicated, but expiry times are tracked only by the leader. It proposes the
+//! revocation through the log, and applying that deletes the keys. A new leader does not know the remaining
+//! TTLs, so it extends all leases.
 //!
-//! Which keys a lease holds stands with the versions of the keys, which members share.
+//! The keys attached to a lease are stored with the key versions, which members share.
 //!
 //! Source: etcd-io/etcd:server/lease/lessor.go.
 
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::wire::etcd::{EtcdError, LeaseId, NO_LEASE};
 
-/// The longest life of a lease. Unit: seconds.
+/// The maximum lease TTL in seconds.
 ///
 /// Source: etcd-io/etcd:server/lease/lessor.go, `MaxLeaseTTL`.
 pub const MAX_LEASE_TTL: i64 = 9_000_000_000;
@@ -21,35 +21,33 @@ pub const MAX_LEASE_TTL: i64 = 9_000_000_000;
 /// Source: etcd-io/etcd:server/lease/lessor.go, `defaultLeaseRevokeRate`.
 pub const LEASE_REVOKE_RATE: usize = 1000;
 
-/// How often a leader looks for leases that ended.
+/// How often the leader checks for expired leases.
 ///
 /// Source: etcd-io/etcd:server/lease/lessor.go, `runLoop`.
 pub const LEASE_CHECK_INTERVAL: Span = Span::millis(500);
 
-/// After how long a leader asks again for the revocation of a lease that is still there.
+/// How long the leader waits before proposing a revocation again.
 ///
 /// Source: etcd-io/etcd:server/lease/lessor.go, `defaultExpiredleaseRetryInterval`.
 pub const EXPIRED_LEASE_RETRY_INTERVAL: Span = Span::secs(3);
 
-/// One lease.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Lease {
     ttl: i64,
-    /// When it ends, on the leader's clock; `None` where the member does not lead.
+    /// The expiry time on the leader's clock. `None` on followers.
     expiry: Option<SimTime>,
-    /// Where it stands in the leader's agenda.
-    agenda: Option<SimTime>,
+    /// The lease's time in the expiry queue.
+    check_at: Option<SimTime>,
 }
 
 impl Lease {
-    /// The granted life. Unit: seconds.
+    /// The granted TTL in seconds.
     #[must_use]
     pub fn ttl(&self) -> i64 {
         self.ttl
     }
 
-    /// What is left of its life, not less than 0; all of it where the member does not lead.
-    /// Unit: seconds, rounded down.
+    /// The remaining TTL in whole seconds, at least 0. Followers return the full TTL.
     #[must_use]
     pub fn remaining(&self, now: SimTime) -> i64 {
         self.expiry.map_or(self.ttl, |expiry| {
@@ -57,7 +55,7 @@ impl Lease {
         })
     }
 
-    /// Whether it has ended, though its keys may still be there.
+    /// Whether the lease has expired. Its keys may not be deleted yet.
     #[must_use]
     pub fn is_expired(&self, now: SimTime) -> bool {
         self.expiry.is_some_and(|expiry| expiry <= now)
@@ -69,50 +67,51 @@ impl Lease {
 pub struct Lessor {
     min_ttl: i64,
     leases: OrderedMap<LeaseId, Lease>,
-    /// When the leader has to look at which lease.
-    agenda: OrderedSet<(SimTime, LeaseId)>,
-    /// Whether this member's clock decides.
+    /// The leases ordered by their next expiry check.
+    expiry_queue: OrderedSet<(SimTime, LeaseId)>,
+    /// Whether this member manages expiry, which the leader does.
     primary: bool,
 }
 
 impl Lessor {
-    /// A lessor without leases, on a member that does not lead. `min_ttl` in seconds.
+    /// Creates an empty, non-primary lessor. `min_ttl` is in seconds.
     #[must_use]
     pub fn new(min_ttl: i64) -> Self {
-        Lessor { min_ttl, leases: OrderedMap::new(), agenda: OrderedSet::new(), primary: false }
+        Lessor {
+            min_ttl,
+            leases: OrderedMap::new(),
+            expiry_queue: OrderedSet::new(),
+            primary: false,
+        }
     }
 
-    /// Whether this member's clock decides.
+    /// Whether this member manages lease expiry.
     #[must_use]
     pub fn is_primary(&self) -> bool {
         self.primary
     }
 
-    /// Whether there is such a lease.
     #[must_use]
     pub fn contains(&self, id: LeaseId) -> bool {
         self.leases.contains_key(&id)
     }
 
-    /// A lease.
     #[must_use]
     pub fn get(&self, id: LeaseId) -> Option<&Lease> {
         self.leases.get(&id)
     }
 
-    /// How many leases there are.
     #[must_use]
     pub fn len(&self) -> usize {
         self.leases.len()
     }
 
-    /// Whether there is no lease.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.leases.is_empty()
     }
 
-    /// All leases, the first to end first.
+    /// All lease IDs, earliest expiry first.
     #[must_use]
     pub fn by_expiry(&self) -> Vec<LeaseId> {
         let mut ids: Vec<_> = self.leases.iter().map(|(id, lease)| (lease.expiry, *id)).collect();
@@ -120,10 +119,9 @@ impl Lessor {
         ids.into_iter().map(|(_, id)| id).collect()
     }
 
-    /// Creates a lease and returns its life in seconds, which is at least the minimum.
+    /// Creates a lease and returns its TTL in seconds, raised to the minimum if needed.
     ///
-    /// # Errors
-    /// The id is 0 or taken, or the life is beyond [`MAX_LEASE_TTL`].
+    /// Errors: the ID is 0 or in use, or the TTL exceeds [`MAX_LEASE_TTL`].
     pub(super) fn grant(&mut self, id: LeaseId, ttl: i64, now: SimTime) -> Result<i64, EtcdError> {
         if id == NO_LEASE {
             return Err(EtcdError::LeaseNotFound);
@@ -135,22 +133,22 @@ impl Lessor {
             return Err(EtcdError::LeaseExists);
         }
         let ttl = ttl.max(self.min_ttl);
-        let lease = Lease { ttl, expiry: None, agenda: None };
+        let lease = Lease { ttl, expiry: None, check_at: None };
         self.leases.insert(id, lease);
         if self.primary {
-            self.set_expiry(id, now + life(ttl));
+            self.set_expiry(id, now + ttl_span(ttl));
         }
         Ok(ttl)
     }
 
-    /// Takes over a lease from an image of the store.
+    /// Restores a lease from a snapshot.
     pub(super) fn restore(&mut self, id: LeaseId, ttl: i64) {
-        let lease = Lease { ttl, expiry: None, agenda: None };
+        let lease = Lease { ttl, expiry: None, check_at: None };
         self.leases.insert(id, lease);
     }
 
-    /// Every lease with its granted life in seconds, by id.
-    pub(super) fn lives(&self) -> impl Iterator<Item = (LeaseId, i64)> {
+    /// Every lease's ID and granted TTL in seconds.
+    pub(super) fn ttls(&self) -> impl Iterator<Item = (LeaseId, i64)> {
         self.leases.iter().map(|(id, lease)| (*id, lease.ttl))
     }
 
@@ -160,19 +158,17 @@ impl Lessor {
     /// There is no such lease.
     pub(super) fn revoke(&mut self, id: LeaseId) -> Result<(), EtcdError> {
         let lease = self.leases.remove(&id).ok_or(EtcdError::LeaseNotFound)?;
-        if let Some(at) = lease.agenda {
-            self.agenda.remove(&(at, id));
+        if let Some(at) = lease.check_at {
+            self.expiry_queue.remove(&(at, id));
         }
         Ok(())
     }
 
-    /// Gives a lease its full life again, and returns that in seconds.
+    /// Resets a lease to its full TTL and returns it in seconds.
     ///
-    /// # Errors
-    /// This member does not lead; or the lease is gone, or has ended and will be gone soon.
+    /// Errors: this member is not the leader, or the lease is missing or expired.
     ///
-    /// Simplified: for a lease that has ended the real leader makes the client wait until the
-    /// revocation is through; the answer is the same.
+    /// Simplified: for an expired lease, etcd waits for the revocation before returning the same error.
     pub fn renew(&mut self, id: LeaseId, now: SimTime) -> Result<i64, EtcdError> {
         if !self.primary {
             return Err(EtcdError::NotLeader);
@@ -182,71 +178,72 @@ impl Lessor {
             return Err(EtcdError::LeaseNotFound);
         }
         let ttl = lease.ttl;
-        self.set_expiry(id, now + life(ttl));
+        self.set_expiry(id, now + ttl_span(ttl));
         Ok(ttl)
     }
 
-    /// The member became leader: from now on its clock decides, and every lease gets its full
-    /// life and `extend` on top, so that none ends because an election took long.
+    /// Takes over expiry as the new leader. Every lease gets its full TTL plus `extend`, so that a slow
+    /// election expires none.
     ///
-    /// Leases that would then end in crowds are spread out, so that they don't take up the whole
-    /// rate of revocations.
+    /// Expiries that would pile up are spread out, to stay below the revocation rate limit.
     pub fn promote(&mut self, extend: Span, now: SimTime) {
         self.primary = true;
         let ids: Vec<_> = self.leases.iter().map(|(id, lease)| (*id, lease.ttl)).collect();
         for (id, ttl) in ids {
-            self.set_expiry(id, now + life(ttl) + extend);
+            self.set_expiry(id, now + ttl_span(ttl) + extend);
         }
         if self.leases.len() >= LEASE_REVOKE_RATE {
-            self.spread(extend, now);
+            self.spread_expiries(extend, now);
         }
     }
 
-    /// The member leads no more, or has just started: its clock decides nothing.
+    /// Stops managing expiry, after losing leadership or restarting.
     pub fn demote(&mut self) {
         self.primary = false;
-        self.agenda.clear();
+        self.expiry_queue.clear();
         for lease in self.leases.values_mut() {
             lease.expiry = None;
-            lease.agenda = None;
+            lease.check_at = None;
         }
     }
 
-    /// Leases that have ended, at most `limit` of them, the earliest first. The leader proposes
-    /// their revocation; those still there after [`EXPIRED_LEASE_RETRY_INTERVAL`] come again.
+    /// Up to `limit` expired leases to revoke, earliest first. They are returned again if they still exist
+    /// after [`EXPIRED_LEASE_RETRY_INTERVAL`].
     pub fn take_expired(&mut self, now: SimTime, limit: usize) -> Vec<LeaseId> {
         let mut expired = Vec::new();
         while expired.len() < limit {
-            let Some(&(at, id)) = self.agenda.first().filter(|(at, _)| *at <= now) else { break };
-            self.agenda.remove(&(at, id));
+            let Some(&(at, id)) = self.expiry_queue.first().filter(|(at, _)| *at <= now) else {
+                break;
+            };
+            self.expiry_queue.remove(&(at, id));
             let lease = self.leases.get_mut(&id).expect("the agenda knows only leases that exist");
             let retry = now + EXPIRED_LEASE_RETRY_INTERVAL;
-            lease.agenda = Some(retry);
-            self.agenda.insert((retry, id));
+            lease.check_at = Some(retry);
+            self.expiry_queue.insert((retry, id));
             expired.push(id);
         }
         expired
     }
 
-    /// When there is next something to [take](Self::take_expired).
+    /// When [`take_expired`](Self::take_expired) next returns a lease.
     #[must_use]
     pub fn next_expiry(&self) -> Option<SimTime> {
-        self.agenda.first().map(|(at, _)| *at)
+        self.expiry_queue.first().map(|(at, _)| *at)
     }
 
     fn set_expiry(&mut self, id: LeaseId, expiry: SimTime) {
         let lease = self.leases.get_mut(&id).expect("the callers have just seen the lease");
-        if let Some(at) = lease.agenda.replace(expiry) {
-            self.agenda.remove(&(at, id));
+        if let Some(at) = lease.check_at.replace(expiry) {
+            self.expiry_queue.remove(&(at, id));
         }
         lease.expiry = Some(expiry);
-        self.agenda.insert((expiry, id));
+        self.expiry_queue.insert((expiry, id));
     }
 
-    /// Delays leases so that at most three quarters of the revocation rate end in one second.
-    fn spread(&mut self, extend: Span, now: SimTime) {
+    /// Delays expiries so that they use at most three quarters of the revocation rate.
+    fn spread_expiries(&mut self, extend: Span, now: SimTime) {
         let target = LEASE_REVOKE_RATE as u64 * 3 / 4;
-        let order: Vec<_> = self.agenda.iter().copied().collect();
+        let order: Vec<_> = self.expiry_queue.iter().copied().collect();
         let Some((first, _)) = order.first() else { return };
         let mut base = first.since(now);
         let mut next = base + Span::secs(1);
@@ -263,18 +260,17 @@ impl Lessor {
             if expires <= target {
                 continue;
             }
-            // A lease that already ends later than the window's base needs less delay.
+            // A lease that already expires after the start of the window needs less delay.
             let delay = Span::secs(1).scaled(expires, target) - (remaining - base);
             next = base + delay;
             if let Some(ttl) = self.leases.get(&id).map(|lease| lease.ttl) {
-                self.set_expiry(id, now + life(ttl) + delay + extend);
+                self.set_expiry(id, now + ttl_span(ttl) + delay + extend);
             }
         }
     }
 }
 
-/// A life in seconds as a span of virtual time.
-fn life(ttl: i64) -> Span {
+fn ttl_span(ttl: i64) -> Span {
     Span::secs(1).saturating_mul(u64::try_from(ttl).unwrap_or(0))
 }
 
@@ -286,15 +282,15 @@ mod tests {
         SimTime::from_secs(seconds)
     }
 
-    fn leading() -> Lessor {
+    fn primary_lessor() -> Lessor {
         let mut lessor = Lessor::new(2);
         lessor.promote(Span::ZERO, at(0));
         lessor
     }
 
     #[test]
-    fn a_lease_ends_when_nobody_renews_it() {
-        let mut lessor = leading();
+    fn lease_expires_unless_renewed() {
+        let mut lessor = primary_lessor();
         assert_eq!(lessor.grant(7, 10, at(0)), Ok(10));
         assert_eq!(lessor.renew(7, at(9)), Ok(10));
         assert_eq!(lessor.take_expired(at(18), 10), Vec::<LeaseId>::new());
@@ -310,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn a_new_leader_gives_every_lease_its_full_life_and_the_election_on_top() {
+    fn promotion_resets_and_extends_every_lease() {
         let mut lessor = Lessor::new(2);
         assert_eq!(lessor.grant(1, 5, at(0)), Ok(5));
         assert_eq!(lessor.next_expiry(), None, "a follower's clock decides nothing");
@@ -322,8 +318,8 @@ mod tests {
     }
 
     #[test]
-    fn a_life_has_a_minimum_and_a_maximum_and_a_name_of_its_own() {
-        let mut lessor = leading();
+    fn grant_enforces_ttl_bounds_and_unique_ids() {
+        let mut lessor = primary_lessor();
         assert_eq!(lessor.grant(1, 0, at(0)), Ok(2));
         assert_eq!(lessor.grant(1, 5, at(0)), Err(EtcdError::LeaseExists));
         assert_eq!(lessor.grant(2, MAX_LEASE_TTL + 1, at(0)), Err(EtcdError::LeaseTtlTooLarge));
@@ -331,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn leases_that_would_end_in_a_crowd_are_spread_out() {
+    fn simultaneous_expiries_are_spread_out() {
         let mut lessor = Lessor::new(2);
         for id in 1..=5000 {
             assert_eq!(lessor.grant(id, 10, at(0)), Ok(10));

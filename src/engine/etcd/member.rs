@@ -8,7 +8,8 @@
 //! Only the [`Disk`] and the store's file survive a crash; everything else is forgotten, waiting
 //! clients included.
 //!
-//! Simplified: applying takes no time of its own. The founders' Raft ids are 1, 2, 3 …, not hashes.
+//! Simplified: applying entries takes no time. The initial members' Raft IDs are 1, 2, 3 and so on, not
+//! hashes.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/server.go, raft.go, v3_server.go.
 
@@ -30,10 +31,10 @@ mod watch_streams;
 
 use std::sync::Arc;
 
-use crate::etcd::clock::Clock;
+use crate::etcd::clock::MemberClock;
 use crate::etcd::config::EtcdConfig;
-use crate::etcd::disk::Disk;
-use crate::etcd::store::Store;
+use crate::etcd::disk::MemberDisk;
+use crate::etcd::store::MvccStore;
 use crate::etcd::watch::{PROGRESS_REPORT_INTERVAL, WatchHub};
 use crate::kernel::{Dist, Purpose, SimTime, Slot, Span, Start};
 use crate::raft::{self, Index, Node, NodeId, Role, Storage, VoterSet};
@@ -45,23 +46,23 @@ use crate::wire::etcd::{
 };
 
 use bugs::BugState;
-use deadline_timer::{Deadline, jitter};
+use deadline_timer::{RaftDeadlineTimer, jitter};
 use defragment::Defragmentation;
-use election_trial::Trial;
+use election_trial::ElectionTrialState;
 pub use injected_faults::MemberFault;
-use injected_faults::{Delayed, Faults};
-use lease_forwarding::Forwards;
-use linearizable_reads::Reads;
-use peer_connections::Connections;
-use pending_requests::Requests;
-use process_exit::Exit;
-use watch_streams::{LeaderMonitor, send_watch};
+use injected_faults::{DelayedMessages, HostFaults};
+use lease_forwarding::ForwardedRequests;
+use linearizable_reads::LinearizableReads;
+use peer_connections::PeerConnections;
+use pending_requests::PendingRequests;
+use process_exit::MemberExitReason;
+use watch_streams::{LeaderMonitor, send_watch_responses};
 
 /// The randomised election time-outs.
 const ELECTION: Purpose = Purpose::named("etcd.election");
 /// The durations of fsyncs.
 const FSYNC: Purpose = Purpose::named("etcd.fsync");
-/// When a member's ticks fall.
+/// The phase offset of a member's ticks.
 const PHASE: Purpose = Purpose::named("etcd.phase");
 
 /// One member of an etcd cluster.
@@ -69,116 +70,114 @@ const PHASE: Purpose = Purpose::named("etcd.phase");
 pub struct Member {
     config: EtcdConfig,
     id: NodeId,
-    /// Where the members live; machine 1 comes first.
+    /// The members' slots, ordered by host number.
     peers: Arc<[Slot]>,
-    disk: Disk,
-    store: Store,
+    disk: MemberDisk,
+    store: MvccStore,
     node: Node<Arc<Command>, Image>,
-    requests: Requests,
-    reads: Reads,
-    forwards: Forwards,
-    hub: WatchHub<Slot>,
-    /// What clients said before the member was ready to serve; nothing is kept afterwards.
-    lobby: Option<Vec<(Slot, EtcdIn)>>,
+    requests: PendingRequests,
+    reads: LinearizableReads,
+    forwards: ForwardedRequests,
+    watch_hub: WatchHub<Slot>,
+    /// Client messages received before the member is ready. `None` once it is serving.
+    startup_queue: Option<Vec<(Slot, EtcdIn)>>,
     defragmentation: Option<Defragmentation>,
-    /// The leader that was known when anybody last looked.
+    /// The last observed leader.
     leader: Option<NodeId>,
-    /// When this member last became leader.
-    lead_since: SimTime,
-    /// Whether the timer that looks for ended leases runs.
+    leader_since: SimTime,
+    /// Whether the lease expiry timer is running.
     lease_timer: bool,
-    connections: Connections,
-    /// The cluster has removed it.
+    connections: PeerConnections,
+    /// Whether the member was removed from the cluster.
     removed: bool,
-    /// It has joined a cluster and not made itself known yet.
+    /// Whether the member has joined but not yet published its attributes.
     is_new: bool,
     leader_monitor: LeaderMonitor,
-    clock: Clock,
-    /// When the next tick is due, by that clock.
+    clock: MemberClock,
+    /// When the next tick is due, by the member's clock.
     next_tick: SimTime,
-    /// What ticks Raft instead, where the election time-out is a range.
-    deadline: Option<Deadline>,
-    trial: Option<Box<Trial>>,
-    /// Why the process ends with the present event.
-    exit: Option<Exit>,
-    /// To whom it hands over before it stops.
-    heir: Option<NodeId>,
-    faults: Faults,
-    delayed: Delayed,
+    /// Replaces the periodic Raft tick if the election timeout is a range.
+    deadline: Option<RaftDeadlineTimer>,
+    trial: Option<Box<ElectionTrialState>>,
+    /// The reason to exit after the current event.
+    exit: Option<MemberExitReason>,
+    /// The target of the leadership transfer before shutdown.
+    transferee: Option<NodeId>,
+    faults: HostFaults,
+    delayed: DelayedMessages,
     /// The member as it was when its data directory was copied.
     old_disk: Option<Box<Member>>,
     bugs: BugState,
 }
 
 impl Member {
-    /// A new member, the `place`-th (from 0) of those that live at `peers`.
+    /// Creates the member at `peers[index]`.
     ///
-    /// Panics when `place` is not one of them or the settings contradict each other.
+    /// Panics if `index` is out of range or the settings are inconsistent.
     #[must_use]
-    pub fn new(config: EtcdConfig, peers: Arc<[Slot]>, place: usize) -> Self {
-        let founders = peers.len();
-        Member::with_founders(config, peers, (place, founders))
+    pub fn new(config: EtcdConfig, peers: Arc<[Slot]>, index: usize) -> Self {
+        let initial_size = peers.len();
+        Member::with_initial_cluster_size(config, peers, (index, initial_size))
     }
 
-    /// The same in a cluster that the first `founders` machines begin; the others are for members
-    /// that [join](Self::joining) later.
+    /// Creates a member of a cluster bootstrapped by the first `initial_size` hosts. The other hosts are for
+    /// members that [join](Self::joining) later.
     #[doc(hidden)]
     #[must_use]
-    pub fn with_founders(
+    pub fn with_initial_cluster_size(
         config: EtcdConfig,
         peers: Arc<[Slot]>,
-        (place, founders): (usize, usize),
+        (index, initial_size): (usize, usize),
     ) -> Self {
-        assert!(place < peers.len(), "a member is one of the members");
-        let (config, id) = (config.resolved(), NodeId(place as u64 + 1));
-        let voters = VoterSet::new((1..=founders as u64).map(NodeId));
-        let disk = Disk::new(voters, config.fsync);
-        let mut store = Store::new(config.store_config());
-        let founder = |id| MemberInfo { id, learner: false, started: true };
-        store.know_members((1..=founders as u64).map(founder));
-        let (node, exit) = boot(&config, id, &disk, &store);
+        assert!(index < peers.len(), "a member is one of the members");
+        let (config, id) = (config.with_derived_timeouts(), NodeId(index as u64 + 1));
+        let voters = VoterSet::new((1..=initial_size as u64).map(NodeId));
+        let disk = MemberDisk::new(voters, config.fsync);
+        let mut store = MvccStore::new(config.store_config());
+        let initial_member = |id| MemberInfo { id, learner: false, started: true };
+        store.know_members((1..=initial_size as u64).map(initial_member));
+        let (node, exit) = restart_raft_node(&config, id, &disk, &store);
         Member {
             id,
             peers,
             disk,
             store,
             node,
-            requests: Requests::default(),
-            reads: Reads::default(),
-            forwards: Forwards::default(),
-            hub: WatchHub::default(),
-            lobby: Some(Vec::new()),
+            requests: PendingRequests::default(),
+            reads: LinearizableReads::default(),
+            forwards: ForwardedRequests::default(),
+            watch_hub: WatchHub::default(),
+            startup_queue: Some(Vec::new()),
             defragmentation: None,
             leader: None,
-            lead_since: SimTime::ZERO,
+            leader_since: SimTime::ZERO,
             lease_timer: false,
-            connections: Connections::default(),
+            connections: PeerConnections::default(),
             removed: false,
             is_new: false,
             leader_monitor: LeaderMonitor::default(),
-            clock: Clock::default(),
+            clock: MemberClock::default(),
             next_tick: SimTime::ZERO,
             deadline: None,
             trial: None,
             exit,
-            heir: None,
-            faults: Faults::default(),
-            delayed: Delayed::default(),
+            transferee: None,
+            faults: HostFaults::default(),
+            delayed: DelayedMessages::default(),
             old_disk: None,
             bugs: BugState::default(),
             config,
         }
     }
 
-    /// The same process on the same disk, with an empty data directory.
-    pub(super) fn anew(&self) -> Self {
-        let place = place_of(self.id).expect("a member is one of the members");
-        let mut member = Member::new(self.config.clone(), self.peers.clone(), place);
-        member.inherit_machine(self);
+    pub(super) fn with_empty_data_dir(&self) -> Self {
+        let index = host_index(self.id).expect("a member is one of the members");
+        let mut member = Member::new(self.config.clone(), self.peers.clone(), index);
+        member.inherit_host_state(self);
         member
     }
 
-    /// The process starts, at first or again.
+    /// Starts or restarts the process.
     pub fn start(&mut self, cx: &mut Cx<'_>, start: Start) {
         if start == Start::Restart {
             self.crash();
@@ -186,50 +185,53 @@ impl Member {
         if self.removed {
             return;
         }
-        self.open_log(cx);
+        self.open_wal(cx);
         if self.exit.is_some() {
-            // Only the handler of an event can end a process.
+            // A process can exit only from an event handler.
             return cx.after(Span::ZERO, timer(EtcdTimer::Stop));
         }
-        self.requests.begin(self.id, cx.now());
+        self.requests.init_ids(self.id, cx.now());
         let interval = self.config.heartbeat_interval;
         let phase = Dist::Uniform { low: Span::ZERO, high: interval };
         let phase = phase.draw(cx.chance(PHASE));
         self.next_tick = self.now(cx) + phase;
-        self.deadline =
-            self.config.raft.election_timeout.map(|_| Deadline::beginning_at(self.next_tick));
+        self.deadline = self
+            .config
+            .raft
+            .election_timeout
+            .map(|_| RaftDeadlineTimer::starting_at(self.next_tick));
         cx.after(phase, timer(EtcdTimer::Tick));
         cx.after(PROGRESS_REPORT_INTERVAL, timer(EtcdTimer::WatchProgress));
         self.connect(cx);
-        self.begin_batch(cx);
-        self.drive(cx);
+        self.start_read_batch(cx);
+        self.process_ready(cx);
         self.set_deadline(cx);
     }
 
-    /// The process dies: what is not on the disk is forgotten.
+    /// Simulates a crash, dropping all state that is not on disk.
     pub fn crash(&mut self) {
         self.disk.crash();
         self.store.lessor_mut().demote();
         self.bug_crash();
-        (self.node, self.exit) = boot(&self.config, self.id, &self.disk, &self.store);
-        self.requests = Requests::default();
-        self.reads = Reads::default();
-        self.forwards = Forwards::default();
-        self.hub = WatchHub::default();
-        self.lobby = Some(Vec::new());
+        (self.node, self.exit) = restart_raft_node(&self.config, self.id, &self.disk, &self.store);
+        self.requests = PendingRequests::default();
+        self.reads = LinearizableReads::default();
+        self.forwards = ForwardedRequests::default();
+        self.watch_hub = WatchHub::default();
+        self.startup_queue = Some(Vec::new());
         self.defragmentation = None;
         self.leader = None;
         self.lease_timer = false;
         self.leader_monitor = LeaderMonitor::default();
-        self.heir = None;
+        self.transferee = None;
         self.trial = None;
-        self.delayed = Delayed::default();
+        self.delayed = DelayedMessages::default();
     }
 
     /// Handles one message.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, message: EtcdIn) {
         if self.removed {
-            // The process has ended; its machine answers for it.
+            // The process has exited, so the host refuses the connection.
             if matches!(message, EtcdIn::Client { .. } | EtcdIn::Watch(_)) {
                 cx.stream(from, ApiServerIn::Etcd(EtcdReply::Refused));
             }
@@ -238,81 +240,81 @@ impl Member {
         if self.exit_if_due(cx) {
             return;
         }
-        if let Some(lobby) = &mut self.lobby
+        if let Some(startup_queue) = &mut self.startup_queue
             && matches!(message, EtcdIn::Client { .. } | EtcdIn::Watch(_))
         {
-            return lobby.push((from, message));
+            return startup_queue.push((from, message));
         }
         self.catch_up_ticks(cx);
-        self.take(cx, from, message);
-        self.drive(cx);
+        self.dispatch(cx, from, message);
+        self.process_ready(cx);
         if !self.removed && !self.exit_if_due(cx) {
             self.set_deadline(cx);
         }
     }
 
-    fn take(&mut self, cx: &mut Cx<'_>, from: Slot, message: EtcdIn) {
-        if let Some(under_way) = &mut self.defragmentation
+    fn dispatch(&mut self, cx: &mut Cx<'_>, from: Slot, message: EtcdIn) {
+        if let Some(defrag) = &mut self.defragmentation
             && matches!(message, EtcdIn::Client { .. } | EtcdIn::Watch(_))
         {
-            return under_way.said.push((from, message));
+            return defrag.queued_messages.push((from, message));
         }
         match message {
-            EtcdIn::Client { id, request } => self.request(cx, (from, id), *request),
-            EtcdIn::Watch(request) => self.watch(cx, from, *request),
+            EtcdIn::Client { id, request } => self.handle_request(cx, (from, id), *request),
+            EtcdIn::Watch(request) => self.handle_watch_request(cx, from, *request),
             EtcdIn::Peer(message) => {
-                // A peer that lags may still write to this machine's former member.
-                if !self.is_outsider(cx, (from, message.from)) && message.to == self.id {
-                    self.connections.heard(message.from, self.now(cx));
+                // A lagging peer may still address this host's previous member.
+                if !self.reject_removed_peer(cx, (from, message.from)) && message.to == self.id {
+                    self.connections.record_activity(message.from, self.now(cx));
                     if !self.rejects_acknowledged(&message) {
                         self.node.step(*message);
                     }
                 }
             }
             EtcdIn::LinkHeartbeat { from: id, skew_ms, dials } => {
-                self.take_link_heartbeat(cx, (from, NodeId(id)), skew_ms, dials);
+                self.on_link_heartbeat(cx, (from, NodeId(id)), skew_ms, dials);
             }
-            EtcdIn::Forward { id, request } => self.answer_forward(cx, (from, id), &request),
-            EtcdIn::Forwarded { id, result } => self.take_forwarded(cx, id, *result),
-            EtcdIn::PeerRefused => self.peer_refused(from),
+            EtcdIn::Forward { id, request } => self.on_forwarded_request(cx, (from, id), &request),
+            EtcdIn::Forwarded { id, result } => self.on_forwarded_response(cx, id, *result),
+            EtcdIn::PeerRefused => self.on_peer_refused(from),
             EtcdIn::Removed => self.removed = true,
-            EtcdIn::Timer(timer) => self.ring(cx, timer),
+            EtcdIn::Timer(timer) => self.on_timer(cx, timer),
         }
     }
 
-    /// Lets the clients in that came too early.
+    /// Handles the client messages queued during startup.
     ///
-    /// A member that starts first makes itself known to its cluster, which takes a leader and a
-    /// majority; until then its clients wait, however long that is.
-    /// Simplified: it reads (ReadIndex) where the real one writes its name and addresses.
-    /// Source: etcd-io/etcd:server/embed/serve.go, `serve`; server/etcdserver/server.go,
+    /// A starting member first publishes its attributes, which needs a leader and a quorum. Clients wait
+    /// until then, without a timeout.
+    /// Simplified: uses a ReadIndex request where etcd writes its name and addresses.
+    /// Source: etcd-io/etcd:server/embed/serve.go, `start_serving`; server/etcdserver/server.go,
     /// `publishV3`.
-    fn serve(&mut self, cx: &mut Cx<'_>) {
-        for (from, message) in self.lobby.take().unwrap_or_default() {
-            self.take(cx, from, message);
+    fn start_serving(&mut self, cx: &mut Cx<'_>) {
+        for (from, message) in self.startup_queue.take().unwrap_or_default() {
+            self.dispatch(cx, from, message);
         }
     }
 
-    fn ring(&mut self, cx: &mut Cx<'_>, ring: EtcdTimer) {
-        match ring {
+    fn on_timer(&mut self, cx: &mut Cx<'_>, fired: EtcdTimer) {
+        match fired {
             EtcdTimer::Tick => self.tick_if_due(cx),
-            EtcdTimer::Synced => self.synced(cx),
+            EtcdTimer::Synced => self.on_fsync_done(cx),
             EtcdTimer::Requests => self.expire_requests(cx),
             EtcdTimer::ReadRetry(number) => self.retry_read(cx, number),
-            EtcdTimer::Leases => self.end_leases(cx),
+            EtcdTimer::Leases => self.revoke_expired_leases(cx),
             EtcdTimer::WatchProgress => {
                 cx.after(PROGRESS_REPORT_INTERVAL, timer(EtcdTimer::WatchProgress));
-                let out = self.hub.report_progress(&self.store);
-                send_watch(cx, &mut self.hub, out);
+                let out = self.watch_hub.report_progress(&self.store);
+                send_watch_responses(cx, &mut self.watch_hub, out);
             }
             EtcdTimer::ServeAnyway | EtcdTimer::Deadline => {}
-            EtcdTimer::Trial => self.ring_trial(cx),
+            EtcdTimer::Trial => self.on_trial_timer(cx),
             EtcdTimer::LinkHeartbeat => self.send_link_heartbeats(cx, false),
             EtcdTimer::PeersConnected => self.advance_if_connected(cx),
             EtcdTimer::Delayed(number) => self.send_delayed(cx, number),
             EtcdTimer::Stop => self.stop(cx),
-            EtcdTimer::Defragmented => self.defragmented(cx),
-            EtcdTimer::Snapshot(to) => self.snapshot_overdue(NodeId(to)),
+            EtcdTimer::Defragmented => self.finish_defragmentation(cx),
+            EtcdTimer::Snapshot(to) => self.on_snapshot_timeout(NodeId(to)),
         }
     }
 
@@ -322,14 +324,14 @@ impl Member {
         }
     }
 
-    /// However far the clock has jumped, one tick passes: Go's ticker drops those that it missed.
+    /// Ticks at most once after a clock jump, because Go's ticker drops missed ticks.
     fn tick_if_due(&mut self, cx: &mut Cx<'_>) {
         let (now, interval) = (self.now(cx), self.config.heartbeat_interval);
         let is_due = self.next_tick <= now;
         if is_due {
             self.next_tick = now + interval;
         }
-        cx.after(self.clock.until(self.next_tick, cx.now(), interval), timer(EtcdTimer::Tick));
+        cx.after(self.clock.time_until(self.next_tick, cx.now(), interval), timer(EtcdTimer::Tick));
         if !is_due {
             return;
         }
@@ -342,11 +344,11 @@ impl Member {
         }
     }
 
-    /// Answers a client in the name of this member, or a peer that has forwarded a request.
+    /// Sends a response to a client, or to the peer that forwarded the request.
     fn reply(&self, cx: &mut Cx<'_>, (client, id): (Slot, u64), mut result: EtcdResult) {
         if let Ok(response) = &mut result {
             let header = response.header_mut();
-            header.member_id = self.number();
+            header.member_id = self.host_number();
             header.raft_term = self.node.term();
         }
         if self.peers.contains(&client) {
@@ -356,110 +358,112 @@ impl Member {
         cx.stream(client, ApiServerIn::Etcd(reply));
     }
 
-    /// What the member's monotonic clock shows at a true time.
+    /// The member's monotonic clock reading at simulation time `now`.
     #[doc(hidden)]
     #[must_use]
     pub fn clock_at(&self, now: SimTime) -> SimTime {
-        self.clock.at(now)
+        self.clock.monotonic_at(now)
     }
 
     /// The time on the member's monotonic clock.
     fn now(&self, cx: &Cx<'_>) -> SimTime {
-        self.clock.at(cx.now())
+        self.clock.monotonic_at(cx.now())
     }
 
     fn is_leader(&self) -> bool {
         self.node.role() == Role::Leader
     }
 
-    /// The Raft id of the member that lives at `slot`.
+    /// The Raft ID of the member at `slot`.
     fn peer_at(&self, slot: Slot) -> Option<NodeId> {
-        let place = self.peers.iter().position(|peer| *peer == slot)?;
-        Some(NodeId(self.store.id_of(place as u64 + 1)))
+        let index = self.peers.iter().position(|peer| *peer == slot)?;
+        Some(NodeId(self.store.raft_id_for_host(index as u64 + 1)))
     }
 
-    /// Where the member with a Raft id lives.
+    /// The slot of the member with this Raft ID.
     fn slot_of(&self, id: NodeId) -> Option<Slot> {
-        self.peers.get(place_of(id)?).copied()
+        self.peers.get(host_index(id)?).copied()
     }
 
-    /// The number of its machine, by which clients know it.
-    fn number(&self) -> u64 {
+    /// The host number, which clients see as the member ID.
+    fn host_number(&self) -> u64 {
         member_number(self.id.0)
     }
 }
 
-/// What one may look at.
 impl Member {
-    /// Its Raft id.
     #[must_use]
     pub fn id(&self) -> NodeId {
         self.id
     }
 
-    /// Its Raft node.
     #[must_use]
     pub fn node(&self) -> &Node<Arc<Command>, Image> {
         &self.node
     }
 
-    /// Its store. Of a member that shares its versions, only while it acts.
+    /// The member's store. If key versions are shared, it is valid only while this member is handling an
+    /// event.
     #[must_use]
-    pub fn store(&self) -> &Store {
+    pub fn store(&self) -> &MvccStore {
         &self.store
     }
 
-    /// Every member has applied the entries up to `to`: neither its node nor its disk will be asked
-    /// for what they say.
-    pub(super) fn forget_content(&mut self, from: Index, to: Index) {
+    /// Frees the payloads of entries up to `to`, which every member has applied.
+    pub(super) fn drop_entry_payloads(&mut self, from: Index, to: Index) {
         self.node.forget_content(from, to);
         self.disk.log_mut().forget_content(from, to);
     }
 
-    pub(super) fn store_mut(&mut self) -> &mut Store {
+    pub(super) fn store_mut(&mut self) -> &mut MvccStore {
         &mut self.store
     }
 
-    /// Its disk.
     #[must_use]
-    pub fn disk(&self) -> &Disk {
+    pub fn disk(&self) -> &MemberDisk {
         &self.disk
     }
 
-    /// Its disk, for the faults that strike it.
-    pub fn disk_mut(&mut self) -> &mut Disk {
+    /// The disk, for fault injection.
+    pub fn disk_mut(&mut self) -> &mut MemberDisk {
         &mut self.disk
     }
 
-    /// Its settings.
     #[must_use]
     pub fn config(&self) -> &EtcdConfig {
         &self.config
     }
 
-    /// Whether it has found its cluster since it started, and lets clients in.
+    /// Whether the member has joined its cluster since starting and accepts clients.
     #[doc(hidden)]
     #[must_use]
     pub fn is_serving(&self) -> bool {
-        self.lobby.is_none()
+        self.startup_queue.is_none()
     }
 
-    /// How many requests wait for an answer.
+    /// The number of pending requests.
     #[must_use]
     pub fn waiting(&self) -> usize {
-        self.requests.waiting() + self.reads.waiting() + self.forwards.waiting()
+        self.requests.pending_count() + self.reads.pending_count() + self.forwards.pending_count()
     }
 }
 
 type RaftNode = Node<Arc<Command>, Image>;
 
-/// The node that a disk holds; or a blank one, and why the process cannot start.
-fn boot(config: &EtcdConfig, id: NodeId, disk: &Disk, store: &Store) -> (RaftNode, Option<Exit>) {
+/// Restores the Raft node from disk. On failure, returns a blank node and the exit reason.
+fn restart_raft_node(
+    config: &EtcdConfig,
+    id: NodeId,
+    disk: &MemberDisk,
+    store: &MvccStore,
+) -> (RaftNode, Option<MemberExitReason>) {
     let node = Node::restart(config.raft(id), disk.log(), disk.consistent_index());
-    let node = node.map_err(Exit::Panic);
-    match node.and_then(|node| node.with_options(config.raft_options()).map_err(Exit::Fatal)) {
+    let node = node.map_err(MemberExitReason::Panic);
+    match node
+        .and_then(|node| node.with_options(config.raft_options()).map_err(MemberExitReason::Fatal))
+    {
         Ok(mut node) => {
-            // What the store's file says of the members is newer than the log's first voters.
+            // The backend's membership is newer than the log's initial voters.
             node.reconfigure(store.voters());
             (node, None)
         }
@@ -470,8 +474,8 @@ fn boot(config: &EtcdConfig, id: NodeId, disk: &Disk, store: &Store) -> (RaftNod
     }
 }
 
-/// The place, from 0, of the machine of the member with a Raft id.
-fn place_of(id: NodeId) -> Option<usize> {
+/// The zero-based host index of the member with this Raft ID.
+fn host_index(id: NodeId) -> Option<usize> {
     usize::try_from(member_number(id.0).checked_sub(1)?).ok()
 }
 
@@ -479,6 +483,6 @@ fn timer(timer: EtcdTimer) -> EtcdIn {
     EtcdIn::Timer(timer)
 }
 
-fn peer(message: PeerMessage) -> EtcdIn {
+fn peer_msg(message: PeerMessage) -> EtcdIn {
     EtcdIn::Peer(Box::new(message))
 }

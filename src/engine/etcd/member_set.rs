@@ -1,56 +1,54 @@
 //! The members of one etcd cluster, and the key versions that they share.
 //!
-//! What a store contains follows from the commands applied to it, and all members apply the same
-//! ones, a moment after each other. So their versions are kept once and lent to the member that
-//! acts; nobody can tell the difference (a test holds it). A member that is left far behind, because
-//! it is dead or cut off, gets versions of its own until it has caught up.
+//! All members apply the same commands at nearly the same time, so their key versions are stored once and
+//! lent to the member that is handling an event. This is not observable (a test checks it). A member that
+//! falls far behind, because it is down or partitioned, gets its own copy until it catches up.
 
 use crate::etcd::member::Member;
-use crate::etcd::store::Versions;
+use crate::etcd::store::KeyVersions;
 use crate::kernel::{FixedMap, Shared};
 use crate::raft::{Index, NodeId};
 use crate::wire::etcd::{MemberInfo, Revision, StoreImage};
 
-/// So many entries lose their content at a time.
-const FORGOTTEN_AT_ONCE: Index = 64;
+/// The minimum number of entry payloads dropped at once.
+const PAYLOAD_DROP_BATCH: Index = 64;
 
-/// How many commands a member may be behind before it gets versions of its own.
-const BEHIND_MAX: usize = 10_000;
+/// How many commands a member may lag before it gets its own copy of the versions.
+const MAX_SHARED_LAG: usize = 10_000;
 
-/// The members.
+/// The members of one etcd cluster.
 #[derive(Debug, Clone)]
-pub struct Members {
+pub struct MemberSet {
     members: Vec<Shared<Member>>,
-    /// What those have in common that are not `apart`.
-    versions: Shared<Versions>,
-    /// Which members have versions of their own.
-    apart: FixedMap<usize, ()>,
-    /// Whether they share at all.
+    /// The key versions shared by all members not in `unshared`.
+    versions: Shared<KeyVersions>,
+    /// The members that have their own copy of the versions.
+    unshared: FixedMap<usize, ()>,
+    /// Whether sharing is enabled.
     share: bool,
-    /// Whether a bug or an old disk may let them apply different commands, or the same ones again.
+    /// Whether an injected bug or an old disk may make members apply different or duplicate commands.
     may_diverge: bool,
-    /// What the entries up to here say is forgotten.
-    forgotten: Index,
+    /// The index up to which entry payloads have been dropped.
+    dropped_through: Index,
 }
 
-impl Members {
+impl MemberSet {
     /// The members of a new cluster.
     #[must_use]
     pub fn new(members: Vec<Member>) -> Self {
         let may_diverge = members.iter().any(|member| member.config().bug.is_some());
         let share = members.len() > 1 && !may_diverge;
-        Members {
+        MemberSet {
             members: members.into_iter().map(Shared::new).collect(),
-            versions: Shared::new(Versions::for_several()),
-            apart: FixedMap::default(),
+            versions: Shared::new(KeyVersions::new_shared()),
+            unshared: FixedMap::default(),
             share,
             may_diverge,
-            forgotten: 0,
+            dropped_through: 0,
         }
     }
 
-    /// The same members, all restored from one snapshot before they begin, as
-    /// `etcdutl snapshot restore` does it.
+    /// Restores all members from one snapshot before they start, like `etcdutl snapshot restore`.
     ///
     /// Source: etcd-io/etcd:etcdutl/snapshot/v3_snapshot.go.
     #[must_use]
@@ -61,7 +59,7 @@ impl Members {
         if self.share
             && let Some(first) = self.members.first()
         {
-            self.versions = Shared::new(first.store().versions().for_all());
+            self.versions = Shared::new(first.store().versions().to_shared());
             for member in &mut self.members {
                 *member.store_mut().versions_mut() = Shared::default();
             }
@@ -69,222 +67,219 @@ impl Members {
         self
     }
 
-    /// What one of them has stored: `etcdctl snapshot save` asks a single member, and gets what that
-    /// one has applied.
+    /// A snapshot of one member's applied state, like `etcdctl snapshot save`.
     ///
     /// Source: etcd-io/etcd:etcdctl/ctlv3/command/snapshot_command.go.
-    pub fn snapshot(&mut self, number: usize) -> Option<StoreImage> {
+    pub fn snapshot(&mut self, index: usize) -> Option<StoreImage> {
         let mut image = None;
-        if number < self.members.len() {
-            self.with_versions(number, |member| image = Some(member.store().image()));
+        if index < self.members.len() {
+            self.with_versions(index, |member| image = Some(member.store().image()));
         }
         image
     }
 
-    /// A new cluster of the same machines begins with a snapshot; what its members had is gone.
+    /// Discards all data and starts a new cluster from a snapshot on the same hosts.
     pub fn begin_anew(&mut self, image: &StoreImage) {
-        let anew = self.members.iter().map(|member| member.anew()).collect();
-        *self = Members::new(anew).restored(image);
+        let fresh = self.members.iter().map(|member| member.with_empty_data_dir()).collect();
+        *self = MemberSet::new(fresh).restored(image);
     }
 
-    /// Whether the cluster waits for a new member with this number, which may begin with an empty
-    /// data directory.
+    /// Whether the cluster expects a new member with an empty data directory on this host.
     ///
-    /// Invariant: an id that has voted or acknowledged anything never begins empty again, even if
-    /// its start was not published yet: it would break its promises.
-    /// Simplified: the peer that has applied most is believed, also while it is down. The real
-    /// member asks the first peer that answers, and exits until one does.
+    /// Invariant: an ID that has voted or acknowledged entries never restarts empty, even if its start was
+    /// not yet published. That would violate Raft's safety.
+    /// Simplified: trusts the most up-to-date peer, even if it is down. etcd asks the first peer that
+    /// responds, and exits if none does.
     /// Source: etcd-io/etcd:server/etcdserver/cluster_util.go, `isMemberBootstrapped`.
     #[must_use]
-    pub fn await_member(&self, number: usize) -> bool {
-        let unused = |(listed, own): (&MemberInfo, &Member)| {
-            listed.id == own.id().0 && !listed.started && own.is_blank()
+    pub fn await_member(&self, index: usize) -> bool {
+        let unused = |(listed, member): (&MemberInfo, &Member)| {
+            listed.id == member.id().0 && !listed.started && member.has_empty_log()
         };
-        self.is_replaced(number)
-            || self.listed(number).zip(self.get(number)).is_some_and(unused)
-            || self.get(number).is_some_and(|own| own.bug_trusts(self.iter()))
+        self.is_replaced(index)
+            || self.listed_member(index).zip(self.get(index)).is_some_and(unused)
+            || self.get(index).is_some_and(|member| member.bug_trusts_stale_peer(self.iter()))
     }
 
-    /// Whether the cluster has added a successor of the member with this number, which may not
-    /// know yet that it was removed.
-    pub(crate) fn is_replaced(&self, number: usize) -> bool {
-        let both = self.listed(number).zip(self.get(number));
-        both.is_some_and(|(listed, own)| listed.id > own.id().0)
+    /// Whether a replacement was added for this member, which may not know yet that it was removed.
+    pub(crate) fn is_replaced(&self, index: usize) -> bool {
+        let both = self.listed_member(index).zip(self.get(index));
+        both.is_some_and(|(listed, member)| listed.id > member.id().0)
     }
 
-    /// Who belongs on a machine, according to the newest list of members on any disk.
-    fn listed(&self, number: usize) -> Option<&MemberInfo> {
+    /// The member assigned to a host, according to the newest member list on any disk.
+    fn listed_member(&self, index: usize) -> Option<&MemberInfo> {
         let stores = self.iter().filter(|member| !member.disk().is_lost()).map(Member::store);
-        stores.max_by_key(|store| store.applied())?.member_on(number as u64 + 1)
+        stores.max_by_key(|store| store.applied())?.member_on_host(index as u64 + 1)
     }
 
-    /// A new member takes the place of one, with an empty data directory. The others have to know of
-    /// it ([`Self::await_member`]).
-    pub fn join(&mut self, number: usize) {
-        for other in (0..self.members.len()).filter(|other| *other != number) {
+    /// Replaces a member with one that has an empty data directory. The cluster must expect it
+    /// ([`Self::await_member`]).
+    pub fn join(&mut self, index: usize) {
+        for other in (0..self.members.len()).filter(|other| *other != index) {
             self.members[other].cut_log();
         }
-        let before = &self.members[number];
-        let member = before.joining(self.listed(number).map_or(before.id(), |it| NodeId(it.id)));
-        self.members[number] = Shared::new(member);
-        self.apart.insert(number, ());
+        let before = &self.members[index];
+        let member = before
+            .joining(self.listed_member(index).map_or(before.id(), |listed| NodeId(listed.id)));
+        self.members[index] = Shared::new(member);
+        self.unshared.insert(index, ());
     }
 
-    /// Keeps a copy of a member's data directory. Since the member may return to it, each member has
-    /// versions of its own from now on.
-    pub(crate) fn copy_disk(&mut self, number: usize) {
+    /// Saves a copy of a member's data directory. Disables sharing, since the member may be rolled back to
+    /// the copy.
+    pub(crate) fn copy_disk(&mut self, index: usize) {
         if self.share {
             for other in 0..self.members.len() {
-                let mut own = Versions::default();
-                self.with_versions(other, |member| own = Versions::of(&member.store().image()));
-                *self.members[other].store_mut().versions_mut() = Shared::new(own);
-                self.apart.insert(other, ());
+                let mut versions = KeyVersions::default();
+                self.with_versions(other, |member| {
+                    versions = KeyVersions::from_image(&member.store().image())
+                });
+                *self.members[other].store_mut().versions_mut() = Shared::new(versions);
+                self.unshared.insert(other, ());
             }
             self.versions = Shared::default();
         }
         (self.share, self.may_diverge) = (false, true);
-        if let Some(member) = self.get_mut(number) {
+        if let Some(member) = self.get_mut(index) {
             member.copy_disk();
         }
     }
 
-    /// The same members, each with a store of its own.
     #[cfg(test)]
-    pub(crate) fn keep_apart(&mut self) {
+    pub(crate) fn disable_sharing(&mut self) {
         self.share = false;
     }
 
-    /// All of them.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = &Member> {
         self.members.iter().map(|member| &**member)
     }
 
-    /// How many they are.
     #[must_use]
     pub fn len(&self) -> usize {
         self.members.len()
     }
 
-    /// Whether there is none.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.members.is_empty()
     }
 
-    /// One of them. What its store contains is only there while it acts.
+    /// The member at `index`. Its store contents are available only while it handles an event.
     #[must_use]
-    pub fn get(&self, number: usize) -> Option<&Member> {
-        self.members.get(number).map(|member| &**member)
+    pub fn get(&self, index: usize) -> Option<&Member> {
+        self.members.get(index).map(|member| &**member)
     }
 
-    /// One of them, for the faults that strike it.
-    pub fn get_mut(&mut self, number: usize) -> Option<&mut Member> {
-        self.members.get_mut(number).map(|member| &mut **member)
+    /// The member at `index`, for fault injection.
+    pub fn get_mut(&mut self, index: usize) -> Option<&mut Member> {
+        self.members.get_mut(index).map(|member| &mut **member)
     }
 
-    /// The versions of the member that has applied most.
+    /// The key versions of the most up-to-date member.
     #[must_use]
-    pub fn newest(&self) -> &Versions {
-        let own = |number: &usize| !self.shares(*number);
-        let applied = |number: &usize| self.members[*number].store().applied();
-        let own = (0..self.members.len()).filter(own).max_by_key(applied);
+    pub fn newest(&self) -> &KeyVersions {
+        let is_unshared = |index: &usize| !self.shares_versions(*index);
+        let applied = |index: &usize| self.members[*index].store().applied();
+        let newest = (0..self.members.len()).filter(is_unshared).max_by_key(applied);
         let common = self.versions.applied().filter(|_| self.share);
-        match own {
-            Some(own) if common.is_none_or(|common| common < applied(&own)) => {
-                self.members[own].store().versions()
+        match newest {
+            Some(newest) if common.is_none_or(|common| common < applied(&newest)) => {
+                self.members[newest].store().versions()
             }
             Some(_) | None => &self.versions,
         }
     }
 
-    /// Lets a member do something.
-    pub fn with(&mut self, number: usize, act: impl FnOnce(&mut Member)) {
-        self.with_versions(number, act);
+    /// Runs `action` on a member, lending it the shared versions.
+    pub fn with(&mut self, index: usize, action: impl FnOnce(&mut Member)) {
+        self.with_versions(index, action);
         if !self.may_diverge {
-            self.forget_content();
+            self.drop_applied_payloads();
         }
     }
 
-    /// Forgets what the entries say that every member has applied, so that a write's memory can be
-    /// used again soon and not thousands of writes later. Nobody can tell the difference.
-    fn forget_content(&mut self) {
+    /// Frees the payloads of entries that every member has applied, rather than thousands of writes later at
+    /// log compaction. This is not observable.
+    fn drop_applied_payloads(&mut self) {
         let applied = self.members.iter().map(|member| member.disk().consistent_index()).min();
-        let Some(applied) = applied.filter(|it| *it >= self.forgotten + FORGOTTEN_AT_ONCE) else {
+        let Some(applied) =
+            applied.filter(|index| *index >= self.dropped_through + PAYLOAD_DROP_BATCH)
+        else {
             return;
         };
         for member in &mut self.members {
-            member.forget_content(self.forgotten, applied);
+            member.drop_entry_payloads(self.dropped_through, applied);
         }
-        self.forgotten = applied;
+        self.dropped_through = applied;
     }
 
-    fn with_versions(&mut self, number: usize, act: impl FnOnce(&mut Member)) {
+    fn with_versions(&mut self, index: usize, action: impl FnOnce(&mut Member)) {
         if !self.share {
-            return act(&mut self.members[number]);
+            return action(&mut self.members[index]);
         }
-        self.rejoin(number);
-        if !self.shares(number) {
-            let member = &mut *self.members[number];
-            act(member);
+        self.resume_sharing(index);
+        if !self.shares_versions(index) {
+            let member = &mut *self.members[index];
+            action(member);
             let applied = member.store().applied();
-            return forget_steps(member.store_mut().versions_mut(), applied);
+            return drop_applied_results(member.store_mut().versions_mut(), applied);
         }
         let others =
-            (0..self.members.len()).filter(|other| *other != number && self.shares(*other));
+            (0..self.members.len()).filter(|other| *other != index && self.shares_versions(*other));
         let others = others.map(|other| self.members[other].store());
-        let (slowest, applied) = others
-            .fold((Revision::MAX, u64::MAX), |(slowest, least), other| {
-                (slowest.min(other.revision()), least.min(other.applied()))
-            });
-        let member = &mut *self.members[number];
-        member.store_mut().set_slowest(slowest);
+        let (slowest, applied) = others.fold((Revision::MAX, u64::MAX), |(slowest, min), other| {
+            (slowest.min(other.revision()), min.min(other.applied()))
+        });
+        let member = &mut *self.members[index];
+        member.store_mut().set_min_peer_revision(slowest);
         std::mem::swap(member.store_mut().versions_mut(), &mut self.versions);
-        act(member);
+        action(member);
         std::mem::swap(member.store_mut().versions_mut(), &mut self.versions);
         let applied = applied.min(member.store().applied());
-        forget_steps(&mut self.versions, applied);
-        self.leave_behind(number);
+        drop_applied_results(&mut self.versions, applied);
+        self.unshare_lagging_members(index);
     }
 
-    fn shares(&self, number: usize) -> bool {
-        self.share && !self.apart.contains(&number)
+    fn shares_versions(&self, index: usize) -> bool {
+        self.share && !self.unshared.contains(&index)
     }
 
-    /// A member that has come as far as the others shares with them again.
-    fn rejoin(&mut self, number: usize) {
-        let applied = self.members[number].store().applied();
-        if !self.shares(number) && self.versions.applied() == Some(applied) {
-            self.apart.remove(&number);
-            *self.members[number].store_mut().versions_mut() = Shared::default();
+    /// Lets a member that has caught up share the versions again.
+    fn resume_sharing(&mut self, index: usize) {
+        let applied = self.members[index].store().applied();
+        if !self.shares_versions(index) && self.versions.applied() == Some(applied) {
+            self.unshared.remove(&index);
+            *self.members[index].store_mut().versions_mut() = Shared::default();
         }
     }
 
-    /// Gives versions of their own to members that still read what `number` has just compacted, and
-    /// to the slowest one when it is too far behind.
-    fn leave_behind(&mut self, number: usize) {
-        let compacted = self.versions.were_compacted();
-        if !compacted && self.versions.steps() <= BEHIND_MAX {
+    /// Gives a private copy to members that still need versions just compacted, and to the slowest member if
+    /// it lags too far.
+    fn unshare_lagging_members(&mut self, index: usize) {
+        let compacted = self.versions.has_pre_compaction_copy();
+        if !compacted && self.versions.cached_count() <= MAX_SHARED_LAG {
             return;
         }
-        let floor = self.members[number].store().compacted();
-        let first = self.versions.first_step();
-        let before = if compacted { self.versions.take_before() } else { None };
+        let floor = self.members[index].store().compacted();
+        let first = self.versions.first_cached();
+        let before = if compacted { self.versions.take_pre_compaction_copy() } else { None };
         let versions = before.unwrap_or_else(|| self.versions.clone());
         for other in 0..self.members.len() {
             let store = self.members[other].store();
             let reads = compacted && store.revision() < floor;
             let behind = !compacted && Some(store.applied()) == first;
-            if self.shares(other) && (reads || behind) {
+            if self.shares_versions(other) && (reads || behind) {
                 *self.members[other].store_mut().versions_mut() = versions.clone();
-                self.apart.insert(other, ());
+                self.unshared.insert(other, ());
             }
         }
     }
 }
 
-/// Forgets the steps of the commands that everybody has applied.
-fn forget_steps(versions: &mut Shared<Versions>, applied: u64) {
-    if versions.first_step().is_some_and(|first| first < applied) {
-        versions.all_have_applied(applied);
+/// Drops the cached results of commands that all members have applied.
+fn drop_applied_results(versions: &mut Shared<KeyVersions>, applied: u64) {
+    if versions.first_cached().is_some_and(|first| first < applied) {
+        versions.drop_results_before(applied);
     }
 }

@@ -35,10 +35,10 @@ pub mod watch;
 #[doc(hidden)]
 pub use crate::aliases::etcd::*;
 
-pub use bugs::Bug;
+pub use bugs::EtcdBug;
 pub use config::{EtcdConfig, RaftSettings, SETTINGS};
-pub use disk::Disk;
+pub use disk::MemberDisk;
 pub use member::Member;
 #[doc(hidden)]
 pub use member::MemberFault;
-pub use member_set::Members;
+pub use member_set::MemberSet;

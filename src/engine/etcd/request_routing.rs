@@ -4,70 +4,80 @@
 
 use std::sync::Arc;
 
-use crate::etcd::store::Store;
+use crate::etcd::store::MvccStore;
 use crate::kernel::SimTime;
 use crate::wire::etcd::{
     EtcdError, EtcdRequest, EtcdResponse, EtcdResult, LeaseGrantRequest, LeaseId,
     LeaseKeepAliveResponse, Mutation, NO_LEASE, ResponseHeader,
 };
 
-/// The way of a request.
+#[doc(hidden)]
+pub use crate::aliases::etcd_request_routing::*;
+
+/// How a member handles a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Route {
-    /// It changes the replicated state: propose this, and answer when it is applied.
+pub enum RequestRoute {
+    /// A write: propose it and respond once it is applied.
     Log(Mutation),
-    /// It reads: first make sure that the member has applied what the leader had committed when
-    /// the request came, then [answer](Store::answer).
+    /// A linearizable read: wait until the leader's commit index at request time is applied, then
+    /// [answer](MvccStore::answer).
     Linearizable(EtcdRequest),
-    /// The member's own state will do, however stale: [answer](Store::answer) at once.
+    /// A read that tolerates stale data: [answer](MvccStore::answer) immediately.
     Local(EtcdRequest),
-    /// Only the leader's clock and agenda know: the leader answers, others pass it on.
+    /// A lease request that only the leader can serve. Followers forward it.
     Leader(EtcdRequest),
-    /// It is about the member or its Raft node, not about the store.
+    /// A request about the member or its Raft node rather than the store.
     Member(EtcdRequest),
 }
 
-impl Route {
-    /// The way of a request. `new_lease_id` names a lease for a client that did not.
+impl RequestRoute {
+    /// Routes a request. `new_lease_id` supplies an ID for a lease grant without one.
     #[must_use]
-    pub fn of(request: EtcdRequest, new_lease_id: impl FnOnce() -> LeaseId) -> Route {
+    pub fn of(request: EtcdRequest, new_lease_id: impl FnOnce() -> LeaseId) -> RequestRoute {
         match request {
             EtcdRequest::Range(range) if range.serializable => {
-                Route::Local(EtcdRequest::Range(range))
+                RequestRoute::Local(EtcdRequest::Range(range))
             }
-            EtcdRequest::Range(range) => Route::Linearizable(EtcdRequest::Range(range)),
+            EtcdRequest::Range(range) => RequestRoute::Linearizable(EtcdRequest::Range(range)),
             EtcdRequest::Txn(txn) if txn.is_read_only() => {
                 let serializable = txn.is_serializable();
                 let request = EtcdRequest::Txn(txn);
-                if serializable { Route::Local(request) } else { Route::Linearizable(request) }
+                if serializable {
+                    RequestRoute::Local(request)
+                } else {
+                    RequestRoute::Linearizable(request)
+                }
             }
-            EtcdRequest::Put(put) => Route::Log(Mutation::Put(Arc::new(put))),
-            EtcdRequest::DeleteRange(delete) => Route::Log(Mutation::DeleteRange(Arc::new(delete))),
-            EtcdRequest::Txn(txn) => Route::Log(Mutation::Txn(Arc::new(txn))),
-            EtcdRequest::Compact(compact) => Route::Log(Mutation::Compact(compact)),
+            EtcdRequest::Put(put) => RequestRoute::Log(Mutation::Put(Arc::new(put))),
+            EtcdRequest::DeleteRange(delete) => {
+                RequestRoute::Log(Mutation::DeleteRange(Arc::new(delete)))
+            }
+            EtcdRequest::Txn(txn) => RequestRoute::Log(Mutation::Txn(Arc::new(txn))),
+            EtcdRequest::Compact(compact) => RequestRoute::Log(Mutation::Compact(compact)),
             EtcdRequest::LeaseGrant(LeaseGrantRequest { ttl, id }) => {
                 let id = if id == NO_LEASE { new_lease_id() } else { id };
-                Route::Log(Mutation::LeaseGrant { id, ttl })
+                RequestRoute::Log(Mutation::LeaseGrant { id, ttl })
             }
-            EtcdRequest::LeaseRevoke(id) => Route::Log(Mutation::LeaseRevoke(id)),
-            EtcdRequest::Alarm(alarm) => Route::Log(Mutation::Alarm(alarm)),
+            EtcdRequest::LeaseRevoke(id) => RequestRoute::Log(Mutation::LeaseRevoke(id)),
+            EtcdRequest::Alarm(alarm) => RequestRoute::Log(Mutation::Alarm(alarm)),
             request @ (EtcdRequest::LeaseKeepAlive(_) | EtcdRequest::LeaseTimeToLive(_)) => {
-                Route::Leader(request)
+                RequestRoute::Leader(request)
             }
-            request @ (EtcdRequest::LeaseLeases | EtcdRequest::HashKv(_)) => Route::Local(request),
-            // Since 3.5; before, a member told what it knew itself.
-            EtcdRequest::MemberList => Route::Linearizable(EtcdRequest::MemberList),
+            request @ (EtcdRequest::LeaseLeases | EtcdRequest::HashKv(_)) => {
+                RequestRoute::Local(request)
+            }
+            // Linearizable since etcd 3.5.
+            EtcdRequest::MemberList => RequestRoute::Linearizable(EtcdRequest::MemberList),
             request @ (EtcdRequest::Status
             | EtcdRequest::Defragment
             | EtcdRequest::MoveLeader(_)
-            | EtcdRequest::Member(_)) => Route::Member(request),
+            | EtcdRequest::Member(_)) => RequestRoute::Member(request),
         }
     }
 }
 
-impl Store {
-    /// Answers what needs no log: a read, or, on the leader, a question about a lease. `None` for
-    /// any other request.
+impl MvccStore {
+    /// Serves a read, or a lease request on the leader. Returns `None` for any other request.
     pub fn answer(&mut self, request: &EtcdRequest, now: SimTime) -> Option<EtcdResult> {
         Some(match request {
             EtcdRequest::Range(range) => self.range(range).map(EtcdResponse::Range),
@@ -95,7 +105,7 @@ impl Store {
         })
     }
 
-    /// Renews a lease. One that is gone is not an error: its life is then 0.
+    /// Renews a lease. A missing lease returns a TTL of 0 rather than an error.
     fn keep_alive(&mut self, id: LeaseId, now: SimTime) -> EtcdResult {
         let ttl = match self.lessor_mut().renew(id, now) {
             Ok(ttl) => ttl,

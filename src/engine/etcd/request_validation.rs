@@ -8,10 +8,10 @@ use crate::wire::etcd::{
     TxnRequest,
 };
 
-/// The limits on the shape of requests.
+/// Limits on the size of requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RequestLimits {
-    /// The most operations, or guards, at one level of a transaction. Default: 128.
+    /// The maximum number of operations or comparisons per transaction level. Default: 128.
     ///
     /// Source: etcd-io/etcd:server/embed/config.go, `DefaultMaxTxnOps`.
     pub max_txn_ops: usize,
@@ -27,17 +27,15 @@ impl Default for RequestLimits {
     }
 }
 
-/// What the log puts around a request: the request's number and the field that says which kind
-/// it is. Unit: bytes.
+/// The overhead of the Raft request wrapper: the request ID and the type field.
 ///
 /// Source: etcd-io/etcd:api/etcdserverpb/raft_internal.proto.
-const ENVELOPE: usize = 18;
+const ENVELOPE_BYTES: usize = 18;
 
 impl RequestLimits {
-    /// Checks the shape of a request, as the server does before anything else.
+    /// Validates the structure of a request.
     ///
-    /// # Errors
-    /// What is wrong with it.
+    /// Errors: the request is malformed.
     pub fn check(&self, request: &EtcdRequest) -> Result<(), EtcdError> {
         match request {
             EtcdRequest::Range(request) => check_key(&request.range),
@@ -45,12 +43,12 @@ impl RequestLimits {
             EtcdRequest::DeleteRange(request) => check_key(&request.range),
             EtcdRequest::Txn(request) => {
                 self.check_txn(request, self.max_txn_ops)?;
-                // Each branch may touch a key only once; the branches exclude each other.
+                // Each branch may modify a key only once. The branches are checked separately.
                 for branch in [&request.success, &request.failure] {
                     // One operation alone cannot touch a key twice.
                     if !matches!(branch.as_slice(), [] | [RequestOp::Put(_) | RequestOp::Range(_)])
                     {
-                        touched(branch)?;
+                        check_intervals(branch)?;
                     }
                 }
                 Ok(())
@@ -71,22 +69,20 @@ impl RequestLimits {
         }
     }
 
-    /// Checks the size of what shall enter the log.
+    /// Checks the size of a proposal.
     ///
-    /// # Errors
-    /// It is too large.
+    /// Errors: it exceeds `max_request_bytes`.
     pub fn check_size(&self, mutation: &Mutation) -> Result<(), EtcdError> {
-        if mutation.wire_size() + ENVELOPE > self.max_request_bytes {
+        if mutation.wire_size() + ENVELOPE_BYTES > self.max_request_bytes {
             return Err(EtcdError::RequestTooLarge);
         }
         Ok(())
     }
 
-    /// Counts and keys of a transaction. What a level uses up of the limit is missing to the
-    /// transactions nested in it.
+    /// Checks a transaction's operation count and keys. Nested transactions get the remainder of the limit.
     fn check_txn(&self, request: &TxnRequest, limit: usize) -> Result<(), EtcdError> {
         let ops = request.compare.len().max(request.success.len()).max(request.failure.len());
-        let left = limit.checked_sub(ops).ok_or(EtcdError::TooManyOps)?;
+        let remaining = limit.checked_sub(ops).ok_or(EtcdError::TooManyOps)?;
         if request.compare.iter().any(|compare| compare.range.lacks_key()) {
             return Err(EtcdError::EmptyKey);
         }
@@ -95,7 +91,7 @@ impl RequestLimits {
                 RequestOp::Range(request) => check_key(&request.range)?,
                 RequestOp::Put(request) => check_put(request)?,
                 RequestOp::DeleteRange(request) => check_key(&request.range)?,
-                RequestOp::Txn(request) => self.check_txn(request, left)?,
+                RequestOp::Txn(request) => self.check_txn(request, remaining)?,
             }
         }
         Ok(())
@@ -118,18 +114,18 @@ fn check_put(request: &PutRequest) -> Result<(), EtcdError> {
     }
 }
 
-/// What a list of operations writes and deletes, nested transactions included.
-type Touched<'a> = (OrderedSet<&'a str>, Vec<&'a KeyRange>);
+/// The keys put and the ranges deleted by a list of operations, including nested transactions.
+type WriteSet<'a> = (OrderedSet<&'a str>, Vec<&'a KeyRange>);
 
 /// Refuses a list that puts a key twice, or puts one that it also deletes. Deletions may overlap.
 ///
-/// A deletion without an end is overlooked, as by etcd: on the wire its end is `\0`, which lies before
-/// every key. Source: etcd-io/etcd:server/etcdserver/api/v3rpc/key.go `checkIntervals`.
-fn touched(ops: &[RequestOp]) -> Result<Touched<'_>, EtcdError> {
+/// As in etcd, unbounded deletes are ignored: their range end is `\0`, which sorts before every key. Source:
+/// etcd-io/etcd:server/etcdserver/api/v3rpc/key.go `checkIntervals`.
+fn check_intervals(ops: &[RequestOp]) -> Result<WriteSet<'_>, EtcdError> {
     let mut deleted: Vec<&KeyRange> = Vec::new();
     for op in ops {
         if let RequestOp::DeleteRange(request) = op
-            && !has_no_end(&request.range)
+            && !is_unbounded(&request.range)
         {
             deleted.push(&request.range);
         }
@@ -137,28 +133,27 @@ fn touched(ops: &[RequestOp]) -> Result<Touched<'_>, EtcdError> {
     let mut written = OrderedSet::new();
     for op in ops {
         let RequestOp::Txn(nested) = op else { continue };
-        let (then_puts, then_deletes) = touched(&nested.success)?;
-        let (else_puts, else_deletes) = touched(&nested.failure)?;
+        let (then_puts, then_deletes) = check_intervals(&nested.success)?;
+        let (else_puts, else_deletes) = check_intervals(&nested.failure)?;
         for key in &then_puts {
-            claim(key, &mut written, &deleted)?;
+            record_put(key, &mut written, &deleted)?;
         }
         // Only one of the two branches happens, so they may put the same key.
         for key in else_puts.difference(&then_puts) {
-            claim(key, &mut written, &deleted)?;
+            record_put(key, &mut written, &deleted)?;
         }
         deleted.extend(then_deletes);
         deleted.extend(else_deletes);
     }
     for op in ops {
         if let RequestOp::Put(request) = op {
-            claim(&request.key, &mut written, &deleted)?;
+            record_put(&request.key, &mut written, &deleted)?;
         }
     }
     Ok((written, deleted))
 }
 
-/// Whether the interval goes on to the last key there is.
-fn has_no_end(range: &KeyRange) -> bool {
+fn is_unbounded(range: &KeyRange) -> bool {
     match range.end {
         RangeEnd::FromKey => true,
         RangeEnd::Prefix => range.key.is_empty(),
@@ -166,8 +161,8 @@ fn has_no_end(range: &KeyRange) -> bool {
     }
 }
 
-/// Notes that a key is written, unless something else already touches it.
-fn claim<'a>(
+/// Fails if another operation already puts or deletes the key.
+fn record_put<'a>(
     key: &'a str,
     written: &mut OrderedSet<&'a str>,
     deleted: &[&KeyRange],
@@ -201,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_may_be_written_once_however_deep() {
+    fn duplicate_put_is_rejected_at_any_nesting_depth() {
         let duplicate = Err(EtcdError::DuplicateKey);
         assert_eq!(check(vec![put("a"), put("b")]), Ok(()));
         assert_eq!(check(vec![put("a"), put("a")]), duplicate);

@@ -8,9 +8,9 @@ use crate::wire::setting_definition::SettingValue;
 pub(super) const FINE_TICK: Span = Span::micros(1);
 
 /// The longest election time-out. Source: etcd-io/etcd:server/embed/config.go, `maxElectionMs`.
-const LONGEST: Span = Span::secs(50);
+const MAX_ELECTION_TIMEOUT: Span = Span::secs(50);
 
-/// Election time-outs that are uniform between two durations, as in the Raft paper.
+/// A uniform range of election timeouts, as in the Raft paper.
 ///
 /// The heartbeat interval is half of the shortest. Source: Raft paper 9.3.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -19,13 +19,13 @@ pub(super) struct TimeoutRange {
     pub(super) longest: Span,
 }
 
-/// How many whole fine ticks a span has.
+/// The number of whole fine ticks in `span`.
 pub(super) fn fine_ticks(span: Span) -> u32 {
     u32::try_from(span.as_nanos() / FINE_TICK.as_nanos()).unwrap_or(u32::MAX)
 }
 
-/// `150ms..300ms`, the shorter first.
-fn range(text: &str) -> Option<(Span, Span)> {
+/// Parses an ascending range such as `150ms..300ms`.
+fn parse_range(text: &str) -> Option<(Span, Span)> {
     let (low, high) = text.split_once("..")?;
     let (low, high) = (low.trim().parse().ok()?, high.trim().parse().ok()?);
     (low <= high).then_some((low, high))
@@ -39,13 +39,16 @@ impl SettingValue for Option<TimeoutRange> {
         if text == "none" {
             return Some(None);
         }
-        let (shortest, longest) = range(text)?;
-        let fits = shortest >= Span::millis(2) && longest <= LONGEST;
+        let (shortest, longest) = parse_range(text)?;
+        let fits = shortest >= Span::millis(2) && longest <= MAX_ELECTION_TIMEOUT;
         fits.then_some(Some(TimeoutRange { shortest, longest }))
     }
 
     fn write(&self) -> String {
-        self.map_or_else(|| "none".to_owned(), |it| format!("{}..{}", it.shortest, it.longest))
+        self.map_or_else(
+            || "none".to_owned(),
+            |range| format!("{}..{}", range.shortest, range.longest),
+        )
     }
 }
 
@@ -54,7 +57,7 @@ impl SettingValue for ElectionTimer {
         "etcd (every new term restarts the timer) or paper (it does not)";
 
     fn read(text: &str) -> Option<Self> {
-        [ElectionTimer::Etcd, ElectionTimer::Paper].into_iter().find(|it| it.write() == text)
+        [ElectionTimer::Etcd, ElectionTimer::Paper].into_iter().find(|timer| timer.write() == text)
     }
 
     fn write(&self) -> String {
@@ -66,11 +69,11 @@ impl SettingValue for Dist {
     const EXPECTED: &'static str = "up to 1m: a duration (3ms), a range (1ms..6ms), or a median and a spread from 100% to 1000% (3ms~150%)";
 
     fn read(text: &str) -> Option<Self> {
-        let dist = if let Some((low, high)) = range(text) {
+        let dist = if let Some((low, high)) = parse_range(text) {
             (high <= Span::mins(1)).then_some(Dist::Uniform { low, high })?
         } else if let Some((median, spread)) = text.split_once('~') {
             let spread = spread.strip_suffix('%')?.parse().ok();
-            let spread_percent = spread.filter(|it| (100..=1000).contains(it))?;
+            let spread_percent = spread.filter(|percent| (100..=1000).contains(percent))?;
             Dist::LogNormal { median: median.parse().ok()?, spread_percent }
         } else {
             Dist::Constant(text.parse().ok()?)

@@ -1,13 +1,11 @@
 //! The watchers of one member's clients.
 //!
-//! A watcher first gets what already happened since the revision it asked for, then every new
-//! revision as it is applied. Nothing is lost, doubled or out of order, and a revision is never
-//! split over two responses. Watchers are the member's own business: they are not replicated and
-//! die with it.
+//! A watcher first receives the history since its start revision, then each new revision as it is applied.
+//! Events are never lost, duplicated or reordered, and a revision is never split across responses. Watchers
+//! are local to a member and do not survive a crash.
 //!
-//! Simplified: a client that reads slowly is not modelled, so there are no "victims" whose
-//! responses wait in the member, and a watcher of the past is served at once, not by a loop that
-//! runs every 100 ms. Responses are not cut into fragments.
+//! Simplified: slow clients are not modelled, so there are no "victim" watchers. Unsynced watchers catch up
+//! immediately rather than in a 100 ms loop. Responses are not fragmented.
 //!
 //! Source: etcd-io/etcd:server/storage/mvcc/watchable_store.go, watcher_group.go and
 //! server/etcdserver/api/v3rpc/watch.go.
@@ -15,49 +13,50 @@
 use std::ops::Bound;
 use std::sync::Arc;
 
-use crate::etcd::store::Store;
+use crate::etcd::store::MvccStore;
 use crate::kernel::{FixedMap, OrderedMap, Span};
 use crate::wire::etcd::{
     EtcdError, Event, EventType, Key, KeyRange, PROGRESS_WATCH_ID, RangeEnd, Revision, WatchCreate,
     WatchId, WatchResponse,
 };
 
-/// The most revisions in one response to a watcher that catches up.
+#[doc(hidden)]
+pub use crate::aliases::etcd_watch::*;
+
+/// The maximum number of revisions per catch-up response.
 ///
 /// Source: etcd-io/etcd:server/storage/mvcc/watcher_group.go, `watchBatchMaxRevs`.
 pub const WATCH_BATCH_MAX_REVISIONS: usize = 1000;
 
-/// How often a quiet watcher that wants to know hears how far the store has come.
+/// The interval of progress notifications for idle watchers that request them.
 ///
 /// Source: etcd-io/etcd:server/etcdserver/api/v3rpc/watch.go, `progressReportInterval`.
 pub const PROGRESS_REPORT_INTERVAL: Span = Span::mins(10);
 
-/// The id in the answer to a watch that could not be created.
+/// The ID returned for a watch that could not be created.
 ///
 /// Source: etcd-io/etcd:server/storage/mvcc/watcher.go, `InvalidWatchID`.
 const INVALID_WATCH_ID: WatchId = -1;
 
-/// Where a watcher lies in the table of watchers.
-type Place = usize;
+type WatcherIndex = usize;
 
-/// One watcher.
 #[derive(Debug, Clone)]
 struct Watcher<A> {
     client: A,
     id: WatchId,
-    wish: WatchCreate,
+    request: WatchCreate,
     /// Nothing below this revision is sent.
     min_revision: Revision,
     /// Whether nothing was sent since the last progress report.
-    quiet: bool,
-    /// What it gets of the revision that is being handed out; empty in between.
+    idle: bool,
+    /// The events collected for the revision being dispatched.
     pending: Vec<Event>,
 }
 
 impl<A> Watcher<A> {
-    /// The event as this watcher wants it, if it wants it.
-    fn select(&self, event: &Event) -> Option<Event> {
-        let filters = self.wish.filters;
+    /// Applies the watcher's filters and its `prev_kv` option.
+    fn filter_event(&self, event: &Event) -> Option<Event> {
+        let filters = self.request.filters;
         let unwanted = match event.kind() {
             EventType::Put => filters.no_put,
             EventType::Delete => filters.no_delete,
@@ -65,17 +64,17 @@ impl<A> Watcher<A> {
         if unwanted || event.kv.mod_revision < self.min_revision {
             return None;
         }
-        let prev_kv = if self.wish.prev_kv { event.prev_kv.clone() } else { None };
+        let prev_kv = if self.request.prev_kv { event.prev_kv.clone() } else { None };
         Some(Event { kv: event.kv.clone(), prev_kv })
     }
 }
 
 /// One client's stream of watchers.
 #[derive(Debug, Clone, Default)]
-struct Stream {
-    watchers: OrderedMap<WatchId, Place>,
+struct EtcdWatchStream {
+    watchers: OrderedMap<WatchId, WatcherIndex>,
     next_id: WatchId,
-    /// How many responses were sent on it.
+    /// The number of responses sent.
     sent: u32,
 }
 
@@ -83,17 +82,17 @@ struct Stream {
 #[derive(Debug, Clone)]
 pub struct WatchHub<A> {
     watchers: Vec<Option<Watcher<A>>>,
-    free: Vec<Place>,
-    streams: OrderedMap<A, Stream>,
+    free: Vec<WatcherIndex>,
+    streams: OrderedMap<A, EtcdWatchStream>,
     /// Watchers of one key, in order of creation.
-    singles: FixedMap<Key, Vec<Place>>,
-    /// Watchers of all keys that begin with a text.
-    prefixes: OrderedMap<Key, Vec<Place>>,
-    /// Whether one of the prefixes begins another one.
+    singles: FixedMap<Key, Vec<WatcherIndex>>,
+    /// Watchers of a key prefix.
+    prefixes: OrderedMap<Key, Vec<WatcherIndex>>,
+    /// Whether any watched prefix is a prefix of another.
     nested: bool,
-    /// Watchers of another interval, equal intervals together.
-    ranges: Vec<(KeyRange, Vec<Place>)>,
-    /// Everything up to here was handed out.
+    /// Watchers of other ranges, grouped by range.
+    ranges: Vec<(KeyRange, Vec<WatcherIndex>)>,
+    /// The last revision dispatched.
     notified: Revision,
 }
 
@@ -112,16 +111,21 @@ impl<A> Default for WatchHub<A> {
     }
 }
 
-/// What to send to whom, in this order.
-pub type Outgoing<A> = Vec<(A, Arc<WatchResponse>)>;
+/// Responses and their recipients, in send order.
+pub type WatchResponses<A> = Vec<(A, Arc<WatchResponse>)>;
 
 impl<A: Copy + Ord> WatchHub<A> {
-    /// Starts a watcher. The first response says so; what already happened follows. A watcher
-    /// that asks for history below the floor is told the floor, and is gone again.
-    pub fn create(&mut self, store: &Store, client: A, wish: WatchCreate) -> Outgoing<A> {
+    /// Creates a watcher and returns the confirmation followed by past events. If the start revision is
+    /// compacted, the watcher is cancelled with the compact revision.
+    pub fn create(
+        &mut self,
+        store: &MvccStore,
+        client: A,
+        request: WatchCreate,
+    ) -> WatchResponses<A> {
         let created =
             WatchResponse { revision: store.revision(), created: true, ..WatchResponse::default() };
-        let id = match self.name(client, &wish) {
+        let id = match self.allocate_watch_id(client, &request) {
             Ok(id) => id,
             Err(error) => {
                 let refused = WatchResponse {
@@ -134,22 +138,22 @@ impl<A: Copy + Ord> WatchHub<A> {
             }
         };
         let next = store.revision() + 1;
-        let start = if wish.start_revision == 0 { next } else { wish.start_revision };
+        let start = if request.start_revision == 0 { next } else { request.start_revision };
         let watcher =
-            Watcher { client, id, wish, min_revision: start, quiet: true, pending: Vec::new() };
-        let place = self.add(watcher);
+            Watcher { client, id, request, min_revision: start, idle: true, pending: Vec::new() };
+        let index = self.add(watcher);
         let mut out = vec![(client, Arc::new(WatchResponse { watch_id: id, ..created }))];
-        self.catch_up(store, place, start, &mut out);
+        self.catch_up(store, index, start, &mut out);
         out
     }
 
-    /// Ends a watcher; no answer if there is none of that id.
-    pub fn cancel(&mut self, store: &Store, client: A, id: WatchId) -> Outgoing<A> {
-        let Some(place) = self.streams.get(&client).and_then(|s| s.watchers.get(&id)).copied()
+    /// Cancels a watcher. An unknown ID gets no response.
+    pub fn cancel(&mut self, store: &MvccStore, client: A, id: WatchId) -> WatchResponses<A> {
+        let Some(index) = self.streams.get(&client).and_then(|s| s.watchers.get(&id)).copied()
         else {
             return Vec::new();
         };
-        self.remove(place);
+        self.remove(index);
         let response = WatchResponse {
             watch_id: id,
             revision: store.revision(),
@@ -162,49 +166,51 @@ impl<A: Copy + Ord> WatchHub<A> {
     /// Refuses a watcher that requires a leader.
     pub(super) fn refuse_without_leader(
         &mut self,
-        store: &Store,
+        store: &MvccStore,
         client: A,
-        wish: &WatchCreate,
-    ) -> Outgoing<A> {
+        request: &WatchCreate,
+    ) -> WatchResponses<A> {
         self.streams.entry(client).or_default();
-        vec![(client, without_leader(store, wish.watch_id))]
+        vec![(client, no_leader_response(store, request.watch_id))]
     }
 
-    /// Ends the watchers that require a leader.
+    /// Cancels the watchers that require a leader.
     ///
-    /// Simplified: upstream ends their whole stream.
-    pub(super) fn cancel_without_leader(&mut self, store: &Store) -> Outgoing<A> {
+    /// Simplified: upstream closes their whole stream.
+    pub(super) fn cancel_without_leader(&mut self, store: &MvccStore) -> WatchResponses<A> {
         let mut out = Vec::new();
-        for place in 0..self.watchers.len() {
-            if let Some(it) = self.watchers[place].as_ref().filter(|it| it.wish.require_leader) {
-                out.push((it.client, without_leader(store, it.id)));
-                self.remove(place);
+        for index in 0..self.watchers.len() {
+            if let Some(watcher) =
+                self.watchers[index].as_ref().filter(|watcher| watcher.request.require_leader)
+            {
+                out.push((watcher.client, no_leader_response(store, watcher.id)));
+                self.remove(index);
             }
         }
         out
     }
 
-    /// Forgets a client with all its watchers.
+    /// Removes a client's stream and all its watchers.
     pub fn close(&mut self, client: A) {
-        let places: Vec<Place> = self
+        let indexes: Vec<WatcherIndex> = self
             .streams
             .get(&client)
             .map_or_else(Vec::new, |stream| stream.watchers.values().copied().collect());
-        places.into_iter().for_each(|place| self.remove(place));
+        indexes.into_iter().for_each(|index| self.remove(index));
         self.streams.remove(&client);
     }
 
-    /// The place of the next response on a client's stream; none if it has no stream.
+    /// The sequence number of the next response on a client's stream, if it has one.
     pub fn next_place(&mut self, client: A) -> Option<u32> {
         let stream = self.streams.get_mut(&client)?;
-        let place = stream.sent;
+        let sequence = stream.sent;
         stream.sent = stream.sent.wrapping_add(1);
-        Some(place)
+        Some(sequence)
     }
 
-    /// Tells a client that asks how far its stream has come.
+    /// Responds to a progress request.
     #[must_use]
-    pub fn progress(&self, store: &Store, client: A) -> Outgoing<A> {
+    pub fn progress(&self, store: &MvccStore, client: A) -> WatchResponses<A> {
         let response = WatchResponse {
             watch_id: PROGRESS_WATCH_ID,
             revision: store.revision(),
@@ -213,14 +219,14 @@ impl<A: Copy + Ord> WatchHub<A> {
         vec![(client, Arc::new(response))]
     }
 
-    /// Reports progress to the watchers that want to know and got nothing since the last time.
-    /// The member calls this every [`PROGRESS_REPORT_INTERVAL`].
+    /// Sends progress notifications to idle watchers that requested them. Called every
+    /// [`PROGRESS_REPORT_INTERVAL`].
     ///
-    /// Simplified: all streams share one rhythm, instead of counting from when each was opened.
-    pub fn report_progress(&mut self, store: &Store) -> Outgoing<A> {
+    /// Simplified: all streams share one timer.
+    pub fn report_progress(&mut self, store: &MvccStore) -> WatchResponses<A> {
         let mut out = Vec::new();
-        for watcher in self.watchers.iter_mut().flatten().filter(|w| w.wish.progress_notify) {
-            if watcher.quiet {
+        for watcher in self.watchers.iter_mut().flatten().filter(|w| w.request.progress_notify) {
+            if watcher.idle {
                 let response = WatchResponse {
                     watch_id: watcher.id,
                     revision: store.revision(),
@@ -228,38 +234,38 @@ impl<A: Copy + Ord> WatchHub<A> {
                 };
                 out.push((watcher.client, Arc::new(response)));
             }
-            watcher.quiet = true;
+            watcher.idle = true;
         }
         out
     }
 
-    /// Hands out the events of a revision that has just been applied, in order.
-    pub fn notify(&mut self, revision: Revision, events: &[Event]) -> Outgoing<A> {
+    /// Dispatches the events of a newly applied revision.
+    pub fn notify(&mut self, revision: Revision, events: &[Event]) -> WatchResponses<A> {
         self.notified = revision;
         if self.is_empty() {
             return Vec::new();
         }
-        let mut touched: Vec<Place> = Vec::new();
+        let mut touched: Vec<WatcherIndex> = Vec::new();
         let WatchHub { watchers, singles, prefixes, nested, ranges, .. } = self;
         for event in events {
-            let of_key = singles.get(&event.kv.key).into_iter();
-            let of_prefix = beginnings(prefixes, &event.kv.key, *nested);
-            let of_range = ranges.iter().filter(|(range, _)| range.contains(&event.kv.key));
-            let of_range = of_prefix.chain(of_range.map(|(_, places)| places));
-            for place in of_key.chain(of_range).flatten() {
-                let Some(watcher) = watchers[*place].as_mut() else { continue };
-                if let Some(event) = watcher.select(event) {
+            let by_key = singles.get(&event.kv.key).into_iter();
+            let by_prefix = matching_prefixes(prefixes, &event.kv.key, *nested);
+            let by_range = ranges.iter().filter(|(range, _)| range.contains(&event.kv.key));
+            let by_range = by_prefix.chain(by_range.map(|(_, indexes)| indexes));
+            for index in by_key.chain(by_range).flatten() {
+                let Some(watcher) = watchers[*index].as_mut() else { continue };
+                if let Some(event) = watcher.filter_event(event) {
                     if watcher.pending.is_empty() {
-                        touched.push(*place);
+                        touched.push(*index);
                     }
                     watcher.pending.push(event);
                 }
             }
         }
         let mut out = Vec::with_capacity(touched.len());
-        for place in touched {
-            let Some(watcher) = watchers[place].as_mut() else { continue };
-            watcher.quiet = false;
+        for index in touched {
+            let Some(watcher) = watchers[index].as_mut() else { continue };
+            watcher.idle = false;
             let response = WatchResponse {
                 watch_id: watcher.id,
                 revision,
@@ -271,35 +277,39 @@ impl<A: Copy + Ord> WatchHub<A> {
         out
     }
 
-    /// The store jumped ahead, because a snapshot replaced it: every watcher gets what it missed.
-    pub fn resync(&mut self, store: &Store) -> Outgoing<A> {
+    /// Sends every watcher the events that it missed when a snapshot replaced the store.
+    pub fn resync(&mut self, store: &MvccStore) -> WatchResponses<A> {
         let mut out = Vec::new();
         let missed_from = self.notified + 1;
-        for place in 0..self.watchers.len() {
-            if let Some(watcher) = &self.watchers[place] {
+        for index in 0..self.watchers.len() {
+            if let Some(watcher) = &self.watchers[index] {
                 let start = watcher.min_revision.max(missed_from);
-                self.catch_up(store, place, start, &mut out);
+                self.catch_up(store, index, start, &mut out);
             }
         }
         self.notified = store.revision();
         out
     }
 
-    /// How many watchers there are.
     #[must_use]
     pub fn len(&self) -> usize {
         self.watchers.len() - self.free.len()
     }
 
-    /// Whether there is no watcher.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// Sends a watcher what happened from `start` on, or ends it if that is no longer known.
-    fn catch_up(&mut self, store: &Store, place: Place, start: Revision, out: &mut Outgoing<A>) {
-        let Some(watcher) = self.watchers[place].as_mut() else { return };
+    /// Sends a watcher the events from `start` on, or cancels it if they are compacted.
+    fn catch_up(
+        &mut self,
+        store: &MvccStore,
+        index: WatcherIndex,
+        start: Revision,
+        out: &mut WatchResponses<A>,
+    ) {
+        let Some(watcher) = self.watchers[index].as_mut() else { return };
         if start > store.revision() {
             return;
         }
@@ -311,16 +321,16 @@ impl<A: Copy + Ord> WatchHub<A> {
                 ..WatchResponse::default()
             };
             out.push((watcher.client, Arc::new(response)));
-            self.remove(place);
+            self.remove(index);
             return;
         }
         let events: Vec<Event> = store
-            .events_since(start, &watcher.wish.range)
-            .filter_map(|event| watcher.select(&event))
+            .events_since(start, &watcher.request.range)
+            .filter_map(|event| watcher.filter_event(&event))
             .collect();
         watcher.min_revision = store.revision() + 1;
-        for batch in batches(events) {
-            watcher.quiet = false;
+        for batch in batch_events(events) {
+            watcher.idle = false;
             let response = WatchResponse {
                 watch_id: watcher.id,
                 revision: store.revision(),
@@ -331,19 +341,23 @@ impl<A: Copy + Ord> WatchHub<A> {
         }
     }
 
-    /// The number of a new watcher on its client's stream.
-    fn name(&mut self, client: A, wish: &WatchCreate) -> Result<WatchId, EtcdError> {
-        // A refused watch still opens the stream on which its refusal is sent.
+    /// Validates a create request and picks its watch ID.
+    fn allocate_watch_id(
+        &mut self,
+        client: A,
+        request: &WatchCreate,
+    ) -> Result<WatchId, EtcdError> {
+        // Open the stream even for a rejected watch, since the error is sent on it.
         let stream = self.streams.entry(client).or_default();
-        if wish.start_revision < 0 {
+        if request.start_revision < 0 {
             return Err(EtcdError::Compacted);
         }
-        if wish.range.is_void() {
+        if request.range.is_void() {
             return Err(EtcdError::EmptyWatcherRange);
         }
-        if wish.watch_id != 0 {
-            let taken = stream.watchers.contains_key(&wish.watch_id);
-            return if taken { Err(EtcdError::DuplicateWatchId) } else { Ok(wish.watch_id) };
+        if request.watch_id != 0 {
+            let taken = stream.watchers.contains_key(&request.watch_id);
+            return if taken { Err(EtcdError::DuplicateWatchId) } else { Ok(request.watch_id) };
         }
         while stream.watchers.contains_key(&stream.next_id) {
             stream.next_id += 1;
@@ -352,60 +366,60 @@ impl<A: Copy + Ord> WatchHub<A> {
         Ok(stream.next_id - 1)
     }
 
-    fn add(&mut self, watcher: Watcher<A>) -> Place {
-        let (client, id, range) = (watcher.client, watcher.id, watcher.wish.range.clone());
-        let place = if let Some(place) = self.free.pop() {
-            self.watchers[place] = Some(watcher);
-            place
+    fn add(&mut self, watcher: Watcher<A>) -> WatcherIndex {
+        let (client, id, range) = (watcher.client, watcher.id, watcher.request.range.clone());
+        let index = if let Some(index) = self.free.pop() {
+            self.watchers[index] = Some(watcher);
+            index
         } else {
             self.watchers.push(Some(watcher));
             self.watchers.len() - 1
         };
-        self.streams.entry(client).or_default().watchers.insert(id, place);
+        self.streams.entry(client).or_default().watchers.insert(id, index);
         if range.is_single() {
-            self.singles.entry_or_insert_with(range.key, Vec::new).push(place);
+            self.singles.entry_or_insert_with(range.key, Vec::new).push(index);
         } else if range.end == RangeEnd::Prefix {
-            self.prefixes.entry(range.key).or_default().push(place);
-            self.nested = are_nested(&self.prefixes);
-        } else if let Some((_, places)) = self.ranges.iter_mut().find(|(r, _)| *r == range) {
-            places.push(place);
+            self.prefixes.entry(range.key).or_default().push(index);
+            self.nested = has_nested_prefixes(&self.prefixes);
+        } else if let Some((_, indexes)) = self.ranges.iter_mut().find(|(r, _)| *r == range) {
+            indexes.push(index);
         } else {
-            self.ranges.push((range, vec![place]));
+            self.ranges.push((range, vec![index]));
         }
-        place
+        index
     }
 
-    fn remove(&mut self, place: Place) {
-        let Some(watcher) = self.watchers[place].take() else { return };
-        self.free.push(place);
+    fn remove(&mut self, index: WatcherIndex) {
+        let Some(watcher) = self.watchers[index].take() else { return };
+        self.free.push(index);
         if let Some(stream) = self.streams.get_mut(&watcher.client) {
             stream.watchers.remove(&watcher.id);
         }
-        let range = &watcher.wish.range;
+        let range = &watcher.request.range;
         if range.is_single() {
-            let left = self.singles.get_mut(&range.key).map(|places| {
-                places.retain(|other| *other != place);
-                places.len()
+            let remaining = self.singles.get_mut(&range.key).map(|indexes| {
+                indexes.retain(|other| *other != index);
+                indexes.len()
             });
-            if left == Some(0) {
+            if remaining == Some(0) {
                 self.singles.remove(&range.key);
             }
         } else if range.end == RangeEnd::Prefix {
-            if let Some(places) = self.prefixes.get_mut(&range.key) {
-                places.retain(|other| *other != place);
-                if places.is_empty() {
+            if let Some(indexes) = self.prefixes.get_mut(&range.key) {
+                indexes.retain(|other| *other != index);
+                if indexes.is_empty() {
                     self.prefixes.remove(&range.key);
-                    self.nested = are_nested(&self.prefixes);
+                    self.nested = has_nested_prefixes(&self.prefixes);
                 }
             }
         } else {
-            self.ranges.iter_mut().for_each(|(_, places)| places.retain(|other| *other != place));
-            self.ranges.retain(|(_, places)| !places.is_empty());
+            self.ranges.iter_mut().for_each(|(_, indexes)| indexes.retain(|other| *other != index));
+            self.ranges.retain(|(_, indexes)| !indexes.is_empty());
         }
     }
 }
 
-fn without_leader(store: &Store, watch_id: WatchId) -> Arc<WatchResponse> {
+fn no_leader_response(store: &MvccStore, watch_id: WatchId) -> Arc<WatchResponse> {
     Arc::new(WatchResponse {
         watch_id,
         revision: store.revision(),
@@ -415,52 +429,51 @@ fn without_leader(store: &Store, watch_id: WatchId) -> Arc<WatchResponse> {
     })
 }
 
-/// The watchers of the texts that `key` begins with, the longest first. Every text between two of
-/// them is skipped, so a write is not compared with every watched prefix. Unless prefixes are
-/// `nested`, only the last one up to the key can begin it.
-fn beginnings<'a>(
-    prefixes: &'a OrderedMap<Key, Vec<Place>>,
+/// The watchers of all prefixes of `key`, longest first, found without scanning every watched prefix. Unless
+/// `nested`, only the greatest entry up to `key` can match.
+fn matching_prefixes<'a>(
+    prefixes: &'a OrderedMap<Key, Vec<WatcherIndex>>,
     key: &'a str,
     nested: bool,
-) -> impl Iterator<Item = &'a Vec<Place>> {
+) -> impl Iterator<Item = &'a Vec<WatcherIndex>> {
     let mut rest = Some(key);
     std::iter::from_fn(move || {
         loop {
-            let (prefix, places) =
+            let (prefix, indexes) =
                 prefixes.range::<str, _>((Bound::Unbounded, Bound::Included(rest?))).next_back()?;
             if !nested {
                 rest = None;
-                return key.starts_with(&**prefix).then_some(places);
+                return key.starts_with(&**prefix).then_some(indexes);
             }
-            let same = prefix.bytes().zip(key.bytes()).take_while(|(one, other)| one == other);
+            let same = prefix.bytes().zip(key.bytes()).take_while(|(a, b)| a == b);
             let same = same.count();
             if same == prefix.len() {
-                rest = shorter(key, same);
-                return Some(places);
+                rest = shorter_prefix(key, same);
+                return Some(indexes);
             }
-            // What is left can only begin the part that the two have in common.
-            rest = Some(beginning(key, same));
+            // Any further match must lie within the common prefix.
+            rest = Some(truncate_key(key, same));
         }
     })
 }
 
-/// Whether one of the prefixes begins another one. It then begins the next one already.
-fn are_nested(prefixes: &OrderedMap<Key, Vec<Place>>) -> bool {
-    prefixes.keys().zip(prefixes.keys().skip(1)).any(|(one, next)| next.starts_with(&**one))
+/// In sorted order it is enough to compare adjacent entries.
+fn has_nested_prefixes(prefixes: &OrderedMap<Key, Vec<WatcherIndex>>) -> bool {
+    prefixes.keys().zip(prefixes.keys().skip(1)).any(|(prefix, next)| next.starts_with(&**prefix))
 }
 
-/// The beginning of `key` that is shorter than `length`, if there is one.
-fn shorter(key: &str, length: usize) -> Option<&str> {
-    Some(beginning(key, length.checked_sub(1)?))
+/// The longest prefix of `key` shorter than `length` bytes, if any.
+fn shorter_prefix(key: &str, length: usize) -> Option<&str> {
+    Some(truncate_key(key, length.checked_sub(1)?))
 }
 
 /// At most the first `length` bytes of `key`, in whole characters.
-fn beginning(key: &str, length: usize) -> &str {
+fn truncate_key(key: &str, length: usize) -> &str {
     (0..=length).rev().find_map(|length| key.get(..length)).unwrap_or_default()
 }
 
-/// Cuts events into responses of at most [`WATCH_BATCH_MAX_REVISIONS`] revisions.
-fn batches(events: Vec<Event>) -> Vec<Vec<Event>> {
+/// Splits events into batches of at most [`WATCH_BATCH_MAX_REVISIONS`] revisions.
+fn batch_events(events: Vec<Event>) -> Vec<Vec<Event>> {
     let mut batches: Vec<Vec<Event>> = Vec::new();
     let (mut revisions, mut last) = (0, 0);
     for event in events {

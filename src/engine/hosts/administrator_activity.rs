@@ -1,53 +1,51 @@
-//! The administrator's current activity and beliefs, for observers.
+//! The administrator's current activity and last observations, for observers.
 
 use crate::api::Str;
 use crate::kernel::SimTime;
 use crate::wire::manual_deployment_messages::Address;
 
-/// The person at a moment.
+/// A snapshot of the administrator's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Watch {
-    /// Until when the person sleeps; none while awake.
+pub struct AdminActivity {
+    /// When the administrator wakes up, or `None` if awake.
     pub asleep_until: Option<SimTime>,
-    /// The task in hand.
-    pub doing: Option<Doing>,
-    /// Tasks that come after it.
+    /// The current task.
+    pub doing: Option<CurrentAdminTask>,
+    /// The number of queued tasks.
     pub waiting: usize,
-    /// Every machine as the person knows it, in their order.
-    pub machines: Vec<Known>,
+    /// The last observed state of each machine.
+    pub machines: Vec<MachineObservation>,
 }
 
-/// A task.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Doing {
+pub enum CurrentAdminTask {
     /// Starting this container.
     Starts(Str),
-    /// Copying the table of addresses to this machine.
+    /// Copying the address table to this machine.
     Copies(Str),
 }
 
-/// What the person saw of a machine when last looking.
+/// A machine's state at the administrator's last check.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Known {
-    /// Its name.
+pub struct MachineObservation {
     pub machine: Str,
-    /// When it last answered; none: it never did.
+    /// When the machine last responded, if ever.
     pub looked: Option<SimTime>,
-    /// It did not answer the last time.
+    /// Whether the last check got no response.
     pub silent: bool,
-    /// Containers that ran then.
+    /// The number of running containers.
     pub up: usize,
-    /// Containers that there were.
+    /// The total number of containers.
     pub of: usize,
 }
 
-/// A line of the table of addresses on a machine.
+/// A row of a machine's address table.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Line {
-    /// The service that others ask for.
+pub struct AddressTableRow {
+    /// The service name.
     pub service: Str,
-    /// Where it was when somebody wrote this down.
+    /// The recorded address.
     pub said: Address,
-    /// Whether it still is.
+    /// Whether the recorded address is still correct.
     pub is_there: bool,
 }

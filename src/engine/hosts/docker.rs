@@ -9,224 +9,241 @@ use crate::api::{
 use crate::kernel::{OrderedMap, Slot, Span, Timer};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, RunState, RuntimeReply, SandboxId};
-use crate::wire::manual_deployment_messages::{Address, Hand, HostsIn, HostsTimer, Listed, Table};
-use crate::wire::node_machine_messages::{Rules, RuntimeIn, ServiceRules};
+use crate::wire::manual_deployment_messages::{
+    Address, AddressTable, ContainerListEntry, HostsIn, HostsTimer, ManualAction,
+};
+use crate::wire::node_machine_messages::{ProxyRules, RuntimeIn, ServiceRules};
 
-use super::manual_deployment_config::{ByHand, Script};
-use super::{Container, Seat, note};
+use super::manual_deployment_config::{ManualDeployment, RestartScript};
+use super::{DockerHost, ManualContainer, report_action};
 
-/// The one container of each of Docker's own.
-const ONLY: ContainerIndex = ContainerIndex(0);
+/// Each Docker container is modelled as a single-container pod.
+const SOLE_CONTAINER: ContainerIndex = ContainerIndex(0);
 /// The port that every service has.
 const PORT: i32 = 80;
 
-/// The engine. Its containers are on the disk: it knows them after a loss of power, but none runs.
+/// A Docker engine. Its containers persist across a power loss, but are stopped afterwards.
 #[derive(Clone, Debug)]
 pub(super) struct Docker {
     machine: Str,
     runtime: Slot,
-    person: Slot,
-    own: Vec<Own>,
-    script: Option<Script>,
+    admin: Slot,
+    containers: Vec<DockerContainer>,
+    script: Option<RestartScript>,
     cron: Timer,
-    /// What the person wrote down of other machines; on the disk.
-    table: Arc<Table>,
-    written: u64,
+    /// The administrator's table of addresses on other machines. Survives a crash.
+    table: Arc<AddressTable>,
+    rules_version: u64,
 }
 
-/// A container that this engine knows.
 #[derive(Clone, Debug)]
-struct Own {
-    said: Container,
+struct DockerContainer {
+    config: ManualContainer,
     pod: Arc<Pod>,
-    /// Somebody has started it once.
-    made: bool,
-    /// The script has found it down and did not know it: that is told once.
-    forgotten: bool,
+    /// Whether the container was ever started.
+    created: bool,
+    /// Whether it was already reported as down and missing from the restart script.
+    reported_unlisted: bool,
     sandbox: Option<SandboxId>,
     running: Option<ContainerId>,
-    /// Where it is while it runs, or comes up.
+    /// The container's IP while it is starting or running.
     address: Str,
 }
 
-impl Own {
-    fn new(number: u64, said: &Container) -> Own {
+impl DockerContainer {
+    fn new(number: u64, config: &ManualContainer) -> DockerContainer {
         let container = api::Container {
-            name: said.service.clone(),
-            image: said.image.clone(),
+            name: config.service.clone(),
+            image: config.image.clone(),
             ..Default::default()
         };
         let spec = PodSpec { containers: [container].into(), ..PodSpec::default() };
         let metadata = ObjectMeta {
-            name: said.name.clone(),
+            name: config.name.clone(),
             namespace: "default".into(),
             uid: Uid::new(number),
             ..ObjectMeta::default()
         };
         let pod = Arc::new(Pod { metadata, spec: spec.into(), ..Pod::default() });
         let (sandbox, running, address) = (None, None, Str::new());
-        Own { said: said.clone(), pod, made: false, forgotten: false, sandbox, running, address }
+        DockerContainer {
+            config: config.clone(),
+            pod,
+            created: false,
+            reported_unlisted: false,
+            sandbox,
+            running,
+            address,
+        }
     }
 
-    /// Neither up nor coming up.
+    /// Whether the container exists but is neither running nor starting.
     fn is_down(&self) -> bool {
-        self.made && self.sandbox.is_none() && self.running.is_none()
+        self.created && self.sandbox.is_none() && self.running.is_none()
     }
 
-    fn at(&self) -> Address {
+    fn current_address(&self) -> Address {
         Address {
-            container: self.said.name.clone(),
-            machine: self.said.machine.clone(),
+            container: self.config.name.clone(),
+            machine: self.config.machine.clone(),
             address: self.address.clone(),
         }
     }
 }
 
 impl Docker {
-    pub(super) fn new(plan: &ByHand, seat: &Seat, person: Slot) -> Self {
-        let (machine, _, runtime) = seat;
-        let own = (1..).zip(&plan.containers).filter(|(_, said)| said.machine == *machine);
+    pub(super) fn new(plan: &ManualDeployment, host: &DockerHost, admin: Slot) -> Self {
+        let (machine, _, runtime) = host;
+        let containers =
+            (1..).zip(&plan.containers).filter(|(_, config)| config.machine == *machine);
         Docker {
             machine: machine.clone(),
             runtime: *runtime,
-            person,
-            own: own.map(|(number, said)| Own::new(number, said)).collect(),
+            admin,
+            containers: containers
+                .map(|(number, config)| DockerContainer::new(number, config))
+                .collect(),
             script: plan.script.clone(),
             cron: Timer::default(),
             table: Arc::default(),
-            written: 0,
+            rules_version: 0,
         }
     }
 
     pub(super) fn start(&mut self, cx: &mut Cx<'_>) {
-        self.wait_for_cron(cx);
+        self.arm_cron(cx);
     }
 
     pub(super) fn crash(&mut self) {
-        for own in &mut self.own {
-            (own.sandbox, own.running, own.address) = (None, None, Str::new());
+        for entry in &mut self.containers {
+            (entry.sandbox, entry.running, entry.address) = (None, None, Str::new());
         }
         self.cron = Timer::default();
     }
 
     pub(super) fn handle(&mut self, cx: &mut Cx<'_>, msg: HostsIn) {
         match msg {
-            HostsIn::Start(name, what) => {
-                let wanted = |own: &Own| own.said.name == name && (!own.made || own.is_down());
-                if let Some(place) = self.own.iter().position(wanted) {
-                    note(cx, what, &self.machine, &name);
-                    self.run(cx, place);
+            HostsIn::Start(name, action) => {
+                let should_start = |entry: &DockerContainer| {
+                    entry.config.name == name && (!entry.created || entry.is_down())
+                };
+                if let Some(index) = self.containers.iter().position(should_start) {
+                    report_action(cx, action, &self.machine, &name);
+                    self.run_container(cx, index);
                 }
             }
             HostsIn::Table(table) => {
                 self.table = table;
-                self.write_names(cx);
+                self.update_name_resolution(cx);
             }
             HostsIn::List => {
-                let made = self.own.iter().filter(|own| own.made);
-                let line = |own: &Own| Listed {
-                    container: own.said.name.clone(),
-                    address: own.address.clone(),
+                let created = self.containers.iter().filter(|entry| entry.created);
+                let line = |entry: &DockerContainer| ContainerListEntry {
+                    container: entry.config.name.clone(),
+                    address: entry.address.clone(),
                 };
-                cx.stream(self.person, HostsIn::Listed(made.map(line).collect()));
+                cx.stream(self.admin, HostsIn::Listed(created.map(line).collect()));
             }
             HostsIn::Timer(HostsTimer::Script(ticket)) if self.cron.rings(ticket) => {
                 self.run_script(cx);
-                self.wait_for_cron(cx);
+                self.arm_cron(cx);
             }
             HostsIn::Listed(_) | HostsIn::Timer(_) => {}
         }
     }
 
-    /// What the person wrote down of other machines.
-    pub(super) fn table(&self) -> &Table {
+    pub(super) fn table(&self) -> &AddressTable {
         &self.table
     }
 
     /// Whether a container runs here at this address.
-    pub(super) fn has(&self, said: &Address) -> bool {
-        self.own.iter().any(|own| own.running.is_some() && own.at() == *said)
+    pub(super) fn runs_at(&self, address: &Address) -> bool {
+        self.containers
+            .iter()
+            .any(|entry| entry.running.is_some() && entry.current_address() == *address)
     }
 
-    fn wait_for_cron(&mut self, cx: &mut Cx<'_>) {
+    fn arm_cron(&mut self, cx: &mut Cx<'_>) {
         if let Some(script) = &self.script {
             self.cron
                 .arm(cx, script.every, |ticket| HostsIn::Timer(HostsTimer::Script(ticket)).into());
         }
     }
 
-    /// The script looks for containers that are down. It starts those that are written in it: who adds a
-    /// container and forgets the script has one that nobody starts.
+    /// Restarts the stopped containers that the script lists. Unlisted containers stay down.
     fn run_script(&mut self, cx: &mut Cx<'_>) {
         let Some(script) = self.script.clone() else { return };
-        for place in 0..self.own.len() {
-            let own = &mut self.own[place];
-            if !own.is_down() {
+        for index in 0..self.containers.len() {
+            let entry = &mut self.containers[index];
+            if !entry.is_down() {
                 continue;
             }
-            let knows = script.starts.contains(&own.said.service);
-            let what = if knows { Hand::Script } else { Hand::Forgotten };
-            if !std::mem::replace(&mut own.forgotten, !knows) {
-                note(cx, what, &self.machine, &own.said.name);
+            let is_listed = script.starts.contains(&entry.config.service);
+            let action = if is_listed { ManualAction::Script } else { ManualAction::Forgotten };
+            if !std::mem::replace(&mut entry.reported_unlisted, !is_listed) {
+                report_action(cx, action, &self.machine, &entry.config.name);
             }
-            if knows {
-                self.run(cx, place);
+            if is_listed {
+                self.run_container(cx, index);
             }
         }
     }
 
-    /// `docker run`, or `docker start` where it was run before: it gets an address of its own each time.
-    fn run(&mut self, cx: &mut Cx<'_>, place: usize) {
-        let own = &mut self.own[place];
-        (own.made, own.forgotten) = (true, false);
-        if own.running.is_none() && own.sandbox.is_none() {
-            let pod = own.pod.clone();
-            self.call(cx, CriCall::RunPodSandbox(pod));
+    /// Simulates `docker run` or `docker start`. The container gets a new address each time.
+    fn run_container(&mut self, cx: &mut Cx<'_>, index: usize) {
+        let entry = &mut self.containers[index];
+        (entry.created, entry.reported_unlisted) = (true, false);
+        if entry.running.is_none() && entry.sandbox.is_none() {
+            let pod = entry.pod.clone();
+            self.call_runtime(cx, CriCall::RunPodSandbox(pod));
         }
     }
 
-    fn call(&self, cx: &mut Cx<'_>, call: CriCall) {
+    fn call_runtime(&self, cx: &mut Cx<'_>, call: CriCall) {
         cx.hand_over(self.runtime, Span::ZERO, RuntimeIn::Cri(call));
     }
 
-    fn find(&mut self, pod: Uid) -> Option<&mut Own> {
-        self.own.iter_mut().find(|own| own.pod.metadata.uid == pod)
+    fn find(&mut self, pod: Uid) -> Option<&mut DockerContainer> {
+        self.containers.iter_mut().find(|entry| entry.pod.metadata.uid == pod)
     }
 
-    /// What runs the containers has an answer: the next call of `docker run` follows from it.
-    pub(super) fn answered(&mut self, cx: &mut Cx<'_>, reply: RuntimeReply) {
+    /// Advances `docker run` after a reply from the container runtime.
+    pub(super) fn on_runtime_reply(&mut self, cx: &mut Cx<'_>, reply: RuntimeReply) {
         match reply {
             RuntimeReply::Sandbox { pod, sandbox, ip } => {
-                let Some(own) = self.find(pod) else { return };
-                (own.sandbox, own.address) = (Some(sandbox), ip);
-                let image = own.said.image.clone();
-                self.call(cx, CriCall::ImageStatus { pod, index: ONLY, image });
+                let Some(entry) = self.find(pod) else { return };
+                (entry.sandbox, entry.address) = (Some(sandbox), ip);
+                let image = entry.config.image.clone();
+                self.call_runtime(cx, CriCall::ImageStatus { pod, index: SOLE_CONTAINER, image });
             }
             RuntimeReply::Image { pod, present: None, .. } => {
-                let Some(own) = self.find(pod) else { return };
-                let image = own.said.image.clone();
-                self.call(cx, CriCall::PullImage { pod, index: ONLY, image });
+                let Some(entry) = self.find(pod) else { return };
+                let image = entry.config.image.clone();
+                self.call_runtime(cx, CriCall::PullImage { pod, index: SOLE_CONTAINER, image });
             }
             RuntimeReply::Image { pod, present: Some(_), .. }
             | RuntimeReply::Pulled { pod, result: Ok(_), .. } => {
-                let Some(sandbox) = self.find(pod).and_then(|own| own.sandbox) else { return };
-                let (index, attempt) = (ONLY, 0);
-                self.call(cx, CriCall::CreateContainer { sandbox, index, attempt, given: None });
+                let Some(sandbox) = self.find(pod).and_then(|entry| entry.sandbox) else { return };
+                let (index, attempt) = (SOLE_CONTAINER, 0);
+                self.call_runtime(
+                    cx,
+                    CriCall::CreateContainer { sandbox, index, attempt, given: None },
+                );
             }
             RuntimeReply::Created { container, .. } => {
-                self.call(cx, CriCall::StartContainer(container));
+                self.call_runtime(cx, CriCall::StartContainer(container));
             }
             RuntimeReply::Started { pod, container, error } if error.is_empty() => {
-                if let Some(own) = self.find(pod) {
-                    own.running = Some(container);
+                if let Some(entry) = self.find(pod) {
+                    entry.running = Some(container);
                 }
-                self.write_names(cx);
+                self.update_name_resolution(cx);
             }
             RuntimeReply::Pulled { pod, .. } | RuntimeReply::Started { pod, .. } => {
-                self.ended(cx, pod);
+                self.on_container_exited(cx, pod);
             }
             RuntimeReply::Changed { pod, state: RunState::Exited { .. }, .. } => {
-                self.ended(cx, pod);
+                self.on_container_exited(cx, pod);
             }
             RuntimeReply::Available => self.restart_all(cx),
             RuntimeReply::Changed { .. }
@@ -245,67 +262,71 @@ impl Docker {
         }
     }
 
-    /// A container is over: its name leads nowhere, and nobody is told.
-    fn ended(&mut self, cx: &mut Cx<'_>, pod: Uid) {
-        let Some(place) = self.own.iter().position(|own| own.pod.metadata.uid == pod) else {
+    /// Removes the container from name resolution. The administrator is not notified.
+    fn on_container_exited(&mut self, cx: &mut Cx<'_>, pod: Uid) {
+        let Some(index) = self.containers.iter().position(|entry| entry.pod.metadata.uid == pod)
+        else {
             return;
         };
-        let own = &mut self.own[place];
-        let (sandbox, restarts) = (own.sandbox.take(), own.said.restarts);
-        (own.running, own.address) = (None, Str::new());
+        let entry = &mut self.containers[index];
+        let (sandbox, restarts) = (entry.sandbox.take(), entry.config.restarts);
+        (entry.running, entry.address) = (None, Str::new());
         if let Some(sandbox) = sandbox {
-            self.call(cx, CriCall::RemovePodSandbox(sandbox));
+            self.call_runtime(cx, CriCall::RemovePodSandbox(sandbox));
         }
-        self.write_names(cx);
+        self.update_name_resolution(cx);
         if restarts {
-            self.run(cx, place);
+            self.run_container(cx, index);
         }
     }
 
-    /// The machine is back: Docker starts those that it was told to start always, and no others.
+    /// After a reboot, starts the containers that have `--restart=always`.
     ///
-    /// Simplified: a container that ends again and again is started without a growing pause.
+    /// Simplified: restarts have no backoff.
     /// Source: docs.docker.com/engine/containers/start-containers-automatically (`no` is the default).
     fn restart_all(&mut self, cx: &mut Cx<'_>) {
-        for place in 0..self.own.len() {
-            if self.own[place].is_down() && self.own[place].said.restarts {
-                self.run(cx, place);
+        for index in 0..self.containers.len() {
+            if self.containers[index].is_down() && self.containers[index].config.restarts {
+                self.run_container(cx, index);
             }
         }
     }
 
-    /// The names that containers here can call: of those on the same Docker network by Docker's own DNS,
-    /// which is always right; of all others by the person's table, which is as old as it is.
-    fn write_names(&mut self, cx: &mut Cx<'_>) {
-        let mut names: Table = OrderedMap::new();
-        for own in self.own.iter().filter(|own| own.running.is_some()) {
-            names.entry(own.said.service.clone()).or_default().push(own.at());
+    /// Local containers resolve through Docker's DNS, which is always current. Remote ones resolve through
+    /// the administrator's table, which may be stale.
+    fn update_name_resolution(&mut self, cx: &mut Cx<'_>) {
+        let mut names: AddressTable = OrderedMap::new();
+        for entry in self.containers.iter().filter(|entry| entry.running.is_some()) {
+            names.entry(entry.config.service.clone()).or_default().push(entry.current_address());
         }
         for (service, addresses) in self.table.iter() {
-            if !self.own.iter().any(|own| own.said.service == *service) {
+            if !self.containers.iter().any(|entry| entry.config.service == *service) {
                 names.insert(service.clone(), addresses.clone());
             }
         }
-        let mut rules = Rules::default();
+        let mut rules = ProxyRules::default();
         for (service, addresses) in &names {
-            rules.set(&ObjectKey::new("default", service.as_str()), Some(lead(service, addresses)));
+            rules.set(
+                &ObjectKey::new("default", service.as_str()),
+                Some(service_rules(service, addresses)),
+            );
         }
-        self.written += 1;
-        rules.set_mark(self.written);
+        self.rules_version += 1;
+        rules.set_mark(self.rules_version);
         cx.hand_over(self.runtime, Span::ZERO, RuntimeIn::Rules(Arc::new(rules)));
     }
 }
 
-/// Rules that lead from a name to these addresses, whoever is there by now.
-fn lead(service: &Str, addresses: &[Address]) -> ServiceRules {
+/// Builds the rules that route a service name to `addresses`, even if they are stale.
+fn service_rules(service: &Str, addresses: &[Address]) -> ServiceRules {
     let metadata = || ObjectMeta {
         name: service.clone(),
         namespace: "default".into(),
         ..ObjectMeta::default()
     };
-    let mut named = Service { metadata: metadata(), ..Service::default() };
-    named.spec.ports = vec![ServicePort { port: PORT, ..ServicePort::default() }];
-    let end = |to: &Address| Endpoint {
+    let mut object = Service { metadata: metadata(), ..Service::default() };
+    object.spec.ports = vec![ServicePort { port: PORT, ..ServicePort::default() }];
+    let endpoint = |to: &Address| Endpoint {
         addresses: vec![to.address.clone()],
         conditions: EndpointConditions { ready: true, serving: true, terminating: false },
         node_name: to.machine.clone(),
@@ -319,9 +340,9 @@ fn lead(service: &Str, addresses: &[Address]) -> ServiceRules {
     };
     let slice = EndpointSlice {
         metadata: metadata(),
-        endpoints: addresses.iter().map(end).collect(),
+        endpoints: addresses.iter().map(endpoint).collect(),
         ports: vec![EndpointPort { port: PORT, ..EndpointPort::default() }],
         ..EndpointSlice::default()
     };
-    ServiceRules::new(Arc::new(named), vec![Arc::new(slice)])
+    ServiceRules::new(Arc::new(object), vec![Arc::new(slice)])
 }

@@ -3,69 +3,67 @@
 use crate::api::Str;
 use crate::kernel::Span;
 
-/// A shop on plain machines.
+/// An application deployed manually on plain machines.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ByHand {
-    /// Every container, machine by machine, as the person has planned it.
-    pub containers: Vec<Container>,
-    /// Services that customers call: they are published on the machines where they run, and stand in no
-    /// table of addresses.
+pub struct ManualDeployment {
+    /// All planned containers, grouped by machine.
+    pub containers: Vec<ManualContainer>,
+    /// The public services. They are published on their own machines and omitted from the address tables.
     pub doors: Vec<Str>,
-    /// How often the person looks at all machines while awake.
+    /// How often the administrator checks all machines while awake.
     pub looks_every: Span,
-    /// How long one task takes, from reading the screen to the last key. They come one after the other.
+    /// The duration of one manual task. Tasks run sequentially.
     pub task_takes: Span,
-    /// When the person sleeps: from, until; counted from the beginning of the run, in the order of time.
+    /// The administrator's sleep periods, as sorted start and end offsets from the start of the run.
     pub asleep: Vec<(Span, Span)>,
     /// The script on every machine, if there is one.
-    pub script: Option<Script>,
+    pub script: Option<RestartScript>,
 }
 
 /// A container and its machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Container {
-    /// Its name, which no other has.
+pub struct ManualContainer {
+    /// The unique container name.
     pub name: Str,
-    /// What it is called by others: `backend`.
+    /// The service name that other containers use, such as `backend`.
     pub service: Str,
-    /// What runs.
     pub image: Str,
-    /// Its machine.
     pub machine: Str,
-    /// Whether Docker starts it again when it ends or the machine is back (`--restart=always`).
+    /// Whether Docker restarts it after an exit or a reboot (`--restart=always`).
     pub restarts: bool,
-    /// When the person sets out to start it; none means before the shop opens.
+    /// When the administrator starts it. `None` means during the initial setup.
     pub at: Option<Span>,
 }
 
-/// A script that cron runs on every machine: it starts what it finds down, if it knows it.
+/// A cron script on every machine that restarts the listed services' stopped containers.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Script {
+pub struct RestartScript {
     /// How often it runs.
     pub every: Span,
-    /// The services whose containers somebody wrote into it.
+    /// The services that the script restarts.
     pub starts: Vec<Str>,
 }
 
-impl ByHand {
-    /// When the person wakes up, if asleep `since` the beginning.
+impl ManualDeployment {
+    /// When the administrator wakes up, if asleep at offset `since`.
     #[must_use]
     pub fn sleeps_until(&self, since: Span) -> Option<Span> {
         let night = self.asleep.iter().find(|(from, until)| *from <= since && since < *until);
         night.map(|(_, until)| *until)
     }
 
-    /// Whether containers of one machine have to call a service that is on others only: then somebody
-    /// must write down where.
+    /// Whether the machine needs an address table, because an internal service runs only elsewhere.
     #[must_use]
     pub fn needs_table(&self, machine: &str) -> bool {
-        self.containers.iter().any(|own| self.is_far(machine, &own.service))
+        self.containers.iter().any(|container| self.is_far(machine, &container.service))
     }
 
-    /// Whether a service is not on this machine, and others are to call it.
+    /// Whether `service` is internal and does not run on `machine`.
     #[must_use]
     pub fn is_far(&self, machine: &str, service: &str) -> bool {
-        let here = |own: &Container| own.machine == machine && own.service == service;
-        !self.doors.iter().any(|door| door == service) && !self.containers.iter().any(here)
+        let is_local = |container: &ManualContainer| {
+            container.machine == machine && container.service == service
+        };
+        !self.doors.iter().any(|public| public == service) && !self.containers.iter().any(is_local)
     }
 }

@@ -7,77 +7,74 @@ use crate::api::Str;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Slot, Span, Timer};
 use crate::wire::Cx;
 use crate::wire::manual_deployment_messages::{
-    Address, Hand, HostsIn, HostsTimer, Listed, SET_UP_AT, Table,
+    Address, AddressTable, ContainerListEntry, HostsIn, HostsTimer, ManualAction, SET_UP_AT,
 };
 
-use super::administrator_activity::{Doing, Known, Watch};
-use super::manual_deployment_config::ByHand;
-use super::{Seat, note, note_many};
+use super::administrator_activity::{AdminActivity, CurrentAdminTask, MachineObservation};
+use super::manual_deployment_config::ManualDeployment;
+use super::{DockerHost, report_action, report_action_with_count};
 
-/// How long images are fetched before the person writes the addresses down.
-const FIRST_LOOK: Span = Span::secs(55);
-/// How long a machine may take to answer.
-const PATIENCE: Span = Span::secs(10);
+/// The time allowed for image pulls before the administrator records the addresses.
+const FIRST_CHECK_DELAY: Span = Span::secs(55);
+const RESPONSE_TIMEOUT: Span = Span::secs(10);
 
-/// Whoever looks after the machines.
 #[derive(Clone, Debug)]
-pub(super) struct Person {
-    plan: Arc<ByHand>,
-    machines: Vec<Machine>,
-    /// The spreadsheet: where each container was when the person last looked.
-    sheet: OrderedMap<Str, Address>,
-    look: Timer,
-    hands: Timer,
-    tasks: VecDeque<Task>,
+pub(super) struct Administrator {
+    plan: Arc<ManualDeployment>,
+    machines: Vec<ManagedMachine>,
+    /// Each container's address at the last check.
+    addresses: OrderedMap<Str, Address>,
+    check_timer: Timer,
+    task_timer: Timer,
+    tasks: VecDeque<AdminTask>,
     asleep: bool,
-    opened: bool,
+    setup_done: bool,
 }
 
-/// A machine, as the person knows it.
+/// The administrator's view of a machine.
 #[derive(Clone, Debug)]
-struct Machine {
+struct ManagedMachine {
     name: Str,
     docker: Slot,
-    answered: bool,
-    silent: bool,
-    /// When it last answered, how many containers ran, and how many there were.
-    seen: Option<(SimTime, usize, usize)>,
+    responded: bool,
+    unresponsive: bool,
+    /// The time of the last response, and the running and total container counts.
+    last_status: Option<(SimTime, usize, usize)>,
 }
 
-/// Something to do.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Task {
-    /// Start a container, by its place in the plan.
+enum AdminTask {
+    /// Start the container with this index.
     Start(usize),
-    /// Copy the table of addresses to a machine, by its place.
+    /// Copy the address table to the machine with this index.
     Copy(usize),
 }
 
-impl Person {
-    pub(super) fn new(plan: Arc<ByHand>, machines: &[Seat]) -> Self {
-        let known = machines.iter().map(|(name, docker, _)| Machine {
+impl Administrator {
+    pub(super) fn new(plan: Arc<ManualDeployment>, machines: &[DockerHost]) -> Self {
+        let hosts = machines.iter().map(|(name, docker, _)| ManagedMachine {
             name: name.clone(),
             docker: *docker,
-            answered: true,
-            silent: false,
-            seen: None,
+            responded: true,
+            unresponsive: false,
+            last_status: None,
         });
-        Person {
+        Administrator {
             plan,
-            machines: known.collect(),
-            sheet: OrderedMap::new(),
-            look: Timer::default(),
-            hands: Timer::default(),
+            machines: hosts.collect(),
+            addresses: OrderedMap::new(),
+            check_timer: Timer::default(),
+            task_timer: Timer::default(),
             tasks: VecDeque::new(),
             asleep: false,
-            opened: false,
+            setup_done: false,
         }
     }
 
     pub(super) fn start(&mut self, cx: &mut Cx<'_>) {
         cx.after(SET_UP_AT, HostsIn::Timer(HostsTimer::SetUp(0)));
-        for (number, own) in (0..).zip(&self.plan.containers) {
-            if let Some(at) = own.at {
+        for (number, container) in (0..).zip(&self.plan.containers) {
+            if let Some(at) = container.at {
                 cx.after(at, HostsIn::Timer(HostsTimer::Planned(number)));
             }
         }
@@ -85,148 +82,172 @@ impl Person {
 
     pub(super) fn crash(&mut self) {
         self.tasks.clear();
-        (self.look, self.hands) = (Timer::default(), Timer::default());
+        (self.check_timer, self.task_timer) = (Timer::default(), Timer::default());
     }
 
-    pub(super) fn watch(&self, now: SimTime) -> Watch {
+    pub(super) fn activity(&self, now: SimTime) -> AdminActivity {
         let since = now.since(SimTime::ZERO);
         let asleep_until = self.plan.sleeps_until(since).map(|until| SimTime::ZERO + until);
-        let doing = self.tasks.front().filter(|_| self.hands.armed()).map(|task| match task {
-            Task::Start(place) => Doing::Starts(self.plan.containers[*place].name.clone()),
-            Task::Copy(place) => Doing::Copies(self.machines[*place].name.clone()),
+        let current =
+            self.tasks.front().filter(|_| self.task_timer.armed()).map(|task| match task {
+                AdminTask::Start(index) => {
+                    CurrentAdminTask::Starts(self.plan.containers[*index].name.clone())
+                }
+                AdminTask::Copy(index) => {
+                    CurrentAdminTask::Copies(self.machines[*index].name.clone())
+                }
+            });
+        let hosts = self.machines.iter().map(|machine| {
+            let (up, total) = machine.last_status.map_or((0, 0), |(_, up, total)| (up, total));
+            let checked_at = machine.last_status.map(|(at, ..)| at);
+            MachineObservation {
+                machine: machine.name.clone(),
+                looked: checked_at,
+                silent: machine.unresponsive,
+                up,
+                of: total,
+            }
         });
-        let known = self.machines.iter().map(|machine| {
-            let (up, of) = machine.seen.map_or((0, 0), |(_, up, of)| (up, of));
-            let looked = machine.seen.map(|(at, ..)| at);
-            Known { machine: machine.name.clone(), looked, silent: machine.silent, up, of }
-        });
-        let waiting = self.tasks.len() - usize::from(doing.is_some());
-        Watch { asleep_until, doing, waiting, machines: known.collect() }
+        let waiting = self.tasks.len() - usize::from(current.is_some());
+        AdminActivity { asleep_until, doing: current, waiting, machines: hosts.collect() }
     }
 
     pub(super) fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: HostsIn) {
         match msg {
-            HostsIn::Listed(list) => self.read(cx, from, &list),
+            HostsIn::Listed(list) => self.on_container_list(cx, from, &list),
             HostsIn::Timer(HostsTimer::SetUp(stage)) => self.set_up(cx, stage),
-            HostsIn::Timer(HostsTimer::Look(ticket)) if self.look.rings(ticket) => self.look(cx),
-            HostsIn::Timer(HostsTimer::Missed) => self.miss(cx),
-            HostsIn::Timer(HostsTimer::Done(ticket)) if self.hands.rings(ticket) => {
+            HostsIn::Timer(HostsTimer::Look(ticket)) if self.check_timer.rings(ticket) => {
+                self.check_machines(cx)
+            }
+            HostsIn::Timer(HostsTimer::Missed) => self.mark_unresponsive(cx),
+            HostsIn::Timer(HostsTimer::Done(ticket)) if self.task_timer.rings(ticket) => {
                 if let Some(task) = self.tasks.pop_front() {
-                    self.carry_out(cx, &task);
+                    self.execute_task(cx, &task);
                 }
-                self.next_task(cx);
+                self.start_next_task(cx);
             }
             HostsIn::Timer(HostsTimer::Planned(number)) => {
-                self.take_on(Task::Start(number as usize));
-                self.next_task(cx);
+                self.enqueue_task(AdminTask::Start(number as usize));
+                self.start_next_task(cx);
             }
             HostsIn::Timer(_) | HostsIn::Start(..) | HostsIn::Table(_) | HostsIn::List => {}
         }
     }
 
-    /// The first day: start everything, write down where it is, tell every machine.
+    /// The initial setup: starts all containers, records their addresses and distributes the tables.
     ///
-    /// Simplified: the commands take no time, since the shop opens only afterwards.
+    /// Simplified: these commands take no time, since traffic starts only afterwards.
     fn set_up(&mut self, cx: &mut Cx<'_>, stage: u8) {
         match stage {
             0 => {
                 let plan = self.plan.clone();
-                for own in plan.containers.iter().filter(|own| own.at.is_none()) {
-                    self.type_start(cx, (&own.machine, &own.name), Hand::SetUp);
+                for container in plan.containers.iter().filter(|container| container.at.is_none()) {
+                    self.send_start(cx, (&container.machine, &container.name), ManualAction::SetUp);
                 }
-                cx.after(FIRST_LOOK, HostsIn::Timer(HostsTimer::SetUp(1)));
+                cx.after(FIRST_CHECK_DELAY, HostsIn::Timer(HostsTimer::SetUp(1)));
             }
             1 => {
-                self.ask_all(cx);
-                cx.after(PATIENCE, HostsIn::Timer(HostsTimer::SetUp(2)));
+                self.request_container_lists(cx);
+                cx.after(RESPONSE_TIMEOUT, HostsIn::Timer(HostsTimer::SetUp(2)));
             }
             _ => {
-                for place in 0..self.machines.len() {
-                    if self.plan.needs_table(&self.machines[place].name) {
-                        note(cx, Hand::FirstTable, &self.machines[place].name, &Str::new());
-                        self.type_table(cx, place);
+                for index in 0..self.machines.len() {
+                    if self.plan.needs_table(&self.machines[index].name) {
+                        report_action(
+                            cx,
+                            ManualAction::FirstTable,
+                            &self.machines[index].name,
+                            &Str::new(),
+                        );
+                        self.send_table(cx, index);
                     }
                 }
-                self.opened = true;
-                self.look_later(cx, self.plan.looks_every);
+                self.setup_done = true;
+                self.schedule_check(cx, self.plan.looks_every);
             }
         }
     }
 
-    fn type_start(&self, cx: &mut Cx<'_>, (machine, container): (&Str, &Str), what: Hand) {
-        if let Some(known) = self.machines.iter().find(|known| known.name == *machine) {
-            cx.stream(known.docker, HostsIn::Start(container.clone(), what));
+    fn send_start(
+        &self,
+        cx: &mut Cx<'_>,
+        (machine, container): (&Str, &Str),
+        action: ManualAction,
+    ) {
+        if let Some(host) = self.machines.iter().find(|host| host.name == *machine) {
+            cx.stream(host.docker, HostsIn::Start(container.clone(), action));
         }
     }
 
-    fn type_table(&self, cx: &mut Cx<'_>, place: usize) {
-        let mut table = Table::new();
-        for own in &self.plan.containers {
-            if let Some(address) = self.sheet.get(&own.name)
-                && self.plan.is_far(&self.machines[place].name, &own.service)
+    fn send_table(&self, cx: &mut Cx<'_>, index: usize) {
+        let mut table = AddressTable::new();
+        for container in &self.plan.containers {
+            if let Some(address) = self.addresses.get(&container.name)
+                && self.plan.is_far(&self.machines[index].name, &container.service)
             {
-                table.entry(own.service.clone()).or_default().push(address.clone());
+                table.entry(container.service.clone()).or_default().push(address.clone());
             }
         }
-        cx.stream(self.machines[place].docker, HostsIn::Table(Arc::new(table)));
+        cx.stream(self.machines[index].docker, HostsIn::Table(Arc::new(table)));
     }
 
-    fn look_later(&mut self, cx: &mut Cx<'_>, wait: Span) {
-        self.look.arm(cx, wait, |ticket| HostsIn::Timer(HostsTimer::Look(ticket)).into());
+    fn schedule_check(&mut self, cx: &mut Cx<'_>, wait: Span) {
+        self.check_timer.arm(cx, wait, |ticket| HostsIn::Timer(HostsTimer::Look(ticket)).into());
     }
 
-    /// Looks at all machines; who sleeps does so in the morning.
-    fn look(&mut self, cx: &mut Cx<'_>) {
+    /// Checks all machines, or postpones the check until the administrator wakes up.
+    fn check_machines(&mut self, cx: &mut Cx<'_>) {
         let since = cx.now().since(SimTime::ZERO);
         if let Some(morning) = self.plan.sleeps_until(since) {
             if !std::mem::replace(&mut self.asleep, true) {
-                note(cx, Hand::Slept, &Str::new(), &Str::new());
+                report_action(cx, ManualAction::Slept, &Str::new(), &Str::new());
             }
-            return self.look_later(cx, morning.saturating_sub(since));
+            return self.schedule_check(cx, morning.saturating_sub(since));
         }
         if std::mem::take(&mut self.asleep) {
-            note(cx, Hand::Woke, &Str::new(), &Str::new());
+            report_action(cx, ManualAction::Woke, &Str::new(), &Str::new());
         }
-        self.machines.iter_mut().for_each(|machine| machine.answered = false);
-        self.ask_all(cx);
-        cx.after(PATIENCE, HostsIn::Timer(HostsTimer::Missed));
-        self.look_later(cx, self.plan.looks_every);
-        self.next_task(cx);
+        self.machines.iter_mut().for_each(|machine| machine.responded = false);
+        self.request_container_lists(cx);
+        cx.after(RESPONSE_TIMEOUT, HostsIn::Timer(HostsTimer::Missed));
+        self.schedule_check(cx, self.plan.looks_every);
+        self.start_next_task(cx);
     }
 
-    fn ask_all(&self, cx: &mut Cx<'_>) {
+    fn request_container_lists(&self, cx: &mut Cx<'_>) {
         for machine in &self.machines {
             cx.stream(machine.docker, HostsIn::List);
         }
     }
 
-    /// Whoever has not answered is silent. There is nothing to type on such a machine.
-    fn miss(&mut self, cx: &mut Cx<'_>) {
+    /// Marks the machines that did not respond. No commands are sent to them.
+    fn mark_unresponsive(&mut self, cx: &mut Cx<'_>) {
         for machine in &mut self.machines {
-            let silent = !machine.answered;
-            if silent && !machine.silent {
-                note(cx, Hand::FoundSilent, &machine.name, &Str::new());
+            let unresponsive = !machine.responded;
+            if unresponsive && !machine.unresponsive {
+                report_action(cx, ManualAction::FoundSilent, &machine.name, &Str::new());
             }
-            machine.silent = silent;
+            machine.unresponsive = unresponsive;
         }
     }
 
-    /// Reads what `docker ps` says of a machine.
-    fn read(&mut self, cx: &mut Cx<'_>, from: Slot, list: &[Listed]) {
-        let Some(machine) = self.machines.iter_mut().find(|known| known.docker == from) else {
+    /// Handles a machine's `docker ps` output.
+    fn on_container_list(&mut self, cx: &mut Cx<'_>, from: Slot, list: &[ContainerListEntry]) {
+        let Some(machine) = self.machines.iter_mut().find(|host| host.docker == from) else {
             return;
         };
-        (machine.answered, machine.silent) = (true, false);
+        (machine.responded, machine.unresponsive) = (true, false);
         let up = list.iter().filter(|line| !line.address.is_empty()).count();
-        machine.seen = Some((cx.now(), up, list.len()));
+        machine.last_status = Some((cx.now(), up, list.len()));
         let machine = machine.name.clone();
         let mut moved: OrderedSet<Str> = OrderedSet::new();
         let mut down: Vec<&Str> = Vec::new();
         for line in list {
-            let found = self.plan.containers.iter().position(|own| own.name == line.container);
-            let Some(place) = found else { continue };
+            let found =
+                self.plan.containers.iter().position(|container| container.name == line.container);
+            let Some(index) = found else { continue };
             if line.address.is_empty() {
-                if self.opened && self.take_on(Task::Start(place)) {
+                if self.setup_done && self.enqueue_task(AdminTask::Start(index)) {
                     down.push(&line.container);
                 }
                 continue;
@@ -236,29 +257,29 @@ impl Person {
                 machine: machine.clone(),
                 address: line.address.clone(),
             };
-            let known = self.sheet.insert(line.container.clone(), address.clone());
-            if self.opened && known != Some(address) {
-                let service = &self.plan.containers[place].service;
+            let previous = self.addresses.insert(line.container.clone(), address.clone());
+            if self.setup_done && previous != Some(address) {
+                let service = &self.plan.containers[index].service;
                 if self.machines.iter().any(|other| self.plan.is_far(&other.name, service)) {
                     moved.insert(service.clone());
-                    note(cx, Hand::FoundMoved, &machine, &line.container);
+                    report_action(cx, ManualAction::FoundMoved, &machine, &line.container);
                 }
             }
         }
         if let Some(first) = down.first() {
-            note_many(cx, Hand::FoundDown, &machine, (first, down.len()));
+            report_action_with_count(cx, ManualAction::FoundDown, &machine, (first, down.len()));
         }
-        for place in 0..self.machines.len() {
-            let far = |service: &Str| self.plan.is_far(&self.machines[place].name, service);
-            if moved.iter().any(far) {
-                self.take_on(Task::Copy(place));
+        for index in 0..self.machines.len() {
+            let is_remote = |service: &Str| self.plan.is_far(&self.machines[index].name, service);
+            if moved.iter().any(is_remote) {
+                self.enqueue_task(AdminTask::Copy(index));
             }
         }
-        self.next_task(cx);
+        self.start_next_task(cx);
     }
 
-    /// Puts a task at the end of the list; false when it stands there already.
-    fn take_on(&mut self, task: Task) -> bool {
+    /// Returns `false` if the task is already queued.
+    fn enqueue_task(&mut self, task: AdminTask) -> bool {
         let new = !self.tasks.contains(&task);
         if new {
             self.tasks.push_back(task);
@@ -266,35 +287,35 @@ impl Person {
         new
     }
 
-    /// Begins with the next task, if the hands are free.
-    fn next_task(&mut self, cx: &mut Cx<'_>) {
+    /// Starts the next task if the administrator is awake and idle.
+    fn start_next_task(&mut self, cx: &mut Cx<'_>) {
         let since = cx.now().since(SimTime::ZERO);
         let awake = self.plan.sleeps_until(since).is_none();
-        if awake && !self.tasks.is_empty() && !self.hands.armed() {
-            self.hands.arm(cx, self.plan.task_takes, |ticket| {
+        if awake && !self.tasks.is_empty() && !self.task_timer.armed() {
+            self.task_timer.arm(cx, self.plan.task_takes, |ticket| {
                 HostsIn::Timer(HostsTimer::Done(ticket)).into()
             });
         }
     }
 
-    /// The last key of a task: now the machine is told.
-    fn carry_out(&mut self, cx: &mut Cx<'_>, task: &Task) {
+    /// Completes a task by sending its command to the machine.
+    fn execute_task(&mut self, cx: &mut Cx<'_>, task: &AdminTask) {
         let plan = self.plan.clone();
         let machine = match task {
-            Task::Start(place) => &plan.containers[*place].machine,
-            Task::Copy(place) => &self.machines[*place].name,
+            AdminTask::Start(index) => &plan.containers[*index].machine,
+            AdminTask::Copy(index) => &self.machines[*index].name,
         };
-        if self.machines.iter().any(|known| known.silent && known.name == *machine) {
-            return; // there is nothing to type on: the next look at the living machine finds it again
+        if self.machines.iter().any(|host| host.unresponsive && host.name == *machine) {
+            return; // The first check after the machine recovers queues the task again.
         }
         match task {
-            Task::Start(place) => {
-                let own = &plan.containers[*place];
-                self.type_start(cx, (&own.machine, &own.name), Hand::Started);
+            AdminTask::Start(index) => {
+                let container = &plan.containers[*index];
+                self.send_start(cx, (&container.machine, &container.name), ManualAction::Started);
             }
-            Task::Copy(place) => {
-                note(cx, Hand::Copied, &self.machines[*place].name, &Str::new());
-                self.type_table(cx, *place);
+            AdminTask::Copy(index) => {
+                report_action(cx, ManualAction::Copied, &self.machines[*index].name, &Str::new());
+                self.send_table(cx, *index);
             }
         }
     }

@@ -1,9 +1,8 @@
 //! A deployment without Kubernetes: plain machines, a Docker engine on each, and an administrator.
 //!
-//! Nobody here keeps a wish and compares it with what there is. A container runs because somebody
-//! typed `docker run`; when it ends, it is down until somebody sees it and types again. The machines
-//! below, their containers, the links and the customers are the same actors as with Kubernetes, so
-//! that the two worlds differ in nothing but who looks after them.
+//! Nothing here reconciles desired and actual state. A container runs because the administrator ran `docker
+//! run`, and after it exits it stays down until the administrator restarts it. Machines, containers, links
+//! and clients are the same actors as in a Kubernetes run, so only the management differs.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -27,107 +26,119 @@ use crate::kernel::{SimTime, Slot, Start};
 use crate::wire::Cx;
 use crate::wire::Note;
 use crate::wire::kubelet_messages::KubeletIn;
-use crate::wire::manual_deployment_messages::{Address, Hand, HandNote, HostsIn};
+use crate::wire::manual_deployment_messages::{Address, HostsIn, ManualAction, ManualActionNote};
 
-pub use administrator_activity::{Doing, Known, Line, Watch};
+pub use administrator_activity::{
+    AddressTableRow, AdminActivity, CurrentAdminTask, MachineObservation,
+};
 use docker::Docker;
-pub use manual_deployment_config::{ByHand, Container, Script};
-use manual_repair_actor::Person;
+pub use manual_deployment_config::{ManualContainer, ManualDeployment, RestartScript};
+use manual_repair_actor::Administrator;
 
-/// Everybody of that world who has no successor in a cluster.
+#[doc(hidden)]
+pub use crate::aliases::hosts::*;
+
+/// The actors that exist only in a manual deployment.
 #[derive(Clone, Debug)]
 pub struct Hosts {
-    person: Person,
+    admin: Administrator,
     machines: Vec<Docker>,
 }
 
-/// A machine: its name, the Docker engine on it, and what runs its containers.
-pub type Seat = (Str, Slot, Slot);
+/// A machine's name and the slots of its Docker engine and container runtime.
+pub type DockerHost = (Str, Slot, Slot);
 
 impl Hosts {
-    /// A person and machines on which nothing runs yet.
+    /// Creates the administrator and empty machines.
     #[must_use]
-    pub fn new(plan: &Arc<ByHand>, machines: &[Seat], person: Slot) -> Self {
-        let docker = |seat: &Seat| Docker::new(plan, seat, person);
+    pub fn new(plan: &Arc<ManualDeployment>, machines: &[DockerHost], admin: Slot) -> Self {
+        let docker = |host: &DockerHost| Docker::new(plan, host, admin);
         Hosts {
-            person: Person::new(plan.clone(), machines),
+            admin: Administrator::new(plan.clone(), machines),
             machines: machines.iter().map(docker).collect(),
         }
     }
 
-    /// The person sits down.
+    /// Starts the administrator actor.
     pub fn start_person(&mut self, cx: &mut Cx<'_>, _start: Start) {
-        self.person.start(cx);
+        self.admin.start(cx);
     }
 
-    /// The Docker engine of a machine is started, by the number of the machine.
+    /// Starts the Docker engine of machine `number`.
     pub fn start_machine(&mut self, cx: &mut Cx<'_>, number: usize, _start: Start) {
         if let Some(machine) = self.machines.get_mut(number) {
             machine.start(cx);
         }
     }
 
-    /// The person leaves for good: what was in hand stays half done.
+    /// Stops the administrator and abandons all tasks.
     pub fn crash_person(&mut self) {
-        self.person.crash();
+        self.admin.crash();
     }
 
-    /// A machine loses power, by its number.
+    /// Simulates a power loss on machine `number`.
     pub fn crash_machine(&mut self, number: usize) {
         if let Some(machine) = self.machines.get_mut(number) {
             machine.crash();
         }
     }
 
-    /// The person as somebody would see who looks on.
+    /// The administrator's current activity, for observers.
     #[must_use]
-    pub fn watch(&self, now: SimTime) -> Watch {
-        self.person.watch(now)
+    pub fn watch(&self, now: SimTime) -> AdminActivity {
+        self.admin.activity(now)
     }
 
-    /// The table of addresses on a machine, by the number of the machine, held against the truth.
+    /// The address table of machine `number`, with each entry checked against the running containers.
     #[must_use]
-    pub fn table(&self, number: usize) -> Vec<Line> {
-        let line = |(service, said): (&Str, &Address)| Line {
+    pub fn table(&self, number: usize) -> Vec<AddressTableRow> {
+        let line = |(service, address): (&Str, &Address)| AddressTableRow {
             service: service.clone(),
-            said: said.clone(),
-            is_there: self.machines.iter().any(|other| other.has(said)),
+            said: address.clone(),
+            is_there: self.machines.iter().any(|other| other.runs_at(address)),
         };
         let table = self.machines.get(number).into_iter().flat_map(|machine| machine.table());
-        let lines = table.flat_map(|(service, all)| all.iter().map(move |said| (service, said)));
+        let lines = table.flat_map(|(service, addresses)| {
+            addresses.iter().map(move |address| (service, address))
+        });
         lines.map(line).collect()
     }
 
-    /// The person is told something.
+    /// Delivers a message to the administrator.
     pub fn tell_person(&mut self, cx: &mut Cx<'_>, from: Slot, msg: HostsIn) {
-        self.person.handle(cx, from, msg);
+        self.admin.handle(cx, from, msg);
     }
 
-    /// The Docker engine of a machine is told something, by the number of the machine.
+    /// Delivers a message to the Docker engine of machine `number`.
     pub fn tell_machine(&mut self, cx: &mut Cx<'_>, number: usize, msg: HostsIn) {
         if let Some(machine) = self.machines.get_mut(number) {
             machine.handle(cx, msg);
         }
     }
 
-    /// What runs the containers of a machine answers its Docker engine.
+    /// Delivers a container runtime reply to the Docker engine of machine `number`.
     pub fn answer_machine(&mut self, cx: &mut Cx<'_>, number: usize, msg: KubeletIn) {
         if let (Some(machine), KubeletIn::Runtime(reply)) = (self.machines.get_mut(number), msg) {
-            machine.answered(cx, reply);
+            machine.on_runtime_reply(cx, reply);
         }
     }
 }
 
-/// Tells the observers what was done or found.
-fn note(cx: &mut Cx<'_>, what: Hand, machine: &Str, container: &Str) {
-    note_many(cx, what, machine, (container, 1));
+/// Reports an action or observation to the observers.
+fn report_action(cx: &mut Cx<'_>, action: ManualAction, machine: &Str, container: &Str) {
+    report_action_with_count(cx, action, machine, (container, 1));
 }
 
-/// The same of several containers; the first one is named.
-fn note_many(cx: &mut Cx<'_>, what: Hand, machine: &Str, (container, count): (&Str, usize)) {
+/// Reports an action on `count` containers, naming the first.
+fn report_action_with_count(
+    cx: &mut Cx<'_>,
+    action: ManualAction,
+    machine: &Str,
+    (container, count): (&Str, usize),
+) {
     cx.note(|| {
-        Note::Hand(Box::new(HandNote {
-            what,
+        Note::Hand(Box::new(ManualActionNote {
+            what: action,
             machine: machine.clone(),
             container: container.clone(),
             count,

@@ -1,15 +1,14 @@
 //! The kubelet's client certificate, which authenticates the node until it expires, and its
 //! rotation.
 //!
-//! The kubelet asks for a new one when 70 to 90 % of that time have passed. Two controllers of the controller
-//! manager approve the request and sign it. Where nobody does, or `rotateCertificates` is off, the API server
-//! answers 401 from one moment to the next: no heart-beat arrives any more, while the pods run on.
+//! The kubelet requests a new certificate after 70 to 90 % of the lifetime. Two controllers in the controller
+//! manager approve and sign the request. If they do not, or `rotateCertificates` is off, the API server
+//! returns 401 on expiry: heartbeats stop while the pods keep running.
 //!
-//! Simplified: a certificate of a year, the default, outlives every run, and nobody looks at it. The first one
-//! is there when the machine joins. The kubelet asks every few seconds whether its request was signed, in place
-//! of a watch. One whose time is over stays so: in reality somebody has to join the machine again. Until
-//! then this kubelet goes on; a real one that may renew its certificate ends once the time is over, and nobody
-//! probes its containers or starts them again.
+//! Simplified: the default one-year certificate outlasts every run and is not checked. The first certificate
+//! exists when the node joins. The kubelet polls its request instead of watching it. An expired certificate
+//! is never replaced; a real node would have to rejoin. This kubelet keeps running, whereas a real one with
+//! rotation enabled exits on expiry, so its containers are no longer probed or restarted.
 //!
 //! Source: kubernetes/client-go:util/certificate/certificate_manager.go;
 //! kubernetes/kubernetes:pkg/kubelet/certificate/{kubelet,transport}.go.
@@ -27,99 +26,100 @@ use crate::wire::credentials::{CLUSTER_CA, Certificate, Credential, Login};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 use super::node_registration::NodeTag;
-use super::pod_worker_context::Hub;
+use super::pod_worker_context::WorkerContext;
 
-/// How often it looks whether its request was signed.
-const LOOK: Span = Span::secs(5);
-/// How long it waits for that. Source: the same, `certificateWaitTimeout`.
-const PATIENCE: Span = Span::mins(15);
-/// How long until it tries again. Source: the same, `Start`.
-const RETRY: Span = Span::secs(32);
+/// How often to check whether the CSR was signed.
+const POLL_INTERVAL: Span = Span::secs(5);
+/// How long to wait for signing. Source: `certificateWaitTimeout`.
+const WAIT_TIMEOUT: Span = Span::mins(15);
+/// Source: certificate_manager.go, `Start`.
+const RETRY_DELAY: Span = Span::secs(32);
 
-/// What the kubelet shows to the API server.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Shown {
-    /// On disk: from when until when it holds; none where nobody looks at it.
-    holds: Option<(SimTime, SimTime)>,
-    /// The request that waits, and since when.
-    asked: Option<(ObjectKey, SimTime)>,
+pub(super) struct ClientCertificate {
+    /// The validity period, stored on disk. `None` if expiry is not simulated.
+    validity: Option<(SimTime, SimTime)>,
+    /// The pending CSR and its creation time.
+    pending_csr: Option<(ObjectKey, SimTime)>,
     timer: Timer,
 }
 
-impl Shown {
-    /// The process dies; the certificate lies on the disk.
+impl ClientCertificate {
+    /// Resets everything except the certificate on disk.
     pub(super) fn crash(&mut self) {
-        *self = Shown { holds: self.holds, ..Shown::default() };
+        *self = ClientCertificate { validity: self.validity, ..ClientCertificate::default() };
     }
 }
 
-impl Hub {
-    /// A life begins: the kubelet shows what lies on its disk.
-    pub(super) fn show_certificate(&mut self, cx: &mut Cx<'_>) {
-        let Some(life) = self.config.certificate_life else { return };
+impl WorkerContext {
+    /// Loads the certificate from disk when the kubelet starts.
+    pub(super) fn load_certificate(&mut self, cx: &mut Cx<'_>) {
+        let Some(lifetime) = self.config.certificate_life else { return };
         let now = cx.now();
-        let (_, end) = *self.shown.holds.get_or_insert((now, now + life));
-        self.sign_until(end);
-        self.plan_rotation(cx);
+        let (_, end) = *self.certificate.validity.get_or_insert((now, now + lifetime));
+        self.use_certificate(end);
+        self.schedule_rotation(cx);
     }
 
-    fn sign_until(&mut self, not_after: SimTime) {
+    fn use_certificate(&mut self, not_after: SimTime) {
         let user = node_user_name(&self.facts.name);
         let (groups, issuer) = (vec![NODES], CLUSTER_CA);
-        let own = Certificate { user: user.clone(), groups, issuer, not_after };
-        let login = Login { credential: Credential::Certificate(own), acts_as: None };
+        let certificate = Certificate { user: user.clone(), groups, issuer, not_after };
+        let login = Login { credential: Credential::Certificate(certificate), acts_as: None };
         self.client.sign_as(user, Some(Arc::new(login)));
     }
 
     /// Source: the same, `jitteryDuration`.
-    fn plan_rotation(&mut self, cx: &mut Cx<'_>) {
-        let Some((made, end)) = self.shown.holds.filter(|_| self.config.rotate_certificates) else {
+    fn schedule_rotation(&mut self, cx: &mut Cx<'_>) {
+        let Some((issued, end)) =
+            self.certificate.validity.filter(|_| self.config.rotate_certificates)
+        else {
             return;
         };
-        let life = end.since(made) + BACKDATE;
-        let due = made + life.saturating_mul(7) / 10 + self.random_part(cx, life / 5);
-        self.arm_certificate(cx, due.since(cx.now() + BACKDATE));
+        let lifetime = end.since(issued) + BACKDATE;
+        let due = issued + lifetime.saturating_mul(7) / 10 + self.random_delay(cx, lifetime / 5);
+        self.arm_certificate_timer(cx, due.since(cx.now() + BACKDATE));
     }
 
-    fn arm_certificate(&mut self, cx: &mut Cx<'_>, wait: Span) {
-        let ring = |ticket| KubeletIn::Timer(KubeletTimer::Certificate(ticket)).into();
-        self.shown.timer.arm(cx, wait, ring);
+    fn arm_certificate_timer(&mut self, cx: &mut Cx<'_>, wait: Span) {
+        let message = |ticket| KubeletIn::Timer(KubeletTimer::Certificate(ticket)).into();
+        self.certificate.timer.arm(cx, wait, message);
     }
 
-    pub(super) fn certificate_due(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
-        if !self.shown.timer.rings(ticket) {
+    pub(super) fn on_certificate_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+        if !self.certificate.timer.rings(ticket) {
             return;
         }
-        match &self.shown.asked {
+        match &self.certificate.pending_csr {
             Some((key, _)) => {
                 let (kind, key) = (Kind::CertificateSigningRequest, key.clone());
-                self.call_node(cx, NodeTag::Certificate, ApiCall::Get { kind, key });
+                self.send_node_request(cx, NodeTag::Certificate, ApiCall::Get { kind, key });
             }
             None => {
                 if let Some(object) = kubelet_client_csr(&self.facts.name) {
-                    self.call_node(cx, NodeTag::Certificate, ApiCall::Create { object });
+                    self.send_node_request(cx, NodeTag::Certificate, ApiCall::Create { object });
                 }
             }
         }
     }
 
-    /// The request was made, or looked at.
-    pub(super) fn certificate_answer(&mut self, cx: &mut Cx<'_>, result: Result<ApiOk, Status>) {
+    /// Handles the response to creating or polling the CSR.
+    pub(super) fn on_csr_response(&mut self, cx: &mut Cx<'_>, result: Result<ApiOk, Status>) {
         let now = cx.now();
         if let Ok(ApiOk::Object(Object::Stored(request))) = &result {
             if let Some(end) = certificate_expiry(request) {
-                self.shown.asked = None;
-                self.shown.holds = Some((now, end.0));
-                self.sign_until(end.0);
-                // Connections that were opened with the old one are closed.
+                self.certificate.pending_csr = None;
+                self.certificate.validity = Some((now, end.0));
+                self.use_certificate(end.0);
+                // Close connections that use the old certificate.
                 self.client.reconnect(cx);
-                return self.plan_rotation(cx);
+                return self.schedule_rotation(cx);
             }
-            self.shown.asked.get_or_insert((request.metadata.key(), now));
+            self.certificate.pending_csr.get_or_insert((request.metadata.key(), now));
         }
-        let is_patient = |(_, since): &(ObjectKey, SimTime)| now.since(*since) < PATIENCE;
-        self.shown.asked = self.shown.asked.take().filter(is_patient);
-        let wait = if self.shown.asked.is_some() { LOOK } else { RETRY };
-        self.arm_certificate(cx, wait);
+        let within_timeout = |(_, since): &(ObjectKey, SimTime)| now.since(*since) < WAIT_TIMEOUT;
+        self.certificate.pending_csr = self.certificate.pending_csr.take().filter(within_timeout);
+        let wait = if self.certificate.pending_csr.is_some() { POLL_INTERVAL } else { RETRY_DELAY };
+        self.arm_certificate_timer(cx, wait);
     }
 }

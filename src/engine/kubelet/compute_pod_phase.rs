@@ -5,11 +5,10 @@
 use crate::api::pod::{ContainerStatus, PodStatus, RestartPolicy};
 use crate::api::{Container, PodPhase, PodSpec};
 
-use super::restart_policy::starts_again;
+use super::restart_policy::restarts_after_exit;
 
-/// What the containers add up to.
 #[derive(Clone, Copy, Debug, Default)]
-struct Counts {
+struct PhaseCounts {
     pending_init: u32,
     pending_sidecars: u32,
     /// Init containers that have failed and are not started again.
@@ -19,18 +18,18 @@ struct Counts {
     waiting: u32,
     stopped: u32,
     succeeded: u32,
-    /// Of those that stopped, how many are started again.
+    /// Stopped containers that will be restarted.
     restarting: u32,
 }
 
-/// Whether an init container stays beside the others instead of ending before them.
+/// Whether an init container is a sidecar, which keeps running alongside the regular containers.
 #[must_use]
 pub fn is_sidecar(container: &Container) -> bool {
     container.restart_policy == Some(RestartPolicy::Always)
 }
 
-/// Whether any container that is no init container has started: then the pod has been
-/// initialized once, and a sidecar that starts again does not make it Pending.
+/// Whether any regular container has started. If so, the pod has been initialized, and a restarting sidecar
+/// does not make it Pending.
 #[must_use]
 pub fn has_started(statuses: &PodStatus) -> bool {
     let ran = |status: &ContainerStatus| {
@@ -41,8 +40,8 @@ pub fn has_started(statuses: &PodStatus) -> bool {
 
 /// The phase of a pod with these container statuses.
 ///
-/// `terminal` says that the kubelet has ended the pod for good, so nothing will be started again
-/// whatever the restart policy says; `initialized` is [`has_started`].
+/// `terminal` means that the kubelet has terminated the pod, so nothing restarts regardless of the restart
+/// policy. `initialized` is [`has_started`].
 #[must_use]
 pub fn pod_phase(
     spec: &PodSpec,
@@ -50,28 +49,31 @@ pub fn pod_phase(
     terminal: bool,
     initialized: bool,
 ) -> PodPhase {
-    let mut counts = Counts::default();
+    let mut counts = PhaseCounts::default();
     for container in &*spec.init_containers {
-        let status = find(&statuses.init_container_statuses, container);
+        let status = find_status(&statuses.init_container_statuses, container);
         if is_sidecar(container) {
             counts.add_sidecar(status);
         } else {
-            counts.add_init(status, &|code| starts_again(spec, container, code));
+            counts.add_init(status, &|code| restarts_after_exit(spec, container, code));
         }
     }
     for container in &*spec.containers {
-        let again = |code| starts_again(spec, container, code);
-        counts.add(find(&statuses.container_statuses, container), &again);
+        let restarts = |code| restarts_after_exit(spec, container, code);
+        counts.add(find_status(&statuses.container_statuses, container), &restarts);
     }
     counts.phase(terminal, initialized)
 }
 
-fn find<'s>(statuses: &'s [ContainerStatus], container: &Container) -> Option<&'s ContainerStatus> {
+fn find_status<'s>(
+    statuses: &'s [ContainerStatus],
+    container: &Container,
+) -> Option<&'s ContainerStatus> {
     statuses.iter().find(|status| status.name == container.name)
 }
 
-impl Counts {
-    fn add_init(&mut self, status: Option<&ContainerStatus>, again: &dyn Fn(i32) -> bool) {
+impl PhaseCounts {
+    fn add_init(&mut self, status: Option<&ContainerStatus>, restarts: &dyn Fn(i32) -> bool) {
         let Some(ContainerStatus { state, last_state, .. }) = status else {
             self.pending_init += 1;
             return;
@@ -85,7 +87,9 @@ impl Counts {
         };
         match ended {
             None => self.pending_init += 1,
-            Some(end) if end.exit_code != 0 => self.failed_init += u32::from(!again(end.exit_code)),
+            Some(terminated) if terminated.exit_code != 0 => {
+                self.failed_init += u32::from(!restarts(terminated.exit_code))
+            }
             Some(_) => {}
         }
     }
@@ -111,21 +115,21 @@ impl Counts {
         }
     }
 
-    fn add(&mut self, status: Option<&ContainerStatus>, again: &dyn Fn(i32) -> bool) {
+    fn add(&mut self, status: Option<&ContainerStatus>, restarts: &dyn Fn(i32) -> bool) {
         let Some(ContainerStatus { state, last_state, .. }) = status else {
             self.unknown += 1;
             return;
         };
         if state.running.is_some() {
             self.running += 1;
-        } else if let Some(end) = &state.terminated {
+        } else if let Some(terminated) = &state.terminated {
             self.stopped += 1;
-            self.succeeded += u32::from(end.exit_code == 0);
-            self.restarting += u32::from(again(end.exit_code));
+            self.succeeded += u32::from(terminated.exit_code == 0);
+            self.restarting += u32::from(restarts(terminated.exit_code));
         } else if state.waiting.is_some() {
-            if let Some(end) = &last_state.terminated {
+            if let Some(terminated) = &last_state.terminated {
                 self.stopped += 1;
-                self.restarting += u32::from(again(end.exit_code));
+                self.restarting += u32::from(restarts(terminated.exit_code));
             } else {
                 self.waiting += 1;
             }

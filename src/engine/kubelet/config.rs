@@ -15,25 +15,25 @@ use super::kube_reserved_settings;
 /// The configuration of all kubelets.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// What is known of images: their users, and which of them are network agents.
+    /// Image metadata: each image's user, and whether it is a network agent.
     pub catalog: crate::programs::Catalog,
-    /// How often the node's status is looked at. Default: 10 s.
+    /// How often the node status is computed. Default: 10 s.
     pub node_status_update_frequency: Span,
-    /// How often it is posted when nothing changed. Default: 5 min, spread by a half either way.
+    /// How often an unchanged status is posted. Default: 5 min, with 50 % jitter.
     pub node_status_report_frequency: Span,
     /// How long the node's Lease lasts; it is renewed each quarter of this. Default: 40 s.
     pub node_lease_duration: Span,
     /// Calls per second. Default: 50.
     pub kube_api_qps: u32,
-    /// Calls at once. Default: 100.
+    /// The burst limit for API calls. Default: 100.
     pub kube_api_burst: u32,
     /// Events per second. Default: 50.
     pub event_qps: u32,
-    /// Events at once. Default: 100.
+    /// The burst limit for events. Default: 100.
     pub event_burst: u32,
     /// One image at a time. Default: true.
     pub serialize_image_pulls: bool,
-    /// Pods on one node at most. Default: 110.
+    /// The maximum number of pods per node. Default: 110.
     pub max_pods: u32,
     /// CPU kept for the system and for Kubernetes \[thousandths\]. Default: 0.
     pub reserved_cpu_milli: u64,
@@ -41,11 +41,11 @@ pub struct Config {
     pub reserved_memory: u64,
     /// Memory that must stay available, else pods are evicted \[bytes\]. Default: 100Mi.
     pub eviction_hard_memory: u64,
-    /// Below this for `eviction_soft_memory_grace` pods are evicted gently \[bytes\]. Default: 0, never.
+    /// The soft eviction threshold for available memory \[bytes\]. Default: 0 (disabled).
     pub eviction_soft_memory: u64,
     /// How long memory may be below the soft threshold. Default: 0.
     pub eviction_soft_memory_grace: Span,
-    /// The longest grace period of a gentle eviction. Default: 0.
+    /// The maximum pod grace period of a soft eviction. Default: 0.
     pub eviction_max_pod_grace_period: Span,
     /// Part of the disk that must stay free of logs, layers and emptyDir [%]. Default: 10.
     pub eviction_hard_nodefs: u32,
@@ -53,37 +53,37 @@ pub struct Config {
     pub eviction_hard_imagefs: u32,
     /// Part of the disk's inodes that must stay free [%]. Default: 5.
     pub eviction_hard_inodes: u32,
-    /// Part of the process numbers that must stay free [%]. Default: 0, nobody looks.
+    /// The share of PIDs that must stay free [%]. Default: 0 (disabled).
     pub eviction_hard_pids: u32,
-    /// A condition such as MemoryPressure stays so long after it was last true. Default: 5 min.
+    /// How long a condition such as MemoryPressure persists after the pressure ends. Default: 5 min.
     pub eviction_pressure_transition_period: Span,
-    /// How long a machine that goes off waits for its pods. Default: 0, not at all.
+    /// How long a node shutdown waits for pods. Default: 0 (disabled).
     pub shutdown_grace_period: Span,
-    /// The last part of it, for critical pods. Default: 0.
+    /// The part of the shutdown grace period reserved for critical pods. Default: 0.
     pub shutdown_grace_period_critical_pods: Span,
-    /// How often containers are looked at. Default: 1 s.
+    /// How often the PLEG relists containers. Default: 1 s.
     pub pleg_relist_period: Span,
-    /// First wait before a crashed container is started again. Default: 10 s.
+    /// The initial crash loop backoff. Default: 10 s.
     pub crash_back_off_initial: Span,
-    /// Longest such wait. Default: 5 min.
+    /// The maximum crash loop backoff. Default: 5 min.
     pub crash_back_off_max: Span,
-    /// First wait before an image is fetched again. Default: 10 s.
+    /// The initial image pull backoff. Default: 10 s.
     pub image_back_off_initial: Span,
-    /// Longest such wait. Default: 5 min.
+    /// The maximum image pull backoff. Default: 5 min.
     pub image_back_off_max: Span,
     /// How often unwritten pod statuses are tried again. Default: 10 s.
     pub status_sync_period: Span,
-    /// Feature gate ChangeContainerStatusOnKubeletRestart: whether a new kubelet takes containers
-    /// with probes for not ready until the probes have answered. Default: false (since 1.35).
+    /// Feature gate ChangeContainerStatusOnKubeletRestart: whether a restarted kubelet treats containers with
+    /// probes as not ready until they are probed. Default: false (since 1.35).
     pub change_container_status_on_restart: bool,
-    /// Whether the node's status lists its young features. Default: true (since 1.36).
+    /// Whether the node status lists its declared features. Default: true (since 1.36).
     pub node_declared_features: bool,
     /// How long the runtime may be silent before the node is not ready. Default: 30 s.
     pub runtime_grace: Span,
-    /// Whether it asks for a new client certificate in time. Default: true, as kubeadm sets it.
+    /// Whether the client certificate is renewed before it expires. Default: true, as in kubeadm.
     pub rotate_certificates: bool,
-    /// How long its first client certificate holds: the controller manager's `cluster-signing-duration`.
-    /// Default: none, longer than any run, so that nobody looks at it.
+    /// The lifetime of the first client certificate: the controller manager's `cluster-signing-duration`.
+    /// Default: `None` (does not expire during a run).
     pub certificate_life: Option<Span>,
     /// Kubelets of one cluster start within this time of each other. Default: 1 s.
     /// Simplified: machines boot at different moments.
@@ -139,19 +139,19 @@ impl Config {
         self.node_lease_duration / 4
     }
 
-    /// What all pods together may hold of a machine's memory \[bytes\].
+    /// The memory available to all pods together \[bytes\].
     #[must_use]
     pub const fn memory_for_pods(&self, capacity: u64) -> u64 {
         capacity.saturating_sub(self.reserved_memory)
     }
 
-    /// When less memory than this is left, the kubelet looks \[bytes\].
+    /// The available memory below which the kubelet checks for evictions \[bytes\].
     #[must_use]
     pub fn memory_kept_free(&self) -> u64 {
         self.eviction_hard_memory.max(self.eviction_soft_memory)
     }
 
-    /// When less of the disk than this is left, the kubelet looks \[bytes\].
+    /// The free disk space below which the kubelet checks for evictions \[bytes\].
     ///
     /// Simplified: a machine has one disk, for images and everything else.
     #[must_use]
@@ -160,20 +160,20 @@ impl Config {
         capacity / 100 * percent.min(100)
     }
 
-    /// What pods may use of `capacity`.
+    /// The part of `capacity` that is allocatable to pods.
     ///
     /// Source: kubernetes.io/docs/tasks/administer-cluster/reserve-compute-resources.
     #[must_use]
     pub fn allocatable(&self, capacity: &ResourceList) -> ResourceList {
         let mut allocatable = capacity.clone();
-        let kept = [
+        let reserved = [
             (well_known_constants::CPU, i128::from(self.reserved_cpu_milli) * 1_000_000),
             (
                 well_known_constants::MEMORY,
                 (i128::from(self.reserved_memory) + i128::from(self.eviction_hard_memory)) * NANO,
             ),
         ];
-        for (name, nano) in kept {
+        for (name, nano) in reserved {
             if let Some(amount) = allocatable.get_mut(&name) {
                 amount.nano = (amount.nano - nano).max(0);
             }
@@ -185,22 +185,18 @@ impl Config {
 /// Billionths in a unit.
 const NANO: i128 = 1_000_000_000;
 
-/// What distinguishes a node.
+/// The properties of a node.
 #[derive(Clone, Debug)]
 pub struct NodeFacts {
-    /// Its name.
     pub name: Str,
-    /// Its labels.
     pub labels: Labels,
-    /// Taints it registers with.
+    /// The taints that the node registers with.
     pub taints: Vec<Taint>,
-    /// CPU, memory, pods, and what else it has.
+    /// CPU, memory, pods and other resources.
     pub capacity: ResourceList,
-    /// Its address.
     pub address: Str,
     /// Addresses of its pods: `10.244.3.0/24`.
     pub pod_cidr: Str,
-    /// Its container runtime.
     pub runtime: Slot,
     /// Name and version of that runtime: `containerd://2.1.0`.
     pub runtime_version: Str,
@@ -208,13 +204,13 @@ pub struct NodeFacts {
     pub kubelet_version: Str,
     /// The node as it was registered before the run began; none for a new machine.
     pub known: Option<Arc<Node>>,
-    /// Whether there is a kubelet at all: the machines of a managed control plane are no nodes.
+    /// Whether the machine runs a kubelet. Machines of a managed control plane do not.
     pub registers: bool,
     /// Devices that drivers offer to pods.
     pub devices: Vec<DriverDevices>,
-    /// Whether it has been at work since before the run began.
+    /// Whether the node was already running before the run began.
     pub stands: bool,
-    /// Whether its pods have no network before an agent has run on it.
+    /// Whether pod networking requires a network agent to have run on the node.
     pub awaits_agent: bool,
 }
 
@@ -228,15 +224,15 @@ impl NodeFacts {
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_node_status.go `initialNode`.
     ///
-    /// `cpu_milli` \[thousandths\] and `memory` \[bytes\] are the machine's; `config` says how many
-    /// pods it takes.
+    /// `cpu_milli` \[thousandths\] and `memory` \[bytes\] are the machine's capacity; `config` gives the pod
+    /// limit.
     #[must_use]
     pub fn new(name: Str, (cpu_milli, memory): (i64, i64), runtime: Slot, config: &Config) -> Self {
         let labels = Labels::default()
             .with(well_known_constants::LABEL_HOSTNAME, name.clone())
             .with("kubernetes.io/os", OS)
             .with("kubernetes.io/arch", ARCH)
-            // Their old names are still there, and old manifests select by them.
+            // Old manifests still select on the deprecated labels.
             .with("beta.kubernetes.io/os", OS)
             .with("beta.kubernetes.io/arch", ARCH);
         let capacity = ResourceList::from([
@@ -269,7 +265,7 @@ impl NodeFacts {
         }
     }
 
-    /// In a zone of a region.
+    /// Sets the region and zone labels.
     #[must_use]
     pub fn in_zone(mut self, region: impl Into<Str>, zone: impl Into<Str>) -> Self {
         self.labels = self
@@ -279,9 +275,8 @@ impl NodeFacts {
         self
     }
 
-    /// With the addresses of the node number `index` in the cluster: the node's own one, and a
-    /// /24 for its pods from 10.244.0.0 on (as kubeadm's usual `--pod-network-cidr`, but going
-    /// on after 10.255 with 10.0, so that 5,000 nodes find room).
+    /// Assigns the address and the /24 pod CIDR of node number `index`. CIDRs start at 10.244.0.0 (kubeadm's
+    /// usual `--pod-network-cidr`) and wrap from 10.255 to 10.0, so that 5,000 nodes fit.
     #[must_use]
     pub fn numbered(mut self, index: u16) -> Self {
         let [high, low] = index.to_be_bytes();
@@ -291,11 +286,11 @@ impl NodeFacts {
         self
     }
 
-    /// As it was registered before the run began.
+    /// Copies the properties of a Node that was registered before the run began.
     #[must_use]
     pub fn as_known(mut self, node: Arc<Node>) -> Self {
-        let internal = node.status.addresses.iter().find(|own| own.kind == "InternalIP");
-        self.address = internal.map_or(self.address, |own| own.address.clone());
+        let internal = node.status.addresses.iter().find(|address| address.kind == "InternalIP");
+        self.address = internal.map_or(self.address, |address| address.address.clone());
         if node.spec.pod_cidr.ends_with(".0/24") {
             self.pod_cidr = node.spec.pod_cidr.clone();
         }
@@ -306,21 +301,21 @@ impl NodeFacts {
         self
     }
 
-    /// The first three numbers of its pods' addresses, with the dot: `10.244.3.`
+    /// The first three octets of the pod addresses, with the dot: `10.244.3.`
     #[must_use]
     pub fn pod_prefix(&self) -> Str {
         self.pod_cidr.strip_suffix("0/24").map(Str::from).unwrap_or_default()
     }
 }
 
-/// Where most defaults stand.
+/// The source of most defaults.
 const DEFAULTS: &str = "kubernetes/kubernetes:pkg/kubelet/apis/config/v1beta1/defaults.go";
-/// Where the thresholds of evictions stand.
+/// The source of the eviction thresholds.
 const EVICTION: &str = "kubernetes.io/docs/concepts/scheduling-eviction/node-pressure-eviction";
-/// Where the grace periods of a shutdown stand.
+/// The source of the shutdown grace periods.
 const SHUTDOWN: &str = "kubernetes.io/docs/concepts/cluster-administration/node-shutdown";
 
-/// What a scenario can change by name.
+/// The settings that a scenario can override.
 pub const SETTINGS: &[Setting<Config>] = &[
     setting!(
         Config,
@@ -463,7 +458,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn settings_read_what_they_write_and_have_names_of_their_own() {
+    fn settings_round_trip_and_have_unique_names() {
         let mut names: Vec<&str> = SETTINGS.iter().map(|setting| setting.name).collect();
         for setting in SETTINGS {
             let mut config = Config::default();
@@ -477,7 +472,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_kept_back_is_not_allocatable() {
+    fn reserved_resources_are_not_allocatable() {
         let config = Config { reserved_cpu_milli: 100, ..Config::default() };
         let facts = NodeFacts::new("n1".into(), (4000, 8 << 30), Slot(1), &config).numbered(3);
         let allocatable = config.allocatable(&facts.capacity);

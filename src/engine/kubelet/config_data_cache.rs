@@ -1,9 +1,9 @@
 //! The cache of ConfigMaps and Secrets that the node's pods reference.
 //!
-//! Simplified: the real kubelet watches each object that one of its pods refers to and looks at
-//! its own copy. Here it reads the object when it needs it, and keeps the copy for the time when
-//! no API server answers. Both find the same object at the same moment, a container starts again
-//! while the control plane is away, and pods that refer to nothing cost nothing.
+//! Simplified: the real kubelet watches each referenced object and reads from its cache. Here it fetches the
+//! object on demand and falls back to the cached copy when no API server responds. Both see the same object
+//! at the same time, containers can restart during a control plane outage, and pods without references cost
+//! nothing.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/util/manager/watch_based_manager.go.
 
@@ -13,74 +13,76 @@ use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, FieldSelector, Scope, Status};
 
-use super::pod_worker_context::{Hub, Tag};
-use super::pod_worker_state::{Step, Worker};
+use super::pod_worker_context::{KubeletRequestTag, WorkerContext};
+use super::pod_worker_state::{PodWorker, SyncStep};
 
-/// How long the kubelet waits for an object that it does not know yet.
+/// How long the kubelet waits for an uncached object.
 /// Source: kubernetes/kubernetes:pkg/kubelet/util/manager/watch_based_manager.go `Get`.
 const SYNC_TIMEOUT: Span = Span::secs(1);
 
 /// A ConfigMap or a Secret.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Source {
+pub(super) struct ConfigRef {
     pub(super) kind: Kind,
     pub(super) key: ObjectKey,
 }
 
-/// What the last reading of an object brought.
+/// The result of the last read of an object.
 #[derive(Clone, Debug)]
-pub(super) enum Known {
-    /// No API server answered, and none ever did.
+pub(super) enum CachedObject {
+    /// No API server has responded yet.
     Unreachable,
     /// There is no such object.
     Absent,
-    /// The object, or how it was when an API server last answered.
+    /// The object as last returned by an API server.
     Object(Object),
 }
 
-/// What is remembered of one object.
 #[derive(Clone, Debug)]
-struct Entry {
-    known: Known,
+struct CacheEntry {
+    cached: CachedObject,
     read_at: SimTime,
     /// The pods that refer to it.
     users: OrderedSet<Uid>,
 }
 
-/// What is known of the objects that the node's pods refer to.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Sources {
-    entries: OrderedMap<Source, Entry>,
-    /// Readings under way, by number.
-    asked: OrderedMap<u32, (Uid, Source)>,
+pub(super) struct ConfigCache {
+    entries: OrderedMap<ConfigRef, CacheEntry>,
+    /// Reads in flight, by request number.
+    in_flight: OrderedMap<u32, (Uid, ConfigRef)>,
     last_number: u32,
 }
 
-impl Sources {
-    /// What is known of an object, if it was read at `since` or later.
-    pub(super) fn known(&self, source: &Source, since: SimTime) -> Option<&Known> {
+impl ConfigCache {
+    /// The cached result, if it was read at `since` or later.
+    pub(super) fn get(&self, source: &ConfigRef, since: SimTime) -> Option<&CachedObject> {
         let entry = self.entries.get(source).filter(|entry| entry.read_at >= since)?;
-        Some(&entry.known)
+        Some(&entry.cached)
     }
 
-    /// The outcome of a reading for a pod; none keeps what was known before.
-    pub(super) fn learn(
+    /// Records the result of a read for a pod. `None` keeps the cached value.
+    pub(super) fn record_read(
         &mut self,
-        source: Source,
-        known: Option<Known>,
+        source: ConfigRef,
+        cached: Option<CachedObject>,
         (pod, now): (Uid, SimTime),
     ) {
-        let fresh = Entry { known: Known::Unreachable, read_at: now, users: OrderedSet::new() };
+        let fresh = CacheEntry {
+            cached: CachedObject::Unreachable,
+            read_at: now,
+            users: OrderedSet::new(),
+        };
         let entry = self.entries.entry(source).or_insert(fresh);
         entry.read_at = now;
         entry.users.insert(pod);
-        if let Some(known) = known {
-            entry.known = known;
+        if let Some(cached) = cached {
+            entry.cached = cached;
         }
     }
 
-    /// A pod is over: what nobody else refers to is forgotten.
-    pub(super) fn forget(&mut self, pod: Uid) {
+    /// Drops the entries that only this pod references.
+    pub(super) fn unregister_pod(&mut self, pod: Uid) {
         self.entries.retain(|_, entry| {
             entry.users.remove(&pod);
             !entry.users.is_empty()
@@ -88,97 +90,110 @@ impl Sources {
     }
 }
 
-impl Hub {
-    /// Reads an object for a pod; false when no API server can be asked, so that what was known
-    /// before must do.
-    pub(super) fn read_source(&mut self, cx: &mut Cx<'_>, pod: Uid, source: Source) -> bool {
+impl WorkerContext {
+    /// Fetches an object for a pod. Returns false if no API server is reachable, in which case the cache is
+    /// used.
+    pub(super) fn read_source(&mut self, cx: &mut Cx<'_>, pod: Uid, source: ConfigRef) -> bool {
         if self.client.server().is_none() {
-            self.sources.learn(source, None, (pod, cx.now()));
+            self.sources.record_read(source, None, (pod, cx.now()));
             return false;
         }
-        let Source { kind, key } = source.clone();
+        let ConfigRef { kind, key } = source.clone();
         let field = Some(FieldSelector::Name(key.name));
         let scope = Scope { namespace: Some(key.namespace), field, ..Scope::default() };
         self.sources.last_number += 1;
         let number = self.sources.last_number;
-        self.sources.asked.insert(number, (pod, source));
+        self.sources.in_flight.insert(number, (pod, source));
         let options = CallOptions { timeout: Some(SYNC_TIMEOUT), unlimited: false };
-        self.client.call_with(cx, Tag::Source(number), ApiCall::List { kind, scope }, options);
+        self.client.call_with(
+            cx,
+            KubeletRequestTag::Source(number),
+            ApiCall::List { kind, scope },
+            options,
+        );
         true
     }
 
-    /// The answer to a reading; the pod that waits for it.
-    pub(super) fn source_answer(
+    /// Caches the response and returns the pod that waits for it.
+    pub(super) fn on_source_response(
         &mut self,
         now: SimTime,
         number: u32,
         result: Result<ApiOk, Status>,
     ) -> Option<Uid> {
-        let (pod, source) = self.sources.asked.remove(&number)?;
-        let known = if let Ok(ApiOk::List { items, .. }) = result {
-            Some(items.first().map_or(Known::Absent, |object| Known::Object(object.clone())))
+        let (pod, source) = self.sources.in_flight.remove(&number)?;
+        let cached = if let Ok(ApiOk::List { items, .. }) = result {
+            Some(
+                items
+                    .first()
+                    .map_or(CachedObject::Absent, |object| CachedObject::Object(object.clone())),
+            )
         } else {
             None
         };
-        self.sources.learn(source, known, (pod, now));
+        self.sources.record_read(source, cached, (pod, now));
         Some(pod)
     }
 
-    /// An object that a pod waits for was read, or could not be.
-    pub(super) fn source_read(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) {
-        self.renew_files(cx, worker);
+    /// Resumes a pod worker after a read succeeds or fails.
+    pub(super) fn on_source_read(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
+        self.refresh_files(cx, worker);
         match worker.step {
-            Step::Mount | Step::Configure(_) if worker.deleting() => self.go_on(cx, worker),
-            Step::Mount => self.go_on_mounting(cx, worker),
-            Step::Configure(index) => self.go_on_configuring(cx, worker, index),
-            Step::Idle
-            | Step::Sandbox
-            | Step::Image(_)
-            | Step::Pull(_)
-            | Step::Create(_)
-            | Step::Start(_)
-            | Step::Resize
-            | Step::PostStart(_)
-            | Step::StopSandbox => {}
+            SyncStep::Mount | SyncStep::Configure(_) if worker.is_deleting() => {
+                self.continue_sync(cx, worker)
+            }
+            SyncStep::Mount => self.continue_mounting(cx, worker),
+            SyncStep::Configure(index) => self.continue_configuring(cx, worker, index),
+            SyncStep::Idle
+            | SyncStep::Sandbox
+            | SyncStep::Image(_)
+            | SyncStep::Pull(_)
+            | SyncStep::Create(_)
+            | SyncStep::Start(_)
+            | SyncStep::Resize
+            | SyncStep::PostStart(_)
+            | SyncStep::StopSandbox => {}
         }
     }
 }
 
-/// What keeps a container or a volume from being made.
+/// The reason why a container or volume cannot be set up.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Obstacle {
+pub(super) enum ConfigLookupError {
     /// This object must be read first.
-    Unread(Source),
-    /// The kubelet's sentence about what is wrong.
-    Wrong(String),
+    Unread(ConfigRef),
+    /// The kubelet's error message.
+    Failed(String),
 }
 
 /// The objects of one namespace, as they were read at `since` or later.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct View<'s> {
-    pub(super) sources: &'s Sources,
+pub(super) struct ConfigCacheView<'s> {
+    pub(super) sources: &'s ConfigCache,
     pub(super) namespace: &'s Str,
     pub(super) since: SimTime,
 }
 
-impl<'s> View<'s> {
-    /// The object called `name`; none when it is missing and may be.
+impl<'s> ConfigCacheView<'s> {
+    /// The object called `name`, or `None` if it is missing and optional.
     ///
-    /// Errors: it must be read first, or is missing and must not be.
+    /// Errors: the object has not been read yet, or is missing and required.
     pub(super) fn object(
         &self,
         (kind, name): (Kind, &Str),
         optional: Option<bool>,
-    ) -> Result<Option<&'s Object>, Obstacle> {
+    ) -> Result<Option<&'s Object>, ConfigLookupError> {
         let key = ObjectKey { namespace: self.namespace.clone(), name: name.clone() };
-        let source = Source { kind, key };
+        let source = ConfigRef { kind, key };
         let singular = kind.name().to_ascii_lowercase();
-        match self.sources.known(&source, self.since) {
-            None => Err(Obstacle::Unread(source)),
-            Some(Known::Object(object)) => Ok(Some(object)),
-            Some(Known::Absent) if optional == Some(true) => Ok(None),
-            Some(Known::Absent) => Err(Obstacle::Wrong(format!("{singular} \"{name}\" not found"))),
-            Some(Known::Unreachable) => Err(Obstacle::Wrong(format!(
+        match self.sources.get(&source, self.since) {
+            None => Err(ConfigLookupError::Unread(source)),
+            Some(CachedObject::Object(object)) => Ok(Some(object)),
+            Some(CachedObject::Absent) if optional == Some(true) => Ok(None),
+            Some(CachedObject::Absent) => {
+                Err(ConfigLookupError::Failed(format!("{singular} \"{name}\" not found")))
+            }
+            Some(CachedObject::Unreachable) => Err(ConfigLookupError::Failed(format!(
                 "failed to sync {singular} cache: timed out waiting for the condition"
             ))),
         }
@@ -186,13 +201,13 @@ impl<'s> View<'s> {
 }
 
 /// Whether an object has a value for `key` that is text, as environment variables must be.
-pub(super) fn has_text(object: &Object, key: &str) -> bool {
-    let of_map = matches!(object, Object::ConfigMap(map) if map.data.get(key).is_some());
-    of_map || matches!(object, Object::Secret(secret) if secret.data.get(key).is_some())
+pub(super) fn has_text_key(object: &Object, key: &str) -> bool {
+    let in_map = matches!(object, Object::ConfigMap(map) if map.data.get(key).is_some());
+    in_map || matches!(object, Object::Secret(secret) if secret.data.get(key).is_some())
 }
 
 /// Whether an object has a value for `key` at all.
 pub(super) fn has_key(object: &Object, key: &str) -> bool {
     let binary = matches!(object, Object::ConfigMap(map) if map.binary_data.get(key).is_some());
-    binary || has_text(object, key)
+    binary || has_text_key(object, key)
 }

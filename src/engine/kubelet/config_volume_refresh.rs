@@ -1,8 +1,7 @@
 //! Refreshes ConfigMap and Secret volumes at each pod resync, every 60 to 90 seconds. Environment
 //! variables are not refreshed; they are set when the container is created.
 //!
-//! Simplified: when the object is gone, the files stay as they were, as in life, but nobody warns
-//! of it.
+//! Simplified: if the object is deleted, the files stay unchanged, as upstream, but no warning is recorded.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/pod_workers.go `completeWork`,
 //! pkg/kubelet/kubelet.go `syncFrequency`.
@@ -14,74 +13,76 @@ use crate::wire::Cx;
 use crate::wire::Note;
 
 use super::Kubelet;
-use super::config_data_cache::{Known, Source, Sources};
-use super::pod_worker_context::Hub;
-use super::pod_worker_state::Worker;
+use super::config_data_cache::{CachedObject, ConfigCache, ConfigRef};
+use super::pod_worker_context::WorkerContext;
+use super::pod_worker_state::PodWorker;
 use super::volume_mounts::reads_sources;
 
-/// How long a pod is left alone at least, and by how much longer at most.
+/// The pod resync interval and its maximum jitter.
 /// Source: kubernetes/kubernetes:pkg/kubelet/apis/config/v1beta1/defaults.go `SyncFrequency`,
 /// pkg/kubelet/pod_workers.go `workerResyncIntervalJitterFactor`.
 const RESYNC: (Span, Span) = (Span::secs(60), Span::secs(30));
 
-/// An object that was read for a neighbour so recently need not be read again.
-const FRESH: Span = Span::secs(10);
+/// An object that was read for another pod within this time is not read again.
+const CACHE_TTL: Span = Span::secs(10);
 
-/// What the files of a pod's volumes show.
+/// The ConfigMap and Secret versions mounted in a pod's volumes.
 #[derive(Clone, Debug)]
-pub(super) struct Files {
-    shown: Vec<Shown>,
-    /// When they are compared with their objects.
-    pub(super) look_at: SimTime,
+pub(super) struct MountedFiles {
+    mounted: Vec<MountedObject>,
+    pub(super) resync_at: SimTime,
 }
 
-/// What the files of one volume show of one object.
+/// One object mounted in one volume.
 #[derive(Clone, Debug)]
-struct Shown {
+struct MountedObject {
     volume: Str,
-    source: Source,
-    /// Its version; 0 for an object that was missing. None: a kubelet that is gone wrote the files.
+    source: ConfigRef,
+    /// The mounted `resourceVersion`: 0 if the object was missing, `None` if a previous kubelet process wrote
+    /// the files.
     version: Option<u64>,
 }
 
-/// The objects behind the files of a volume.
-fn behind(volume: &Volume) -> impl Iterator<Item = (Kind, &Str)> {
-    let map = volume.config_map.iter().map(|own| (Kind::ConfigMap, &own.name));
-    let secret = volume.secret.iter().map(|own| (Kind::Secret, &own.secret_name));
-    let several = volume.projected.iter().flat_map(|own| &own.sources).flat_map(|source| {
-        let map = source.config_map.iter().map(|own| (Kind::ConfigMap, &own.name));
-        map.chain(source.secret.iter().map(|own| (Kind::Secret, &own.name)))
+fn referenced_objects(volume: &Volume) -> impl Iterator<Item = (Kind, &Str)> {
+    let map = volume.config_map.iter().map(|source| (Kind::ConfigMap, &source.name));
+    let secret = volume.secret.iter().map(|source| (Kind::Secret, &source.secret_name));
+    let projected = volume.projected.iter().flat_map(|source| &source.sources).flat_map(|source| {
+        let map = source.config_map.iter().map(|source| (Kind::ConfigMap, &source.name));
+        map.chain(source.secret.iter().map(|source| (Kind::Secret, &source.name)))
     });
-    map.chain(secret).chain(several)
+    map.chain(secret).chain(projected)
 }
 
-fn version(sources: &Sources, source: &Source) -> Option<u64> {
-    match sources.known(source, SimTime::ZERO)? {
-        Known::Object(object) => Some(object.meta().resource_version),
-        Known::Absent | Known::Unreachable => None,
+fn cached_version(sources: &ConfigCache, source: &ConfigRef) -> Option<u64> {
+    match sources.get(source, SimTime::ZERO)? {
+        CachedObject::Object(object) => Some(object.meta().resource_version),
+        CachedObject::Absent | CachedObject::Unreachable => None,
     }
 }
 
-impl Files {
-    /// The files of a pod, as `sources` are now; none when it has no such files.
-    fn of(pod: &Pod, sources: &Sources, look_at: SimTime) -> Option<Self> {
+impl MountedFiles {
+    /// Returns `None` if the pod mounts no ConfigMap or Secret.
+    fn for_pod(pod: &Pod, sources: &ConfigCache, resync_at: SimTime) -> Option<Self> {
         let namespace = &pod.metadata.namespace;
-        let show = |volume: &Volume, (kind, name): (Kind, &Str)| {
+        let mount = |volume: &Volume, (kind, name): (Kind, &Str)| {
             let key = ObjectKey { namespace: namespace.clone(), name: name.clone() };
-            let source = Source { kind, key };
-            let read = sources.known(&source, SimTime::ZERO).is_some();
-            let version = read.then(|| version(sources, &source).unwrap_or_default());
-            Shown { volume: volume.name.clone(), source, version }
+            let source = ConfigRef { kind, key };
+            let read = sources.get(&source, SimTime::ZERO).is_some();
+            let version = read.then(|| cached_version(sources, &source).unwrap_or_default());
+            MountedObject { volume: volume.name.clone(), source, version }
         };
         let volumes = pod.spec.mounted_volumes().filter(|volume| reads_sources(volume));
-        let shown: Vec<Shown> =
-            volumes.flat_map(|volume| behind(volume).map(move |own| show(volume, own))).collect();
-        (!shown.is_empty()).then_some(Files { shown, look_at })
+        let mounted: Vec<MountedObject> = volumes
+            .flat_map(|volume| {
+                referenced_objects(volume).map(move |reference| mount(volume, reference))
+            })
+            .collect();
+        (!mounted.is_empty()).then_some(MountedFiles { mounted, resync_at })
     }
 }
 
 impl Kubelet {
-    /// The `resourceVersion` of an object that a pod's volume shows; 0 for an object that was missing.
+    /// The `resourceVersion` of an object mounted in a pod's volume, or 0 if it was missing.
     pub(crate) fn mounted_version(
         &self,
         pod: &Pod,
@@ -89,55 +90,57 @@ impl Kubelet {
         (kind, name): (Kind, &str),
     ) -> Option<u64> {
         let files = self.pods.get(&pod.metadata.uid)?.extra.as_deref()?.files.as_ref()?;
-        let is_it = |own: &&Shown| {
-            own.volume == volume && own.source.kind == kind && own.source.key.name == name
+        let matches = |mounted: &&MountedObject| {
+            mounted.volume == volume
+                && mounted.source.kind == kind
+                && mounted.source.key.name == name
         };
-        files.shown.iter().find(is_it)?.version
+        files.mounted.iter().find(matches)?.version
     }
 }
 
-impl Hub {
-    /// The pod's volumes are mounted: its files follow their objects from now on.
-    pub(super) fn keep_files(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) {
+impl WorkerContext {
+    /// Starts the periodic refresh once the pod's volumes are mounted.
+    pub(super) fn track_mounted_files(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         if !worker.pod.spec.volumes.iter().any(reads_sources) {
             return;
         }
-        let look_at = cx.now() + RESYNC.0 + self.random_part(cx, RESYNC.1);
-        if let Some(files) = Files::of(&worker.pod, &self.sources, look_at) {
+        let resync_at = cx.now() + RESYNC.0 + self.random_delay(cx, RESYNC.1);
+        if let Some(files) = MountedFiles::for_pod(&worker.pod, &self.sources, resync_at) {
             worker.extra_mut().files = Some(files);
         }
     }
 
-    /// Reads the objects behind a pod's files anew when it is time.
-    pub(super) fn look_at_files(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) {
+    pub(super) fn resync_files_if_due(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         let now = cx.now();
         let files = worker.extra.as_deref().and_then(|extra| extra.files.as_ref());
-        let Some(files) = files.filter(|files| files.look_at <= now) else { return };
-        let since = SimTime::ZERO + now.since(SimTime::ZERO + FRESH);
-        let mut sources: Vec<Source> = files.shown.iter().map(|own| own.source.clone()).collect();
+        let Some(files) = files.filter(|files| files.resync_at <= now) else { return };
+        let since = SimTime::ZERO + now.since(SimTime::ZERO + CACHE_TTL);
+        let mut sources: Vec<ConfigRef> =
+            files.mounted.iter().map(|mounted| mounted.source.clone()).collect();
         sources.sort_unstable();
         sources.dedup();
         for source in sources {
-            if self.sources.known(&source, since).is_none() {
+            if self.sources.get(&source, since).is_none() {
                 self.read_source(cx, worker.uid(), source);
             }
         }
-        let look_at = now + RESYNC.0 + self.random_part(cx, RESYNC.1);
+        let resync_at = now + RESYNC.0 + self.random_delay(cx, RESYNC.1);
         if let Some(files) = &mut worker.extra_mut().files {
-            files.look_at = look_at;
+            files.resync_at = resync_at;
         }
-        self.renew_files(cx, worker);
+        self.refresh_files(cx, worker);
     }
 
-    /// Writes the files anew whose objects have changed.
-    pub(super) fn renew_files(&self, cx: &mut Cx<'_>, worker: &mut Worker) {
+    /// Rewrites the files whose objects have changed.
+    pub(super) fn refresh_files(&self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         let pod = worker.pod.metadata.key();
         let files = worker.extra.as_deref_mut().and_then(|extra| extra.files.as_mut());
-        for own in files.into_iter().flat_map(|files| &mut files.shown) {
-            let Some(version) = version(&self.sources, &own.source) else { continue };
-            if own.version.replace(version).is_some_and(|shown| shown != version) {
-                let source = (own.source.kind, own.source.key.clone());
-                let (pod, volume) = (pod.clone(), own.volume.clone());
+        for mounted in files.into_iter().flat_map(|files| &mut files.mounted) {
+            let Some(version) = cached_version(&self.sources, &mounted.source) else { continue };
+            if mounted.version.replace(version).is_some_and(|old| old != version) {
+                let source = (mounted.source.kind, mounted.source.key.clone());
+                let (pod, volume) = (pod.clone(), mounted.volume.clone());
                 cx.note(|| Note::Files { pod, volume, source });
             }
         }

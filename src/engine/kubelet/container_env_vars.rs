@@ -6,20 +6,22 @@ use std::sync::Arc;
 
 use crate::api::pod_env::KeySelector;
 use crate::api::{Container, Kind, Str};
-use crate::client::Told;
+use crate::client::EventDetails;
 use crate::wire::Cx;
 use crate::wire::cri::ContainerIndex;
 
-use super::config_data_cache::{Obstacle, View, has_text};
-use super::pod_worker_context::Hub;
-use super::pod_worker_state::{Step, Worker};
+use super::config_data_cache::{ConfigCacheView, ConfigLookupError, has_text_key};
+use super::pod_worker_context::WorkerContext;
+use super::pod_worker_state::{PodWorker, SyncStep};
 use super::run_as_non_root;
 
-/// Looks whether everything is there that a container's environment is made of, in the order in
-/// which the kubelet puts it together.
+/// Checks that all sources of a container's environment exist, in the kubelet's resolution order.
 ///
-/// Errors: the first thing that is in the way.
-fn check(view: View<'_>, container: &Container) -> Result<(), Obstacle> {
+/// Errors: the first source that is unread or missing.
+fn check_env_sources(
+    view: ConfigCacheView<'_>,
+    container: &Container,
+) -> Result<(), ConfigLookupError> {
     for from in &container.env_from {
         if let Some(map) = &from.config_map_ref {
             view.object((Kind::ConfigMap, &map.name), map.optional)?;
@@ -28,7 +30,7 @@ fn check(view: View<'_>, container: &Container) -> Result<(), Obstacle> {
             view.object((Kind::Secret, &secret.name), secret.optional)?;
         }
     }
-    for from in container.env.iter().filter_map(|own| own.value_from.as_ref()) {
+    for from in container.env.iter().filter_map(|var| var.value_from.as_ref()) {
         if let Some(key) = &from.config_map_key_ref {
             check_key(view, Kind::ConfigMap, key)?;
         }
@@ -39,64 +41,80 @@ fn check(view: View<'_>, container: &Container) -> Result<(), Obstacle> {
     Ok(())
 }
 
-fn check_key(view: View<'_>, kind: Kind, from: &KeySelector) -> Result<(), Obstacle> {
+fn check_key(
+    view: ConfigCacheView<'_>,
+    kind: Kind,
+    from: &KeySelector,
+) -> Result<(), ConfigLookupError> {
     let KeySelector { name, key, optional } = from;
     let Some(object) = view.object((kind, name), *optional)? else { return Ok(()) };
-    if has_text(object, key) || *optional == Some(true) {
+    if has_text_key(object, key) || *optional == Some(true) {
         return Ok(());
     }
     let (kind, namespace) = (kind.name(), view.namespace);
-    Err(Obstacle::Wrong(format!("couldn't find key {key} in {kind} {namespace}/{name}")))
+    Err(ConfigLookupError::Failed(format!("couldn't find key {key} in {kind} {namespace}/{name}")))
 }
 
-impl Hub {
-    /// The image is there: what is the container's environment?
-    pub(super) fn configure(
+impl WorkerContext {
+    /// Resolves the container's environment once its image is present.
+    pub(super) fn configure_container(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         index: ContainerIndex,
     ) {
         let reads = index.of(&worker.pod.spec).is_some_and(Container::reads_sources);
-        if !reads && run_as_non_root::check(&self.config.catalog, &worker.pod, index).is_ok() {
-            return self.create(cx, worker, (index, None));
+        if !reads
+            && run_as_non_root::verify_run_as_non_root(&self.config.catalog, &worker.pod, index)
+                .is_ok()
+        {
+            return self.create_container(cx, worker, (index, None));
         }
-        worker.extra_mut().asked_at = cx.now();
-        self.go_on_configuring(cx, worker, index);
+        worker.extra_mut().read_since = cx.now();
+        self.continue_configuring(cx, worker, index);
     }
 
-    /// Reads what is still unread of a container's environment, then makes the container.
-    pub(super) fn go_on_configuring(
+    /// Reads the remaining environment sources, then creates the container.
+    pub(super) fn continue_configuring(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         index: ContainerIndex,
     ) {
-        let since = worker.extra_mut().asked_at;
+        let since = worker.extra_mut().read_since;
         let pod = worker.pod.clone();
         let Some(container) = index.of(&pod.spec) else { return };
         loop {
-            let view = View { sources: &self.sources, namespace: &pod.metadata.namespace, since };
-            let user = || {
-                run_as_non_root::check(&self.config.catalog, &pod, index).map_err(Obstacle::Wrong)
+            let view = ConfigCacheView {
+                sources: &self.sources,
+                namespace: &pod.metadata.namespace,
+                since,
             };
-            match check(view, container).and_then(|()| user()) {
+            let user = || {
+                run_as_non_root::verify_run_as_non_root(&self.config.catalog, &pod, index)
+                    .map_err(ConfigLookupError::Failed)
+            };
+            match check_env_sources(view, container).and_then(|()| user()) {
                 Ok(()) => {
                     let find = |kind, name: &Str| view.object((kind, name), Some(true)).ok()?;
-                    let given = Some(Arc::new(container.with_values(&find)));
-                    return self.create(cx, worker, (index, given));
+                    let resolved = Some(Arc::new(container.with_values(&find)));
+                    return self.create_container(cx, worker, (index, resolved));
                 }
-                Err(Obstacle::Unread(source)) => {
+                Err(ConfigLookupError::Unread(source)) => {
                     if self.read_source(cx, worker.uid(), source) {
-                        worker.step = Step::Configure(index);
+                        worker.step = SyncStep::Configure(index);
                         return;
                     }
                 }
-                Err(Obstacle::Wrong(why)) => {
-                    self.tell(cx, &pod, Told::warning("Failed", format!("Error: {why}")));
+                Err(ConfigLookupError::Failed(message)) => {
+                    self.record_event(
+                        cx,
+                        &pod,
+                        EventDetails::warning("Failed", format!("Error: {message}")),
+                    );
                     let retry = cx.now() + self.back_off_period(cx);
-                    let why = ("CreateContainerConfigError", why);
-                    return self.hold_container(cx, worker, (index, retry), why);
+                    let message = ("CreateContainerConfigError", message);
+                    return self.delay_container_start(cx, worker, (index, retry), message);
                 }
             }
         }
@@ -105,7 +123,7 @@ impl Hub {
 
 #[cfg(test)]
 mod tests {
-    use super::super::config_data_cache::{Known, Source, Sources};
+    use super::super::config_data_cache::{CachedObject, ConfigCache, ConfigRef};
     use super::*;
     use crate::api::{ConfigMap, Labels, ObjectKey, Uid};
     use crate::kernel::SimTime;
@@ -114,30 +132,34 @@ mod tests {
         serde_json::from_value(json).expect("a container")
     }
 
-    /// What keeps `container` from starting when only ConfigMap `c` with key `a` is there.
-    fn obstacle(container: &Container) -> Option<String> {
+    /// The error for `container` when only ConfigMap `c` with key `a` exists.
+    fn env_error(container: &Container) -> Option<String> {
         let namespace = Str::from("default");
-        let mut sources = Sources::default();
+        let mut sources = ConfigCache::default();
         let (since, pod) = (SimTime::from_secs(1), Uid::default());
         loop {
-            let view = View { sources: &sources, namespace: &namespace, since };
-            match check(view, container) {
+            let view = ConfigCacheView { sources: &sources, namespace: &namespace, since };
+            match check_env_sources(view, container) {
                 Ok(()) => return None,
-                Err(Obstacle::Wrong(why)) => return Some(why),
-                Err(Obstacle::Unread(source)) => {
-                    let there = source
-                        == Source { kind: Kind::ConfigMap, key: ObjectKey::new("default", "c") };
+                Err(ConfigLookupError::Failed(message)) => return Some(message),
+                Err(ConfigLookupError::Unread(source)) => {
+                    let exists = source
+                        == ConfigRef { kind: Kind::ConfigMap, key: ObjectKey::new("default", "c") };
                     let data = Labels::default().with("a", "1");
                     let map = ConfigMap { data, ..ConfigMap::default() };
-                    let known = if there { Known::Object(map.into()) } else { Known::Absent };
-                    sources.learn(source, Some(known), (pod, since));
+                    let cached = if exists {
+                        CachedObject::Object(map.into())
+                    } else {
+                        CachedObject::Absent
+                    };
+                    sources.record_read(source, Some(cached), (pod, since));
                 }
             }
         }
     }
 
     #[test]
-    fn a_missing_object_or_key_is_told_as_upstream_words_it() {
+    fn missing_object_or_key_gives_the_upstream_message() {
         let from = |kind: &str, name: &str, key: &str| {
             let source = serde_json::json!({ kind: {"name": name, "key": key} });
             container(serde_json::json!({"env": [{"name": "X", "valueFrom": source}]}))
@@ -148,13 +170,13 @@ mod tests {
             (from("configMapKeyRef", "d", "a"), Some("configmap \"d\" not found")),
             (from("secretKeyRef", "c", "a"), Some("secret \"c\" not found")),
         ];
-        for (container, why) in rows {
-            assert_eq!(obstacle(&container).as_deref(), why);
+        for (container, message) in rows {
+            assert_eq!(env_error(&container).as_deref(), message);
         }
     }
 
     #[test]
-    fn what_is_optional_may_be_missing() {
+    fn optional_references_may_be_missing() {
         let all = container(serde_json::json!({
             "envFrom": [{"secretRef": {"name": "s", "optional": true}}],
             "env": [
@@ -162,8 +184,8 @@ mod tests {
                 {"name": "Y", "valueFrom": {"configMapKeyRef": {"name": "d", "key": "b", "optional": true}}},
             ],
         }));
-        assert_eq!(obstacle(&all), None);
+        assert_eq!(env_error(&all), None);
         let needed = container(serde_json::json!({"envFrom": [{"secretRef": {"name": "s"}}]}));
-        assert_eq!(obstacle(&needed).as_deref(), Some("secret \"s\" not found"));
+        assert_eq!(env_error(&needed).as_deref(), Some("secret \"s\" not found"));
     }
 }

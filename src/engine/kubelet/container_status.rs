@@ -11,25 +11,25 @@ use crate::wire::cri::RunState;
 
 use super::restart_policy::LastRun;
 
-/// Exit code of a container whose end nobody saw; it reads as "killed".
-/// Simplified: upstream also words a message, which the play's objects do not carry.
-const CODE_OF_THE_UNSEEN: i32 = 137;
+/// The exit code reported when a termination was not observed; the same as for SIGKILL.
+/// Simplified: upstream also sets a message.
+const UNKNOWN_EXIT_CODE: i32 = 137;
 
-/// Exit code of a container whose program is not there.
+/// The exit code of a container whose executable is missing.
 /// Source: containerd/containerd:internal/cri/server/container_start.go `errorStartExitCode`.
-/// Simplified: a program that ends with this code by itself reads the same.
-const NOT_STARTED: i32 = 128;
+/// Simplified: a program that exits with this code is reported the same way.
+const START_ERROR_EXIT_CODE: i32 = 128;
 
-/// Reason of the end of a container that nobody saw end.
+/// The reason reported when a termination was not observed.
 const STATUS_UNKNOWN: Str = arcstr::literal!("ContainerStatusUnknown");
-/// A container waits for its turn.
+/// The default waiting reason.
 const CONTAINER_CREATING: Str = arcstr::literal!("ContainerCreating");
-/// A container waits, and there are init containers before it.
+/// The default waiting reason in a pod with init containers.
 const POD_INITIALIZING: Str = arcstr::literal!("PodInitializing");
 
-/// What is known of a container besides its earlier status.
+/// The kubelet's latest observation of a container.
 #[derive(Clone, Debug, Default)]
-pub struct Known {
+pub struct ObservedContainer {
     /// The newest run, as the last relist saw it.
     pub newest: LastRun,
     /// How often it was started before the newest run.
@@ -38,48 +38,47 @@ pub struct Known {
     pub id: Str,
     /// How the run before the newest one ended.
     pub before: Option<RunState>,
-    /// Why it is not started (again), when the kubelet has a reason of its own.
+    /// The reason why the kubelet is delaying the next start, if any.
     pub held_back: Option<ContainerStateWaiting>,
-    /// The exit code and the last words of the runs that end by themselves.
+    /// The exit code and termination message of runs that exit on their own.
     pub last_words: Option<Box<(i32, Str)>>,
 }
 
-/// What decides beside the container itself.
+/// The pod-level inputs to a container's status.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct About {
+pub struct PodStatusContext {
     /// The pod is being deleted.
     pub deleting: bool,
     /// The pod has init containers.
     pub has_init: bool,
 }
 
-/// The status of `container`, from the status reported before and what is known now.
+/// Computes the status of `container` from its previous status and the latest observation.
 ///
-/// A container that was reported running and that the runtime does not know any more has ended
-/// somehow: it is shown waiting, with an end that nobody saw, and counts as started once more
-/// unless the pod is being deleted.
+/// A container that was running but has vanished from the runtime is reported as waiting, with an unknown
+/// last termination. Its restart count increases unless the pod is being deleted.
 #[must_use]
 pub fn container_status(
     container: &Container,
     previous: Option<&ContainerStatus>,
-    known: &Known,
-    about: About,
+    observed: &ObservedContainer,
+    pod: PodStatusContext,
 ) -> ContainerStatus {
-    let mut status = match known.newest {
-        LastRun::Never => unseen(container, previous, about),
-        LastRun::Unknown => undecided(container, previous, known),
-        LastRun::Known(state) => seen(container, previous, known, state),
+    let mut status = match observed.newest {
+        LastRun::Never => status_without_run(container, previous, pod),
+        LastRun::Unknown => status_of_unknown_run(container, previous, observed),
+        LastRun::Known(state) => status_of_known_run(container, previous, observed, state),
     };
-    if let Some(held_back) = &known.held_back {
+    if let Some(held_back) = &observed.held_back {
         if status.state.terminated.is_some() {
             status.last_state = std::mem::take(&mut status.state);
         }
-        status.state = waiting(held_back.clone());
+        status.state = waiting_state(held_back.clone());
     }
     status
 }
 
-fn blank(container: &Container, state: ContainerState) -> ContainerStatus {
+fn base_status(container: &Container, state: ContainerState) -> ContainerStatus {
     ContainerStatus {
         name: container.name.clone(),
         image: container.image.clone(),
@@ -88,29 +87,30 @@ fn blank(container: &Container, state: ContainerState) -> ContainerStatus {
     }
 }
 
-fn waiting(why: ContainerStateWaiting) -> ContainerState {
-    ContainerState { waiting: Some(why), ..ContainerState::default() }
+fn waiting_state(reason: ContainerStateWaiting) -> ContainerState {
+    ContainerState { waiting: Some(reason), ..ContainerState::default() }
 }
 
-/// The end of a container that nobody saw end.
-pub(super) fn ended_unseen() -> ContainerState {
+/// The state of a container whose termination was not observed.
+pub(super) fn terminated_unknown() -> ContainerState {
     let end = ContainerStateTerminated {
-        exit_code: CODE_OF_THE_UNSEEN,
+        exit_code: UNKNOWN_EXIT_CODE,
         reason: STATUS_UNKNOWN,
         ..ContainerStateTerminated::default()
     };
     ContainerState { terminated: Some(Box::new(end)), ..ContainerState::default() }
 }
 
-/// The runtime has no run of it.
-fn unseen(
+fn status_without_run(
     container: &Container,
     previous: Option<&ContainerStatus>,
-    about: About,
+    pod: PodStatusContext,
 ) -> ContainerStatus {
-    let reason = if about.has_init { POD_INITIALIZING } else { CONTAINER_CREATING };
-    let mut status =
-        blank(container, waiting(ContainerStateWaiting { reason, message: Str::new() }));
+    let reason = if pod.has_init { POD_INITIALIZING } else { CONTAINER_CREATING };
+    let mut status = base_status(
+        container,
+        waiting_state(ContainerStateWaiting { reason, message: Str::new() }),
+    );
     let Some(previous) = previous else { return status };
     if previous.state.terminated.is_some() {
         return previous.clone();
@@ -118,50 +118,48 @@ fn unseen(
     status.restart_count = previous.restart_count;
     status.last_state = previous.last_state.clone();
     if previous.state.running.is_some() && status.last_state.terminated.is_none() {
-        status.last_state = ended_unseen();
-        status.restart_count += i32::from(!about.deleting);
+        status.last_state = terminated_unknown();
+        status.restart_count += i32::from(!pod.deleting);
     }
     status
 }
 
-/// The runtime has a run of it, but cannot say how it is.
-fn undecided(
+/// The status of a container that exists in the runtime in an unknown state.
+fn status_of_unknown_run(
     container: &Container,
     previous: Option<&ContainerStatus>,
-    known: &Known,
+    observed: &ObservedContainer,
 ) -> ContainerStatus {
     let was_running = previous.filter(|previous| previous.state.running.is_some());
-    let mut status = blank(container, waiting(ContainerStateWaiting::default()));
-    status.container_id = known.id.clone();
-    status.restart_count = i32::try_from(known.attempt).unwrap_or(i32::MAX);
+    let mut status = base_status(container, waiting_state(ContainerStateWaiting::default()));
+    status.container_id = observed.id.clone();
+    status.restart_count = i32::try_from(observed.attempt).unwrap_or(i32::MAX);
     if let Some(previous) = was_running {
-        status.state = ended_unseen();
+        status.state = terminated_unknown();
         status.restart_count = previous.restart_count + 1;
     }
     status
 }
 
-/// The runtime knows how it is.
-fn seen(
+fn status_of_known_run(
     container: &Container,
     previous: Option<&ContainerStatus>,
-    known: &Known,
+    observed: &ObservedContainer,
     state: RunState,
 ) -> ContainerStatus {
-    let mut status = blank(container, state_of(state, known));
-    status.container_id = known.id.clone();
-    status.restart_count = i32::try_from(known.attempt).unwrap_or(i32::MAX);
-    status.last_state = match known.before {
-        Some(before) => state_of(before, known),
+    let mut status = base_status(container, to_api_state(state, observed));
+    status.container_id = observed.id.clone();
+    status.restart_count = i32::try_from(observed.attempt).unwrap_or(i32::MAX);
+    status.last_state = match observed.before {
+        Some(before) => to_api_state(before, observed),
         None => previous.map(|previous| previous.last_state.clone()).unwrap_or_default(),
     };
     status
 }
 
-/// A run's state in the words of the API.
-fn state_of(state: RunState, known: &Known) -> ContainerState {
+fn to_api_state(state: RunState, observed: &ObservedContainer) -> ContainerState {
     match state {
-        RunState::Created => waiting(ContainerStateWaiting::default()),
+        RunState::Created => waiting_state(ContainerStateWaiting::default()),
         RunState::Running { since } => ContainerState {
             running: Some(ContainerStateRunning { started_at: Time(since) }),
             ..ContainerState::default()
@@ -170,14 +168,15 @@ fn state_of(state: RunState, known: &Known) -> ContainerState {
             let reason = match (oom, code) {
                 (true, _) => arcstr::literal!("OOMKilled"),
                 (false, 0) => arcstr::literal!("Completed"),
-                (false, NOT_STARTED) => arcstr::literal!("StartError"),
+                (false, START_ERROR_EXIT_CODE) => arcstr::literal!("StartError"),
                 (false, _) => arcstr::literal!("Error"),
             };
-            let words = known.last_words.as_deref().filter(|(own, _)| *own == code);
+            let message =
+                observed.last_words.as_deref().filter(|(exit_code, _)| *exit_code == code);
             let end = ContainerStateTerminated {
                 exit_code: code,
                 reason,
-                message: words.map(|(_, words)| words.clone()).unwrap_or_default(),
+                message: message.map(|(_, message)| message.clone()).unwrap_or_default(),
                 started_at: Time(since),
                 finished_at: Time(at),
             };

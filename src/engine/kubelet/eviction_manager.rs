@@ -1,9 +1,9 @@
 //! The eviction manager: evicts pods when the node is low on memory, disk, inodes or PIDs, and pods
 //! that exceed their storage limits.
 //!
-//! One pod goes at a time, and the next look comes when it has ended: perhaps that was enough. Its
-//! object stays, as Failed; whoever owns it makes another one, which finds its way to a node that the
-//! taint of the pressure does not close.
+//! Pods are evicted one at a time, and usage is checked again after each has terminated. The Pod object
+//! remains as Failed. Its controller creates a replacement, which is scheduled to a node without the pressure
+//! taint.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/eviction/eviction_manager.go.
 
@@ -12,189 +12,216 @@ use std::sync::Arc;
 use crate::api::pod_status::QosClass;
 use crate::api::well_known_constants::TAINT_MEMORY_PRESSURE;
 use crate::api::{Pod, Str, Uid};
-use crate::client::Told;
+use crate::client::EventDetails;
 use crate::kernel::{SimTime, Span, Ticket};
 use crate::wire::Cx;
 use crate::wire::cri::CriCall;
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
-use crate::wire::stats_summary::NodeUse;
+use crate::wire::stats_summary::NodeStats;
 
 use super::Kubelet;
-use super::admission::Rejection;
+use super::admission::AdmissionRejection;
 use super::eviction_policy::{
-    Contender, Demand, IMMEDIATE, Resource, over_limit, rank, why_evicted,
+    CrossedThreshold, EvictionCandidate, EvictionResource, IMMEDIATE_GRACE_PERIOD,
+    eviction_message, rank, storage_limit_violation,
 };
-use super::pod_worker_context::Hub;
-use super::pod_worker_state::{CutShort, Stage};
+use super::pod_worker_context::WorkerContext;
+use super::pod_worker_state::{KubeletTermination, PodStage};
 
-/// How often it is looked what the node has left.
+/// How often node resources are checked.
 /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet.go `evictionMonitoringPeriod`.
 const MONITORING_PERIOD: Span = Span::secs(10);
-/// How often it is looked whether an evicted pod has ended, and for how long.
+/// The poll interval and timeout for an evicted pod to terminate.
 /// Source: eviction_manager.go `podCleanupPollFreq`, `podCleanupTimeout`.
 const CLEANUP: (Span, Span) = (Span::secs(1), Span::secs(30));
 
-/// The reason of everything that is evicted. Source: helpers.go `Reason`.
+/// The status reason of evicted pods. Source: helpers.go `Reason`.
 const EVICTED: Str = arcstr::literal!("Evicted");
 
 impl Kubelet {
-    /// The machine tells that something runs short: the next look is worth it.
-    pub(super) fn scarce(&mut self, cx: &mut Cx<'_>) {
+    /// Schedules a check when the runtime reports that a resource is low.
+    pub(super) fn on_resources_low(&mut self, cx: &mut Cx<'_>) {
         let now = cx.now();
-        // While a pod is leaving, the next look comes soon by itself.
-        if self.hub.pressure.leaving.is_empty() {
-            self.hub.look_at(cx, now);
+        // During an eviction, a check is already scheduled.
+        if self.worker_cx.pressure.evicting.is_empty() {
+            self.worker_cx.schedule_eviction_check(cx, now);
         }
     }
 
-    pub(super) fn eviction_due(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
-        if !self.hub.pressure.timer.rings(ticket) {
+    pub(super) fn on_eviction_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+        if !self.worker_cx.pressure.timer.rings(ticket) {
             return;
         }
-        let runs = |pod: &Uid| self.pods.get(pod).is_some_and(|own| own.stage != Stage::Stopped);
-        let patient = cx.now().since(self.hub.pressure.leaving_since) < CLEANUP.1;
-        if patient && self.hub.pressure.leaving.iter().any(runs) {
-            return self.hub.arm_eviction(cx, CLEANUP.0);
+        let is_running =
+            |pod: &Uid| self.pods.get(pod).is_some_and(|worker| worker.stage != PodStage::Stopped);
+        let within_timeout = cx.now().since(self.worker_cx.pressure.evicting_since) < CLEANUP.1;
+        if within_timeout && self.worker_cx.pressure.evicting.iter().any(is_running) {
+            return self.worker_cx.arm_eviction_timer(cx, CLEANUP.0);
         }
-        self.hub.pressure.leaving.clear();
-        self.hub.pressure.cleaned = false;
-        self.hub.cri(cx, CriCall::NodeUse { clean: false });
+        self.worker_cx.pressure.evicting.clear();
+        self.worker_cx.pressure.cleaned = false;
+        self.worker_cx.call_runtime(cx, CriCall::NodeUse { clean: false });
     }
 
-    /// What the node has left: is it enough, and if not, who goes?
-    pub(super) fn node_used(&mut self, cx: &mut Cx<'_>, found: &NodeUse) {
+    /// Compares node usage with the thresholds and evicts pods if needed.
+    pub(super) fn on_node_usage(&mut self, cx: &mut Cx<'_>, usage: &NodeStats) {
         let now = cx.now();
-        let Kubelet { hub, .. } = self;
-        let demand = hub.pressure.observe(&hub.config, found, now);
-        hub.tell_pressure(cx);
-        if self.evict_over_limits(cx, found) {
+        let Kubelet { worker_cx, .. } = self;
+        let threshold = worker_cx.pressure.observe(&worker_cx.config, usage, now);
+        worker_cx.report_pressure(cx);
+        if self.evict_over_limits(cx, usage) {
             return;
         }
-        let Some(demand) = demand else {
-            let next = self.hub.pressure.next_look(&self.hub.config, now);
-            return next.into_iter().for_each(|at| self.hub.look_at(cx, at));
+        let Some(threshold) = threshold else {
+            let next = self.worker_cx.pressure.next_check_at(&self.worker_cx.config, now);
+            return next.into_iter().for_each(|at| self.worker_cx.schedule_eviction_check(cx, at));
         };
-        let first = !std::mem::replace(&mut self.hub.pressure.cleaned, true);
+        let first = !std::mem::replace(&mut self.worker_cx.pressure.cleaned, true);
         if first {
-            let message = format!("Attempting to reclaim {}", demand.resource.name());
-            self.hub.tell_node(cx, Told::warning("EvictionThresholdMet", message));
-            if matches!(demand.resource, Resource::Disk | Resource::Inodes) {
-                return self.hub.cri(cx, CriCall::NodeUse { clean: true });
+            let message = format!("Attempting to reclaim {}", threshold.resource.name());
+            self.worker_cx
+                .record_node_event(cx, EventDetails::warning("EvictionThresholdMet", message));
+            if matches!(threshold.resource, EvictionResource::Disk | EvictionResource::Inodes) {
+                return self.worker_cx.call_runtime(cx, CriCall::NodeUse { clean: true });
             }
         }
-        if !self.evict_one(cx, found, demand) {
-            self.hub.look_at(cx, now);
+        if !self.evict_one(cx, usage, threshold) {
+            self.worker_cx.schedule_eviction_check(cx, now);
         }
     }
 
-    /// Every pod that has written more than it may goes at once.
-    fn evict_over_limits(&mut self, cx: &mut Cx<'_>, found: &NodeUse) -> bool {
-        let over = found.pods.iter().filter_map(|used| {
-            let worker = self.pods.get(&used.pod).filter(|own| own.stage == Stage::Active)?;
-            let may_go = !worker.pod.is_critical();
-            Some((used.pod, over_limit(&worker.pod.spec, used).filter(|_| may_go)?))
+    /// Immediately evicts every pod that exceeds its storage limits.
+    fn evict_over_limits(&mut self, cx: &mut Cx<'_>, usage: &NodeStats) -> bool {
+        let over = usage.pods.iter().filter_map(|used| {
+            let worker =
+                self.pods.get(&used.pod).filter(|worker| worker.stage == PodStage::Active)?;
+            let is_evictable = !worker.pod.is_critical();
+            Some((
+                used.pod,
+                storage_limit_violation(&worker.pod.spec, used).filter(|_| is_evictable)?,
+            ))
         });
         let over: Vec<(Uid, String)> = over.collect();
         let any = !over.is_empty();
-        for (pod, why) in over {
-            self.evict(cx, pod, (why, false, IMMEDIATE));
+        for (pod, message) in over {
+            self.evict(cx, pod, (message, false, IMMEDIATE_GRACE_PERIOD));
         }
         any
     }
 
-    /// The first in the ranking that may go goes; false when there is none.
-    fn evict_one(&mut self, cx: &mut Cx<'_>, found: &NodeUse, demand: Demand) -> bool {
-        let used = |pod: Uid| found.pods.iter().find(|own| own.pod == pod);
-        let active = self.pods.iter().filter(|(_, own)| own.stage == Stage::Active);
-        let active = active.filter(|(_, own)| !own.is_terminal() && !own.pod.is_critical());
-        let mut contenders: Vec<Contender> = active
-            .map(|(uid, own)| {
-                let spec = &own.pod.spec;
-                Contender::of(demand.resource, (*uid, spec.priority), spec, used(*uid))
+    /// Evicts the top-ranked evictable pod. Returns false if there is none.
+    fn evict_one(
+        &mut self,
+        cx: &mut Cx<'_>,
+        usage: &NodeStats,
+        threshold: CrossedThreshold,
+    ) -> bool {
+        let used = |pod: Uid| usage.pods.iter().find(|stats| stats.pod == pod);
+        let active = self.pods.iter().filter(|(_, worker)| worker.stage == PodStage::Active);
+        let active =
+            active.filter(|(_, worker)| !worker.is_terminal() && !worker.pod.is_critical());
+        let mut candidates: Vec<EvictionCandidate> = active
+            .map(|(uid, worker)| {
+                let spec = &worker.pod.spec;
+                EvictionCandidate::of(threshold.resource, (*uid, spec.priority), spec, used(*uid))
             })
             .collect();
-        rank(&mut contenders);
-        let Some(worst) = contenders.first().map(|own| own.pod) else { return false };
-        let spec = self.pods.get(&worst).map(|own| Arc::clone(&own.pod));
-        let why = spec.map(|pod| why_evicted(demand, &pod.spec, used(worst))).unwrap_or_default();
-        self.evict(cx, worst, (why, true, demand.grace));
+        rank(&mut candidates);
+        let Some(victim) = candidates.first().map(|candidate| candidate.pod) else { return false };
+        let spec = self.pods.get(&victim).map(|worker| Arc::clone(&worker.pod));
+        let message = spec
+            .map(|pod| eviction_message(threshold, &pod.spec, used(victim)))
+            .unwrap_or_default();
+        self.evict(cx, victim, (message, true, threshold.grace));
         true
     }
 
-    fn evict(&mut self, cx: &mut Cx<'_>, pod: Uid, (why, disrupts, grace): (String, bool, Span)) {
-        self.hub.pressure.leaving.push(pod);
-        self.hub.pressure.leaving_since = cx.now();
-        self.hub.arm_eviction(cx, CLEANUP.0);
-        let cut = CutShort { reason: EVICTED, message: why.into(), disrupts, grace };
-        self.with(cx, pod, |hub, cx, worker| {
-            hub.tell(cx, &worker.pod, Told::warning(EVICTED, cut.message.clone()));
-            hub.cut_short(cx, worker, cut);
+    fn evict(
+        &mut self,
+        cx: &mut Cx<'_>,
+        pod: Uid,
+        (message, disrupts, grace): (String, bool, Span),
+    ) {
+        self.worker_cx.pressure.evicting.push(pod);
+        self.worker_cx.pressure.evicting_since = cx.now();
+        self.worker_cx.arm_eviction_timer(cx, CLEANUP.0);
+        let termination =
+            KubeletTermination { reason: EVICTED, message: message.into(), disrupts, grace };
+        self.with_worker(cx, pod, |worker_cx, cx, worker| {
+            worker_cx.record_event(
+                cx,
+                &worker.pod,
+                EventDetails::warning(EVICTED, termination.message.clone()),
+            );
+            worker_cx.terminate_pod(cx, worker, termination);
         });
     }
 }
 
-impl Hub {
-    /// The runtime is back. If it missed a question under pressure, nothing else would ask again.
+impl WorkerContext {
+    /// Restarts the checks after a runtime outage, in which a usage request may have been lost.
     pub(super) fn resume_monitoring(&mut self, cx: &mut Cx<'_>) {
-        if self.pressure.told.contains(&true) && !self.pressure.timer.armed() {
+        if self.pressure.reported.contains(&true) && !self.pressure.timer.armed() {
             let now = cx.now();
-            self.look_at(cx, now);
+            self.schedule_eviction_check(cx, now);
         }
     }
 
-    fn arm_eviction(&mut self, cx: &mut Cx<'_>, wait: Span) {
+    fn arm_eviction_timer(&mut self, cx: &mut Cx<'_>, wait: Span) {
         self.pressure
             .timer
             .arm(cx, wait, |ticket| KubeletIn::Timer(KubeletTimer::Eviction(ticket)).into());
     }
 
-    /// Looks at the first of this kubelet's regular moments after `at`.
-    fn look_at(&mut self, cx: &mut Cx<'_>, at: SimTime) {
+    /// Schedules a check at the first monitoring tick after `at`.
+    fn schedule_eviction_check(&mut self, cx: &mut Cx<'_>, at: SimTime) {
         let period = MONITORING_PERIOD.as_nanos();
-        let beats = at.since(self.started_at).as_nanos() / period + 1;
-        let next = self.started_at + MONITORING_PERIOD * beats;
-        self.arm_eviction(cx, next.since(cx.now()));
+        let ticks = at.since(self.started_at).as_nanos() / period + 1;
+        let next = self.started_at + MONITORING_PERIOD * ticks;
+        self.arm_eviction_timer(cx, next.since(cx.now()));
     }
 
-    /// The node's conditions are others now: says so, and lets the status be written soon.
-    fn tell_pressure(&mut self, cx: &mut Cx<'_>) {
-        let holds = |resource| self.pressure.holds(resource, &self.config, cx.now());
-        let now = [Resource::Memory, Resource::Disk, Resource::Pids].map(holds);
-        let words = [
+    /// Records an Event for each changed pressure condition and schedules a node status update.
+    fn report_pressure(&mut self, cx: &mut Cx<'_>) {
+        let holds = |resource| self.pressure.is_under_pressure(resource, &self.config, cx.now());
+        let now =
+            [EvictionResource::Memory, EvictionResource::Disk, EvictionResource::Pids].map(holds);
+        let reasons = [
             ["NodeHasSufficientMemory", "NodeHasInsufficientMemory"],
             ["NodeHasNoDiskPressure", "NodeHasDiskPressure"],
             ["NodeHasSufficientPID", "NodeHasInsufficientPID"],
         ];
-        let before = std::mem::replace(&mut self.pressure.told, now);
-        for ((was, is), words) in before.into_iter().zip(now).zip(words) {
+        let before = std::mem::replace(&mut self.pressure.reported, now);
+        for ((was, is), reasons) in before.into_iter().zip(now).zip(reasons) {
             if was != is {
-                let word = words[usize::from(is)];
-                let message = format!("Node {} status is now: {word}", self.facts.name);
-                self.tell_node(cx, Told::normal(word, message));
+                let reason = reasons[usize::from(is)];
+                let message = format!("Node {} status is now: {reason}", self.facts.name);
+                self.record_node_event(cx, EventDetails::normal(reason, message));
             }
         }
         if before != now {
-            self.post_soon(cx);
+            self.schedule_node_status_update(cx);
         }
     }
 
-    /// Turns new pods away while the node runs short: those that ask for nothing when only memory
-    /// does, otherwise all.
+    /// Rejects new pods under node pressure: BestEffort pods under memory pressure alone, otherwise all.
     ///
     /// Source: eviction_manager.go `Admit`.
-    pub(super) fn admits_under_pressure(&self, pod: &Pod) -> Result<(), Rejection> {
-        let [memory, disk, pids] = self.pressure.told;
+    pub(super) fn admits_under_pressure(&self, pod: &Pod) -> Result<(), AdmissionRejection> {
+        let [memory, disk, pids] = self.pressure.reported;
         let tolerates = || {
-            let mut own = pod.spec.tolerations.iter();
-            own.any(|it| it.key.is_empty() || it.key == TAINT_MEMORY_PRESSURE)
+            let mut tolerations = pod.spec.tolerations.iter();
+            tolerations.any(|toleration| {
+                toleration.key.is_empty() || toleration.key == TAINT_MEMORY_PRESSURE
+            })
         };
-        let asks = pod.spec.qos_class() != QosClass::BestEffort;
-        if pod.is_critical() || !disk && !pids && (!memory || asks || tolerates()) {
+        let has_requests = pod.spec.qos_class() != QosClass::BestEffort;
+        if pod.is_critical() || !disk && !pids && (!memory || has_requests || tolerates()) {
             return Ok(());
         }
         let names = [(memory, "MemoryPressure"), (disk, "DiskPressure"), (pids, "PIDPressure")];
         let names: Vec<&str> = names.iter().filter(|(is, _)| *is).map(|(_, name)| *name).collect();
         let message = format!("The node had condition: [{}]. ", names.join(" "));
-        Err(Rejection { reason: EVICTED, message: message.into() })
+        Err(AdmissionRejection { reason: EVICTED, message: message.into() })
     }
 }

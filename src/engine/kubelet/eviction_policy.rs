@@ -7,53 +7,56 @@ use std::cmp::Reverse;
 use crate::api::quantity::Format;
 use crate::api::{Container, PodSpec, Quantity, ResourceList, Str, Uid, well_known_constants};
 use crate::kernel::{SimTime, Span, Timer};
-use crate::wire::stats_summary::{NodeUse, PodUse, Share};
+use crate::wire::stats_summary::{NodeStats, PodStats, ResourceStats};
 
 use super::config::Config;
 
-/// What can run short.
+#[doc(hidden)]
+pub use crate::aliases::kubelet_eviction_policy::*;
+
+/// A resource that can trigger node-pressure eviction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Resource {
-    /// What processes hold.
+pub enum EvictionResource {
+    /// Memory used by processes.
     Memory,
-    /// What images, layers, logs and volumes take.
+    /// Disk space used by images, layers, logs and volumes.
     Disk,
     /// The inodes of that disk.
     Inodes,
-    /// Process numbers.
+    /// Process IDs.
     Pids,
 }
 
-impl Resource {
-    /// As messages name it.
+impl EvictionResource {
+    /// The resource name used in messages.
     pub(super) const fn name(self) -> Str {
         match self {
-            Resource::Memory => well_known_constants::MEMORY,
-            Resource::Disk => well_known_constants::EPHEMERAL_STORAGE,
-            Resource::Inodes => arcstr::literal!("inodes"),
-            Resource::Pids => arcstr::literal!("pids"),
+            EvictionResource::Memory => well_known_constants::MEMORY,
+            EvictionResource::Disk => well_known_constants::EPHEMERAL_STORAGE,
+            EvictionResource::Inodes => arcstr::literal!("inodes"),
+            EvictionResource::Pids => arcstr::literal!("pids"),
         }
     }
 
-    /// What a pod uses of it \[bytes, or a number\].
-    fn used(self, by: &PodUse) -> u64 {
+    /// In bytes, or a count for inodes and PIDs.
+    fn pod_usage(self, usage: &PodStats) -> u64 {
         match self {
-            Resource::Memory => by.memory(),
-            Resource::Disk => by.disk(),
-            Resource::Inodes => by.containers.iter().map(|own| own.inodes).sum(),
-            Resource::Pids => by.containers.iter().map(|own| own.processes).sum(),
+            EvictionResource::Memory => usage.memory(),
+            EvictionResource::Disk => usage.disk(),
+            EvictionResource::Inodes => usage.containers.iter().map(|stats| stats.inodes).sum(),
+            EvictionResource::Pids => usage.containers.iter().map(|stats| stats.processes).sum(),
         }
     }
 }
 
-/// When something was short.
+/// When a resource was first and last observed below its threshold.
 #[derive(Clone, Copy, Debug, Default)]
-struct Shortage {
+struct PressureHistory {
     since: Option<SimTime>,
     last: Option<SimTime>,
 }
 
-impl Shortage {
+impl PressureHistory {
     fn observe(&mut self, short: bool, now: SimTime) {
         if short {
             self.since.get_or_insert(now);
@@ -64,135 +67,152 @@ impl Shortage {
     }
 }
 
-/// What a kubelet remembers of its node's pressure.
+/// The eviction manager's state.
 #[derive(Clone, Debug, Default)]
 pub struct Pressure {
-    /// Rings at the next look.
+    /// Fires at the next check.
     pub(super) timer: Timer,
-    memory: Shortage,
-    /// Of room or of inodes: one condition stands for both.
-    disk: Shortage,
-    pids: Shortage,
-    /// Pods that are being evicted, and since when: the next look waits for them.
-    pub(super) leaving: Vec<Uid>,
-    pub(super) leaving_since: SimTime,
-    /// In this look everything that nobody uses was removed already.
+    memory: PressureHistory,
+    /// Covers both disk space and inodes, which share one condition.
+    disk: PressureHistory,
+    pids: PressureHistory,
+    /// The pods being evicted. The next check waits for them to terminate.
+    pub(super) evicting: Vec<Uid>,
+    pub(super) evicting_since: SimTime,
+    /// Whether unused resources were already garbage-collected in this check.
     pub(super) cleaned: bool,
-    /// The conditions that were told last: memory, disk, process numbers.
-    pub(super) told: [bool; 3],
+    /// The last reported conditions: memory, disk and PID pressure.
+    pub(super) reported: [bool; 3],
 }
 
-/// Something that must be reclaimed now.
+/// An eviction threshold that has been crossed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Demand {
-    /// What runs short.
-    pub resource: Resource,
+pub struct CrossedThreshold {
+    pub resource: EvictionResource,
     threshold: u64,
     available: u64,
-    /// How long a pod may take to end.
+    /// The termination grace period of the evicted pod.
     pub(super) grace: Span,
 }
 
-/// How long a pod gets that is evicted at a hard threshold.
+/// The grace period of an eviction at a hard threshold.
 /// Source: eviction_manager.go `immediateEvictionGracePeriodSeconds`.
-pub(super) const IMMEDIATE: Span = Span::secs(1);
+pub(super) const IMMEDIATE_GRACE_PERIOD: Span = Span::secs(1);
 
 impl Pressure {
-    /// Takes in what the node has left; gives what must be reclaimed, memory first.
-    pub fn observe(&mut self, config: &Config, found: &NodeUse, now: SimTime) -> Option<Demand> {
-        let available = found.memory.available();
+    /// Records node usage and returns the crossed threshold, if any. Memory takes precedence.
+    pub fn observe(
+        &mut self,
+        config: &Config,
+        usage: &NodeStats,
+        now: SimTime,
+    ) -> Option<CrossedThreshold> {
+        let available = usage.memory.available();
         let (hard, soft) = (config.eviction_hard_memory, config.eviction_soft_memory);
         self.memory.observe(available < hard.max(soft), now);
-        let long = |since: SimTime| now.since(since) >= config.eviction_soft_memory_grace;
+        let grace_elapsed = |since: SimTime| now.since(since) >= config.eviction_soft_memory_grace;
         let memory = |threshold, grace| {
-            Some(Demand { resource: Resource::Memory, threshold, available, grace })
+            Some(CrossedThreshold {
+                resource: EvictionResource::Memory,
+                threshold,
+                available,
+                grace,
+            })
         };
         let of_memory = if available < hard {
-            memory(hard, IMMEDIATE)
-        } else if available < soft && self.memory.since.is_some_and(long) {
+            memory(hard, IMMEDIATE_GRACE_PERIOD)
+        } else if available < soft && self.memory.since.is_some_and(grace_elapsed) {
             memory(soft, config.eviction_max_pod_grace_period)
         } else {
             None
         };
-        let below = |resource, share: Share, threshold: u64| {
+        let below = |resource, share: ResourceStats, threshold: u64| {
             let available = share.available();
-            (available < threshold).then_some(Demand {
+            (available < threshold).then_some(CrossedThreshold {
                 resource,
                 threshold,
                 available,
-                grace: IMMEDIATE,
+                grace: IMMEDIATE_GRACE_PERIOD,
             })
         };
-        let part = |resource, share: Share, percent: u32| {
+        let part = |resource, share: ResourceStats, percent: u32| {
             below(resource, share, share.capacity / 100 * u64::from(percent.min(100)))
         };
-        let of_disk = below(Resource::Disk, found.disk, config.disk_kept_free(found.disk.capacity))
-            .or_else(|| part(Resource::Inodes, found.inodes, config.eviction_hard_inodes));
-        let of_pids = part(Resource::Pids, found.processes, config.eviction_hard_pids);
+        let of_disk =
+            below(EvictionResource::Disk, usage.disk, config.disk_kept_free(usage.disk.capacity))
+                .or_else(|| {
+                    part(EvictionResource::Inodes, usage.inodes, config.eviction_hard_inodes)
+                });
+        let of_pids = part(EvictionResource::Pids, usage.processes, config.eviction_hard_pids);
         self.disk.observe(of_disk.is_some(), now);
         self.pids.observe(of_pids.is_some(), now);
         of_memory.or(of_disk).or(of_pids)
     }
 
-    /// Whether the node's condition says that it runs short: for a while after it last did.
-    pub(super) fn holds(&self, resource: Resource, config: &Config, now: SimTime) -> bool {
+    /// Whether the pressure condition is true. It stays true for the transition period after the pressure
+    /// ends.
+    pub(super) fn is_under_pressure(
+        &self,
+        resource: EvictionResource,
+        config: &Config,
+        now: SimTime,
+    ) -> bool {
         let last = match resource {
-            Resource::Memory => self.memory.last,
-            Resource::Disk | Resource::Inodes => self.disk.last,
-            Resource::Pids => self.pids.last,
+            EvictionResource::Memory => self.memory.last,
+            EvictionResource::Disk | EvictionResource::Inodes => self.disk.last,
+            EvictionResource::Pids => self.pids.last,
         };
         last.is_some_and(|last| now.since(last) < config.eviction_pressure_transition_period)
     }
 
-    /// When there is something to look at again; none when nothing is short or was lately.
-    pub(super) fn next_look(&self, config: &Config, now: SimTime) -> Option<SimTime> {
+    /// Returns `None` if there is no current or recent pressure.
+    pub(super) fn next_check_at(&self, config: &Config, now: SimTime) -> Option<SimTime> {
         let all = [self.memory, self.disk, self.pids];
-        if all.iter().any(|own| own.since.is_some()) {
+        if all.iter().any(|history| history.since.is_some()) {
             return Some(now);
         }
         let period = config.eviction_pressure_transition_period;
-        let ends = all.into_iter().filter_map(|own| own.last);
+        let ends = all.into_iter().filter_map(|history| history.last);
         ends.map(|last| last + period).filter(|end| *end > now).min()
     }
 }
 
 /// A pod that could be evicted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Contender {
-    /// The pod.
+pub struct EvictionCandidate {
     pub pod: Uid,
-    /// How important it is.
     pub priority: i32,
-    /// What it uses \[bytes\]; none: nobody knows.
+    /// The pod's usage \[bytes\], if known.
     pub used: Option<u64>,
-    /// What it asked for \[bytes\].
+    /// The pod's request \[bytes\].
     pub requested: u64,
 }
 
-impl Contender {
-    /// A pod with its priority, as far as it is known what it uses.
+impl EvictionCandidate {
+    /// Builds a candidate from a pod's priority, requests and usage.
     #[must_use]
     pub fn of(
-        resource: Resource,
+        resource: EvictionResource,
         (pod, priority): (Uid, i32),
         spec: &PodSpec,
-        used: Option<&PodUse>,
+        used: Option<&PodStats>,
     ) -> Self {
-        let used = used.map(|own| resource.used(own));
-        Contender { pod, priority, used, requested: requested(resource, spec) }
+        let used = used.map(|stats| resource.pod_usage(stats));
+        EvictionCandidate { pod, priority, used, requested: pod_request(resource, spec) }
     }
 }
 
-/// Who goes first: whoever nobody knows anything of, then whoever uses more than he asked for, then the
-/// less important, then whoever is furthest above his request.
+/// Sorts into eviction order: pods without stats, then pods over their request, then by lowest priority, then
+/// by greatest usage above the request.
 ///
-/// Nobody can ask for inodes or process numbers, so that of them only the last two tell pods apart.
+/// Inodes and PIDs cannot be requested, so only the last two criteria apply to them.
 ///
 /// Source: helpers.go `rankMemoryPressure`, `rankDiskPressureFunc`, `rankPIDPressure`.
-pub fn rank(contenders: &mut [Contender]) {
-    contenders.sort_by_key(|own| {
-        let above = i128::from(own.used.unwrap_or_default()) - i128::from(own.requested);
-        (own.used.is_some(), above <= 0, own.priority, Reverse(above), own.pod)
+pub fn rank(candidates: &mut [EvictionCandidate]) {
+    candidates.sort_by_key(|candidate| {
+        let above =
+            i128::from(candidate.used.unwrap_or_default()) - i128::from(candidate.requested);
+        (candidate.used.is_some(), above <= 0, candidate.priority, Reverse(above), candidate.pod)
     });
 }
 
@@ -200,38 +220,42 @@ fn amount(list: &ResourceList, name: &str) -> u64 {
     list.get(name).map_or(0, |amount| u64::try_from(amount.value()).unwrap_or(0))
 }
 
-/// What a pod asks for. What it costs beside its containers counts only if they ask for something.
+/// A pod's request. The overhead counts only if the containers request something.
 ///
 /// Source: kubernetes/kubernetes:pkg/api/v1/resource/helpers.go `GetResourceRequestQuantity`.
-fn requested(resource: Resource, spec: &PodSpec) -> u64 {
-    if resource == Resource::Disk && spec.states_resources() {
-        // What the containers ask for is not looked at then, and no pod can ask for disk as a whole.
+fn pod_request(resource: EvictionResource, spec: &PodSpec) -> u64 {
+    if resource == EvictionResource::Disk && spec.states_resources() {
+        // Pod-level resources override container requests, and cannot include disk.
         return 0;
     }
     let name = resource.name();
-    let (asked, overhead) = (amount(&spec.requests(), &name), amount(&spec.overhead, &name));
-    if asked == overhead { 0 } else { asked }
+    let (total, overhead) = (amount(&spec.requests(), &name), amount(&spec.overhead, &name));
+    if total == overhead { 0 } else { total }
 }
 
 fn bytes(amount: u64) -> Quantity {
     Quantity::from_units(i64::try_from(amount).unwrap_or(i64::MAX), Format::BinarySI)
 }
 
-/// Why a pod is evicted, as its status and an Event say it.
+/// The message for an evicted pod's status and Event.
 ///
 /// Source: helpers.go `evictionMessage`.
-pub(super) fn why_evicted(demand: Demand, spec: &PodSpec, used: Option<&PodUse>) -> String {
-    let name = demand.resource.name();
-    let (threshold, available) = (bytes(demand.threshold), bytes(demand.available));
+pub(super) fn eviction_message(
+    crossed: CrossedThreshold,
+    spec: &PodSpec,
+    used: Option<&PodStats>,
+) -> String {
+    let name = crossed.resource.name();
+    let (threshold, available) = (bytes(crossed.threshold), bytes(crossed.available));
     let mut message = format!(
         "The node was low on resource: {name}. Threshold quantity: {threshold}, available: {available}. "
     );
-    for own in used.iter().flat_map(|own| &own.containers) {
-        let Some(container) = own.index.of(spec) else { continue };
-        let used = match demand.resource {
-            Resource::Memory => own.memory,
-            Resource::Disk => own.disk,
-            Resource::Inodes | Resource::Pids => continue,
+    for stats in used.iter().flat_map(|stats| &stats.containers) {
+        let Some(container) = stats.index.of(spec) else { continue };
+        let used = match crossed.resource {
+            EvictionResource::Memory => stats.memory,
+            EvictionResource::Disk => stats.disk,
+            EvictionResource::Inodes | EvictionResource::Pids => continue,
         };
         let request = container.resources.requests.get(&name).copied().unwrap_or_default();
         if used > amount(&container.resources.requests, &name) {
@@ -245,72 +269,73 @@ pub(super) fn why_evicted(demand: Demand, spec: &PodSpec, used: Option<&PodUse>)
     message
 }
 
-/// Why a pod must go that has written more than it may; none when it has not.
+/// The eviction message if the pod exceeds a local storage limit.
 ///
 /// Source: eviction_manager.go `localStorageEviction`.
-pub(super) fn over_limit(spec: &PodSpec, used: &PodUse) -> Option<String> {
-    for (name, held) in &used.volumes {
-        let volume = spec.volumes.iter().find(|own| own.name == *name)?;
-        let limit = volume.empty_dir.as_ref().and_then(|own| own.size_limit);
-        if let Some(limit) = limit.filter(|limit| exceeds(*held, *limit)) {
+pub(super) fn storage_limit_violation(spec: &PodSpec, used: &PodStats) -> Option<String> {
+    for (name, size) in &used.volumes {
+        let volume = spec.volumes.iter().find(|volume| volume.name == *name)?;
+        let limit = volume.empty_dir.as_ref().and_then(|dir| dir.size_limit);
+        if let Some(limit) = limit.filter(|limit| exceeds(*size, *limit)) {
             return Some(format!(
                 "Usage of EmptyDir volume \"{name}\" exceeds the limit \"{limit}\". "
             ));
         }
     }
-    let limit_of = |own: &Container| {
-        own.resources.limits.get(&well_known_constants::EPHEMERAL_STORAGE).copied()
+    let limit_of = |container: &Container| {
+        container.resources.limits.get(&well_known_constants::EPHEMERAL_STORAGE).copied()
     };
     let limits = spec.containers.iter().filter_map(limit_of);
-    let together = limits.reduce(Quantity::plus);
-    if let Some(limit) = together.filter(|limit| exceeds(used.disk(), *limit)) {
+    let total = limits.reduce(Quantity::plus);
+    if let Some(limit) = total.filter(|limit| exceeds(used.disk(), *limit)) {
         return Some(format!(
             "Pod ephemeral local storage usage exceeds the total limit of containers {limit}. "
         ));
     }
-    used.containers.iter().find_map(|own| {
-        let container = own.index.of(spec)?;
-        let limit = limit_of(container).filter(|limit| exceeds(own.disk, *limit))?;
+    used.containers.iter().find_map(|stats| {
+        let container = stats.index.of(spec)?;
+        let limit = limit_of(container).filter(|limit| exceeds(stats.disk, *limit))?;
         let name = &container.name;
         Some(format!("Container {name} exceeded its local ephemeral storage limit \"{limit}\". "))
     })
 }
 
-fn exceeds(held: u64, limit: Quantity) -> bool {
+fn exceeds(size: u64, limit: Quantity) -> bool {
     let limit = u64::try_from(limit.value()).unwrap_or(0);
-    limit > 0 && held > limit
+    limit > 0 && size > limit
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::wire::cri::ContainerIndex;
-    use crate::wire::stats_summary::ContainerUse;
+    use crate::wire::stats_summary::ContainerStats;
 
-    fn contender(pod: u64, priority: i32, used: u64, requested: u64) -> Contender {
-        Contender { pod: Uid::new(pod), priority, used: Some(used), requested }
+    fn candidate(pod: u64, priority: i32, used: u64, requested: u64) -> EvictionCandidate {
+        EvictionCandidate { pod: Uid::new(pod), priority, used: Some(used), requested }
     }
 
     #[test]
-    fn whoever_uses_more_than_he_asked_for_goes_first() {
+    fn pods_that_exceed_their_requests_are_evicted_first() {
         let mut all = [
-            contender(1, 0, 100, 200),
-            contender(2, 100, 900, 100),
-            contender(3, 0, 300, 100),
-            contender(4, 0, 500, 200),
-            contender(5, -5, 50, 60),
+            candidate(1, 0, 100, 200),
+            candidate(2, 100, 900, 100),
+            candidate(3, 0, 300, 100),
+            candidate(4, 0, 500, 200),
+            candidate(5, -5, 50, 60),
         ];
         rank(&mut all);
-        assert_eq!(all.map(|own| own.pod.bits()), [4, 3, 2, 5, 1]);
+        assert_eq!(all.map(|candidate| candidate.pod.bits()), [4, 3, 2, 5, 1]);
     }
 
-    fn found(memory_left: u64, disk_left: u64) -> NodeUse {
-        let share = |left: u64| Share { capacity: 1000 << 20, used: (1000 << 20) - (left << 20) };
-        NodeUse { memory: share(memory_left), disk: share(disk_left), ..NodeUse::default() }
+    fn node_usage(memory_left: u64, disk_left: u64) -> NodeStats {
+        let share =
+            |left: u64| ResourceStats { capacity: 1000 << 20, used: (1000 << 20) - (left << 20) };
+        NodeStats { memory: share(memory_left), disk: share(disk_left), ..NodeStats::default() }
     }
 
     #[test]
-    fn a_soft_threshold_has_patience_and_a_hard_one_has_none() {
+    fn only_soft_thresholds_have_a_grace_period() {
         let config = Config {
             eviction_soft_memory: 300 << 20,
             eviction_soft_memory_grace: Span::secs(30),
@@ -318,52 +343,56 @@ mod tests {
             ..Config::default()
         };
         let mut pressure = Pressure::default();
-        let mut look =
-            |left, at| pressure.observe(&config, &found(left, 900), SimTime::from_secs(at));
-        assert_eq!(look(200, 0), None);
-        assert_eq!(look(200, 29), None);
-        assert_eq!(look(200, 30).map(|own| own.grace), Some(Span::secs(20)));
-        assert_eq!(look(400, 40), None);
-        assert_eq!(look(200, 50), None, "patience begins anew");
-        assert_eq!(look(99, 60).map(|own| own.grace), Some(IMMEDIATE));
+        let mut observe =
+            |left, at| pressure.observe(&config, &node_usage(left, 900), SimTime::from_secs(at));
+        assert_eq!(observe(200, 0), None);
+        assert_eq!(observe(200, 29), None);
+        assert_eq!(observe(200, 30).map(|crossed| crossed.grace), Some(Span::secs(20)));
+        assert_eq!(observe(400, 40), None);
+        assert_eq!(observe(200, 50), None, "patience begins anew");
+        assert_eq!(observe(99, 60).map(|crossed| crossed.grace), Some(IMMEDIATE_GRACE_PERIOD));
     }
 
     #[test]
-    fn a_condition_outlasts_the_shortage() {
+    fn pressure_condition_persists_for_the_transition_period() {
         let (config, mut pressure) = (Config::default(), Pressure::default());
         let at = SimTime::from_secs;
-        assert_eq!(pressure.next_look(&config, at(0)), None);
-        let demand = pressure.observe(&config, &found(500, 100), at(10)).expect("the disk is full");
-        assert_eq!(demand.resource, Resource::Disk);
-        assert_eq!(pressure.observe(&config, &found(500, 500), at(20)), None);
-        assert!(pressure.holds(Resource::Disk, &config, at(309)));
-        assert_eq!(pressure.next_look(&config, at(20)), Some(at(310)));
-        assert!(!pressure.holds(Resource::Disk, &config, at(310)));
-        assert!(!pressure.holds(Resource::Memory, &config, at(20)));
+        assert_eq!(pressure.next_check_at(&config, at(0)), None);
+        let crossed =
+            pressure.observe(&config, &node_usage(500, 100), at(10)).expect("the disk is full");
+        assert_eq!(crossed.resource, EvictionResource::Disk);
+        assert_eq!(pressure.observe(&config, &node_usage(500, 500), at(20)), None);
+        assert!(pressure.is_under_pressure(EvictionResource::Disk, &config, at(309)));
+        assert_eq!(pressure.next_check_at(&config, at(20)), Some(at(310)));
+        assert!(!pressure.is_under_pressure(EvictionResource::Disk, &config, at(310)));
+        assert!(!pressure.is_under_pressure(EvictionResource::Memory, &config, at(20)));
     }
 
     #[test]
-    fn inodes_are_always_watched_and_process_numbers_on_request() {
+    fn inodes_are_monitored_by_default_and_pids_only_if_configured() {
         let short = |config: &Config, inodes: u64, processes: u64| {
-            let share = |used| Share { capacity: 1000, used };
-            let found =
-                NodeUse { inodes: share(inodes), processes: share(processes), ..found(500, 500) };
+            let share = |used| ResourceStats { capacity: 1000, used };
+            let usage = NodeStats {
+                inodes: share(inodes),
+                processes: share(processes),
+                ..node_usage(500, 500)
+            };
             Pressure::default()
-                .observe(config, &found, SimTime::from_secs(1))
-                .map(|own| own.resource)
+                .observe(config, &usage, SimTime::from_secs(1))
+                .map(|crossed| crossed.resource)
         };
-        let (usual, careful) =
+        let (default, with_pids) =
             (Config::default(), Config { eviction_hard_pids: 10, ..Config::default() });
-        assert_eq!(short(&usual, 950, 1000), None);
-        assert_eq!(short(&usual, 951, 0), Some(Resource::Inodes));
+        assert_eq!(short(&default, 950, 1000), None);
+        assert_eq!(short(&default, 951, 0), Some(EvictionResource::Inodes));
         assert_eq!(
-            (short(&careful, 0, 900), short(&careful, 0, 901)),
-            (None, Some(Resource::Pids))
+            (short(&with_pids, 0, 900), short(&with_pids, 0, 901)),
+            (None, Some(EvictionResource::Pids))
         );
     }
 
     #[test]
-    fn what_a_pod_writes_has_three_limits() {
+    fn storage_limits_apply_per_volume_pod_and_container() {
         let spec = serde_json::json!({
             "containers": [
                 {"name": "a", "resources": {"limits": {"ephemeral-storage": "100"}}},
@@ -372,21 +401,27 @@ mod tests {
             "volumes": [{"name": "tmp", "emptyDir": {"sizeLimit": "50"}}],
         });
         let spec: PodSpec = serde_json::from_value(spec).expect("a pod's spec");
-        let why = |a: u64, b: u64, tmp: u64| {
-            let own = |index, disk| ContainerUse {
+        let violation = |a: u64, b: u64, tmp: u64| {
+            let stats = |index, disk| ContainerStats {
                 index: ContainerIndex(index),
                 disk,
-                ..ContainerUse::default()
+                ..ContainerStats::default()
             };
             let volumes = vec![("tmp".into(), tmp)];
-            let used =
-                PodUse { containers: vec![own(0, a), own(1, b)], volumes, ..PodUse::default() };
-            over_limit(&spec, &used).unwrap_or_default()
+            let used = PodStats {
+                containers: vec![stats(0, a), stats(1, b)],
+                volumes,
+                ..PodStats::default()
+            };
+            storage_limit_violation(&spec, &used).unwrap_or_default()
         };
-        assert_eq!(why(100, 250, 50), "");
-        assert_eq!(why(0, 0, 51), "Usage of EmptyDir volume \"tmp\" exceeds the limit \"50\". ");
-        assert!(why(100, 300, 1).starts_with("Pod ephemeral local storage usage"));
-        let of_one = "Container a exceeded its local ephemeral storage limit \"100\". ";
-        assert_eq!(why(101, 0, 0), of_one);
+        assert_eq!(violation(100, 250, 50), "");
+        assert_eq!(
+            violation(0, 0, 51),
+            "Usage of EmptyDir volume \"tmp\" exceeds the limit \"50\". "
+        );
+        assert!(violation(100, 300, 1).starts_with("Pod ephemeral local storage usage"));
+        let expected = "Container a exceeded its local ephemeral storage limit \"100\". ";
+        assert_eq!(violation(101, 0, 0), expected);
     }
 }

@@ -1,6 +1,6 @@
 //! Formats lists as Go does, for upstream's messages.
 
-/// `[a b]`.
+/// Formats as `[a b]`.
 pub(super) fn go_list(names: &[&str]) -> String {
     format!("[{}]", names.join(" "))
 }

@@ -8,41 +8,40 @@ use crate::api::{Str, Uid};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerIndex, CriCall};
 
-use super::pod_worker_context::Hub;
+use super::pod_worker_context::WorkerContext;
 
-/// Who waits for an image.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Pulls {
+pub(super) struct PullQueue {
     waiting: VecDeque<(Uid, ContainerIndex, Str)>,
-    /// For which pod one is being fetched.
-    under_way: Option<Uid>,
+    /// The pod whose image is being pulled.
+    in_flight: Option<Uid>,
 }
 
-impl Pulls {
-    /// A pod is not wanted any more; whether it waited for an image.
+impl PullQueue {
+    /// Cancels a pod's queued pulls. Returns whether it was waiting for an image.
     ///
-    /// What is being fetched is fetched to its end; only nobody waits for it.
+    /// A pull in progress runs to completion.
     pub(super) fn cancel(&mut self, pod: Uid) -> bool {
         let before = self.waiting.len();
-        self.waiting.retain(|(known, ..)| *known != pod);
-        self.waiting.len() != before || self.under_way == Some(pod)
+        self.waiting.retain(|(uid, ..)| *uid != pod);
+        self.waiting.len() != before || self.in_flight == Some(pod)
     }
 }
 
-impl Hub {
-    /// Fetches an image as soon as it is its turn.
+impl WorkerContext {
+    /// Starts a pull, or queues it behind the current one.
     pub(super) fn pull(&mut self, cx: &mut Cx<'_>, pod: Uid, index: ContainerIndex, image: Str) {
-        if self.config.serialize_image_pulls && self.pulls.under_way.is_some() {
+        if self.config.serialize_image_pulls && self.pulls.in_flight.is_some() {
             self.pulls.waiting.push_back((pod, index, image));
         } else {
-            self.pulls.under_way = Some(pod);
-            self.cri(cx, CriCall::PullImage { pod, index, image });
+            self.pulls.in_flight = Some(pod);
+            self.call_runtime(cx, CriCall::PullImage { pod, index, image });
         }
     }
 
-    /// A fetching is over: the next one begins.
-    pub(super) fn pull_over(&mut self, cx: &mut Cx<'_>) {
-        self.pulls.under_way = None;
+    /// Starts the next queued pull.
+    pub(super) fn on_pull_finished(&mut self, cx: &mut Cx<'_>) {
+        self.pulls.in_flight = None;
         if let Some((pod, index, image)) = self.pulls.waiting.pop_front() {
             self.pull(cx, pod, index, image);
         }

@@ -5,51 +5,55 @@ use crate::api::{Condition, ConditionStatus, well_known_constants};
 use crate::wire::Cx;
 use crate::wire::cri::ContainerIndex;
 
-use super::pod_worker_context::Hub;
-use super::pod_worker_state::Worker;
+use super::pod_worker_context::WorkerContext;
+use super::pod_worker_state::PodWorker;
 
-/// Reasons to wait that stem from a crash, and from an image.
-const CRASH: &str = "CrashLoopBackOff";
-const IMAGE: [&str; 2] = ["ImagePullBackOff", "ErrImagePull"];
+const CRASH_REASON: &str = "CrashLoopBackOff";
+const IMAGE_REASONS: [&str; 2] = ["ImagePullBackOff", "ErrImagePull"];
 
-/// So often a first wait is doubled until it is the longest, whatever the two are.
+/// Enough doublings for any initial backoff to reach its maximum.
 const DOUBLINGS: usize = 32;
 
-impl Hub {
-    /// Takes over how long a container waits already before it is tried again.
+impl WorkerContext {
+    /// Restores a container's backoff from its status.
     ///
-    /// Simplified: the whole of the last wait lies still ahead.
-    pub(super) fn remember(&self, cx: &Cx<'_>, worker: &mut Worker, index: ContainerIndex) {
-        let waits = worker.shown_container(index).and_then(|own| own.state.waiting.clone());
-        let Some(waiting) = waits else { return };
+    /// Simplified: the current backoff period restarts from the beginning.
+    pub(super) fn restore_backoff(
+        &self,
+        cx: &Cx<'_>,
+        worker: &mut PodWorker,
+        index: ContainerIndex,
+    ) {
+        let waiting =
+            worker.reported_container_status(index).and_then(|status| status.state.waiting.clone());
+        let Some(waiting) = waiting else { return };
         let (now, config) = (cx.now(), &self.config);
         let record = worker.record_mut(index);
-        if waiting.reason == CRASH {
+        if waiting.reason == CRASH_REASON {
             let limits = (config.crash_back_off_initial, config.crash_back_off_max);
             for _ in 0..DOUBLINGS {
                 record.crashes.next(limits, now, now);
-                let told = format!("back-off {} ", record.crashes.delay().to_go_string());
-                if waiting.message.contains(&told) {
+                let text = format!("back-off {} ", record.crashes.delay().to_go_string());
+                if waiting.message.contains(&text) {
                     break;
                 }
             }
-        } else if IMAGE.contains(&waiting.reason.as_str()) {
+        } else if IMAGE_REASONS.contains(&waiting.reason.as_str()) {
             let limits = (config.image_back_off_initial, config.image_back_off_max);
             (0..DOUBLINGS).for_each(|_| record.pulls.next(limits, now, now));
             record.pull_failed = now;
         } else {
             return;
         }
-        record.known.held_back = Some(waiting);
+        record.observed.held_back = Some(waiting);
     }
 
-    /// A condition of the node that was not as it should be when the run began; it does not get well
-    /// by itself.
-    pub(super) fn ailment(&self, kind: &str) -> Option<&Condition> {
-        let known = self.facts.known.as_ref().filter(|_| self.stands)?;
-        let condition = known.status.conditions.get(kind)?;
+    /// A node condition that was unhealthy when the run began. It never recovers on its own.
+    pub(super) fn initial_unhealthy_condition(&self, kind: &str) -> Option<&Condition> {
+        let node = self.facts.known.as_ref().filter(|_| self.is_preexisting)?;
+        let condition = node.status.conditions.get(kind)?;
         let healthy = ConditionStatus::from(kind == well_known_constants::READY.as_str());
-        let said = condition.status != ConditionStatus::Unknown;
-        (said && condition.status != healthy).then_some(condition)
+        let is_known = condition.status != ConditionStatus::Unknown;
+        (is_known && condition.status != healthy).then_some(condition)
     }
 }

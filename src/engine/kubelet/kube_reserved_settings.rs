@@ -14,7 +14,7 @@ const SOURCE: &str = "kubernetes.io/docs/tasks/administer-cluster/reserve-comput
 pub(super) const CPU: Setting<Config> = Setting {
     name: "kubeReserved.cpu",
     source: SOURCE,
-    set: |config, text| add(&mut config.reserved_cpu_milli, text, Quantity::milli_value),
+    set: |config, text| add_quantity(&mut config.reserved_cpu_milli, text, Quantity::milli_value),
     get: |_| "0".to_owned(),
 };
 
@@ -22,11 +22,15 @@ pub(super) const CPU: Setting<Config> = Setting {
 pub(super) const MEMORY: Setting<Config> = Setting {
     name: "kubeReserved.memory",
     source: SOURCE,
-    set: |config, text| add(&mut config.reserved_memory, text, Quantity::value),
+    set: |config, text| add_quantity(&mut config.reserved_memory, text, Quantity::value),
     get: |_| "0".to_owned(),
 };
 
-fn add(total: &mut u64, text: &str, amount: fn(&Quantity) -> i64) -> Result<(), &'static str> {
+fn add_quantity(
+    total: &mut u64,
+    text: &str,
+    amount: fn(&Quantity) -> i64,
+) -> Result<(), &'static str> {
     let quantity = text.parse::<Quantity>().ok();
     let more = quantity.and_then(|quantity| u64::try_from(amount(&quantity)).ok());
     *total = total.saturating_add(more.ok_or("a quantity such as 250m or 512Mi")?);

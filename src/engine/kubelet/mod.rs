@@ -1,11 +1,11 @@
 //! The kubelet: runs the pods bound to its node and reports their status to the API server.
 //!
-//! It watches the pods of its node. For each it has a worker that does one thing at a time: make
-//! the sandbox, fetch an image, make and start a container; after that it listens to what the
-//! runtime tells, probes, reports, starts again what ended, and ends what is to end.
+//! It watches the pods of its node. Each pod has a worker that takes one step at a time: create the sandbox,
+//! pull an image, create and start a container. The worker then handles runtime events, runs probes, reports
+//! status, and restarts or terminates containers.
 //!
-//! Nothing here runs at an interval without need: relists, retries and back-offs are timers that
-//! are armed only while something is pending, at the moments the real kubelet would look.
+//! Nothing polls while idle: timers for relists, retries and backoffs are armed only while work is pending,
+//! and fire when the real kubelet's would.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -97,36 +97,36 @@ use crate::wire::api::{FieldSelector, Scope};
 use crate::wire::cri::{CriCall, RuntimeReply, SandboxInfo};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
-pub use admission::{Rejection, Requests, admit};
+pub use admission::{AdmissionRejection, AdmissionRequests, admit};
 pub use compute_pod_phase::{has_started, is_sidecar, pod_phase};
 pub use config::{Config, NodeFacts, SETTINGS};
-pub use container_status::{About, Known, container_status};
-use pod_worker_context::{Hub, Tag};
-use pod_worker_state::Worker;
+pub use container_status::{ObservedContainer, PodStatusContext, container_status};
+use pod_worker_context::{KubeletRequestTag, WorkerContext};
+use pod_worker_state::PodWorker;
 pub use probe_thresholds::Thresholds;
 pub use restart_policy::{LastRun, should_restart};
 pub use start_container::container_name;
 
 const PODS: InformerId = InformerId(0);
-const OWN_NODE: InformerId = InformerId(1);
+const NODE: InformerId = InformerId(1);
 
-/// The actor.
+/// The kubelet actor of one node.
 #[derive(Clone, Debug)]
 pub struct Kubelet {
-    hub: Hub,
+    worker_cx: WorkerContext,
     informer: Informer<Pod>,
-    own_node: Informer<Node>,
-    pods: OrderedMap<Uid, Shared<Worker>>,
-    /// No less than what they ask for together; none when it has to be added up anew.
-    asked_at_most: Option<Requests>,
-    /// What the runtime has, from a list that was not taken over yet.
-    found: Option<Box<[SandboxInfo]>>,
-    /// On disk: the manifests in the folder for static pods, by the names that the pods have here.
+    node_informer: Informer<Node>,
+    pods: OrderedMap<Uid, Shared<PodWorker>>,
+    /// An upper bound on the total requests of all pods, or `None` if it must be recomputed.
+    requests_upper_bound: Option<AdmissionRequests>,
+    /// The runtime's sandbox list, until it has been adopted.
+    listed_sandboxes: Option<Box<[SandboxInfo]>>,
+    /// The static pod manifests on disk, keyed by pod name on this node.
     manifests: OrderedMap<ObjectKey, Arc<Pod>>,
     /// The runtime's containers are known, so that static pods can run.
     reads_manifests: bool,
     /// Both the pods and the runtime's containers are known.
-    live: bool,
+    is_synced: bool,
 }
 
 impl Kubelet {
@@ -136,246 +136,280 @@ impl Kubelet {
         let field = Some(FieldSelector::NodeName(facts.name.clone()));
         let informer = Informer::new(PODS).within(Scope { field, ..Scope::default() });
         let field = Some(FieldSelector::Name(facts.name.clone()));
-        let own_node = Informer::new(OWN_NODE).within(Scope { field, ..Scope::default() });
+        let node_informer = Informer::new(NODE).within(Scope { field, ..Scope::default() });
         Kubelet {
-            hub: Hub::new(config, facts, balancer),
+            worker_cx: WorkerContext::new(config, facts, balancer),
             informer,
-            own_node,
+            node_informer,
             pods: OrderedMap::new(),
-            asked_at_most: None,
-            found: None,
+            requests_upper_bound: None,
+            listed_sandboxes: None,
             manifests: OrderedMap::new(),
             reads_manifests: false,
-            live: false,
+            is_synced: false,
         }
     }
 
-    /// Begins a life: connects, registers the node, asks the runtime what there is.
+    /// Starts the process: connects, registers the node and lists the runtime's sandboxes.
     pub fn start(&mut self, cx: &mut Cx<'_>, start: Start) {
-        if self.hub.facts.registers {
-            self.hub.start(cx, start);
+        if self.worker_cx.facts.registers {
+            self.worker_cx.start(cx, start);
         }
     }
 
     /// Handles one message.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: KubeletIn) {
         match msg {
-            KubeletIn::Api(reply) => self.hub.client.handle(cx, from, reply),
-            KubeletIn::Client(timer) => self.hub.client.timer(cx, timer),
-            // No real kubelet gets these, so they are no occasion to retry anything.
+            KubeletIn::Api(reply) => self.worker_cx.client.handle(cx, from, reply),
+            KubeletIn::Client(timer) => self.worker_cx.client.timer(cx, timer),
+            // These messages exist only in the simulator, so they must not trigger retries.
             KubeletIn::Runtime(
                 reply @ (RuntimeReply::ProbeSteady { .. } | RuntimeReply::ProbesMayFail { .. }),
-            ) => return self.runtime(cx, reply),
-            KubeletIn::WakeProbes(_) => return self.hub.wake_probes(cx, None),
-            KubeletIn::Runtime(reply) => self.runtime(cx, reply),
+            ) => return self.handle_runtime_reply(cx, reply),
+            KubeletIn::WakeProbes(_) => return self.worker_cx.wake_probes(cx, None),
+            KubeletIn::Runtime(reply) => self.handle_runtime_reply(cx, reply),
             KubeletIn::Scrape => {
-                self.hub.scrapers.push(from);
-                self.hub.cri(cx, CriCall::ListPodSandboxStats);
+                self.worker_cx.scrapers.push(from);
+                self.worker_cx.call_runtime(cx, CriCall::ListPodSandboxStats);
             }
             KubeletIn::Manifests => self.read_manifests(cx),
             KubeletIn::ShutDown => self.shut_down(cx),
-            KubeletIn::Timer(timer) => self.timer(cx, timer),
+            KubeletIn::Timer(timer) => self.handle_timer(cx, timer),
         }
-        self.drain(cx);
-        if std::mem::take(&mut self.hub.reads_again) {
+        self.drain_client(cx);
+        if std::mem::take(&mut self.worker_cx.reread_manifests) {
             self.read_manifests(cx);
         }
-        self.look_for_network(cx);
+        self.resync_if_network_ready(cx);
         self.try_resizes(cx);
-        if self.hub.needs_every_tick() {
-            self.hub.wake_probes(cx, None);
+        if self.worker_cx.needs_every_tick() {
+            self.worker_cx.wake_probes(cx, None);
         }
     }
 
-    /// The process dies; containers go on without it.
+    /// Kills the kubelet process. Containers keep running.
     pub fn crash(&mut self) {
-        self.hub.crash();
+        self.worker_cx.crash();
         self.informer.crash();
-        self.own_node.crash();
+        self.node_informer.crash();
         self.pods.clear();
-        self.asked_at_most = None;
-        self.found = None;
+        self.requests_upper_bound = None;
+        self.listed_sandboxes = None;
         self.reads_manifests = false;
-        self.live = false;
+        self.is_synced = false;
     }
 
     /// Whether its machine is a node.
     #[must_use]
     pub fn registers(&self) -> bool {
-        self.hub.facts.registers
+        self.worker_cx.facts.registers
     }
 
-    /// The machine gets an empty disk: it is new, and nobody has set up its network yet.
+    /// Erases the disk, including the network configuration, as on a new machine.
     pub fn wipe(&mut self) {
-        self.hub.network_is_set_up = false;
-        self.hub.shown = client_certificate_rotation::Shown::default();
+        self.worker_cx.network_is_set_up = false;
+        self.worker_cx.certificate = client_certificate_rotation::ClientCertificate::default();
         self.manifests.clear();
-        if self.hub.facts.stands {
-            let facts = Arc::make_mut(&mut self.hub.facts);
+        if self.worker_cx.facts.stands {
+            let facts = Arc::make_mut(&mut self.worker_cx.facts);
             (facts.stands, facts.awaits_agent) = (false, true);
         }
     }
 
-    /// Its node, as it would register it.
+    /// The Node object that this kubelet would register.
     #[must_use]
     pub fn fresh_node(&self) -> Node {
-        self.hub.fresh_node(Time::default())
+        self.worker_cx.initial_node(Time::default())
     }
 
-    /// What distinguishes its node.
+    /// The properties of the node.
     #[must_use]
     pub fn facts(&self) -> &NodeFacts {
-        &self.hub.facts
+        &self.worker_cx.facts
     }
 
     /// The name of its node.
     #[must_use]
     pub fn node(&self) -> &crate::api::Str {
-        &self.hub.facts.name
+        &self.worker_cx.facts.name
     }
 
-    fn drain(&mut self, cx: &mut Cx<'_>) {
-        while let Some(incoming) = self.hub.client.next() {
+    fn drain_client(&mut self, cx: &mut Cx<'_>) {
+        while let Some(incoming) = self.worker_cx.client.next() {
             match incoming {
-                Incoming::Answer { tag: Tag::Status(uid), result } => {
-                    self.with(cx, uid, |hub, cx, worker| hub.status_written(cx, worker, result));
+                Incoming::Answer { tag: KubeletRequestTag::Status(uid), result } => {
+                    self.with_worker(cx, uid, |worker_cx, cx, worker| {
+                        worker_cx.on_status_written(cx, worker, result)
+                    });
                 }
-                Incoming::Answer { tag: Tag::Remove(uid), result } => {
-                    self.with(cx, uid, |hub, cx, worker| hub.removed(cx, worker, result));
+                Incoming::Answer { tag: KubeletRequestTag::Remove(uid), result } => {
+                    self.with_worker(cx, uid, |worker_cx, cx, worker| {
+                        worker_cx.on_pod_delete_response(cx, worker, result)
+                    });
                 }
-                Incoming::Answer { tag: Tag::Mirror(uid), result } => {
-                    self.with(cx, uid, |hub, cx, worker| hub.mirror_made(cx, worker, result));
+                Incoming::Answer { tag: KubeletRequestTag::Mirror(uid), result } => {
+                    self.with_worker(cx, uid, |worker_cx, cx, worker| {
+                        worker_cx.on_mirror_created(cx, worker, result)
+                    });
                 }
-                Incoming::Answer { tag: Tag::MirrorGone, .. } => {}
-                Incoming::Answer { tag: Tag::Node(about), result } => {
-                    self.hub.node_answer(cx, about, result);
+                Incoming::Answer { tag: KubeletRequestTag::DeleteMirror, .. } => {}
+                Incoming::Answer { tag: KubeletRequestTag::Node(tag), result } => {
+                    self.worker_cx.on_node_response(cx, tag, result);
                 }
-                Incoming::Answer { tag: Tag::Source(number), result } => {
-                    if let Some(pod) = self.hub.source_answer(cx.now(), number, result) {
-                        self.with(cx, pod, Hub::source_read);
+                Incoming::Answer { tag: KubeletRequestTag::Source(number), result } => {
+                    if let Some(pod) = self.worker_cx.on_source_response(cx.now(), number, result) {
+                        self.with_worker(cx, pod, WorkerContext::on_source_read);
                     }
                 }
                 Incoming::Feed(PODS, feed) => {
                     let deltas = self.informer.apply(feed);
-                    if self.live {
-                        deltas.for_each(|delta| self.pod_changed(cx, delta));
+                    if self.is_synced {
+                        deltas.for_each(|delta| self.on_pod_event(cx, delta));
                     } else {
-                        self.take_over(cx);
+                        self.reconcile_with_runtime(cx);
                     }
                 }
-                Incoming::Feed(OWN_NODE, feed) => {
-                    let deltas = self.own_node.apply(feed);
-                    deltas.for_each(|delta| self.hub.own_node_seen(cx, &delta));
+                Incoming::Feed(NODE, feed) => {
+                    let deltas = self.node_informer.apply(feed);
+                    deltas.for_each(|delta| self.worker_cx.on_node_update(cx, &delta));
                 }
                 Incoming::Events(input) => {
-                    self.hub.recorder.handle(cx, &mut self.hub.client, input);
+                    self.worker_cx.recorder.handle(cx, &mut self.worker_cx.client, input);
                 }
                 Incoming::Feed(..) | Incoming::Leader(_) => {}
             }
         }
     }
 
-    fn runtime(&mut self, cx: &mut Cx<'_>, reply: RuntimeReply) {
+    fn handle_runtime_reply(&mut self, cx: &mut Cx<'_>, reply: RuntimeReply) {
         match reply {
             RuntimeReply::Sandbox { pod, sandbox, ip } => {
-                self.with(cx, pod, |hub, cx, worker| hub.sandbox_runs(cx, worker, (sandbox, ip)));
+                self.with_worker(cx, pod, |worker_cx, cx, worker| {
+                    worker_cx.on_sandbox_started(cx, worker, (sandbox, ip))
+                });
             }
             RuntimeReply::SandboxStopped { pod, .. } => {
-                self.with(cx, pod, |hub, cx, worker| hub.sandbox_stopped(cx, worker));
+                self.with_worker(cx, pod, |worker_cx, cx, worker| {
+                    worker_cx.on_sandbox_stopped(cx, worker)
+                });
             }
             RuntimeReply::Image { pod, index, present } => {
-                self.with(cx, pod, |hub, cx, worker| hub.image_known(cx, worker, (index, present)));
+                self.with_worker(cx, pod, |worker_cx, cx, worker| {
+                    worker_cx.on_image_status(cx, worker, (index, present))
+                });
             }
             RuntimeReply::Pulled { pod, index, result } => {
-                self.hub.pull_over(cx);
-                self.with(cx, pod, |hub, cx, worker| hub.pulled(cx, worker, (index, result)));
+                self.worker_cx.on_pull_finished(cx);
+                self.with_worker(cx, pod, |worker_cx, cx, worker| {
+                    worker_cx.on_image_pulled(cx, worker, (index, result))
+                });
             }
             RuntimeReply::Created { pod, index, container } => {
-                self.with(cx, pod, |hub, cx, worker| hub.created(cx, worker, (index, container)));
+                self.with_worker(cx, pod, |worker_cx, cx, worker| {
+                    worker_cx.on_container_created(cx, worker, (index, container))
+                });
             }
             RuntimeReply::Started { pod, container, error } => {
-                self.with(cx, pod, |hub, cx, worker| hub.started(cx, worker, (container, error)));
+                self.with_worker(cx, pod, |worker_cx, cx, worker| {
+                    worker_cx.on_container_started(cx, worker, (container, error))
+                });
             }
             RuntimeReply::Changed { pod, container, state } => {
                 // A list that waits for the API server must not grow stale meanwhile.
-                let listed = self.found.iter_mut().flatten().flat_map(|own| &mut own.containers);
-                listed.filter(|own| own.id == container).for_each(|own| own.state = state);
-                self.with(cx, pod, |hub, cx, worker| hub.changed(cx, worker, (container, state)));
+                let listed = self
+                    .listed_sandboxes
+                    .iter_mut()
+                    .flatten()
+                    .flat_map(|sandbox| &mut sandbox.containers);
+                listed.filter(|info| info.id == container).for_each(|info| info.state = state);
+                self.with_worker(cx, pod, |worker_cx, cx, worker| {
+                    worker_cx.on_container_changed(cx, worker, (container, state))
+                });
             }
-            RuntimeReply::LastWords { pod, container, code, words } => {
-                self.with(cx, pod, |_, _, worker| worker.hear(container, code, words));
+            RuntimeReply::LastWords { pod, container, code, words: message } => {
+                self.with_worker(cx, pod, |_, _, worker| {
+                    worker.set_termination_message(container, code, message)
+                });
             }
             RuntimeReply::Resized { pod, error } => {
-                self.with(cx, pod, |hub, cx, worker| hub.resized(cx, worker, error));
+                self.with_worker(cx, pod, |worker_cx, cx, worker| {
+                    worker_cx.on_resized(cx, worker, error)
+                });
             }
             RuntimeReply::Probed { pod, container, probe, outcome } => {
-                let found = (container, probe, outcome);
-                self.with(cx, pod, |hub, cx, worker| hub.probed(cx, worker, found));
+                let result = (container, probe, outcome);
+                self.with_worker(cx, pod, |worker_cx, cx, worker| {
+                    worker_cx.on_probe_result(cx, worker, result)
+                });
             }
             RuntimeReply::ProbeSteady { pod, container, probe, at } => {
-                self.probe_is_steady(cx, (pod, container, probe), at);
+                self.on_probe_steady(cx, (pod, container, probe), at);
             }
             RuntimeReply::ProbesMayFail { pod, before_calls } => {
-                self.probes_may_fail(cx, pod, before_calls);
+                self.on_probes_may_fail(cx, pod, before_calls);
             }
             RuntimeReply::HookEnded { pod, container, hook, outcome } => {
                 let ended = (container, hook, outcome);
-                self.with(cx, pod, |hub, cx, worker| hub.hook_ended(cx, worker, ended));
+                self.with_worker(cx, pod, |worker_cx, cx, worker| {
+                    worker_cx.on_hook_finished(cx, worker, ended)
+                });
             }
             RuntimeReply::List(list) => {
-                self.hub.wake_probes(cx, None);
-                self.found = Some(list);
-                self.take_over(cx);
+                self.worker_cx.wake_probes(cx, None);
+                self.listed_sandboxes = Some(list);
+                self.reconcile_with_runtime(cx);
             }
-            RuntimeReply::Stats(samples) => self.hub.send_samples(cx, &samples),
-            RuntimeReply::Scarce => self.scarce(cx),
-            RuntimeReply::NodeUse(found) => self.node_used(cx, &found),
-            RuntimeReply::Unavailable => self.hub.runtime_lost(cx),
-            // Before that, the kubelet's own first question brings the answer.
-            RuntimeReply::Available if self.hub.node.begun => self.hub.runtime_back(cx),
+            RuntimeReply::Stats(samples) => self.worker_cx.send_samples(cx, &samples),
+            RuntimeReply::Scarce => self.on_resources_low(cx),
+            RuntimeReply::NodeUse(usage) => self.on_node_usage(cx, &usage),
+            RuntimeReply::Unavailable => self.worker_cx.on_runtime_unavailable(cx),
+            // Before startup, the kubelet's initial list request covers this.
+            RuntimeReply::Available if self.worker_cx.node.started => {
+                self.worker_cx.on_runtime_available(cx)
+            }
             RuntimeReply::Available => {}
         }
     }
 
-    fn timer(&mut self, cx: &mut Cx<'_>, timer: KubeletTimer) {
+    fn handle_timer(&mut self, cx: &mut Cx<'_>, timer: KubeletTimer) {
         match timer {
             KubeletTimer::Relist => self.relist(cx),
-            KubeletTimer::Pod(pod, ticket) => self.with(cx, pod, |hub, cx, worker| {
+            KubeletTimer::Pod(pod, ticket) => self.with_worker(cx, pod, |worker_cx, cx, worker| {
                 if worker.wake.rings(ticket) {
-                    hub.sync(cx, worker);
+                    worker_cx.sync(cx, worker);
                 }
             }),
             KubeletTimer::Probe(pod, container, probe) => {
-                self.probe_timer(cx, (pod, container, probe));
+                self.on_probe_timer(cx, (pod, container, probe));
             }
             KubeletTimer::SyncStatuses(ticket) => self.sync_statuses(cx, ticket),
-            KubeletTimer::Eviction(ticket) => self.eviction_due(cx, ticket),
-            KubeletTimer::ShutDown(ticket) => self.shutdown_due(cx, ticket),
-            KubeletTimer::Certificate(ticket) => self.hub.certificate_due(cx, ticket),
-            KubeletTimer::Lease(ticket) => self.hub.lease_due(cx, ticket),
-            KubeletTimer::NodeStatus(ticket) => self.hub.node_status_due(cx, ticket),
+            KubeletTimer::Eviction(ticket) => self.on_eviction_timer(cx, ticket),
+            KubeletTimer::ShutDown(ticket) => self.on_shutdown_timer(cx, ticket),
+            KubeletTimer::Certificate(ticket) => self.worker_cx.on_certificate_timer(cx, ticket),
+            KubeletTimer::Lease(ticket) => self.worker_cx.on_lease_timer(cx, ticket),
+            KubeletTimer::NodeStatus(ticket) => self.worker_cx.on_node_status_timer(cx, ticket),
             KubeletTimer::Register(ticket) => {
-                if self.hub.register_due(cx, ticket) {
-                    self.hub.client.inform(cx, &self.informer);
-                    self.hub.client.inform(cx, &self.own_node);
+                if self.worker_cx.on_register_timer(cx, ticket) {
+                    self.worker_cx.client.inform(cx, &self.informer);
+                    self.worker_cx.client.inform(cx, &self.node_informer);
                 }
             }
         }
     }
 
-    /// Lets something happen to one pod; a pod that is over is forgotten after it.
-    fn with(
+    /// Runs a closure on a pod's worker, then removes the worker if the pod has finished.
+    fn with_worker(
         &mut self,
         cx: &mut Cx<'_>,
         pod: Uid,
-        act: impl FnOnce(&mut Hub, &mut Cx<'_>, &mut Worker),
+        action: impl FnOnce(&mut WorkerContext, &mut Cx<'_>, &mut PodWorker),
     ) {
         let Some(worker) = self.pods.get_mut(&pod) else { return };
-        act(&mut self.hub, cx, worker);
-        if self.hub.is_over(cx, worker) {
-            self.hub.forget_mirror(cx, worker);
+        action(&mut self.worker_cx, cx, worker);
+        if self.worker_cx.clean_up_if_finished(cx, worker) {
+            self.worker_cx.clean_up_mirror(cx, worker);
             self.pods.remove(&pod);
-            self.hub.sources.forget(pod);
+            self.worker_cx.sources.unregister_pod(pod);
         }
     }
 }

@@ -1,68 +1,70 @@
 //! Pod network readiness: a network agent pod writes the CNI configuration when it first runs on
 //! the node. Until then the node is not ready, and only host-network pods start.
 //!
-//! Simplified: the agent has written its file as soon as its container runs. Where a cluster has no
-//! agent, its pods have their network all the same.
+//! Simplified: the agent writes its file as soon as its container runs. In a cluster without an agent, pod
+//! networking is always ready.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/{runtime.go,kubelet.go} `networkErrors`, `SyncPod`;
 //! containernetworking/cni:SPEC.md.
 
 use crate::api::Str;
-use crate::client::Told;
+use crate::client::EventDetails;
 use crate::wire::Cx;
 use crate::wire::cri::ContainerIndex;
 
 use super::Kubelet;
-use super::pod_worker_context::Hub;
-use super::pod_worker_state::Worker;
+use super::pod_worker_context::WorkerContext;
+use super::pod_worker_state::PodWorker;
 
-/// What the kubelet hears from the runtime while nobody has set up a network.
+/// The runtime's error while the CNI plugin is not initialized.
 pub(super) const NOT_READY: Str = arcstr::literal!(
     "container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady \
      message:Network plugin returns error: cni plugin not initialized"
 );
 
-impl Hub {
-    /// Whether pods with addresses of their own can start here.
+impl WorkerContext {
+    /// Whether the pod network is ready.
     pub(super) fn has_network(&self) -> bool {
         self.network_is_set_up || !self.facts.awaits_agent
     }
 
-    /// Whether a pod must wait for the network; then it is told so.
-    pub(super) fn waits_for_network(&mut self, cx: &mut Cx<'_>, worker: &Worker) -> bool {
+    /// Whether a pod must wait for the network. If so, records a warning Event.
+    pub(super) fn waits_for_network(&mut self, cx: &mut Cx<'_>, worker: &PodWorker) -> bool {
         let waits = !self.has_network() && !worker.pod.spec.host_network;
         if waits {
             let message = format!("network is not ready: {NOT_READY}");
-            self.tell(cx, &worker.pod, Told::warning("NetworkNotReady", message));
+            self.record_event(cx, &worker.pod, EventDetails::warning("NetworkNotReady", message));
         }
         waits
     }
 
-    /// A container runs: if it is the network agent, the node becomes ready.
-    pub(super) fn may_set_up_network(
+    /// Marks the network as ready if the started container is the network agent.
+    pub(super) fn set_up_network_if_agent(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &Worker,
+        worker: &PodWorker,
         index: ContainerIndex,
     ) {
         if self.has_network() {
             return;
         }
         let container = index.of(&worker.pod.spec);
-        if container.is_some_and(|own| self.config.catalog.program(&own.image).network_agent) {
+        if container
+            .is_some_and(|container| self.config.catalog.program(&container.image).network_agent)
+        {
             self.network_is_set_up = true;
-            self.network_came = true;
-            self.post_now(cx);
+            self.network_became_ready = true;
+            self.update_node_status_now(cx);
         }
     }
 }
 
 impl Kubelet {
-    /// Pods that waited for the network go on.
-    pub(super) fn look_for_network(&mut self, cx: &mut Cx<'_>) {
-        if std::mem::take(&mut self.hub.network_came) {
-            let all: Vec<_> = self.pods.keys().copied().collect();
-            all.into_iter().for_each(|uid| self.with(cx, uid, Hub::sync));
+    /// Resumes the pods that were waiting for the network.
+    pub(super) fn resync_if_network_ready(&mut self, cx: &mut Cx<'_>) {
+        if std::mem::take(&mut self.worker_cx.network_became_ready) {
+            let uids: Vec<_> = self.pods.keys().copied().collect();
+            uids.into_iter().for_each(|uid| self.with_worker(cx, uid, WorkerContext::sync));
         }
     }
 }

@@ -12,23 +12,23 @@ use crate::api::{
 use crate::client::{CallOptions, jitter};
 use crate::kernel::{Span, Ticket};
 use crate::wire::Cx;
-use crate::wire::api::{ApiCall, ApiOk, Part, Status, StatusReason};
+use crate::wire::api::{ApiCall, ApiOk, ObjectPart, Status, StatusReason};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
-use super::node_registration::{NodeTag, TRIES, retry_wait};
-use super::pod_worker_context::{Hub, SPREAD, Tag};
+use super::node_registration::{MAX_ATTEMPTS, NodeTag, next_retry_delay};
+use super::pod_worker_context::{KubeletRequestTag, SPREAD, WorkerContext};
 
-/// Heart-beats are spread by up to 4 %. Source: the same, `leaseControllerJitter`.
+/// Heartbeat jitter of up to 4 %. Source: `leaseControllerJitter`.
 const RENEW_JITTER_PERMILLE: u32 = 40;
 
-impl Hub {
-    pub(super) fn lease_due(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+impl WorkerContext {
+    pub(super) fn on_lease_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
         if self.node.renew.rings(ticket) {
             self.renew(cx);
         }
     }
 
-    /// Renews the Lease, or finds out first what became of it.
+    /// Renews the Lease, fetching it first if it is not cached.
     pub(super) fn renew(&mut self, cx: &mut Cx<'_>) {
         let now = Time(cx.now());
         let (tag, call) = match &self.node.lease {
@@ -39,15 +39,15 @@ impl Hub {
                 );
                 (NodeTag::LeaseFetch, ApiCall::Get { kind: Kind::Lease, key })
             }
-            Some(known) => {
+            Some(existing) => {
                 let spec = self.lease_spec(now);
-                let lease = Lease { metadata: known.metadata.clone(), spec };
-                let call = ApiCall::Update { object: lease.into(), part: Part::Main };
+                let lease = Lease { metadata: existing.metadata.clone(), spec };
+                let call = ApiCall::Update { object: lease.into(), part: ObjectPart::Main };
                 (NodeTag::LeaseRenew, call)
             }
         };
         let options = CallOptions::heartbeat(self.config.lease_renew_interval());
-        self.client.call_with(cx, Tag::Node(tag), call, options);
+        self.client.call_with(cx, KubeletRequestTag::Node(tag), call, options);
     }
 
     fn lease_spec(&self, now: Time) -> LeaseSpec {
@@ -75,10 +75,10 @@ impl Hub {
         let lease = Lease { metadata, spec: self.lease_spec(Time(cx.now())) };
         let options = CallOptions::heartbeat(self.config.lease_renew_interval());
         let call = ApiCall::Create { object: lease.into() };
-        self.client.call_with(cx, Tag::Node(NodeTag::LeaseCreate), call, options);
+        self.client.call_with(cx, KubeletRequestTag::Node(NodeTag::LeaseCreate), call, options);
     }
 
-    pub(super) fn lease_answer(
+    pub(super) fn on_lease_response(
         &mut self,
         cx: &mut Cx<'_>,
         tag: NodeTag,
@@ -92,7 +92,7 @@ impl Hub {
                     self.renew(cx);
                 } else {
                     self.node.renew_tries = 0;
-                    let wait = self.renew_wait(cx);
+                    let wait = self.next_renew_delay(cx);
                     self.arm_renew(cx, wait);
                 }
             }
@@ -102,42 +102,42 @@ impl Hub {
                 self.create_lease(cx);
             }
             Err(status) if tag == NodeTag::LeaseRenew => {
-                self.renewal_failed(cx, status.reason == StatusReason::Conflict);
+                self.on_renewal_failed(cx, status.reason == StatusReason::Conflict);
             }
             Ok(_) | Err(_) => {
-                let wait = retry_wait(&mut self.node.ensure_tries);
+                let wait = next_retry_delay(&mut self.node.ensure_tries);
                 self.arm_renew(cx, wait);
             }
         }
     }
 
-    /// Five tries with the Lease as it is known, five more after it was read anew; then the next
-    /// interval has to do. Only a conflict says that somebody else has written it.
-    fn renewal_failed(&mut self, cx: &mut Cx<'_>, conflict: bool) {
+    /// Tries five times with the cached Lease and five more after refetching it, then waits for the next
+    /// interval. Only a conflict indicates another writer.
+    fn on_renewal_failed(&mut self, cx: &mut Cx<'_>, conflict: bool) {
         self.node.renew_tries += 1;
         let tries = self.node.renew_tries;
-        if !conflict && tries % TRIES != 1 {
+        if !conflict && tries % MAX_ATTEMPTS != 1 {
             self.client.reconnect(cx);
         }
-        if tries >= 2 * TRIES {
+        if tries >= 2 * MAX_ATTEMPTS {
             self.node.renew_tries = 0;
-            let wait = self.renew_wait(cx);
+            let wait = self.next_renew_delay(cx);
             return self.arm_renew(cx, wait);
         }
-        if conflict || tries == TRIES {
+        if conflict || tries == MAX_ATTEMPTS {
             self.node.lease = None;
         }
         self.renew(cx);
     }
 
-    /// The time to the next renewal. The first one in a life comes at a random moment of the
-    /// interval, so that nodes that started together do not renew together.
-    fn renew_wait(&mut self, cx: &mut Cx<'_>) -> Span {
+    /// The first delay after startup is random within the interval, so that nodes that start together do not
+    /// renew together.
+    fn next_renew_delay(&mut self, cx: &mut Cx<'_>) -> Span {
         let interval = self.config.lease_renew_interval();
         if std::mem::replace(&mut self.node.renewed, true) {
             jitter(interval, RENEW_JITTER_PERMILLE, cx.chance(SPREAD))
         } else {
-            self.random_part(cx, interval)
+            self.random_delay(cx, interval)
         }
     }
 

@@ -9,16 +9,16 @@ use crate::api::{
     Kind, Lease, Node, Object, ObjectKey, ObjectMeta, ObjectReference, Str, Time,
     well_known_constants,
 };
-use crate::client::{CallOptions, Told};
+use crate::client::{CallOptions, EventDetails};
 use crate::kernel::{SimTime, Span, Ticket, Timer};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, Status, StatusReason};
 use crate::wire::cri::CriCall;
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
-use super::pod_worker_context::{Hub, Tag};
+use super::pod_worker_context::{KubeletRequestTag, WorkerContext};
 
-/// What a call about the node was.
+/// Identifies the kind of a node-related API request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum NodeTag {
     Register,
@@ -31,54 +31,53 @@ pub(super) enum NodeTag {
     Certificate,
 }
 
-/// What the kubelet knows of its own node.
+/// The state of node registration, status updates and Lease renewal.
 #[derive(Clone, Debug, Default)]
-pub(super) struct NodeAgent {
-    /// As the API server last showed it.
+pub(super) struct NodeReporter {
+    /// The latest Node received from the API server.
     pub(super) node: Option<Arc<Node>>,
-    /// The life's work has begun: it tried to register.
-    pub(super) begun: bool,
+    /// Whether this process has attempted to register.
+    pub(super) started: bool,
     register: Timer,
     register_tries: u32,
     pub(super) status: Timer,
     pub(super) status_tries: u32,
-    /// The status is looked at within the next ten seconds.
-    pub(super) looks_soon: bool,
+    /// A status sync is scheduled within the next ten seconds.
+    pub(super) sync_scheduled: bool,
     pub(super) lease: Option<Arc<Lease>>,
     pub(super) renew: Timer,
-    /// How often the renewal under way has failed.
+    /// Failed attempts of the current renewal.
     pub(super) renew_tries: u32,
-    /// How often the Lease could neither be read nor made.
+    /// Failed attempts to get or create the Lease.
     pub(super) ensure_tries: u32,
-    /// It has renewed its Lease in this life.
+    /// Whether this process has renewed the Lease at least once.
     pub(super) renewed: bool,
-    /// Since when the runtime is silent.
-    pub(super) runtime_silent: Option<SimTime>,
-    /// Whether the devices of the machine are offered in this life.
-    offers_devices: bool,
-    /// Whether the API server shows the node as ready; none before the first report of this life.
+    pub(super) runtime_down_since: Option<SimTime>,
+    /// Whether this process has published the node's ResourceSlices.
+    slices_published: bool,
+    /// Whether the API server shows the node as ready; `None` before this process first reports.
     pub(super) was_ready: Option<bool>,
 }
 
-/// How often a heart-beat is tried before the next one is due.
+/// The number of attempts per heartbeat.
 /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet.go `nodeStatusUpdateRetry`;
 /// kubernetes/component-helpers:apimachinery/lease/controller.go `maxUpdateRetries`.
-pub(super) const TRIES: u32 = 5;
-/// Longest wait between two tries to register or to make the Lease.
+pub(super) const MAX_ATTEMPTS: u32 = 5;
+/// The maximum backoff for registration and Lease creation.
 /// Source: the same, `maxBackoff`.
 const RETRY_MAX: Span = Span::secs(7);
-/// First such wait. Source: the same.
+/// The initial backoff. Source: as for `RETRY_MAX`.
 const RETRY_MIN: Span = Span::millis(100);
 
-impl Hub {
-    /// The node as the API server last showed it, or as it will register.
-    pub(super) fn own_node(&self, now: Time) -> Arc<Node> {
-        self.node.node.clone().unwrap_or_else(|| Arc::new(self.fresh_node(now)))
+impl WorkerContext {
+    /// The latest Node from the API server, or the initial one before registration.
+    pub(super) fn current_node(&self, now: Time) -> Arc<Node> {
+        self.node.node.clone().unwrap_or_else(|| Arc::new(self.initial_node(now)))
     }
 
-    /// The life begins within the spread of the cluster's machines.
-    pub(super) fn begin(&mut self, cx: &mut Cx<'_>) {
-        let wait = self.random_part(cx, self.config.start_spread);
+    /// Schedules registration after a random delay within `start_spread`.
+    pub(super) fn schedule_startup(&mut self, cx: &mut Cx<'_>) {
+        let wait = self.random_delay(cx, self.config.start_spread);
         self.arm_register(cx, wait);
     }
 
@@ -88,38 +87,37 @@ impl Hub {
             .arm(cx, wait, |ticket| KubeletIn::Timer(KubeletTimer::Register(ticket)).into());
     }
 
-    /// Registers the node; true when that is the first thing in this life.
-    pub(super) fn register_due(&mut self, cx: &mut Cx<'_>, ticket: Ticket) -> bool {
+    /// Registers the node. Returns true on the first attempt of this process.
+    pub(super) fn on_register_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) -> bool {
         if !self.node.register.rings(ticket) {
             return false;
         }
-        let first = !std::mem::replace(&mut self.node.begun, true);
+        let first = !std::mem::replace(&mut self.node.started, true);
         if first {
             self.client.start(cx);
-            self.cri(cx, CriCall::ListPodSandbox);
-            if !self.stands || self.facts.known.is_none() {
-                self.tell_node(cx, Told::normal("Starting", "Starting kubelet."));
+            self.call_runtime(cx, CriCall::ListPodSandbox);
+            if !self.is_preexisting || self.facts.known.is_none() {
+                self.record_node_event(cx, EventDetails::normal("Starting", "Starting kubelet."));
             }
             self.renew(cx);
         }
-        let node = self.fresh_node(Time(cx.now()));
-        self.call_node(cx, NodeTag::Register, ApiCall::Create { object: node.into() });
+        let node = self.initial_node(Time(cx.now()));
+        self.send_node_request(cx, NodeTag::Register, ApiCall::Create { object: node.into() });
         first
     }
 
-    pub(super) fn call_node(&mut self, cx: &mut Cx<'_>, tag: NodeTag, call: ApiCall) {
+    pub(super) fn send_node_request(&mut self, cx: &mut Cx<'_>, tag: NodeTag, call: ApiCall) {
         let options = CallOptions::heartbeat(self.config.node_status_update_frequency);
-        self.client.call_with(cx, Tag::Node(tag), call, options);
+        self.client.call_with(cx, KubeletRequestTag::Node(tag), call, options);
     }
 
-    pub(super) fn tell_node(&mut self, cx: &mut Cx<'_>, told: Told) {
+    pub(super) fn record_node_event(&mut self, cx: &mut Cx<'_>, event: EventDetails) {
         let name = self.facts.name.clone();
-        let about = ObjectReference { kind: Kind::Node, name, ..ObjectReference::default() };
-        self.recorder.record(cx, &mut self.client, &about, told);
+        let reference = ObjectReference { kind: Kind::Node, name, ..ObjectReference::default() };
+        self.recorder.record(cx, &mut self.client, &reference, event);
     }
 
-    /// The node as this kubelet would make it.
-    pub(super) fn fresh_node(&self, now: Time) -> Node {
+    pub(super) fn initial_node(&self, now: Time) -> Node {
         let facts = &self.facts;
         let mut status = NodeStatus {
             capacity: facts.capacity.clone(),
@@ -137,8 +135,8 @@ impl Hub {
         if self.config.node_declared_features {
             status.declared_features = crate::api::declared_features::DECLARED.into();
         }
-        if let Some(known) = &facts.known {
-            status = NodeStatus { conditions: status.conditions, ..known.status.clone() };
+        if let Some(existing) = &facts.known {
+            status = NodeStatus { conditions: status.conditions, ..existing.status.clone() };
         }
         self.set_node_conditions(&mut status.conditions, now);
         Node {
@@ -155,63 +153,68 @@ impl Hub {
         }
     }
 
-    pub(super) fn node_answer(
+    pub(super) fn on_node_response(
         &mut self,
         cx: &mut Cx<'_>,
         tag: NodeTag,
         result: Result<ApiOk, Status>,
     ) {
         match tag {
-            NodeTag::Register | NodeTag::Fetch => self.registered(cx, tag, result),
-            NodeTag::Status => self.status_posted(cx, result),
-            NodeTag::Certificate => self.certificate_answer(cx, result),
+            NodeTag::Register | NodeTag::Fetch => self.on_register_response(cx, tag, result),
+            NodeTag::Status => self.on_node_status_response(cx, result),
+            NodeTag::Certificate => self.on_csr_response(cx, result),
             NodeTag::Devices => {
-                // One that could not be written is offered again with all others.
-                if result.is_err_and(|why| why.reason != StatusReason::AlreadyExists) {
-                    self.node.offers_devices = false;
+                // If one slice fails, all are published again.
+                if result.is_err_and(|error| error.reason != StatusReason::AlreadyExists) {
+                    self.node.slices_published = false;
                 }
             }
             NodeTag::LeaseFetch | NodeTag::LeaseCreate | NodeTag::LeaseRenew => {
-                self.lease_answer(cx, tag, result);
+                self.on_lease_response(cx, tag, result);
             }
         }
     }
 
-    /// Offers the devices of the machine, when the cluster knows the node.
+    /// Publishes the node's devices once the node is registered.
     ///
-    /// Simplified: upstream each driver does so, a program in a pod of a DaemonSet, which is ready at once
-    /// here and never fails.
+    /// Simplified: upstream, each driver does this from a DaemonSet pod. Here drivers are ready immediately
+    /// and never fail.
     /// Source: kubernetes/dynamic-resource-allocation:kubeletplugin, resourceslice.
-    pub(super) fn offer_devices(&mut self, cx: &mut Cx<'_>) {
-        if self.facts.devices.is_empty() || self.node.offers_devices {
+    pub(super) fn publish_resource_slices(&mut self, cx: &mut Cx<'_>) {
+        if self.facts.devices.is_empty() || self.node.slices_published {
             return;
         }
-        self.node.offers_devices = true;
+        self.node.slices_published = true;
         let slices: Vec<Object> =
             self.facts.devices.iter().filter_map(|offer| offer.slice(&self.facts.name)).collect();
         for object in slices {
-            self.call_node(cx, NodeTag::Devices, ApiCall::Create { object });
+            self.send_node_request(cx, NodeTag::Devices, ApiCall::Create { object });
         }
     }
 
-    fn registered(&mut self, cx: &mut Cx<'_>, tag: NodeTag, result: Result<ApiOk, Status>) {
+    fn on_register_response(
+        &mut self,
+        cx: &mut Cx<'_>,
+        tag: NodeTag,
+        result: Result<ApiOk, Status>,
+    ) {
         match result {
             Ok(ApiOk::Object(Object::Node(node))) => {
                 let complete = node.status.conditions.is_true(&well_known_constants::READY);
                 self.node.node = Some(node);
                 self.node.register_tries = 0;
                 if complete && tag == NodeTag::Register {
-                    self.node_status_posted(cx);
+                    self.on_node_status_posted(cx);
                 } else {
                     self.post_node_status(cx);
                 }
             }
             Err(status) if status.reason == StatusReason::AlreadyExists => {
                 let key = ObjectKey::new("", self.facts.name.clone());
-                self.call_node(cx, NodeTag::Fetch, ApiCall::Get { kind: Kind::Node, key });
+                self.send_node_request(cx, NodeTag::Fetch, ApiCall::Get { kind: Kind::Node, key });
             }
             Ok(_) | Err(_) => {
-                let wait = retry_wait(&mut self.node.register_tries);
+                let wait = next_retry_delay(&mut self.node.register_tries);
                 self.arm_register(cx, wait);
             }
         }
@@ -222,8 +225,8 @@ fn address(kind: &'static str, address: &Str) -> NodeAddress {
     NodeAddress { kind: Str::from(kind), address: address.clone() }
 }
 
-/// The wait before the next try: doubled each time.
-pub(super) fn retry_wait(tries: &mut u32) -> Span {
+/// Exponential backoff.
+pub(super) fn next_retry_delay(tries: &mut u32) -> Span {
     let wait = RETRY_MIN.saturating_mul(1 << (*tries).min(10)).min(RETRY_MAX);
     *tries += 1;
     wait

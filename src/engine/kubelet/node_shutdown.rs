@@ -1,142 +1,159 @@
 //! Graceful node shutdown: the kubelet delays it until the pods have terminated, regular pods
 //! first, then critical ones.
 //!
-//! Without `shutdownGracePeriod` (the default) it holds nothing back, and the pods die with the
+//! Without `shutdownGracePeriod` (the default), shutdown is not delayed and the pods are killed with the
 //! machine.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/nodeshutdown/nodeshutdown_manager_linux.go.
 
 use crate::api::{Pod, Str, Uid};
-use crate::client::Told;
+use crate::client::EventDetails;
 use crate::kernel::{SimTime, Span, Ticket, Timer};
 use crate::wire::Cx;
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 use super::Kubelet;
-use super::admission::Rejection;
-use super::pod_worker_context::Hub;
-use super::pod_worker_state::{CutShort, Stage, Worker};
+use super::admission::AdmissionRejection;
+use super::pod_worker_context::WorkerContext;
+use super::pod_worker_state::{KubeletTermination, PodStage, PodWorker};
 
-/// How often it is looked whether the pods have ended.
-/// Simplified: upstream is woken by each of them.
-const LOOK: Span = Span::millis(100);
+/// How often to check whether the pods have terminated.
+/// Simplified: upstream is notified as each pod terminates.
+const POLL_INTERVAL: Span = Span::millis(100);
 
-/// The reason of pods that end with their node. Source: the same, `nodeShutdownReason`.
+/// The status reason of pods terminated by a shutdown. Source: `nodeShutdownReason`.
 const TERMINATED: Str = arcstr::literal!("Terminated");
 /// Source: the same, `nodeShutdownMessage`.
 const MESSAGE: Str = arcstr::literal!("Pod was terminated in response to imminent node shutdown.");
 
-/// Where a kubelet is on its node's way off.
+/// The progress of a graceful node shutdown.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Shutdown {
     timer: Timer,
-    stage: Option<Part>,
-    until: SimTime,
+    stage: Option<ShutdownPhase>,
+    deadline: SimTime,
 }
 
-/// Whose turn it is to end.
+/// The group of pods being terminated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Part {
-    Usual,
+enum ShutdownPhase {
+    Regular,
     Critical,
     Done,
 }
 
 impl Shutdown {
-    /// Whether the machine is about to go off.
-    pub(super) const fn is_on(&self) -> bool {
+    pub(super) const fn is_in_progress(&self) -> bool {
         self.stage.is_some()
     }
 
-    /// Turns every new pod away.
-    pub(super) fn admits(&self) -> Result<(), Rejection> {
-        if !self.is_on() {
+    /// Rejects all new pods during a shutdown.
+    pub(super) fn admits(&self) -> Result<(), AdmissionRejection> {
+        if !self.is_in_progress() {
             return Ok(());
         }
         let message = arcstr::literal!("Pod was rejected as the node is shutting down.");
-        Err(Rejection { reason: arcstr::literal!("NodeShutdown"), message })
+        Err(AdmissionRejection { reason: arcstr::literal!("NodeShutdown"), message })
     }
 }
 
 impl Kubelet {
-    /// Whether the machine need not wait for this kubelet any more.
+    /// Whether the kubelet no longer delays the shutdown.
     #[must_use]
     pub fn lets_go(&self) -> bool {
-        self.hub.config.shutdown_grace_period.is_zero()
-            || self.hub.shutdown.stage == Some(Part::Done)
+        self.worker_cx.config.shutdown_grace_period.is_zero()
+            || self.worker_cx.shutdown.stage == Some(ShutdownPhase::Done)
     }
 
-    /// How long the machine waits for it at most.
+    /// The maximum time that the kubelet delays a shutdown.
     #[must_use]
     pub fn shutdown_grace_period(&self) -> Span {
-        self.hub.config.shutdown_grace_period
+        self.worker_cx.config.shutdown_grace_period
     }
 
-    /// The machine wants to go off.
+    /// Begins a graceful node shutdown.
     pub(super) fn shut_down(&mut self, cx: &mut Cx<'_>) {
-        if self.hub.config.shutdown_grace_period.is_zero() || self.hub.shutdown.is_on() {
+        if self.worker_cx.config.shutdown_grace_period.is_zero()
+            || self.worker_cx.shutdown.is_in_progress()
+        {
             return;
         }
-        self.hub.shutdown.stage = Some(Part::Usual);
-        let told = Told::normal("NodeShutdown", "Shutdown manager detected shutdown event");
-        self.hub.tell_node(cx, told);
-        self.hub.post_now(cx);
-        self.end_part(cx, Part::Usual);
+        self.worker_cx.shutdown.stage = Some(ShutdownPhase::Regular);
+        let event =
+            EventDetails::normal("NodeShutdown", "Shutdown manager detected shutdown event");
+        self.worker_cx.record_node_event(cx, event);
+        self.worker_cx.update_node_status_now(cx);
+        self.start_shutdown_phase(cx, ShutdownPhase::Regular);
     }
 
-    /// Ends the pods whose turn it is.
-    fn end_part(&mut self, cx: &mut Cx<'_>, part: Part) {
-        let config = &self.hub.config;
-        let last = config.shutdown_grace_period_critical_pods.min(config.shutdown_grace_period);
-        let period = match part {
-            Part::Usual => config.shutdown_grace_period.saturating_sub(last),
-            Part::Critical => last,
-            Part::Done => Span::ZERO,
+    /// Terminates the pods that belong to this phase.
+    fn start_shutdown_phase(&mut self, cx: &mut Cx<'_>, phase: ShutdownPhase) {
+        let config = &self.worker_cx.config;
+        let critical = config.shutdown_grace_period_critical_pods.min(config.shutdown_grace_period);
+        let period = match phase {
+            ShutdownPhase::Regular => config.shutdown_grace_period.saturating_sub(critical),
+            ShutdownPhase::Critical => critical,
+            ShutdownPhase::Done => Span::ZERO,
         };
-        self.hub.shutdown.stage = Some(part);
-        self.hub.shutdown.until = cx.now() + period;
-        let own = |worker: &Worker| is_of(part, &worker.pod) && worker.stage == Stage::Active;
-        let pods = self.pods.iter().filter(|(_, worker)| own(worker)).map(|(uid, _)| *uid);
+        self.worker_cx.shutdown.stage = Some(phase);
+        self.worker_cx.shutdown.deadline = cx.now() + period;
+        let is_target = |worker: &PodWorker| {
+            is_in_phase(phase, &worker.pod) && worker.stage == PodStage::Active
+        };
+        let pods = self.pods.iter().filter(|(_, worker)| is_target(worker)).map(|(uid, _)| *uid);
         let pods: Vec<Uid> = pods.collect();
         for pod in pods {
-            self.with(cx, pod, |hub, cx, worker| {
+            self.with_worker(cx, pod, |worker_cx, cx, worker| {
                 let seconds = worker.pod.spec.termination_grace_period_seconds;
                 let grace = Span::secs(u64::try_from(seconds).unwrap_or(0)).min(period);
                 let (reason, message) = (TERMINATED, MESSAGE);
-                hub.cut_short(cx, worker, CutShort { reason, message, disrupts: true, grace });
+                worker_cx.terminate_pod(
+                    cx,
+                    worker,
+                    KubeletTermination { reason, message, disrupts: true, grace },
+                );
             });
         }
-        if part != Part::Done {
-            self.hub.arm_shutdown(cx);
+        if phase != ShutdownPhase::Done {
+            self.worker_cx.arm_shutdown(cx);
         }
     }
 
-    pub(super) fn shutdown_due(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
-        let Shutdown { stage: Some(part), until, .. } = self.hub.shutdown else { return };
-        if !self.hub.shutdown.timer.rings(ticket) {
+    pub(super) fn on_shutdown_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+        let Shutdown { stage: Some(phase), deadline, .. } = self.worker_cx.shutdown else { return };
+        if !self.worker_cx.shutdown.timer.rings(ticket) {
             return;
         }
-        let runs = |worker: &Worker| is_of(part, &worker.pod) && worker.stage != Stage::Stopped;
-        if cx.now() < until && self.pods.values().any(|worker| runs(worker)) {
-            return self.hub.arm_shutdown(cx);
+        let runs = |worker: &PodWorker| {
+            is_in_phase(phase, &worker.pod) && worker.stage != PodStage::Stopped
+        };
+        if cx.now() < deadline && self.pods.values().any(|worker| runs(worker)) {
+            return self.worker_cx.arm_shutdown(cx);
         }
-        self.end_part(cx, if part == Part::Usual { Part::Critical } else { Part::Done });
+        self.start_shutdown_phase(
+            cx,
+            if phase == ShutdownPhase::Regular {
+                ShutdownPhase::Critical
+            } else {
+                ShutdownPhase::Done
+            },
+        );
     }
 }
 
 /// Source: the same, `groupByPriority`.
-fn is_of(part: Part, pod: &Pod) -> bool {
-    match part {
-        Part::Usual => !pod.has_critical_priority(),
-        Part::Critical => pod.has_critical_priority(),
-        Part::Done => false,
+fn is_in_phase(phase: ShutdownPhase, pod: &Pod) -> bool {
+    match phase {
+        ShutdownPhase::Regular => !pod.has_critical_priority(),
+        ShutdownPhase::Critical => pod.has_critical_priority(),
+        ShutdownPhase::Done => false,
     }
 }
 
-impl Hub {
+impl WorkerContext {
     fn arm_shutdown(&mut self, cx: &mut Cx<'_>) {
-        self.shutdown
-            .timer
-            .arm(cx, LOOK, |ticket| KubeletIn::Timer(KubeletTimer::ShutDown(ticket)).into());
+        self.shutdown.timer.arm(cx, POLL_INTERVAL, |ticket| {
+            KubeletIn::Timer(KubeletTimer::ShutDown(ticket)).into()
+        });
     }
 }

@@ -1,8 +1,7 @@
 //! The pod lifecycle event generator (PLEG): detects container state changes.
 //!
-//! The real kubelet asks the runtime for all containers each second and looks what is different.
-//! Here the runtime tells what changed, and the kubelet looks at it at the same whole seconds of
-//! its own clock; between changes there is no timer.
+//! The real kubelet lists all containers every second and compares their states. Here the runtime reports
+//! changes, and the kubelet handles them at the same one-second ticks, with no timer in between.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/pleg/generic.go.
 
@@ -14,73 +13,69 @@ use crate::wire::cri::{ContainerId, RunState};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 use super::Kubelet;
-use super::pod_worker_context::Hub;
-use super::pod_worker_state::{Stage, Worker};
+use super::pod_worker_context::WorkerContext;
+use super::pod_worker_state::{PodStage, PodWorker};
 use super::restart_policy::LastRun;
 
-/// What is to be looked at, and when.
+/// The state changes that wait for the next relist.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Relist {
-    /// When within its period this kubelet looks.
+    /// The offset of this kubelet's relists within the period.
     pub(super) phase: Span,
     armed: bool,
-    news: Vec<News>,
+    events: Vec<LifecycleEvent>,
 }
 
-/// What changed in a container, and the event in which this kubelet was told.
+/// A container state change, and the simulation event that reported it.
 #[derive(Clone, Copy, Debug)]
-struct News {
+struct LifecycleEvent {
     pod: Uid,
     container: ContainerId,
     state: RunState,
-    told: EventId,
+    cause: EventId,
 }
 
-impl Hub {
-    /// Something changed in a container; the next relist will see it.
-    pub(super) fn notice(
+impl WorkerContext {
+    pub(super) fn queue_lifecycle_event(
         &mut self,
         cx: &mut Cx<'_>,
         (pod, container, state): (Uid, ContainerId, RunState),
     ) {
-        self.relist.news.push(News { pod, container, state, told: cx.event() });
+        self.relist.events.push(LifecycleEvent { pod, container, state, cause: cx.event() });
         if !self.relist.armed {
             self.relist.armed = true;
-            let wait = self.next_relist(cx);
+            let wait = self.time_until_relist(cx);
             cx.after(wait, KubeletIn::Timer(KubeletTimer::Relist));
         }
     }
 
-    /// The time until the next relist.
-    fn next_relist(&self, cx: &Cx<'_>) -> Span {
+    fn time_until_relist(&self, cx: &Cx<'_>) -> Span {
         let period = self.config.pleg_relist_period.as_nanos().max(1);
         let phase = self.relist.phase.as_nanos() % period;
-        let passed = (cx.now().as_nanos() + period - phase) % period;
-        Span::nanos(period - passed)
+        let elapsed = (cx.now().as_nanos() + period - phase) % period;
+        Span::nanos(period - elapsed)
     }
 
-    /// The runtime tells of a change. A pod that is being stopped waits for just that; any other
-    /// one is looked at by the next relist.
-    pub(super) fn changed(
+    /// Handles the change immediately for a terminating pod, otherwise at the next relist.
+    pub(super) fn on_container_changed(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (container, state): (ContainerId, RunState),
     ) {
-        if worker.stage == Stage::Active {
-            self.notice(cx, (worker.uid(), container, state));
-            self.ends_in_post_start(cx, worker, (container, state));
+        if worker.stage == PodStage::Active {
+            self.queue_lifecycle_event(cx, (worker.uid(), container, state));
+            self.fail_post_start_if_exited(cx, worker, (container, state));
         } else {
-            self.see(cx, worker, (container, state));
+            self.record_container_state(cx, worker, (container, state));
             self.sync(cx, worker);
         }
     }
 
-    /// Takes a change into the records.
-    fn see(
+    fn record_container_state(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (container, state): (ContainerId, RunState),
     ) {
         let Some(index) = worker.index_of(container) else { return };
@@ -90,14 +85,14 @@ impl Hub {
         let id = self.container_name(container);
         let record = worker.record_mut(index);
         if record.launched {
-            (record.launched, record.reset) = (false, record.reset && record.anew);
-            record.known.before = record.last_exit();
-            record.known.attempt = record.next_attempt;
-            record.known.id = id;
+            (record.launched, record.reset) = (false, record.reset && record.force_restart);
+            record.observed.before = record.last_exit();
+            record.observed.attempt = record.next_attempt;
+            record.observed.id = id;
         } else if record.exit().is_some() {
             return;
         }
-        record.known.newest = LastRun::Known(state);
+        record.observed.newest = LastRun::Known(state);
         match state {
             RunState::Created => {}
             RunState::Running { .. } => {
@@ -108,7 +103,7 @@ impl Hub {
                 (record.started, record.ready, record.stopping) = (false, false, false);
                 record.probes = None;
                 if let Some(extra) = &mut worker.extra {
-                    extra.endings.retain(|own| own.container != container);
+                    extra.pending_stops.retain(|stop| stop.container != container);
                 }
             }
         }
@@ -116,24 +111,24 @@ impl Hub {
 }
 
 impl Kubelet {
-    /// The kubelet looks at its containers: pod after pod, each in an event of its own, so that
-    /// what follows has the pod's own cause and not that of its neighbour.
+    /// Handles the queued changes, one pod per simulation event, so that effects are traced to the right
+    /// pod's cause.
     pub(super) fn relist(&mut self, cx: &mut Cx<'_>) {
-        let news = std::mem::take(&mut self.hub.relist.news);
-        let Some(pod) = news.first().map(|first| first.pod) else { return };
-        let (own, others): (Vec<News>, Vec<News>) =
-            news.into_iter().partition(|news| news.pod == pod);
-        self.hub.relist.armed = !others.is_empty();
-        if self.hub.relist.armed {
-            self.hub.relist.news = others;
+        let events = std::mem::take(&mut self.worker_cx.relist.events);
+        let Some(pod) = events.first().map(|first| first.pod) else { return };
+        let (pod_events, others): (Vec<LifecycleEvent>, Vec<LifecycleEvent>) =
+            events.into_iter().partition(|event| event.pod == pod);
+        self.worker_cx.relist.armed = !others.is_empty();
+        if self.worker_cx.relist.armed {
+            self.worker_cx.relist.events = others;
             cx.after(Span::ZERO, KubeletIn::Timer(KubeletTimer::Relist));
         }
-        for News { container, state, told, .. } in own {
-            cx.note_in_detail(|| Note::Because(told));
+        for LifecycleEvent { container, state, cause, .. } in pod_events {
+            cx.note_in_detail(|| Note::Because(cause));
             if let Some(worker) = self.pods.get_mut(&pod) {
-                self.hub.see(cx, worker, (container, state));
+                self.worker_cx.record_container_state(cx, worker, (container, state));
             }
         }
-        self.with(cx, pod, Hub::sync);
+        self.with_worker(cx, pod, WorkerContext::sync);
     }
 }

@@ -1,70 +1,75 @@
 //! Graceful pod termination: containers first, then sidecars, then the sandbox.
 //!
-//! A preStop hook comes before the signal and takes its time from the same grace period.
+//! A preStop hook runs before the signal and counts against the grace period.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/kuberuntime/kuberuntime_container.go
 //! `killContainer`, `killContainersWithSyncResult`, `executePreStopHook`; pkg/kubelet/pod_workers.go.
 
-use crate::client::Told;
+use crate::client::EventDetails;
 use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, HookKind, ProbeOutcome};
 
-use super::pod_worker_context::Hub;
-use super::pod_worker_state::{CutShort, Stage, Step, Worker};
-use super::sync_pod::name_of;
+use super::pod_worker_context::WorkerContext;
+use super::pod_worker_state::{KubeletTermination, PodStage, PodWorker, SyncStep};
+use super::sync_pod::container_name_at;
 
-/// A container always gets this long to end by itself.
+/// The minimum time that a container gets to exit.
 /// Source: kubernetes/kubernetes:pkg/kubelet/kuberuntime/kuberuntime_manager.go
 /// `minimumGracePeriodInSeconds`.
-const GRACE_MIN: Span = Span::secs(2);
+const MIN_GRACE: Span = Span::secs(2);
 
 /// The grace of a pod that was removed without one.
 /// Source: kubernetes/kubernetes:pkg/kubelet/pod_workers.go `calculateEffectiveGracePeriod`.
-const GRACE_OF_THE_GONE: Span = Span::secs(1);
+const FORCE_DELETE_GRACE: Span = Span::secs(1);
 
-/// A container that is to end and did not get its signal yet.
+/// A terminating container that has not been signaled yet.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Ending {
+pub(super) struct PendingStop {
     pub(super) container: ContainerId,
-    /// Since when its grace period runs.
+    /// The start of the grace period.
     since: SimTime,
     grace: Span,
-    /// Its preStop hook runs; otherwise it waits for those that end before it.
+    /// Whether the preStop hook is running. If not, the container waits for others to exit first.
     hook: bool,
 }
 
-impl Ending {
-    /// What is left of the grace period. A hook's time counts in whole seconds.
-    fn left(&self, now: SimTime) -> Span {
-        let passed = Span::secs(now.since(self.since).as_secs());
-        self.grace.saturating_sub(passed).max(GRACE_MIN)
+impl PendingStop {
+    /// Hook time is rounded down to whole seconds.
+    fn remaining_grace(&self, now: SimTime) -> Span {
+        let elapsed = Span::secs(now.since(self.since).as_secs());
+        self.grace.saturating_sub(elapsed).max(MIN_GRACE)
     }
 }
 
-impl Hub {
-    /// Ends a pod that nobody has deleted, and lets its status say why.
+impl WorkerContext {
+    /// Terminates a pod that was not deleted, and records the reason in its status.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/pod_workers.go `SyncTerminatingPod`.
-    pub(super) fn cut_short(&mut self, cx: &mut Cx<'_>, worker: &mut Worker, why: CutShort) {
-        if worker.stage != Stage::Active {
+    pub(super) fn terminate_pod(
+        &mut self,
+        cx: &mut Cx<'_>,
+        worker: &mut PodWorker,
+        termination: KubeletTermination,
+    ) {
+        if worker.stage != PodStage::Active {
             return;
         }
         self.pulls.cancel(worker.uid());
-        worker.cut_short = Some(Box::new(why));
-        self.begin_to_stop(cx, worker);
+        worker.termination = Some(Box::new(termination));
+        self.begin_termination(cx, worker);
     }
 
-    pub(super) fn begin_to_stop(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) {
-        worker.stage = Stage::Stopping;
-        worker.step = Step::Idle;
+    pub(super) fn begin_termination(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
+        worker.stage = PodStage::Stopping;
+        worker.step = SyncStep::Idle;
         worker.wake.stop();
-        self.report(cx, worker, false);
-        self.go_on_stopping(cx, worker);
+        self.report_status(cx, worker, false);
+        self.continue_termination(cx, worker);
     }
 
-    /// Stops what is next to be stopped; when nothing is left, the pod has ended.
-    pub(super) fn go_on_stopping(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) {
+    /// Stops the remaining containers, then the sandbox.
+    pub(super) fn continue_termination(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         let runs = |index: &ContainerIndex| {
             let record = worker.record(*index);
             record.is_up() && !record.stopping
@@ -72,28 +77,28 @@ impl Hub {
         let (sidecars, others): (Vec<_>, Vec<_>) =
             worker.indexes().filter(runs).partition(|index| worker.is_sidecar(*index));
         for index in others.into_iter().chain(sidecars) {
-            let message = format!("Stopping container {}", name_of(worker, index));
-            self.kill(cx, worker, index, (grace(worker), message));
+            let message = format!("Stopping container {}", container_name_at(worker, index));
+            self.kill_container(cx, worker, index, (effective_grace_period(worker), message));
         }
-        self.signal(cx, worker);
+        self.send_stop_signals(cx, worker);
         if worker.records.iter().any(|record| record.is_up()) {
             return;
         }
         match (&worker.sandbox, worker.step) {
-            (_, Step::StopSandbox) => {}
+            (_, SyncStep::StopSandbox) => {}
             (Some((sandbox, _)), _) => {
-                self.cri(cx, CriCall::StopPodSandbox(*sandbox));
-                worker.step = Step::StopSandbox;
+                self.call_runtime(cx, CriCall::StopPodSandbox(*sandbox));
+                worker.step = SyncStep::StopSandbox;
             }
-            (None, _) => self.ended(cx, worker),
+            (None, _) => self.finish_termination(cx, worker),
         }
     }
 
-    /// Begins to end a container: its preStop hook runs, or it gets its signal.
-    pub(super) fn kill(
+    /// Runs the container's preStop hook, or sends the stop signal.
+    pub(super) fn kill_container(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         index: ContainerIndex,
         (grace, message): (Span, String),
     ) {
@@ -101,106 +106,103 @@ impl Hub {
         let Some(container) = record.container else { return };
         record.stopping = true;
         self.wake_probes(cx, Some(worker.uid()));
-        let hook = index.of(&worker.pod.spec).is_some_and(|own| own.pre_stop().is_some());
+        let hook = index.of(&worker.pod.spec).is_some_and(|spec| spec.pre_stop().is_some());
         let hook = hook && !grace.is_zero();
         if hook {
             let (hook, timeout) = (HookKind::PreStop, grace);
-            self.cri(cx, CriCall::RunHook { container, hook, timeout });
+            self.call_runtime(cx, CriCall::RunHook { container, hook, timeout });
         }
-        if hook || worker.stage == Stage::Stopping && worker.is_sidecar(index) {
-            let ending = Ending { container, since: cx.now(), grace, hook };
-            worker.extra_mut().endings.push(ending);
+        if hook || worker.stage == PodStage::Stopping && worker.is_sidecar(index) {
+            let stop = PendingStop { container, since: cx.now(), grace, hook };
+            worker.extra_mut().pending_stops.push(stop);
         } else {
-            let timeout = grace.max(GRACE_MIN);
-            self.cri(cx, CriCall::StopContainer { container, timeout });
+            let timeout = grace.max(MIN_GRACE);
+            self.call_runtime(cx, CriCall::StopContainer { container, timeout });
         }
-        self.tell(cx, &worker.pod, Told::normal("Killing", message));
+        self.record_event(cx, &worker.pod, EventDetails::normal("Killing", message));
     }
 
-    /// Sends the signal to every container whose hook is over and whose turn it is: sidecars
-    /// serve the others to the end, and each other in the order of their start.
-    fn signal(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) {
+    /// Signals the containers whose hooks have finished. Sidecars stop last, in reverse start order.
+    fn send_stop_signals(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         let Some(extra) = &worker.extra else { return };
         let up = || worker.indexes().filter(|index| worker.record(*index).is_up());
         let others = up().any(|index| !worker.is_sidecar(index));
         let last = up().next_back();
-        let is_next = |ending: &&Ending| {
-            let Some(index) = worker.index_of(ending.container) else { return false };
-            let waits = worker.stage == Stage::Stopping && worker.is_sidecar(index);
-            !ending.hook && (!waits || !others && last == Some(index))
+        let is_next = |stop: &&PendingStop| {
+            let Some(index) = worker.index_of(stop.container) else { return false };
+            let waits = worker.stage == PodStage::Stopping && worker.is_sidecar(index);
+            !stop.hook && (!waits || !others && last == Some(index))
         };
-        let due: Vec<Ending> = extra.endings.iter().filter(is_next).copied().collect();
-        for ending in due {
-            let (container, timeout) = (ending.container, ending.left(cx.now()));
-            worker.extra_mut().endings.retain(|own| own.container != container);
-            self.cri(cx, CriCall::StopContainer { container, timeout });
+        let due: Vec<PendingStop> = extra.pending_stops.iter().filter(is_next).copied().collect();
+        for stop in due {
+            let (container, timeout) = (stop.container, stop.remaining_grace(cx.now()));
+            worker.extra_mut().pending_stops.retain(|stop| stop.container != container);
+            self.call_runtime(cx, CriCall::StopContainer { container, timeout });
         }
     }
 
-    /// A preStop hook has ended, or the grace period over it.
-    pub(super) fn pre_stop_over(
+    /// Called when a preStop hook finishes or exceeds the grace period.
+    pub(super) fn on_pre_stop_finished(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (container, outcome): (ContainerId, ProbeOutcome),
     ) {
-        let mut endings = worker.extra.iter_mut().flat_map(|extra| extra.endings.iter_mut());
-        let found = endings.find(|own| own.container == container && own.hook);
-        let Some(ending) = found else { return };
-        ending.hook = false;
+        let mut endings = worker.extra.iter_mut().flat_map(|extra| extra.pending_stops.iter_mut());
+        let found = endings.find(|stop| stop.container == container && stop.hook);
+        let Some(stop) = found else { return };
+        stop.hook = false;
         if matches!(outcome, ProbeOutcome::Refused | ProbeOutcome::Unhealthy) {
-            let told = Told::warning("FailedPreStopHook", "PreStopHook failed");
-            self.tell(cx, &worker.pod, told);
+            let event = EventDetails::warning("FailedPreStopHook", "PreStopHook failed");
+            self.record_event(cx, &worker.pod, event);
         }
-        self.signal(cx, worker);
+        self.send_stop_signals(cx, worker);
     }
 
-    /// The API server shows a pod anew that is being stopped: perhaps it has less time now.
+    /// Handles an update to a terminating pod, which may reduce its grace period.
     ///
-    /// Simplified: a hook that still runs is given up then; upstream begins it anew.
-    pub(super) fn hurry(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) {
-        let grace = grace(worker);
+    /// Simplified: a running hook is abandoned; upstream restarts it.
+    pub(super) fn shorten_grace_period(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
+        let grace = effective_grace_period(worker);
         let mut waiting: Vec<ContainerId> = Vec::new();
-        for ending in worker.extra.iter_mut().flat_map(|extra| extra.endings.iter_mut()) {
-            if grace < ending.grace {
-                (ending.grace, ending.hook) = (grace, false);
+        for stop in worker.extra.iter_mut().flat_map(|extra| extra.pending_stops.iter_mut()) {
+            if grace < stop.grace {
+                (stop.grace, stop.hook) = (grace, false);
             }
-            waiting.push(ending.container);
+            waiting.push(stop.container);
         }
-        let timeout = grace.max(GRACE_MIN);
-        for record in worker.records.iter().filter(|own| own.stopping && own.is_up()) {
-            if let Some(container) = record.container.filter(|own| !waiting.contains(own)) {
-                self.cri(cx, CriCall::StopContainer { container, timeout });
+        let timeout = grace.max(MIN_GRACE);
+        for record in worker.records.iter().filter(|record| record.stopping && record.is_up()) {
+            if let Some(container) = record.container.filter(|id| !waiting.contains(id)) {
+                self.call_runtime(cx, CriCall::StopContainer { container, timeout });
             }
         }
-        self.signal(cx, worker);
+        self.send_stop_signals(cx, worker);
     }
 
-    pub(super) fn sandbox_stopped(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) {
-        if worker.step == Step::StopSandbox {
-            self.ended(cx, worker);
+    pub(super) fn on_sandbox_stopped(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
+        if worker.step == SyncStep::StopSandbox {
+            self.finish_termination(cx, worker);
         }
     }
 
-    /// Nothing of the pod runs any more.
-    fn ended(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) {
-        worker.stage = Stage::Stopped;
-        worker.step = Step::Idle;
-        self.report(cx, worker, true);
+    fn finish_termination(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
+        worker.stage = PodStage::Stopped;
+        worker.step = SyncStep::Idle;
+        self.report_status(cx, worker, true);
         self.remove_if_done(cx, worker);
     }
 }
 
-/// How long containers get from the first word of their end to SIGKILL: what the deletion says,
-/// or the pod.
-pub(super) fn grace(worker: &Worker) -> Span {
-    if worker.gone && !worker.is_static() {
-        return GRACE_OF_THE_GONE;
+/// The time from the start of termination to SIGKILL, from the deletion or else the pod spec.
+pub(super) fn effective_grace_period(worker: &PodWorker) -> Span {
+    if worker.deleted && !worker.is_static() {
+        return FORCE_DELETE_GRACE;
     }
-    if let Some(own) = &worker.cut_short {
-        return own.grace.max(GRACE_OF_THE_GONE);
+    if let Some(termination) = &worker.termination {
+        return termination.grace.max(FORCE_DELETE_GRACE);
     }
-    let said = worker.pod.metadata.deletion_grace_period_seconds;
-    let seconds = said.unwrap_or(worker.pod.spec.termination_grace_period_seconds);
-    Span::secs(u64::try_from(seconds).unwrap_or(0)).max(GRACE_OF_THE_GONE)
+    let requested = worker.pod.metadata.deletion_grace_period_seconds;
+    let seconds = requested.unwrap_or(worker.pod.spec.termination_grace_period_seconds);
+    Span::secs(u64::try_from(seconds).unwrap_or(0)).max(FORCE_DELETE_GRACE)
 }

@@ -8,91 +8,87 @@ use crate::client::BackOffEntry;
 use crate::kernel::{SimTime, Span, Timer};
 use crate::wire::cri::{ContainerId, ContainerIndex, ProbeKind, RunState, SandboxId};
 
-use super::admission::Requests;
+use super::admission::AdmissionRequests;
 use super::compute_pod_phase::is_sidecar;
-use super::config_volume_refresh::Files;
-use super::container_status::Known;
-use super::pod_termination::Ending;
+use super::config_volume_refresh::MountedFiles;
+use super::container_status::ObservedContainer;
+use super::pod_termination::PendingStop;
 use super::probe_thresholds::Thresholds;
-use super::resize::Resize;
+use super::resize::ResizeState;
 use super::restart_policy::LastRun;
-use super::static_pods::Mirror;
-use super::volume_mounts::Mount;
+use super::static_pods::MirrorPodState;
+use super::volume_mounts::PendingMount;
 
 /// One pod on this node.
 #[derive(Clone, Debug)]
-pub(super) struct Worker {
-    /// As the API server last showed it.
+pub(super) struct PodWorker {
+    /// The latest version from the API server.
     pub(super) pod: Arc<Pod>,
-    pub(super) requests: Requests,
-    pub(super) stage: Stage,
-    pub(super) step: Step,
-    /// Something changed while a step was under way: look at the pod again after it.
-    pub(super) again: bool,
+    pub(super) requests: AdmissionRequests,
+    pub(super) stage: PodStage,
+    pub(super) step: SyncStep,
+    /// Something changed during the current step, so the pod must be synced again.
+    pub(super) needs_resync: bool,
     /// The API server does not have the pod any more.
-    pub(super) gone: bool,
+    pub(super) deleted: bool,
     pub(super) sandbox: Option<(SandboxId, Str)>,
     /// One per container, init containers first.
-    pub(super) records: Box<[Record]>,
-    pub(super) patch: Patch,
-    /// The pod's removal was asked for.
+    pub(super) records: Box<[ContainerRecord]>,
+    pub(super) patch: StatusPatch,
+    /// Whether the final delete request was sent.
     pub(super) removing: bool,
     pub(super) wake: Timer,
     pub(super) seen_at: SimTime,
-    /// The kubelet itself has ended the pod before its time.
-    pub(super) cut_short: Option<Box<CutShort>>,
-    /// What few pods need.
-    pub(super) extra: Option<Box<Extra>>,
+    /// Set if the kubelet itself terminated the pod.
+    pub(super) termination: Option<Box<KubeletTermination>>,
+    /// Rarely used state.
+    pub(super) extra: Option<Box<PodWorkerExtra>>,
 }
 
-/// Why a kubelet ends a pod that nobody has deleted.
+/// The reason why the kubelet terminates a pod that was not deleted.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct CutShort {
-    /// A word, for the status.
+pub(super) struct KubeletTermination {
     pub(super) reason: Str,
-    /// In a sentence.
     pub(super) message: Str,
-    /// Whether it is a disruption that others cause (condition DisruptionTarget).
+    /// Whether to set the DisruptionTarget condition.
     pub(super) disrupts: bool,
-    /// How long its containers get, whatever the pod says.
+    /// Overrides the pod's grace period.
     pub(super) grace: Span,
 }
 
-/// What is remembered of pods with volumes, of environments made of other objects, and of hooks.
+/// State that only pods with volumes, environment references or hooks need.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Extra {
+pub(super) struct PodWorkerExtra {
     /// Objects that were read before this moment are read again.
-    pub(super) asked_at: SimTime,
+    pub(super) read_since: SimTime,
     /// Volumes that are not mounted yet.
-    pub(super) mounts: Vec<Mount>,
-    /// What the files of the pod's volumes show.
-    pub(super) files: Option<Files>,
-    /// When the container was started whose postStart hook runs.
+    pub(super) mounts: Vec<PendingMount>,
+    pub(super) files: Option<MountedFiles>,
+    /// The start time of the container whose postStart hook is running.
     pub(super) started_at: SimTime,
-    /// Containers that are to end and did not get their signal yet.
-    pub(super) endings: Vec<Ending>,
-    /// What its resources are, once they were changed.
-    pub(super) resize: Option<Box<Resize>>,
-    /// What others see of it, if it comes from a file of this machine.
-    pub(super) mirror: Option<Mirror>,
-    /// The moments from which the periods of its probes are counted, where that is not `seen_at`.
-    pub(super) ticking: Vec<(ContainerIndex, ProbeKind, SimTime)>,
+    pub(super) pending_stops: Vec<PendingStop>,
+    /// Set once the pod has been resized.
+    pub(super) resize: Option<Box<ResizeState>>,
+    /// The mirror pod, if this is a static pod.
+    pub(super) mirror: Option<MirrorPodState>,
+    /// The base time of each probe's period, where it differs from `seen_at`.
+    pub(super) probe_epochs: Vec<(ContainerIndex, ProbeKind, SimTime)>,
 }
 
-/// Where a pod is in the kubelet's hands.
+/// The lifecycle stage of a pod in the kubelet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Stage {
-    /// Its containers are to run.
+pub(super) enum PodStage {
+    /// The containers should be running.
     Active,
-    /// Its containers are being stopped.
+    /// The containers are being stopped.
     Stopping,
-    /// Nothing of it runs any more, and nothing will.
+    /// The pod has terminated permanently.
     Stopped,
 }
 
-/// What is being done for a pod: one thing at a time.
+/// The operation in progress for a pod. Only one runs at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Step {
+pub(super) enum SyncStep {
     Idle,
     Mount,
     Sandbox,
@@ -106,61 +102,57 @@ pub(super) enum Step {
     StopSandbox,
 }
 
-/// Where the writing of the status is.
+/// The state of the pod's status write.
 #[derive(Clone, Debug, Default)]
-pub(super) enum Patch {
-    /// What the API server has is what was last made.
+pub(super) enum StatusPatch {
+    /// The API server has the latest status.
     #[default]
     None,
-    /// On its way; `stale` when the status changed since.
+    /// A write is in flight. `stale` is set if the status has changed since.
     Sent { status: Box<PodStatus>, stale: bool },
-    /// It could not be written; it is tried again.
+    /// The write failed and will be retried.
     Failed(Box<PodStatus>),
 }
 
 /// One container of a pod.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Record {
+pub(super) struct ContainerRecord {
     /// The newest run.
     pub(super) container: Option<ContainerId>,
-    pub(super) known: Known,
+    pub(super) observed: ObservedContainer,
     /// The run before it, kept until there is a newer one.
-    pub(super) before: Option<ContainerId>,
-    /// The newest run was made, and no relist has seen it yet; `known` is still about the one
-    /// before.
+    pub(super) previous: Option<ContainerId>,
+    /// The newest run was created but not yet relisted, so `observed` still describes the previous run.
     pub(super) launched: bool,
-    /// It is being stopped.
     pub(super) stopping: bool,
     pub(super) crashes: BackOffEntry,
     pub(super) pulls: BackOffEntry,
-    /// When the last fetching of the image failed.
     pub(super) pull_failed: SimTime,
-    /// When the fetching of the image that is under way was asked for.
-    pub(super) pull_asked: SimTime,
-    /// When to try again to start it.
+    pub(super) pull_requested_at: SimTime,
+    /// When to retry starting the container.
     pub(super) retry_at: SimTime,
-    /// It was ended to start again (with other resources), whatever the pod's restart policy says.
-    pub(super) anew: bool,
-    /// The whole pod begins anew: its last run counts for nothing, until the next one is seen.
+    /// The container was killed for a resize and restarts regardless of the restart policy.
+    pub(super) force_restart: bool,
+    /// All containers are restarting, so the last run is ignored until the next one is observed.
     pub(super) reset: bool,
-    /// It was tried in the present look at the pod.
+    /// Whether a start was attempted in the current sync.
     pub(super) tried: bool,
     /// The attempt that is being made.
     pub(super) next_attempt: u32,
     pub(super) started: bool,
     pub(super) ready: bool,
-    pub(super) probes: Option<Box<Counters>>,
+    pub(super) probes: Option<Box<ProbeCounters>>,
 }
 
-/// The answers of the three probes of a container.
+/// The results of a container's three probes.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Counters {
+pub(super) struct ProbeCounters {
     startup: Thresholds,
     readiness: Thresholds,
     liveness: Thresholds,
 }
 
-impl Counters {
+impl ProbeCounters {
     /// Whether more successes would change nothing. The first one ends a startup probe.
     pub(super) fn keeps_succeeding(&self, probe: ProbeKind) -> bool {
         match probe {
@@ -170,7 +162,7 @@ impl Counters {
         }
     }
 
-    pub(super) fn of(&mut self, probe: ProbeKind) -> &mut Thresholds {
+    pub(super) fn get_mut(&mut self, probe: ProbeKind) -> &mut Thresholds {
         match probe {
             ProbeKind::Startup => &mut self.startup,
             ProbeKind::Readiness => &mut self.readiness,
@@ -179,41 +171,47 @@ impl Counters {
     }
 }
 
-impl Worker {
-    /// A run of a container has left last words.
-    pub(super) fn hear(&mut self, container: ContainerId, code: i32, words: Str) {
+impl PodWorker {
+    pub(super) fn set_termination_message(
+        &mut self,
+        container: ContainerId,
+        code: i32,
+        message: Str,
+    ) {
         if let Some(index) = self.index_of(container) {
-            self.record_mut(index).known.last_words = Some(Box::new((code, words)));
+            self.record_mut(index).observed.last_words = Some(Box::new((code, message)));
         }
     }
 
     pub(super) fn new(pod: Arc<Pod>, now: SimTime) -> Self {
         let count = pod.spec.init_containers.len() + pod.spec.containers.len();
         let seen_at = pod.status.start_time.map_or(now, |time| time.0);
-        let resize = Resize::recall(&pod);
+        let resize = ResizeState::from_status(&pod);
         let requests = match &resize {
-            Some(own) => Requests::of(&own.allocated(&pod.spec)),
-            None => Requests::of(&pod.spec),
+            Some(resize) => AdmissionRequests::of(&resize.allocated_spec(&pod.spec)),
+            None => AdmissionRequests::of(&pod.spec),
         };
-        Worker {
+        PodWorker {
             requests,
             pod,
-            stage: Stage::Active,
-            step: Step::Idle,
-            again: false,
-            gone: false,
+            stage: PodStage::Active,
+            step: SyncStep::Idle,
+            needs_resync: false,
+            deleted: false,
             sandbox: None,
-            records: vec![Record::default(); count].into_boxed_slice(),
-            patch: Patch::None,
+            records: vec![ContainerRecord::default(); count].into_boxed_slice(),
+            patch: StatusPatch::None,
             removing: false,
             wake: Timer::default(),
             seen_at,
-            cut_short: None,
-            extra: resize.map(|own| Box::new(Extra { resize: Some(own), ..Extra::default() })),
+            termination: None,
+            extra: resize.map(|resize| {
+                Box::new(PodWorkerExtra { resize: Some(resize), ..PodWorkerExtra::default() })
+            }),
         }
     }
 
-    pub(super) fn extra_mut(&mut self) -> &mut Extra {
+    pub(super) fn extra_mut(&mut self) -> &mut PodWorkerExtra {
         self.extra.get_or_insert_default()
     }
 
@@ -221,35 +219,33 @@ impl Worker {
         self.pod.metadata.uid
     }
 
-    /// Whether somebody wants the pod to end.
-    pub(super) fn deleting(&self) -> bool {
-        self.gone || self.pod.metadata.is_terminating()
+    pub(super) fn is_deleting(&self) -> bool {
+        self.deleted || self.pod.metadata.is_terminating()
     }
 
     /// The status that the API server has, or will have as far as this kubelet knows.
-    pub(super) fn shown(&self) -> &PodStatus {
+    pub(super) fn reported_status(&self) -> &PodStatus {
         match &self.patch {
-            Patch::Sent { status, .. } | Patch::Failed(status) => status,
-            Patch::None => &self.pod.status,
+            StatusPatch::Sent { status, .. } | StatusPatch::Failed(status) => status,
+            StatusPatch::None => &self.pod.status,
         }
     }
 
-    /// Whether the pod was ended for good, by the last status.
+    /// Whether the reported phase is Succeeded or Failed.
     pub(super) fn is_terminal(&self) -> bool {
-        matches!(self.shown().phase, PodPhase::Succeeded | PodPhase::Failed)
+        matches!(self.reported_status().phase, PodPhase::Succeeded | PodPhase::Failed)
     }
 
-    /// The runtime knows nothing of the sandbox and its containers any more. What the status
-    /// said of them stays, so that they will be shown as lost and not as never started.
-    pub(super) fn lose_sandbox(&mut self) {
+    /// Forgets a sandbox that vanished from the runtime. The reported status is kept, so that its containers
+    /// appear as lost instead of never started.
+    pub(super) fn mark_sandbox_lost(&mut self) {
         self.sandbox = None;
         for record in &mut self.records {
-            let Record { crashes, pulls, pull_failed, .. } = *record;
-            *record = Record { crashes, pulls, pull_failed, ..Record::default() };
+            let ContainerRecord { crashes, pulls, pull_failed, .. } = *record;
+            *record = ContainerRecord { crashes, pulls, pull_failed, ..ContainerRecord::default() };
         }
     }
 
-    /// The start time to report.
     pub(super) fn start_time(&self) -> Time {
         Time(self.seen_at)
     }
@@ -259,37 +255,38 @@ impl Worker {
         (0..count).map(ContainerIndex)
     }
 
-    pub(super) fn record(&self, index: ContainerIndex) -> &Record {
+    pub(super) fn record(&self, index: ContainerIndex) -> &ContainerRecord {
         &self.records[usize::from(index.0)]
     }
 
-    pub(super) fn record_mut(&mut self, index: ContainerIndex) -> &mut Record {
+    pub(super) fn record_mut(&mut self, index: ContainerIndex) -> &mut ContainerRecord {
         &mut self.records[usize::from(index.0)]
     }
 
-    /// The container whose newest run this is.
+    /// The index of the container whose newest run has this ID.
     pub(super) fn index_of(&self, container: ContainerId) -> Option<ContainerIndex> {
         self.indexes().find(|index| self.record(*index).container == Some(container))
     }
 
-    /// Whether the container is an init container that stays.
     pub(super) fn is_sidecar(&self, index: ContainerIndex) -> bool {
         index.is_init(&self.pod.spec) && index.of(&self.pod.spec).is_some_and(is_sidecar)
     }
 
-    /// The status of one container, as shown.
-    pub(super) fn shown_container(&self, index: ContainerIndex) -> Option<&ContainerStatus> {
+    pub(super) fn reported_container_status(
+        &self,
+        index: ContainerIndex,
+    ) -> Option<&ContainerStatus> {
         let name = &index.of(&self.pod.spec)?.name;
         let statuses = if index.is_init(&self.pod.spec) {
-            &self.shown().init_container_statuses
+            &self.reported_status().init_container_statuses
         } else {
-            &self.shown().container_statuses
+            &self.reported_status().container_statuses
         };
         statuses.iter().find(|status| status.name == *name)
     }
 }
 
-impl Record {
+impl ContainerRecord {
     /// Whether its process runs, or is being started.
     pub(super) fn is_up(&self) -> bool {
         self.launched || self.is_running()
@@ -297,12 +294,12 @@ impl Record {
 
     /// Whether the last relist saw it running.
     pub(super) fn is_running(&self) -> bool {
-        matches!(self.known.newest, LastRun::Known(RunState::Running { .. }))
+        matches!(self.observed.newest, LastRun::Known(RunState::Running { .. }))
     }
 
     /// The newest run that was seen, if it has ended.
     pub(super) fn last_exit(&self) -> Option<RunState> {
-        match self.known.newest {
+        match self.observed.newest {
             LastRun::Known(state @ RunState::Exited { .. }) => Some(state),
             LastRun::Known(_) | LastRun::Never | LastRun::Unknown => None,
         }
@@ -310,7 +307,7 @@ impl Record {
 
     /// When and how the newest run ended.
     pub(super) fn exit(&self) -> Option<(SimTime, i32)> {
-        if let LastRun::Known(RunState::Exited { at, code, .. }) = self.known.newest {
+        if let LastRun::Known(RunState::Exited { at, code, .. }) = self.observed.newest {
             Some((at, code))
         } else {
             None

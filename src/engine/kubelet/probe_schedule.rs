@@ -1,8 +1,9 @@
-//! The ticks of all probes of one node, in the order in which their timers would ring if none slept.
+//! The ticks of all probes of a node, in the order in which their timers would fire if no probe were
+//! sleeping.
 //!
-//! Probes of one pod tick at the same instants, and so do all probes of a node after a pause. Their
-//! order decides the order of Events. The event queue orders by when a timer was armed, which is too
-//! late for a probe that was woken. So a timer stands for whichever probe is first here.
+//! Probes of one pod tick at the same instants, as do all probes of a node after a pause, and their order
+//! determines the order of Events. The event queue orders timers by when they were armed, which is too late
+//! for a woken probe. So a timer runs whichever probe is first in this schedule.
 
 use std::cmp::Reverse;
 
@@ -13,31 +14,31 @@ use crate::wire::cri::{ContainerId, ProbeKind};
 /// One probe of one run of a container.
 pub(super) type ProbeKey = (Uid, ContainerId, ProbeKind);
 
-/// A probe that is repeated.
+/// A periodic probe.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Prober {
     pub(super) key: ProbeKey,
     pub(super) period: Span,
     pub(super) timeout: Span,
-    /// The event that began it; observers trace its results back to that.
+    /// The event that started the probe. Observers trace its results back to it.
     pub(super) cause: EventId,
 }
 
-/// The place of a tick among all others.
+/// The sort key of a tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Turn {
+struct TickOrder {
     due: SimTime,
     armed_at: SimTime,
-    rank: Rank,
+    rank: ProbeRank,
 }
 
 /// The order of probes with the same ticks. It is fixed at a probe's first tick, and again when a
 /// pause has moved its ticks. Each variant ends with a serial number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Rank {
-    /// Its timer for this tick was armed more than a period before, so before those of the others.
+enum ProbeRank {
+    /// The timer was armed more than a period earlier, and so before the other probes' timers.
     Ahead(Reverse<SimTime>, u64),
-    /// It joined the others at the back.
+    /// Ordered after the existing probes.
     Behind(u64),
     /// It has not ticked yet.
     New(u64),
@@ -46,29 +47,35 @@ enum Rank {
 /// One tick of a probe.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Tick {
-    turn: Turn,
+    order: TickOrder,
     pub(super) prober: Prober,
 }
 
 impl Tick {
     pub(super) const fn due(&self) -> SimTime {
-        self.turn.due
+        self.order.due
     }
 
     /// This tick, or else the probe's first one at `at` or later.
     fn at_or_after(self, at: SimTime) -> Tick {
-        if at <= self.turn.due {
+        if at <= self.order.due {
             return self;
         }
         let period = self.prober.period;
-        let ticks = at.since(self.turn.due).as_nanos().div_ceil(period.as_nanos());
-        let due = self.turn.due + period.saturating_mul(ticks);
-        Tick { turn: Turn { due, armed_at: due.saturating_sub(period), ..self.turn }, ..self }
+        let ticks = at.since(self.order.due).as_nanos().div_ceil(period.as_nanos());
+        let due = self.order.due + period.saturating_mul(ticks);
+        Tick {
+            order: TickOrder { due, armed_at: due.saturating_sub(period), ..self.order },
+            ..self
+        }
     }
 
     /// The tick that follows if this one takes place at `now`.
     fn next(self, now: SimTime) -> Tick {
-        Tick { turn: Turn { due: now + self.prober.period, armed_at: now, ..self.turn }, ..self }
+        Tick {
+            order: TickOrder { due: now + self.prober.period, armed_at: now, ..self.order },
+            ..self
+        }
     }
 }
 
@@ -76,44 +83,44 @@ impl Tick {
 ///
 /// Invariant: each probe that is awake has one timer pending for its tick; one that sleeps has none.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Schedule {
-    awake: OrderedMap<Turn, Prober>,
-    /// Each with the first tick that it skipped.
+pub(super) struct ProbeSchedule {
+    awake: OrderedMap<TickOrder, Prober>,
+    /// The first skipped tick of each sleeping probe.
     asleep: Vec<Tick>,
     /// Probes that will succeed until the runtime says otherwise, and do not sleep yet.
     steady: Vec<ProbeKey>,
     serial: u64,
 }
 
-impl Schedule {
-    /// A probe begins; its timer is armed at `now`.
+impl ProbeSchedule {
+    /// Adds a probe whose timer is armed at `now`.
     pub(super) fn begin(&mut self, prober: Prober, now: SimTime, due: SimTime) {
         self.serial += 1;
-        self.awake.insert(Turn { due, armed_at: now, rank: Rank::New(self.serial) }, prober);
+        self.awake
+            .insert(TickOrder { due, armed_at: now, rank: ProbeRank::New(self.serial) }, prober);
     }
 
-    /// A timer rings: the tick that it stands for. The probe ends unless it is repeated or put to sleep.
+    /// Removes the next tick when a timer fires. The probe ends unless it is rescheduled or put to sleep.
     pub(super) fn pop(&mut self, now: SimTime) -> Option<Tick> {
-        let (mut turn, prober) = self.awake.pop_first()?;
-        debug_assert!(turn.due <= now, "a timer rings only for a probe that is due");
-        let is_late = turn.due < now;
-        if is_late || matches!(turn.rank, Rank::New(_)) {
+        let (mut order, prober) = self.awake.pop_first()?;
+        debug_assert!(order.due <= now, "a timer rings only for a probe that is due");
+        let is_late = order.due < now;
+        if is_late || matches!(order.rank, ProbeRank::New(_)) {
             self.serial += 1;
-            turn.rank = if !is_late && turn.armed_at + prober.period < now {
-                Rank::Ahead(Reverse(now), self.serial)
+            order.rank = if !is_late && order.armed_at + prober.period < now {
+                ProbeRank::Ahead(Reverse(now), self.serial)
             } else {
-                Rank::Behind(self.serial)
+                ProbeRank::Behind(self.serial)
             };
         }
-        Some(Tick { turn: Turn { due: now, ..turn }, prober })
+        Some(Tick { order: TickOrder { due: now, ..order }, prober })
     }
 
-    /// The probe's timer is armed again.
-    pub(super) fn repeat(&mut self, tick: Tick) {
-        self.awake.insert(tick.next(tick.due()).turn, tick.prober);
+    pub(super) fn reschedule(&mut self, tick: Tick) {
+        self.awake.insert(tick.next(tick.due()).order, tick.prober);
     }
 
-    /// The runtime says that a probe will succeed from now on.
+    /// Records that the runtime expects a probe to keep succeeding.
     pub(super) fn mark_steady(&mut self, key: ProbeKey) {
         if !self.steady.contains(&key) {
             self.steady.push(key);
@@ -122,10 +129,10 @@ impl Schedule {
 
     /// Lets a probe skip this tick and the following ones, if it is steady.
     pub(super) fn try_sleep(&mut self, tick: Tick) -> bool {
-        let Some(place) = self.steady.iter().position(|key| *key == tick.prober.key) else {
+        let Some(index) = self.steady.iter().position(|key| *key == tick.prober.key) else {
             return false;
         };
-        self.steady.swap_remove(place);
+        self.steady.swap_remove(index);
         self.asleep.push(tick);
         true
     }
@@ -135,40 +142,40 @@ impl Schedule {
         !self.asleep.is_empty() || !self.steady.is_empty()
     }
 
-    /// The sleeping probes that tick at `at`, in order; with `before`, only those whose turn comes earlier.
-    /// The caller runs them, and they sleep on after that tick.
+    /// The sleeping probes that tick at `at`, in order, limited to those ordered before `before`. The caller
+    /// runs them, and they stay asleep.
     pub(super) fn take_tick(&mut self, at: SimTime, before: Option<&Tick>) -> Vec<Tick> {
-        let mut found = Vec::new();
+        let mut ticks = Vec::new();
         for sleeper in &mut self.asleep {
             let tick = sleeper.at_or_after(at);
-            if tick.due() == at && before.is_none_or(|other| tick.turn < other.turn) {
+            if tick.due() == at && before.is_none_or(|other| tick.order < other.order) {
                 *sleeper = tick.next(at);
-                found.push(tick);
+                ticks.push(tick);
             }
         }
-        found.sort_unstable_by_key(|tick| tick.turn);
-        found
+        ticks.sort_unstable_by_key(|tick| tick.order);
+        ticks
     }
 
     /// The first tick from `since` on of each sleeping probe of `pod`, or of all pods.
-    pub(super) fn skipped(&self, pod: Option<Uid>, since: SimTime) -> Vec<SimTime> {
-        let own = self.asleep.iter().filter(|tick| is_of(pod, tick.prober.key));
-        own.map(|tick| tick.at_or_after(since).due()).collect()
+    pub(super) fn skipped_ticks(&self, pod: Option<Uid>, since: SimTime) -> Vec<SimTime> {
+        let sleeping = self.asleep.iter().filter(|tick| matches_pod(pod, tick.prober.key));
+        sleeping.map(|tick| tick.at_or_after(since).due()).collect()
     }
 
-    /// Wakes those probes. The caller arms a timer for each of the ticks that are returned.
+    /// Wakes the probes of `pod`, or of all pods. The caller arms a timer for each returned tick.
     pub(super) fn wake(&mut self, pod: Option<Uid>, since: SimTime) -> Vec<Tick> {
-        self.steady.retain(|key| !is_of(pod, *key));
-        let own = self.asleep.iter().filter(|tick| is_of(pod, tick.prober.key));
-        let woken: Vec<Tick> = own.map(|tick| tick.at_or_after(since)).collect();
-        self.asleep.retain(|tick| !is_of(pod, tick.prober.key));
+        self.steady.retain(|key| !matches_pod(pod, *key));
+        let sleeping = self.asleep.iter().filter(|tick| matches_pod(pod, tick.prober.key));
+        let woken: Vec<Tick> = sleeping.map(|tick| tick.at_or_after(since)).collect();
+        self.asleep.retain(|tick| !matches_pod(pod, tick.prober.key));
         for tick in &woken {
-            self.awake.insert(tick.turn, tick.prober);
+            self.awake.insert(tick.order, tick.prober);
         }
         woken
     }
 }
 
-fn is_of(pod: Option<Uid>, (own, ..): ProbeKey) -> bool {
-    pod.is_none_or(|pod| pod == own)
+fn matches_pod(pod: Option<Uid>, (uid, ..): ProbeKey) -> bool {
+    pod.is_none_or(|pod| pod == uid)
 }

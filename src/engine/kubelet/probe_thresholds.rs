@@ -6,26 +6,25 @@
 use crate::api::pod::Probe;
 use crate::wire::cri::ProbeKind;
 
-/// The answers in a row.
+/// Counts consecutive probe outcomes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Thresholds {
-    /// The last answer; none before the first.
+    /// The last outcome, if any.
     last: Option<bool>,
-    /// How many like it came in a row.
-    run: i32,
-    /// What they add up to; none until enough came.
+    /// The number of consecutive equal outcomes.
+    streak: i32,
+    /// `None` until a threshold is reached.
     result: Option<bool>,
 }
 
 impl Thresholds {
-    /// What counts before enough answers came: a container is taken for alive, but neither for
-    /// ready nor for started.
+    /// The result before any threshold is reached: live, but neither ready nor started.
     #[must_use]
     pub const fn initial(kind: ProbeKind) -> bool {
         matches!(kind, ProbeKind::Liveness)
     }
 
-    /// What the answers add up to.
+    /// The current probe result.
     #[must_use]
     pub fn result(&self, kind: ProbeKind) -> bool {
         self.result.unwrap_or(Self::initial(kind))
@@ -36,7 +35,7 @@ impl Thresholds {
         self.last == Some(true) && self.result == Some(true)
     }
 
-    /// Whether nothing is asked any more of this container: it has started, or it is killed.
+    /// Whether probing has ended, because the container has started or is being killed.
     fn is_on_hold(&self, kind: ProbeKind) -> bool {
         match kind {
             ProbeKind::Liveness => self.result == Some(false),
@@ -45,22 +44,22 @@ impl Thresholds {
         }
     }
 
-    /// One more answer. Returns the result when there were enough of the kind in a row.
+    /// Records an outcome. Returns the result if a threshold is reached.
     ///
-    /// A container that failed its liveness or startup probe is killed; later answers about it
-    /// change nothing, and the next container starts with new counts.
+    /// A container that fails its liveness or startup probe is killed. Later outcomes are ignored, and the
+    /// next container starts with new counts.
     pub fn observe(&mut self, kind: ProbeKind, probe: &Probe, success: bool) -> Option<bool> {
         if self.is_on_hold(kind) {
             return None;
         }
         if self.last == Some(success) {
-            self.run += 1;
+            self.streak += 1;
         } else {
             self.last = Some(success);
-            self.run = 1;
+            self.streak = 1;
         }
-        let enough = if success { probe.success_threshold } else { probe.failure_threshold };
-        if self.run < enough {
+        let threshold = if success { probe.success_threshold } else { probe.failure_threshold };
+        if self.streak < threshold {
             return None;
         }
         self.result = Some(success);
@@ -72,17 +71,17 @@ impl Thresholds {
 mod tests {
     use super::*;
 
-    fn results(kind: ProbeKind, probe: &Probe, answers: &str) -> String {
+    fn results(kind: ProbeKind, probe: &Probe, outcomes: &str) -> String {
         let mut thresholds = Thresholds::default();
-        let observe = |answer| {
-            thresholds.observe(kind, probe, answer == '+');
+        let observe = |outcome| {
+            thresholds.observe(kind, probe, outcome == '+');
             if thresholds.result(kind) { 'y' } else { 'n' }
         };
-        answers.chars().map(observe).collect()
+        outcomes.chars().map(observe).collect()
     }
 
     #[test]
-    fn a_result_changes_after_enough_answers_in_a_row() {
+    fn result_changes_after_enough_consecutive_outcomes() {
         let probe = Probe { success_threshold: 2, failure_threshold: 3, ..Probe::default() };
         assert_eq!(results(ProbeKind::Readiness, &probe, "+++--+---+-++"), "nyyyyyyynnnny");
         let probe = Probe::default();
@@ -92,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn a_container_that_is_killed_is_asked_no_more() {
+    fn result_is_final_after_a_kill_or_successful_startup() {
         let probe = Probe { failure_threshold: 1, ..Probe::default() };
         assert_eq!(results(ProbeKind::Liveness, &probe, "+-+"), "ynn");
         assert_eq!(results(ProbeKind::Startup, &probe, "-+"), "nn");

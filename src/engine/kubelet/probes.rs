@@ -4,18 +4,18 @@
 
 use crate::api::pod::Probe;
 use crate::api::{Container, IntOrString, Str};
-use crate::client::Told;
+use crate::client::EventDetails;
 use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, ProbeKind, ProbeOutcome, RunState};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
-use super::pod_termination::grace;
-use super::pod_worker_context::Hub;
-use super::pod_worker_state::{Counters, Record, Stage, Worker};
+use super::pod_termination::effective_grace_period;
+use super::pod_worker_context::WorkerContext;
+use super::pod_worker_state::{ContainerRecord, PodStage, PodWorker, ProbeCounters};
 use super::probe_schedule::{Prober, Tick};
 use super::restart_policy::LastRun;
-use super::sync_pod::name_of;
+use super::sync_pod::container_name_at;
 
 /// The probe of one kind, if the container has it.
 fn probe_of(container: &Container, kind: ProbeKind) -> Option<&Probe> {
@@ -30,101 +30,111 @@ fn seconds(count: i32) -> Span {
     Span::secs(u64::try_from(count).unwrap_or(0))
 }
 
-impl Hub {
-    /// A container runs: its probes begin. The startup probe holds the other two back.
+impl WorkerContext {
+    /// Starts the probes of a running container. A startup probe delays the other two.
     pub(super) fn begin_probes(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         index: ContainerIndex,
     ) {
         let Some(container) = index.of(&worker.pod.spec) else { return };
         let [startup, readiness, liveness] =
             [ProbeKind::Startup, ProbeKind::Readiness, ProbeKind::Liveness]
                 .map(|kind| probe_of(container, kind).is_some());
-        let probed = startup || readiness || liveness;
-        if !probed || index.is_init(&worker.pod.spec) && !worker.is_sidecar(index) {
+        let on_probe_result = startup || readiness || liveness;
+        if !on_probe_result || index.is_init(&worker.pod.spec) && !worker.is_sidecar(index) {
             return;
         }
         self.wake_probes(cx, Some(worker.uid()));
-        worker.record_mut(index).probes = Some(Box::<Counters>::default());
+        worker.record_mut(index).probes = Some(Box::<ProbeCounters>::default());
         if worker.record(index).started {
-            self.begin_later_probes(cx, worker, index);
+            self.begin_readiness_and_liveness_probes(cx, worker, index);
         } else {
-            self.schedule_first(cx, worker, (index, ProbeKind::Startup));
+            self.schedule_first_probe(cx, worker, (index, ProbeKind::Startup));
         }
     }
 
-    /// The container has started: it may become ready, and must stay alive.
-    fn begin_later_probes(&mut self, cx: &mut Cx<'_>, worker: &mut Worker, index: ContainerIndex) {
+    fn begin_readiness_and_liveness_probes(
+        &mut self,
+        cx: &mut Cx<'_>,
+        worker: &mut PodWorker,
+        index: ContainerIndex,
+    ) {
         let record = worker.record(index);
         let Some(container) = record.container else { return };
-        // The readiness probe is asked at once as well, so that traffic need not wait.
+        // Also run the readiness probe immediately, so that traffic is not delayed.
         if let (Some(probe), Some(since)) =
-            (self.probe(worker, index, ProbeKind::Readiness), since(record))
+            (self.probe(worker, index, ProbeKind::Readiness), running_since(record))
             && cx.now() >= since + seconds(probe.initial_delay_seconds)
         {
-            self.ask(cx, container, (ProbeKind::Readiness, probe));
+            self.run_probe(cx, container, (ProbeKind::Readiness, probe));
         }
-        self.schedule_first(cx, worker, (index, ProbeKind::Readiness));
-        self.schedule_first(cx, worker, (index, ProbeKind::Liveness));
+        self.schedule_first_probe(cx, worker, (index, ProbeKind::Readiness));
+        self.schedule_first_probe(cx, worker, (index, ProbeKind::Liveness));
     }
 
     fn probe<'w>(
         &self,
-        worker: &'w Worker,
+        worker: &'w PodWorker,
         index: ContainerIndex,
         kind: ProbeKind,
     ) -> Option<&'w Probe> {
         probe_of(index.of(&worker.pod.spec)?, kind)
     }
 
-    fn ask(&self, cx: &mut Cx<'_>, container: ContainerId, (probe, spec): (ProbeKind, &Probe)) {
-        let timeout = seconds(spec.timeout_seconds.max(1));
-        self.cri(cx, CriCall::Probe { container, probe, timeout });
-    }
-
-    /// The moment from which the periods of a probe are counted: when the kubelet first saw the pod. If the
-    /// kubelet itself started less than one period ago, it is a random moment within the next period, so
-    /// that its probes do not all ask at once. A restart of the container does not change it.
-    ///
-    /// Source: kubernetes/kubernetes:pkg/kubelet/prober/worker.go `run`.
-    fn ticking_since(
+    fn run_probe(
         &self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        container: ContainerId,
+        (probe, spec): (ProbeKind, &Probe),
+    ) {
+        let timeout = seconds(spec.timeout_seconds.max(1));
+        self.call_runtime(cx, CriCall::Probe { container, probe, timeout });
+    }
+
+    /// The base time of a probe's ticks: when the kubelet first saw the pod. If the kubelet started less than
+    /// one period ago, it is a random time in the next period, to spread the probes out. Container restarts
+    /// do not change it.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/kubelet/prober/worker.go `run`.
+    fn probe_epoch(
+        &self,
+        cx: &mut Cx<'_>,
+        worker: &mut PodWorker,
         (index, kind, period): (ContainerIndex, ProbeKind, Span),
     ) -> SimTime {
-        let mut known = worker.extra.iter().flat_map(|extra| &extra.ticking);
-        if let Some((.., base)) = known.find(|own| (own.0, own.1) == (index, kind)) {
+        let mut epochs = worker.extra.iter().flat_map(|extra| &extra.probe_epochs);
+        if let Some((.., base)) = epochs.find(|entry| (entry.0, entry.1) == (index, kind)) {
             return *base;
         }
         if cx.now().since(self.started_at) >= period {
             return worker.seen_at;
         }
-        let base = cx.now() + self.random_part(cx, period);
-        worker.extra_mut().ticking.push((index, kind, base));
+        let base = cx.now() + self.random_delay(cx, period);
+        worker.extra_mut().probe_epochs.push((index, kind, base));
         base
     }
 
-    /// The first probe of a kind.
-    fn schedule_first(
+    fn schedule_first_probe(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (index, kind): (ContainerIndex, ProbeKind),
     ) {
         let Some(probe) = self.probe(worker, index, kind) else { return };
         let record = worker.record(index);
-        let (Some(container), Some(since)) = (record.container, since(record)) else { return };
+        let (Some(container), Some(since)) = (record.container, running_since(record)) else {
+            return;
+        };
         let period = seconds(probe.period_seconds.max(1));
         let timeout = seconds(probe.timeout_seconds.max(1));
         let now = cx.now();
-        // The first tick from now on that lies after the initial delay.
+        // The first upcoming tick after the initial delay.
         let earliest = now.max(since + seconds(probe.initial_delay_seconds));
-        let base = self.ticking_since(cx, worker, (index, kind, period));
-        let behind = earliest.since(base).as_nanos();
-        let ticks = behind.div_ceil(period.as_nanos());
+        let base = self.probe_epoch(cx, worker, (index, kind, period));
+        let elapsed = earliest.since(base).as_nanos();
+        let ticks = elapsed.div_ceil(period.as_nanos());
         let at = base + period.saturating_mul(ticks);
         if self.lets_probes_sleep {
             let key = (worker.uid(), container, kind);
@@ -136,62 +146,60 @@ impl Hub {
     fn schedule(
         &self,
         cx: &mut Cx<'_>,
-        worker: &Worker,
+        worker: &PodWorker,
         (container, kind): (ContainerId, ProbeKind),
         wait: Span,
     ) {
         cx.after(wait, KubeletIn::Timer(KubeletTimer::Probe(worker.uid(), container, kind)));
     }
 
-    /// A probe is due.
-    pub(super) fn probe_due(
+    pub(super) fn on_probe_due(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (container, kind): (ContainerId, ProbeKind),
         tick: Option<Tick>,
     ) {
         let Some(index) = worker.index_of(container) else { return };
         let Some(probe) = self.probe(worker, index, kind) else { return };
         let record = worker.record(index);
-        let over = kind == ProbeKind::Startup && record.started;
-        // What is being ended is not asked any more whether it lives.
-        let ending = record.stopping || worker.stage != Stage::Active;
-        if !record.is_running() || over || ending && kind != ProbeKind::Readiness {
+        let finished = kind == ProbeKind::Startup && record.started;
+        // Only the readiness probe runs during termination.
+        let stopping = record.stopping || worker.stage != PodStage::Active;
+        if !record.is_running() || finished || stopping && kind != ProbeKind::Readiness {
             return;
         }
-        if tick.is_some_and(|tick| self.skips(cx, (&*worker, index), tick)) {
+        if tick.is_some_and(|tick| self.try_skip_tick(cx, (&*worker, index), tick)) {
             return;
         }
-        self.ask(cx, container, (kind, probe));
+        self.run_probe(cx, container, (kind, probe));
         self.schedule(cx, worker, (container, kind), seconds(probe.period_seconds.max(1)));
     }
 
-    /// A probe was answered, or not.
-    pub(super) fn probed(
+    pub(super) fn on_probe_result(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (container, kind, outcome): (ContainerId, ProbeKind, ProbeOutcome),
     ) {
         let Some(index) = worker.index_of(container) else { return };
         let Some(probe) = self.probe(worker, index, kind).cloned() else { return };
         let record = worker.record_mut(index);
-        let over = kind == ProbeKind::Startup && record.started;
-        if !record.is_running() || over || record.stopping && kind != ProbeKind::Readiness {
+        let finished = kind == ProbeKind::Startup && record.started;
+        if !record.is_running() || finished || record.stopping && kind != ProbeKind::Readiness {
             return;
         }
         let Some(counters) = &mut record.probes else { return };
         if outcome == ProbeOutcome::Errored {
-            // Nothing was found out, so that nothing follows from it.
-            let message = unhealthy(worker, index, kind, outcome);
-            return self.tell(cx, &worker.pod, Told::warning("Unhealthy", message));
+            // A probe error counts as neither success nor failure.
+            let message = probe_failure_message(worker, index, kind, outcome);
+            return self.record_event(cx, &worker.pod, EventDetails::warning("Unhealthy", message));
         }
         let success = outcome == ProbeOutcome::Success;
-        let result = counters.of(kind).observe(kind, &probe, success);
+        let result = counters.get_mut(kind).observe(kind, &probe, success);
         if !success {
-            let message = unhealthy(worker, index, kind, outcome);
-            self.tell(cx, &worker.pod, Told::warning("Unhealthy", message));
+            let message = probe_failure_message(worker, index, kind, outcome);
+            self.record_event(cx, &worker.pod, EventDetails::warning("Unhealthy", message));
         }
         match (kind, result) {
             (_, None) | (ProbeKind::Liveness, Some(true)) => {}
@@ -199,12 +207,12 @@ impl Hub {
                 let record = worker.record_mut(index);
                 if record.ready != ready {
                     record.ready = ready;
-                    self.report(cx, worker, worker.stage == Stage::Stopped);
+                    self.report_status(cx, worker, worker.stage == PodStage::Stopped);
                 }
             }
             (ProbeKind::Startup, Some(true)) => {
                 worker.record_mut(index).started = true;
-                self.begin_later_probes(cx, worker, index);
+                self.begin_readiness_and_liveness_probes(cx, worker, index);
                 self.sync(cx, worker);
             }
             (ProbeKind::Startup | ProbeKind::Liveness, Some(false)) => {
@@ -216,27 +224,29 @@ impl Hub {
     fn kill_unhealthy(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         index: ContainerIndex,
         kind: ProbeKind,
     ) {
-        if worker.stage != Stage::Active {
+        if worker.stage != PodStage::Active {
             return;
         }
-        let own = self.probe(worker, index, kind);
-        let own = own.and_then(|probe| probe.termination_grace_period_seconds);
-        let own = own.and_then(|seconds| u64::try_from(seconds).ok()).map(Span::secs);
+        let spec = self.probe(worker, index, kind);
+        let period = spec.and_then(|probe| probe.termination_grace_period_seconds);
+        let period = period.and_then(|seconds| u64::try_from(seconds).ok()).map(Span::secs);
         // A pod that is being deleted has its own grace for everything.
-        let grace = own.filter(|_| !worker.deleting()).unwrap_or_else(|| grace(worker));
-        let (name, probe) = (name_of(worker, index), name_of_probe(kind).to_lowercase());
+        let grace = period
+            .filter(|_| !worker.is_deleting())
+            .unwrap_or_else(|| effective_grace_period(worker));
+        let (name, probe) = (container_name_at(worker, index), name_of_probe(kind).to_lowercase());
         let message = format!("Container {name} failed {probe} probe, will be restarted");
-        self.kill(cx, worker, index, (grace, message));
+        self.kill_container(cx, worker, index, (grace, message));
     }
 }
 
-/// Since when the newest run runs, as the last relist saw it.
-fn since(record: &Record) -> Option<SimTime> {
-    if let LastRun::Known(RunState::Running { since }) = record.known.newest {
+/// The start time of the newest run, if the last relist saw it running.
+fn running_since(record: &ContainerRecord) -> Option<SimTime> {
+    if let LastRun::Known(RunState::Running { since }) = record.observed.newest {
         Some(since)
     } else {
         None
@@ -251,48 +261,48 @@ const fn name_of_probe(kind: ProbeKind) -> &'static str {
     }
 }
 
-/// What is told of a probe that failed.
-/// Simplified: what a command prints is not known here; a probe that says nothing asks by HTTP.
-fn unhealthy(
-    worker: &Worker,
+/// The Event message for a failed probe.
+/// Simplified: command output is not included, and a probe without a handler is treated as HTTP.
+fn probe_failure_message(
+    worker: &PodWorker,
     index: ContainerIndex,
     kind: ProbeKind,
-    found: ProbeOutcome,
+    outcome: ProbeOutcome,
 ) -> String {
     let container = index.of(&worker.pod.spec);
-    let probe = container.and_then(|own| probe_of(own, kind));
+    let probe = container.and_then(|container| probe_of(container, kind));
     let ip = worker.sandbox.as_ref().map(|(_, ip)| ip.clone()).unwrap_or_default();
-    let place = |port: &IntOrString| {
-        let port = container.and_then(|own| own.resolve_port(port)).unwrap_or_default();
+    let address = |port: &IntOrString| {
+        let port = container.and_then(|container| container.resolve_port(port)).unwrap_or_default();
         format!("{ip}:{port}")
     };
-    let what = match probe {
-        Some(Probe { exec: Some(exec), .. }) => of_command(&exec.command, found),
-        Some(Probe { tcp_socket: Some(tcp), .. }) => of_connection(&place(&tcp.port), found),
+    let detail = match probe {
+        Some(Probe { exec: Some(exec), .. }) => exec_probe_error(&exec.command, outcome),
+        Some(Probe { tcp_socket: Some(tcp), .. }) => tcp_probe_error(&address(&tcp.port), outcome),
         Some(Probe { grpc: Some(grpc), .. }) => {
-            of_connection(&place(&IntOrString::Int(grpc.port)), found)
+            tcp_probe_error(&address(&IntOrString::Int(grpc.port)), outcome)
         }
         Some(Probe { http_get: Some(get), .. }) => {
-            of_request((&get.scheme, &place(&get.port), &get.path), found)
+            http_probe_error((&get.scheme, &address(&get.port), &get.path), outcome)
         }
-        Some(_) | None => of_request(("HTTP", &ip, "/"), found),
+        Some(_) | None => http_probe_error(("HTTP", &ip, "/"), outcome),
     };
-    let how = if found == ProbeOutcome::Errored {
+    let verb = if outcome == ProbeOutcome::Errored {
         "errored and resulted in unknown state"
     } else {
         "failed"
     };
-    format!("{} probe {how}: {what}", name_of_probe(kind))
+    format!("{} probe {verb}: {detail}", name_of_probe(kind))
 }
 
-fn of_request((scheme, place, path): (&str, &str, &str), found: ProbeOutcome) -> String {
+fn http_probe_error((scheme, address, path): (&str, &str, &str), outcome: ProbeOutcome) -> String {
     let slash = if path.starts_with('/') { "" } else { "/" };
-    let is_secret = scheme == "HTTPS";
-    let get = format!("Get \"http{}://{place}{slash}{path}\"", if is_secret { "s" } else { "" });
-    match found {
+    let is_https = scheme == "HTTPS";
+    let get = format!("Get \"http{}://{address}{slash}{path}\"", if is_https { "s" } else { "" });
+    match outcome {
         ProbeOutcome::Success => String::new(),
-        ProbeOutcome::Refused => format!("{get}: dial tcp {place}: connect: connection refused"),
-        ProbeOutcome::Misunderstood if is_secret => {
+        ProbeOutcome::Refused => format!("{get}: dial tcp {address}: connect: connection refused"),
+        ProbeOutcome::Misunderstood if is_https => {
             format!("{get}: http: server gave HTTP response to HTTPS client")
         }
         ProbeOutcome::Misunderstood => {
@@ -310,26 +320,26 @@ fn of_request((scheme, place, path): (&str, &str, &str), found: ProbeOutcome) ->
     }
 }
 
-fn of_connection(place: &str, found: ProbeOutcome) -> String {
-    match found {
+fn tcp_probe_error(address: &str, outcome: ProbeOutcome) -> String {
+    match outcome {
         ProbeOutcome::Success => String::new(),
         ProbeOutcome::Refused
         | ProbeOutcome::Unhealthy
         | ProbeOutcome::NotFound
         | ProbeOutcome::Errored => {
-            format!("dial tcp {place}: connect: connection refused")
+            format!("dial tcp {address}: connect: connection refused")
         }
         ProbeOutcome::Misunderstood => {
             format!(
-                "timeout: failed to connect service \"{place}\" within 1s: context deadline exceeded"
+                "timeout: failed to connect service \"{address}\" within 1s: context deadline exceeded"
             )
         }
-        ProbeOutcome::TimedOut => format!("dial tcp {place}: i/o timeout"),
+        ProbeOutcome::TimedOut => format!("dial tcp {address}: i/o timeout"),
     }
 }
 
-fn of_command(command: &[Str], found: ProbeOutcome) -> String {
-    match found {
+fn exec_probe_error(command: &[Str], outcome: ProbeOutcome) -> String {
+    match outcome {
         ProbeOutcome::Success
         | ProbeOutcome::Refused
         | ProbeOutcome::Unhealthy

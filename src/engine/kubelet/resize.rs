@@ -1,8 +1,8 @@
 //! In-place pod resize: allocates the desired resources as soon as they fit, then applies them to
 //! the containers, restarting those that require it.
 //!
-//! Simplified: upstream looks every three minutes, too, whether there is room; here whenever something
-//! happens on the node. What was set aside is read from the pod's status, not from the node's disk.
+//! Simplified: upstream also retries every three minutes; here resizes are retried on every kubelet event.
+//! Allocations are restored from the pod status, not from the node's disk.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/allocation/allocation_manager.go,
 //! pkg/kubelet/kuberuntime/kuberuntime_manager.go `computePodResizeAction`,
@@ -17,104 +17,109 @@ use crate::api::pod_resize::{DEFERRED, INFEASIBLE};
 use crate::api::{
     Condition, Conditions, Container, Pod, PodSpec, Str, Time, Uid, well_known_constants,
 };
-use crate::client::Told;
+use crate::client::EventDetails;
 use crate::kernel::{Shared, SimTime};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerIndex, CriCall};
 
 use super::Kubelet;
-use super::admission::{Requests, fits};
+use super::admission::{AdmissionRequests, check_resources};
 use super::compute_pod_phase::is_sidecar;
-use super::pod_termination::grace;
-use super::pod_worker_context::Hub;
-use super::pod_worker_state::{Stage, Step, Worker};
-use super::sync_pod::name_of;
+use super::pod_termination::effective_grace_period;
+use super::pod_worker_context::WorkerContext;
+use super::pod_worker_state::{PodStage, PodWorker, SyncStep};
+use super::sync_pod::container_name_at;
 
-/// What the resources of a pod are that were changed.
+/// The resources of a pod that has been resized.
 #[derive(Clone, Debug)]
-pub(super) struct Resize {
-    /// What this node has set aside, by container.
+pub(super) struct ResizeState {
+    /// The allocated resources of each container.
     allocated: Box<[ResourceRequirements]>,
-    /// What each container runs with.
+    /// The resources that each container currently runs with.
     actual: Box<[ResourceRequirements]>,
-    /// The same of the pod as a whole: what is set aside, and with what it runs.
-    whole: [Option<Value>; 2],
-    /// Why what is wanted cannot be: a word and a sentence, and which wish that was about.
+    /// The allocated and the actual pod-level resources.
+    pod_level: [Option<Value>; 2],
+    /// The reason, message and pod generation of a deferred or infeasible resize.
     pending: Option<(Str, Str, i64)>,
-    /// What was set aside is being given to the containers; or why that did not work.
+    /// Set while the allocation is being applied. Non-empty if that failed.
     progress: Option<Str>,
-    /// Not before this moment is it tried again.
     retry_at: SimTime,
 }
 
-/// What the pod states for all its containers together.
-fn stated(spec: &PodSpec) -> Option<Value> {
+fn pod_level_resources(spec: &PodSpec) -> Option<Value> {
     spec.rest.get("resources").cloned()
 }
 
-fn resources(spec: &PodSpec) -> Box<[ResourceRequirements]> {
+fn container_resources(spec: &PodSpec) -> Box<[ResourceRequirements]> {
     let all = spec.init_containers.iter().chain(&*spec.containers);
-    all.map(|own| own.resources.clone()).collect()
+    all.map(|container| container.resources.clone()).collect()
 }
 
-impl Resize {
-    /// What the status of a pod tells a kubelet that has just started; none when nothing is under way.
-    pub(super) fn recall(pod: &Pod) -> Option<Box<Resize>> {
+impl ResizeState {
+    /// Restores the state after a kubelet restart. Returns `None` if no resize is in progress.
+    pub(super) fn from_status(pod: &Pod) -> Option<Box<ResizeState>> {
         if !pod.tells_resources() {
             return None;
         }
-        let (mut allocated, mut actual) = (resources(&pod.spec), resources(&pod.spec));
+        let (mut allocated, mut actual) =
+            (container_resources(&pod.spec), container_resources(&pod.spec));
         let status = &pod.status;
         let all = || status.init_container_statuses.iter().chain(&status.container_statuses);
         let containers = pod.spec.init_containers.iter().chain(&*pod.spec.containers);
-        for (place, container) in containers.enumerate() {
-            let Some(own) = all().find(|own| own.name == container.name) else { continue };
-            let Some(runs) = own.resources.get() else { continue };
-            let requests = own.allocated_resources.get().unwrap_or(&runs.requests).clone();
-            allocated[place] = ResourceRequirements { requests, limits: runs.limits.clone() };
-            actual[place] = runs.clone();
+        for (position, container) in containers.enumerate() {
+            let Some(status) = all().find(|status| status.name == container.name) else { continue };
+            let Some(current) = status.resources.get() else { continue };
+            let requests = status.allocated_resources.get().unwrap_or(&current.requests).clone();
+            allocated[position] = ResourceRequirements { requests, limits: current.limits.clone() };
+            actual[position] = current.clone();
         }
-        let settled = allocated == actual && actual == resources(&pod.spec);
+        let settled = allocated == actual && actual == container_resources(&pod.spec);
         let progress = (allocated != actual).then(Str::new);
         let (pending, retry_at) = (None, SimTime::ZERO);
-        let whole = [stated(&pod.spec), stated(&pod.spec)];
-        let resize = Resize { allocated, actual, whole, pending, progress, retry_at };
+        let pod_level = [pod_level_resources(&pod.spec), pod_level_resources(&pod.spec)];
+        let resize = ResizeState { allocated, actual, pod_level, pending, progress, retry_at };
         (!settled).then(|| Box::new(resize))
     }
 
-    /// The spec with what is set aside.
-    pub(super) fn allocated(&self, spec: &PodSpec) -> PodSpec {
-        let mut spec = spec.with_resources(|place, _| self.allocated.get(place).cloned());
-        spec.rest.set("resources", self.whole[0].clone());
+    pub(super) fn allocated_spec(&self, spec: &PodSpec) -> PodSpec {
+        let mut spec = spec.with_resources(|position, _| self.allocated.get(position).cloned());
+        spec.rest.set("resources", self.pod_level[0].clone());
         spec
     }
 
-    /// When it is tried again, after a failure.
+    /// The time of the next retry, if the last attempt failed.
     pub(super) fn retry_at(&self) -> Option<SimTime> {
         self.progress.as_ref().filter(|error| !error.is_empty()).map(|_| self.retry_at)
     }
 
-    /// Writes into a container's status what it has.
-    pub(super) fn show(&self, index: ContainerIndex, status: &mut ContainerStatus) {
-        let place = usize::from(index.0);
-        if let (Some(allocated), Some(actual)) = (self.allocated.get(place), self.actual.get(place))
+    /// Sets the allocated and actual resources in a container's status.
+    pub(super) fn write_container_status(
+        &self,
+        index: ContainerIndex,
+        status: &mut ContainerStatus,
+    ) {
+        let position = usize::from(index.0);
+        if let (Some(allocated), Some(actual)) =
+            (self.allocated.get(position), self.actual.get(position))
         {
             status.allocated_resources = allocated.requests.clone().into();
             status.resources = actual.clone().into();
         }
     }
 
-    /// Says in the pod's conditions what is in the way, and what is under way.
+    /// Sets or removes the PodResizePending and PodResizeInProgress conditions.
     pub(super) fn set_conditions(&self, conditions: &mut Conditions, now: Time) {
-        let pending = self.pending.as_ref().map(|(reason, why, _)| (reason.clone(), why.clone()));
-        let error = |why: &Str| if why.is_empty() { Str::new() } else { arcstr::literal!("Error") };
-        let progress = self.progress.as_ref().map(|why| (error(why), why.clone()));
+        let pending =
+            self.pending.as_ref().map(|(reason, message, _)| (reason.clone(), message.clone()));
+        let error =
+            |message: &Str| if message.is_empty() { Str::new() } else { arcstr::literal!("Error") };
+        let progress = self.progress.as_ref().map(|message| (error(message), message.clone()));
         let both = [
             (well_known_constants::POD_RESIZE_PENDING, pending),
             (well_known_constants::POD_RESIZE_IN_PROGRESS, progress),
         ];
-        for (kind, said) in both {
-            if let Some((reason, message)) = said {
+        for (kind, state) in both {
+            if let Some((reason, message)) = state {
                 conditions.set(Condition::new(kind, true, reason, message), now);
             } else {
                 conditions.remove(&kind);
@@ -123,136 +128,151 @@ impl Resize {
     }
 }
 
-impl Worker {
-    pub(super) fn resize(&self) -> Option<&Resize> {
+impl PodWorker {
+    pub(super) fn resize(&self) -> Option<&ResizeState> {
         self.extra.as_ref()?.resize.as_deref()
     }
 
-    fn resize_mut(&mut self) -> Option<&mut Resize> {
+    fn resize_mut(&mut self) -> Option<&mut ResizeState> {
         self.extra.as_mut()?.resize.as_deref_mut()
     }
 
-    /// Takes over a newer version of the pod; whether it wants other resources than before.
-    pub(super) fn renew(&mut self, pod: Arc<Pod>) -> bool {
+    /// Stores a newer version of the pod. Returns whether its desired resources changed.
+    pub(super) fn update_pod(&mut self, pod: Arc<Pod>) -> bool {
         if self.is_static() {
-            self.reflect(&pod);
+            self.update_from_mirror(&pod);
             return false;
         }
         let old = std::mem::replace(&mut self.pod, pod);
-        let same = |one: &Arc<[Container]>, other: &Arc<[Container]>| Arc::ptr_eq(one, other);
+        let same = |left: &Arc<[Container]>, right: &Arc<[Container]>| Arc::ptr_eq(left, right);
         let (before, now) = (&old.spec, &self.pod.spec);
         let same_containers = same(&before.containers, &now.containers)
             && same(&before.init_containers, &now.init_containers)
-            || resources(before) == resources(now);
-        if same_containers && stated(before) == stated(now) {
+            || container_resources(before) == container_resources(now);
+        if same_containers && pod_level_resources(before) == pod_level_resources(now) {
             return false;
         }
-        let (had, whole) = (resources(before), [stated(before), stated(before)]);
+        let (previous, pod_level) = (
+            container_resources(before),
+            [pod_level_resources(before), pod_level_resources(before)],
+        );
         self.extra_mut().resize.get_or_insert_with(|| {
-            let (allocated, actual) = (had.clone(), had);
+            let (allocated, actual) = (previous.clone(), previous);
             let retry_at = SimTime::ZERO;
-            Box::new(Resize { allocated, actual, whole, pending: None, progress: None, retry_at })
+            Box::new(ResizeState {
+                allocated,
+                actual,
+                pod_level,
+                pending: None,
+                progress: None,
+                retry_at,
+            })
         });
         true
     }
 
-    /// Whether it wants other resources than the node has set aside.
+    /// Whether the desired resources differ from the allocated ones.
     pub(super) fn wants_resize(&self) -> bool {
         let spec = &self.pod.spec;
-        self.resize()
-            .is_some_and(|own| own.allocated != resources(spec) || own.whole[0] != stated(spec))
+        self.resize().is_some_and(|resize| {
+            resize.allocated != container_resources(spec)
+                || resize.pod_level[0] != pod_level_resources(spec)
+        })
     }
 
-    /// The pod as it may run here.
-    pub(super) fn allocated(&self) -> Arc<Pod> {
+    /// The pod with its allocated resources.
+    pub(super) fn allocated_pod(&self) -> Arc<Pod> {
         match self.resize() {
-            Some(own) if self.wants_resize() => {
-                let spec = own.allocated(&self.pod.spec).into();
+            Some(resize) if self.wants_resize() => {
+                let spec = resize.allocated_spec(&self.pod.spec).into();
                 Arc::new(Pod { spec, ..Pod::clone(&self.pod) })
             }
             Some(_) | None => self.pod.clone(),
         }
     }
 
-    /// A container that is about to be made gets what is set aside for it, and runs with that.
+    /// Applies the allocated resources to a container that is about to be created.
     pub(super) fn with_allocated(
         &mut self,
         index: ContainerIndex,
-        given: Option<Arc<Container>>,
+        container: Option<Arc<Container>>,
     ) -> Option<Arc<Container>> {
-        let place = usize::from(index.0);
-        let Some(own) = self.resize_mut() else { return given };
-        own.actual[place] = own.allocated[place].clone();
-        let resources = own.allocated[place].clone();
-        given.map(|own| Arc::new(Container { resources, ..Container::clone(&own) }))
+        let position = usize::from(index.0);
+        let Some(resize) = self.resize_mut() else { return container };
+        resize.actual[position] = resize.allocated[position].clone();
+        let resources = resize.allocated[position].clone();
+        container.map(|container| Arc::new(Container { resources, ..Container::clone(&container) }))
     }
 }
 
 impl Kubelet {
-    /// Looks whether there is room for what pods want.
+    /// Retries the pending resizes in priority order.
     pub(super) fn try_resizes(&mut self, cx: &mut Cx<'_>) {
-        if self.hub.resizes.is_empty() || !self.live {
+        if self.worker_cx.resizes.is_empty() || !self.is_synced {
             return;
         }
-        self.asked_at_most = None;
-        let mut waiting: Vec<Uid> = self.hub.resizes.iter().copied().collect();
-        waiting.sort_by_cached_key(|uid| self.pods.get(uid).map(|worker| rank(worker)));
+        self.requests_upper_bound = None;
+        let mut waiting: Vec<Uid> = self.worker_cx.resizes.iter().copied().collect();
+        waiting.sort_by_cached_key(|uid| self.pods.get(uid).map(|worker| resize_priority(worker)));
         for uid in waiting {
-            let others = self.pods.iter().filter(|(known, worker)| {
-                **known != uid && worker.stage != Stage::Stopped && !worker.is_terminal()
+            let others = self.pods.iter().filter(|(id, worker)| {
+                **id != uid && worker.stage != PodStage::Stopped && !worker.is_terminal()
             });
-            let used = others.fold(Requests::default(), |sum, (_, own)| sum.plus(own.requests));
+            let used = others
+                .fold(AdmissionRequests::default(), |sum, (_, worker)| sum.plus(worker.requests));
             if !self.pods.contains_key(&uid) {
-                self.hub.resizes.remove(&uid);
+                self.worker_cx.resizes.remove(&uid);
             }
-            self.with(cx, uid, |hub, cx, worker| hub.try_resize(cx, worker, used));
+            self.with_worker(cx, uid, |worker_cx, cx, worker| {
+                worker_cx.try_resize(cx, worker, used)
+            });
         }
     }
 }
 
-/// Whose turn is first: who wants no more than before, then by priority and class.
+/// The sort key: resizes that do not grow come first, then by priority and QoS class.
 ///
-/// Simplified: upstream lets those go first that have waited longest, where all else is equal.
-fn rank(worker: &Worker) -> (bool, std::cmp::Reverse<i32>, bool) {
-    let (wants, has) = (Requests::of(&worker.pod.spec), worker.requests);
-    let grows = wants.cpu_milli > has.cpu_milli || wants.memory > has.memory;
+/// Simplified: upstream breaks ties by waiting time.
+fn resize_priority(worker: &PodWorker) -> (bool, std::cmp::Reverse<i32>, bool) {
+    let (desired, has) = (AdmissionRequests::of(&worker.pod.spec), worker.requests);
+    let grows = desired.cpu_milli > has.cpu_milli || desired.memory > has.memory;
     let spec = &worker.pod.spec;
     (grows, std::cmp::Reverse(spec.priority), spec.qos_class() != QosClass::Guaranteed)
 }
 
-/// Errors: why a pod cannot have this much, as a word and a sentence.
-fn room(
-    wants: Requests,
-    used: Requests,
+/// Errors: the reason and message of an infeasible or deferred resize.
+fn check_resize_fits(
+    desired: AdmissionRequests,
+    used: AdmissionRequests,
     allocatable: &crate::api::ResourceList,
 ) -> Result<(), (Str, Str)> {
     let has = |name: &str| allocatable.get(name);
-    let memory = has("memory").map_or(0, |own| own.value());
-    let cpu = has("cpu").map_or(0, |own| own.milli_value());
-    for (name, wanted, capacity) in
-        [("memory", wants.memory, memory), ("cpu", wants.cpu_milli, cpu)]
+    let memory = has("memory").map_or(0, |amount| amount.value());
+    let cpu = has("cpu").map_or(0, |amount| amount.milli_value());
+    for (name, requested, capacity) in
+        [("memory", desired.memory, memory), ("cpu", desired.cpu_milli, cpu)]
     {
-        if wanted > capacity {
-            let why = format!(
-                "Node didn't have enough capacity: {name}, requested: {wanted}, capacity: {capacity}"
+        if requested > capacity {
+            let message = format!(
+                "Node didn't have enough capacity: {name}, requested: {requested}, capacity: {capacity}"
             );
-            return Err((INFEASIBLE, why.into()));
+            return Err((INFEASIBLE, message.into()));
         }
     }
-    fits(wants, allocatable, used).map_err(|why| (DEFERRED, why.message))
+    check_resources(desired, allocatable, used).map_err(|rejection| (DEFERRED, rejection.message))
 }
 
-/// What an Event tells of a pod's resources: Go's JSON of them.
-fn summary(pod: &Pod, error: &str) -> String {
+/// A pod's resources in Go's JSON format, for Event messages.
+fn resources_json(pod: &Pod, error: &str) -> String {
     let list = |all: &mut dyn Iterator<Item = &Container>| -> String {
-        let own = all.map(|own| {
-            let resources = serde_json::to_value(&own.resources).unwrap_or_default();
-            json!({"name": own.name.as_str(), "resources": resources}).to_string()
+        let entries = all.map(|container| {
+            let resources = serde_json::to_value(&container.resources).unwrap_or_default();
+            json!({"name": container.name.as_str(), "resources": resources}).to_string()
         });
-        own.collect::<Vec<_>>().join(",")
+        entries.collect::<Vec<_>>().join(",")
     };
     let spec = &pod.spec;
-    let sidecars = list(&mut spec.init_containers.iter().filter(|own| is_sidecar(own)));
+    let sidecars = list(&mut spec.init_containers.iter().filter(|container| is_sidecar(container)));
     let first = if sidecars.is_empty() {
         String::new()
     } else {
@@ -264,73 +284,77 @@ fn summary(pod: &Pod, error: &str) -> String {
     format!("{{{first}\"containers\":[{containers}],\"generation\":{generation}{error}}}")
 }
 
-impl Hub {
-    /// Sets aside what a pod wants if there is room beside what others have `used`.
-    fn try_resize(&mut self, cx: &mut Cx<'_>, worker: &mut Worker, used: Requests) {
+impl WorkerContext {
+    /// Allocates the desired resources if they fit alongside `used`.
+    fn try_resize(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker, used: AdmissionRequests) {
         let uid = worker.uid();
-        let allocatable = self.own_node(Time(cx.now())).status.allocatable.clone();
-        let wants = Requests::of(&worker.pod.spec);
+        let allocatable = self.current_node(Time(cx.now())).status.allocatable.clone();
+        let desired = AdmissionRequests::of(&worker.pod.spec);
         let pod = worker.pod.clone();
-        let over = worker.deleting() || worker.stage != Stage::Active;
+        let terminating = worker.is_deleting() || worker.stage != PodStage::Active;
         let reverted = !worker.wants_resize();
-        let Some(own) = worker.resize_mut() else {
+        let Some(resize) = worker.resize_mut() else {
             self.resizes.remove(&uid);
             return;
         };
-        if over || reverted {
+        if terminating || reverted {
             self.resizes.remove(&uid);
-            if own.pending.take().is_some() {
+            if resize.pending.take().is_some() {
                 self.sync(cx, worker);
             }
             return;
         }
         let generation = pod.metadata.generation;
-        match room(wants, used, &allocatable) {
+        match check_resize_fits(desired, used, &allocatable) {
             Ok(()) => {
-                own.allocated = resources(&pod.spec);
-                own.whole[0] = stated(&pod.spec);
-                (own.pending, own.progress, own.retry_at) = (None, Some(Str::new()), cx.now());
-                worker.requests = wants;
+                resize.allocated = container_resources(&pod.spec);
+                resize.pod_level[0] = pod_level_resources(&pod.spec);
+                (resize.pending, resize.progress, resize.retry_at) =
+                    (None, Some(Str::new()), cx.now());
+                worker.requests = desired;
                 self.resizes.remove(&uid);
-                let message = format!("Pod resize started: {}", summary(&pod, ""));
-                self.tell(cx, &pod, Told::normal("ResizeStarted", message));
+                let message = format!("Pod resize started: {}", resources_json(&pod, ""));
+                self.record_event(cx, &pod, EventDetails::normal("ResizeStarted", message));
                 self.sync(cx, worker);
             }
-            Err((reason, why)) => {
+            Err((reason, message)) => {
                 if reason == INFEASIBLE {
                     self.resizes.remove(&uid);
                 }
-                let known = own.pending.as_ref();
-                let told = known.is_some_and(|(was, _, of)| *was == reason && *of == generation);
-                let said = Some((reason.clone(), why.clone(), generation));
-                if std::mem::replace(&mut own.pending, said.clone()) != said {
-                    self.report(cx, worker, false);
+                let pending = resize.pending.as_ref();
+                let reported = pending
+                    .is_some_and(|(was, _, observed)| *was == reason && *observed == generation);
+                let state = Some((reason.clone(), message.clone(), generation));
+                if std::mem::replace(&mut resize.pending, state.clone()) != state {
+                    self.report_status(cx, worker, false);
                 }
-                if !told {
-                    let message = format!("Pod resize {reason}: {}", summary(&pod, &why));
+                if !reported {
+                    let message =
+                        format!("Pod resize {reason}: {}", resources_json(&pod, &message));
                     let event =
                         if reason == INFEASIBLE { "ResizeInfeasible" } else { "ResizeDeferred" };
-                    self.tell(cx, &pod, Told::warning(event, message));
+                    self.record_event(cx, &pod, EventDetails::warning(event, message));
                 }
             }
         }
     }
 
-    /// Gives the containers what was set aside for them; whether the runtime is at it.
-    pub(super) fn go_on_resizing(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) -> bool {
+    /// Applies the allocated resources to the containers. Returns whether a runtime call was made.
+    pub(super) fn continue_resize(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) -> bool {
         let Some((sandbox, _)) = worker.sandbox else { return false };
-        let due = |own: &&Resize| own.progress.is_some() && own.retry_at <= cx.now();
-        let Some(own) = worker.resize().filter(due).cloned() else { return false };
+        let due = |resize: &&ResizeState| resize.progress.is_some() && resize.retry_at <= cx.now();
+        let Some(resize) = worker.resize().filter(due).cloned() else { return false };
         let differs = |index: &ContainerIndex| {
-            let place = usize::from(index.0);
-            own.allocated[place] != own.actual[place] || own.whole[0] != own.whole[1]
+            let position = usize::from(index.0);
+            resize.allocated[position] != resize.actual[position]
+                || resize.pod_level[0] != resize.pod_level[1]
         };
         let changed: Vec<ContainerIndex> = worker.indexes().filter(differs).collect();
         if changed.is_empty() {
             self.finish_resize(cx, worker);
             return false;
         }
-        // Who is ending, or has just been made, gets its turn when that is over.
+        // Containers that are stopping or starting are resized afterwards.
         let waits = |index: &ContainerIndex| {
             let record = worker.record(*index);
             record.launched || record.is_running() && record.stopping
@@ -338,82 +362,92 @@ impl Hub {
         if changed.iter().all(waits) {
             return false;
         }
-        let lives_on = |index: &ContainerIndex| {
+        let is_in_place = |index: &ContainerIndex| {
             worker.record(*index).is_running()
                 && !waits(index)
-                && !needs_restart(&worker.pod.spec, &own, *index)
+                && !needs_restart(&worker.pod.spec, &resize, *index)
         };
-        let now: Vec<ContainerIndex> = changed.iter().copied().filter(lives_on).collect();
+        let in_place: Vec<ContainerIndex> = changed.iter().copied().filter(is_in_place).collect();
         for index in changed {
-            let (place, is_up) = (usize::from(index.0), worker.record(index).is_up());
-            if let Some(own) = worker.resize_mut().filter(|_| !is_up) {
-                own.actual[place] = own.allocated[place].clone();
+            let (position, is_up) = (usize::from(index.0), worker.record(index).is_up());
+            if let Some(resize) = worker.resize_mut().filter(|_| !is_up) {
+                resize.actual[position] = resize.allocated[position].clone();
             }
         }
-        let spec = Shared::new(own.allocated(&worker.pod.spec));
-        worker.step = Step::Resize;
-        self.cri(cx, CriCall::UpdateContainerResources { sandbox, spec, now: now.into() });
+        let spec = Shared::new(resize.allocated_spec(&worker.pod.spec));
+        worker.step = SyncStep::Resize;
+        self.call_runtime(
+            cx,
+            CriCall::UpdateContainerResources { sandbox, spec, now: in_place.into() },
+        );
         true
     }
 
-    /// The runtime has given containers their new limits, or says why not.
-    pub(super) fn resized(&mut self, cx: &mut Cx<'_>, worker: &mut Worker, error: Str) {
-        if worker.step != Step::Resize {
+    /// Handles the runtime's response to a resource update.
+    pub(super) fn on_resized(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker, error: Str) {
+        if worker.step != SyncStep::Resize {
             return;
         }
         let retry_at = cx.now() + self.back_off_period(cx);
-        let Some(own) = worker.resize_mut() else { return };
+        let Some(resize) = worker.resize_mut() else { return };
         if !error.is_empty() {
-            own.retry_at = retry_at;
-            let before = own.progress.replace(error.clone());
+            resize.retry_at = retry_at;
+            let before = resize.progress.replace(error.clone());
             if before.as_ref() != Some(&error) {
-                let message = format!("Pod resize error: {}", summary(&worker.pod, &error));
-                self.tell(cx, &worker.pod.clone(), Told::warning("ResizeError", message));
-                self.report(cx, worker, false);
+                let message = format!("Pod resize error: {}", resources_json(&worker.pod, &error));
+                self.record_event(
+                    cx,
+                    &worker.pod.clone(),
+                    EventDetails::warning("ResizeError", message),
+                );
+                self.report_status(cx, worker, false);
             }
-            return self.go_on(cx, worker);
+            return self.continue_sync(cx, worker);
         }
-        own.progress = Some(Str::new());
-        own.whole[1] = own.whole[0].clone();
-        let own = own.clone();
+        resize.progress = Some(Str::new());
+        resize.pod_level[1] = resize.pod_level[0].clone();
+        let resize = resize.clone();
         for index in worker.indexes() {
             if !worker.record(index).is_running() {
                 continue;
             }
-            let place = usize::from(index.0);
-            if !needs_restart(&worker.pod.spec, &own, index) {
-                if let Some(own) = worker.resize_mut() {
-                    own.actual[place] = own.allocated[place].clone();
+            let position = usize::from(index.0);
+            if !needs_restart(&worker.pod.spec, &resize, index) {
+                if let Some(resize) = worker.resize_mut() {
+                    resize.actual[position] = resize.allocated[position].clone();
                 }
             } else if !worker.record(index).stopping {
-                worker.record_mut(index).anew = true;
-                let message =
-                    format!("Container {} resize requires restart", name_of(worker, index));
-                self.kill(cx, worker, index, (grace(worker), message));
+                worker.record_mut(index).force_restart = true;
+                let message = format!(
+                    "Container {} resize requires restart",
+                    container_name_at(worker, index)
+                );
+                self.kill_container(cx, worker, index, (effective_grace_period(worker), message));
             }
         }
-        self.go_on(cx, worker);
+        self.continue_sync(cx, worker);
     }
 
-    /// Everything has what was set aside for it.
-    fn finish_resize(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) {
-        if let Some(own) = worker.resize_mut() {
-            own.progress = None;
+    fn finish_resize(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
+        if let Some(resize) = worker.resize_mut() {
+            resize.progress = None;
         }
-        let allocated = worker.allocated();
-        let message = format!("Pod resize completed: {}", summary(&allocated, ""));
-        self.tell(cx, &allocated, Told::normal("ResizeCompleted", message));
-        self.report(cx, worker, false);
+        let allocated = worker.allocated_pod();
+        let message = format!("Pod resize completed: {}", resources_json(&allocated, ""));
+        self.record_event(cx, &allocated, EventDetails::normal("ResizeCompleted", message));
+        self.report_status(cx, worker, false);
     }
 }
 
-/// Whether what changes for a container takes a new start, by its `resizePolicy`.
-fn needs_restart(spec: &PodSpec, own: &Resize, index: ContainerIndex) -> bool {
-    let place = usize::from(index.0);
-    let (new, old) = (&own.allocated[place], &own.actual[place]);
+/// Whether the container's `resizePolicy` requires a restart for this change.
+fn needs_restart(spec: &PodSpec, resize: &ResizeState, index: ContainerIndex) -> bool {
+    let position = usize::from(index.0);
+    let (new, old) = (&resize.allocated[position], &resize.actual[position]);
     let changes = |name: &str| {
         new.requests.get(name) != old.requests.get(name)
             || new.limits.get(name) != old.limits.get(name)
     };
-    ["cpu", "memory"].iter().any(|name| changes(name) && Container::restarts_for(spec, place, name))
+    ["cpu", "memory"]
+        .iter()
+        .any(|name| changes(name) && Container::restarts_for(spec, position, name))
 }

@@ -8,22 +8,22 @@ use crate::api::pod::RestartPolicy;
 use crate::api::{Container, PodSpec};
 use crate::wire::cri::RunState;
 
-/// What is known of the newest run of a container.
+/// The state of a container's most recent run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum LastRun {
-    /// It never ran (or everything about its runs is forgotten).
+    /// The container never ran, or its runs were forgotten.
     #[default]
     Never,
-    /// The runtime knows it, but not how it is.
+    /// The runtime has the container, in an unknown state.
     Unknown,
-    /// The runtime knows how it is.
+    /// The state that the runtime reported.
     Known(RunState),
 }
 
-/// Whether a container is to be started, by the restart policy of its pod.
+/// Whether a container should be started under the given restart policy.
 ///
-/// A pod that is being deleted starts nothing; a run that nobody can tell of, or that was made
-/// and never started, is replaced in any case.
+/// Nothing starts in a pod that is being deleted. A container in an unknown state, or created but never
+/// started, is always replaced.
 #[must_use]
 pub const fn should_restart(newest: LastRun, policy: RestartPolicy, deleting: bool) -> bool {
     match newest {
@@ -38,44 +38,48 @@ pub const fn should_restart(newest: LastRun, policy: RestartPolicy, deleting: bo
     }
 }
 
-/// The action of the first of a container's rules that is about the exit code `code`.
+/// The action of the first restart rule that matches the exit code.
 ///
 /// Source: kubernetes/kubernetes:pkg/api/v1/pod/util.go `FindMatchingContainerRestartRule`.
-pub(super) fn action<'s>(spec: &'s PodSpec, container: &Container, code: i32) -> Option<&'s str> {
+pub(super) fn matching_rule_action<'s>(
+    spec: &'s PodSpec,
+    container: &Container,
+    code: i32,
+) -> Option<&'s str> {
     // Only a container with a policy of its own can have rules.
     container.restart_policy?;
     let lists = [("initContainers", &spec.init_containers), ("containers", &spec.containers)];
-    let rules = lists.into_iter().find_map(|(list, all)| {
-        let place = all.iter().position(|it| it.name == container.name)?;
-        spec.rest.at(&format!("/{list}/{place}/restartPolicyRules"))?.as_array()
+    let rules = lists.into_iter().find_map(|(list, containers)| {
+        let index = containers.iter().position(|other| other.name == container.name)?;
+        spec.rest.at(&format!("/{list}/{index}/restartPolicyRules"))?.as_array()
     })?;
-    let means = |rule: &&Value| {
+    let matches = |rule: &&Value| {
         let values = rule.pointer("/exitCodes/values").and_then(Value::as_array);
-        let has = values.is_some_and(|all| all.iter().any(|own| own.as_i64() == Some(code.into())));
+        let has = values
+            .is_some_and(|values| values.iter().any(|value| value.as_i64() == Some(code.into())));
         has == (rule.pointer("/exitCodes/operator").and_then(Value::as_str) == Some("In"))
     };
-    rules.iter().find(means)?.get("action")?.as_str()
+    rules.iter().find(matches)?.get("action")?.as_str()
 }
 
-/// By which policy a container is started again that ended with `code`: a rule of its own about that
-/// code, its own policy, its pod's.
+/// The policy for a container that exited with `code`. A matching rule takes precedence, then the container's
+/// policy, then the pod's.
 ///
 /// Source: kubernetes/kubernetes:pkg/api/v1/pod/util.go `ContainerShouldRestart`.
 #[must_use]
-pub(super) fn policy_after(
+pub(super) fn effective_restart_policy(
     spec: &PodSpec,
     container: &Container,
     code: Option<i32>,
 ) -> RestartPolicy {
-    let Some(own) = container.restart_policy else { return spec.restart_policy };
-    let is_met = code.is_some_and(|code| action(spec, container, code).is_some());
-    if is_met { RestartPolicy::Always } else { own }
+    let Some(policy) = container.restart_policy else { return spec.restart_policy };
+    let is_met = code.is_some_and(|code| matching_rule_action(spec, container, code).is_some());
+    if is_met { RestartPolicy::Always } else { policy }
 }
 
-/// Whether a container is started again that ended with `code`.
 #[must_use]
-pub(super) fn starts_again(spec: &PodSpec, container: &Container, code: i32) -> bool {
-    match policy_after(spec, container, Some(code)) {
+pub(super) fn restarts_after_exit(spec: &PodSpec, container: &Container, code: i32) -> bool {
+    match effective_restart_policy(spec, container, Some(code)) {
         RestartPolicy::Always => true,
         RestartPolicy::OnFailure => code != 0,
         RestartPolicy::Never => false,
@@ -88,15 +92,16 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_containers_own_rules_come_before_its_pods_policy() {
+    fn container_rules_override_the_pod_restart_policy() {
         let rules = json!([{"action": "Restart", "exitCodes": {"operator": "In", "values": [42]}}]);
         let json = json!({"metadata": {"name": "p"}, "spec": {"restartPolicy": "Always",
             "containers": [{"name": "a", "image": "x"},
                 {"name": "b", "image": "x", "restartPolicy": "Never", "restartPolicyRules": rules}]}});
         let pod = crate::api::Object::from_json(crate::api::Kind::Pod, json).expect("a pod");
         let spec = pod.pod_spec().expect("a pod has a spec");
-        let again = |place: usize, code| starts_again(spec, &spec.containers[place], code);
-        assert!(again(0, 0) && again(0, 1) && again(1, 42));
-        assert!(!again(1, 0) && !again(1, 1));
+        let restarts =
+            |index: usize, code| restarts_after_exit(spec, &spec.containers[index], code);
+        assert!(restarts(0, 0) && restarts(0, 1) && restarts(1, 42));
+        assert!(!restarts(1, 0) && !restarts(1, 1));
     }
 }

@@ -8,14 +8,17 @@ use crate::programs::rules::user_of;
 use crate::programs::{Catalog, User};
 use crate::wire::cri::ContainerIndex;
 
-/// Whether a container may run as the user that it would run as. An image that nobody knows here
-/// names a user that may.
+/// Checks the container's user against `runAsNonRoot`. Unknown images are assumed to be non-root.
 ///
-/// Errors: the kubelet's sentence about what is wrong.
-pub(super) fn check(catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> Result<(), String> {
+/// Errors: the kubelet's error message.
+pub(super) fn verify_run_as_non_root(
+    catalog: &Catalog,
+    pod: &Pod,
+    index: ContainerIndex,
+) -> Result<(), String> {
     let Some(user) = index.must_not_be_root(&pod.spec) else { return Ok(()) };
     let Some(container) = index.of(&pod.spec) else { return Ok(()) };
-    let why = match (user, user_of(catalog, &container.image)) {
+    let message = match (user, user_of(catalog, &container.image)) {
         (Some(0), _) => "container's runAsUser breaks non-root policy".to_owned(),
         (Some(_), _) | (None, None | Some(User::Uid(1..))) => return Ok(()),
         (None, Some(User::Root | User::Uid(0))) => {
@@ -27,7 +30,7 @@ pub(super) fn check(catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> Resu
     };
     let meta = &pod.metadata;
     let pod = format!("{}_{}({})", meta.name, meta.namespace, meta.uid);
-    Err(format!("{why} (pod: \"{pod}\", container: {})", container.name))
+    Err(format!("{message} (pod: \"{pod}\", container: {})", container.name))
 }
 
 #[cfg(test)]
@@ -36,7 +39,7 @@ mod tests {
     use crate::api::{Kind, Object};
 
     #[test]
-    fn root_is_refused_where_it_is_known() {
+    fn containers_known_to_run_as_root_are_rejected() {
         let rows = [
             (r#"{"image": "nginx"}"#, "{}", None),
             (r#"{"image": "nginx"}"#, r#"{"runAsNonRoot": true}"#, Some("image will run as root")),
@@ -54,19 +57,19 @@ mod tests {
             (r#"{"image": "memcached"}"#, r#"{"runAsNonRoot": true}"#, Some("user (memcache)")),
             (r#"{"image": "shop/web"}"#, r#"{"runAsNonRoot": true}"#, None),
         ];
-        for (container, context, why) in rows {
+        for (container, context, message) in rows {
             let [container, context] = [container, context]
                 .map(|text| serde_json::from_str::<serde_json::Value>(text).expect("JSON"));
             let spec = serde_json::json!({"containers": [container], "securityContext": context});
             let object = Object::from_json(Kind::Pod, serde_json::json!({"spec": spec}));
             let Ok(Object::Pod(pod)) = object else { panic!("a pod") };
-            let found = check(Catalog::built_in(), &pod, ContainerIndex(0)).err();
-            let fits = match (&found, why) {
-                (Some(found), Some(why)) => found.contains(why),
+            let error = verify_run_as_non_root(Catalog::built_in(), &pod, ContainerIndex(0)).err();
+            let matches = match (&error, message) {
+                (Some(error), Some(message)) => error.contains(message),
                 (None, None) => true,
                 _ => false,
             };
-            assert!(fits, "{spec}: {found:?}");
+            assert!(matches, "{spec}: {error:?}");
         }
     }
 }

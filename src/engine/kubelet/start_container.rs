@@ -7,17 +7,16 @@ use std::sync::Arc;
 
 use crate::api::pod::ContainerStateWaiting;
 use crate::api::{Container, Str};
-use crate::client::Told;
+use crate::client::EventDetails;
 use crate::kernel::{SimTime, fnv};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, PulledImage, RunState, SandboxId};
 
-use super::pod_worker_context::Hub;
-use super::pod_worker_state::{Step, Worker};
-use super::sync_pod::name_of;
+use super::pod_worker_context::WorkerContext;
+use super::pod_worker_state::{PodWorker, SyncStep};
+use super::sync_pod::container_name_at;
 use crate::programs::reference;
 
-/// What a container's image asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PullPolicy {
     Always,
@@ -25,7 +24,7 @@ enum PullPolicy {
     Never,
 }
 
-/// The pull policy; without one, `:latest` and untagged images are always fetched.
+/// Defaults to `Always` for `:latest` and untagged images.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_Container`.
 fn pull_policy(container: &Container) -> PullPolicy {
@@ -41,63 +40,71 @@ fn pull_policy(container: &Container) -> PullPolicy {
     }
 }
 
-impl Hub {
-    pub(super) fn sandbox_runs(
+impl WorkerContext {
+    pub(super) fn on_sandbox_started(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         sandbox: (SandboxId, Str),
     ) {
         worker.sandbox = Some(sandbox);
-        if worker.step == Step::Sandbox {
-            self.go_on(cx, worker);
+        if worker.step == SyncStep::Sandbox {
+            self.continue_sync(cx, worker);
         }
     }
 
-    /// Begins to start a container: is its image there?
-    pub(super) fn begin_container(
+    /// Validates the image name and checks whether the image is present.
+    pub(super) fn begin_container_start(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         index: ContainerIndex,
     ) {
         let Some(container) = index.of(&worker.pod.spec) else { return };
         let image = container.image.clone();
-        if let Err(why) = reference::check(&image) {
-            let why = format!(
-                "Failed to apply default image tag \"{image}\": couldn't parse image name \"{image}\": {why}"
+        if let Err(error) = reference::check(&image) {
+            let error = format!(
+                "Failed to apply default image tag \"{image}\": couldn't parse image name \"{image}\": {error}"
             );
-            self.tell(cx, &worker.pod, Told::warning("InspectFailed", why.clone()));
+            self.record_event(
+                cx,
+                &worker.pod,
+                EventDetails::warning("InspectFailed", error.clone()),
+            );
             let retry = cx.now() + self.back_off_period(cx);
-            return self.image_failed(cx, worker, (index, retry), ("InvalidImageName", why));
+            return self.on_image_error(cx, worker, (index, retry), ("InvalidImageName", error));
         }
-        worker.step = Step::Image(index);
-        self.cri(cx, CriCall::ImageStatus { pod: worker.uid(), index, image });
+        worker.step = SyncStep::Image(index);
+        self.call_runtime(cx, CriCall::ImageStatus { pod: worker.uid(), index, image });
     }
 
-    pub(super) fn image_known(
+    pub(super) fn on_image_status(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (index, present): (ContainerIndex, Option<u64>),
     ) {
-        if worker.step != Step::Image(index) {
+        if worker.step != SyncStep::Image(index) {
             return;
         }
         let Some(container) = index.of(&worker.pod.spec) else { return };
         let image = container.image.clone();
         match (pull_policy(container), present) {
             (PullPolicy::Never, None) => {
-                let why =
+                let error =
                     format!("Container image \"{image}\" is not present with pull policy of Never");
-                self.tell(cx, &worker.pod, Told::warning("ErrImageNeverPull", why.clone()));
+                self.record_event(
+                    cx,
+                    &worker.pod,
+                    EventDetails::warning("ErrImageNeverPull", error.clone()),
+                );
                 let retry = cx.now() + self.config.image_back_off_initial;
-                self.image_failed(cx, worker, (index, retry), ("ErrImageNeverPull", why));
+                self.on_image_error(cx, worker, (index, retry), ("ErrImageNeverPull", error));
             }
             (PullPolicy::Never | PullPolicy::IfNotPresent, Some(_)) => {
                 let message = format!("Container image \"{image}\" already present on machine");
-                self.tell(cx, &worker.pod, Told::normal("Pulled", message));
-                self.configure(cx, worker, index);
+                self.record_event(cx, &worker.pod, EventDetails::normal("Pulled", message));
+                self.configure_container(cx, worker, index);
             }
             (PullPolicy::Always, _) | (PullPolicy::IfNotPresent, None) => {
                 self.begin_pull(cx, worker, (index, image));
@@ -108,7 +115,7 @@ impl Hub {
     fn begin_pull(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (index, image): (ContainerIndex, Str),
     ) {
         let now = cx.now();
@@ -116,170 +123,186 @@ impl Hub {
         if record.pulls.holds(self.config.image_back_off_max, record.pull_failed, now) {
             let retry = record.pull_failed + record.pulls.delay();
             let message = format!("Back-off pulling image \"{image}\"");
-            self.tell(cx, &worker.pod, Told::normal("BackOff", message.clone()));
-            self.image_failed(cx, worker, (index, retry), ("ImagePullBackOff", message));
+            self.record_event(cx, &worker.pod, EventDetails::normal("BackOff", message.clone()));
+            self.on_image_error(cx, worker, (index, retry), ("ImagePullBackOff", message));
             return;
         }
-        record.pull_asked = now;
-        worker.step = Step::Pull(index);
+        record.pull_requested_at = now;
+        worker.step = SyncStep::Pull(index);
         let message = format!("Pulling image \"{image}\"");
-        self.tell(cx, &worker.pod, Told::normal("Pulling", message));
+        self.record_event(cx, &worker.pod, EventDetails::normal("Pulling", message));
         self.pull(cx, worker.uid(), index, image);
     }
 
-    pub(super) fn pulled(
+    pub(super) fn on_image_pulled(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (index, result): (ContainerIndex, Result<PulledImage, Str>),
     ) {
-        if worker.step != Step::Pull(index) {
+        if worker.step != SyncStep::Pull(index) {
             return;
         }
         let now = cx.now();
-        let Some(image) = index.of(&worker.pod.spec).map(|own| own.image.clone()) else { return };
+        let Some(image) = index.of(&worker.pod.spec).map(|spec| spec.image.clone()) else { return };
         match result {
             Ok(PulledImage { size, took }) => {
-                let whole = now.since(worker.record(index).pull_asked).to_go_string();
+                let total = now.since(worker.record(index).pull_requested_at).to_go_string();
                 let took = took.to_go_string();
                 let message = format!(
-                    "Successfully pulled image \"{image}\" in {took} ({whole} including waiting). Image size: {size} bytes."
+                    "Successfully pulled image \"{image}\" in {took} ({total} including waiting). Image size: {size} bytes."
                 );
-                self.tell(cx, &worker.pod, Told::normal("Pulled", message));
-                self.configure(cx, worker, index);
+                self.record_event(cx, &worker.pod, EventDetails::normal("Pulled", message));
+                self.configure_container(cx, worker, index);
             }
-            Err(why) => {
+            Err(error) => {
                 let limits = (self.config.image_back_off_initial, self.config.image_back_off_max);
                 let record = worker.record_mut(index);
                 record.pulls.next(limits, now, now);
                 record.pull_failed = now;
-                let message = format!("Failed to pull image \"{image}\": {why}");
-                self.tell(cx, &worker.pod, Told::warning("Failed", message));
-                // The next look finds the image backing off and says so.
+                let message = format!("Failed to pull image \"{image}\": {error}");
+                self.record_event(cx, &worker.pod, EventDetails::warning("Failed", message));
+                // The next sync reports ImagePullBackOff.
                 let retry = now + self.config.pleg_relist_period;
-                self.image_failed(cx, worker, (index, retry), ("ErrImagePull", why.to_string()));
+                self.on_image_error(
+                    cx,
+                    worker,
+                    (index, retry),
+                    ("ErrImagePull", error.to_string()),
+                );
             }
         }
     }
 
-    /// A container cannot start for want of its image; the others go on.
-    fn image_failed(
+    /// Records an image error and continues with the other containers.
+    fn on_image_error(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (index, retry_at): (ContainerIndex, SimTime),
         (reason, message): (&'static str, String),
     ) {
-        self.tell(cx, &worker.pod, Told::warning("Failed", format!("Error: {reason}")));
-        self.hold_container(cx, worker, (index, retry_at), (reason, message));
+        self.record_event(
+            cx,
+            &worker.pod,
+            EventDetails::warning("Failed", format!("Error: {reason}")),
+        );
+        self.delay_container_start(cx, worker, (index, retry_at), (reason, message));
     }
 
-    /// A container cannot start now; the others go on.
-    pub(super) fn hold_container(
+    /// Marks a container as waiting until `retry_at` and continues with the others.
+    pub(super) fn delay_container_start(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (index, retry_at): (ContainerIndex, SimTime),
         (reason, message): (&'static str, String),
     ) {
         let record = worker.record_mut(index);
         let (reason, message) = (Str::from(reason), Str::from(message));
-        record.known.held_back = Some(ContainerStateWaiting { reason, message });
+        record.observed.held_back = Some(ContainerStateWaiting { reason, message });
         record.retry_at = retry_at;
-        self.report(cx, worker, false);
-        self.go_on(cx, worker);
+        self.report_status(cx, worker, false);
+        self.continue_sync(cx, worker);
     }
 
-    /// Makes the container; a crash before counts for the next back-off.
-    pub(super) fn create(
+    /// Creates the container. A previous exit increases the crash backoff.
+    pub(super) fn create_container(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
-        (index, given): (ContainerIndex, Option<Arc<Container>>),
+        worker: &mut PodWorker,
+        (index, resolved): (ContainerIndex, Option<Arc<Container>>),
     ) {
         let Some((sandbox, _)) = worker.sandbox else { return };
-        let shown = worker.shown_container(index).map_or(0, |own| own.restart_count);
+        let restarts =
+            worker.reported_container_status(index).map_or(0, |status| status.restart_count);
         let limits = (self.config.crash_back_off_initial, self.config.crash_back_off_max);
         let record = worker.record_mut(index);
         if let Some((ended, _)) = record.exit() {
             record.crashes.next(limits, ended, cx.now());
         }
         let attempt = match record.container {
-            Some(_) => record.known.attempt + 1,
-            None => u32::try_from(shown).unwrap_or(0),
+            Some(_) => record.observed.attempt + 1,
+            None => u32::try_from(restarts).unwrap_or(0),
         };
         record.next_attempt = attempt;
-        worker.step = Step::Create(index);
-        let given = worker.with_allocated(index, given);
-        self.cri(cx, CriCall::CreateContainer { sandbox, index, attempt, given });
+        worker.step = SyncStep::Create(index);
+        let resolved = worker.with_allocated(index, resolved);
+        self.call_runtime(
+            cx,
+            CriCall::CreateContainer { sandbox, index, attempt, given: resolved },
+        );
     }
 
-    pub(super) fn created(
+    pub(super) fn on_container_created(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (index, container): (ContainerIndex, ContainerId),
     ) {
-        if worker.step != Step::Create(index) {
+        if worker.step != SyncStep::Create(index) {
             return;
         }
         let record = worker.record_mut(index);
-        if let Some(oldest) = record.before.take() {
-            self.cri(cx, CriCall::RemoveContainer(oldest));
+        if let Some(oldest) = record.previous.take() {
+            self.call_runtime(cx, CriCall::RemoveContainer(oldest));
         }
-        record.before = record.container.replace(container);
+        record.previous = record.container.replace(container);
         record.launched = true;
-        (record.stopping, record.anew) = (false, false);
-        let message = format!("Created container: {}", name_of(worker, index));
-        self.tell(cx, &worker.pod, Told::normal("Created", message));
-        worker.step = Step::Start(index);
-        self.cri(cx, CriCall::StartContainer(container));
+        (record.stopping, record.force_restart) = (false, false);
+        let message = format!("Created container: {}", container_name_at(worker, index));
+        self.record_event(cx, &worker.pod, EventDetails::normal("Created", message));
+        worker.step = SyncStep::Start(index);
+        self.call_runtime(cx, CriCall::StartContainer(container));
     }
 
-    pub(super) fn started(
+    pub(super) fn on_container_started(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (container, error): (ContainerId, Str),
     ) {
         let Some(index) = worker.index_of(container) else { return };
-        if worker.step != Step::Start(index) {
+        if worker.step != SyncStep::Start(index) {
             return;
         }
         let fails = !error.is_empty();
-        let told = if fails {
-            Told::warning("Failed", format!("Error: {error}"))
+        let event = if fails {
+            EventDetails::warning("Failed", format!("Error: {error}"))
         } else {
-            Told::normal("Started", format!("Started container {}", name_of(worker, index)))
+            EventDetails::normal(
+                "Started",
+                format!("Started container {}", container_name_at(worker, index)),
+            )
         };
-        self.tell(cx, &worker.pod, told);
+        self.record_event(cx, &worker.pod, event);
         let record = worker.record_mut(index);
-        record.known.held_back = None;
+        record.observed.held_back = None;
         record.retry_at = SimTime::ZERO;
-        let hook = index.of(&worker.pod.spec).and_then(|own| own.post_start());
+        let hook = index.of(&worker.pod.spec).and_then(|spec| spec.post_start());
         if hook.is_some() && !fails {
             return self.run_post_start(cx, worker, (index, container));
         }
-        self.runs(cx, worker, (container, cx.now()));
+        self.on_container_running(cx, worker, (container, cx.now()));
     }
 
-    /// A container has been started; what follows it may start.
-    pub(super) fn runs(
+    /// Queues the lifecycle event and continues with the next container.
+    pub(super) fn on_container_running(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         (container, since): (ContainerId, SimTime),
     ) {
-        self.notice(cx, (worker.uid(), container, RunState::Running { since }));
+        self.queue_lifecycle_event(cx, (worker.uid(), container, RunState::Running { since }));
         if let Some(index) = worker.index_of(container) {
-            self.may_set_up_network(cx, worker, index);
+            self.set_up_network_if_agent(cx, worker, index);
         }
-        self.go_on(cx, worker);
+        self.continue_sync(cx, worker);
     }
 
-    /// The runtime's name for a run, as the API shows it.
+    /// The container ID shown in the pod status.
     ///
-    /// Simplified: 64 hexadecimal digits at random; here the node's name and a number make it.
+    /// Simplified: derived from the node name and a counter instead of 64 random hex digits.
     pub(super) fn container_name(&self, container: ContainerId) -> Str {
         let name = container_name(&self.facts.name, container);
         let program = self.facts.runtime_version.split("://").next().unwrap_or_default();
@@ -290,7 +313,7 @@ impl Hub {
     }
 }
 
-/// The name of a run on the node called `node`, as the API shows it.
+/// The container ID shown in the pod status, for a container on `node`.
 #[must_use]
 pub fn container_name(node: &str, container: ContainerId) -> Str {
     let node = fnv::hash_64(node);
@@ -302,10 +325,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_image_without_a_tag_is_always_fetched() {
-        let policy = |image: &str, given: &str| {
-            let (image, given) = (image.into(), given.into());
-            pull_policy(&Container { image, image_pull_policy: given, ..Container::default() })
+    fn untagged_image_is_always_pulled() {
+        let policy = |image: &str, policy: &str| {
+            let (image, policy) = (image.into(), policy.into());
+            pull_policy(&Container { image, image_pull_policy: policy, ..Container::default() })
         };
         assert_eq!(policy("nginx", ""), PullPolicy::Always);
         assert_eq!(policy("registry:5000/nginx", ""), PullPolicy::Always);

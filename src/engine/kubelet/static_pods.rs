@@ -1,12 +1,11 @@
 //! Static pods: manifests in a directory on the node, which the kubelet runs with or without an API
 //! server.
 //!
-//! So that others see such a pod, the kubelet makes a mirror of it in the API server and writes its
-//! status there. Who deletes the mirror does not end the pod: there is a new mirror at once. Only the
-//! file counts.
+//! The kubelet creates a mirror pod in the API server and writes the status there. Deleting the mirror does
+//! not stop the pod; the mirror is recreated immediately. The file is the source of truth.
 //!
-//! Simplified: before 1.34 a static pod that needs the API server was not turned away at once; it waited
-//! for ever instead, since its node may not read for it.
+//! Simplified: before 1.34, a static pod that references API objects was not rejected. It waited forever,
+//! because the node may not read those objects.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/config/{common,file}.go,
 //! pkg/kubelet/pod/mirror_client.go, pkg/kubelet/kubelet.go `tryReconcileMirrorPods`.
@@ -25,63 +24,58 @@ use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Status};
 
 use super::Kubelet;
-use super::pod_worker_context::{Hub, Tag};
-use super::pod_worker_state::{Patch, Stage, Worker};
+use super::pod_worker_context::{KubeletRequestTag, WorkerContext};
+use super::pod_worker_state::{PodStage, PodWorker, StatusPatch};
 
-/// The annotation of a mirror: which version of the file it shows.
+/// The mirror pod annotation with the hash of the manifest.
 const MIRROR: Str = arcstr::literal!("kubernetes.io/config.mirror");
-/// The annotation of a static pod: the version of its file.
+/// The static pod annotation with the hash of the manifest.
 const HASH: Str = arcstr::literal!("kubernetes.io/config.hash");
-/// The annotation of a static pod: where it comes from.
 const SOURCE: Str = arcstr::literal!("kubernetes.io/config.source");
 
-/// What others see of a static pod.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Mirror {
-    /// Its identity in the API server; none while it is not there.
+pub(super) struct MirrorPodState {
+    /// `None` while the mirror pod does not exist.
     uid: Option<Uid>,
-    /// It is being made.
-    asked: bool,
+    /// Whether a create request is in flight.
+    creating: bool,
 }
 
-/// Whether a pod of the API server only shows a static one.
 pub(super) fn is_mirror(pod: &Pod) -> bool {
     pod.metadata.annotations.get(&MIRROR).is_some()
 }
 
-impl Worker {
-    fn of_file(pod: Arc<Pod>, now: crate::kernel::SimTime) -> Worker {
-        let mut worker = Worker::new(pod, now);
-        worker.extra_mut().mirror = Some(Mirror::default());
+impl PodWorker {
+    fn for_static_pod(pod: Arc<Pod>, now: crate::kernel::SimTime) -> PodWorker {
+        let mut worker = PodWorker::new(pod, now);
+        worker.extra_mut().mirror = Some(MirrorPodState::default());
         worker
     }
 
-    /// Whether its pod comes from a file of this machine.
     pub(super) fn is_static(&self) -> bool {
         self.extra.as_ref().is_some_and(|extra| extra.mirror.is_some())
     }
 
-    fn mirror_mut(&mut self) -> Option<&mut Mirror> {
+    fn mirror_mut(&mut self) -> Option<&mut MirrorPodState> {
         self.extra.as_mut()?.mirror.as_mut()
     }
 
-    /// The API server shows the mirror so.
-    pub(super) fn reflect(&mut self, mirror: &Pod) {
+    /// Copies the UID, version and status of the mirror pod.
+    pub(super) fn update_from_mirror(&mut self, mirror: &Pod) {
         let pod = Arc::make_mut(&mut self.pod);
         pod.metadata.resource_version = mirror.metadata.resource_version;
         pod.status = mirror.status.clone();
-        if let Some(own) = self.mirror_mut() {
-            *own = Mirror { uid: Some(mirror.metadata.uid), asked: false };
+        if let Some(state) = self.mirror_mut() {
+            *state = MirrorPodState { uid: Some(mirror.metadata.uid), creating: false };
         }
     }
 }
 
 impl Kubelet {
-    /// Somebody writes a manifest into the folder, over an older one of the same pod. The kubelet reads
-    /// it when it is told to, or when it starts.
+    /// Writes a manifest to the static pod directory, replacing any for the same pod. The kubelet reads it
+    /// when notified or on startup.
     ///
-    /// A pod that needs anything of the API server is not run, and nothing shows it there: it is only
-    /// in the kubelet's log.
+    /// A pod that references API objects is not run and gets no mirror; it appears only in the kubelet's log.
     /// Source: kubernetes/kubernetes:pkg/kubelet/config/common.go `tryDecodeSinglePod`.
     pub fn put_manifest(&mut self, pod: &Pod) {
         let mut object = Object::from(pod.clone());
@@ -100,8 +94,8 @@ impl Kubelet {
         meta.uid = uid;
         meta.annotations = meta.annotations.with(HASH, uid.to_string()).with(SOURCE, "file");
         let effect = Some(TaintEffect::NoExecute);
-        let all = Toleration { operator: "Exists".into(), effect, ..Toleration::default() };
-        let tolerations = pod.spec.tolerations.iter().cloned().chain([all]).collect();
+        let toleration = Toleration { operator: "Exists".into(), effect, ..Toleration::default() };
+        let tolerations = pod.spec.tolerations.iter().cloned().chain([toleration]).collect();
         (pod.spec.node_name, pod.spec.tolerations) = (node, tolerations);
         pod.status = PodStatus { qos_class: Some(pod.spec.qos_class()), ..PodStatus::default() };
         if is_refused {
@@ -128,117 +122,128 @@ impl Kubelet {
         self.manifests.insert(meta.key(), Arc::new(Pod { metadata, ..mirror.clone() }));
     }
 
-    /// Somebody takes the manifest of this pod out of the folder.
+    /// Removes a pod's manifest from the static pod directory.
     pub fn remove_manifest(&mut self, pod: &ObjectKey) {
         let name = arcstr::format!("{}-{}", pod.name, self.node());
         self.manifests.remove(&ObjectKey { namespace: pod.namespace.clone(), name });
     }
 
-    /// The runtime has told what runs: static pods need nothing else to begin.
+    /// Starts the static pods once the runtime has listed its sandboxes.
     pub(super) fn begin_static_pods(&mut self, cx: &mut Cx<'_>) {
-        let Some(found) = self.found.as_ref().filter(|_| !self.reads_manifests) else { return };
+        let Some(sandboxes) = self.listed_sandboxes.as_ref().filter(|_| !self.reads_manifests)
+        else {
+            return;
+        };
         self.reads_manifests = true;
-        // The status in a restored manifest is true for the kubelet's first life only.
-        let is_stale =
-            |pod: &&mut Arc<Pod>| !self.hub.stands && pod.status.phase != PodPhase::Pending;
+        // The status in a restored manifest is valid only until the kubelet restarts.
+        let is_stale = |pod: &&mut Arc<Pod>| {
+            !self.worker_cx.is_preexisting && pod.status.phase != PodPhase::Pending
+        };
         for pod in self.manifests.values_mut().filter(is_stale) {
             let qos_class = pod.status.qos_class;
             Arc::make_mut(pod).status = PodStatus { qos_class, ..PodStatus::default() };
         }
-        let own = |uid: Uid| self.manifests.values().any(|pod| pod.metadata.uid == uid);
-        let standing: Vec<_> =
-            found.iter().filter(|info| info.ready && own(info.pod)).cloned().collect();
+        let is_static = |uid: Uid| self.manifests.values().any(|pod| pod.metadata.uid == uid);
+        let running: Vec<_> =
+            sandboxes.iter().filter(|info| info.ready && is_static(info.pod)).cloned().collect();
         for pod in self.manifests.values().cloned() {
-            let worker = Worker::of_file(pod, cx.now());
+            let worker = PodWorker::for_static_pod(pod, cx.now());
             self.pods.insert(worker.uid(), Shared::new(worker));
-            self.asked_at_most = None;
+            self.requests_upper_bound = None;
         }
-        for info in &standing {
+        for info in &running {
             if let Some(worker) = self.pods.get_mut(&info.pod) {
-                self.hub.adopt(cx, worker, info);
+                self.worker_cx.adopt(cx, worker, info);
             }
         }
-        let all: Vec<Uid> = self.manifests.values().map(|pod| pod.metadata.uid).collect();
-        for uid in all {
+        let uids: Vec<Uid> = self.manifests.values().map(|pod| pod.metadata.uid).collect();
+        for uid in uids {
             self.admit(cx, uid);
-            self.with(cx, uid, Hub::sync);
+            self.with_worker(cx, uid, WorkerContext::sync);
         }
     }
 
-    /// Compares the folder with what runs.
+    /// Reconciles the running static pods with the manifests.
     pub(super) fn read_manifests(&mut self, cx: &mut Cx<'_>) {
         if !self.reads_manifests {
             return;
         }
         let files = self.manifests.clone();
-        let stands = |worker: &Worker| {
+        let is_current = |worker: &PodWorker| {
             let file = files.get(&worker.pod.metadata.key());
-            file.is_some_and(|own| own.metadata.uid == worker.uid())
+            file.is_some_and(|pod| pod.metadata.uid == worker.uid())
         };
-        let over = self.pods.values().filter(|own| own.is_static() && !own.gone && !stands(own));
-        let over: Vec<Uid> = over.map(|own| own.uid()).collect();
-        for uid in over {
-            self.with(cx, uid, |hub, cx, worker| {
-                worker.gone = true;
-                hub.sync(cx, worker);
+        let removed = self
+            .pods
+            .values()
+            .filter(|worker| worker.is_static() && !worker.deleted && !is_current(worker));
+        let removed: Vec<Uid> = removed.map(|worker| worker.uid()).collect();
+        for uid in removed {
+            self.with_worker(cx, uid, |worker_cx, cx, worker| {
+                worker.deleted = true;
+                worker_cx.sync(cx, worker);
             });
         }
         for (key, pod) in files {
-            // Of two versions of a pod the second waits for the end of the first.
+            // A new version of a pod waits for the old one to terminate.
             if self.static_pod(&key).is_none() {
-                let worker = Worker::of_file(pod, cx.now());
+                let worker = PodWorker::for_static_pod(pod, cx.now());
                 let uid = worker.uid();
                 self.pods.insert(uid, Shared::new(worker));
-                self.asked_at_most = None;
+                self.requests_upper_bound = None;
                 self.admit(cx, uid);
-                self.with(cx, uid, Hub::sync);
+                self.with_worker(cx, uid, WorkerContext::sync);
             }
         }
     }
 
     fn static_pod(&self, key: &ObjectKey) -> Option<Uid> {
-        let mut all = self.pods.values().filter(|own| own.is_static());
-        all.find(|own| own.pod.metadata.key() == *key).map(|own| own.uid())
+        let mut workers = self.pods.values().filter(|worker| worker.is_static());
+        workers.find(|worker| worker.pod.metadata.key() == *key).map(|worker| worker.uid())
     }
 
-    /// A mirror came, changed or went.
-    pub(super) fn mirror_changed(&mut self, cx: &mut Cx<'_>, delta: Delta<Pod>) {
+    pub(super) fn on_mirror_event(&mut self, cx: &mut Cx<'_>, delta: Delta<Pod>) {
         let Some(key) = delta.new.as_ref().or(delta.old.as_ref()).map(|pod| pod.metadata.key())
         else {
             return;
         };
         match (self.static_pod(&key), delta.new) {
             (None, None) => {}
-            (None, Some(mirror)) => self.hub.delete_mirror(cx, &mirror.metadata),
-            (Some(uid), Some(mirror)) => self.with(cx, uid, |hub, cx, worker| {
+            (None, Some(mirror)) => self.worker_cx.delete_mirror(cx, &mirror.metadata),
+            (Some(uid), Some(mirror)) => self.with_worker(cx, uid, |worker_cx, cx, worker| {
                 if mirror.metadata.is_terminating() {
-                    return hub.delete_mirror(cx, &mirror.metadata);
+                    return worker_cx.delete_mirror(cx, &mirror.metadata);
                 }
                 let newer = mirror.metadata.resource_version > worker.pod.metadata.resource_version;
-                if newer && !matches!(worker.patch, Patch::Sent { .. }) {
-                    worker.reflect(&mirror);
-                    hub.show_mirror(cx, worker);
+                if newer && !matches!(worker.patch, StatusPatch::Sent { .. }) {
+                    worker.update_from_mirror(&mirror);
+                    worker_cx.sync_mirror_status(cx, worker);
                 }
             }),
-            (Some(uid), None) => self.with(cx, uid, |hub, cx, worker| {
+            (Some(uid), None) => self.with_worker(cx, uid, |worker_cx, cx, worker| {
                 Arc::make_mut(&mut worker.pod).status = PodStatus::default();
-                worker.patch = Patch::None;
-                if let Some(own) = worker.mirror_mut() {
-                    *own = Mirror::default();
+                worker.patch = StatusPatch::None;
+                if let Some(state) = worker.mirror_mut() {
+                    *state = MirrorPodState::default();
                 }
-                hub.report(cx, worker, worker.stage == Stage::Stopped);
+                worker_cx.report_status(cx, worker, worker.stage == PodStage::Stopped);
             }),
         }
     }
 }
 
-impl Hub {
-    /// Whose status is written for a pod; none while a static pod has no mirror, which is then made.
-    pub(super) fn shown_as(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) -> Option<Uid> {
+impl WorkerContext {
+    /// The UID to write the status to. For a static pod without a mirror, creates the mirror and returns
+    /// `None`.
+    pub(super) fn status_target_uid(
+        &mut self,
+        cx: &mut Cx<'_>,
+        worker: &mut PodWorker,
+    ) -> Option<Uid> {
         let uid = worker.uid();
-        let Some(own) = worker.mirror_mut() else { return Some(uid) };
-        if own.uid.is_some() || std::mem::replace(&mut own.asked, true) {
-            return own.uid;
+        let Some(state) = worker.mirror_mut() else { return Some(uid) };
+        if state.uid.is_some() || std::mem::replace(&mut state.creating, true) {
+            return state.uid;
         }
         let mut mirror = Pod::clone(&worker.pod);
         let meta = &mut mirror.metadata;
@@ -255,46 +260,50 @@ impl Hub {
             owner_references: node.into_iter().collect::<Vec<_>>().into(),
             ..ObjectMeta::named(meta.namespace.clone(), meta.name.clone())
         };
-        self.client.call(cx, Tag::Mirror(uid), ApiCall::Create { object: mirror.into() });
+        self.client.call(
+            cx,
+            KubeletRequestTag::Mirror(uid),
+            ApiCall::Create { object: mirror.into() },
+        );
         None
     }
 
-    /// The mirror is made, or could not be.
-    pub(super) fn mirror_made(
+    /// Handles the response to creating a mirror pod.
+    pub(super) fn on_mirror_created(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         result: Result<ApiOk, Status>,
     ) {
         if let Ok(ApiOk::Object(Object::Pod(mirror))) = result {
-            worker.reflect(&mirror);
-            return self.show_mirror(cx, worker);
+            worker.update_from_mirror(&mirror);
+            return self.sync_mirror_status(cx, worker);
         }
-        if let Some(own) = worker.mirror_mut() {
-            own.asked = false;
+        if let Some(state) = worker.mirror_mut() {
+            state.creating = false;
         }
-        self.try_later(cx);
+        self.schedule_status_retry(cx);
     }
 
-    /// There is a mirror: it gets what it could not be told before.
-    fn show_mirror(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) {
+    /// Writes the pending status once the mirror pod exists.
+    fn sync_mirror_status(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
         match std::mem::take(&mut worker.patch) {
-            // A pod that was turned away is not looked at again.
-            Patch::Failed(status) if worker.stage == Stage::Stopped => {
+            // A rejected pod is never synced again.
+            StatusPatch::Failed(status) if worker.stage == PodStage::Stopped => {
                 self.write_status(cx, worker, *status);
             }
-            Patch::None | Patch::Sent { .. } | Patch::Failed(_) => {
-                self.report(cx, worker, worker.stage == Stage::Stopped);
+            StatusPatch::None | StatusPatch::Sent { .. } | StatusPatch::Failed(_) => {
+                self.report_status(cx, worker, worker.stage == PodStage::Stopped);
             }
         }
     }
 
-    /// A pod has ended here for good; if it was a static one, its mirror goes.
-    pub(super) fn forget_mirror(&mut self, cx: &mut Cx<'_>, worker: &Worker) {
+    /// Deletes the mirror of a terminated static pod.
+    pub(super) fn clean_up_mirror(&mut self, cx: &mut Cx<'_>, worker: &PodWorker) {
         let mirror = worker.extra.as_ref().and_then(|extra| extra.mirror);
-        if let Some(own) = mirror {
-            self.reads_again = true;
-            if let Some(uid) = own.uid {
+        if let Some(state) = mirror {
+            self.reread_manifests = true;
+            if let Some(uid) = state.uid {
                 let meta = ObjectMeta { uid, ..worker.pod.metadata.clone() };
                 self.delete_mirror(cx, &meta);
             }
@@ -306,6 +315,6 @@ impl Hub {
         let uid = Some(meta.uid);
         let options = DeleteOptions { grace_period_seconds, uid, ..DeleteOptions::default() };
         let call = ApiCall::Delete { kind: Kind::Pod, key: meta.key(), options };
-        self.client.call(cx, Tag::MirrorGone, call);
+        self.client.call(cx, KubeletRequestTag::DeleteMirror, call);
     }
 }

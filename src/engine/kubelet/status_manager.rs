@@ -14,149 +14,165 @@ use crate::wire::cri::ContainerIndex;
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 use super::Kubelet;
-use super::admission::Rejection;
+use super::admission::AdmissionRejection;
 use super::compute_pod_phase::{has_started, pod_phase};
-use super::container_status::{About, container_status, ended_unseen};
-use super::pod_status::{ended_well, own_conditions, set_conditions};
-use super::pod_updates::is_final;
-use super::pod_worker_context::{Hub, Tag};
-use super::pod_worker_state::{Patch, Stage, Worker};
+use super::container_status::{PodStatusContext, container_status, terminated_unknown};
+use super::pod_status::{has_succeeded, kubelet_conditions, set_conditions};
+use super::pod_updates::is_terminal_phase;
+use super::pod_worker_context::{KubeletRequestTag, WorkerContext};
+use super::pod_worker_state::{PodStage, PodWorker, StatusPatch};
 
-impl Hub {
-    /// Makes the pod's status and writes it if it is another one. Returns the phase.
+impl WorkerContext {
+    /// Computes the pod's status and writes it if it changed. Returns the phase.
     ///
-    /// `terminal` says that nothing of the pod runs any more and nothing will.
-    pub(super) fn report(
+    /// `terminal` means that the pod has terminated permanently.
+    pub(super) fn report_status(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         terminal: bool,
     ) -> PodPhase {
-        let status = self.make_status(worker, Time(cx.now()), terminal);
+        let status = self.generate_status(worker, Time(cx.now()), terminal);
         let phase = status.phase;
         self.write_status(cx, worker, status);
         phase
     }
 
-    /// A pod that cannot run here has failed.
+    /// Marks a rejected pod as Failed.
     pub(super) fn report_rejection(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
-        why: Rejection,
+        worker: &mut PodWorker,
+        rejection: AdmissionRejection,
     ) {
-        let mut status = worker.shown().clone();
+        let mut status = worker.reported_status().clone();
         status.phase = PodPhase::Failed;
-        status.reason = why.reason;
-        status.message = crate::api::Str::from(format!("Pod was rejected: {}", why.message));
+        status.reason = rejection.reason;
+        status.message = crate::api::Str::from(format!("Pod was rejected: {}", rejection.message));
         status.start_time = Some(worker.start_time());
         self.write_status(cx, worker, status);
     }
 
-    /// What there is to report of a pod.
-    fn make_status(&self, worker: &Worker, now: Time, terminal: bool) -> PodStatus {
-        let (pod, shown) = (&worker.pod, worker.shown());
+    fn generate_status(&self, worker: &PodWorker, now: Time, terminal: bool) -> PodStatus {
+        let (pod, reported) = (&worker.pod, worker.reported_status());
         let mut status = PodStatus {
-            conditions: shown.conditions.clone(),
-            nominated_node_name: shown.nominated_node_name.clone(),
+            conditions: reported.conditions.clone(),
+            nominated_node_name: reported.nominated_node_name.clone(),
             host_ip: self.facts.address.clone(),
             pod_ip: worker.sandbox.as_ref().map(|(_, ip)| ip.clone()).unwrap_or_default(),
             start_time: Some(worker.start_time()),
             qos_class: Some(pod.spec.qos_class()),
             ..PodStatus::default()
         };
-        // Every version of a pod keeps its list, so it gets no more room than it needs.
+        // Every pod version retains its list, so avoid excess capacity.
         status.container_statuses.reserve_exact(pod.spec.containers.len());
         for index in worker.indexes() {
-            self.add_container(worker, index, &mut status);
+            self.add_container_status(worker, index, &mut status);
         }
         status.phase = pod_phase(&pod.spec, &status, terminal, has_started(&status));
-        if is_final(status.phase) && !terminal && worker.records.iter().any(|own| own.reset) {
-            // Its containers have ended only to begin anew.
-            status.phase = shown.phase;
+        if is_terminal_phase(status.phase)
+            && !terminal
+            && worker.records.iter().any(|record| record.reset)
+        {
+            // The containers exited only in order to restart.
+            status.phase = reported.phase;
         }
         if terminal {
-            end_for_good(&mut status);
+            mark_terminated(&mut status);
         }
-        // A pod never comes back from its end, nor gets another one: whoever was stopped at its
-        // deadline has failed, however its containers end.
-        if is_final(shown.phase) {
-            status.phase = shown.phase;
+        // A terminal phase never changes: a pod stopped at its deadline stays Failed however its containers
+        // exit.
+        if is_terminal_phase(reported.phase) {
+            status.phase = reported.phase;
         }
-        if status.phase == shown.phase {
-            (status.reason, status.message) = (shown.reason.clone(), shown.message.clone());
+        if status.phase == reported.phase {
+            (status.reason, status.message) = (reported.reason.clone(), reported.message.clone());
         }
-        if worker.stage == Stage::Stopped && status.pod_ip.is_empty() {
-            status.pod_ip = shown.pod_ip.clone();
+        if worker.stage == PodStage::Stopped && status.pod_ip.is_empty() {
+            status.pod_ip = reported.pod_ip.clone();
         }
-        if let Some(own) = &worker.cut_short {
-            if own.disrupts {
+        if let Some(termination) = &worker.termination {
+            if termination.disrupts {
                 let reason = arcstr::literal!("TerminationByKubelet");
-                let target = Condition::new(DISRUPTION_TARGET, true, reason, own.message.clone());
+                let target =
+                    Condition::new(DISRUPTION_TARGET, true, reason, termination.message.clone());
                 status.conditions.set(target, now);
             }
-            // Not before the last container has ended: then somebody else may take its place.
+            // Wait for the last container to exit, since a Failed pod may be replaced.
             if terminal {
                 status.phase = PodPhase::Failed;
-                (status.reason, status.message) = (own.reason.clone(), own.message.clone());
+                (status.reason, status.message) =
+                    (termination.reason.clone(), termination.message.clone());
             }
         }
-        if let Some(own) = worker.resize() {
-            own.set_conditions(&mut status.conditions, now);
+        if let Some(resize) = worker.resize() {
+            resize.set_conditions(&mut status.conditions, now);
         }
-        let sandbox = worker.sandbox.is_some() && worker.stage != Stage::Stopped;
+        let sandbox = worker.sandbox.is_some() && worker.stage != PodStage::Stopped;
         set_conditions(pod, &mut status, sandbox, now);
         status
     }
 
-    fn add_container(&self, worker: &Worker, index: ContainerIndex, status: &mut PodStatus) {
+    fn add_container_status(
+        &self,
+        worker: &PodWorker,
+        index: ContainerIndex,
+        status: &mut PodStatus,
+    ) {
         let spec = &worker.pod.spec;
         let Some(container) = index.of(spec) else { return };
-        let about =
-            About { deleting: worker.deleting(), has_init: !spec.init_containers.is_empty() };
+        let pod = PodStatusContext {
+            deleting: worker.is_deleting(),
+            has_init: !spec.init_containers.is_empty(),
+        };
         let record = worker.record(index);
-        let previous = worker.shown_container(index);
-        let mut own = container_status(container, previous, &record.known, about);
+        let previous = worker.reported_container_status(index);
+        let mut current = container_status(container, previous, &record.observed, pod);
         let is_init = index.is_init(spec);
-        let running = own.state.running.is_some();
-        own.started = Some(running && record.started);
-        own.ready = if is_init && !worker.is_sidecar(index) {
-            ended_well(&own.state)
+        let running = current.state.running.is_some();
+        current.started = Some(running && record.started);
+        current.ready = if is_init && !worker.is_sidecar(index) {
+            has_succeeded(&current.state)
         } else {
             running && record.started && record.ready
         };
         match (worker.resize(), previous) {
-            (Some(resize), _) => resize.show(index, &mut own),
+            (Some(resize), _) => resize.write_container_status(index, &mut current),
             (None, Some(before)) => {
-                own.allocated_resources = before.allocated_resources.clone();
-                own.resources = before.resources.clone();
+                current.allocated_resources = before.allocated_resources.clone();
+                current.resources = before.resources.clone();
             }
             (None, None) => {}
         }
         if is_init {
-            status.init_container_statuses.push(own);
+            status.init_container_statuses.push(current);
         } else {
-            status.container_statuses.push(own);
+            status.container_statuses.push(current);
         }
     }
 
-    pub(super) fn write_status(&mut self, cx: &mut Cx<'_>, worker: &mut Worker, status: PodStatus) {
-        if worker.gone || *worker.shown() == status {
+    pub(super) fn write_status(
+        &mut self,
+        cx: &mut Cx<'_>,
+        worker: &mut PodWorker,
+        status: PodStatus,
+    ) {
+        if worker.deleted || *worker.reported_status() == status {
             return;
         }
         match &mut worker.patch {
-            Patch::None => {}
-            Patch::Sent { stale, .. } => {
+            StatusPatch::None => {}
+            StatusPatch::Sent { stale, .. } => {
                 *stale = true;
                 return;
             }
-            Patch::Failed(waiting) => {
+            StatusPatch::Failed(waiting) => {
                 **waiting = status;
                 return;
             }
         }
-        let Some(uid) = self.shown_as(cx, worker) else {
-            worker.patch = Patch::Failed(Box::new(status));
+        let Some(uid) = self.status_target_uid(cx, worker) else {
+            worker.patch = StatusPatch::Failed(Box::new(status));
             return;
         };
         let meta = &worker.pod.metadata;
@@ -166,9 +182,9 @@ impl Hub {
                 ..ObjectMeta::named(meta.namespace.clone(), meta.name.clone())
             },
             status: PodStatus {
-                conditions: own_conditions(
+                conditions: kubelet_conditions(
                     &status.conditions,
-                    worker.cut_short.as_ref().is_some_and(|own| own.disrupts),
+                    worker.termination.as_ref().is_some_and(|termination| termination.disrupts),
                 ),
                 ..status.clone()
             },
@@ -176,23 +192,22 @@ impl Hub {
         };
         let patch = Box::new(ApiPatch::Status(Object::Pod(Arc::new(sent))));
         let call = ApiCall::Patch { kind: Kind::Pod, key: meta.key(), patch };
-        self.client.call(cx, Tag::Status(meta.uid), call);
-        worker.patch = Patch::Sent { status: Box::new(status), stale: false };
+        self.client.call(cx, KubeletRequestTag::Status(meta.uid), call);
+        worker.patch = StatusPatch::Sent { status: Box::new(status), stale: false };
     }
 
-    /// The answer to the writing of a status.
-    pub(super) fn status_written(
+    pub(super) fn on_status_written(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         result: Result<ApiOk, Status>,
     ) {
-        let Patch::Sent { status, stale } = std::mem::take(&mut worker.patch) else { return };
+        let StatusPatch::Sent { status, stale } = std::mem::take(&mut worker.patch) else { return };
         let mut foreign = false;
         match result {
             Ok(ApiOk::Object(Object::Pod(pod))) => {
                 if pod.metadata.resource_version >= worker.pod.metadata.resource_version {
-                    if worker.renew(pod) {
+                    if worker.update_pod(pod) {
                         self.resizes.insert(worker.uid());
                     }
                 } else {
@@ -200,29 +215,29 @@ impl Hub {
                 }
             }
             Ok(_) => {}
-            Err(why) if is_hopeless(why.reason) => return,
+            Err(error) if is_permanent_error(error.reason) => return,
             Err(_) => {
-                worker.patch = Patch::Failed(status);
+                worker.patch = StatusPatch::Failed(status);
                 if stale {
-                    self.report(cx, worker, worker.stage == Stage::Stopped);
+                    self.report_status(cx, worker, worker.stage == PodStage::Stopped);
                 }
-                self.try_later(cx);
+                self.schedule_status_retry(cx);
                 return;
             }
         }
         if stale || foreign {
-            self.report(cx, worker, worker.stage == Stage::Stopped);
+            self.report_status(cx, worker, worker.stage == PodStage::Stopped);
         }
-        if worker.stage == Stage::Active && worker.deleting() {
+        if worker.stage == PodStage::Active && worker.is_deleting() {
             self.sync(cx, worker);
         }
         self.remove_if_done(cx, worker);
     }
 
-    /// Once the end of a pod is written, the pod itself can go.
-    pub(super) fn remove_if_done(&mut self, cx: &mut Cx<'_>, worker: &mut Worker) {
-        let written = matches!(worker.patch, Patch::None);
-        let done = worker.stage == Stage::Stopped && written && !worker.gone;
+    /// Deletes a terminating pod once its final status is written.
+    pub(super) fn remove_if_done(&mut self, cx: &mut Cx<'_>, worker: &mut PodWorker) {
+        let written = matches!(worker.patch, StatusPatch::None);
+        let done = worker.stage == PodStage::Stopped && written && !worker.deleted;
         if done && !worker.removing && worker.pod.metadata.is_terminating() {
             worker.removing = true;
             let meta = &worker.pod.metadata;
@@ -232,24 +247,24 @@ impl Hub {
                 ..DeleteOptions::default()
             };
             let call = ApiCall::Delete { kind: Kind::Pod, key: meta.key(), options };
-            self.client.call(cx, Tag::Remove(meta.uid), call);
+            self.client.call(cx, KubeletRequestTag::Remove(meta.uid), call);
         }
     }
 
-    /// The answer to the removal of a pod; the watch tells when it is gone.
-    pub(super) fn removed(
+    /// Schedules a retry on failure. Success is observed through the watch.
+    pub(super) fn on_pod_delete_response(
         &mut self,
         cx: &mut Cx<'_>,
-        worker: &mut Worker,
+        worker: &mut PodWorker,
         result: Result<ApiOk, Status>,
     ) {
-        if result.is_err_and(|status| !is_hopeless(status.reason)) {
+        if result.is_err_and(|status| !is_permanent_error(status.reason)) {
             worker.removing = false;
-            self.try_later(cx);
+            self.schedule_status_retry(cx);
         }
     }
 
-    pub(super) fn try_later(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn schedule_status_retry(&mut self, cx: &mut Cx<'_>) {
         if !self.statuses.armed() {
             self.statuses.arm(cx, self.config.status_sync_period, |ticket| {
                 KubeletIn::Timer(KubeletTimer::SyncStatuses(ticket)).into()
@@ -258,42 +273,42 @@ impl Hub {
     }
 }
 
-/// Nothing runs any more: what was not seen to end has ended unseen, and the pod with it.
+/// Marks all remaining containers as terminated and makes the phase terminal.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/status/status_manager.go `TerminatePod`.
-fn end_for_good(status: &mut PodStatus) {
-    for own in &mut status.container_statuses {
-        if own.state.terminated.is_none() {
-            own.state = ended_unseen();
+fn mark_terminated(status: &mut PodStatus) {
+    for container in &mut status.container_statuses {
+        if container.state.terminated.is_none() {
+            container.state = terminated_unknown();
         }
     }
-    if !is_final(status.phase) {
+    if !is_terminal_phase(status.phase) {
         status.phase = PodPhase::Failed;
     }
 }
 
 /// Whether trying again cannot help: the pod is gone, or another one has its name.
-const fn is_hopeless(reason: StatusReason) -> bool {
+const fn is_permanent_error(reason: StatusReason) -> bool {
     matches!(reason, StatusReason::NotFound | StatusReason::Conflict | StatusReason::Invalid)
 }
 
 impl Kubelet {
     pub(super) fn sync_statuses(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
-        if !self.hub.statuses.rings(ticket) {
+        if !self.worker_cx.statuses.rings(ticket) {
             return;
         }
         for worker in self.pods.values_mut() {
-            let worker: &mut Worker = worker;
-            // A status that is on its way stays, or nobody would notice that it fails.
-            if matches!(worker.patch, Patch::Failed(_))
-                && let Patch::Failed(status) = std::mem::take(&mut worker.patch)
+            let worker: &mut PodWorker = worker;
+            // Leave in-flight writes alone, or their failure would go unnoticed.
+            if matches!(worker.patch, StatusPatch::Failed(_))
+                && let StatusPatch::Failed(status) = std::mem::take(&mut worker.patch)
             {
-                self.hub.write_status(cx, worker, *status);
-                if worker.stage != Stage::Stopped {
-                    self.hub.report(cx, worker, false);
+                self.worker_cx.write_status(cx, worker, *status);
+                if worker.stage != PodStage::Stopped {
+                    self.worker_cx.report_status(cx, worker, false);
                 }
             }
-            self.hub.remove_if_done(cx, worker);
+            self.worker_cx.remove_if_done(cx, worker);
         }
     }
 }

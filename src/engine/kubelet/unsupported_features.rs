@@ -1,18 +1,18 @@
 //! Pod features that a plain Linux node cannot run or mount: another operating system, unsafe
 //! sysctls, and volumes whose drivers must be installed.
 //!
-//! Simplified: these fields are read from what was kept of the pod, since nothing else asks for them;
-//! a driver that the manifests install is not seen.
+//! Simplified: these fields are read from the pod's untyped fields, since nothing else uses them. Drivers
+//! installed by the manifests are not detected.
 
 use serde_json::{Map, Value};
 
 use crate::api::{PodSpec, Str};
 
-use super::admission::Rejection;
+use super::admission::AdmissionRejection;
 
-/// Kernel settings that a pod may change without the administrator's leave. All others are refused.
+/// The sysctls that are allowed by default. All others are rejected.
 ///
-/// Simplified: those of the newest version, whatever the cluster's is.
+/// Simplified: the list of the newest version is used for every cluster version.
 /// Source: kubernetes/kubernetes:pkg/kubelet/sysctl/safe_sysctls.go, pull 138389.
 const SAFE_SYSCTLS: [&str; 14] = [
     "kernel.shm_rmid_forced",
@@ -31,9 +31,9 @@ const SAFE_SYSCTLS: [&str; 14] = [
     "net.ipv4.tcp_notsent_lowat",
 ];
 
-/// Volumes that were part of Kubernetes and are drivers today.
+/// In-tree volume types and the CSI drivers that replaced them.
 /// Source: kubernetes/csi-translation-lib:plugins.
-const MOVED_OUT: [(&str, &str); 7] = [
+const CSI_MIGRATED: [(&str, &str); 7] = [
     ("awsElasticBlockStore", "ebs.csi.aws.com"),
     ("azureDisk", "disk.csi.azure.com"),
     ("azureFile", "file.csi.azure.com"),
@@ -47,7 +47,7 @@ const MOVED_OUT: [(&str, &str); 7] = [
 /// driver would have to be installed on the node.
 /// Source: kubernetes/kubernetes:CHANGELOG, versions 1.22 to 1.31; pkg/volume/flexvolume/plugin.go
 /// `CanSupport`, probe.go `probeAll`.
-const UNKNOWN: [&str; 9] = [
+const UNSUPPORTED_VOLUME_TYPES: [&str; 9] = [
     "cephfs",
     "flexVolume",
     "flocker",
@@ -59,56 +59,55 @@ const UNKNOWN: [&str; 9] = [
     "storageos",
 ];
 
-/// Why this machine turns a pod away for what it is, whatever else runs here.
+/// Rejects a pod that needs another OS or an unsafe sysctl.
 /// Source: kubernetes/kubernetes:pkg/kubelet/lifecycle/predicate.go, pkg/kubelet/sysctl/allowlist.go.
-pub(super) fn turn_away(spec: &PodSpec) -> Option<Rejection> {
+pub(super) fn check_os_and_sysctls(spec: &PodSpec) -> Option<AdmissionRejection> {
     let system = spec.rest.at("/os/name").and_then(Value::as_str);
     if system.is_some_and(|name| name != "linux") {
-        return Some(Rejection {
+        return Some(AdmissionRejection {
             reason: "PodOSNotSupported".into(),
             message: "Failed to admit pod as the OS field doesn't match node OS".into(),
         });
     }
     let settings = spec.rest.at("/securityContext/sysctls").and_then(Value::as_array);
-    let names = settings.into_iter().flatten().filter_map(|one| one.get("name")?.as_str());
-    let unsafe_one = names
+    let names = settings.into_iter().flatten().filter_map(|sysctl| sysctl.get("name")?.as_str());
+    let forbidden = names
         .map(|name| name.replace('/', "."))
         .find(|name| !SAFE_SYSCTLS.contains(&name.as_str()))?;
-    let message = Str::from(format!("forbidden sysctl: {unsafe_one:?} not allowlisted"));
-    Some(Rejection { reason: "SysctlForbidden".into(), message })
+    let message = Str::from(format!("forbidden sysctl: {forbidden:?} not allowlisted"));
+    Some(AdmissionRejection { reason: "SysctlForbidden".into(), message })
 }
 
-/// Why the volume at this place of the pod's list can never be mounted here.
+/// The reason why the volume at `index` can never be mounted on this node, if any.
 /// Source: kubernetes/kubernetes:pkg/volume/csi/csi_mounter.go `SetUpAt`, pkg/volume/plugins.go
 /// `FindPluginBySpec`; `gitRepo` is switched off since 1.33.
-pub(super) fn unmountable(spec: &PodSpec, place: usize) -> Option<String> {
+pub(super) fn mount_error(spec: &PodSpec, index: usize) -> Option<String> {
     spec.rest.get("volumes")?;
-    let volume = spec.rest.at(&format!("/volumes/{place}"))?.as_object()?;
-    let without = |driver: &str| {
+    let volume = spec.rest.at(&format!("/volumes/{index}"))?.as_object()?;
+    let missing_driver = |driver: &str| {
         format!(
             "kubernetes.io/csi: mounter.SetUpAt failed to get CSI client: \
              driver name {driver} not found in the list of registered CSI drivers"
         )
     };
-    if let Some(driver) = volume.get("csi").and_then(|own| own.get("driver")?.as_str()) {
-        return Some(without(driver));
+    if let Some(driver) = volume.get("csi").and_then(|csi| csi.get("driver")?.as_str()) {
+        return Some(missing_driver(driver));
     }
-    if let Some((_, driver)) = MOVED_OUT.iter().find(|(name, _)| volume.contains_key(*name)) {
-        return Some(without(driver));
+    if let Some((_, driver)) = CSI_MIGRATED.iter().find(|(name, _)| volume.contains_key(*name)) {
+        return Some(missing_driver(driver));
     }
     if volume.contains_key("gitRepo") {
         return Some("git-repo volume plugin has been disabled".to_owned());
     }
-    is_unknown(volume).then(|| NO_PLUGIN.to_owned())
+    has_no_plugin(volume).then(|| NO_PLUGIN.to_owned())
 }
 
-/// What the kubelet says of a volume that it has no plugin for.
+/// The kubelet's error for a volume without a plugin.
 /// Source: kubernetes/kubernetes:pkg/volume/plugins.go `FindPluginBySpec`.
 pub(super) const NO_PLUGIN: &str = "no volume plugin matched";
 
-/// Whether the kubelet has no plugin for a volume with these fields.
-pub(super) fn is_unknown(source: &Map<String, Value>) -> bool {
-    UNKNOWN.iter().any(|name| source.contains_key(*name))
+pub(super) fn has_no_plugin(source: &Map<String, Value>) -> bool {
+    UNSUPPORTED_VOLUME_TYPES.iter().any(|name| source.contains_key(*name))
 }
 
 #[cfg(test)]
@@ -125,30 +124,34 @@ mod tests {
     }
 
     #[test]
-    fn pods_for_other_systems_and_with_settings_of_the_whole_machine_are_turned_away() {
-        let why = |own: Value| turn_away(&spec(own)).map(|why| why.reason.to_string());
+    fn non_linux_pods_and_unsafe_sysctls_are_rejected() {
+        let reason =
+            |json: Value| check_os_and_sysctls(&spec(json)).map(|reason| reason.reason.to_string());
         let sysctl =
             |name: &str| json!({"securityContext": {"sysctls": [{"name": name, "value": "1"}]}});
-        assert_eq!(why(json!({"os": {"name": "windows"}})).as_deref(), Some("PodOSNotSupported"));
-        assert_eq!(why(json!({"os": {"name": "linux"}})), None);
-        assert_eq!(why(sysctl("kernel.msgmax")).as_deref(), Some("SysctlForbidden"));
-        assert_eq!(why(sysctl("net.ipv4.tcp_syncookies")), None);
-        assert_eq!(why(sysctl("net/ipv4/tcp_syncookies")), None);
+        assert_eq!(
+            reason(json!({"os": {"name": "windows"}})).as_deref(),
+            Some("PodOSNotSupported")
+        );
+        assert_eq!(reason(json!({"os": {"name": "linux"}})), None);
+        assert_eq!(reason(sysctl("kernel.msgmax")).as_deref(), Some("SysctlForbidden"));
+        assert_eq!(reason(sysctl("net.ipv4.tcp_syncookies")), None);
+        assert_eq!(reason(sysctl("net/ipv4/tcp_syncookies")), None);
     }
 
     #[test]
-    fn volumes_of_drivers_that_nobody_installed_are_not_mounted() {
-        let own = spec(json!({"volumes": [
+    fn volumes_without_an_installed_driver_fail_to_mount() {
+        let pod = spec(json!({"volumes": [
             {"name": "a", "emptyDir": {}}, {"name": "b", "csi": {"driver": "x.example.com"}},
             {"name": "c", "awsElasticBlockStore": {"volumeID": "v"}}, {"name": "d", "gitRepo": {"repository": "r"}},
             {"name": "e", "hostPath": {"path": "/var/log"}}, {"name": "f", "glusterfs": {"path": "p"}},
             {"name": "g", "flexVolume": {"driver": "k8s/nfs"}},
         ]}));
-        let told: Vec<bool> = (0..7).map(|place| unmountable(&own, place).is_some()).collect();
-        assert_eq!(told, [false, true, true, true, false, true, true]);
+        let failures: Vec<bool> = (0..7).map(|index| mount_error(&pod, index).is_some()).collect();
+        assert_eq!(failures, [false, true, true, true, false, true, true]);
         assert!(
-            unmountable(&own, 1)
-                .is_some_and(|why| why.contains("driver name x.example.com not found"))
+            mount_error(&pod, 1)
+                .is_some_and(|reason| reason.contains("driver name x.example.com not found"))
         );
     }
 }

@@ -7,8 +7,7 @@ use crate::wire::setting_definition::Setting;
 /// The configuration of the metrics server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// Between two rounds of asking all kubelets. Default: 15 s, as the project's manifest sets
-    /// it (the program's own default is 60 s).
+    /// The scrape interval. Default: 15 s, as in the project's manifest (the binary's default is 60 s).
     /// Source: kubernetes-sigs/metrics-server:manifests/base/deployment.yaml.
     pub metric_resolution: Span,
     /// How long a kubelet may take to answer. Default: 10 s.

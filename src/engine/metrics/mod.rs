@@ -1,11 +1,11 @@
 //! The metrics server: scrapes pod resource usage from every kubelet and serves it to autoscalers.
 //!
-//! It keeps only the newest window of each node, in memory; a metrics server that starts again
-//! knows nothing until its first round is over. A node that does not answer drops out: its
-//! window is told until the round that missed it must have ended, and then no longer.
+//! It keeps only the newest samples of each node, in memory, so it has no data after a restart until the
+//! first scrape completes. The samples of an unresponsive node are served until the scrape that missed it
+//! times out.
 //!
-//! It stands for the adapters of custom and external metrics, too (Prometheus' adapter, KEDA): their values
-//! come from outside, and are told as they were last set.
+//! It also acts as the adapter for custom and external metrics (Prometheus adapter, KEDA), and serves the
+//! values that were last set from outside.
 //!
 //! Simplified: it is given the list of kubelets instead of watching Nodes; it takes the kubelets'
 //! averages as they are, where upstream subtracts two readings of a counter; it answers the
@@ -27,7 +27,7 @@ use crate::wire::Cx;
 use crate::wire::controller_manager_messages::ControllersIn;
 use crate::wire::kubelet_messages::KubeletIn;
 use crate::wire::metrics_server_messages::{
-    Measured, MetricsIn, MetricsTimer, PodPlace, PodSample, Usage,
+    MetricsIn, MetricsResponse, MetricsTimer, PodLocation, PodSample, TimestampedSample,
 };
 
 pub use config::{Config, SETTINGS};
@@ -38,88 +38,88 @@ pub(crate) use shared_workload_cpu::{ContainerLoad, WorkloadLoad};
 pub struct MetricsServer {
     config: Config,
     kubelets: Vec<Slot>,
-    windows: OrderedMap<Str, Window>,
-    round: Timer,
-    /// Custom and external metrics. They lie outside the cluster, and outlast this process.
-    served: Arc<OrderedMap<Str, i64>>,
-    /// The load of the workloads of a cluster dump, by namespace. It outlasts this process, too.
+    windows: OrderedMap<Str, NodeSamples>,
+    scrape_timer: Timer,
+    /// Custom and external metrics. They are stored outside the cluster and survive restarts.
+    custom_metrics: Arc<OrderedMap<Str, i64>>,
+    /// The workload loads from a cluster dump, by namespace. They also survive restarts.
     loads: Arc<OrderedMap<Str, Vec<WorkloadLoad>>>,
 }
 
-/// What the pods of a node used, as the node's kubelet last told.
+/// The pod usage from the last scrape of a node.
 #[derive(Clone, Debug)]
-struct Window {
+struct NodeSamples {
     at: SimTime,
     samples: Arc<[PodSample]>,
 }
 
 impl MetricsServer {
-    /// A metrics server that asks `kubelets`.
+    /// Creates a metrics server that scrapes `kubelets`.
     #[must_use]
     pub fn new(config: Config, kubelets: Vec<Slot>) -> Self {
         MetricsServer {
             config,
             kubelets,
             windows: OrderedMap::new(),
-            round: Timer::default(),
-            served: Arc::default(),
+            scrape_timer: Timer::default(),
+            custom_metrics: Arc::default(),
             loads: Arc::default(),
         }
     }
 
-    /// From now on the pods of each of these workloads share its load.
-    pub(crate) fn share(&mut self, loads: Vec<WorkloadLoad>) {
-        let known = Arc::make_mut(&mut self.loads);
+    /// Registers loads that are divided among the pods of each workload.
+    pub(crate) fn add_workload_loads(&mut self, loads: Vec<WorkloadLoad>) {
+        let by_namespace = Arc::make_mut(&mut self.loads);
         for load in loads {
-            known.entry(load.key.namespace.clone()).or_default().push(load);
+            by_namespace.entry(load.key.namespace.clone()).or_default().push(load);
         }
     }
 
-    /// Begins with a first round at once.
+    /// Starts the first scrape immediately.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
         self.scrape(cx);
     }
 
-    /// Forgets everything: all windows are in memory.
+    /// Discards all samples, which are only in memory.
     pub fn crash(&mut self) {
         self.windows.clear();
-        self.round.stop();
+        self.scrape_timer.stop();
     }
 
-    /// A message or a timer.
+    /// Handles a message or a timer.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: MetricsIn) {
         match msg {
             // It has no API client: see the header.
             MetricsIn::Api(_) | MetricsIn::Client(_) => {}
             MetricsIn::Samples { node, samples } => {
-                self.windows.insert(node, Window { at: cx.now(), samples });
+                self.windows.insert(node, NodeSamples { at: cx.now(), samples });
             }
             MetricsIn::Query { id, pods } => {
                 let usage = self.usage(cx.now(), id, &pods);
                 cx.stream(from, ControllersIn::Metrics(Arc::new(usage)));
             }
             MetricsIn::Set { name, milli } => {
-                Arc::make_mut(&mut self.served).insert(name, milli);
+                Arc::make_mut(&mut self.custom_metrics).insert(name, milli);
             }
             MetricsIn::Timer(MetricsTimer::Scrape(ticket)) => {
-                if self.round.rings(ticket) {
+                if self.scrape_timer.rings(ticket) {
                     self.scrape(cx);
                 }
             }
         }
     }
 
-    /// Asks all kubelets, and again after the resolution.
+    /// Scrapes all kubelets and schedules the next scrape.
     ///
-    /// Simplified: all at one moment; upstream spreads them over up to 4 s by chance.
+    /// Simplified: upstream spreads the requests randomly over up to 4 s.
     fn scrape(&mut self, cx: &mut Cx<'_>) {
         let now = cx.now();
-        self.windows.retain(|_, window| counts(&self.config, window, now));
+        self.windows.retain(|_, window| is_fresh(&self.config, window, now));
         for kubelet in &self.kubelets {
             cx.stream(*kubelet, KubeletIn::Scrape);
         }
         if !self.kubelets.is_empty() {
-            self.round.arm(cx, self.config.metric_resolution, |ticket| {
+            self.scrape_timer.arm(cx, self.config.metric_resolution, |ticket| {
                 MetricsIn::Timer(MetricsTimer::Scrape(ticket)).into()
             });
         }
@@ -130,31 +130,33 @@ impl MetricsServer {
     #[must_use]
     pub fn scraped_at(&self, node: &str, now: SimTime) -> Option<SimTime> {
         let window = self.windows.get(&Str::from(node))?;
-        counts(&self.config, window, now).then_some(window.at)
+        is_fresh(&self.config, window, now).then_some(window.at)
     }
 
-    /// What `pods` use, as far as it is known at `now`.
+    /// The latest known usage of `pods` at `now`.
     #[must_use]
-    pub fn usage(&self, now: SimTime, id: u64, pods: &[PodPlace]) -> Usage {
+    pub fn usage(&self, now: SimTime, id: u64, pods: &[PodLocation]) -> MetricsResponse {
         let mut samples = Vec::with_capacity(pods.len());
-        for place in pods {
-            let Some(window) = self.windows.get(&place.node) else { continue };
-            if !counts(&self.config, window, now) {
+        for location in pods {
+            let Some(window) = self.windows.get(&location.node) else { continue };
+            if !is_fresh(&self.config, window, now) {
                 continue;
             }
-            if let Some(sample) = window.samples.iter().find(|sample| sample.pod == place.pod) {
-                samples.push(Measured { at: Time(window.at), sample: sample.clone() });
+            if let Some(sample) = window.samples.iter().find(|sample| sample.pod == location.pod) {
+                samples.push(TimestampedSample { at: Time(window.at), sample: sample.clone() });
             }
         }
-        if let Some(loads) = pods.first().and_then(|place| self.loads.get(&place.pod.namespace)) {
+        if let Some(loads) =
+            pods.first().and_then(|location| self.loads.get(&location.pod.namespace))
+        {
             shared_workload_cpu::add_shares(loads, &mut samples);
         }
-        Usage { id, samples: samples.into(), served: Arc::clone(&self.served) }
+        MetricsResponse { id, samples: samples.into(), served: Arc::clone(&self.custom_metrics) }
     }
 }
 
-/// Whether a window is still told: not after the round that missed its node must have ended.
-fn counts(config: &Config, window: &Window, now: SimTime) -> bool {
+/// Samples are served until the next scrape would have timed out.
+fn is_fresh(config: &Config, window: &NodeSamples, now: SimTime) -> bool {
     now.since(window.at) <= config.metric_resolution + config.kubelet_request_timeout
 }
 
@@ -164,47 +166,47 @@ mod tests {
     use crate::api::ObjectKey;
     use crate::kernel::Span;
 
-    fn place(pod: &str, node: &str) -> PodPlace {
+    fn location(pod: &str, node: &str) -> PodLocation {
         let pod = ObjectKey { namespace: "shop".into(), name: pod.into() };
-        PodPlace { pod, node: node.into() }
+        PodLocation { pod, node: node.into() }
     }
 
     fn server() -> MetricsServer {
         let mut server = MetricsServer::new(Config::default(), vec![Slot(1)]);
         let sample = |name: &str, cpu_milli| PodSample {
-            pod: place(name, "").pod,
+            pod: location(name, "").pod,
             cpu_milli,
             memory_bytes: 1,
             window: Span::secs(15),
             containers: Vec::new(),
         };
         let samples: Arc<[PodSample]> = vec![sample("a", 100), sample("b", 200)].into();
-        server.windows.insert("n1".into(), Window { at: SimTime::from_secs(30), samples });
+        server.windows.insert("n1".into(), NodeSamples { at: SimTime::from_secs(30), samples });
         server
     }
 
     #[test]
     fn a_query_is_answered_with_the_samples_of_its_pods_only() {
-        let pods = [place("b", "n1"), place("c", "n1"), place("a", "n2")];
+        let pods = [location("b", "n1"), location("c", "n1"), location("a", "n2")];
         let usage = server().usage(SimTime::from_secs(40), 7, &pods);
         assert_eq!(usage.id, 7);
-        let cpu = |measured: &Measured| (measured.at, measured.sample.cpu_milli);
+        let cpu = |measured: &TimestampedSample| (measured.at, measured.sample.cpu_milli);
         let cpu: Vec<(Time, u64)> = usage.samples.iter().map(cpu).collect();
         assert_eq!(cpu, [(Time(SimTime::from_secs(30)), 200)]);
     }
 
     #[test]
-    fn a_node_that_no_longer_answers_drops_out() {
-        let pods = [place("a", "n1")];
+    fn samples_of_an_unresponsive_node_expire() {
+        let pods = [location("a", "n1")];
         let count = |secs| server().usage(SimTime::from_secs(secs), 1, &pods).samples.len();
         assert_eq!(count(55), 1, "the round that missed it has not ended");
         assert_eq!(count(56), 0);
     }
 
     #[test]
-    fn a_metrics_server_that_starts_again_knows_nothing() {
+    fn restart_discards_all_samples() {
         let mut server = server();
         server.crash();
-        assert!(server.usage(SimTime::from_secs(31), 1, &[place("a", "n1")]).samples.is_empty());
+        assert!(server.usage(SimTime::from_secs(31), 1, &[location("a", "n1")]).samples.is_empty());
     }
 }

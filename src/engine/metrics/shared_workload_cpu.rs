@@ -1,4 +1,4 @@
-//! CPU load that belongs to a workload: its pods share it, however many they are.
+//! Workload-level CPU load, divided equally among the workload's pods.
 //!
 //! A cluster dump tells how much CPU the pods of an autoscaled workload used, but not which requests caused
 //! it. That work remains when pods are removed or replaced.
@@ -6,7 +6,7 @@
 //! Simplified: the load appears in the metrics only, so it does not slow the scenario's own requests down.
 
 use crate::api::{Kind, ObjectKey, Str};
-use crate::wire::metrics_server_messages::Measured;
+use crate::wire::metrics_server_messages::TimestampedSample;
 
 /// How much of `generateName` a generated name keeps, and the length of such a name when it was cut.
 /// Source: kubernetes/apiserver:pkg/storage/names/generate.go `MaxGeneratedNameLength`.
@@ -26,13 +26,13 @@ pub(crate) struct ContainerLoad {
     pub(crate) name: Str,
     /// \[thousandths of a CPU\]
     pub(crate) total_milli: u64,
-    /// The most that one pod can take \[thousandths of a CPU\].
+    /// The limit per pod \[thousandths of a CPU\].
     pub(crate) limit_milli: u64,
 }
 
 impl WorkloadLoad {
     /// Whether a pod is named like those of the workload; a query carries neither labels nor owners.
-    fn names(&self, pod: &str) -> bool {
+    fn matches_pod_name(&self, pod: &str) -> bool {
         let name = self.key.name.as_str();
         if pod.len() == TRUNCATED.1 && name.get(..TRUNCATED.0) == pod.get(..TRUNCATED.0) {
             return true;
@@ -46,22 +46,25 @@ impl WorkloadLoad {
     }
 }
 
-/// Adds to the samples of one workload's pods an equal share of its load, if it is among `loads`.
-pub(super) fn add_shares(loads: &[WorkloadLoad], samples: &mut [Measured]) {
-    let is_theirs =
-        |load: &&WorkloadLoad| samples.iter().any(|own| load.names(&own.sample.pod.name));
-    let Some(load) = loads.iter().filter(is_theirs).max_by_key(|load| load.key.name.len()) else {
+/// Adds an equal share of the workload's load to each pod's sample, if the workload is in `loads`.
+pub(super) fn add_shares(loads: &[WorkloadLoad], samples: &mut [TimestampedSample]) {
+    let matches = |load: &&WorkloadLoad| {
+        samples.iter().any(|measured| load.matches_pod_name(&measured.sample.pod.name))
+    };
+    let Some(load) = loads.iter().filter(matches).max_by_key(|load| load.key.name.len()) else {
         return;
     };
     let pods = samples.len() as u64;
-    for Measured { sample, .. } in samples {
+    for TimestampedSample { sample, .. } in samples {
         for load in &load.containers {
-            let Some(own) = sample.containers.iter_mut().find(|own| own.name == load.name) else {
+            let Some(container) =
+                sample.containers.iter_mut().find(|container| container.name == load.name)
+            else {
                 continue;
             };
             let share =
-                (load.total_milli / pods).min(load.limit_milli.saturating_sub(own.cpu_milli));
-            own.cpu_milli = own.cpu_milli.saturating_add(share);
+                (load.total_milli / pods).min(load.limit_milli.saturating_sub(container.cpu_milli));
+            container.cpu_milli = container.cpu_milli.saturating_add(share);
             sample.cpu_milli = sample.cpu_milli.saturating_add(share);
         }
     }

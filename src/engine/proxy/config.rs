@@ -8,35 +8,35 @@ use crate::wire::setting_definition::{Setting, SettingValue, read_from};
 /// The configuration of all proxies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// Which kind of rules it writes, and so how they choose a pod. Default: iptables, at random.
+    /// The proxy mode and load-balancing algorithm. Default: iptables, random.
     pub balancing: Balancing,
     /// Rules are not written more often than this. Default: 1 s.
     pub min_sync_period: Span,
-    /// Syncs that may follow each other at once. Default: 2.
+    /// The number of syncs allowed in a burst. Default: 2.
     pub sync_burst: u64,
     /// Calls per second. Default: 5.
     pub api_qps: u32,
-    /// Calls at once. Default: 10.
+    /// The burst limit for API calls. Default: 10.
     pub api_burst: u32,
     /// Time of one `iptables-restore`. Default: 10 ms.
     /// Simplified: since 1.28 only the chains of Services that changed are written.
     pub restore_base: Span,
     /// More time for each endpoint that is written. Default: 20 µs. Simplified.
     pub restore_per_endpoint: Span,
-    /// Which program keeps the pods' network. Default: one that enforces network policies.
+    /// The CNI plugin. Default: Calico, which enforces network policies.
     pub network_plugin: NetworkPlugin,
     /// Proxies of one cluster start within this time of each other. Default: 1 s. Simplified.
     pub start_spread: Span,
 }
 
-/// The program that keeps the pods' network (a CNI plugin).
+/// The CNI plugin that provides the pod network.
 ///
 /// Simplified: they differ in nothing but whether they enforce network policies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NetworkPlugin {
-    /// Enforces them.
+    /// Enforces network policies.
     Calico,
-    /// Carries packets and looks at no policy: they are stored, and nothing happens.
+    /// Ignores network policies: they are stored but have no effect.
     /// Source: flannel-io/flannel:README.md, "Flannel is focused on networking".
     Flannel,
 }
@@ -91,7 +91,7 @@ impl Config {
     }
 }
 
-/// What a scenario can change by name.
+/// The settings that a scenario can override.
 pub const SETTINGS: &[Setting<Config>] = &[
     setting!(
         Config,

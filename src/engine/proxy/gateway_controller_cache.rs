@@ -7,13 +7,13 @@ use std::sync::Arc;
 
 use crate::api::gateway::{GATEWAY, GATEWAY_CLASS, HTTP_ROUTE, REFERENCE_GRANT};
 use crate::api::{Kind, Namespace};
-use crate::client::{Feed, Informer, InformerId};
+use crate::client::{Informer, InformerId, InformerUpdate};
 use crate::wire::gateway_routing_table::GatewayTable;
 
-use super::network_policy_cache::version;
-use super::object_version_tracker::{Kept, Mark};
+use super::network_policy_cache::resource_version;
+use super::object_version_tracker::{VersionFingerprint, VersionTracker};
 
-/// The kinds that are followed, each with its number.
+/// The watched kinds and their informer IDs.
 pub(super) const KINDS: [(InformerId, Kind); 4] = [
     (InformerId(7), GATEWAY_CLASS),
     (InformerId(8), GATEWAY),
@@ -23,60 +23,66 @@ pub(super) const KINDS: [(InformerId, Kind); 4] = [
 /// A listener may choose routes by the labels of their namespaces.
 const NAMESPACES: InformerId = InformerId(11);
 
-/// Whether news under a number are for these controllers.
-pub(super) fn is_own(informer: InformerId) -> bool {
-    informer == NAMESPACES || KINDS.iter().any(|(own, _)| *own == informer)
+pub(super) fn is_gateway_informer(informer: InformerId) -> bool {
+    informer == NAMESPACES || KINDS.iter().any(|(id, _)| *id == informer)
 }
 
 /// The objects of the Gateway API.
 #[derive(Clone, Debug)]
-pub(super) struct KnownGateways {
+pub(super) struct GatewayCache {
     pub(super) namespaces: Informer<Namespace>,
     /// In the order of [`KINDS`].
-    kept: [Kept; KINDS.len()],
-    /// What follows from them.
+    trackers: [VersionTracker; KINDS.len()],
+    /// The routing table derived from the objects.
     pub(super) table: Arc<GatewayTable>,
 }
 
-impl Default for KnownGateways {
+impl Default for GatewayCache {
     fn default() -> Self {
-        KnownGateways {
+        GatewayCache {
             namespaces: Informer::new(NAMESPACES),
-            kept: Default::default(),
+            trackers: Default::default(),
             table: Arc::default(),
         }
     }
 }
 
-impl KnownGateways {
+impl GatewayCache {
     /// Whether all first lists have arrived.
     pub(super) fn has_synced(&self) -> bool {
-        self.namespaces.has_synced() && self.kept.iter().all(Kept::has_synced)
+        self.namespaces.has_synced() && self.trackers.iter().all(VersionTracker::has_synced)
     }
 
-    /// Whether nothing was heard yet.
-    pub(super) fn is_blank(&self) -> bool {
-        !self.namespaces.has_synced() && !self.kept.iter().any(Kept::has_synced)
+    /// Whether no list has arrived yet.
+    pub(super) fn is_unsynced(&self) -> bool {
+        !self.namespaces.has_synced() && !self.trackers.iter().any(VersionTracker::has_synced)
     }
 
-    /// Whether both know the same objects of the Gateway API.
-    pub(super) fn has_same_objects(&self, other: &KnownGateways) -> bool {
-        self.kept == other.kept
+    pub(super) fn has_same_objects(&self, other: &GatewayCache) -> bool {
+        self.trackers == other.trackers
     }
 
-    /// Takes news in; whether requests may go elsewhere now.
-    pub(super) fn learn(&mut self, informer: InformerId, feed: Feed, mark: &mut Mark) -> bool {
+    /// Applies watch events. Returns whether routing may have changed.
+    pub(super) fn apply_feed(
+        &mut self,
+        informer: InformerId,
+        feed: InformerUpdate,
+        fingerprint: &mut VersionFingerprint,
+    ) -> bool {
         let table = Arc::make_mut(&mut self.table);
         if informer == NAMESPACES {
             for delta in self.namespaces.apply(feed) {
-                mark.moved(version(delta.old.as_deref()), version(delta.new.as_deref()));
+                fingerprint.replace_version(
+                    resource_version(delta.old.as_deref()),
+                    resource_version(delta.new.as_deref()),
+                );
                 table.set_namespace(&delta.key().name, delta.new.as_deref());
             }
             return true;
         }
-        for ((own, kind), kept) in KINDS.iter().zip(&mut self.kept) {
-            if *own == informer {
-                kept.apply(feed, mark, &mut |key, object| table.set(*kind, key, object));
+        for ((id, kind), tracker) in KINDS.iter().zip(&mut self.trackers) {
+            if *id == informer {
+                tracker.apply(feed, fingerprint, &mut |key, object| table.set(*kind, key, object));
                 return true;
             }
         }

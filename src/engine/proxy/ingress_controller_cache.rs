@@ -5,50 +5,56 @@
 
 use std::sync::Arc;
 
-use crate::client::{Feed, InformerId};
+use crate::client::{InformerId, InformerUpdate};
 use crate::wire::ingress_routing_table::IngressTable;
 
-use super::object_version_tracker::{Kept, Mark};
+use super::object_version_tracker::{VersionFingerprint, VersionTracker};
 
 pub(super) const INGRESSES: InformerId = InformerId(5);
 pub(super) const CLASSES: InformerId = InformerId(6);
 
 /// Ingresses and their classes.
 #[derive(Clone, Debug, Default)]
-pub(super) struct KnownIngresses {
-    ingresses: Kept,
-    classes: Kept,
-    /// What follows from them.
+pub(super) struct IngressCache {
+    ingresses: VersionTracker,
+    classes: VersionTracker,
+    /// The routing table derived from the objects.
     pub(super) ingress_rules: Arc<IngressTable>,
 }
 
-impl KnownIngresses {
+impl IngressCache {
     /// Whether both first lists have arrived.
     pub(super) fn has_synced(&self) -> bool {
         self.ingresses.has_synced() && self.classes.has_synced()
     }
 
-    /// Whether nothing was heard yet.
-    pub(super) fn is_blank(&self) -> bool {
+    /// Whether no list has arrived yet.
+    pub(super) fn is_unsynced(&self) -> bool {
         !self.ingresses.has_synced() && !self.classes.has_synced()
     }
 
-    /// Whether both know the same.
-    pub(super) fn is_same(&self, other: &KnownIngresses) -> bool {
+    pub(super) fn has_same_objects(&self, other: &IngressCache) -> bool {
         (&self.ingresses, &self.classes) == (&other.ingresses, &other.classes)
     }
 
-    /// Takes news in; whether they were for it.
-    pub(super) fn learn(&mut self, informer: InformerId, feed: Feed, mark: &mut Mark) -> bool {
+    /// Applies watch events. Returns whether they belong to this cache.
+    pub(super) fn apply_feed(
+        &mut self,
+        informer: InformerId,
+        feed: InformerUpdate,
+        fingerprint: &mut VersionFingerprint,
+    ) -> bool {
         let ingress_rules = Arc::make_mut(&mut self.ingress_rules);
         match informer {
             INGRESSES => {
-                self.ingresses
-                    .apply(feed, mark, &mut |key, own| ingress_rules.set_ingress(key, own));
+                self.ingresses.apply(feed, fingerprint, &mut |key, object| {
+                    ingress_rules.set_ingress(key, object)
+                });
             }
             CLASSES => {
-                self.classes
-                    .apply(feed, mark, &mut |key, own| ingress_rules.set_class(&key.name, own));
+                self.classes.apply(feed, fingerprint, &mut |key, object| {
+                    ingress_rules.set_class(&key.name, object)
+                });
             }
             InformerId(_) => return false,
         }

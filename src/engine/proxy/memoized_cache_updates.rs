@@ -1,90 +1,100 @@
 //! Memoizes recent cache updates, so that other proxies need not recompute them.
 //!
-//! All proxies of a cluster watch the same objects: thousands of them hear the same news within a
-//! moment, and whoever knew the same before knows the same after. So the first one works out what
-//! follows, and the others are lent it; nobody can tell the difference (a test holds it). A proxy
-//! that is cut off, paused or dead hears nothing and goes on with what it knew. What a change costs
-//! therefore hardly depends on the number of nodes.
+//! All proxies watch the same objects, so thousands receive the same event almost at once, and equal caches
+//! stay equal. The first proxy computes the result and the others share it; a test checks that this is
+//! unobservable. A partitioned, paused or crashed proxy keeps its old cache. The cost of a change is
+//! therefore almost independent of the number of nodes.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::client::{Feed, InformerId};
+use crate::client::{InformerId, InformerUpdate};
 use crate::wire::api::WatchChange;
 
-use super::service_cache::{Changed, Known};
+use super::service_cache::{ProxyCache, RuleChanges};
 
-/// How many steps are remembered: proxies hear the same news within milliseconds, from several API
-/// servers, of two kinds.
+/// The number of memoized transitions. Proxies receive the same events within milliseconds, for two kinds and
+/// from several API servers.
 const STEPS_MAX: usize = 32;
 
-/// The last steps that proxies took, newest first.
+/// The most recent cache transitions, newest first.
 #[derive(Clone, Debug, Default)]
-pub struct Learned {
-    steps: VecDeque<Step>,
-    /// Each proxy works everything out itself.
-    apart: bool,
+pub struct CacheUpdateMemo {
+    steps: VecDeque<CacheTransition>,
+    /// If set, each proxy computes its own updates.
+    disabled: bool,
 }
 
-/// From what was known, by some news, to what is known now.
+/// A cache before and after one update.
 #[derive(Clone, Debug)]
-struct Step {
-    before: Arc<Known>,
-    news: (InformerId, Feed),
-    after: Arc<Known>,
-    changed: Arc<Changed>,
+struct CacheTransition {
+    before: Arc<ProxyCache>,
+    update: (InformerId, InformerUpdate),
+    after: Arc<ProxyCache>,
+    changed: Arc<RuleChanges>,
 }
 
-impl Learned {
-    /// Nothing is lent.
+impl CacheUpdateMemo {
     #[cfg(test)]
-    pub(crate) fn keep_apart(&mut self) {
-        self.apart = true;
+    pub(crate) fn disable_sharing(&mut self) {
+        self.disabled = true;
     }
 
-    /// What a proxy knows after `news` that knew `before`, and what is different then.
-    pub(super) fn step(
+    /// Applies `update` to `before`. Returns the new cache and the changes.
+    pub(super) fn apply_update(
         &mut self,
-        before: &Arc<Known>,
-        news: (InformerId, Feed),
-    ) -> (Arc<Known>, Arc<Changed>) {
-        let known = self.steps.iter().find(|step| {
+        before: &Arc<ProxyCache>,
+        update: (InformerId, InformerUpdate),
+    ) -> (Arc<ProxyCache>, Arc<RuleChanges>) {
+        let hit = self.steps.iter().find(|step| {
             let same = Arc::ptr_eq(&step.before, before);
-            (same || step.before.is_blank() && before.is_blank()) && is_same(&step.news, &news)
+            (same || step.before.is_unsynced() && before.is_unsynced())
+                && is_same_update(&step.update, &update)
         });
-        if let Some(step) = known {
+        if let Some(step) = hit {
             return (step.after.clone(), step.changed.clone());
         }
-        let mut after = Known::clone(before);
-        let changed = Arc::new(after.learn(news.0, news.1.clone()));
-        // Others may have come to know the same on another way: from a later list, say.
+        let mut after = ProxyCache::clone(before);
+        let changed = Arc::new(after.apply_feed(update.0, update.1.clone()));
+        // Another proxy may have reached the same state differently, such as by a later list.
         let others = self.steps.iter().map(|step| &step.after);
-        let same = others.into_iter().find(|other| other.is_same(&after)).cloned();
+        let same = others.into_iter().find(|other| other.has_same_objects(&after)).cloned();
         let after = same.unwrap_or_else(|| Arc::new(after));
         self.steps.truncate(STEPS_MAX - 1);
-        let step = Step { before: before.clone(), news, after, changed };
-        let answer = (step.after.clone(), step.changed.clone());
-        if !self.apart {
+        let step = CacheTransition { before: before.clone(), update, after, changed };
+        let result = (step.after.clone(), step.changed.clone());
+        if !self.disabled {
             self.steps.push_front(step);
         }
-        answer
+        result
     }
 }
 
-/// Whether both are the very same news, from the same memory.
-fn is_same(one: &(InformerId, Feed), other: &(InformerId, Feed)) -> bool {
+/// Compares by pointer identity.
+fn is_same_update(
+    left: &(InformerId, InformerUpdate),
+    right: &(InformerId, InformerUpdate),
+) -> bool {
     use WatchChange::{Added, Deleted, Modified, Several};
-    one.0 == other.0
-        && match (&one.1, &other.1) {
-            (Feed::Replace { items: one, .. }, Feed::Replace { items: other, .. }) => {
-                Arc::ptr_eq(one, other)
-            }
-            (Feed::Change(Several(one)), Feed::Change(Several(other))) => Arc::ptr_eq(one, other),
+    left.0 == right.0
+        && match (&left.1, &right.1) {
             (
-                Feed::Change(Added(one) | Modified(one)),
-                Feed::Change(Added(two) | Modified(two)),
+                InformerUpdate::Replace { items: left, .. },
+                InformerUpdate::Replace { items: right, .. },
+            ) => Arc::ptr_eq(left, right),
+            (InformerUpdate::Change(Several(left)), InformerUpdate::Change(Several(right))) => {
+                Arc::ptr_eq(left, right)
+            }
+            (
+                InformerUpdate::Change(Added(left) | Modified(left)),
+                InformerUpdate::Change(Added(right) | Modified(right)),
             )
-            | (Feed::Change(Deleted(one)), Feed::Change(Deleted(two))) => one.same(two),
-            (Feed::Replace { .. } | Feed::Change(_) | Feed::Resync, _) => false,
+            | (InformerUpdate::Change(Deleted(left)), InformerUpdate::Change(Deleted(right))) => {
+                left.same(right)
+            }
+            (
+                InformerUpdate::Replace { .. } | InformerUpdate::Change(_) | InformerUpdate::Resync,
+                _,
+            ) => false,
         }
 }

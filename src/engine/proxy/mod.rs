@@ -1,11 +1,9 @@
 //! kube-proxy: translates Services and EndpointSlices into packet rules.
 //!
-//! It watches both kinds, notes which Services changed, and writes their rules into the machine's
-//! kernel, but not more often than once a second. The rules are the kernel's from then on (see
-//! `RuntimeIn::Rules`): when the proxy dies, the last
-//! ones go on working and grow stale.
+//! It watches both kinds and writes the rules of changed Services to the node's kernel, at most once a second
+//! (see `RuntimeIn::Rules`). If the proxy crashes, the last rules keep working and become stale.
 //!
-//! A change of one slice reaches the proxies of all nodes, so nothing here is worked out twice:
+//! A change to one slice reaches the proxies of all nodes, so results are computed once and shared:
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -33,58 +31,59 @@ use std::sync::Arc;
 use crate::api::{Kind, ObjectKey, Str};
 use crate::client::{ApiClient, ClientConfig, Incoming};
 use crate::kernel::{OrderedSet, Purpose, SimTime, Slot, Span, Start, Ticket, Timer};
-use crate::wire::api::Pace;
+use crate::wire::api::WatchPace;
 use crate::wire::kube_proxy_messages::ProxyIn;
 use crate::wire::node_machine_messages::RuntimeIn;
 use crate::wire::observer_notes::Note;
 use crate::wire::{Cx, Msg};
 
 pub use config::{Config, NetworkPlugin, SETTINGS};
-pub use memoized_cache_updates::Learned;
+pub use memoized_cache_updates::CacheUpdateMemo;
 
 use ingress_controller_cache::{CLASSES, INGRESSES};
 use network_policy_cache::POLICIES;
-use service_cache::{Changed, Known};
+use service_cache::{ProxyCache, RuleChanges};
 
-/// Its account in `kube-system`.
+#[doc(hidden)]
+pub use crate::aliases::proxy::*;
+
+/// The service account in `kube-system`.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/proxy/manifests.go.
 const ACCOUNT: &str = "kube-proxy";
 
-/// Moments that are spread at random.
+/// The random stream for jitter.
 const SPREAD: Purpose = Purpose::named("spread");
 
-/// A shorter wait for the pace is not worth a timer of its own: it is added to the time that the
-/// writing takes. The API server gathers changes at the same pace, and a network has its jitter.
+/// A rate-limit delay below this is added to the sync duration instead of using a timer. Such delays arise
+/// because the API server batches changes at the same rate and the network adds jitter.
 const SHORT_WAIT: Span = Span::millis(10);
 
-/// The actor.
+/// The kube-proxy actor of one node.
 #[derive(Clone, Debug)]
 pub struct Proxy {
     config: Arc<Config>,
     node: Str,
     machine: Slot,
-    /// Its own calls are lists and watches; those with a tag it carries for pods.
-    client: ApiClient<pod_api_relay::Carried>,
-    known: Arc<Known>,
-    /// What changed and is not written yet.
-    changed: Vec<Arc<Changed>>,
+    /// The proxy itself only lists and watches. Tagged requests are relayed for pods.
+    client: ApiClient<pod_api_relay::RelayedCall>,
+    cache: Arc<ProxyCache>,
+    /// Changes not yet written to the kernel.
+    changed: Vec<Arc<RuleChanges>>,
     sync: Timer,
-    /// Network policies play a role, and somebody enforces them.
-    guards: bool,
-    /// There are Ingresses.
-    ingress_rules: bool,
-    /// Somebody uses the Gateway API.
-    gateways: bool,
-    /// Its container has ended, and no other one has started.
-    gone: bool,
-    /// It has connected.
-    begun: bool,
-    /// It has written all rules once.
+    /// Whether network policies exist and the plugin enforces them.
+    enforces_policies: bool,
+    watches_ingresses: bool,
+    watches_gateways: bool,
+    /// Whether the container has exited and not restarted.
+    stopped: bool,
+    /// Whether the API client has been started.
+    started: bool,
+    /// Whether the first full sync is done.
     initialized: bool,
     /// When the next sync would be due at the even pace of `minSyncPeriod`.
-    even: SimTime,
-    /// When the last writing is done.
-    busy: SimTime,
+    next_paced_sync: SimTime,
+    /// When the last sync finishes.
+    busy_until: SimTime,
 }
 
 impl Proxy {
@@ -96,214 +95,216 @@ impl Proxy {
             config,
             node,
             machine,
-            client: ApiClient::new(client, balancer, wrap),
-            known: Arc::default(),
+            client: ApiClient::new(client, balancer, timer_message),
+            cache: Arc::default(),
             changed: Vec::new(),
             sync: Timer::default(),
-            guards: false,
-            ingress_rules: false,
-            gateways: false,
-            gone: false,
-            begun: false,
+            enforces_policies: false,
+            watches_ingresses: false,
+            watches_gateways: false,
+            stopped: false,
+            started: false,
             initialized: false,
-            even: SimTime::ZERO,
-            busy: SimTime::ZERO,
+            next_paced_sync: SimTime::ZERO,
+            busy_until: SimTime::ZERO,
         }
     }
 
-    /// With the network agent of its node at work, if there are network policies and it is an agent that
-    /// enforces them.
+    /// Enables network policy enforcement if policies exist and the plugin supports them.
     #[must_use]
-    pub fn with_policies(mut self, there: bool) -> Self {
-        self.guards = there && self.config.network_plugin.enforces();
+    pub fn with_policies(mut self, present: bool) -> Self {
+        self.enforces_policies = present && self.config.network_plugin.enforces();
         self
     }
 
-    /// With ingress controllers on its node that need to know of Ingresses, if there are any.
+    /// Watches Ingresses for the node's ingress controllers, if any Ingress exists.
     #[must_use]
-    pub fn with_ingresses(mut self, there: bool) -> Self {
-        self.ingress_rules = there;
+    pub fn with_ingresses(mut self, present: bool) -> Self {
+        self.watches_ingresses = present;
         self
     }
 
-    /// With controllers of the Gateway API on its node, if anybody uses it.
+    /// Watches Gateway API objects for the node's controllers, if that API is in use.
     #[must_use]
-    pub fn with_gateways(mut self, there: bool) -> Self {
-        self.gateways = there;
+    pub fn with_gateways(mut self, present: bool) -> Self {
+        self.watches_gateways = present;
         self
     }
 
-    /// Begins a life, within the spread of the cluster's machines.
+    /// Starts the proxy after a random delay within `start_spread`.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
         let wait = cx.chance(SPREAD).below(self.config.start_spread.as_nanos());
-        self.arm(cx, Span::nanos(wait));
+        self.arm_sync_timer(cx, Span::nanos(wait));
     }
 
-    /// Handles one message. `learned` is what all proxies of the cluster have in common.
-    pub fn handle(&mut self, cx: &mut Cx<'_>, (from, msg): (Slot, ProxyIn), learned: &mut Learned) {
+    /// Handles one message. `memo` is shared by all proxies of the cluster.
+    pub fn handle(
+        &mut self,
+        cx: &mut Cx<'_>,
+        (from, msg): (Slot, ProxyIn),
+        memo: &mut CacheUpdateMemo,
+    ) {
         match msg {
-            ProxyIn::Process { runs } => self.process(cx, runs),
-            ProxyIn::Carry(calls) => self.carry(cx, calls),
-            // Nobody is there to hear it.
-            ProxyIn::Api(_) | ProxyIn::Client(_) | ProxyIn::Sync(_) if self.gone => return,
+            ProxyIn::Process { runs } => self.set_running(cx, runs),
+            ProxyIn::Carry(calls) => self.relay_next_call(cx, calls),
+            ProxyIn::Api(_) | ProxyIn::Client(_) | ProxyIn::Sync(_) if self.stopped => return,
             ProxyIn::Api(reply) => self.client.handle(cx, from, reply),
             ProxyIn::Client(timer) => self.client.timer(cx, timer),
-            ProxyIn::Sync(ticket) => self.sync_due(cx, ticket),
+            ProxyIn::Sync(ticket) => self.on_sync_timer(cx, ticket),
             ProxyIn::Guard => {
-                if !self.guards && self.config.network_plugin.enforces() {
-                    self.guards = true;
-                    self.follow_policies(cx);
+                if !self.enforces_policies && self.config.network_plugin.enforces() {
+                    self.enforces_policies = true;
+                    self.watch_policies(cx);
                 }
             }
             ProxyIn::Lead => {
-                if !std::mem::replace(&mut self.ingress_rules, true) {
-                    self.follow_ingresses(cx);
+                if !std::mem::replace(&mut self.watches_ingresses, true) {
+                    self.watch_ingresses(cx);
                 }
             }
             ProxyIn::Route => {
-                if !std::mem::replace(&mut self.gateways, true) {
-                    self.follow_gateways(cx);
+                if !std::mem::replace(&mut self.watches_gateways, true) {
+                    self.watch_gateways(cx);
                 }
             }
         }
         while let Some(incoming) = self.client.next() {
             match incoming {
                 Incoming::Feed(informer, feed) => {
-                    let (known, changed) = learned.step(&self.known, (informer, feed));
-                    self.known = known;
-                    if changed.matters() {
+                    let (cache, changed) = memo.apply_update(&self.cache, (informer, feed));
+                    self.cache = cache;
+                    if changed.needs_sync() {
                         self.changed.push(changed);
                     }
                 }
-                Incoming::Answer { tag, result } => self.carried(cx, tag, &result),
+                Incoming::Answer { tag, result } => self.on_relay_response(cx, tag, &result),
                 Incoming::Leader(_) | Incoming::Events(_) => {}
             }
         }
-        self.plan(cx);
+        self.schedule_sync(cx);
     }
 
     /// The process dies; the rules in the kernel stay.
     pub fn crash(&mut self) {
         self.client.crash();
-        self.known = Arc::default();
+        self.cache = Arc::default();
         self.changed.clear();
         self.sync = Timer::default();
-        (self.begun, self.initialized) = (false, false);
-        (self.even, self.busy) = (SimTime::ZERO, SimTime::ZERO);
+        (self.started, self.initialized) = (false, false);
+        (self.next_paced_sync, self.busy_until) = (SimTime::ZERO, SimTime::ZERO);
     }
 
-    /// Its container has started or ended.
-    fn process(&mut self, cx: &mut Cx<'_>, runs: bool) {
+    /// Called when the proxy's container starts or exits.
+    fn set_running(&mut self, cx: &mut Cx<'_>, runs: bool) {
         if !runs {
             self.crash();
-            self.gone = true;
-        } else if std::mem::take(&mut self.gone) {
-            self.arm(cx, Span::ZERO);
+            self.stopped = true;
+        } else if std::mem::take(&mut self.stopped) {
+            self.arm_sync_timer(cx, Span::ZERO);
         }
     }
 
-    fn arm(&mut self, cx: &mut Cx<'_>, wait: Span) {
+    fn arm_sync_timer(&mut self, cx: &mut Cx<'_>, wait: Span) {
         self.sync.arm(cx, wait, |ticket| ProxyIn::Sync(ticket).into());
     }
 
-    fn sync_due(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    fn on_sync_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
         if !self.sync.rings(ticket) {
             return;
         }
-        if self.begun {
-            self.write(cx, Span::ZERO);
+        if self.started {
+            self.sync_rules(cx, Span::ZERO);
         } else {
-            self.begun = true;
+            self.started = true;
             self.client.start(cx);
             let Config { min_sync_period: period, sync_burst: burst, .. } = *self.config;
-            self.client.inform_at(cx, &self.known.services, Pace { period, burst });
-            self.client.inform_at(cx, &self.known.slices, Pace { period, burst });
-            self.follow_policies(cx);
-            self.follow_ingresses(cx);
-            self.follow_gateways(cx);
+            self.client.inform_at(cx, &self.cache.services, WatchPace { period, burst });
+            self.client.inform_at(cx, &self.cache.slices, WatchPace { period, burst });
+            self.watch_policies(cx);
+            self.watch_ingresses(cx);
+            self.watch_gateways(cx);
         }
     }
 
-    /// Hears of Ingresses and their classes, if there are any.
-    fn follow_ingresses(&mut self, cx: &mut Cx<'_>) {
-        if self.ingress_rules && self.begun {
+    /// Watches Ingresses and IngressClasses, if enabled.
+    fn watch_ingresses(&mut self, cx: &mut Cx<'_>) {
+        if self.watches_ingresses && self.started {
             self.client.follow(cx, INGRESSES, Kind::Ingress);
             self.client.follow(cx, CLASSES, Kind::IngressClass);
         }
     }
 
-    /// Hears of the objects of the Gateway API and of namespaces, if anybody uses it.
-    fn follow_gateways(&mut self, cx: &mut Cx<'_>) {
-        if self.gateways && self.begun {
+    /// Watches Gateway API objects and namespaces, if enabled.
+    fn watch_gateways(&mut self, cx: &mut Cx<'_>) {
+        if self.watches_gateways && self.started {
             for (informer, kind) in gateway_controller_cache::KINDS {
                 self.client.follow(cx, informer, kind);
             }
-            self.client.inform(cx, &self.known.gateways.namespaces);
+            self.client.inform(cx, &self.cache.gateways.namespaces);
         }
     }
 
-    /// Hears of network policies and of those whom they mean, if they play a role.
-    fn follow_policies(&mut self, cx: &mut Cx<'_>) {
-        if self.guards && self.begun {
+    /// Watches network policies, pods and namespaces, if policies are enforced.
+    fn watch_policies(&mut self, cx: &mut Cx<'_>) {
+        if self.enforces_policies && self.started {
             let Config { min_sync_period: period, sync_burst: burst, .. } = *self.config;
-            self.client.inform_at(cx, &self.known.agent.pods, Pace { period, burst });
-            self.client.inform(cx, &self.known.agent.namespaces);
+            self.client.inform_at(cx, &self.cache.agent.pods, WatchPace { period, burst });
+            self.client.inform(cx, &self.cache.agent.namespaces);
             self.client.follow(cx, POLICIES, Kind::NetworkPolicy);
         }
     }
 
-    /// Writes as soon as the pace allows it: at most `sync_burst` times at once, then once in
-    /// `minSyncPeriod`.
+    /// Syncs as soon as the rate limit allows: a burst of `sync_burst`, then once per `minSyncPeriod`.
     ///
     /// Source: kubernetes/kubernetes:pkg/util/async/bounded_frequency_runner.go.
-    fn plan(&mut self, cx: &mut Cx<'_>) {
-        let wanted = !self.changed.is_empty() || !self.initialized;
-        let complete = self.known.is_complete()
-            && (!self.guards || self.known.agent.has_synced())
-            && (!self.ingress_rules || self.known.ingresses.has_synced())
-            && (!self.gateways || self.known.gateways.has_synced());
-        if !complete || !wanted || self.sync.armed() {
+    fn schedule_sync(&mut self, cx: &mut Cx<'_>) {
+        let is_dirty = !self.changed.is_empty() || !self.initialized;
+        let complete = self.cache.has_synced()
+            && (!self.enforces_policies || self.cache.agent.has_synced())
+            && (!self.watches_ingresses || self.cache.ingresses.has_synced())
+            && (!self.watches_gateways || self.cache.gateways.has_synced());
+        if !complete || !is_dirty || self.sync.armed() {
             return;
         }
         let slack =
             self.config.min_sync_period.saturating_mul(self.config.sync_burst.saturating_sub(1));
-        let wait = self.even.since(cx.now()).saturating_sub(slack);
+        let wait = self.next_paced_sync.since(cx.now()).saturating_sub(slack);
         if wait > SHORT_WAIT {
-            self.arm(cx, wait);
+            self.arm_sync_timer(cx, wait);
         } else {
-            self.write(cx, wait);
+            self.sync_rules(cx, wait);
         }
     }
 
     /// Writes the rules of the Services that changed after `wait`, or all of them the first time.
     ///
     /// The machine gets all rules in any case: they are the same for all nodes, and shared.
-    fn write(&mut self, cx: &mut Cx<'_>, wait: Span) {
-        let begins = (cx.now() + wait).max(self.busy);
-        self.even = self.even.max(cx.now() + wait) + self.config.min_sync_period;
+    fn sync_rules(&mut self, cx: &mut Cx<'_>, wait: Span) {
+        let begins = (cx.now() + wait).max(self.busy_until);
+        self.next_paced_sync =
+            self.next_paced_sync.max(cx.now() + wait) + self.config.min_sync_period;
         let changed = std::mem::take(&mut self.changed);
         let endpoints = if std::mem::replace(&mut self.initialized, true) {
             changed.iter().map(|changed| changed.endpoints).sum()
         } else {
-            self.known.rules.endpoints()
+            self.cache.rules.endpoints()
         };
-        self.tell(cx, &changed);
+        self.record_rule_changes(cx, &changed);
         let took = self.config.restore_base
             + self.config.restore_per_endpoint.saturating_mul(endpoints as u64);
-        self.busy = begins + took;
-        let rules = self.known.rules.clone();
-        cx.hand_over(self.machine, self.busy.since(cx.now()), RuntimeIn::Rules(rules));
+        self.busy_until = begins + took;
+        let rules = self.cache.rules.clone();
+        cx.hand_over(self.machine, self.busy_until.since(cx.now()), RuntimeIn::Rules(rules));
     }
 
-    /// Tells the observers which rules are different.
-    fn tell(&self, cx: &mut Cx<'_>, changed: &[Arc<Changed>]) {
+    fn record_rule_changes(&self, cx: &mut Cx<'_>, changed: &[Arc<RuleChanges>]) {
         if !cx.tells_details() {
             return;
         }
         let services: OrderedSet<&ObjectKey> =
             changed.iter().flat_map(|changed| &changed.services).collect();
         for service in services {
-            let rules = self.known.rules.get(service);
+            let rules = self.cache.rules.get(service);
             cx.note_in_detail(|| Note::Rules {
                 node: self.node.clone(),
                 service: service.clone(),
@@ -313,6 +314,6 @@ impl Proxy {
     }
 }
 
-fn wrap(timer: crate::wire::api::ClientTimer) -> Msg {
+fn timer_message(timer: crate::wire::api::ClientTimer) -> Msg {
     ProxyIn::Client(timer).into()
 }

@@ -1,80 +1,85 @@
 //! Tracks object versions from the watch events of a kind that has no Rust type of its own.
 
 use crate::api::{Object, ObjectKey, Unstructured};
-use crate::client::Feed;
+use crate::client::InformerUpdate;
 use crate::kernel::{OrderedSet, SortedMap};
 use crate::wire::api::WatchChange;
 
-/// What the rules' mark hears of a change: which versions are new, and which are gone, as a sum.
+/// An order-independent hash of a set of object versions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Mark(pub(super) u64);
+pub(super) struct VersionFingerprint(pub(super) u64);
 
-impl Mark {
-    /// One version takes the place of another; 0 means none.
-    pub(super) fn moved(&mut self, old: u64, new: u64) {
-        self.0 = self.0.wrapping_sub(share(old)).wrapping_add(share(new));
+impl VersionFingerprint {
+    /// Version 0 means that the object does not exist.
+    pub(super) fn replace_version(&mut self, old: u64, new: u64) {
+        self.0 = self.0.wrapping_sub(hash_version(old)).wrapping_add(hash_version(new));
     }
 }
 
-fn share(version: u64) -> u64 {
-    // Odd, so that no version's share is lost; see `kernel::Digest`.
+fn hash_version(version: u64) -> u64 {
+    // The multiplier is odd, so no bits are lost; see `kernel::Digest`.
     (version ^ version >> 7).wrapping_mul(0x9e37_79b9_7f4a_7c15)
 }
 
-/// Which objects of a kind there are, in which version; none until the first list has arrived.
+/// The version of each object of one kind, or `None` before the first list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Kept(Option<SortedMap<ObjectKey, u64>>);
+pub(super) struct VersionTracker(Option<SortedMap<ObjectKey, u64>>);
 
-impl Kept {
+impl VersionTracker {
     /// Whether the first list has arrived.
     pub(super) fn has_synced(&self) -> bool {
         self.0.is_some()
     }
 
-    /// Takes news in, and shows `each` object that is different now; none: it is gone.
+    /// Applies watch events and calls `on_change` for each changed object, with `None` if it was deleted.
     pub(super) fn apply(
         &mut self,
-        feed: Feed,
-        mark: &mut Mark,
-        each: &mut dyn FnMut(&ObjectKey, Option<&Unstructured>),
+        feed: InformerUpdate,
+        fingerprint: &mut VersionFingerprint,
+        on_change: &mut dyn FnMut(&ObjectKey, Option<&Unstructured>),
     ) {
         match feed {
-            Feed::Replace { items, .. } => {
-                let now: OrderedSet<ObjectKey> = items.iter().map(Object::key).collect();
+            InformerUpdate::Replace { items, .. } => {
+                let keys: OrderedSet<ObjectKey> = items.iter().map(Object::key).collect();
                 let before = self.0.replace(SortedMap::default()).unwrap_or_default();
                 for (key, version) in before.iter() {
-                    mark.moved(*version, 0);
-                    if !now.contains(key) {
-                        each(key, None);
+                    fingerprint.replace_version(*version, 0);
+                    if !keys.contains(key) {
+                        on_change(key, None);
                     }
                 }
-                items.iter().for_each(|own| self.set(own, true, mark, each));
+                items.iter().for_each(|object| self.set(object, true, fingerprint, on_change));
             }
-            Feed::Change(WatchChange::Several(changes)) => {
-                let single = changes.iter().cloned().map(Feed::Change);
-                single.for_each(|feed| self.apply(feed, mark, each));
+            InformerUpdate::Change(WatchChange::Several(changes)) => {
+                let single = changes.iter().cloned().map(InformerUpdate::Change);
+                single.for_each(|feed| self.apply(feed, fingerprint, on_change));
             }
-            Feed::Change(WatchChange::Added(own) | WatchChange::Modified(own)) => {
-                self.set(&own, true, mark, each);
+            InformerUpdate::Change(WatchChange::Added(object) | WatchChange::Modified(object)) => {
+                self.set(&object, true, fingerprint, on_change);
             }
-            Feed::Change(WatchChange::Deleted(own)) => self.set(&own, false, mark, each),
-            Feed::Change(WatchChange::Bookmark(_) | WatchChange::Expired | WatchChange::Closed)
-            | Feed::Resync => {}
+            InformerUpdate::Change(WatchChange::Deleted(object)) => {
+                self.set(&object, false, fingerprint, on_change)
+            }
+            InformerUpdate::Change(
+                WatchChange::Bookmark(_) | WatchChange::Expired | WatchChange::Closed,
+            )
+            | InformerUpdate::Resync => {}
         }
     }
 
     fn set(
         &mut self,
         object: &Object,
-        is_there: bool,
-        mark: &mut Mark,
-        each: &mut dyn FnMut(&ObjectKey, Option<&Unstructured>),
+        exists: bool,
+        fingerprint: &mut VersionFingerprint,
+        on_change: &mut dyn FnMut(&ObjectKey, Option<&Unstructured>),
     ) {
-        let Object::Stored(own) = object else { return };
-        let (key, known) = (object.key(), self.0.get_or_insert_default());
-        let now = if is_there { own.metadata.resource_version } else { 0 };
-        let before = if is_there { known.insert(key.clone(), now) } else { known.remove(&key) };
-        mark.moved(before.unwrap_or_default(), now);
-        each(&key, is_there.then_some(own));
+        let Object::Stored(stored) = object else { return };
+        let (key, versions) = (object.key(), self.0.get_or_insert_default());
+        let version = if exists { stored.metadata.resource_version } else { 0 };
+        let before =
+            if exists { versions.insert(key.clone(), version) } else { versions.remove(&key) };
+        fingerprint.replace_version(before.unwrap_or_default(), version);
+        on_change(&key, exists.then_some(stored));
     }
 }

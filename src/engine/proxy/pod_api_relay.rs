@@ -5,43 +5,45 @@ use crate::kernel::Span;
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, Status, StatusReason};
 use crate::wire::node_machine_messages::RuntimeIn;
-use crate::wire::pod_api_calls::{Listing, PodCalls};
+use crate::wire::pod_api_calls::{ListOutcome, PodCalls};
 
 use super::Proxy;
 
-/// A call that is under way: those after it, and what it means if it fails.
+/// The tag of a relayed request: the remaining calls, and the result to report on failure.
 #[derive(Clone, Debug)]
-pub(super) struct Carried(Box<PodCalls>, Listing);
+pub(super) struct RelayedCall(Box<PodCalls>, ListOutcome);
 
 impl Proxy {
-    /// Makes the next call. While the proxy is gone nobody can tell what the server would say.
-    pub(super) fn carry(&mut self, cx: &mut Cx<'_>, mut rest: Box<PodCalls>) {
-        let Some(call) = rest.calls.pop().filter(|_| !self.gone) else {
-            let answer = RuntimeIn::Listed(rest.container, rest.duty, Listing::Whole);
+    /// Sends the next call. While the proxy is down, the calls are assumed to succeed.
+    pub(super) fn relay_next_call(&mut self, cx: &mut Cx<'_>, mut rest: Box<PodCalls>) {
+        let Some(call) = rest.calls.pop().filter(|_| !self.stopped) else {
+            let answer = RuntimeIn::Listed(rest.container, rest.duty, ListOutcome::Whole);
             return cx.hand_over(self.machine, Span::ZERO, answer);
         };
-        let failure =
-            if matches!(call, ApiCall::Get { .. }) { Listing::NoPod } else { Listing::Failed };
+        let failure = if matches!(call, ApiCall::Get { .. }) {
+            ListOutcome::NoPod
+        } else {
+            ListOutcome::Failed
+        };
         let signer = Some(Signer::issued(rest.user.clone()));
-        self.client.call_for(cx, (Carried(rest, failure), signer), (call, None));
+        self.client.call_for(cx, (RelayedCall(rest, failure), signer), (call, None));
     }
 
-    /// One of them is answered.
-    pub(super) fn carried(
+    pub(super) fn on_relay_response(
         &mut self,
         cx: &mut Cx<'_>,
-        Carried(rest, failure): Carried,
+        RelayedCall(rest, failure): RelayedCall,
         result: &Result<ApiOk, Status>,
     ) {
-        // Who is told that there is no such thing was allowed to ask.
-        if result.as_ref().is_err_and(|own| own.reason != StatusReason::NotFound) {
+        // NotFound implies that the request was authorized.
+        if result.as_ref().is_err_and(|status| status.reason != StatusReason::NotFound) {
             cx.hand_over(
                 self.machine,
                 Span::ZERO,
                 RuntimeIn::Listed(rest.container, rest.duty, failure),
             );
         } else {
-            self.carry(cx, rest);
+            self.relay_next_call(cx, rest);
         }
     }
 }

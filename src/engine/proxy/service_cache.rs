@@ -4,61 +4,58 @@ use std::sync::Arc;
 
 use crate::api::service::{EndpointSlice, SERVICE_NAME_LABEL, Service};
 use crate::api::{ObjectKey, Resource};
-use crate::client::{Feed, Informer, InformerId};
+use crate::client::{Informer, InformerId, InformerUpdate};
 use crate::kernel::{OrderedSet, Shared, SortedMap};
-use crate::wire::node_machine_messages::{Rules, ServiceRules};
+use crate::wire::node_machine_messages::{ProxyRules, ServiceRules};
 
-use super::gateway_controller_cache::{self, KnownGateways};
-use super::ingress_controller_cache::{CLASSES, INGRESSES, KnownIngresses};
-use super::network_policy_cache::{Agent, version};
-use super::object_version_tracker::Mark;
+use super::gateway_controller_cache::{self, GatewayCache};
+use super::ingress_controller_cache::{CLASSES, INGRESSES, IngressCache};
+use super::network_policy_cache::{NetworkPolicyCache, resource_version};
+use super::object_version_tracker::VersionFingerprint;
 
 pub(super) const SERVICES: InformerId = InformerId(0);
 pub(super) const SLICES: InformerId = InformerId(1);
 
-/// The Services and slices as far as a proxy has heard of them.
+/// A proxy's view of Services and EndpointSlices.
 ///
-/// It is never changed once proxies share it: news make another one of it.
+/// Immutable once shared between proxies: an update creates a copy.
 #[derive(Clone, Debug)]
-pub(super) struct Known {
+pub(super) struct ProxyCache {
     pub(super) services: Informer<Service>,
     pub(super) slices: Informer<EndpointSlice>,
-    /// The slices of each Service, by their names, whether the Service is there or not.
-    behind: SortedMap<ObjectKey, Shared<Vec<Arc<EndpointSlice>>>>,
-    /// What network policies need.
-    pub(super) agent: Shared<Agent>,
-    /// What ingress controllers need.
-    pub(super) ingresses: Shared<KnownIngresses>,
-    /// What controllers of the Gateway API need.
-    pub(super) gateways: Shared<KnownGateways>,
-    /// What connections need: worked out once for all proxies that know this.
-    pub(super) rules: Arc<Rules>,
+    /// Sorted by name. Includes slices whose Service does not exist.
+    slices_by_service: SortedMap<ObjectKey, Shared<Vec<Arc<EndpointSlice>>>>,
+    pub(super) agent: Shared<NetworkPolicyCache>,
+    pub(super) ingresses: Shared<IngressCache>,
+    pub(super) gateways: Shared<GatewayCache>,
+    /// The derived rules, computed once for all proxies that share this cache.
+    pub(super) rules: Arc<ProxyRules>,
 }
 
-/// Which Services have other rules after some news.
+/// The rules affected by a cache update.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Changed {
+pub(super) struct RuleChanges {
     /// Sorted.
     pub(super) services: Vec<ObjectKey>,
-    /// How many endpoints stand behind them.
+    /// The total number of endpoints of these Services.
     pub(super) endpoints: usize,
-    /// Whether network policies may let others through, or Ingresses lead elsewhere.
+    /// Whether network policies, Ingresses or Gateways changed.
     pub(super) others: bool,
 }
 
-impl Changed {
+impl RuleChanges {
     /// Whether the rules in the kernel are out of date.
-    pub(super) fn matters(&self) -> bool {
+    pub(super) fn needs_sync(&self) -> bool {
         self.others || !self.services.is_empty()
     }
 }
 
-impl Default for Known {
+impl Default for ProxyCache {
     fn default() -> Self {
-        Known {
+        ProxyCache {
             services: Informer::new(SERVICES),
             slices: Informer::new(SLICES),
-            behind: SortedMap::default(),
+            slices_by_service: SortedMap::default(),
             agent: Shared::default(),
             ingresses: Shared::default(),
             gateways: Shared::default(),
@@ -67,60 +64,67 @@ impl Default for Known {
     }
 }
 
-impl Known {
+impl ProxyCache {
     /// Whether both first lists have arrived.
-    pub(super) fn is_complete(&self) -> bool {
+    pub(super) fn has_synced(&self) -> bool {
         self.services.has_synced() && self.slices.has_synced()
     }
 
-    /// Whether nothing was heard yet.
-    pub(super) fn is_blank(&self) -> bool {
+    /// Whether no list has arrived yet.
+    pub(super) fn is_unsynced(&self) -> bool {
         !self.services.has_synced()
             && !self.slices.has_synced()
-            && self.agent.is_blank()
-            && self.ingresses.is_blank()
-            && self.gateways.is_blank()
+            && self.agent.is_unsynced()
+            && self.ingresses.is_unsynced()
+            && self.gateways.is_unsynced()
     }
 
-    /// Whether both know the very same objects.
-    pub(super) fn is_same(&self, other: &Known) -> bool {
+    /// Whether both caches hold identical objects.
+    pub(super) fn has_same_objects(&self, other: &ProxyCache) -> bool {
         self.rules.mark() == other.rules.mark()
-            && same(&self.services, &other.services)
-            && same(&self.slices, &other.slices)
-            && same(&self.agent.pods, &other.agent.pods)
-            && same(&self.agent.namespaces, &other.agent.namespaces)
+            && same_objects(&self.services, &other.services)
+            && same_objects(&self.slices, &other.slices)
+            && same_objects(&self.agent.pods, &other.agent.pods)
+            && same_objects(&self.agent.namespaces, &other.agent.namespaces)
             && self.agent.has_same_policies(&other.agent)
-            && self.ingresses.is_same(&other.ingresses)
-            && same(&self.gateways.namespaces, &other.gateways.namespaces)
+            && self.ingresses.has_same_objects(&other.ingresses)
+            && same_objects(&self.gateways.namespaces, &other.gateways.namespaces)
             && self.gateways.has_same_objects(&other.gateways)
     }
 
-    /// Takes news in.
-    pub(super) fn learn(&mut self, informer: InformerId, feed: Feed) -> Changed {
+    pub(super) fn apply_feed(&mut self, informer: InformerId, feed: InformerUpdate) -> RuleChanges {
         let (mut services, mut policies) = (OrderedSet::new(), false);
         let (mut ingress_rules, mut gateways) = (false, false);
-        let mut mark = Mark(self.rules.mark());
+        let mut fingerprint = VersionFingerprint(self.rules.mark());
         match informer {
             SERVICES => {
                 for delta in self.services.apply(feed) {
-                    mark.moved(version(delta.old.as_deref()), version(delta.new.as_deref()));
+                    fingerprint.replace_version(
+                        resource_version(delta.old.as_deref()),
+                        resource_version(delta.new.as_deref()),
+                    );
                     services.insert(delta.key());
                 }
             }
             SLICES => {
                 for delta in self.slices.apply(feed) {
-                    mark.moved(version(delta.old.as_deref()), version(delta.new.as_deref()));
-                    self.slice_changed(delta.old, delta.new, &mut services);
+                    fingerprint.replace_version(
+                        resource_version(delta.old.as_deref()),
+                        resource_version(delta.new.as_deref()),
+                    );
+                    self.reindex_slice(delta.old, delta.new, &mut services);
                 }
             }
-            INGRESSES | CLASSES => ingress_rules = self.ingresses.learn(informer, feed, &mut mark),
-            informer if gateway_controller_cache::is_own(informer) => {
-                gateways = self.gateways.learn(informer, feed, &mut mark);
+            INGRESSES | CLASSES => {
+                ingress_rules = self.ingresses.apply_feed(informer, feed, &mut fingerprint)
             }
-            InformerId(_) => policies = self.agent.learn(informer, feed, &mut mark),
+            informer if gateway_controller_cache::is_gateway_informer(informer) => {
+                gateways = self.gateways.apply_feed(informer, feed, &mut fingerprint);
+            }
+            InformerId(_) => policies = self.agent.apply_feed(informer, feed, &mut fingerprint),
         }
-        let mut rules = Rules::clone(&self.rules);
-        rules.set_mark(mark.0);
+        let mut rules = ProxyRules::clone(&self.rules);
+        rules.set_mark(fingerprint.0);
         if policies {
             rules.set_policies(self.agent.policies.clone());
         }
@@ -132,19 +136,19 @@ impl Known {
         }
         let mut endpoints = 0;
         for key in &services {
-            let own = self.rules_of(key);
-            endpoints += own.as_ref().map_or(0, |own| own.endpoints);
-            rules.set(key, own);
+            let updated = self.rules_of(key);
+            endpoints += updated.as_ref().map_or(0, |updated| updated.endpoints);
+            rules.set(key, updated);
         }
         self.rules = Arc::new(rules);
-        Changed {
+        RuleChanges {
             services: services.into_iter().collect(),
             endpoints,
             others: policies || ingress_rules || gateways,
         }
     }
 
-    fn slice_changed(
+    fn reindex_slice(
         &mut self,
         old: Option<Arc<EndpointSlice>>,
         new: Option<Arc<EndpointSlice>>,
@@ -155,49 +159,50 @@ impl Known {
         if before != after
             && let (Some(service), Some(old)) = (before, old)
         {
-            if let Some(slices) = self.behind.get_mut(&service)
-                && let Ok(place) = place_of(slices, &old)
+            if let Some(slices) = self.slices_by_service.get_mut(&service)
+                && let Ok(index) = search_slices(slices, &old)
             {
-                slices.remove(place);
+                slices.remove(index);
                 if slices.is_empty() {
-                    self.behind.remove(&service);
+                    self.slices_by_service.remove(&service);
                 }
             }
             services.insert(service);
         }
         let (Some(service), Some(new)) = (after, new) else { return };
-        match self.behind.get_mut(&service) {
-            Some(slices) => match place_of(slices, &new) {
-                Ok(place) => slices[place] = new,
-                Err(place) => slices.insert(place, new),
+        match self.slices_by_service.get_mut(&service) {
+            Some(slices) => match search_slices(slices, &new) {
+                Ok(index) => slices[index] = new,
+                Err(index) => slices.insert(index, new),
             },
-            None => drop(self.behind.insert(service.clone(), Shared::new(vec![new]))),
+            None => drop(self.slices_by_service.insert(service.clone(), Shared::new(vec![new]))),
         }
         services.insert(service);
     }
 
     /// The rules of one Service; none when there is no such Service.
     ///
-    /// Simplified: a headless Service and an alias (ExternalName) have no rules in reality; clients
-    /// get the pods' own addresses, or the other name, from DNS. Rules stand for that here.
+    /// Simplified: real headless and ExternalName Services have no rules and are resolved by DNS. Here rules
+    /// model that lookup.
     fn rules_of(&self, key: &ObjectKey) -> Option<ServiceRules> {
         let service = self.services.get(key).cloned()?;
-        let slices = self.behind.get(key).map(|slices| Vec::clone(slices)).unwrap_or_default();
+        let slices =
+            self.slices_by_service.get(key).map(|slices| Vec::clone(slices)).unwrap_or_default();
         Some(ServiceRules::new(service, slices))
     }
 }
 
-/// Whether two stores hold the very same objects.
-fn same<R: Resource>(one: &Informer<R>, other: &Informer<R>) -> bool {
-    let (own, theirs) = (one.lister(), other.lister());
-    one.has_synced() == other.has_synced()
-        && own.len() == theirs.len()
-        && own.iter().zip(theirs.iter()).all(|(own, theirs)| Arc::ptr_eq(own, theirs))
+/// Compares the objects of two informers by pointer identity.
+fn same_objects<R: Resource>(informer: &Informer<R>, other: &Informer<R>) -> bool {
+    let (left, right) = (informer.lister(), other.lister());
+    informer.has_synced() == other.has_synced()
+        && left.len() == right.len()
+        && left.iter().zip(right.iter()).all(|(left, right)| Arc::ptr_eq(left, right))
 }
 
-/// Where a slice stands, or belongs: in the order of names, whatever the order of changes was.
-fn place_of(slices: &[Arc<EndpointSlice>], slice: &EndpointSlice) -> Result<usize, usize> {
-    slices.binary_search_by(|known| known.metadata.name.cmp(&slice.metadata.name))
+/// Binary search by name, so that the order does not depend on the order of changes.
+fn search_slices(slices: &[Arc<EndpointSlice>], slice: &EndpointSlice) -> Result<usize, usize> {
+    slices.binary_search_by(|other| other.metadata.name.cmp(&slice.metadata.name))
 }
 
 /// The Service that a slice belongs to.

@@ -2,7 +2,7 @@
 //!
 //! The wrong code is in `node/bugs.rs`.
 
-/// A mistake that a node can make on purpose; see [`Options::bug`](super::Options::bug).
+/// A deliberate bug that can be enabled in a node; see [`Options::bug`](super::Options::bug).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Bug {

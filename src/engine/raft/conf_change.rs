@@ -6,7 +6,7 @@
 use super::log_value_types::NodeId;
 use super::quorum::VoterSet;
 
-/// What happens to one member.
+/// A membership change for one node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Change {
@@ -18,7 +18,7 @@ pub enum Change {
     Remove(NodeId),
 }
 
-/// Whether a change passes through a joint configuration, and who ends that.
+/// Whether a change uses a joint configuration, and how that is left.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub enum Transition {
@@ -37,7 +37,7 @@ pub enum Transition {
 pub struct ConfChange {
     /// How the new configuration is reached.
     pub transition: Transition,
-    /// What happens to the members, in order.
+    /// The membership changes, in order.
     pub changes: Vec<Change>,
 }
 
@@ -52,7 +52,7 @@ impl ConfChange {
         Self::new(Transition::Auto, [])
     }
 
-    /// Tells whether this is [`ConfChange::leave_joint`].
+    /// Whether this is [`ConfChange::leave_joint`].
     pub fn leaves_joint(&self) -> bool {
         self.transition == Transition::Auto && self.changes.is_empty()
     }
@@ -61,7 +61,7 @@ impl ConfChange {
 impl VoterSet {
     /// Computes the configuration after `change`.
     ///
-    /// Errors: a sentence when the change does not fit this configuration.
+    /// Errors: a message if the change is invalid for this configuration.
     pub fn changed(&self, change: &ConfChange) -> Result<Self, &'static str> {
         let mut voters = self.ids().to_vec();
         let mut learners = [self.learners(), self.learners_next()].concat();
@@ -101,7 +101,7 @@ mod tests {
     use super::*;
     use crate::raft::quorum::Tally;
 
-    fn three() -> VoterSet {
+    fn three_voters() -> VoterSet {
         VoterSet::new([1, 2, 3].map(NodeId))
     }
 
@@ -115,7 +115,7 @@ mod tests {
             (Transition::Explicit, 1, (true, false)),
         ];
         for (transition, count, expect) in rows {
-            let next = three().changed(&ConfChange::new(transition, add[..count].to_vec()));
+            let next = three_voters().changed(&ConfChange::new(transition, add[..count].to_vec()));
             assert_eq!(next.map(|next| (next.is_joint(), next.auto_leave())), Ok(expect));
         }
     }
@@ -123,7 +123,7 @@ mod tests {
     #[test]
     fn a_demoted_voter_votes_until_the_joint_configuration_ends() {
         let change = ConfChange::new(Transition::Explicit, [AddLearner(NodeId(3))]);
-        let joint = three().changed(&change).unwrap();
+        let joint = three_voters().changed(&change).unwrap();
         assert!(joint.contains(NodeId(3)) && joint.learners().is_empty());
         assert_eq!(joint.learners_next(), [NodeId(3)]);
         let after = VoterSet::new([1, 2].map(NodeId)).with_learners([NodeId(3)]);
@@ -132,7 +132,7 @@ mod tests {
 
     #[test]
     fn a_joint_decision_needs_a_majority_of_each_half() {
-        let joint = VoterSet::new([3, 4, 5].map(NodeId)).joint_with(three().ids(), false);
+        let joint = VoterSet::new([3, 4, 5].map(NodeId)).joint_with(three_voters().ids(), false);
         assert_eq!(joint.committed(|id| id.0), 2);
         assert_eq!(joint.committed(|id| 6 - id.0), 2);
         assert_eq!(joint.tally(|id| (id.0 >= 3).then_some(true)), Tally::Pending);
@@ -142,11 +142,11 @@ mod tests {
     }
 
     #[test]
-    fn a_change_that_does_not_fit_is_refused() {
+    fn invalid_config_change_is_rejected() {
         let all = ConfChange::new(Transition::Auto, [1, 2, 3].map(|id| Remove(NodeId(id))));
-        let one = ConfChange::new(Transition::Explicit, [Remove(NodeId(1))]);
-        assert!(three().changed(&all).is_err());
-        assert!(three().changed(&ConfChange::leave_joint()).is_err());
-        assert!(three().changed(&one).unwrap().changed(&one).is_err());
+        let single = ConfChange::new(Transition::Explicit, [Remove(NodeId(1))]);
+        assert!(three_voters().changed(&all).is_err());
+        assert!(three_voters().changed(&ConfChange::leave_joint()).is_err());
+        assert!(three_voters().changed(&single).unwrap().changed(&single).is_err());
     }
 }

@@ -5,7 +5,7 @@
 
 use super::log_value_types::{Bytes, NodeId};
 
-/// Ticks without a word of the leader before a follower stands for election.
+/// Ticks without contact from the leader before a follower starts an election.
 ///
 /// Source: etcd-io/etcd:server/embed/config.go, election 1000 ms / heartbeat 100 ms.
 pub const ELECTION_TICK: u32 = 10;
@@ -15,22 +15,22 @@ pub const ELECTION_TICK: u32 = 10;
 /// Source: etcd-io/etcd:server/etcdserver/bootstrap.go `raftConfig`, `HeartbeatTick: 1`.
 pub const HEARTBEAT_TICK: u32 = 1;
 
-/// The most payload in one append message \[B\]; also of one batch of committed entries.
+/// The maximum payload of an append message or a batch of committed entries \[B\].
 ///
 /// Source: etcd-io/etcd:server/etcdserver/raft.go `maxSizePerMsg`, 1 MiB.
 pub const MAX_SIZE_PER_MSG: Bytes = 1 << 20;
 
-/// The most append messages under way to one follower.
+/// The maximum number of in-flight append messages per follower.
 ///
 /// Source: etcd-io/etcd:server/etcdserver/raft.go `maxInflightMsgs = 4096 / 8`.
 pub const MAX_INFLIGHT_MSGS: usize = 512;
 
-/// The most payload a leader holds uncommitted before it drops proposals \[B\].
+/// The uncommitted payload above which a leader drops proposals \[B\].
 ///
 /// Source: etcd leaves `MaxUncommittedEntriesSize` at 0, which etcd-io/raft reads as no limit.
 pub const MAX_UNCOMMITTED_SIZE: Bytes = Bytes::MAX;
 
-/// How one node behaves.
+/// The configuration of one Raft node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Config {
     /// This node's own identity.
@@ -41,9 +41,9 @@ pub struct Config {
     pub election_tick: u32,
     /// The heartbeat interval \[ticks\], at least 1.
     pub heartbeat_tick: u32,
-    /// Payload limit of an append message \[B\]; a single larger entry still travels, alone.
+    /// The payload limit of an append message \[B\]. A larger entry is sent on its own.
     pub max_size_per_msg: Bytes,
-    /// Append messages under way to one follower, at least 1.
+    /// The maximum number of in-flight append messages per follower, at least 1.
     pub max_inflight_msgs: usize,
     /// Uncommitted payload above which proposals are dropped \[B\]; one entry always fits.
     pub max_uncommitted_size: Bytes,
@@ -59,7 +59,7 @@ pub struct Config {
 }
 
 impl Config {
-    /// Gives etcd's own settings to the node `id`.
+    /// Creates a configuration for node `id` with etcd's defaults.
     pub fn new(id: NodeId) -> Self {
         Self {
             id,
@@ -73,9 +73,9 @@ impl Config {
         }
     }
 
-    /// Checks the relations between the knobs.
+    /// Checks that the settings are consistent.
     ///
-    /// Errors: a sentence that names the knob; a scenario may set any of them.
+    /// Errors: a message that names the invalid setting.
     pub fn validate(&self) -> Result<(), &'static str> {
         if self.heartbeat_tick == 0 {
             Err("heartbeat_tick must be at least 1")

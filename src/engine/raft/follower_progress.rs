@@ -15,11 +15,11 @@ use super::log_value_types::Index;
 /// How the leader replicates to one follower.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ProgressState {
-    /// The match point is being searched: one append at a time.
+    /// The match index is unknown, so one append is sent at a time.
     Probe,
     /// The match point is known: appends are sent ahead of their acknowledgements.
     Replicate,
-    /// A snapshot up to `pending` is on its way; appends would be useless.
+    /// A snapshot up to `pending` is in flight, so appends are paused.
     Snapshot {
         /// The index of the snapshot that was sent.
         pending: Index,
@@ -27,7 +27,7 @@ pub enum ProgressState {
 }
 
 impl ProgressState {
-    /// Names the state as etcd's status does.
+    /// The state's name in etcd's status output.
     pub fn name(self) -> &'static str {
         match self {
             Self::Probe => "StateProbe",
@@ -37,15 +37,14 @@ impl ProgressState {
     }
 }
 
-/// Whether the leader owes a follower an append at the next [`Ready`](super::Ready).
+/// Whether to send the follower an append at the next [`Ready`](super::Ready).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Due {
-    /// Nothing to say.
+pub(super) enum AppendDue {
     No,
     /// Send if there are entries to send.
     IfEntries,
     /// Send even without entries: the commit index moved, or a probe is wanted.
-    Surely,
+    Always,
 }
 
 /// The leader's view of one member, itself included.
@@ -55,11 +54,11 @@ pub struct Progress {
     pub matched: Index,
     /// The next index to send.
     pub next: Index,
-    /// How it is replicated to.
+    /// The replication state.
     pub state: ProgressState,
     /// Whether it has answered anything since the last quorum check.
     pub recent_active: bool,
-    pub(super) due: Due,
+    pub(super) due: AppendDue,
     paused: bool,
     sent_commit: Index,
     inflight: VecDeque<Index>,
@@ -73,7 +72,7 @@ impl Progress {
             next: last + 1,
             state: ProgressState::Probe,
             recent_active: false,
-            due: Due::No,
+            due: AppendDue::No,
             paused: false,
             sent_commit: 0,
             inflight: VecDeque::new(),
@@ -81,17 +80,17 @@ impl Progress {
         }
     }
 
-    /// The number of appends under way.
+    /// The number of in-flight appends.
     pub fn inflight(&self) -> usize {
         self.inflight.len()
     }
 
-    /// Tells whether the window of unacknowledged appends is full.
+    /// Whether the window of unacknowledged appends is full.
     pub fn is_inflight_full(&self) -> bool {
         self.inflight.len() >= self.inflight_max
     }
 
-    /// Tells whether the leader holds appends back for now.
+    /// Whether appends to this follower are paused.
     pub fn is_paused(&self) -> bool {
         match self.state {
             ProgressState::Probe | ProgressState::Replicate => self.paused,
@@ -99,11 +98,11 @@ impl Progress {
         }
     }
 
-    pub(super) fn owe(&mut self, due: Due) {
+    pub(super) fn schedule_append(&mut self, due: AppendDue) {
         self.due = self.due.max(due);
     }
 
-    fn enter(&mut self, state: ProgressState, next: Index) {
+    fn reset_state(&mut self, state: ProgressState, next: Index) {
         self.state = state;
         self.next = next;
         self.paused = false;
@@ -111,32 +110,32 @@ impl Progress {
         self.sent_commit = self.sent_commit.min(next - 1);
     }
 
-    /// Goes back to searching, right after the snapshot if one was sent.
+    /// Resumes probing, after the snapshot index if a snapshot was sent.
     pub(super) fn become_probe(&mut self) {
         let sent = match self.state {
             ProgressState::Snapshot { pending } => pending,
             ProgressState::Probe | ProgressState::Replicate => 0,
         };
-        self.enter(ProgressState::Probe, self.matched.max(sent) + 1);
+        self.reset_state(ProgressState::Probe, self.matched.max(sent) + 1);
     }
 
     pub(super) fn become_replicate(&mut self) {
-        self.enter(ProgressState::Replicate, self.matched + 1);
+        self.reset_state(ProgressState::Replicate, self.matched + 1);
     }
 
     pub(super) fn become_snapshot(&mut self, pending: Index) {
-        self.enter(ProgressState::Snapshot { pending }, pending + 1);
+        self.reset_state(ProgressState::Snapshot { pending }, pending + 1);
         self.sent_commit = pending;
     }
 
-    /// A snapshot failed: probe again from what was known before it.
-    pub(super) fn snapshot_failed(&mut self) {
-        self.enter(ProgressState::Probe, self.matched + 1);
+    /// Probes again from the last match index.
+    pub(super) fn on_snapshot_failed(&mut self) {
+        self.reset_state(ProgressState::Probe, self.matched + 1);
         self.paused = true;
     }
 
-    /// A snapshot arrived: probe behind it, but only once the follower speaks.
-    pub(super) fn snapshot_arrived(&mut self) {
+    /// Probes after the snapshot index, once the follower responds.
+    pub(super) fn on_snapshot_delivered(&mut self) {
         self.become_probe();
         self.paused = true;
     }
@@ -147,7 +146,7 @@ impl Progress {
     }
 
     /// Notes that `count` entries and the commit index `commit` were sent.
-    pub(super) fn sent(&mut self, count: Index, commit: Index) {
+    pub(super) fn record_sent_entries(&mut self, count: Index, commit: Index) {
         // A probe leaves `next` where it is, but its entries can be committed all the same.
         self.sent_commit = self.sent_commit.max(commit.min(self.next - 1 + count));
         match self.state {
@@ -163,18 +162,18 @@ impl Progress {
         }
     }
 
-    /// Notes a commit index on its way; a follower can use it only up to what it was sent.
-    pub(super) fn commit_sent(&mut self, commit: Index) {
+    /// A follower can only commit up to the last entry it was sent.
+    pub(super) fn record_sent_commit(&mut self, commit: Index) {
         self.sent_commit = self.sent_commit.max(commit.min(self.next - 1));
     }
 
-    /// Tells whether the follower could use a newer commit index than it was sent.
-    pub(super) fn lacks_commit(&self, commit: Index) -> bool {
+    /// Whether sending `commit` could advance the follower's commit index.
+    pub(super) fn can_bump_commit(&self, commit: Index) -> bool {
         self.sent_commit < commit.min(self.next - 1)
     }
 
-    /// Takes an acknowledgement; answers whether it said anything new.
-    pub(super) fn accepted(&mut self, index: Index) -> bool {
+    /// Handles an acknowledgement. Returns false if it is stale.
+    pub(super) fn maybe_update(&mut self, index: Index) -> bool {
         if index <= self.matched {
             return false;
         }
@@ -191,8 +190,8 @@ impl Progress {
         self.paused = self.is_inflight_full();
     }
 
-    /// Takes a rejection of `rejected`; answers whether it was current and moved `next` back.
-    pub(super) fn rejected(&mut self, rejected: Index, hint: Index) -> bool {
+    /// Moves `next` back after a rejection. Returns false if the rejection is stale.
+    pub(super) fn maybe_decrement(&mut self, rejected: Index, hint: Index) -> bool {
         match self.state {
             ProgressState::Replicate => {
                 let current = rejected > self.matched;
@@ -203,7 +202,7 @@ impl Progress {
                 current
             }
             ProgressState::Probe | ProgressState::Snapshot { .. } => {
-                // In these states at most one append is under way; any other answer is an old one.
+                // At most one append is in flight in these states, so any other response is stale.
                 if self.next - 1 != rejected {
                     return false;
                 }
@@ -221,10 +220,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_rejection_that_is_not_current_changes_nothing() {
+    fn stale_rejection_is_ignored() {
         // (state, matched, next, rejected, hint) -> (moved, next)
-        type Row = (ProgressState, Index, Index, Index, Index, bool, Index);
-        let rows: [Row; 7] = [
+        type Case = (ProgressState, Index, Index, Index, Index, bool, Index);
+        let rows: [Case; 7] = [
             (ProgressState::Replicate, 5, 10, 5, 5, false, 10),
             (ProgressState::Replicate, 5, 10, 4, 4, false, 10),
             (ProgressState::Replicate, 5, 10, 9, 9, true, 6),
@@ -236,7 +235,7 @@ mod tests {
         for (state, matched, next, rejected, hint, moved, after) in rows {
             let mut progress = Progress::new(0, 8);
             (progress.state, progress.matched, progress.next) = (state, matched, next);
-            assert_eq!(progress.rejected(rejected, hint), moved);
+            assert_eq!(progress.maybe_decrement(rejected, hint), moved);
             assert_eq!(progress.next, after, "{state:?} {matched} {next} {rejected} {hint}");
         }
     }
@@ -244,30 +243,30 @@ mod tests {
     #[test]
     fn a_probe_pauses_after_one_append_and_replication_when_the_window_is_full() {
         let mut progress = Progress::new(4, 2);
-        progress.sent(0, 0);
+        progress.record_sent_entries(0, 0);
         assert!(!progress.is_paused(), "an empty probe costs nothing");
-        progress.sent(3, 0);
+        progress.record_sent_entries(3, 0);
         assert!(progress.is_paused());
         assert_eq!(progress.next, 5, "a probe does not run ahead");
-        progress.accepted(4);
+        progress.maybe_update(4);
         progress.become_replicate();
-        progress.sent(1, 0);
+        progress.record_sent_entries(1, 0);
         assert!(!progress.is_paused());
-        progress.sent(2, 0);
+        progress.record_sent_entries(2, 0);
         assert!(progress.is_paused() && progress.next == 8);
         progress.free_inflight(5);
         assert!(!progress.is_paused() && progress.inflight() == 1);
     }
 
     #[test]
-    fn after_a_snapshot_the_search_starts_behind_it() {
+    fn probing_resumes_after_the_snapshot_index() {
         let mut progress = Progress::new(4, 2);
         progress.become_snapshot(20);
         assert!(progress.is_paused());
-        progress.snapshot_arrived();
+        progress.on_snapshot_delivered();
         assert_eq!((progress.next, progress.is_paused()), (21, true));
         progress.become_snapshot(30);
-        progress.snapshot_failed();
+        progress.on_snapshot_failed();
         assert_eq!(progress.next, 1, "a failed snapshot proves nothing");
     }
 }

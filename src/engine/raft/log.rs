@@ -1,15 +1,14 @@
 //! One member's Raft log, with its stable, committed and applied indexes.
 //!
-//! The log keeps every entry since the compaction floor in memory and moves five marks along it:
+//! The log keeps all uncompacted entries in memory and tracks five indexes:
 //!
 //! ```text
 //!   floor < applied <= delivered <= committed <= last      stable <= handed <= last
 //! ```
 //!
-//! `handed` is how far entries were given to the caller to be written, `stable` how far the caller
-//! reported them written; `delivered` is how far committed entries were given out to be applied.
-//! Upstream splits this into a storage and an "unstable" tail; one sequence with marks says the
-//! same with less code, since here the caller's disk never has to be read back.
+//! `handed` is the last entry passed to the caller for writing, `stable` the last one reported as written,
+//! and `delivered` the last committed entry passed on to be applied. Upstream splits the log into storage and
+//! an "unstable" tail. One sequence is enough here, because the caller's disk is never read back.
 //!
 //! Invariant: nothing at or below `committed` is ever truncated.
 
@@ -23,11 +22,11 @@ use super::quorum::VoterSet;
 
 /// The log of one member.
 #[derive(Debug, Clone)]
-pub(super) struct Log<D, S> {
+pub(super) struct RaftLog<D, S> {
     snapshot: Option<Snapshot<S>>,
     floor: Position,
     entries: VecDeque<Entry<D>>,
-    incoming: Incoming,
+    incoming: IncomingSnapshot,
     handed: Index,
     stable: Index,
     committed: Index,
@@ -35,17 +34,16 @@ pub(super) struct Log<D, S> {
     applied: Index,
 }
 
-/// Where a snapshot from the leader stands on its way to this member's disk.
+/// The persistence state of a snapshot received from the leader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Incoming {
+enum IncomingSnapshot {
     Nothing,
-    ToHand,
-    Handed,
+    Unwritten,
+    Writing,
 }
 
-/// What an append from the leader did to the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Extension {
+pub(super) struct AppendOutcome {
     /// The last entry that is now known to match the leader's log.
     pub(super) matched: Index,
     /// The first entry thrown away because it conflicted.
@@ -54,10 +52,10 @@ pub(super) struct Extension {
     pub(super) first_new: Option<Index>,
 }
 
-impl<D: Data, S: Clone> Log<D, S> {
+impl<D: Data, S: Clone> RaftLog<D, S> {
     /// Rebuilds the log from what the disk kept; both may be empty for a new member.
     ///
-    /// Errors: a sentence when entries do not follow each other or the commit index is not there.
+    /// Errors: a message if the entries are not consecutive or end before the commit index.
     pub(super) fn restart(
         snapshot: Option<Snapshot<S>>,
         entries: VecDeque<Entry<D>>,
@@ -89,7 +87,7 @@ impl<D: Data, S: Clone> Log<D, S> {
             snapshot,
             floor,
             entries,
-            incoming: Incoming::Nothing,
+            incoming: IncomingSnapshot::Nothing,
             handed: last,
             stable: last,
             committed: commit.max(at.index),
@@ -127,17 +125,17 @@ impl<D: Data, S: Clone> Log<D, S> {
         self.entries.iter()
     }
 
-    /// Tells whether a snapshot from the leader is not yet on this member's disk.
+    /// Whether a snapshot from the leader has not been persisted yet.
     pub(super) fn awaits_snapshot(&self) -> bool {
-        self.incoming != Incoming::Nothing
+        self.incoming != IncomingSnapshot::Nothing
     }
 
-    /// The place of `index` in `entries`; `index` must be above the floor.
+    /// The offset of `index` in `entries`. `index` must not be compacted.
     fn offset(&self, index: Index) -> usize {
         usize::try_from(index - self.floor.index - 1).expect("a log fits in memory")
     }
 
-    /// Gives the term at `index`, or nothing when it was compacted away or does not exist yet.
+    /// The term at `index`, or `None` if the entry was compacted or does not exist.
     pub(super) fn term(&self, index: Index) -> Option<Term> {
         if index == self.floor.index {
             return Some(self.floor.term);
@@ -160,7 +158,7 @@ impl<D: Data, S: Clone> Log<D, S> {
         self.term(position.index) == Some(position.term)
     }
 
-    /// Decides whether a candidate whose log ends at `other` may lead this member.
+    /// Whether a log that ends at `other` is at least as up to date as this one.
     ///
     /// Source: Raft paper 5.4.1: the later last term wins, then the longer log.
     pub(super) fn is_up_to_date(&self, other: Position) -> bool {
@@ -175,26 +173,30 @@ impl<D: Data, S: Clone> Log<D, S> {
         index
     }
 
-    /// Takes over a leader's entries if this log has `prev`; otherwise changes nothing.
+    /// Appends the leader's entries if this log contains `prev`.
     ///
     /// Entries that are already here are skipped, so that an old, reordered message cannot
     /// shorten the log: only a real conflict truncates (Raft paper, figure 2, step 3).
-    pub(super) fn try_append(&mut self, prev: Position, entries: &Entries<D>) -> Option<Extension> {
+    pub(super) fn try_append(
+        &mut self,
+        prev: Position,
+        entries: &Entries<D>,
+    ) -> Option<AppendOutcome> {
         if !self.matches(prev) {
             return None;
         }
         let matched = prev.index + entries.len() as Index;
-        let known = entries.iter().take_while(|entry| self.matches(entry.position())).count();
-        let mut extension = Extension { matched, truncated: None, first_new: None };
-        if let Some(first) = entries.get(known) {
+        let existing = entries.iter().take_while(|entry| self.matches(entry.position())).count();
+        let mut outcome = AppendOutcome { matched, truncated: None, first_new: None };
+        if let Some(first) = entries.get(existing) {
             if first.index <= self.last().index {
                 self.truncate(first.index);
-                extension.truncated = Some(first.index);
+                outcome.truncated = Some(first.index);
             }
-            extension.first_new = Some(first.index);
-            self.entries.extend(entries[known..].iter().cloned());
+            outcome.first_new = Some(first.index);
+            self.entries.extend(entries[existing..].iter().cloned());
         }
-        Some(extension)
+        Some(outcome)
     }
 
     pub(super) fn truncate(&mut self, from: Index) {
@@ -209,12 +211,14 @@ impl<D: Data, S: Clone> Log<D, S> {
     ///
     /// Both sides of a rejected append use it to skip whole terms that cannot match (paper 5.3,
     /// the optimisation at the end). An unknown term, below the floor, is reported as 0.
-    pub(super) fn last_not_above(&self, index: Index, term: Term) -> Position {
+    pub(super) fn find_conflict_by_term(&self, index: Index, term: Term) -> Position {
         let mut index = index;
         loop {
             match self.term(index) {
                 None => return Position { index, term: 0 },
-                Some(own) if own <= term || index == 0 => return Position { index, term: own },
+                Some(local) if local <= term || index == 0 => {
+                    return Position { index, term: local };
+                }
                 Some(_) => index -= 1,
             }
         }
@@ -226,12 +230,12 @@ impl<D: Data, S: Clone> Log<D, S> {
             return Arc::from([]);
         }
         let start = self.offset(from);
-        let end = self.limit(start, self.entries.len(), max);
+        let end = self.limit_by_size(start, self.entries.len(), max);
         self.entries.range(start..end).cloned().collect()
     }
 
     /// The end of the run of entries that starts at `start` and holds at most `max` bytes.
-    fn limit(&self, start: usize, end: usize, max: Bytes) -> usize {
+    fn limit_by_size(&self, start: usize, end: usize, max: Bytes) -> usize {
         let mut size: Bytes = 0;
         let fits = self.entries.range(start..end).take_while(|entry| {
             let first = size == 0;
@@ -241,18 +245,18 @@ impl<D: Data, S: Clone> Log<D, S> {
         start + fits.count()
     }
 
-    /// Forgets what the entries after `from` and up to `to` say; their places and terms stay.
-    pub(super) fn forget_content(&mut self, from: Index, to: Index) {
-        // What is not applied yet is still needed.
+    /// Drops the payloads of the entries in `(from, to]`, keeping their indexes and terms.
+    pub(super) fn drop_payloads(&mut self, from: Index, to: Index) {
+        // Unapplied entries are still needed.
         let to = to.min(self.applied);
         if to > self.floor.index.max(from) {
             let start = self.offset(from.max(self.floor.index) + 1);
             let end = self.offset(to) + 1;
-            self.entries.range_mut(start..end).for_each(Entry::forget_content);
+            self.entries.range_mut(start..end).for_each(Entry::drop_payload);
         }
     }
 
-    /// Moves the commit mark forward; an older or equal mark changes nothing.
+    /// Advances the commit index. Returns whether it changed.
     pub(super) fn commit_to(&mut self, index: Index) -> bool {
         if index <= self.committed {
             return false;
@@ -263,13 +267,13 @@ impl<D: Data, S: Clone> Log<D, S> {
     }
 
     pub(super) fn has_unwritten(&self) -> bool {
-        self.handed < self.last().index || self.incoming == Incoming::ToHand
+        self.handed < self.last().index || self.incoming == IncomingSnapshot::Unwritten
     }
 
-    /// Gives out what must be written now: a snapshot that replaces the log, and new entries.
+    /// Returns the snapshot and the entries that must be persisted next.
     pub(super) fn take_unwritten(&mut self) -> (Option<Snapshot<S>>, Vec<Entry<D>>) {
-        let snapshot = if self.incoming == Incoming::ToHand {
-            self.incoming = Incoming::Handed;
+        let snapshot = if self.incoming == IncomingSnapshot::Unwritten {
+            self.incoming = IncomingSnapshot::Writing;
             self.snapshot.clone()
         } else {
             None
@@ -287,8 +291,8 @@ impl<D: Data, S: Clone> Log<D, S> {
     /// Notes that the leader's snapshot at `index` is on disk.
     pub(super) fn snapshot_stable(&mut self, index: Index) {
         let latest = self.snapshot.as_ref().map(|snapshot| snapshot.position.index);
-        if self.incoming == Incoming::Handed && latest == Some(index) {
-            self.incoming = Incoming::Nothing;
+        if self.incoming == IncomingSnapshot::Writing && latest == Some(index) {
+            self.incoming = IncomingSnapshot::Nothing;
         }
         self.stable_to(index);
     }
@@ -301,15 +305,15 @@ impl<D: Data, S: Clone> Log<D, S> {
         self.deliverable() > self.delivered
     }
 
-    /// Gives out the next committed entries, about `max` bytes of them, to be applied.
+    /// Returns the next committed entries to apply, about `max` bytes.
     ///
-    /// Only entries on this member's own disk leave: a state machine is never ahead of its log.
+    /// Only persisted entries are returned, so the state machine is never ahead of its log.
     pub(super) fn take_committed(&mut self, max: Bytes) -> Vec<Entry<D>> {
         if !self.has_committed() {
             return Vec::new();
         }
         let start = self.offset(self.delivered + 1);
-        let end = self.limit(start, self.offset(self.deliverable() + 1), max);
+        let end = self.limit_by_size(start, self.offset(self.deliverable() + 1), max);
         let taken: Vec<Entry<D>> = self.entries.range(start..end).cloned().collect();
         self.delivered += taken.len() as Index;
         taken
@@ -331,11 +335,11 @@ impl<D: Data, S: Clone> Log<D, S> {
         self.handed = snapshot.position.index;
         // Nothing of the new log is on disk before the snapshot itself is.
         self.stable = 0;
-        self.incoming = Incoming::ToHand;
+        self.incoming = IncomingSnapshot::Unwritten;
         self.snapshot = Some(snapshot);
     }
 
-    /// Keeps the state machine's own image at `index`; an older image than the last is refused.
+    /// Stores a snapshot of the state machine at `index`, if it is newer than the last one.
     pub(super) fn create_snapshot(
         &mut self,
         index: Index,
@@ -351,9 +355,9 @@ impl<D: Data, S: Clone> Log<D, S> {
         self.snapshot.as_ref()
     }
 
-    /// Drops the entries up to `index`, as far as the latest snapshot can stand for them.
+    /// Drops the entries up to `index` that the latest snapshot covers.
     ///
-    /// Answers whether anything was dropped.
+    /// Returns whether anything was dropped.
     pub(super) fn compact(&mut self, index: Index) -> bool {
         let covered = self.snapshot.as_ref().map_or(0, |snapshot| snapshot.position.index);
         let index = index.min(covered);

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::quorum::VoterSet;
 
-/// The identity of one member, unique in its cluster for ever.
+/// A member's ID, which is never reused within a cluster.
 ///
 /// Source: etcd-io/raft:raft.go `Config.ID` (there 0 means "none"; here that is `Option`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -21,24 +21,24 @@ impl fmt::Display for NodeId {
     }
 }
 
-/// A logical clock of leaderships: each term has at most one leader. 0 is before the first.
+/// A Raft term. Each term has at most one leader; 0 precedes the first.
 pub type Term = u64;
 
-/// The place of an entry in the log. The first entry has index 1; 0 is "before the log".
+/// A log index. The first entry has index 1; 0 precedes the log.
 pub type Index = u64;
 
 /// The number of bytes of a payload, as the flow limits count them.
 pub type Bytes = u64;
 
-/// What an entry may carry.
+/// The command type stored in log entries.
 ///
-/// The node never looks inside; it only needs the size for its flow limits, and cheap clones,
-/// which is why real users wrap their command in an `Arc`.
+/// Commands are opaque to the node, which only needs their size for flow control. Clones should be cheap, so
+/// real users wrap the command in an `Arc`.
 pub trait Data: Clone {
     /// The size on the wire \[B\].
     fn size(&self) -> Bytes;
 
-    /// Whether it changes who belongs to the cluster. A leader takes in one such command at a time.
+    /// Whether this is a membership change. A leader accepts one at a time.
     fn changes_members(&self) -> bool {
         false
     }
@@ -103,20 +103,20 @@ pub struct Position {
 /// A membership change is a command like any other; see [`Data::changes_members`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Payload<D> {
-    /// What a new leader appends first, to be able to commit what its predecessors left.
+    /// The no-op that a new leader appends in order to commit entries of earlier terms.
     Empty,
     /// A command of the state machine.
     Normal(D),
 }
 
-/// One slot of the replicated log.
+/// An entry of the replicated log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry<D> {
     /// The term of the leader that created it.
     pub term: Term,
-    /// Its place in the log.
+    /// The entry's log index.
     pub index: Index,
-    /// What it says.
+    /// The entry's content.
     pub payload: Payload<D>,
 }
 
@@ -131,17 +131,16 @@ impl<D: Data> Entry<D> {
 }
 
 impl<D> Entry<D> {
-    /// Names the entry's place and term.
+    /// The entry's index and term.
     pub fn position(&self) -> Position {
         Position { index: self.index, term: self.term }
     }
 
-    /// From now on it only stands for its place and term.
-    pub(super) fn forget_content(&mut self) {
+    pub(super) fn drop_payload(&mut self) {
         self.payload = Payload::Empty;
     }
 
-    /// Gives the command, if the entry carries one.
+    /// The command, if the entry has one.
     pub fn data(&self) -> Option<&D> {
         match &self.payload {
             Payload::Empty => None,
@@ -153,18 +152,18 @@ impl<D> Entry<D> {
 /// A run of consecutive entries, shared by all messages that carry it.
 pub type Entries<D> = Arc<[Entry<D>]>;
 
-/// The state machine at one point of the log, standing for the whole prefix up to it.
+/// A snapshot of the state machine, which replaces the log up to its position.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Snapshot<S> {
     /// The last entry that the snapshot contains.
     pub position: Position,
-    /// The voters at that point; a member that starts from the snapshot knows no other source.
+    /// The configuration at that position, for members that start from the snapshot.
     pub voters: VoterSet,
     /// The state itself, opaque to Raft.
     pub data: S,
 }
 
-/// What must survive a crash beside the log.
+/// The state that must be persisted in addition to the log.
 ///
 /// Source: Raft paper, figure 2 "persistent state"; `commit` is there only to restart faster
 /// (etcd-io/raft:raftpb/raft.proto `HardState`).
@@ -172,7 +171,7 @@ pub struct Snapshot<S> {
 pub struct HardState {
     /// The latest term the member has seen.
     pub term: Term,
-    /// Whom it voted for in that term.
+    /// The candidate voted for in that term.
     pub vote: Option<NodeId>,
     /// The highest index it knew to be committed.
     pub commit: Index,

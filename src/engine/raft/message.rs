@@ -1,41 +1,40 @@
 //! The closed set of messages between Raft nodes.
 //!
-//! Each message has its sender's term, the logical clock that orders leaderships. Requests to the
-//! leader (`Propose`, `ReadIndex`) carry no meaning in their term: a follower that lags may still
-//! forward them.
+//! Each message carries its sender's term. The term is ignored in requests to the leader (`Propose`,
+//! `ReadIndex`), so a lagging follower can still forward them.
 
 use super::log_value_types::{Entries, Index, NodeId, Position, Snapshot, Term};
 
-/// The name a caller gives to a read request; in heartbeats, the leader's count of requests.
+/// The caller's ID for a read request. In heartbeats, the leader's request count.
 ///
-/// A caller may repeat a name to ask again. It then gets an answer for each try, and any of them
-/// is as fresh as the first try requires.
+/// A caller may reuse an ID to retry. Each attempt gets a response, and every response is fresh enough for
+/// the first attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ReadContext(pub u64);
 
 /// One message between two members.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Message<D, S> {
-    /// The member that sends.
+    /// The sender.
     pub from: NodeId,
-    /// The member that shall get it.
+    /// The recipient.
     pub to: NodeId,
     /// The sender's term; for a pre-vote the term it would campaign in.
     pub term: Term,
-    /// What it says.
+    /// The message type and its fields.
     pub body: Body<D, S>,
 }
 
-/// Whether a vote counts or only asks how it would go.
+/// Distinguishes a pre-vote from a real vote.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum VoteKind {
-    /// "Would you vote for me?" binds nobody and raises no term.
+    /// A non-binding poll that does not increase the term.
     PreVote,
     /// A real vote: one per term and voter.
     Vote,
 }
 
-/// What a message says.
+/// The content of a Raft message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Body<D, S> {
     /// AppendEntries of the paper, with entries or empty (etcd's `MsgApp`).
@@ -56,15 +55,14 @@ pub enum Body<D, S> {
     AppendRejected {
         /// The index whose term did not match.
         rejected: Index,
-        /// Where the leader should look next: the follower's last entry that can match at all.
+        /// The follower's last entry that could match, where the leader should probe next.
         hint: Position,
     },
-    /// "I lead" without entries; keeps followers quiet and confirms reads (etcd's `MsgHeartbeat`).
+    /// Asserts leadership, which prevents elections and confirms reads (etcd's `MsgHeartbeat`).
     Heartbeat {
-        /// The commit index, at most what this follower surely has.
+        /// The commit index, capped at the follower's match index.
         commit: Index,
-        /// How many read requests the leader has taken in its term, while one of them waits for a
-        /// confirmation of leadership.
+        /// The number of read requests received in this term, if any awaits confirmation of leadership.
         context: Option<ReadContext>,
     },
     /// The answer to a heartbeat.
@@ -74,7 +72,7 @@ pub enum Body<D, S> {
     },
     /// RequestVote of the paper.
     Vote {
-        /// Real or trial.
+        /// Vote or pre-vote.
         kind: VoteKind,
         /// The end of the candidate's log.
         last: Position,
@@ -83,7 +81,7 @@ pub enum Body<D, S> {
     },
     /// The answer to a vote request.
     VoteResponse {
-        /// Real or trial.
+        /// Vote or pre-vote.
         kind: VoteKind,
         /// Whether the voter agrees.
         granted: bool,
@@ -94,7 +92,7 @@ pub enum Body<D, S> {
     TimeoutNow,
     /// A request, forwarded to the leader, to hand leadership to `to`.
     TransferLeader {
-        /// The wished successor.
+        /// The transfer target.
         to: NodeId,
     },
     /// A proposal, forwarded to the leader.
@@ -104,12 +102,12 @@ pub enum Body<D, S> {
     },
     /// A follower asks which index a linearizable read must wait for.
     ReadIndex {
-        /// The follower's name for the request.
+        /// The follower's request ID.
         context: ReadContext,
     },
-    /// The answer: a state that has applied `index` may answer the read.
+    /// The response to `ReadIndex`: the read may be served once `index` is applied.
     ReadIndexResponse {
-        /// The follower's name for the request.
+        /// The follower's request ID.
         context: ReadContext,
         /// The leader's commit index when the request arrived.
         index: Index,
@@ -117,7 +115,7 @@ pub enum Body<D, S> {
 }
 
 impl<D, S> Body<D, S> {
-    /// Names the message as etcd's traces do, for logs and golden dialogues.
+    /// The message's name in etcd's traces, for logs and golden tests.
     pub fn name(&self) -> &'static str {
         match self {
             Self::Append { .. } => "MsgApp",
@@ -137,12 +135,11 @@ impl<D, S> Body<D, S> {
         }
     }
 
-    /// Tells whether only the leader of the message's term can have sent it.
+    /// Whether only a leader sends this message.
     pub(super) fn is_from_leader(&self) -> bool {
         matches!(self, Self::Append { .. } | Self::Heartbeat { .. } | Self::Snapshot(_))
     }
 
-    /// Tells whether it answers a message of its receiver.
     pub(super) fn is_response(&self) -> bool {
         matches!(
             self,
@@ -154,22 +151,20 @@ impl<D, S> Body<D, S> {
         )
     }
 
-    /// Tells whether the term says nothing: a request on its way to whoever leads.
+    /// Whether this is a request forwarded to the leader, whose term is ignored.
     pub(super) fn is_request_to_leader(&self) -> bool {
         matches!(self, Self::Propose { .. } | Self::ReadIndex { .. })
     }
 
-    /// Tells whether the message says something that must be on disk before it leaves.
+    /// Whether the message may only be sent after the pending state is persisted.
     ///
-    /// An acknowledgement of entries and a vote are promises: breaking one after a crash would
-    /// break Raft. A pre-vote answer waits with them as upstream does, so that order is kept.
-    /// A candidate's request for votes waits, too. If it left first and the candidate crashed, the
-    /// candidate could stand again in the same term with a shorter log, and votes given to its
-    /// longer log would count. etcd-io/raft leaves this rule to its caller, and etcd keeps it:
-    /// only a leader sends before it has saved.
+    /// Append acknowledgements and votes must survive a crash. Pre-vote responses wait too, as upstream, to
+    /// preserve order. So do vote requests: otherwise a crashed candidate could campaign again in the same
+    /// term with a shorter log, and count votes granted to the longer one. etcd-io/raft leaves this rule to
+    /// its caller, and in etcd only a leader sends before persisting.
     /// Source: etcd-io/raft:raft.go `send`, the `msgsAfterAppend` branch;
     /// etcd-io/etcd:server/etcdserver/raft.go `start`.
-    pub(super) fn is_promise(&self) -> bool {
+    pub(super) fn requires_persistence(&self) -> bool {
         matches!(
             self,
             Self::AppendAccepted { .. }

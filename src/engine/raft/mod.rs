@@ -1,9 +1,9 @@
 //! The Raft consensus algorithm as a compact state machine without I/O.
 //!
-//! The contract is one sentence: a message, a tick or a proposal goes in; out come messages to
-//! send, entries and a hard state to save, and committed entries to apply ([`Ready`]). The node
-//! reads no clock, no disk, no network and no random source, and it is `Clone`: so a simulated
-//! cluster is a value, a test is a dialogue, and the caller decides how long a disk takes.
+//! The inputs are messages, ticks and proposals. The outputs are messages to send, entries and a hard state
+//! to persist, and committed entries to apply ([`Ready`]). The node uses no clock, disk, network or random
+//! source and is `Clone`, so a simulated cluster is a plain value, tests are scripts, and the caller controls
+//! disk latency.
 //!
 //! ```text
 //!        tick(jitter)  step(message)  propose(data)  read_index(context)  transfer_leader(id)
@@ -16,15 +16,14 @@
 //!     messages ──▶ network at once              committed ──▶ state machine ──▶ applied(index)
 //! ```
 //!
-//! The shape is that of etcd-io/raft (`RawNode`), and so are the rules; the sentences and the
-//! code are this project's own. Three things are done differently on purpose:
+//! The API and the rules follow etcd-io/raft (`RawNode`); the code is original. There are three deliberate
+//! differences:
 //! - Jitter is an argument of `tick`, the only input that looks at the election time-out. It is
 //!   drawn at the first tick after each reset, so a call that resets needs no random number.
-//! - Appends leave when `ready` is called, not at each proposal: all proposals that meet before
-//!   it share one message per follower.
-//! - A candidate takes office only when its own vote is on its own disk, even if a majority of
-//!   others has agreed already. Else a crash could let it be elected twice in one term, with two
-//!   different entries at one index.
+//! - Appends are sent when `ready` is called, so all proposals since the last call share one message per
+//!   follower.
+//! - A candidate becomes leader only after its own vote is persisted, even if it already has a majority.
+//!   Otherwise a crash could let it be elected twice in one term, with two different entries at one index.
 //!
 //! Members change one at a time or through a joint configuration ([`ConfChange`]), and may be
 //! learners. [`Options`] selects lease reads, the range of election time-outs and a [`Bug`].

@@ -1,7 +1,7 @@
 //! One member of a Raft cluster: its state, its ticks, and term handling.
 //!
-//! What each role does stands in its own file below `node/`. The role is an enum with data, so
-//! that a follower cannot have votes and only a leader has progress.
+//! Each role is implemented in its own file under `node/`. The role is an enum with data, so that a follower
+//! cannot have votes and only a leader has progress.
 
 mod bugs;
 mod candidate;
@@ -16,7 +16,7 @@ mod ready_output;
 mod state_accessors;
 
 use super::config::Config;
-use super::log::Log;
+use super::log::RaftLog;
 use super::log_value_types::{Data, Index, NodeId, Payload, Term};
 use super::message::{Body, Message, VoteKind};
 use super::options::{ElectionTimer, Options};
@@ -24,8 +24,8 @@ use super::persistent_state::Storage;
 use super::quorum::{VoterSet, Votes};
 use super::ready::{Fact, ReadState, Role};
 
-use leader::Leadership;
-use ready_output::Writes;
+use leader::LeaderState;
+use ready_output::WriteTracker;
 
 /// One member, as a pure state machine.
 ///
@@ -37,65 +37,65 @@ pub struct Node<D, S> {
     voters: VoterSet,
     term: Term,
     vote: Option<NodeId>,
-    state: State,
-    clock: Clock,
-    log: Log<D, S>,
-    writes: Writes,
+    state: RoleState,
+    clock: TickCounters,
+    log: RaftLog<D, S>,
+    writes: WriteTracker,
     out: Outbox<D, S>,
     /// Ticks for which a leader may still count on this member not to elect another.
     lease_promised: u32,
     failure: Option<&'static str>,
 }
 
-/// The role and what belongs to it alone.
+/// The current role and its role-specific state.
 #[derive(Debug, Clone)]
-enum State {
+enum RoleState {
     Follower { leader: Option<NodeId> },
     PreCandidate(Votes),
     Candidate(Votes),
-    Leader(Leadership),
+    Leader(LeaderState),
 }
 
 /// Time in ticks. `timeout` is drawn by the first tick that needs it.
 #[derive(Debug, Clone, Copy, Default)]
-struct Clock {
+struct TickCounters {
     election_elapsed: u32,
     heartbeat_elapsed: u32,
     timeout: Option<u32>,
 }
 
-/// What gathers between two calls of `ready`.
+/// The output accumulated between calls of `ready`.
 #[derive(Debug, Clone)]
 struct Outbox<D, S> {
     messages: Vec<Message<D, S>>,
-    promises: Vec<Message<D, S>>,
+    after_write: Vec<Message<D, S>>,
     reads: Vec<ReadState>,
     facts: Vec<Fact>,
 }
 
-/// Where a proposal went.
+/// The result of an accepted proposal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Proposed {
-    /// Into this leader's own log; it may still be lost if the leader is deposed.
+    /// Appended to the leader's log. It may still be lost if the leader is deposed.
     Appended {
-        /// Its index.
+        /// The entry's index.
         index: Index,
         /// The leader's term.
         term: Term,
     },
-    /// To the leader that this follower believes in, dead or alive; nobody tells how it went.
+    /// Forwarded to the last known leader, with no acknowledgement.
     Forwarded {
-        /// That leader.
+        /// The leader's ID.
         to: NodeId,
     },
 }
 
-/// Why a proposal or a read went nowhere.
+/// The reason why a proposal or read was dropped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ProposalDropped {
     /// This member knows no leader.
     NoLeader,
-    /// The leader is handing over its office.
+    /// A leadership transfer is in progress.
     TransferInProgress,
     /// The leader holds too many uncommitted bytes.
     UncommittedLimit,
@@ -104,7 +104,7 @@ pub enum ProposalDropped {
 impl<D: Data, S: Clone> Node<D, S> {
     /// Starts a member from its disk; a fresh disk makes a new member.
     ///
-    /// Errors: a sentence when the configuration or the disk's content makes no sense.
+    /// Errors: a message if the configuration or the stored state is invalid.
     pub fn start(config: Config, disk: &Storage<D, S>) -> Result<Self, &'static str> {
         Self::restart(config, disk, 0)
     }
@@ -123,9 +123,9 @@ impl<D: Data, S: Clone> Node<D, S> {
         config.validate()?;
         let hard_state = disk.hard_state();
         let snapshot = disk.snapshot().cloned();
-        // What was applied was committed, whether or not the disk was told in time.
+        // Applied entries are committed, even if the stored commit index lags.
         let commit = hard_state.commit.max(applied);
-        let log = Log::restart(snapshot, disk.entries().clone(), commit, applied)?;
+        let log = RaftLog::restart(snapshot, disk.entries().clone(), commit, applied)?;
         Ok(Self {
             // It may have answered a heartbeat just before it went down.
             lease_promised: if hard_state.term > 0 { config.election_tick } else { 0 },
@@ -135,15 +135,15 @@ impl<D: Data, S: Clone> Node<D, S> {
             voters: disk.voters().clone(),
             term: hard_state.term,
             vote: hard_state.vote,
-            state: State::Follower { leader: None },
-            clock: Clock::default(),
+            state: RoleState::Follower { leader: None },
+            clock: TickCounters::default(),
             log,
-            writes: Writes::new(hard_state),
+            writes: WriteTracker::new(hard_state),
             out: Outbox::default(),
         })
     }
 
-    /// Gives a node that has just started other options than the default ones.
+    /// Sets the options of a newly started node.
     ///
     /// Errors: as [`Options::validate`].
     pub fn with_options(self, options: Options) -> Result<Self, &'static str> {
@@ -151,15 +151,15 @@ impl<D: Data, S: Clone> Node<D, S> {
         Ok(Self { options, ..self })
     }
 
-    /// Stops for good, where upstream panics: the protocol was broken, here or elsewhere.
+    /// Stops the node permanently after a protocol violation, where upstream panics.
     fn fail(&mut self, reason: &'static str) {
         self.failure.get_or_insert(reason);
     }
 
-    /// Lets one tick pass.
+    /// Advances the logical clock by one tick.
     ///
-    /// `jitter` is called at most once, with the number of choices n, and answers one of 0 .. n;
-    /// it makes the election time-out uniform in E ..= 2E-1 ticks, or in the range of the options.
+    /// `jitter` is called at most once with a bound n, and must return a value in 0 .. n. This makes the
+    /// election timeout uniform in E ..= 2E-1 ticks, or in the range set by the options.
     /// Source: Raft paper 5.2; etcd-io/raft:raft.go `resetRandomizedElectionTimeout`.
     pub fn tick(&mut self, jitter: impl FnOnce(u32) -> u32) {
         if self.failure.is_some() {
@@ -167,11 +167,11 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
         self.clock.election_elapsed += 1;
         self.lease_promised = self.lease_promised.saturating_sub(1);
-        if matches!(self.state, State::Leader(_)) {
+        if matches!(self.state, RoleState::Leader(_)) {
             self.tick_leader();
             return;
         }
-        let timeout = self.drawn_timeout(jitter);
+        let timeout = self.randomized_election_timeout(jitter);
         if self.is_promotable() && self.clock.election_elapsed >= timeout {
             self.clock.election_elapsed = 0;
             self.campaign();
@@ -179,7 +179,7 @@ impl<D: Data, S: Clone> Node<D, S> {
     }
 
     /// The election time-out of this term and role, drawn when it is first needed.
-    fn drawn_timeout(&mut self, jitter: impl FnOnce(u32) -> u32) -> u32 {
+    fn randomized_election_timeout(&mut self, jitter: impl FnOnce(u32) -> u32) -> u32 {
         let election_tick = self.config.election_tick;
         let draw = || {
             let choices = self.options.timeout_choices(&self.config);
@@ -190,7 +190,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         *self.clock.timeout.get_or_insert_with(draw)
     }
 
-    /// Takes a message from another member.
+    /// Handles a message from another member.
     pub fn step(&mut self, message: Message<D, S>) {
         let Message { from, term, body, .. } = message;
         // The late answer of a removed member must not depose a leader with its term.
@@ -199,25 +199,25 @@ impl<D: Data, S: Clone> Node<D, S> {
         if self.failure.is_some() || is_stray || self.breaks_read_lease(&body) {
             return;
         }
-        if !body.is_request_to_leader() && !self.admit(from, term, &body) {
+        if !body.is_request_to_leader() && !self.check_term(from, term, &body) {
             return;
         }
         match body {
-            Body::Vote { kind, last, .. } => self.answer_vote(from, (kind, term), last),
+            Body::Vote { kind, last, .. } => self.handle_vote_request(from, (kind, term), last),
             Body::VoteResponse { kind, granted } => self.count_vote(from, kind, granted),
             Body::Append { prev, entries, commit } => {
-                if self.follow(from) {
+                if self.accept_leader(from) {
                     self.handle_append(from, prev, &entries, commit);
                 }
             }
             Body::Heartbeat { commit, context } => {
-                if self.follow(from) {
+                if self.accept_leader(from) {
                     self.commit_to(self.bug_commit_own_tail(commit, commit));
                     self.send(from, Body::HeartbeatResponse { context });
                 }
             }
             Body::Snapshot(snapshot) => {
-                if self.follow(from) {
+                if self.accept_leader(from) {
                     self.handle_snapshot(from, snapshot);
                 }
             }
@@ -227,20 +227,20 @@ impl<D: Data, S: Clone> Node<D, S> {
             Body::TimeoutNow => self.handle_timeout_now(),
             Body::TransferLeader { to } => self.transfer_leader(to),
             Body::Propose { data } => {
-                // A forwarded proposal that meets no leader is lost: its client will time out.
+                // A forwarded proposal is dropped if there is no leader; its client will time out.
                 let _lost_if_dropped = self.propose(data);
             }
             Body::ReadIndex { context } => self.handle_read_index(from, context),
-            Body::ReadIndexResponse { context, index } => self.take_read_answer(context, index),
+            Body::ReadIndexResponse { context, index } => self.push_read_state(context, index),
         }
     }
 
-    /// Applies the rule of terms; answers whether the message deserves a look at its content.
+    /// Compares the message's term with the local one. Returns whether to process the message.
     ///
     /// Source: Raft paper 5.1: a stale message is refused, a newer term makes a follower.
-    fn admit(&mut self, from: NodeId, term: Term, body: &Body<D, S>) -> bool {
+    fn check_term(&mut self, from: NodeId, term: Term, body: &Body<D, S>) -> bool {
         if term > self.term {
-            return self.admit_newer(from, term, body);
+            return self.handle_higher_term(from, term, body);
         }
         if term == self.term {
             return true;
@@ -250,19 +250,19 @@ impl<D: Data, S: Clone> Node<D, S> {
         } else if (self.config.check_quorum || self.config.pre_vote)
             && matches!(body, Body::Append { .. } | Body::Heartbeat { .. })
         {
-            // This member cannot depose the old leader by campaigning, since others ignore
-            // it while they hear that leader. An answer with the newer term frees both sides.
+            // This member cannot depose the old leader by campaigning, since the others ignore it while that
+            // leader is active. Responding with the higher term makes the leader step down.
             self.send(from, Body::AppendAccepted { index: 0 });
         }
         false
     }
 
-    fn admit_newer(&mut self, from: NodeId, term: Term, body: &Body<D, S>) -> bool {
+    fn handle_higher_term(&mut self, from: NodeId, term: Term, body: &Body<D, S>) -> bool {
         if let Body::Vote { kind, transfer, .. } = body {
             if !transfer && self.is_in_lease() {
                 return false;
             }
-            // The term of a pre-vote is a question, not a fact.
+            // A pre-vote never changes the recipient's term.
             if *kind == VoteKind::PreVote {
                 return true;
             }
@@ -275,7 +275,7 @@ impl<D: Data, S: Clone> Node<D, S> {
         true
     }
 
-    /// Tells whether a leader was heard within the minimum election time-out.
+    /// Whether the leader was in contact within the minimum election timeout.
     ///
     /// A voter in that state ignores candidates, so that a member which merely lost its own
     /// connection cannot depose a working leader. Source: Raft paper 6, last paragraph.
@@ -285,31 +285,31 @@ impl<D: Data, S: Clone> Node<D, S> {
             && self.clock.election_elapsed < self.config.election_tick
     }
 
-    /// Tells whether this member may stand for election.
+    /// Whether this member may campaign.
     fn is_promotable(&self) -> bool {
         self.voters.contains(self.config.id) && !self.log.awaits_snapshot()
     }
 
     /// Enters a role, perhaps in a new term, with fresh timers.
-    fn enter(&mut self, term: Term, state: State) {
+    fn enter_role(&mut self, term: Term, state: RoleState) {
         let (role, leader, old_term) = (self.role(), self.leader(), self.term);
         if term != self.term {
             assert!(term > self.term, "a term never goes back");
             self.term = term;
             self.vote = None;
         }
-        self.clock = Clock::default();
+        self.clock = TickCounters::default();
         self.state = state;
-        self.note_change(role, leader, old_term);
+        self.record_role_change(role, leader, old_term);
     }
 
-    /// Tells the observers if role, term or leader are others than before.
-    fn note_change(&mut self, role: Role, leader: Option<NodeId>, term: Term) {
+    /// Records a fact if the role, term or leader changed.
+    fn record_role_change(&mut self, role: Role, leader: Option<NodeId>, term: Term) {
         if (self.role(), self.term) != (role, term) {
-            self.note(Fact::BecameRole { role: self.role(), term: self.term });
+            self.record_fact(Fact::BecameRole { role: self.role(), term: self.term });
         }
         if self.leader() != leader {
-            self.note(Fact::LeaderChanged { leader: self.leader(), term: self.term });
+            self.record_fact(Fact::LeaderChanged { leader: self.leader(), term: self.term });
         }
     }
 
@@ -318,7 +318,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             && leader.is_none()
             && self.role() != Role::Leader;
         let clock = self.clock;
-        self.enter(term, State::Follower { leader });
+        self.enter_role(term, RoleState::Follower { leader });
         if keeps_timer {
             self.clock = clock;
         }
@@ -333,45 +333,45 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     /// Proposes a command.
     ///
-    /// Errors: [`ProposalDropped`] when it went nowhere; the caller may try again.
+    /// Errors: [`ProposalDropped`] if it was dropped; the caller may retry.
     pub fn propose(&mut self, data: D) -> Result<Proposed, ProposalDropped> {
         match &self.state {
-            // A removed leader that stays in office only finishes what it has begun.
-            State::Leader(_) if !self.voters.is_member(self.config.id) => {
+            // A removed leader that has not stepped down accepts no new proposals.
+            RoleState::Leader(_) if !self.voters.is_member(self.config.id) => {
                 Err(ProposalDropped::NoLeader)
             }
-            State::Leader(_) => {
+            RoleState::Leader(_) => {
                 let index = if data.changes_members() {
-                    self.append_change(data)?
+                    self.append_conf_change(data)?
                 } else {
-                    self.append_own(Payload::Normal(data))?
+                    self.append_entry(Payload::Normal(data))?
                 };
                 Ok(Proposed::Appended { index, term: self.term })
             }
-            State::Follower { leader: Some(leader) } => {
+            RoleState::Follower { leader: Some(leader) } => {
                 let to = *leader;
                 self.send(to, Body::Propose { data });
                 Ok(Proposed::Forwarded { to })
             }
-            State::Follower { leader: None } | State::PreCandidate(_) | State::Candidate(_) => {
-                Err(ProposalDropped::NoLeader)
-            }
+            RoleState::Follower { leader: None }
+            | RoleState::PreCandidate(_)
+            | RoleState::Candidate(_) => Err(ProposalDropped::NoLeader),
         }
     }
 
-    fn note(&mut self, fact: Fact) {
+    fn record_fact(&mut self, fact: Fact) {
         self.out.facts.push(fact);
     }
 
     fn send(&mut self, to: NodeId, body: Body<D, S>) {
         let term = if body.is_request_to_leader() { 0 } else { self.term };
-        self.send_at(term, to, body);
+        self.send_with_term(term, to, body);
     }
 
-    fn send_at(&mut self, term: Term, to: NodeId, body: Body<D, S>) {
+    fn send_with_term(&mut self, term: Term, to: NodeId, body: Body<D, S>) {
         let message = Message { from: self.config.id, to, term, body };
-        if message.body.is_promise() {
-            self.out.promises.push(message);
+        if message.body.requires_persistence() {
+            self.out.after_write.push(message);
         } else {
             self.out.messages.push(message);
         }
@@ -380,6 +380,6 @@ impl<D: Data, S: Clone> Node<D, S> {
 
 impl<D, S> Default for Outbox<D, S> {
     fn default() -> Self {
-        Self { messages: Vec::new(), promises: Vec::new(), reads: Vec::new(), facts: Vec::new() }
+        Self { messages: Vec::new(), after_write: Vec::new(), reads: Vec::new(), facts: Vec::new() }
     }
 }

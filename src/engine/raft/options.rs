@@ -17,7 +17,7 @@ pub enum ReadOnly {
     Lease,
 }
 
-/// What restarts the election timer, besides a campaign, a message of the leader and a granted vote.
+/// Selects which events reset the election timer, besides campaigns, leader messages and granted votes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 #[non_exhaustive]
 pub enum ElectionTimer {
@@ -26,13 +26,13 @@ pub enum ElectionTimer {
     /// Source: etcd-io/raft:raft.go `reset`.
     #[default]
     Etcd,
-    /// Nothing, so a candidate with a short log delays nobody. Every restart draws a new time-out.
+    /// No other events, so a candidate with a short log cannot delay others. Every reset draws a new timeout.
     ///
     /// Source: Raft paper, figure 2.
     Paper,
 }
 
-/// What a node does beyond its [`Config`]. Start from `Options::default()` and set fields.
+/// Optional behavior in addition to [`Config`]. Start from `Options::default()` and set fields.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Options {
@@ -42,7 +42,7 @@ pub struct Options {
     ///
     /// Default: none, which means 2E-1.
     pub max_election_tick: Option<u32>,
-    /// What restarts the election timer.
+    /// The rule for resetting the election timer.
     pub election_timer: ElectionTimer,
     /// Whether a leader that is removed or demoted becomes a follower at once.
     ///
@@ -53,7 +53,7 @@ pub struct Options {
     /// Default: true. Without it the state machine must refuse such changes itself.
     /// Source: etcd-io/raft:raft.go `Config.DisableConfChangeValidation`.
     pub validate_conf_changes: bool,
-    /// The mistake that this node makes on purpose. Default: none.
+    /// The deliberate bug to enable. Default: none.
     pub bug: Option<Bug>,
 }
 
@@ -73,7 +73,7 @@ impl Default for Options {
 impl Options {
     /// Checks the options against the configuration that they extend.
     ///
-    /// Errors: a sentence that names the option.
+    /// Errors: a message that names the invalid option.
     pub fn validate(&self, config: &Config) -> Result<(), &'static str> {
         if self.read_only == ReadOnly::Lease && !config.check_quorum {
             Err("lease reads need check_quorum")

@@ -1,8 +1,7 @@
 //! One member's persistent state: hard state, snapshot and log.
 //!
-//! The node never reads it; it only comes back to life from it. A caller that models latency
-//! keeps one `Storage` for what is durable and saves each [`Write`] into it when the fsync ends,
-//! so that a crash is nothing more than forgetting everything else.
+//! The node reads it only on restart. A caller that models latency saves each [`Write`] into the `Storage`
+//! when its fsync completes, so a crash simply discards all other state.
 
 use std::collections::VecDeque;
 
@@ -10,7 +9,7 @@ use super::log_value_types::{Entry, HardState, Index, Snapshot};
 use super::quorum::VoterSet;
 use super::ready::Write;
 
-/// What survives a crash.
+/// The state that survives a crash.
 #[derive(Debug, Clone)]
 pub struct Storage<D, S> {
     hard_state: HardState,
@@ -42,7 +41,7 @@ impl<D: Clone, S: Clone> Storage<D, S> {
         &self.entries
     }
 
-    /// The voters as the snapshot knows them, or else the first ones.
+    /// The voters of the latest snapshot, or else the initial voters.
     pub fn voters(&self) -> &VoterSet {
         self.snapshot.as_ref().map_or(&self.voters, |snapshot| &snapshot.voters)
     }
@@ -71,7 +70,7 @@ impl<D: Clone, S: Clone> Storage<D, S> {
         }
     }
 
-    /// Keeps the member's own image of its state machine; an older one than the last is ignored.
+    /// Saves a locally created snapshot, unless it is older than the current one.
     pub fn save_snapshot(&mut self, snapshot: Snapshot<S>) {
         let newest = self.snapshot.as_ref().map_or(0, |old| old.position.index);
         if snapshot.position.index > newest {
@@ -79,16 +78,16 @@ impl<D: Clone, S: Clone> Storage<D, S> {
         }
     }
 
-    /// Forgets what the entries after `from` and up to `to` say, as [`Node::forget_content`] does.
+    /// Drops the payloads of the entries after `from` and up to `to`, like [`Node::forget_content`].
     ///
     /// [`Node::forget_content`]: super::Node::forget_content
     pub fn forget_content(&mut self, from: Index, to: Index) {
-        let place = |index: Index| self.entries.partition_point(|entry| entry.index <= index);
-        let range = place(from)..place(to);
-        self.entries.range_mut(range).for_each(Entry::forget_content);
+        let offset = |index: Index| self.entries.partition_point(|entry| entry.index <= index);
+        let range = offset(from)..offset(to);
+        self.entries.range_mut(range).for_each(Entry::drop_payload);
     }
 
-    /// Drops entries up to `index`, as far as the snapshot stands for them.
+    /// Drops the entries up to `index` that the snapshot covers.
     pub fn compact(&mut self, index: Index) {
         let covered = self.snapshot.as_ref().map_or(0, |snapshot| snapshot.position.index);
         let index = index.min(covered);
@@ -121,7 +120,7 @@ mod tests {
 
     #[test]
     #[should_panic(expected = "a log on disk has no hole")]
-    fn a_write_out_of_order_is_a_broken_invariant() {
+    fn out_of_order_write_panics() {
         let mut disk = Storage::new(VoterSet::default());
         disk.save(&write(1, 5, 1, 1));
     }

@@ -1,13 +1,12 @@
 //! The voter set and majority decisions.
 //!
-//! Knows nothing of roles or logs: it counts. In a joint configuration every decision needs a
-//! majority of each half.
+//! Independent of roles and logs. In a joint configuration, every decision needs a majority of each half.
 
 use super::log_value_types::{Index, NodeId};
 
 /// The members whose votes and acknowledgements count, in ascending order.
 ///
-/// Learners stand beside them: they get the log, and are not asked.
+/// Also holds the learners, which replicate the log but do not vote.
 ///
 /// Source: etcd-io/raft:quorum/joint.go, tracker/tracker.go.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -15,25 +14,25 @@ pub struct VoterSet {
     ids: Vec<NodeId>,
     learners: Vec<NodeId>,
     /// Boxed because it is rare, and every message is as large as a snapshot's.
-    joint: Option<Box<Joint>>,
+    joint: Option<Box<JointConfig>>,
 }
 
-/// What only a joint configuration has.
+/// The additional state of a joint configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Joint {
+struct JointConfig {
     outgoing: Vec<NodeId>,
     learners_next: Vec<NodeId>,
     auto_leave: bool,
 }
 
-/// How a vote stands.
+/// The result of a vote so far.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Tally {
-    /// A majority said yes.
+    /// A majority granted the vote.
     Won,
-    /// A majority of yes has become impossible.
+    /// A majority can no longer be reached.
     Lost,
-    /// Neither yet.
+    /// More votes are needed.
     Pending,
 }
 
@@ -55,16 +54,16 @@ impl VoterSet {
     /// The joint configuration that leads from the voters `outgoing` to this one.
     pub(super) fn joint_with(self, outgoing: &[NodeId], auto_leave: bool) -> Self {
         let (learners_next, learners) = self.learners.iter().partition(|id| outgoing.contains(id));
-        let joint = Joint { outgoing: outgoing.to_vec(), learners_next, auto_leave };
+        let joint = JointConfig { outgoing: outgoing.to_vec(), learners_next, auto_leave };
         Self { ids: self.ids, learners, joint: Some(Box::new(joint)) }
     }
 
-    /// Tells whether decisions need a majority of the outgoing voters, too.
+    /// Whether decisions also need a majority of the outgoing voters.
     pub fn is_joint(&self) -> bool {
         self.joint.is_some()
     }
 
-    /// Lists the old voters of a joint configuration in ascending order; else nobody.
+    /// The old voters in ascending order. Empty unless the configuration is joint.
     pub fn outgoing(&self) -> &[NodeId] {
         self.joint.as_ref().map_or(&[], |joint| &joint.outgoing)
     }
@@ -74,7 +73,7 @@ impl VoterSet {
         self.joint.as_ref().map_or(&[], |joint| &joint.learners_next)
     }
 
-    /// Tells whether this is a joint configuration that the leader ends by itself.
+    /// Whether the leader leaves this joint configuration automatically.
     pub fn auto_leave(&self) -> bool {
         self.joint.as_ref().is_some_and(|joint| joint.auto_leave)
     }
@@ -89,12 +88,12 @@ impl VoterSet {
         &self.learners
     }
 
-    /// Lists voters and learners in ascending order: who gets the log.
+    /// All voters and learners, in ascending order.
     pub fn everybody(&self) -> Vec<NodeId> {
         Self::new(self.ids.iter().chain(self.outgoing()).chain(&self.learners).copied()).ids
     }
 
-    /// Tells whether `id` gets the log.
+    /// Whether `id` is a voter or a learner.
     pub fn is_member(&self, id: NodeId) -> bool {
         self.contains(id) || self.learners.binary_search(&id).is_ok()
     }
@@ -104,12 +103,12 @@ impl VoterSet {
         &self.ids
     }
 
-    /// Tells whether `id` votes, in either half.
+    /// Whether `id` is a voter in either half.
     pub fn contains(&self, id: NodeId) -> bool {
         self.ids.binary_search(&id).is_ok() || self.outgoing().contains(&id)
     }
 
-    /// Tells whether `id` is alone, so that its own word is a majority.
+    /// Whether `id` is the only voter.
     pub fn is_only(&self, id: NodeId) -> bool {
         self.ids == [id] && self.outgoing().iter().all(|other| *other == id)
     }
@@ -141,11 +140,12 @@ impl VoterSet {
         }
     }
 
-    /// Tells whether the members for which `agrees` holds are a majority of each half.
+    /// Whether the members that satisfy `agrees` are a majority of each half.
     pub fn is_quorum(&self, agrees: impl Fn(NodeId) -> bool) -> bool {
-        let carries =
+        let has_majority =
             |half: &[NodeId]| half.iter().filter(|id| agrees(**id)).count() > half.len() / 2;
-        carries(&self.ids) && self.joint.as_ref().is_none_or(|joint| carries(&joint.outgoing))
+        has_majority(&self.ids)
+            && self.joint.as_ref().is_none_or(|joint| has_majority(&joint.outgoing))
     }
 }
 
@@ -155,21 +155,21 @@ fn majority_index(half: &[NodeId], acked: &impl Fn(NodeId) -> Index) -> Index {
     half.iter().map(|id| acked(*id)).filter(|index| reaches(*index)).max().unwrap_or(0)
 }
 
-/// The answers a candidate has collected, each voter's first one only.
+/// The vote responses that a candidate has received, one per voter.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Votes {
     answers: Vec<(NodeId, bool)>,
 }
 
 impl Votes {
-    /// Notes an answer; a voter that answers twice is heard once.
+    /// Records a vote. Later votes from the same voter are ignored.
     pub fn record(&mut self, voter: NodeId, granted: bool) {
         if self.get(voter).is_none() {
             self.answers.push((voter, granted));
         }
     }
 
-    /// Gives the answer of one voter.
+    /// The vote of `voter`, if received.
     pub fn get(&self, voter: NodeId) -> Option<bool> {
         self.answers.iter().find(|(id, _)| *id == voter).map(|(_, granted)| *granted)
     }
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn the_committed_index_is_the_best_that_a_majority_reached() {
+    fn committed_index_is_the_highest_acknowledged_by_a_majority() {
         let rows: [(&[Index], Index); 7] = [
             (&[7], 7),
             (&[3, 9], 3),
@@ -201,8 +201,8 @@ mod tests {
         ];
         for (acked, expect) in rows {
             let set = voters(u64::try_from(acked.len()).unwrap());
-            let of = |id: NodeId| acked[usize::try_from(id.0).unwrap() - 1];
-            assert_eq!(set.committed(of), expect, "{acked:?}");
+            let lookup = |id: NodeId| acked[usize::try_from(id.0).unwrap() - 1];
+            assert_eq!(set.committed(lookup), expect, "{acked:?}");
         }
         assert_eq!(VoterSet::default().committed(|_| 9), 0);
     }
@@ -219,13 +219,13 @@ mod tests {
         ];
         for (answers, expect) in rows {
             let set = voters(u64::try_from(answers.len()).unwrap());
-            let of = |id: NodeId| answers[usize::try_from(id.0).unwrap() - 1];
-            assert_eq!(set.tally(of), expect, "{answers:?}");
+            let lookup = |id: NodeId| answers[usize::try_from(id.0).unwrap() - 1];
+            assert_eq!(set.tally(lookup), expect, "{answers:?}");
         }
     }
 
     #[test]
-    fn a_second_answer_of_the_same_voter_changes_nothing() {
+    fn duplicate_vote_is_ignored() {
         let mut votes = Votes::default();
         votes.record(NodeId(2), false);
         votes.record(NodeId(2), true);

@@ -15,26 +15,26 @@ pub type WriteNumber = u64;
 /// Source: etcd-io/raft:node.go `Ready`, rawnode.go `readyWithoutAccept`.
 #[derive(Debug, Clone)]
 pub struct Ready<D, S> {
-    /// What must reach the disk.
+    /// The state to persist.
     pub write: Option<Write<D, S>>,
-    /// The write that `messages_after_write` waits for: this one or an earlier one under way.
+    /// The write that `messages_after_write` waits for: this one or an earlier one in flight.
     pub number: WriteNumber,
-    /// Messages that promise nothing and may leave before the disk has answered.
+    /// Messages that may be sent before the write completes.
     pub messages: Vec<Message<D, S>>,
-    /// Votes, requests for votes, acknowledgements: they leave when write `number` is durable.
+    /// Votes, vote requests and acknowledgements, to be sent once write `number` is durable.
     pub messages_after_write: Vec<Message<D, S>>,
     /// Committed entries to apply, in order. They are on this member's disk already.
     pub committed: Vec<Entry<D>>,
     /// Reads that may be answered once the named index is applied.
     pub reads: Vec<ReadState>,
-    /// What happened, in order, for observers; nothing needs to be done about it.
+    /// State changes in order, for observers. They require no action.
     pub facts: Vec<Fact>,
 }
 
-/// What must be durable before the promises that lean on it leave.
+/// State that must be durable before the messages that depend on it are sent.
 #[derive(Debug, Clone)]
 pub struct Write<D, S> {
-    /// Its number, for `Node::persisted`.
+    /// The number to pass to `Node::persisted`.
     pub number: WriteNumber,
     /// The new hard state, when it changed.
     pub hard_state: Option<HardState>,
@@ -42,7 +42,7 @@ pub struct Write<D, S> {
     pub snapshot: Option<Snapshot<S>>,
     /// New entries; the first one replaces everything on disk from its index on.
     pub entries: Vec<Entry<D>>,
-    /// Whether the write needs an fsync. A new commit index alone does not: it can be learnt anew.
+    /// Whether the write needs an fsync. A commit index alone does not, since it can be recovered.
     ///
     /// Source: etcd-io/raft:rawnode.go `MustSync`.
     pub must_sync: bool,
@@ -51,22 +51,22 @@ pub struct Write<D, S> {
 /// The answer to a read request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ReadState {
-    /// The caller's name for the request.
+    /// The caller's request ID.
     pub context: ReadContext,
     /// Reading a state that has applied this index is linearizable.
     pub index: Index,
 }
 
-/// The part a member plays.
+/// A member's Raft role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
-    /// Answers, and waits for a leader's word.
+    /// Responds to leaders and candidates.
     Follower,
     /// Asks whether it could win, without raising its term.
     PreCandidate,
     /// Asks for votes in its own term.
     Candidate,
-    /// Orders the log.
+    /// Appends proposals and replicates the log.
     Leader,
 }
 
@@ -85,51 +85,51 @@ impl Role {
 /// Something that happened inside a node, for invariants, traces and lessons.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fact {
-    /// The node plays another role, or the same one in another term.
+    /// The node's role or term changed.
     BecameRole {
         /// The new role.
         role: Role,
-        /// The term it plays it in.
+        /// The current term.
         term: Term,
     },
-    /// The node knows another leader, or knows none any more.
+    /// The known leader changed.
     LeaderChanged {
-        /// The leader now believed in.
+        /// The new leader, if any.
         leader: Option<NodeId>,
-        /// In which term.
+        /// The current term.
         term: Term,
     },
-    /// The node gave its one vote of `term`.
+    /// The node cast its vote in `term`.
     Voted {
-        /// To whom.
+        /// The candidate that received the vote.
         candidate: NodeId,
-        /// In which term.
+        /// The term of the vote.
         term: Term,
     },
-    /// Entries joined the log, all with one term.
+    /// Entries of a single term were appended.
     Appended {
-        /// The first of them.
+        /// The first appended index.
         first: Index,
-        /// The last of them.
+        /// The last appended index.
         last: Index,
-        /// The term of each of them.
+        /// The term of the entries.
         term: Term,
     },
-    /// Uncommitted entries left the log because they conflicted with the leader's.
+    /// Uncommitted entries were removed because they conflicted with the leader's.
     Truncated {
-        /// The first that is gone.
+        /// The first removed index.
         from: Index,
     },
     /// A leader's snapshot replaced the log.
     Restored {
         /// The last index in the snapshot.
         index: Index,
-        /// Its term.
+        /// The term at that index.
         term: Term,
     },
-    /// The commit index rose.
+    /// The commit index advanced.
     Committed {
-        /// To this index.
+        /// The new commit index.
         to: Index,
     },
 }

@@ -1,6 +1,6 @@
 //! The actual state of a machine's containers, for outside observers.
 //!
-//! No component sees this: the cluster knows only what the kubelet tells of it.
+//! Cluster components cannot access this; they only see what the kubelet reports.
 
 use std::sync::Arc;
 
@@ -10,62 +10,62 @@ use crate::kernel::{SimTime, Span};
 use super::Runtime;
 use super::sandbox::Sandbox;
 
-/// How the programs of a pod stand.
+/// The actual state of a pod's processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Life {
-    /// An image is on its way; so much of its time has passed \[thousandths\].
+pub enum PodActivity {
+    /// Pulling an image, with the progress \[thousandths\].
     Fetches(u64),
-    /// They run and are not ready yet; so much of that time has passed \[thousandths\].
+    /// Running but not yet ready, with the progress \[thousandths\].
     Starts(u64),
-    /// They work; a new request would wait so long for those before it.
+    /// Serving, with the current queueing delay.
     Works(Span),
-    /// They work, and every answer is late.
+    /// Serving, with added latency on every response.
     Lags,
-    /// They run and answer nobody, or not as they should.
+    /// Running, but unresponsive or unhealthy.
     Hangs,
-    /// They were told to end.
+    /// Terminating after SIGTERM.
     Ends,
-    /// Nothing runs.
+    /// No container is running.
     Rests,
 }
 
 impl Runtime {
-    /// The pods on this machine, and how they stand at `now`.
-    pub fn aboard(&self, now: SimTime) -> impl Iterator<Item = (&Arc<Pod>, Life)> {
-        let there = self.sandboxes.values().filter(|sandbox| sandbox.ready);
-        there.map(move |sandbox| (&sandbox.pod, self.life(sandbox, now)))
+    /// The pods on this machine and their state at `now`.
+    pub fn aboard(&self, now: SimTime) -> impl Iterator<Item = (&Arc<Pod>, PodActivity)> {
+        let ready = self.sandboxes.values().filter(|sandbox| sandbox.ready);
+        ready.map(move |sandbox| (&sandbox.pod, self.pod_activity(sandbox, now)))
     }
 
-    fn life(&self, sandbox: &Sandbox, now: SimTime) -> Life {
-        let part = |since: SimTime, of: Span| {
-            let passed = now.since(since).as_nanos().saturating_mul(1_000);
-            (passed / of.as_nanos().max(1)).min(1_000)
+    fn pod_activity(&self, sandbox: &Sandbox, now: SimTime) -> PodActivity {
+        let permille = |since: SimTime, total: Span| {
+            let elapsed = now.since(since).as_nanos().saturating_mul(1_000);
+            (elapsed / total.as_nanos().max(1)).min(1_000)
         };
-        if let Some((began, takes)) = self.images.pull_of(sandbox.pod.metadata.uid) {
-            return Life::Fetches(part(began, takes));
+        if let Some((began, duration)) = self.images.pull_of(sandbox.pod.metadata.uid) {
+            return PodActivity::Fetches(permille(began, duration));
         }
         let processes = sandbox.containers.iter().filter_map(|id| self.containers.get(id));
         let running: Vec<_> = processes.filter(|process| process.is_running()).collect();
         if running.is_empty() {
-            return Life::Rests;
+            return PodActivity::Rests;
         }
         if running.iter().any(|process| process.terminating) {
-            return Life::Ends;
+            return PodActivity::Ends;
         }
         let starts = running.iter().filter_map(|process| {
-            let (since, takes) = (process.since()?, process.model.ready_after);
-            (now < since + takes).then(|| part(since, takes))
+            let (since, duration) = (process.running_since()?, process.model.ready_after);
+            (now < since + duration).then(|| permille(since, duration))
         });
         if let Some(slowest) = starts.min() {
-            return Life::Starts(slowest);
+            return PodActivity::Starts(slowest);
         }
         if sandbox.not_ready || running.iter().any(|process| process.hangs) {
-            return Life::Hangs;
+            return PodActivity::Hangs;
         }
-        if !sandbox.slow.is_zero() {
-            return Life::Lags;
+        if !sandbox.extra_latency.is_zero() {
+            return PodActivity::Lags;
         }
         let backlog = running.iter().map(|process| process.backlog(now)).max();
-        Life::Works(backlog.unwrap_or_default())
+        PodActivity::Works(backlog.unwrap_or_default())
     }
 }

@@ -8,7 +8,7 @@ use crate::programs::Catalog;
 use crate::programs::shell::TERMINATED;
 use crate::setting;
 use crate::wire::kube_proxy_messages::Balancing;
-use crate::wire::node_machine_messages::{AppModel, AppSaid};
+use crate::wire::node_machine_messages::{AppModel, AppModelOverrides};
 use crate::wire::setting_definition::Setting;
 
 /// The configuration of all machines.
@@ -17,7 +17,7 @@ use crate::wire::setting_definition::Setting;
 /// of containerd on a cloud machine, so that a small pod starts in about a second.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// A call that changes nothing, there or back. Default: 1 ms.
+    /// The one-way latency of a read-only call. Default: 1 ms.
     pub call: Span,
     /// RunPodSandbox: namespaces, pause container, network plug-in. Default: 300 ms.
     pub run_sandbox: Span,
@@ -27,71 +27,69 @@ pub struct Config {
     pub create_container: Span,
     /// StartContainer. Default: 40 ms.
     pub start_container: Span,
-    /// The longest that a resolver keeps what DNS told it of a name. Default: 0 s, as with glibc; a Java
-    /// program or NodeLocal DNSCache keeps it for 30 s.
+    /// The maximum time that a resolver caches a DNS answer. Default: 0 s, as with glibc; Java and NodeLocal
+    /// DNSCache use 30 s.
     pub name_cache: Span,
     /// How long the records of the cluster's DNS may be kept. Default: 30 s, as kubeadm sets it.
     pub dns_ttl: Span,
-    /// Whether questions for names always travel to a pod of DNS and back, so that they take time.
-    /// Default: no, only while one could be late or get lost.
+    /// Whether DNS queries are always simulated with their latency. Default: false (only while they could be
+    /// delayed or lost).
     pub dns_queries: bool,
-    /// How the rules of kube-proxy choose a pod; it is kube-proxy's setting.
+    /// kube-proxy's load-balancing setting.
     pub balancing: Balancing,
-    /// Whether names are known only while a pod of the cluster's DNS is ready. Default: no; without
-    /// such pods every name is known.
+    /// Whether name resolution requires a ready cluster DNS pod. Default: false.
     pub asks_dns: bool,
     /// Sizes of images and the time to fetch them.
     pub images: ImageModel,
     /// Behaviour of applications.
     pub apps: AppModels,
-    /// What is known of the programs of images.
+    /// The catalog of known images and their programs.
     pub catalog: Catalog,
 }
 
 /// Sizes of images and the time to fetch them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ImageModel {
-    /// Smallest image, where nothing is said of it \[bytes\]. Default: 20 MB.
+    /// The minimum size of an image with no configured size \[bytes\]. Default: 20 MB.
     pub size_min: u64,
-    /// Greatest image, where nothing is said of it \[bytes\]. Default: 200 MB.
+    /// The maximum size of an image with no configured size \[bytes\]. Default: 200 MB.
     pub size_max: u64,
     /// Fetching and unpacking [bytes per second]. Default: 50 MB/s.
     pub bandwidth: u64,
-    /// Asking the registry, per image. Default: 400 ms.
+    /// The registry latency per image. Default: 400 ms.
     pub registry: Span,
-    /// How long a registry that fails takes to fail. Default: 1 s.
+    /// The time until a failing pull returns its error. Default: 1 s.
     pub failure: Span,
-    /// Whether images come from the public registries alone, so that a name that is not there cannot be
-    /// fetched. Default: no, the images of a scenario are of its own world.
+    /// Whether only images that exist in public registries can be pulled. Default: false.
     pub public: bool,
-    /// What is said of single images.
-    pub by_name: OrderedMap<Str, ImageSpec>,
+    /// Per-image overrides.
+    pub by_name: OrderedMap<Str, ImageOverrides>,
 }
 
-/// What is said of one image.
+/// The configured size and pull time of one image.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct ImageSpec {
+pub struct ImageOverrides {
     /// Bytes; none means derived from the name.
     pub size: Option<u64>,
-    /// Time to fetch it; none means by size and bandwidth.
+    /// The pull time. If `None`, it is derived from the size and bandwidth.
     pub pull: Option<Span>,
 }
 
 /// Behaviour of applications.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AppModels {
-    /// Of what runs for ever.
+    /// The model for long-running containers.
     pub server: Arc<AppModel>,
-    /// Of init containers that are no sidecars.
+    /// The model for init containers other than sidecars.
     pub init: Arc<AppModel>,
-    /// Of containers in pods that do not always restart (`restartPolicy`): they end by
-    /// themselves. Simplified: the real program decides.
+    /// The model for pods whose `restartPolicy` is not `Always`, which exit on their own. Simplified: in
+    /// reality this depends on the program.
     pub batch: Arc<AppModel>,
-    /// What is said of images, in place of the above.
-    pub by_image: OrderedMap<Str, AppSaid>,
-    /// What is known of single containers, by the identity of their pod or of its controller; it
-    /// counts more than what is said of their image.
-    pub by_owner: OrderedMap<(Uid, Str), AppSaid>,
+    /// Per-image overrides of the models above.
+    pub by_image: OrderedMap<Str, AppModelOverrides>,
+    /// Per-container overrides, keyed by the UID of the pod or its controller. They take precedence over
+    /// `by_image`.
+    pub by_owner: OrderedMap<(Uid, Str), AppModelOverrides>,
 }
 
 impl Default for Config {
@@ -131,10 +129,10 @@ impl Default for ImageModel {
 impl Default for AppModels {
     fn default() -> Self {
         let server = AppModel::default();
-        // Work is not done when a signal ends it, and few programs of this sort handle one.
-        let cut_off = AppModel { stop_code: TERMINATED, ..AppModel::default() };
-        let init = AppModel { runs_for: Some(Span::secs(1)), ..cut_off.clone() };
-        let batch = AppModel { runs_for: Some(Span::secs(30)), ..cut_off };
+        // Few batch programs handle SIGTERM, so the signal makes them fail.
+        let interrupted = AppModel { stop_code: TERMINATED, ..AppModel::default() };
+        let init = AppModel { runs_for: Some(Span::secs(1)), ..interrupted.clone() };
+        let batch = AppModel { runs_for: Some(Span::secs(30)), ..interrupted };
         AppModels {
             server: Arc::new(server),
             init: Arc::new(init),
@@ -146,11 +144,11 @@ impl Default for AppModels {
 }
 
 impl ImageModel {
-    /// Bytes of `image`: as said, or else a number that only its name decides.
+    /// The size of `image` in bytes, as configured or derived from its name.
     #[must_use]
     pub fn size(&self, image: &str) -> u64 {
-        let said = said_of(&self.by_name, image).and_then(|spec| spec.size);
-        said.unwrap_or_else(|| {
+        let configured = lookup_by_image(&self.by_name, image).and_then(|spec| spec.size);
+        configured.unwrap_or_else(|| {
             let width = self.size_max.saturating_sub(self.size_min).saturating_add(1);
             self.size_min + fnv::hash_64(image) % width
         })
@@ -159,25 +157,27 @@ impl ImageModel {
     /// The time to fetch `image` and unpack it.
     #[must_use]
     pub fn pull_time(&self, image: &str) -> Span {
-        let said = said_of(&self.by_name, image).and_then(|spec| spec.pull);
-        said.unwrap_or_else(|| {
+        let configured = lookup_by_image(&self.by_name, image).and_then(|spec| spec.pull);
+        configured.unwrap_or_else(|| {
             self.registry + Span::secs(1).scaled(self.size(image), self.bandwidth.max(1))
         })
     }
 }
 
-/// What is said of an image: of exactly this one, or of its name without digest and tag, which means
-/// every one.
-pub(super) fn said_of<'a, T>(said: &'a OrderedMap<Str, T>, image: &str) -> Option<&'a T> {
+/// Looks up the full image reference, then without the digest, then without the tag.
+pub(super) fn lookup_by_image<'a, T>(
+    overrides: &'a OrderedMap<Str, T>,
+    image: &str,
+) -> Option<&'a T> {
     let named = image.split('@').next().unwrap_or(image);
-    said.get(image).or_else(|| said.get(named)).or_else(|| {
+    overrides.get(image).or_else(|| overrides.get(named)).or_else(|| {
         let (name, tag) = named.rsplit_once(':')?;
         // A colon before a slash belongs to a registry's port, not to a tag.
-        if tag.contains('/') { None } else { said.get(name) }
+        if tag.contains('/') { None } else { overrides.get(name) }
     })
 }
 
-/// What a scenario can change by name.
+/// The settings that a scenario can override.
 pub const SETTINGS: &[Setting<Config>] = &[
     setting!(
         Config,
@@ -252,15 +252,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_image_is_as_big_as_said_or_as_its_name_decides() {
+    fn image_size_is_configured_or_derived_from_its_name() {
         let mut images = ImageModel::default();
         let (web, db) = (images.size("web:1"), images.size("db:1"));
         assert!(web != db && (20_000_000..=200_000_000).contains(&web));
         assert_eq!(web, ImageModel::default().size("web:1"));
-        let said = ImageSpec { size: Some(100_000_000), pull: None };
-        images.by_name.insert("web:1".into(), said);
+        let overrides = ImageOverrides { size: Some(100_000_000), pull: None };
+        images.by_name.insert("web:1".into(), overrides);
         assert_eq!(images.pull_time("web:1"), Span::millis(2400));
-        for (name, image, is_it) in [
+        for (name, image, matches) in [
             ("web", "web:1", true),
             ("web", "web@sha256:0", true),
             ("web", "web:1@sha256:0", true),
@@ -268,25 +268,28 @@ mod tests {
             ("web:2", "web:1@sha256:0", false),
             ("host", "host:5000/web", false),
         ] {
-            let said = OrderedMap::from([(Str::from(name), ())]);
-            assert_eq!(said_of(&said, image).is_some(), is_it, "{name}: {image}");
+            let overrides = OrderedMap::from([(Str::from(name), ())]);
+            assert_eq!(lookup_by_image(&overrides, image).is_some(), matches, "{name}: {image}");
         }
     }
 
     #[test]
-    fn what_is_said_of_an_image_leaves_the_rest_as_usual() {
+    fn image_overrides_keep_the_other_defaults() {
         let init = AppModels::default().init;
-        let said = AppSaid { exit_code: Some(3), ..AppSaid::default() };
-        let model = said.over(&init);
+        let overrides = AppModelOverrides { exit_code: Some(3), ..AppModelOverrides::default() };
+        let model = overrides.over(&init);
         assert_eq!((model.exit_code, model.runs_for), (3, Some(Span::secs(1))));
-        let server = said.over(&AppModel::default());
+        let server = overrides.over(&AppModel::default());
         assert!(server.runs_for.is_some(), "who has an exit code ends");
-        let said = AppSaid { listens_after: Some(Span::secs(9)), ..AppSaid::default() };
-        assert_eq!(said.over(&init).ready_after, Span::secs(9));
+        let overrides = AppModelOverrides {
+            listens_after: Some(Span::secs(9)),
+            ..AppModelOverrides::default()
+        };
+        assert_eq!(overrides.over(&init).ready_after, Span::secs(9));
     }
 
     #[test]
-    fn settings_read_what_they_write() {
+    fn settings_round_trip() {
         for setting in SETTINGS {
             let mut config = Config::default();
             let text = (setting.get)(&config);

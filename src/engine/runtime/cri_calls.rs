@@ -15,14 +15,14 @@ use crate::wire::observer_notes::RequestLost;
 use crate::wire::traffic_client_messages::TrafficIn;
 
 use super::Runtime;
-use super::container_process::{End, Process};
+use super::container_process::{ContainerProcess, PlannedExit};
 use crate::programs::shell;
 
 /// Exit code of a process that SIGKILL ended: 128 + 9.
 pub(super) const SIGKILLED: i32 = 137;
 
 impl Runtime {
-    pub(super) fn call(&mut self, cx: &mut Cx<'_>, call: CriCall) {
+    pub(super) fn handle_cri_call(&mut self, cx: &mut Cx<'_>, call: CriCall) {
         if !self.daemon_up {
             self.reply(cx, self.config.call, RuntimeReply::Unavailable);
             return;
@@ -38,10 +38,10 @@ impl Runtime {
                 self.image_status(cx, (pod, index), &image)
             }
             CriCall::PullImage { pod, index, image } => self.pull_image(cx, (pod, index), image),
-            CriCall::CreateContainer { sandbox, index, attempt, given } => {
+            CriCall::CreateContainer { sandbox, index, attempt, given: resolved } => {
                 self.wake_probes(cx, sandbox);
-                if let Some(given) = given {
-                    self.give(sandbox, index, &given);
+                if let Some(resolved) = resolved {
+                    self.set_resolved_container(sandbox, index, &resolved);
                 }
                 self.create_container(cx, sandbox, index, attempt);
             }
@@ -60,16 +60,16 @@ impl Runtime {
             CriCall::RunHook { container, hook, timeout } => {
                 self.run_hook(cx, container, (hook, timeout));
             }
-            CriCall::ListPodSandbox => self.list(cx),
-            CriCall::ListPodSandboxStats => self.stats(cx),
-            CriCall::NodeUse { clean } => self.node_use(cx, clean),
+            CriCall::ListPodSandbox => self.list_sandboxes(cx),
+            CriCall::ListPodSandboxStats => self.list_sandbox_stats(cx),
+            CriCall::NodeUse { clean } => self.report_node_usage(cx, clean),
         }
     }
 
     fn run_sandbox(&mut self, cx: &mut Cx<'_>, pod: Arc<Pod>) {
         let uid = pod.metadata.uid;
-        // Without a free address nothing is answered; the kubelet asks again. It cannot happen
-        // while a node takes at most 110 pods.
+        // With no free address there is no reply and the kubelet retries. This cannot happen with at most
+        // 110 pods per node.
         if let Some((sandbox, ip)) = self.new_sandbox(pod) {
             let reply = RuntimeReply::Sandbox { pod: uid, sandbox, ip };
             self.reply(cx, self.config.run_sandbox, reply);
@@ -79,14 +79,14 @@ impl Runtime {
     fn stop_sandbox(&mut self, cx: &mut Cx<'_>, id: SandboxId) {
         let Some(sandbox) = self.sandboxes.get_mut(&id) else { return };
         sandbox.ready = false;
-        // Its directories go with it.
+        // The pod's volumes are deleted with the sandbox.
         sandbox.volumes.clear();
         sandbox.in_memory.clear();
         let pod = sandbox.pod.metadata.uid;
         for container in sandbox.containers.clone() {
-            let end = End { at: cx.now(), code: SIGKILLED, oom: false };
+            let end = PlannedExit { at: cx.now(), code: SIGKILLED, oom: false };
             self.end_process(cx, container, end);
-            // What it wrote beside its volumes goes with the pod.
+            // The writable layer is deleted too.
             if let Some(process) = self.containers.get_mut(&container) {
                 (process.disk, process.files) = (0, 0);
             }
@@ -103,10 +103,15 @@ impl Runtime {
         }
     }
 
-    /// A container gets its environment: from now on the sandbox knows it with its values.
-    fn give(&mut self, id: SandboxId, index: ContainerIndex, given: &Container) {
+    /// Stores the container spec with its resolved environment in the sandbox.
+    fn set_resolved_container(
+        &mut self,
+        id: SandboxId,
+        index: ContainerIndex,
+        resolved: &Container,
+    ) {
         let Some(sandbox) = self.sandboxes.get_mut(&id) else { return };
-        let spec = sandbox.pod.spec.with_container(usize::from(index.0), given.clone()).into();
+        let spec = sandbox.pod.spec.with_container(usize::from(index.0), resolved.clone()).into();
         sandbox.pod = Arc::new(Pod { spec, ..(*sandbox.pod).clone() });
     }
 
@@ -119,34 +124,34 @@ impl Runtime {
     ) {
         let Some(pod) = self.sandboxes.get(&id).map(|sandbox| sandbox.pod.clone()) else { return };
         let Some(spec) = index.of(&pod.spec) else { return };
-        let is_proven = self.proven.has(&pod, index);
-        let (model, played) = if is_proven
+        let is_healthy = self.known_healthy.contains(&pod, index);
+        let (model, behavior) = if is_healthy
             && super::dump_readiness::is_guessed_to_fail(&self.config.catalog, &pod, index)
         {
-            (self.plain_model(&pod, index), None)
+            (self.model_without_command(&pod, index), None)
         } else {
             self.model_of(&pod, index, &spec.image)
         };
         let container = ContainerId(self.next_id());
-        let place = (pod.metadata.uid, id, index);
+        let ids = (pod.metadata.uid, id, index);
         let bounded = spec.bounded_by(&pod.spec);
-        let mut process = Process::new(
-            place,
+        let mut process = ContainerProcess::new(
+            ids,
             attempt,
             model,
             (&bounded, self.machine.cpu_milli),
             &self.config.catalog,
         );
-        if is_proven {
-            process.prove();
+        if is_healthy {
+            process.mark_known_healthy();
         }
-        let left = self.sandboxes.get(&id).map_or(0, |sandbox| sandbox.left_in_memory(index));
+        let left = self.sandboxes.get(&id).map_or(0, |sandbox| sandbox.tmpfs_bytes_of(index));
         process.memory = process.memory.saturating_add(left);
-        if played.as_ref().is_some_and(|course| course.in_vain.is_some()) {
-            self.asking.insert(container);
-            process.links = Some(self.rules.clone());
+        if behavior.as_ref().is_some_and(|behavior| behavior.in_vain.is_some()) {
+            self.awaiting_service.insert(container);
+            process.service_links = Some(self.rules.clone());
         }
-        process.played = played;
+        process.behavior = behavior;
         self.containers.insert(container, Shared::new(process));
         if let Some(sandbox) = self.sandboxes.get_mut(&id) {
             sandbox.containers.push(container);
@@ -156,42 +161,42 @@ impl Runtime {
     }
 
     fn start_container(&mut self, cx: &mut Cx<'_>, id: ContainerId) {
-        self.wake_probes_beside(cx, id);
+        self.wake_pod_probes(cx, id);
         let Some(process) = self.containers.get_mut(&id) else { return };
         let since = cx.now() + self.config.start_container;
         process.run(since);
         let pod = process.pod;
-        self.bind(id);
-        self.plan_end(cx, id, since);
-        self.tell_whom_it_asks(cx, id);
-        // What it asks for may have come since it was made.
-        if self.asking.contains(&id) && !self.still_asks(cx, id) {
-            self.asking.remove(&id);
+        self.check_port_conflict(id);
+        self.schedule_natural_exit(cx, id, since);
+        self.record_awaited_service(cx, id);
+        // The Service it waits for may have appeared since creation.
+        if self.awaiting_service.contains(&id) && !self.recheck_waiting_container(cx, id) {
+            self.awaiting_service.remove(&id);
         }
-        self.weigh(cx);
-        self.tell_proxy(cx, id, true);
+        self.check_memory_pressure(cx);
+        self.notify_proxy(cx, id, true);
         self.begin_informers(cx, id, false);
         let error = self.start_error(id);
         let reply = RuntimeReply::Started { pod, container: id, error };
         self.reply(cx, self.config.start_container, reply);
     }
 
-    /// What containerd says of a container whose program is not there; empty for any other.
+    /// containerd's error if the container's executable cannot be run, otherwise empty.
     ///
     /// Source: opencontainers/runc:libcontainer/{process_linux,standard_init_linux}.go.
     fn start_error(&self, id: ContainerId) -> Str {
         let Some(process) = self.containers.get(&id) else { return Str::new() };
-        if process.played.as_ref().is_none_or(|course| course.starts) {
+        if process.behavior.as_ref().is_none_or(|behavior| behavior.starts) {
             return Str::new();
         }
-        let pod = self.sandboxes.get(&process.sandbox).map(|own| &own.pod.spec);
-        let own = pod.and_then(|spec| process.index.of(spec));
-        let words = own.map(|own| own.command.iter().chain(&own.args));
-        let program = words.and_then(|mut words| words.next()).cloned().unwrap_or_default();
-        let is_barred = pod.is_some_and(|spec| {
+        let pod = self.sandboxes.get(&process.sandbox).map(|sandbox| &sandbox.pod.spec);
+        let container = pod.and_then(|spec| process.index.of(spec));
+        let argv = container.map(|container| container.command.iter().chain(&container.args));
+        let program = argv.and_then(|mut argv| argv.next()).cloned().unwrap_or_default();
+        let is_denied = pod.is_some_and(|spec| {
             shell::is_barred(&self.config.catalog, (spec, process.index), &program)
         });
-        let why = if is_barred {
+        let reason = if is_denied {
             "permission denied".to_owned()
         } else if program.contains('/') {
             format!("stat {program}: no such file or directory")
@@ -199,37 +204,38 @@ impl Runtime {
             "executable file not found in $PATH".to_owned()
         };
         Str::from(format!(
-            "failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init: exec: \"{program}\": {why}"
+            "failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init: exec: \"{program}\": {reason}"
         ))
     }
 
     fn stop_container(&mut self, cx: &mut Cx<'_>, id: ContainerId, timeout: Span) {
         let now = cx.now();
-        self.wake_probes_beside(cx, id);
+        self.wake_pod_probes(cx, id);
         let Some(process) = self.containers.get_mut(&id) else { return };
         match process.state {
             RunState::Exited { .. } => return,
             RunState::Created => {
-                self.end_process(cx, id, End { at: now, code: 0, oom: false });
+                self.end_process(cx, id, PlannedExit { at: now, code: 0, oom: false });
                 return;
             }
             RunState::Running { .. } => {}
         }
         process.terminating = true;
         let model = &process.model;
-        let obeys = !process.hangs && !model.ignores_sigterm && model.stops_after <= timeout;
-        let end = if obeys {
-            End { at: now + model.stops_after, code: model.stop_code, oom: false }
+        let exits_in_time =
+            !process.hangs && !model.ignores_sigterm && model.stops_after <= timeout;
+        let end = if exits_in_time {
+            PlannedExit { at: now + model.stops_after, code: model.stop_code, oom: false }
         } else {
-            End { at: now + timeout, code: SIGKILLED, oom: false }
+            PlannedExit { at: now + timeout, code: SIGKILLED, oom: false }
         };
         // A second call can only shorten the wait.
-        if process.end.is_none_or(|known| end.at < known.at) {
+        if process.end.is_none_or(|planned| end.at < planned.at) {
             self.schedule_end(cx, id, end);
         }
     }
 
-    pub(super) fn schedule_end(&mut self, cx: &mut Cx<'_>, id: ContainerId, end: End) {
+    pub(super) fn schedule_end(&mut self, cx: &mut Cx<'_>, id: ContainerId, end: PlannedExit) {
         if let Some(process) = self.containers.get_mut(&id) {
             process.end = Some(end);
             let wait = end.at.since(cx.now());
@@ -239,21 +245,20 @@ impl Runtime {
         }
     }
 
-    /// The timer of a process rings.
-    pub(super) fn process_ends(&mut self, cx: &mut Cx<'_>, id: ContainerId, ticket: Ticket) {
+    pub(super) fn on_exit_timer(&mut self, cx: &mut Cx<'_>, id: ContainerId, ticket: Ticket) {
         let Some(process) = self.containers.get_mut(&id) else { return };
         if process.exit.rings(ticket)
             && let Some(end) = process.end
         {
             let sandbox = process.sandbox;
-            self.revoke(cx, sandbox, true);
+            self.revoke_steady(cx, sandbox, true);
             self.end_process(cx, id, end);
         }
     }
 
-    /// A process is over: its connections are reset, and the kubelet will see it.
-    pub(super) fn end_process(&mut self, cx: &mut Cx<'_>, id: ContainerId, end: End) {
-        self.wake_probes_beside(cx, id);
+    /// Marks a process as exited, resets its connections and notifies the kubelet.
+    pub(super) fn end_process(&mut self, cx: &mut Cx<'_>, id: ContainerId, end: PlannedExit) {
+        self.wake_pod_probes(cx, id);
         let Some(process) = self.containers.get_mut(&id) else { return };
         let since = match process.state {
             RunState::Exited { .. } => return,
@@ -265,58 +270,63 @@ impl Runtime {
         process.exit.stop();
         process.done.stop();
         let pod = process.pod;
-        let is_own_end = |played: &&shell::Behavior| matches!(played.end, shell::End::Exits(_, code) if code == end.code);
-        let words = process.played.as_deref().filter(is_own_end);
-        let words = words.and_then(|played| played.last_words.clone());
+        let is_natural_exit = |behavior: &&shell::Behavior| matches!(behavior.end, shell::End::Exits(_, code) if code == end.code);
+        let message = process.behavior.as_deref().filter(is_natural_exit);
+        let message = message.and_then(|behavior| behavior.last_words.clone());
         for request in std::mem::take(&mut process.queue) {
             let (request, client) = (request.number, request.client);
             cx.send(client, TrafficIn::Refused { request, why: RequestLost::Refused, led: None });
         }
-        self.tell_proxy(cx, id, false);
-        if let Some(words) = words {
-            self.announce(
+        self.notify_proxy(cx, id, false);
+        if let Some(message) = message {
+            self.notify_kubelet(
                 cx,
-                RuntimeReply::LastWords { pod, container: id, code: end.code, words },
+                RuntimeReply::LastWords { pod, container: id, code: end.code, words: message },
             );
         }
-        self.announce(cx, RuntimeReply::Changed { pod, container: id, state });
+        self.notify_kubelet(cx, RuntimeReply::Changed { pod, container: id, state });
     }
 
     fn remove_container(&mut self, id: ContainerId) {
         if let Some(process) = self.containers.remove(&id)
             && let Some(sandbox) = self.sandboxes.get_mut(&process.sandbox)
         {
-            sandbox.containers.retain(|known| *known != id);
+            sandbox.containers.retain(|other| *other != id);
         }
     }
 
-    fn list(&self, cx: &mut Cx<'_>) {
+    fn list_sandboxes(&self, cx: &mut Cx<'_>) {
         let list = self.sandboxes.iter().map(|(id, sandbox)| SandboxInfo {
             id: *id,
             pod: sandbox.pod.metadata.uid,
             ip: sandbox.ip.clone(),
             ready: sandbox.ready,
-            containers: sandbox.containers.iter().filter_map(|id| self.info(*id)).collect(),
+            containers: sandbox
+                .containers
+                .iter()
+                .filter_map(|id| self.container_info(*id))
+                .collect(),
         });
         self.reply(cx, self.config.call, RuntimeReply::List(list.collect()));
-        // Whoever asks may be a new kubelet, which was not told yet.
-        if self.told_scarce {
+        // The caller may be a restarted kubelet that missed the notification.
+        if self.pressure_reported {
             self.reply(cx, self.config.call, RuntimeReply::Scarce);
         }
     }
 
-    fn info(&self, id: ContainerId) -> Option<ContainerInfo> {
+    fn container_info(&self, id: ContainerId) -> Option<ContainerInfo> {
         let process = self.containers.get(&id)?;
-        let Process { index, attempt, state, .. } = **process;
+        let ContainerProcess { index, attempt, state, .. } = **process;
         Some(ContainerInfo { id, index, attempt, state })
     }
 
-    fn stats(&mut self, cx: &mut Cx<'_>) {
+    fn list_sandbox_stats(&mut self, cx: &mut Cx<'_>) {
         let now = cx.now();
         // A terminating pod takes no share of the load of a dumped workload; autoscalers ignore it anyway.
         let shares_load = !self.config.apps.by_owner.is_empty();
-        let counts =
-            |process: &Process| process.is_running() && !(shares_load && process.terminating);
+        let counts = |process: &ContainerProcess| {
+            process.is_running() && !(shares_load && process.terminating)
+        };
         let containers = &mut self.containers;
         let samples =
             self.sandboxes.values().filter(|sandbox| sandbox.ready).filter_map(|sandbox| {
@@ -328,8 +338,9 @@ impl Runtime {
                     containers: Vec::with_capacity(sandbox.containers.len()),
                 };
                 for id in &sandbox.containers {
-                    if let Some(process) = containers.get_mut(id).filter(|known| counts(known)) {
-                        add_use(&mut sample, (process, &sandbox.pod.spec), now);
+                    if let Some(process) = containers.get_mut(id).filter(|process| counts(process))
+                    {
+                        add_usage(&mut sample, (process, &sandbox.pod.spec), now);
                     }
                 }
                 (!sample.window.is_zero()).then_some(sample)
@@ -339,15 +350,19 @@ impl Runtime {
     }
 }
 
-/// Adds what one container used since it was last looked at.
-fn add_use(sample: &mut PodSample, (process, spec): (&mut Process, &PodSpec), now: SimTime) {
-    let (used, passed) = process.measure(now);
-    let milli = used.scaled(1000, passed.as_nanos().max(1)).as_nanos();
+/// Adds a container's usage since the last measurement.
+fn add_usage(
+    sample: &mut PodSample,
+    (process, spec): (&mut ContainerProcess, &PodSpec),
+    now: SimTime,
+) {
+    let (used, elapsed) = process.measure_cpu(now);
+    let milli = used.scaled(1000, elapsed.as_nanos().max(1)).as_nanos();
     if let Some(container) = process.index.of(spec) {
         let (name, memory_bytes) = (container.name.clone(), process.memory);
         sample.containers.push(ContainerSample { name, cpu_milli: milli, memory_bytes });
     }
     sample.cpu_milli += milli;
     sample.memory_bytes += process.memory;
-    sample.window = sample.window.max(passed);
+    sample.window = sample.window.max(elapsed);
 }

@@ -6,89 +6,103 @@ use crate::api::ObjectKey;
 use crate::kernel::{Slot, Ticket};
 use crate::wire::cri::ContainerId;
 use crate::wire::dns::Lookup;
-use crate::wire::node_machine_messages::{Dial, Rules, RuntimeIn, RuntimeTimer, Serve, Target};
+use crate::wire::node_machine_messages::{
+    DialRequest, ProxyRules, RuntimeIn, RuntimeTimer, ServeRequest, TargetEndpoint,
+};
 use crate::wire::observer_notes::RequestLost;
-use crate::wire::request_hop::{Choice, Hop};
+use crate::wire::request_hop::{EndpointChoice, Hop};
 use crate::wire::traffic_client_messages::TrafficIn;
 use crate::wire::{Cx, Note};
 
-use super::container_process::Process;
+use super::container_process::ContainerProcess;
 use super::handler_specs;
-use super::ingress_forwarding::Lead;
+use super::ingress_forwarding::IngressRouting;
 use super::sandbox::Sandbox;
-use super::service_routing::{self, Way};
+use super::service_routing::{self, ConnectionRoute};
 use super::steady_probes::STEADY_WAIT_MAX;
 use super::{Lookups, Runtime};
 
 impl Runtime {
-    /// `iptables-restore`: the rules are the kernel's from now on, whatever becomes of the proxy.
-    pub(super) fn write_rules(&mut self, cx: &mut Cx<'_>, rules: Arc<Rules>) {
+    /// Installs the rules in the kernel (`iptables-restore`), where they outlive the proxy.
+    pub(super) fn write_rules(&mut self, cx: &mut Cx<'_>, rules: Arc<ProxyRules>) {
         self.rules = rules;
-        if !self.asking.is_empty() {
-            self.ask_again(cx);
+        if !self.awaiting_service.is_empty() {
+            self.recheck_waiting_containers(cx);
         }
     }
 
-    /// A connection to a Service is rewritten to one of its endpoints and goes there.
+    /// Routes a connection to a Service to one of its endpoints.
     ///
     /// Simplified: the connection and its only request are one message each way, and a lost
     /// packet is not repeated.
-    pub fn dial(&mut self, cx: &mut Cx<'_>, dial: &Dial, lookups: Lookups) {
-        let Dial { client, request, .. } = *dial;
+    pub fn dial(&mut self, cx: &mut Cx<'_>, dial: &DialRequest, lookups: Lookups) {
+        let DialRequest { client, request, .. } = *dial;
         let rules = self.rules.clone();
         if let (Some(pod), Some(url)) = (&dial.pod, &dial.url) {
-            return match self.lead(cx, &rules, (pod, url)) {
-                Lead::Answers => {
+            return match self.route_http_request(cx, &rules, (pod, url)) {
+                IngressRouting::Respond => {
                     cx.send(client, TrafficIn::Routed { request, pod: Box::new(pod.clone()) });
                     cx.send(client, TrafficIn::Served { request });
                 }
-                Lead::Lost(led, why) => {
-                    let led = led.map(Box::new);
-                    cx.send(client, TrafficIn::Refused { request, why, led });
+                IngressRouting::Error(route, reason) => {
+                    let route = route.map(Box::new);
+                    cx.send(client, TrafficIn::Refused { request, why: reason, led: route });
                 }
-                Lead::To(led, choice) => {
+                IngressRouting::Forward(route, choice) => {
                     cx.note_in_detail(|| {
-                        let (called, choice) = (led.service.clone(), Some(choice.clone()));
-                        Note::Hop(Arc::new(Hop { called, choice, ..self.hop(dial) }))
+                        let (called, choice) = (route.service.clone(), Some(choice.clone()));
+                        Note::Hop(Arc::new(Hop { called, choice, ..self.base_hop(dial) }))
                     });
-                    cx.send(client, TrafficIn::Led { request, way: Box::new(led) });
-                    self.send_to(cx, (&rules, dial), choice);
+                    cx.send(client, TrafficIn::Led { request, way: Box::new(route) });
+                    self.send_to_endpoint(cx, (&rules, dial), choice);
                 }
             };
         }
-        if !service_routing::calls_name(&rules, dial) {
+        if !service_routing::uses_dns(&rules, dial) {
             return self.connect(cx, dial, None);
         }
-        let cached = self.cached(cx.now(), &dial.service);
-        if let Some(by) = Runtime::bars_name(&rules, dial).filter(|_| cached.is_none()) {
-            return Runtime::drops(cx, (client, request), by);
+        let cached = self.cached_lookup(cx.now(), &dial.service);
+        if let Some(policy) = Runtime::dns_denial(&rules, dial).filter(|_| cached.is_none()) {
+            return Runtime::report_policy_drop(cx, (client, request), policy);
         }
-        let lookup = cached.unwrap_or_else(|| self.look_up(cx, dial, lookups));
+        let lookup = cached.unwrap_or_else(|| self.resolve_name(cx, dial, lookups));
         self.connect(cx, dial, Some(lookup));
     }
 
-    /// A connection goes to the address that DNS gave, or through a door from outside.
-    pub(super) fn connect(&mut self, cx: &mut Cx<'_>, dial: &Dial, lookup: Option<Lookup>) {
+    /// Connects to the resolved address, or through an external entry point.
+    pub(super) fn connect(&mut self, cx: &mut Cx<'_>, dial: &DialRequest, lookup: Option<Lookup>) {
         let rules = self.rules.clone();
-        let answer = lookup.as_ref().map(|own| &own.answer);
-        let way = self.way(cx, (&rules, dial), answer);
+        let answer = lookup.as_ref().map(|lookup| &lookup.answer);
+        let routing = self.route_connection(cx, (&rules, dial), answer);
         cx.note_in_detail(|| {
-            let service =
-                service_routing::called(&rules, dial, answer).map(|own| own.service.clone());
-            let choice = if let Way::To(choice) = &way { Some(choice.clone()) } else { None };
-            Note::Hop(Arc::new(Hop { lookup: lookup.clone(), service, choice, ..self.hop(dial) }))
+            let service = service_routing::target_service(&rules, dial, answer)
+                .map(|rules| rules.service.clone());
+            let choice = if let ConnectionRoute::To(choice) = &routing {
+                Some(choice.clone())
+            } else {
+                None
+            };
+            Note::Hop(Arc::new(Hop {
+                lookup: lookup.clone(),
+                service,
+                choice,
+                ..self.base_hop(dial)
+            }))
         });
-        match way {
-            Way::To(choice) => self.send_to(cx, (&rules, dial), choice),
-            Way::Lost(why) => {
-                cx.send(dial.client, TrafficIn::Refused { request: dial.request, why, led: None });
+        match routing {
+            ConnectionRoute::To(choice) => self.send_to_endpoint(cx, (&rules, dial), choice),
+            ConnectionRoute::Rejected(reason) => {
+                cx.send(
+                    dial.client,
+                    TrafficIn::Refused { request: dial.request, why: reason, led: None },
+                );
             }
-            Way::Dropped => {}
+            ConnectionRoute::Dropped => {}
         }
     }
 
-    /// What observers are told of any connection that comes here.
-    fn hop(&self, dial: &Dial) -> Hop {
+    /// The trace fields common to every connection through this node.
+    fn base_hop(&self, dial: &DialRequest) -> Hop {
         Hop {
             request: (dial.client, dial.request),
             node: self.machine.node.clone(),
@@ -101,51 +115,57 @@ impl Runtime {
         }
     }
 
-    /// A connection goes to a pod on a node, if it may leave.
-    fn send_to(&mut self, cx: &mut Cx<'_>, (rules, dial): (&Rules, &Dial), choice: Choice) {
+    /// Forwards a connection to the chosen pod, unless an egress policy drops it.
+    fn send_to_endpoint(
+        &mut self,
+        cx: &mut Cx<'_>,
+        (rules, dial): (&ProxyRules, &DialRequest),
+        choice: EndpointChoice,
+    ) {
         let (target, node) = (choice.target, &choice.node);
-        let Dial { client, request, .. } = *dial;
+        let DialRequest { client, request, .. } = *dial;
         let machine = self.machine.routes.machine_of(node);
         let pod = Box::new(target.pod.clone());
         cx.send(client, TrafficIn::Routed { request, pod });
-        if let Some(by) = Runtime::bars_leaving(rules, dial, &target) {
-            return Runtime::drops(cx, (client, request), by);
+        if let Some(policy) = Runtime::egress_denial(rules, dial, &target) {
+            return Runtime::report_policy_drop(cx, (client, request), policy);
         }
-        let from = self.caller(rules, dial, node);
-        let serve = Serve { client, request, target, from };
+        let from = self.connection_source(rules, dial, node);
+        let serve = ServeRequest { client, request, target, from };
         match machine {
-            Some(here) if here == cx.me() => self.serve(cx, &serve),
-            Some(there) => cx.send(there, RuntimeIn::Serve(Box::new(serve))),
+            Some(local) if local == cx.me() => self.serve(cx, &serve),
+            Some(remote) => cx.send(remote, RuntimeIn::Serve(Box::new(serve))),
             // There is no route: the packet is lost.
             None => {}
         }
     }
 
-    /// A balancer outside tries a connection: it is taken where there are rules for the Service.
+    /// Answers an external load balancer's health check if the node has rules for the Service.
     pub(super) fn check_health(&self, cx: &mut Cx<'_>, balancer: Slot, service: &ObjectKey) {
-        if let Some(balanced) = self.takes(service) {
+        if let Some(balanced) = self.health_check_result(service) {
             cx.send(balancer, TrafficIn::Healthy { balanced });
         }
     }
 
-    /// A request arrives at the address of a pod.
-    pub(super) fn serve(&mut self, cx: &mut Cx<'_>, serve: &Serve) {
+    /// Handles a request that arrives at a pod's address.
+    pub(super) fn serve(&mut self, cx: &mut Cx<'_>, serve: &ServeRequest) {
         let now = cx.now();
-        let Serve { client, request, .. } = *serve;
-        let found = self.sandboxes.values().find(|sandbox| sandbox.is_at(&serve.target));
-        let bars = |own: &Sandbox| self.bars_entering(&own.pod, &serve.target, &serve.from);
-        if let Some(by) = found.and_then(|sandbox| bars(sandbox)) {
-            return Runtime::drops(cx, (client, request), by);
+        let ServeRequest { client, request, .. } = *serve;
+        let found = self.sandboxes.values().find(|sandbox| sandbox.has_address(&serve.target));
+        let blocked_by =
+            |sandbox: &Sandbox| self.ingress_denial(&sandbox.pod, &serve.target, &serve.from);
+        if let Some(policy) = found.and_then(|sandbox| blocked_by(sandbox)) {
+            return Runtime::report_policy_drop(cx, (client, request), policy);
         }
-        let slow = found.map(|sandbox| sandbox.slow).unwrap_or_default();
-        let container = found.and_then(|sandbox| self.listener(sandbox, serve.target.port));
+        let slow = found.map(|sandbox| sandbox.extra_latency).unwrap_or_default();
+        let container = found.and_then(|sandbox| self.find_listener(sandbox, serve.target.port));
         let process = container.and_then(|id| self.containers.get_mut(&id));
-        let Some(process) = process.filter(|process| process.listens(now)) else {
-            let (why, led) = (RequestLost::Refused, None);
-            cx.send(client, TrafficIn::Refused { request, why, led });
+        let Some(process) = process.filter(|process| process.is_listening(now)) else {
+            let (reason, route) = (RequestLost::Refused, None);
+            cx.send(client, TrafficIn::Refused { request, why: reason, led: route });
             return;
         };
-        let taken = process.take(now, (client, request), slow);
+        let taken = process.enqueue(now, (client, request), slow);
         if let (Some(id), Some(done_at)) = (container, taken)
             && !process.done.armed()
         {
@@ -160,36 +180,47 @@ impl Runtime {
     }
 
     /// The pod at an address, and its running container that has the port.
-    pub(super) fn program_at(&self, target: &Target) -> Option<(&Sandbox, ContainerId, &Process)> {
-        let sandbox: &Sandbox = self.sandboxes.values().find(|sandbox| sandbox.is_at(target))?;
-        let id = self.listener(sandbox, target.port)?;
-        let process: &Process = self.containers.get(&id)?;
+    pub(super) fn program_at(
+        &self,
+        target: &TargetEndpoint,
+    ) -> Option<(&Sandbox, ContainerId, &ContainerProcess)> {
+        let sandbox: &Sandbox =
+            self.sandboxes.values().find(|sandbox| sandbox.has_address(target))?;
+        let id = self.find_listener(sandbox, target.port)?;
+        let process: &ContainerProcess = self.containers.get(&id)?;
         Some((sandbox, id, process))
     }
 
-    /// The container that listens on `port`: the one that says so. Where the whole pod names no
-    /// port, its first container takes every one.
-    fn listener(&self, sandbox: &Sandbox, port: i32) -> Option<ContainerId> {
+    /// The container that listens on `port`. If the pod declares no ports, its first container accepts all of
+    /// them.
+    fn find_listener(&self, sandbox: &Sandbox, port: i32) -> Option<ContainerId> {
         let spec = &sandbox.pod.spec;
         let running = || {
-            let known = sandbox.containers.iter().copied();
-            let known = known.filter_map(|id| Some((id, self.containers.get(&id)?)));
-            known.filter(|(_, process)| process.is_running())
+            let entries = sandbox.containers.iter().copied();
+            let entries = entries.filter_map(|id| Some((id, self.containers.get(&id)?)));
+            entries.filter(|(_, process)| process.is_running())
         };
-        let opens = |process: &Process| {
-            process.index.of(spec).is_some_and(|own| process.opens(&self.config.catalog, own, port))
+        let opens = |process: &ContainerProcess| {
+            process.index.of(spec).is_some_and(|container| {
+                process.listens_on_port(&self.config.catalog, container, port)
+            })
         };
         let named = running().find(|(_, process)| opens(process));
         let first = || {
-            let silent = handler_specs::names_no_ports(spec);
-            let mut silent = running().filter(|(_, own)| silent && own.model.ports.is_none());
-            silent.find(|(_, process)| !process.index.is_init(spec))
+            let portless = handler_specs::declares_no_ports(spec);
+            let mut portless =
+                running().filter(|(_, process)| portless && process.model.ports.is_none());
+            portless.find(|(_, process)| !process.index.is_init(spec))
         };
         named.or_else(first).map(|(id, _)| id)
     }
 
-    /// The requests of a container that are due are answered.
-    pub(super) fn requests_done(&mut self, cx: &mut Cx<'_>, id: ContainerId, ticket: Ticket) {
+    pub(super) fn complete_due_requests(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: ContainerId,
+        ticket: Ticket,
+    ) {
         let now = cx.now();
         let Some(process) = self.containers.get_mut(&id) else { return };
         if !process.done.rings(ticket) {
@@ -209,9 +240,9 @@ impl Runtime {
 }
 
 impl Sandbox {
-    /// Whether a packet for `target` comes here. An address that was given to another pod in the
-    /// meantime reaches that one; pods on the host's network share one address.
-    pub(super) fn is_at(&self, target: &Target) -> bool {
+    /// Whether a packet for `target` reaches this sandbox. A reassigned address reaches its new pod;
+    /// host-network pods share one address.
+    pub(super) fn has_address(&self, target: &TargetEndpoint) -> bool {
         self.ready
             && self.ip == target.address
             && (self.host != 0 || self.pod.metadata.name == target.pod.name)

@@ -11,14 +11,14 @@ use crate::programs::{Catalog, shell};
 
 /// The ready containers of a dump, by the UID of their controller, or of their pod, and by name.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Proven(Arc<OrderedMap<(Uid, Str), Example>>);
+pub(crate) struct KnownHealthyContainers(Arc<OrderedMap<(Uid, Str), ReadyContainer>>);
 
-/// A ready pod, and the place of the container in it.
-type Example = (Arc<Pod>, usize);
+/// A ready pod and the index of the container.
+type ReadyContainer = (Arc<Pod>, usize);
 
-fn owner(pod: &Pod) -> Uid {
-    let controller = pod.metadata.controller().filter(|own| own.kind != Kind::Node);
-    controller.map_or(pod.metadata.uid, |own| own.uid)
+fn owner_uid(pod: &Pod) -> Uid {
+    let controller = pod.metadata.controller().filter(|reference| reference.kind != Kind::Node);
+    controller.map_or(pod.metadata.uid, |reference| reference.uid)
 }
 
 fn containers(pod: &Pod) -> impl Iterator<Item = &Container> {
@@ -27,38 +27,40 @@ fn containers(pod: &Pod) -> impl Iterator<Item = &Container> {
 
 /// Whether the image or the command suggests that a container fails, even with every Service there.
 pub(super) fn is_guessed_to_fail(catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> bool {
-    let course = shell::course(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
-    course.is_some_and(|course| matches!(course.end, shell::End::Exits(_, code) if code != 0))
+    let behavior = shell::course(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
+    behavior.is_some_and(|behavior| matches!(behavior.end, shell::End::Exits(_, code) if code != 0))
 }
 
 /// Whether `new` has every variable of `old`. The kubelet has resolved those of `new` that refer to objects.
 fn has_variables_of(new: &Container, old: &Container) -> bool {
-    old.env.iter().all(|was| {
-        let found = new.env.iter().find(|own| own.name == was.name);
-        found.is_some_and(|own| was.value_from.is_some() || own.value == was.value)
+    old.env.iter().all(|before| {
+        let found = new.env.iter().find(|var| var.name == before.name);
+        found.is_some_and(|var| before.value_from.is_some() || var.value == before.value)
     })
 }
 
-impl Proven {
+impl KnownHealthyContainers {
     /// The containers of these pods that run and are ready.
-    pub(crate) fn of<'p>(pods: impl Iterator<Item = &'p Arc<Pod>>) -> Proven {
-        let mut all = OrderedMap::new();
+    pub(crate) fn from_pods<'p>(
+        pods: impl Iterator<Item = &'p Arc<Pod>>,
+    ) -> KnownHealthyContainers {
+        let mut ready = OrderedMap::new();
         for pod in pods.filter(|pod| pod.is_ready()) {
-            for (place, container) in containers(pod).enumerate() {
-                let is_init = place < pod.spec.init_containers.len();
+            for (position, container) in containers(pod).enumerate() {
+                let is_init = position < pod.spec.init_containers.len();
                 if !is_init || container.restart_policy.is_some() {
-                    all.insert((owner(pod), container.name.clone()), (pod.clone(), place));
+                    ready.insert((owner_uid(pod), container.name.clone()), (pod.clone(), position));
                 }
             }
         }
-        Proven(Arc::new(all))
+        KnownHealthyContainers(Arc::new(ready))
     }
 
     /// Whether a container is the same as one that was ready, in all that its start, probes and memory depend on.
-    pub(super) fn has(&self, pod: &Pod, index: ContainerIndex) -> bool {
+    pub(super) fn contains(&self, pod: &Pod, index: ContainerIndex) -> bool {
         let Some(new) = index.of(&pod.spec).filter(|_| !self.0.is_empty()) else { return false };
-        let known = self.0.get(&(owner(pod), new.name.clone()));
-        known.and_then(|(pod, place)| containers(pod).nth(*place)).is_some_and(|old| {
+        let ready = self.0.get(&(owner_uid(pod), new.name.clone()));
+        ready.and_then(|(pod, position)| containers(pod).nth(*position)).is_some_and(|old| {
             (&old.image, &old.command, &old.args) == (&new.image, &new.command, &new.args)
                 && (&old.ports, &old.resources.limits) == (&new.ports, &new.resources.limits)
                 && has_variables_of(new, old)

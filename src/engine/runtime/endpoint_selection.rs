@@ -3,173 +3,176 @@
 use crate::api::service::{Endpoint, EndpointConditions, EndpointPort, ServicePort};
 use crate::api::service_traffic::Hints;
 use crate::api::{ObjectKey, Str};
-use crate::wire::node_machine_messages::{ServiceRules, Target};
-use crate::wire::request_hop::{Choice, Chooser, Nearness};
+use crate::wire::node_machine_messages::{ServiceRules, TargetEndpoint};
+use crate::wire::request_hop::{EndpointChoice, EndpointScope, SelectionMethod};
 
 /// The endpoints that connections to one port of a Service may go to.
 #[derive(Clone, Copy)]
-pub(super) struct Ends<'r> {
+pub(super) struct EndpointSelection<'r> {
     rules: &'r ServiceRules,
     port: Option<&'r ServicePort>,
-    reach: Reach<'r>,
-    /// Nobody is ready, so those that are ending and still serve get the connections.
-    ending: bool,
+    scope: TopologyScope<'r>,
+    /// No endpoint is ready, so terminating endpoints that still serve are used.
+    terminating_only: bool,
     pub(super) count: usize,
 }
 
-/// From where connections go.
+/// The node and zone where a connection originates.
 #[derive(Clone, Copy)]
-pub(super) struct Here<'r> {
+pub(super) struct NodeTopology<'r> {
     pub(super) node: &'r str,
-    /// Its label `topology.kubernetes.io/zone`; empty when it has none.
+    /// The `topology.kubernetes.io/zone` label, or empty.
     pub(super) zone: &'r str,
 }
 
-/// How far connections go.
+/// Restricts the eligible endpoints by topology.
 #[derive(Clone, Copy)]
-enum Reach<'r> {
-    /// To every endpoint.
+enum TopologyScope<'r> {
     Everywhere,
-    /// To the pods of this node, whether there are any or not: a policy `Local`.
+    /// Traffic policy `Local`: only pods on this node, even if there are none.
     Local(&'r str),
-    /// To endpoints that are meant for this node.
+    /// Endpoints hinted for this node.
     Node(&'r str),
-    /// To endpoints that are meant for this zone.
+    /// Endpoints hinted for this zone.
     Zone(&'r str),
 }
 
-impl<'r> Ends<'r> {
+impl<'r> EndpointSelection<'r> {
     /// All endpoints for a port number; 0 means the first port.
-    pub(super) fn of(rules: &'r ServiceRules, number: i32) -> Self {
-        Ends::within(rules, number, Reach::Everywhere)
+    pub(super) fn for_port(rules: &'r ServiceRules, number: i32) -> Self {
+        EndpointSelection::in_scope(rules, number, TopologyScope::Everywhere)
     }
 
-    /// The endpoints that the Service lets a connection reach from here; `outside` where it comes from
-    /// outside the cluster.
+    /// The endpoints reachable from `origin`. `external` marks traffic from outside the cluster.
     ///
     /// Source: kubernetes/kubernetes:pkg/proxy/topology.go `CategorizeEndpoints`.
     pub(super) fn reachable(
         rules: &'r ServiceRules,
         number: i32,
-        (here, outside): (Here<'r>, bool),
+        (origin, external): (NodeTopology<'r>, bool),
     ) -> Self {
         let service = &rules.service;
         let is_local =
-            if outside { service.keeps_outside_local() } else { service.keeps_inside_local() };
+            if external { service.keeps_outside_local() } else { service.keeps_inside_local() };
         if is_local {
-            return Ends::within(rules, number, Reach::Local(here.node));
+            return EndpointSelection::in_scope(rules, number, TopologyScope::Local(origin.node));
         }
-        let all = Ends::of(rules, number);
-        let reach = all.hinted(here);
-        let is_all = matches!(reach, Reach::Everywhere);
-        if is_all { all } else { Ends::within(rules, number, reach) }
+        let all = EndpointSelection::for_port(rules, number);
+        let scope = all.scope_from_hints(origin);
+        let is_all = matches!(scope, TopologyScope::Everywhere);
+        if is_all { all } else { EndpointSelection::in_scope(rules, number, scope) }
     }
 
     /// Ready endpoints; when there is none, those that are terminating and still serve.
-    fn within(rules: &'r ServiceRules, number: i32, reach: Reach<'r>) -> Self {
+    fn in_scope(rules: &'r ServiceRules, number: i32, scope: TopologyScope<'r>) -> Self {
         let mut ports = rules.service.spec.ports.iter();
-        let port = ports.find(|known| number == 0 || known.port == number);
-        let mut ends = Ends { rules, port, reach, ending: false, count: 0 };
-        ends.count = ends.iter().count();
-        if ends.count == 0 {
-            ends.ending = true;
-            ends.count = ends.iter().count();
+        let port = ports.find(|port| number == 0 || port.port == number);
+        let mut endpoints =
+            EndpointSelection { rules, port, scope, terminating_only: false, count: 0 };
+        endpoints.count = endpoints.iter().count();
+        if endpoints.count == 0 {
+            endpoints.terminating_only = true;
+            endpoints.count = endpoints.iter().count();
         }
-        ends
+        endpoints
     }
 
-    /// How far the hints of the ready endpoints lead: they count where each has one, and one of them
-    /// is for here.
+    /// Hints apply only if every ready endpoint has one and at least one matches `origin`.
     ///
     /// Source: kubernetes/kubernetes:pkg/proxy/topology.go `topologyModeFromHints`.
-    fn hinted(&self, here: Here<'r>) -> Reach<'r> {
-        let is_led = |is_for: &dyn Fn(&Hints) -> Option<bool>| {
+    fn scope_from_hints(&self, origin: NodeTopology<'r>) -> TopologyScope<'r> {
+        let is_hinted = |is_for: &dyn Fn(&Hints) -> Option<bool>| {
             let mut found = false;
-            for (end, _) in self.iter() {
-                let Some(own) = is_for(&end.hints) else { return false };
-                found |= own;
+            for (endpoint, _) in self.iter() {
+                let Some(matches) = is_for(&endpoint.hints) else { return false };
+                found |= matches;
             }
             found
         };
-        if self.ending {
-            Reach::Everywhere
-        } else if is_led(&|hints| hints.is_for_node(here.node)) {
-            Reach::Node(here.node)
-        } else if is_led(&|hints| hints.is_for_zone(here.zone)) {
-            Reach::Zone(here.zone)
+        if self.terminating_only {
+            TopologyScope::Everywhere
+        } else if is_hinted(&|hints| hints.is_for_node(origin.node)) {
+            TopologyScope::Node(origin.node)
+        } else if is_hinted(&|hints| hints.is_for_zone(origin.zone)) {
+            TopologyScope::Zone(origin.zone)
         } else {
-            Reach::Everywhere
+            TopologyScope::Everywhere
         }
     }
 
     fn iter(&self) -> impl Iterator<Item = (&'r Endpoint, &'r EndpointPort)> + use<'r> {
-        let (name, ending, reach) = (self.port.map(|port| &port.name), self.ending, self.reach);
+        let (name, terminating_only, scope) =
+            (self.port.map(|port| &port.name), self.terminating_only, self.scope);
         let usable = move |endpoint: &Endpoint| {
             let EndpointConditions { ready, serving, terminating } = endpoint.conditions;
-            let near = match reach {
-                Reach::Everywhere => true,
-                Reach::Local(node) => endpoint.node_name == node,
-                Reach::Node(node) => endpoint.hints.is_for_node(node) == Some(true),
-                Reach::Zone(zone) => endpoint.hints.is_for_zone(zone) == Some(true),
+            let in_scope = match scope {
+                TopologyScope::Everywhere => true,
+                TopologyScope::Local(node) => endpoint.node_name == node,
+                TopologyScope::Node(node) => endpoint.hints.is_for_node(node) == Some(true),
+                TopologyScope::Zone(zone) => endpoint.hints.is_for_zone(zone) == Some(true),
             };
-            near && if ending { serving && terminating } else { ready }
+            in_scope && if terminating_only { serving && terminating } else { ready }
         };
         self.rules.slices.iter().flat_map(move |slice| {
             let port = slice.ports.iter().find(|port| Some(&port.name) == name);
-            let endpoints = port.map(|port| slice.endpoints.iter().map(move |end| (end, port)));
-            endpoints.into_iter().flatten().filter(move |(end, _)| usable(end))
+            let endpoints =
+                port.map(|port| slice.endpoints.iter().map(move |endpoint| (endpoint, port)));
+            endpoints.into_iter().flatten().filter(move |(endpoint, _)| usable(endpoint))
         })
     }
 
-    /// All of them.
-    pub(super) fn targets(&self) -> impl Iterator<Item = Target> {
+    pub(super) fn targets(&self) -> impl Iterator<Item = TargetEndpoint> {
         self.iter().filter_map(target).map(|(target, _)| target)
     }
 
-    /// All of them, each with the name of its node.
-    pub(super) fn places(self) -> impl Iterator<Item = (Target, &'r Str)> {
+    pub(super) fn targets_with_nodes(self) -> impl Iterator<Item = (TargetEndpoint, &'r Str)> {
         self.iter().filter_map(target)
     }
 
-    /// One of them, with the name of its node.
-    pub(super) fn pick(&self, place: usize) -> Option<(Target, &'r Str)> {
-        self.iter().nth(place).and_then(target)
+    /// The endpoint at `index` and its node name.
+    pub(super) fn pick(&self, index: usize) -> Option<(TargetEndpoint, &'r Str)> {
+        self.iter().nth(index).and_then(target)
     }
 
-    /// The one with an address.
-    pub(super) fn at(&self, address: &str) -> Option<(Target, &'r Str)> {
-        let is_it = |end: &Endpoint| end.addresses.first().is_some_and(|own| own == address);
-        self.iter().find(|(end, _)| is_it(end)).and_then(target)
+    pub(super) fn find_by_address(&self, address: &str) -> Option<(TargetEndpoint, &'r Str)> {
+        let has_address =
+            |endpoint: &Endpoint| endpoint.addresses.first().is_some_and(|first| first == address);
+        self.iter().find(|(endpoint, _)| has_address(endpoint)).and_then(target)
     }
 
-    /// One that was found among them, with who chose it.
-    pub(super) fn choice(&self, by: Chooser, found: Option<(Target, &Str)>) -> Option<Choice> {
-        let reach = match self.reach {
-            Reach::Everywhere => Nearness::Everywhere,
-            Reach::Local(_) => Nearness::Local,
-            Reach::Node(_) => Nearness::Node,
-            Reach::Zone(_) => Nearness::Zone,
+    /// Describes a selected endpoint and the component that selected it.
+    pub(super) fn choice(
+        &self,
+        by: SelectionMethod,
+        found: Option<(TargetEndpoint, &Str)>,
+    ) -> Option<EndpointChoice> {
+        let scope = match self.scope {
+            TopologyScope::Everywhere => EndpointScope::Everywhere,
+            TopologyScope::Local(_) => EndpointScope::Local,
+            TopologyScope::Node(_) => EndpointScope::Node,
+            TopologyScope::Zone(_) => EndpointScope::Zone,
         };
         let (target, node) = found?;
-        Some(Choice { by, among: self.count, reach, target, node: node.clone() })
+        Some(EndpointChoice { by, among: self.count, reach: scope, target, node: node.clone() })
     }
 
-    /// The port as clients call it, before any rule changes it.
-    pub(super) fn called_port(&self) -> Option<i32> {
+    /// The Service port, before translation to the target port.
+    pub(super) fn service_port(&self) -> Option<i32> {
         self.port.map(|port| port.port)
     }
 
-    /// Whether only pods that are ending are left.
-    pub(super) fn are_ending(&self) -> bool {
-        self.ending
+    pub(super) fn is_terminating_only(&self) -> bool {
+        self.terminating_only
     }
 }
 
-fn target<'r>((endpoint, port): (&'r Endpoint, &EndpointPort)) -> Option<(Target, &'r Str)> {
+fn target<'r>(
+    (endpoint, port): (&'r Endpoint, &EndpointPort),
+) -> Option<(TargetEndpoint, &'r Str)> {
     let pod = endpoint.target_ref.as_ref().map_or_else(ObjectKey::default, |pod| pod.key());
     let address = endpoint.addresses.first()?.clone();
     let (port, protocol) = (port.port, port.protocol.clone());
-    Some((Target { address, port, protocol, pod }, &endpoint.node_name))
+    Some((TargetEndpoint { address, port, protocol, pod }, &endpoint.node_name))
 }
 
 #[cfg(test)]
@@ -179,7 +182,7 @@ mod tests {
     use serde_json::{Value, json};
     use std::sync::Arc;
 
-    const HERE: Here<'static> = Here { node: "n1", zone: "a" };
+    const HERE: NodeTopology<'static> = NodeTopology { node: "n1", zone: "a" };
 
     /// Rules of a Service with ready pods: their nodes and zones.
     fn rules(spec: Value, pods: &[(&str, &str)]) -> ServiceRules {
@@ -192,25 +195,27 @@ mod tests {
         for (number, (node, zone)) in pods.iter().enumerate() {
             let conditions = EndpointConditions { ready: true, serving: true, terminating: false };
             let addresses = vec![format!("10.244.0.{number}").into()];
-            let mut end = Endpoint { addresses, conditions, ..Endpoint::default() };
-            (end.node_name, end.zone) = ((*node).into(), (*zone).into());
-            end.hints = service.hints_for(&end);
-            slice.endpoints.push(end);
+            let mut endpoint = Endpoint { addresses, conditions, ..Endpoint::default() };
+            (endpoint.node_name, endpoint.zone) = ((*node).into(), (*zone).into());
+            endpoint.hints = service.hints_for(&endpoint);
+            slice.endpoints.push(endpoint);
         }
         ServiceRules::new(service, vec![Arc::new(slice)])
     }
 
-    fn nodes(rules: &ServiceRules, outside: bool) -> Vec<String> {
-        let ends = Ends::reachable(rules, 0, (HERE, outside));
-        (0..ends.count).filter_map(|place| Some(ends.pick(place)?.1.to_string())).collect()
+    fn nodes(rules: &ServiceRules, external: bool) -> Vec<String> {
+        let endpoints = EndpointSelection::reachable(rules, 0, (HERE, external));
+        (0..endpoints.count)
+            .filter_map(|index| Some(endpoints.pick(index)?.1.to_string()))
+            .collect()
     }
 
     #[test]
-    fn a_local_policy_keeps_to_the_pods_of_the_node() {
+    fn local_traffic_policy_selects_only_pods_on_the_node() {
         let pods = [("n1", "a"), ("n2", "a")];
-        let outside = json!({"type": "NodePort", "externalTrafficPolicy": "Local"});
-        let outside = rules(outside, &pods);
-        assert_eq!((nodes(&outside, true).len(), nodes(&outside, false).len()), (1, 2));
+        let external = json!({"type": "NodePort", "externalTrafficPolicy": "Local"});
+        let external = rules(external, &pods);
+        assert_eq!((nodes(&external, true).len(), nodes(&external, false).len()), (1, 2));
         let inside = rules(json!({"internalTrafficPolicy": "Local"}), &pods);
         assert_eq!(nodes(&inside, false), ["n1"]);
         assert!(
@@ -219,15 +224,19 @@ mod tests {
     }
 
     #[test]
-    fn hints_lead_to_the_own_node_then_to_the_own_zone_then_everywhere() {
-        let of = |wish: &str, pods: &[(&str, &str)]| {
-            nodes(&rules(json!({"trafficDistribution": wish}), pods), false)
+    fn hints_prefer_the_same_node_then_the_same_zone_then_any() {
+        let nodes_for = |distribution: &str, pods: &[(&str, &str)]| {
+            nodes(&rules(json!({"trafficDistribution": distribution}), pods), false)
         };
         let all = [("n1", "a"), ("n2", "a"), ("n3", "b")];
-        assert_eq!(of("PreferSameNode", &all), ["n1"]);
-        assert_eq!(of("PreferSameNode", &all[1..]), ["n2"], "no pod here, but one in the zone");
-        assert_eq!(of("PreferClose", &all), ["n1", "n2"]);
-        assert_eq!(of("PreferSameZone", &all[2..]), ["n3"], "nobody is near");
-        assert_eq!(of("", &all).len(), 3);
+        assert_eq!(nodes_for("PreferSameNode", &all), ["n1"]);
+        assert_eq!(
+            nodes_for("PreferSameNode", &all[1..]),
+            ["n2"],
+            "no pod here, but one in the zone"
+        );
+        assert_eq!(nodes_for("PreferClose", &all), ["n1", "n2"]);
+        assert_eq!(nodes_for("PreferSameZone", &all[2..]), ["n3"], "nobody is near");
+        assert_eq!(nodes_for("", &all).len(), 3);
     }
 }

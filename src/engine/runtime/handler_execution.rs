@@ -9,15 +9,14 @@ use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, HookKind, ProbeKind, ProbeOutcome, RuntimeReply};
 
 use super::Runtime;
-use super::container_process::Process;
-use super::handler_specs::{self, Hook};
+use super::container_process::ContainerProcess;
+use super::handler_specs::{self, HookAction};
 use super::sandbox::Sandbox;
 use super::steady_probes::STEADY_WAIT_MAX;
 use crate::programs::shell::{self, Files, Need, ServiceLookup};
 
 impl Runtime {
-    /// A container and the sandbox it lives in.
-    fn asked(&self, id: ContainerId) -> Option<(&Process, &Sandbox)> {
+    fn process_and_sandbox(&self, id: ContainerId) -> Option<(&ContainerProcess, &Sandbox)> {
         let process = self.containers.get(&id)?;
         Some((process, self.sandboxes.get(&process.sandbox)?))
     }
@@ -26,95 +25,101 @@ impl Runtime {
         &mut self,
         cx: &mut Cx<'_>,
         container: ContainerId,
-        ask: (ProbeKind, Span),
+        request: (ProbeKind, Span),
     ) {
-        let Some((process, sandbox)) = self.asked(container) else { return };
+        let Some((process, sandbox)) = self.process_and_sandbox(container) else { return };
         let asks_service = Cell::new(false);
-        let sight = |need: &Need| {
+        let lookup = |need: &Need| {
             asks_service.set(asks_service.get() || need.service != shell::HERE);
-            self.sees_from(sandbox, need)
+            self.can_reach_from(sandbox, need)
         };
-        let (waits, outcome) = self.answer(cx.now(), (process, sandbox), ask, &sight);
-        let reply = RuntimeReply::Probed { pod: process.pod, container, probe: ask.0, outcome };
-        self.reply(cx, self.config.call + waits, reply);
+        let (delay, outcome) = self.evaluate_probe(cx.now(), (process, sandbox), request, &lookup);
+        let reply = RuntimeReply::Probed { pod: process.pod, container, probe: request.0, outcome };
+        self.reply(cx, self.config.call + delay, reply);
         if outcome != ProbeOutcome::Success {
-            let due = cx.now() + self.config.call + waits;
+            let due = cx.now() + self.config.call + delay;
             if let Some(process) = self.containers.get_mut(&container) {
-                process.fails_at(ask.0, due);
+                process.record_probe_failure(request.0, due);
             }
-        } else if waits <= STEADY_WAIT_MAX
+        } else if delay <= STEADY_WAIT_MAX
             && !asks_service.get()
-            && self.stays_successful(cx.now(), (process, sandbox), ask)
+            && self.stays_successful(cx.now(), (process, sandbox), request)
         {
-            self.tell_steady(cx, container, ask.0);
+            self.report_steady_probe(cx, container, request.0);
         }
     }
 
-    /// What a probe finds, and after what time.
-    fn answer(
+    /// The latency and outcome of a probe.
+    fn evaluate_probe(
         &self,
         now: SimTime,
-        (process, sandbox): (&Process, &Sandbox),
-        ask: (ProbeKind, Span),
-        sight: ServiceLookup<'_>,
+        (process, sandbox): (&ContainerProcess, &Sandbox),
+        request: (ProbeKind, Span),
+        lookup: ServiceLookup<'_>,
     ) -> (Span, ProbeOutcome) {
-        let own = process.index.of(&sandbox.pod.spec);
-        let port = own.and_then(|own| handler_specs::probed_port(own, ask.0));
-        let closed =
-            !process.proven && port.is_some_and(|port| !self.is_open((process, sandbox), port));
+        let container = process.index.of(&sandbox.pod.spec);
+        let port = container.and_then(|container| handler_specs::probed_port(container, request.0));
+        let closed = !process.known_healthy
+            && port.is_some_and(|port| !self.is_port_open((process, sandbox), port));
         let spec: &PodSpec = &sandbox.pod.spec;
         let refused = || {
-            let probe = handler_specs::probe(own?, ask.0).filter(|_| !process.proven)?;
-            let age = now.since(process.since()?);
+            let probe =
+                handler_specs::probe(container?, request.0).filter(|_| !process.known_healthy)?;
+            let age = now.since(process.running_since()?);
             shell::refuses(&self.config.catalog, (spec, process.index), probe)
-                .or_else(|| shell::falters(&self.config.catalog, (own?, age), probe, sight))
+                .or_else(|| shell::falters(&self.config.catalog, (container?, age), probe, lookup))
         };
         if closed {
             (Span::ZERO, ProbeOutcome::Refused)
         } else {
-            let answer = process.probe(now, ask, (sandbox.slow, sandbox.not_ready));
-            let command = own.and_then(|own| handler_specs::probe(own, ask.0)?.exec.as_ref());
-            let told_off = sandbox.not_ready && ask.0 == ProbeKind::Readiness;
-            match command.filter(|_| !told_off && !process.proven) {
-                Some(own) => {
-                    let place = (process, spec, now);
-                    executed(&self.config.catalog, place, (&own.command, ask.1, sight), answer)
+            let result = process.probe(now, request, (sandbox.extra_latency, sandbox.not_ready));
+            let command = container
+                .and_then(|container| handler_specs::probe(container, request.0)?.exec.as_ref());
+            let forced_unready = sandbox.not_ready && request.0 == ProbeKind::Readiness;
+            match command.filter(|_| !forced_unready && !process.known_healthy) {
+                Some(exec) => {
+                    let target = (process, spec, now);
+                    exec_probe_outcome(
+                        &self.config.catalog,
+                        target,
+                        (&exec.command, request.1, lookup),
+                        result,
+                    )
                 }
-                None if answer.1 == ProbeOutcome::Success => {
-                    (answer.0, refused().unwrap_or(answer.1))
+                None if result.1 == ProbeOutcome::Success => {
+                    (result.0, refused().unwrap_or(result.1))
                 }
-                None => answer,
+                None => result,
             }
         }
     }
 
-    /// Whether the program of a container listens on a port, or another one of its pod: they share one
-    /// address.
-    fn is_open(&self, (process, sandbox): (&Process, &Sandbox), port: i32) -> bool {
+    /// Whether any container of the pod listens on `port`, since they share one address.
+    fn is_port_open(&self, (process, sandbox): (&ContainerProcess, &Sandbox), port: i32) -> bool {
         let spec = &sandbox.pod.spec;
-        let opens = |own: &Process| {
-            own.index
-                .of(spec)
-                .is_some_and(|container| own.opens(&self.config.catalog, container, port))
+        let opens = |other: &ContainerProcess| {
+            other.index.of(spec).is_some_and(|container| {
+                other.listens_on_port(&self.config.catalog, container, port)
+            })
         };
         let all = sandbox.containers.iter().filter_map(|id| self.containers.get(id));
-        let mut running = all.filter(|own| own.is_running());
-        opens(process) || running.any(|own| opens(own))
+        let mut running = all.filter(|other| other.is_running());
+        opens(process) || running.any(|other| opens(other))
     }
 
-    /// What a command in a container that runs finds of a Service, or of a port of its own pod.
-    fn sees_from(&self, sandbox: &Sandbox, need: &Need) -> Option<bool> {
+    /// Whether a command in a running container can reach a Service or a port of its own pod.
+    fn can_reach_from(&self, sandbox: &Sandbox, need: &Need) -> Option<bool> {
         if need.service != shell::HERE {
-            return self.sees(need, &sandbox.pod);
+            return self.can_reach(need, &sandbox.pod);
         }
         let port = need.port?;
         let all = sandbox.containers.iter().filter_map(|id| self.containers.get(id));
         let mut running = all.filter(|process| process.is_running());
-        // Whether somebody answers at an open port is the program's to say.
-        let may = |process: &Process| {
+        // For an open port, the result depends on the program.
+        let may_listen = |process: &ContainerProcess| {
             process.model.ports.as_ref().is_none_or(|ports| ports.contains(&port))
         };
-        (!running.any(|process| may(process))).then_some(false)
+        (!running.any(|process| may_listen(process))).then_some(false)
     }
 
     pub(super) fn run_hook(
@@ -123,73 +128,76 @@ impl Runtime {
         container: ContainerId,
         (hook, timeout): (HookKind, Span),
     ) {
-        let Some((process, sandbox)) = self.asked(container) else { return };
+        let Some((process, sandbox)) = self.process_and_sandbox(container) else { return };
         let spec: &PodSpec = &sandbox.pod.spec;
         let files = match hook {
-            HookKind::PostStart => own_files(&self.config.catalog, process, spec, cx.now()),
+            HookKind::PostStart => program_files(&self.config.catalog, process, spec, cx.now()),
             HookKind::PreStop => files_of(&self.config.catalog, process, spec, cx.now()),
         };
-        let (takes, outcome) =
+        let (duration, outcome) =
             match handler_specs::hook(&self.config.catalog, (spec, process.index), hook, files) {
                 None => (Span::ZERO, ProbeOutcome::Success),
-                Some(Hook::Sleep(span)) => (span, ProbeOutcome::Success),
-                Some(Hook::Exec(span, true)) if process.is_running() => {
+                Some(HookAction::Sleep(span)) => (span, ProbeOutcome::Success),
+                Some(HookAction::Exec(span, true)) if process.is_running() => {
                     (span, ProbeOutcome::Success)
                 }
-                Some(Hook::Exec(span, false)) if process.is_running() => {
+                Some(HookAction::Exec(span, false)) if process.is_running() => {
                     (span, ProbeOutcome::Unhealthy)
                 }
-                Some(Hook::Exec(..)) => (Span::ZERO, ProbeOutcome::Unhealthy),
-                Some(Hook::HttpGet(port)) => {
-                    let opens = process
-                        .index
-                        .of(spec)
-                        .is_some_and(|own| process.opens(&self.config.catalog, own, port));
-                    let ask = (ProbeKind::Liveness, timeout);
-                    let answer = process.probe(cx.now(), ask, (sandbox.slow, false));
-                    if opens { answer } else { (Span::ZERO, ProbeOutcome::Refused) }
+                Some(HookAction::Exec(..)) => (Span::ZERO, ProbeOutcome::Unhealthy),
+                Some(HookAction::HttpGet(port)) => {
+                    let opens = process.index.of(spec).is_some_and(|container| {
+                        process.listens_on_port(&self.config.catalog, container, port)
+                    });
+                    let request = (ProbeKind::Liveness, timeout);
+                    let result = process.probe(cx.now(), request, (sandbox.extra_latency, false));
+                    if opens { result } else { (Span::ZERO, ProbeOutcome::Refused) }
                 }
             };
-        let late = takes > timeout;
-        let (takes, outcome) =
-            if late { (timeout, ProbeOutcome::TimedOut) } else { (takes, outcome) };
+        let late = duration > timeout;
+        let (duration, outcome) =
+            if late { (timeout, ProbeOutcome::TimedOut) } else { (duration, outcome) };
         let reply = RuntimeReply::HookEnded { pod: process.pod, container, hook, outcome };
-        self.reply(cx, self.config.call + takes, reply);
+        self.reply(cx, self.config.call + duration, reply);
     }
 }
 
-/// The files that a container's program has made and removed so far.
-fn own_files(catalog: &Catalog, process: &Process, spec: &PodSpec, now: SimTime) -> Files {
-    let (played, since) = (process.played.as_ref(), process.since());
-    let files = played.zip(since).map(|(course, since)| course.files.after(now.since(since)));
+/// The files that a container's program has created and removed so far.
+fn program_files(
+    catalog: &Catalog,
+    process: &ContainerProcess,
+    spec: &PodSpec,
+    now: SimTime,
+) -> Files {
+    let (behavior, since) = (process.behavior.as_ref(), process.running_since());
+    let files = behavior.zip(since).map(|(behavior, since)| behavior.files.after(now.since(since)));
     files.unwrap_or_else(|| Files::at_start(catalog, spec, process.index))
 }
 
-/// The same with those of the hook after the start, which nobody follows.
-fn files_of(catalog: &Catalog, process: &Process, spec: &PodSpec, now: SimTime) -> Files {
-    let hook = process.index.of(spec).and_then(|own| own.post_start());
+/// Like `program_files`, but allows for unknown files written by a postStart hook.
+fn files_of(catalog: &Catalog, process: &ContainerProcess, spec: &PodSpec, now: SimTime) -> Files {
+    let hook = process.index.of(spec).and_then(|container| container.post_start());
     let others = hook.is_some_and(|hook| hook.exec.is_some());
-    own_files(catalog, process, spec, now).and_others(others)
+    program_files(catalog, process, spec, now).and_others(others)
 }
 
-/// What a probe finds that runs a command: if the command's result is known, it counts; else the
-/// program decides, with `answer`.
-fn executed(
+/// Uses the command's exit code if it is known, otherwise the program's `result`.
+fn exec_probe_outcome(
     catalog: &Catalog,
-    (process, spec, now): (&Process, &PodSpec, SimTime),
-    (command, timeout, sight): (&[Str], Span, ServiceLookup<'_>),
-    answer: (Span, ProbeOutcome),
+    (process, spec, now): (&ContainerProcess, &PodSpec, SimTime),
+    (command, timeout, lookup): (&[Str], Span, ServiceLookup<'_>),
+    result: (Span, ProbeOutcome),
 ) -> (Span, ProbeOutcome) {
     if !process.is_running() || process.hangs {
-        return answer;
+        return result;
     }
     let files = files_of(catalog, process, spec, now);
-    match shell::beside(catalog, (spec, process.index), command, files, sight) {
+    match shell::beside(catalog, (spec, process.index), command, files, lookup) {
         (None, _) => (timeout, ProbeOutcome::TimedOut),
-        (Some(takes), _) if takes > timeout => (timeout, ProbeOutcome::TimedOut),
+        (Some(duration), _) if duration > timeout => (timeout, ProbeOutcome::TimedOut),
         (Some(_), Some(shell::NOT_STARTED)) => (Span::ZERO, ProbeOutcome::Errored),
-        (Some(takes), Some(0)) => (takes, ProbeOutcome::Success),
-        (Some(takes), Some(_)) => (takes, ProbeOutcome::Unhealthy),
-        (Some(_), None) => answer,
+        (Some(duration), Some(0)) => (duration, ProbeOutcome::Success),
+        (Some(duration), Some(_)) => (duration, ProbeOutcome::Unhealthy),
+        (Some(_), None) => result,
     }
 }

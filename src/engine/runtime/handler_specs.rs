@@ -18,25 +18,24 @@ pub(super) fn probe(container: &Container, kind: ProbeKind) -> Option<&Probe> {
     }
 }
 
-/// The port that a probe of a container asks; none when it asks no port, 0 when the container has
-/// none of that name.
+/// The port that a probe targets: `None` if it has no port, 0 if the named port does not exist.
 pub(super) fn probed_port(container: &Container, kind: ProbeKind) -> Option<i32> {
     probe_port(container, probe(container, kind)?)
 }
 
-/// Whether no container of a pod names a port, so that nobody can say what is open.
-pub(super) fn names_no_ports(spec: &PodSpec) -> bool {
-    spec.containers.iter().chain(&*spec.init_containers).all(|own| own.ports.is_empty())
+/// Whether no container declares a port, so that the open ports are unknown.
+pub(super) fn declares_no_ports(spec: &PodSpec) -> bool {
+    spec.containers.iter().chain(&*spec.init_containers).all(|container| container.ports.is_empty())
 }
 
-/// What a hook does, as far as it is played.
+/// The simulated effect of a lifecycle hook.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Hook {
-    /// A command takes so long, and succeeds or not.
+pub(super) enum HookAction {
+    /// A command, with its duration and whether it succeeds.
     Exec(Span, bool),
     /// A request to a port of the program.
     HttpGet(i32),
-    /// Nothing of the program is needed.
+    /// A delay that does not involve the program.
     Sleep(Span),
 }
 
@@ -46,7 +45,7 @@ pub(super) fn hook(
     (spec, index): (&PodSpec, ContainerIndex),
     kind: HookKind,
     files: Files,
-) -> Option<Hook> {
+) -> Option<HookAction> {
     let container = index.of(spec)?;
     let handler = match kind {
         HookKind::PostStart => container.post_start(),
@@ -54,18 +53,18 @@ pub(super) fn hook(
     };
     Some(match handler? {
         LifecycleHandler { exec: Some(ExecAction { command }), .. } => {
-            let (takes, code) = shell::beside(catalog, (spec, index), command, files, &|_| None);
-            Hook::Exec(takes.unwrap_or(Span::MAX), code.is_none_or(|code| code == 0))
+            let (duration, code) = shell::beside(catalog, (spec, index), command, files, &|_| None);
+            HookAction::Exec(duration.unwrap_or(Span::MAX), code.is_none_or(|code| code == 0))
         }
-        // Simplified: somebody else always answers.
+        // Simplified: requests to other hosts always succeed.
         LifecycleHandler { http_get: Some(HttpGetAction { port, host, .. }), .. }
             if host.is_empty() =>
         {
-            Hook::HttpGet(container.resolve_port(port).unwrap_or_default())
+            HookAction::HttpGet(container.resolve_port(port).unwrap_or_default())
         }
         LifecycleHandler { sleep, .. } => {
-            let seconds = sleep.as_ref().map_or(0, |own| own.seconds);
-            Hook::Sleep(Span::secs(u64::try_from(seconds).unwrap_or(0)))
+            let seconds = sleep.as_ref().map_or(0, |sleep| sleep.seconds);
+            HookAction::Sleep(Span::secs(u64::try_from(seconds).unwrap_or(0)))
         }
     })
 }

@@ -5,126 +5,141 @@ use crate::kernel::Shared;
 use crate::wire::Cx;
 use crate::wire::Note;
 use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
-use crate::wire::node_machine_messages::{Behaviour, RuntimeFault};
+use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
 
 use super::Runtime;
-use super::container_process::End;
+use super::container_process::PlannedExit;
 use super::cri_calls::SIGKILLED;
-use super::node_usage::Written;
+use super::node_usage::DataWrite;
 
 impl Runtime {
-    pub(super) fn fault(&mut self, cx: &mut Cx<'_>, fault: RuntimeFault) {
+    pub(super) fn inject_fault(&mut self, cx: &mut Cx<'_>, fault: RuntimeFault) {
         match fault {
             RuntimeFault::CrashContainer { pod, container, code, oom } => {
                 let code = if oom { SIGKILLED } else { code };
-                let end = End { at: cx.now(), code, oom };
+                let end = PlannedExit { at: cx.now(), code, oom };
                 for id in self.containers_of(&pod, container.as_ref()) {
                     self.end_process(cx, id, end);
                 }
             }
             RuntimeFault::PullFails { image, fails } => self.images.set_failing(image, fails),
-            RuntimeFault::Behave { pod, change } => self.behave(cx, &pod, change),
+            RuntimeFault::Behave { pod, change } => self.change_pod_behavior(cx, &pod, change),
             RuntimeFault::Fill { pod, volume, bytes } => {
-                self.fill(cx, &pod, Written { volume, bytes });
+                self.write_data(cx, &pod, DataWrite { volume, bytes });
             }
             RuntimeFault::SetModel { image, model } => {
                 self.models.insert(image, model);
             }
             RuntimeFault::Daemon { up } => self.set_daemon(cx, up),
             RuntimeFault::Write { pod, container, path, text } => {
-                if let Some(container) = self.writer(&pod, container.as_ref()) {
+                if let Some(container) = self.running_container_name(&pod, container.as_ref()) {
                     cx.note(|| Note::Wrote { pod, container, path, text });
                 }
             }
         }
     }
 
-    /// The name of the container that writes, if it runs.
-    fn writer(&self, pod: &ObjectKey, container: Option<&Str>) -> Option<Str> {
+    fn running_container_name(&self, pod: &ObjectKey, container: Option<&Str>) -> Option<Str> {
         let first = self.containers_of(pod, container).into_iter().next()?;
-        let sandbox = self.sandboxes.values().find(|own| own.containers.contains(&first))?;
+        let sandbox =
+            self.sandboxes.values().find(|sandbox| sandbox.containers.contains(&first))?;
         let index = self.containers.get(&first)?.index;
-        index.of(&sandbox.pod.spec).map(|own| own.name.clone())
+        index.of(&sandbox.pod.spec).map(|container| container.name.clone())
     }
 
-    /// The running containers of a pod: the one with this name, or all that are no init
-    /// containers.
+    /// The running container with this name, or all running regular containers of the pod.
     pub(super) fn containers_of(&self, pod: &ObjectKey, name: Option<&Str>) -> Vec<ContainerId> {
         let sandboxes = self.sandboxes.values().filter(|sandbox| {
             let meta = &sandbox.pod.metadata;
             sandbox.ready && meta.name == pod.name && meta.namespace == pod.namespace
         });
-        let of_sandboxes = sandboxes.flat_map(|sandbox| {
+        let ids = sandboxes.flat_map(|sandbox| {
             let spec = &sandbox.pod.spec;
             sandbox.containers.iter().copied().filter(move |id| {
                 let process = self.containers.get(id).filter(|process| process.is_running());
                 process.is_some_and(|process| match name {
-                    Some(name) => process.index.of(spec).is_some_and(|own| own.name == *name),
+                    Some(name) => {
+                        process.index.of(spec).is_some_and(|container| container.name == *name)
+                    }
                     None => !process.index.is_init(spec),
                 })
             })
         });
-        of_sandboxes.collect()
+        ids.collect()
     }
 
-    fn behave(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, change: Behaviour) {
-        let named = self.sandboxes.iter().filter(|(_, own)| own.pod.metadata.name == pod.name);
+    fn change_pod_behavior(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, change: BehaviorChange) {
+        let named =
+            self.sandboxes.iter().filter(|(_, sandbox)| sandbox.pod.metadata.name == pod.name);
         let named: Vec<SandboxId> = named.map(|(id, _)| *id).collect();
         named.into_iter().for_each(|sandbox| self.wake_probes(cx, sandbox));
         let meta_of = |sandbox: &super::Sandbox| sandbox.pod.metadata.key();
-        let of_pod =
+        let is_target =
             |sandbox: &&mut Shared<super::Sandbox>| sandbox.ready && meta_of(sandbox) == *pod;
         match change {
-            Behaviour::Slow(slow) => {
-                self.sandboxes.values_mut().filter(of_pod).for_each(|known| known.slow = slow);
+            BehaviorChange::Slow(slow) => {
+                self.sandboxes
+                    .values_mut()
+                    .filter(is_target)
+                    .for_each(|sandbox| sandbox.extra_latency = slow);
             }
-            Behaviour::NotReady(not) => {
-                self.sandboxes.values_mut().filter(of_pod).for_each(|known| known.not_ready = not);
+            BehaviorChange::NotReady(not_ready) => {
+                self.sandboxes
+                    .values_mut()
+                    .filter(is_target)
+                    .for_each(|sandbox| sandbox.not_ready = not_ready);
             }
-            Behaviour::Hang(_)
-            | Behaviour::CpuLoad(_)
-            | Behaviour::Memory(_)
-            | Behaviour::MoreMemory(_) => {
+            BehaviorChange::Hang(_)
+            | BehaviorChange::CpuLoad(_)
+            | BehaviorChange::Memory(_)
+            | BehaviorChange::MoreMemory(_) => {
                 for id in self.containers_of(pod, None) {
-                    self.behave_process(cx, id, change);
+                    self.change_process_behavior(cx, id, change);
                 }
-                self.weigh(cx);
+                self.check_memory_pressure(cx);
             }
-            Behaviour::MoreFiles(count) => self.make_files(cx, pod, count),
-            Behaviour::MoreProcesses(count) => self.start_processes(cx, pod, count),
+            BehaviorChange::MoreFiles(count) => self.create_files(cx, pod, count),
+            BehaviorChange::MoreProcesses(count) => self.start_processes(cx, pod, count),
         }
     }
 
-    fn behave_process(&mut self, cx: &mut Cx<'_>, id: ContainerId, change: Behaviour) {
+    fn change_process_behavior(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: ContainerId,
+        change: BehaviorChange,
+    ) {
         let now = cx.now();
         let Some(process) = self.containers.get_mut(&id) else { return };
         match change {
-            Behaviour::Hang(hangs) => process.hangs = hangs,
-            Behaviour::CpuLoad(milli) => process.burn(now, milli),
-            Behaviour::Memory(bytes) => process.memory = bytes,
-            Behaviour::MoreMemory(bytes) => process.memory = process.memory.saturating_add(bytes),
-            Behaviour::Slow(_)
-            | Behaviour::NotReady(_)
-            | Behaviour::MoreFiles(_)
-            | Behaviour::MoreProcesses(_) => {}
+            BehaviorChange::Hang(hangs) => process.hangs = hangs,
+            BehaviorChange::CpuLoad(milli) => process.set_background_cpu(now, milli),
+            BehaviorChange::Memory(bytes) => process.memory = bytes,
+            BehaviorChange::MoreMemory(bytes) => {
+                process.memory = process.memory.saturating_add(bytes)
+            }
+            BehaviorChange::Slow(_)
+            | BehaviorChange::NotReady(_)
+            | BehaviorChange::MoreFiles(_)
+            | BehaviorChange::MoreProcesses(_) => {}
         }
         if process.is_out_of_memory() {
-            self.end_process(cx, id, End { at: now, code: SIGKILLED, oom: true });
+            self.end_process(cx, id, PlannedExit { at: now, code: SIGKILLED, oom: true });
         }
     }
 
-    /// containerd dies or comes back; what happened meanwhile is told then.
+    /// Stops or restarts containerd. Events from the outage are delivered on restart.
     fn set_daemon(&mut self, cx: &mut Cx<'_>, up: bool) {
         if self.daemon_up == up {
             return;
         }
         self.daemon_up = up;
         self.wake_all_probes(cx);
-        let news = if up { RuntimeReply::Available } else { RuntimeReply::Unavailable };
-        self.reply(cx, self.config.call, news);
+        let status = if up { RuntimeReply::Available } else { RuntimeReply::Unavailable };
+        self.reply(cx, self.config.call, status);
         if up {
-            for told in std::mem::take(&mut self.untold) {
-                self.reply(cx, self.config.call, told);
+            for reply in std::mem::take(&mut self.undelivered) {
+                self.reply(cx, self.config.call, reply);
             }
         }
     }

@@ -2,7 +2,7 @@
 //! with its pod's ServiceAccount at startup and relists when its watches end. One that never got a
 //! response has an empty cache; one that is denied later keeps a stale one.
 //!
-//! Simplified: what it knows is what the node's rules say, and only lists are asked for.
+//! Simplified: the cache content comes from the node's rules, and only list requests are sent.
 
 use std::sync::Arc;
 
@@ -16,89 +16,87 @@ use crate::wire::Cx;
 use crate::wire::api::{ApiCall, Scope};
 use crate::wire::cri::ContainerId;
 use crate::wire::kube_proxy_messages::ProxyIn;
-use crate::wire::node_machine_messages::{Rules, RuntimeIn, RuntimeTimer};
-use crate::wire::pod_api_calls::{Duty, Listing, PodCalls};
+use crate::wire::node_machine_messages::{ProxyRules, RuntimeIn, RuntimeTimer};
+use crate::wire::pod_api_calls::{InformerGroup, ListOutcome, PodCalls};
 
 use super::Runtime;
-use super::container_process::End;
-use super::endpoint_selection::Ends;
-use super::watches_required_by_image::{NGINX, Reading, readings};
+use super::container_process::PlannedExit;
+use super::endpoint_selection::EndpointSelection;
+use super::watches_required_by_image::{NGINX, WatchSpec, required_watches};
 
-/// When watches end.
+/// The random stream for watch timeouts.
 const WATCH_END: Purpose = Purpose::named("watch end");
-/// A watch lasts between once and twice as long.
+/// A watch lasts between one and two times this duration.
 /// Source: kubernetes/client-go:tools/cache/reflector.go `defaultMinWatchTimeout`.
-const WATCH_LIFE: Span = Span::mins(5);
-/// The shortest and the longest pause after a list that failed. Source: the same file.
-const PAUSES: (Span, Span) = (Span::millis(800), Span::secs(30));
-/// How a Go program ends that calls `klog.Fatal`.
-const FATAL: i32 = 255;
+const MIN_WATCH_TIMEOUT: Span = Span::mins(5);
+/// The minimum and maximum backoff after a failed list. Source: reflector.go.
+const BACKOFF_RANGE: (Span, Span) = (Span::millis(800), Span::secs(30));
+/// The exit code of `klog.Fatal`.
+const FATAL_EXIT_CODE: i32 = 255;
 
-/// Which informers: those of a container for one part of its work.
-type Whose = (ContainerId, Duty);
+/// Identifies a container's informers for one controller role.
+type InformerKey = (ContainerId, InformerGroup);
 
-/// What such a program knows of the cluster.
 #[derive(Clone, Debug)]
-pub(super) enum Knows {
-    /// Its first lists are on their way.
-    Soon,
-    /// They have failed.
-    Nothing,
-    /// What is.
-    All,
-    /// What was when its watches ended.
-    Stale(Arc<Rules>),
+pub(super) enum InformerSyncState {
+    /// The initial lists are in flight.
+    Syncing,
+    /// The initial lists failed, so the cache is empty.
+    Failed,
+    Synced,
+    /// The cache as it was when the watches ended.
+    Stale(Arc<ProxyRules>),
 }
 
-/// The informers for one part of a program's work.
+/// The informers for one controller role of a program.
 #[derive(Clone, Debug)]
-pub(super) struct Informers {
-    pub(super) reading: Reading,
-    pub(super) knows: Knows,
-    again: Timer,
-    pause: Span,
+pub(super) struct InPodInformers {
+    pub(super) spec: WatchSpec,
+    pub(super) state: InformerSyncState,
+    relist_timer: Timer,
+    backoff: Span,
 }
 
-impl Informers {
-    /// The rules by which the program works, while those of its node are `now`; none: it has none.
-    pub(super) fn rules<'r>(&'r self, now: &'r Rules) -> Option<&'r Rules> {
-        match &self.knows {
-            Knows::Nothing => None,
-            Knows::Stale(then) => Some(then),
-            Knows::Soon | Knows::All => Some(now),
+impl InPodInformers {
+    /// The program's view of the node's `current` rules, or `None` if its cache is empty.
+    pub(super) fn rules<'r>(&'r self, current: &'r ProxyRules) -> Option<&'r ProxyRules> {
+        match &self.state {
+            InformerSyncState::Failed => None,
+            InformerSyncState::Stale(stale) => Some(stale),
+            InformerSyncState::Syncing | InformerSyncState::Synced => Some(current),
         }
     }
 
-    /// Whether it looks at a namespace.
-    pub(super) fn sees(&self, namespace: &Str) -> bool {
-        self.reading.namespaces.is_empty() || self.reading.namespaces.contains(namespace)
+    pub(super) fn watches_namespace(&self, namespace: &Str) -> bool {
+        self.spec.namespaces.is_empty() || self.spec.namespaces.contains(namespace)
     }
 
-    fn lists(&self) -> Vec<ApiCall> {
-        let Reading { kinds, namespaces, .. } = &self.reading;
-        let of = |kind: &Kind| {
-            let (kind, is_whole) = (*kind, namespaces.is_empty() || !kind.is_namespaced());
-            let places = namespaces.iter().filter(move |_| !is_whole).cloned().map(Some);
-            let places = places.chain(is_whole.then_some(None));
-            places.map(move |namespace| ApiCall::List {
+    fn list_calls(&self) -> Vec<ApiCall> {
+        let WatchSpec { kinds, namespaces, .. } = &self.spec;
+        let calls_for = |kind: &Kind| {
+            let (kind, is_global) = (*kind, namespaces.is_empty() || !kind.is_namespaced());
+            let scopes = namespaces.iter().filter(move |_| !is_global).cloned().map(Some);
+            let scopes = scopes.chain(is_global.then_some(None));
+            scopes.map(move |namespace| ApiCall::List {
                 kind,
                 scope: Scope { namespace, ..Scope::default() },
             })
         };
-        kinds.iter().flat_map(of).collect()
+        kinds.iter().flat_map(calls_for).collect()
     }
 
-    fn wait(&mut self, cx: &mut Cx<'_>, id: ContainerId, span: Span) {
-        let duty = self.reading.duty;
-        self.again
-            .arm(cx, span, |own| RuntimeIn::Timer(RuntimeTimer::Relist(id, duty, own)).into());
+    fn schedule_relist(&mut self, cx: &mut Cx<'_>, id: ContainerId, span: Span) {
+        let role = self.spec.role;
+        self.relist_timer.arm(cx, span, |ticket| {
+            RuntimeIn::Timer(RuntimeTimer::Relist(id, role, ticket)).into()
+        });
     }
 }
 
-/// As whom the programs of a pod call: as nobody, where it has asked for no token.
-fn caller(pod: &Pod) -> Str {
+/// The pod's API user, which is anonymous if no token is mounted.
+fn api_user(pod: &Pod) -> Str {
     let declines = pod.spec.rest.get("automountServiceAccountToken") == Some(&Value::Bool(false));
-    if declines && pod.spec.volumes.iter().all(|own| own.projected.is_none()) {
+    if declines && pod.spec.volumes.iter().all(|volume| volume.projected.is_none()) {
         return arcstr::literal!("system:anonymous");
     }
     user_of_pods(&pod.metadata.namespace, &pod.spec)
@@ -106,94 +104,112 @@ fn caller(pod: &Pod) -> Str {
 
 impl Runtime {
     fn pod_and_container(&self, id: ContainerId) -> Option<(&Pod, &Container)> {
-        let process = self.containers.get(&id).filter(|own| own.is_running())?;
+        let process = self.containers.get(&id).filter(|process| process.is_running())?;
         let pod = &self.sandboxes.get(&process.sandbox)?.pod;
         Some((pod, process.index.of(&pod.spec)?))
     }
 
-    fn informers_mut(&mut self, (id, duty): Whose) -> Option<&mut Informers> {
-        let process = self.containers.get_mut(&id).filter(|own| own.is_running())?;
-        process.informers.iter_mut().find(|own| own.reading.duty == duty)
+    fn informers_mut(&mut self, (id, role): InformerKey) -> Option<&mut InPodInformers> {
+        let process = self.containers.get_mut(&id).filter(|process| process.is_running())?;
+        process.informers.iter_mut().find(|informer| informer.spec.role == role)
     }
 
-    /// The program of a container starts, or has long been at work (`is_synced`).
+    /// Starts a container's informers. `is_synced` skips the initial list for a container that predates the
+    /// run.
     pub(super) fn begin_informers(&mut self, cx: &mut Cx<'_>, id: ContainerId, is_synced: bool) {
-        let all = self.pod_and_container(id).map(|(pod, own)| readings(pod, own));
-        for reading in all.unwrap_or_default() {
+        let all =
+            self.pod_and_container(id).map(|(pod, container)| required_watches(pod, container));
+        for spec in all.unwrap_or_default() {
             let Some(process) = self.containers.get_mut(&id) else { return };
-            let (whose, again) = ((id, reading.duty), Timer::default());
-            process.informers.push(Informers {
-                reading,
-                knows: Knows::Soon,
-                again,
-                pause: PAUSES.0,
+            let (key, relist_timer) = ((id, spec.role), Timer::default());
+            process.informers.push(InPodInformers {
+                spec,
+                state: InformerSyncState::Syncing,
+                relist_timer,
+                backoff: BACKOFF_RANGE.0,
             });
             if is_synced {
-                self.listed(cx, whose, Listing::Whole)
+                self.on_list_result(cx, key, ListOutcome::Whole)
             } else {
-                self.list_for(cx, whose, true)
+                self.send_list_calls(cx, key, true)
             }
         }
     }
 
-    /// Its watches have ended, or its pause.
-    pub(super) fn relist(&mut self, cx: &mut Cx<'_>, whose: Whose, ticket: Ticket) {
-        if self.informers_mut(whose).is_some_and(|own| own.again.rings(ticket)) {
-            self.list_for(cx, whose, false);
+    /// Relists after a watch timeout or backoff.
+    pub(super) fn relist(&mut self, cx: &mut Cx<'_>, key: InformerKey, ticket: Ticket) {
+        if self.informers_mut(key).is_some_and(|informer| informer.relist_timer.rings(ticket)) {
+            self.send_list_calls(cx, key, false);
         }
     }
 
-    fn list_for(&mut self, cx: &mut Cx<'_>, (id, duty): Whose, is_first: bool) {
-        let Some(informers) = self.informers_mut((id, duty)) else { return };
-        // A proxy that dies takes the calls with it.
-        informers.wait(cx, id, WATCH_LIFE);
-        let mut calls = informers.lists();
-        let Some((pod, own)) = self.pod_and_container(id) else { return };
+    fn send_list_calls(&mut self, cx: &mut Cx<'_>, (id, role): InformerKey, is_first: bool) {
+        let Some(informers) = self.informers_mut((id, role)) else { return };
+        // Arm a fallback, since the calls are lost if the proxy crashes.
+        informers.schedule_relist(cx, id, MIN_WATCH_TIMEOUT);
+        let mut calls = informers.list_calls();
+        let Some((pod, container)) = self.pod_and_container(id) else { return };
         // Source: kubernetes/ingress-nginx:cmd/nginx/main.go `GetIngressPod`.
-        let reads_pod = is_first && repository(&own.image) == NGINX;
-        if self.is_kept_from_servers(pod) {
-            return self.listed(
+        let reads_pod = is_first && repository(&container.image) == NGINX;
+        if self.is_blocked_from_api_servers(pod) {
+            return self.on_list_result(
                 cx,
-                (id, duty),
-                if reads_pod { Listing::NoPod } else { Listing::Failed },
+                (id, role),
+                if reads_pod { ListOutcome::NoPod } else { ListOutcome::Failed },
             );
         }
         calls.extend(reads_pod.then(|| ApiCall::Get { kind: Kind::Pod, key: pod.metadata.key() }));
-        let calls = Box::new(PodCalls { container: id, duty, user: caller(pod), calls });
+        let calls = Box::new(PodCalls { container: id, duty: role, user: api_user(pod), calls });
         cx.hand_over(self.machine.proxy, Span::ZERO, ProxyIn::Carry(calls));
     }
 
-    /// Whether network policies let a pod reach none of the API servers.
-    fn is_kept_from_servers(&self, pod: &Pod) -> bool {
-        let servers =
-            self.rules.get(&ObjectKey::new("default", "kubernetes")).map(|own| Ends::of(own, 0));
+    /// Whether network policies block the pod from all API servers.
+    fn is_blocked_from_api_servers(&self, pod: &Pod) -> bool {
+        let servers = self
+            .rules
+            .get(&ObjectKey::new("default", "kubernetes"))
+            .map(|rules| EndpointSelection::for_port(rules, 0));
         let Some((policies, servers)) = self.rules.policies().zip(servers) else { return false };
         servers.count > 0
-            && servers.places().all(|(server, _)| policies.bars_leaving(pod, &server).is_some())
+            && servers
+                .targets_with_nodes()
+                .all(|(server, _)| policies.bars_leaving(pod, &server).is_some())
     }
 
-    /// The answers are there.
-    pub(super) fn listed(&mut self, cx: &mut Cx<'_>, (id, duty): Whose, listing: Listing) {
+    pub(super) fn on_list_result(
+        &mut self,
+        cx: &mut Cx<'_>,
+        (id, role): InformerKey,
+        listing: ListOutcome,
+    ) {
         let rules = self.rules.clone();
-        let Some(informers) = self.informers_mut((id, duty)) else { return };
-        if listing == Listing::Whole {
-            (informers.knows, informers.pause) = (Knows::All, PAUSES.0);
-            let more = Span::nanos(cx.chance(WATCH_END).below(WATCH_LIFE.as_nanos()));
-            return informers.wait(cx, id, WATCH_LIFE + more);
+        let Some(informers) = self.informers_mut((id, role)) else { return };
+        if listing == ListOutcome::Whole {
+            (informers.state, informers.backoff) = (InformerSyncState::Synced, BACKOFF_RANGE.0);
+            let jitter = Span::nanos(cx.chance(WATCH_END).below(MIN_WATCH_TIMEOUT.as_nanos()));
+            return informers.schedule_relist(cx, id, MIN_WATCH_TIMEOUT + jitter);
         }
-        match informers.knows {
-            Knows::Soon => informers.knows = Knows::Nothing,
-            Knows::All => informers.knows = Knows::Stale(rules),
-            Knows::Nothing | Knows::Stale(_) => {}
+        match informers.state {
+            InformerSyncState::Syncing => informers.state = InformerSyncState::Failed,
+            InformerSyncState::Synced => informers.state = InformerSyncState::Stale(rules),
+            InformerSyncState::Failed | InformerSyncState::Stale(_) => {}
         }
-        let pause = informers.pause;
-        informers.pause = pause.saturating_mul(2).min(PAUSES.1);
-        if listing == Listing::Failed {
-            informers.wait(cx, id, pause);
-            return self.wake_probes_beside(cx, id);
+        let backoff = informers.backoff;
+        informers.backoff = backoff.saturating_mul(2).min(BACKOFF_RANGE.1);
+        if listing == ListOutcome::Failed {
+            informers.schedule_relist(cx, id, backoff);
+            return self.wake_pod_probes(cx, id);
         }
-        self.wake_probes_beside(cx, id);
-        let began = self.containers.get(&id).and_then(|own| own.since()).unwrap_or_default();
-        self.schedule_end(cx, id, End { at: cx.now().max(began) + pause, code: FATAL, oom: false });
+        self.wake_pod_probes(cx, id);
+        let began = self
+            .containers
+            .get(&id)
+            .and_then(|process| process.running_since())
+            .unwrap_or_default();
+        self.schedule_end(
+            cx,
+            id,
+            PlannedExit { at: cx.now().max(began) + backoff, code: FATAL_EXIT_CODE, oom: false },
+        );
     }
 }

@@ -5,113 +5,122 @@ use crate::api::{ObjectKey, PodSpec, Service};
 use crate::kernel::Purpose;
 use crate::wire::Cx;
 use crate::wire::gateway_routing_table::{Course, GatewayProgram};
-use crate::wire::ingress_routing_table::{Led, Url, controller_of};
-use crate::wire::node_machine_messages::Rules;
+use crate::wire::ingress_routing_table::{MatchedRoute, Url, controller_for_image};
+use crate::wire::node_machine_messages::ProxyRules;
 use crate::wire::observer_notes::RequestLost;
-use crate::wire::pod_api_calls::Duty;
-use crate::wire::request_hop::{Choice, Chooser};
+use crate::wire::pod_api_calls::InformerGroup;
+use crate::wire::request_hop::{EndpointChoice, SelectionMethod};
 
 use super::Runtime;
-use super::endpoint_selection::Ends;
+use super::endpoint_selection::EndpointSelection;
 
-/// Which pod behind a rule gets a request.
+/// The random stream for choosing an upstream pod.
 const UPSTREAM: Purpose = Purpose::named("upstream");
-/// Which backend of a rule gets a request.
+/// The random stream for choosing a rule's backend.
 const BACKEND: Purpose = Purpose::named("backend");
 
-/// What the program of a pod does with a request for a URL.
-pub(super) enum Lead {
-    /// It answers itself: it is no ingress controller, or knows another address.
-    Answers,
-    /// It sends it to a pod.
-    To(Led, Choice),
-    /// It answers with an error.
-    Lost(Option<Led>, RequestLost),
+/// How a pod's program handles an HTTP request.
+pub(super) enum IngressRouting {
+    /// The program responds itself: it is not an ingress controller, or it redirects.
+    Respond,
+    Forward(MatchedRoute, EndpointChoice),
+    Error(Option<MatchedRoute>, RequestLost),
 }
 
 impl Runtime {
-    /// Where the program of a pod of this node sends a request for `url`.
+    /// Decides where a pod on this node forwards a request for `url`.
     ///
-    /// Simplified: a program that acts on both looks at Ingresses first, and at routes of the Gateway API
-    /// where none fits.
-    pub(super) fn lead(
+    /// Simplified: Ingresses are matched first, then Gateway API routes.
+    pub(super) fn route_http_request(
         &self,
         cx: &mut Cx<'_>,
-        rules: &Rules,
+        rules: &ProxyRules,
         (pod, url): (&ObjectKey, &Url),
-    ) -> Lead {
-        let found = self.sandboxes.values().find(|own| own.pod.metadata.key() == *pod);
-        let Some(spec) = found.map(|own| &own.pod.spec) else { return Lead::Answers };
-        let processes = found.into_iter().flat_map(|own| &own.containers);
-        let running =
-            processes.filter_map(|id| self.containers.get(id)).filter(|own| own.is_running());
-        let informers = |duty: Duty| {
-            let own = running
+    ) -> IngressRouting {
+        let found = self.sandboxes.values().find(|sandbox| sandbox.pod.metadata.key() == *pod);
+        let Some(spec) = found.map(|sandbox| &sandbox.pod.spec) else {
+            return IngressRouting::Respond;
+        };
+        let processes = found.into_iter().flat_map(|sandbox| &sandbox.containers);
+        let running = processes
+            .filter_map(|id| self.containers.get(id))
+            .filter(|process| process.is_running());
+        let informers = |role: InformerGroup| {
+            let informer = running
                 .clone()
-                .flat_map(|own| &own.informers)
-                .find(|own| own.reading.duty == duty)?;
-            Some((own, own.rules(rules)?))
+                .flat_map(|process| &process.informers)
+                .find(|informer| informer.spec.role == role)?;
+            Some((informer, informer.rules(rules)?))
         };
-        let images = spec.containers.iter().map(|own| own.image.as_str());
-        let Some(program) = images.into_iter().find_map(controller_of) else {
-            return Lead::Answers;
+        let images = spec.containers.iter().map(|container| container.image.as_str());
+        let Some(program) = images.into_iter().find_map(controller_for_image) else {
+            return IngressRouting::Respond;
         };
-        if let Some((own, rules)) = informers(Duty::Ingresses) {
+        if let Some((informer, rules)) = informers(InformerGroup::Ingresses) {
             let table = rules.ingress_rules();
-            if let Some((led, backend)) =
-                table.and_then(|all| all.lead((program, &|it| own.sees(it)), url))
-            {
-                return send(cx, rules, led, |service| backend.port_of(service));
+            if let Some((route, backend)) = table.and_then(|table| {
+                table.lead((program, &|namespace| informer.watches_namespace(namespace)), url)
+            }) {
+                return pick_upstream(cx, rules, route, |service| backend.port_of(service));
             }
         }
-        let routed = informers(Duty::Gateways).and_then(|(own, rules)| {
-            lead_by_route(cx, rules, (spec, url)).filter(|lead| match lead {
-                Lead::To(led, _) | Lead::Lost(Some(led), _) => own.sees(&led.by.namespace),
-                Lead::Answers | Lead::Lost(None, _) => true,
+        let routed = informers(InformerGroup::Gateways).and_then(|(informer, rules)| {
+            route_by_gateway(cx, rules, (spec, url)).filter(|routing| match routing {
+                IngressRouting::Forward(route, _) | IngressRouting::Error(Some(route), _) => {
+                    informer.watches_namespace(&route.by.namespace)
+                }
+                IngressRouting::Respond | IngressRouting::Error(None, _) => true,
             })
         });
-        routed.unwrap_or(Lead::Lost(None, RequestLost::NoRule))
+        routed.unwrap_or(IngressRouting::Error(None, RequestLost::NoRule))
     }
 }
 
-/// Where the rules of the Gateway API lead; none where the program does not act on them.
-fn lead_by_route(cx: &mut Cx<'_>, rules: &Rules, (spec, url): (&PodSpec, &Url)) -> Option<Lead> {
+/// Returns `None` if the program does not implement the Gateway API.
+fn route_by_gateway(
+    cx: &mut Cx<'_>,
+    rules: &ProxyRules,
+    (spec, url): (&PodSpec, &Url),
+) -> Option<IngressRouting> {
     let table = rules.gateways()?;
     let program = GatewayProgram::of(spec)?;
     Some(match table.lead(&program, url, |sum| cx.chance(BACKEND).below(sum)) {
-        None => Lead::Lost(None, RequestLost::NoRule),
-        Some(Course::Elsewhere) => Lead::Answers,
+        None => IngressRouting::Error(None, RequestLost::NoRule),
+        Some(Course::Elsewhere) => IngressRouting::Respond,
         // Source: traefik/traefik:pkg/server/service/loadbalancer/wrr/wrr.go `errNoAvailableServer`.
-        Some(Course::Nowhere) => Lead::Lost(None, RequestLost::Unavailable),
-        Some(Course::To(led, backend)) => {
-            let service = rules.get(&led.service).map(|own| own.service.as_ref());
-            if table.fault(&led.by.namespace, backend, service).is_some() {
-                return Some(Lead::Lost(Some(led), RequestLost::BadBackend));
+        Some(Course::Nowhere) => IngressRouting::Error(None, RequestLost::Unavailable),
+        Some(Course::To(route, backend)) => {
+            let service = rules.get(&route.service).map(|rules| rules.service.as_ref());
+            if table.fault(&route.by.namespace, backend, service).is_some() {
+                return Some(IngressRouting::Error(Some(route), RequestLost::BadBackend));
             }
-            send(cx, rules, led, |_| Some(backend.port()))
+            pick_upstream(cx, rules, route, |_| Some(backend.port()))
         }
     })
 }
 
-/// Sends a request to a pod of the Service that it was led to.
+/// Chooses a pod of the routed Service.
 ///
-/// Simplified: a random pod in place of one after the other, and no second try at another one.
+/// Simplified: random instead of round-robin, with no retry on another pod.
 /// Source: kubernetes/ingress-nginx:docs/user-guide/nginx-configuration/annotations.md,
 /// `service-upstream`: the pods are called at their own addresses.
-fn send(
+fn pick_upstream(
     cx: &mut Cx<'_>,
-    rules: &Rules,
-    led: Led,
+    rules: &ProxyRules,
+    route: MatchedRoute,
     port: impl FnOnce(&Service) -> Option<i32>,
-) -> Lead {
-    let service = rules.get(&led.service);
-    let ends = service.and_then(|own| Some(Ends::of(own, port(&own.service)?)));
-    let Some(ends) = ends.filter(|ends| ends.count > 0 && !ends.are_ending()) else {
-        return Lead::Lost(Some(led), RequestLost::Unavailable);
+) -> IngressRouting {
+    let service = rules.get(&route.service);
+    let endpoints =
+        service.and_then(|rules| Some(EndpointSelection::for_port(rules, port(&rules.service)?)));
+    let Some(endpoints) =
+        endpoints.filter(|endpoints| endpoints.count > 0 && !endpoints.is_terminating_only())
+    else {
+        return IngressRouting::Error(Some(route), RequestLost::Unavailable);
     };
-    let place = cx.chance(UPSTREAM).index(ends.count);
-    match ends.choice(Chooser::Controller, ends.pick(place)) {
-        Some(choice) => Lead::To(led, choice),
-        None => Lead::Lost(Some(led), RequestLost::Unavailable),
+    let index = cx.chance(UPSTREAM).index(endpoints.count);
+    match endpoints.choice(SelectionMethod::Controller, endpoints.pick(index)) {
+        Some(choice) => IngressRouting::Forward(route, choice),
+        None => IngressRouting::Error(Some(route), RequestLost::Unavailable),
     }
 }

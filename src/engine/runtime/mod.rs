@@ -5,10 +5,9 @@
 //! listens, how long it takes to end, what a request costs. CPU use follows from the requests
 //! served, and requests queue when the CPU limit is reached.
 //!
-//! What dies with what: a crash of this actor is a crash of the machine (containers and rules are
-//! gone, images stay on disk); a death of containerd alone is the fault
-//! `Daemon`: containers and rules live on while CRI
-//! calls fail, as with containerd's shims.
+//! A crash of this actor is a crash of the machine: containers and rules are lost, and images stay on disk.
+//! The `Daemon` fault stops only containerd: containers and rules keep working while CRI calls fail, as with
+//! containerd's shims.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -76,118 +75,116 @@ use crate::kernel::{OrderedMap, OrderedSet, Shared, Slot, Start};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
 use crate::wire::kubelet_messages::KubeletIn;
-use crate::wire::node_machine_messages::{AppModel, Rules, RuntimeIn, RuntimeTimer, ServiceRules};
+use crate::wire::node_machine_messages::{
+    AppModel, ProxyRules, RuntimeIn, RuntimeTimer, ServiceRules,
+};
 
 pub use crate::wire::pod_network_routes::Routes;
-pub use actual_container_state::Life;
-pub use config::{AppModels, Config, ImageModel, ImageSpec, SETTINGS};
-use container_process::Process;
+pub use actual_container_state::PodActivity;
+pub use config::{AppModels, Config, ImageModel, ImageOverrides, SETTINGS};
+use container_process::ContainerProcess;
 pub use dns_resolver::Lookups;
-pub(crate) use dump_readiness::Proven;
-use image_store::Images;
+pub(crate) use dump_readiness::KnownHealthyContainers;
+use image_store::ImageStore;
 #[doc(hidden)]
 pub use image_store::matches_image;
 pub use kube_proxy_lifetime::is_kube_proxy;
 pub use node_usage::NodeUsage;
 #[doc(hidden)]
-pub use pod_inspection::{Arrival, ContainerRun};
+pub use pod_inspection::{ConnectionOutcome, ContainerRun};
 use sandbox::Sandbox;
 
 #[doc(hidden)]
 pub use crate::aliases::runtime::*;
 
-/// What distinguishes this machine from others.
+/// The properties of one machine.
 #[derive(Clone, Debug)]
-pub struct Machine {
-    /// The name of its node.
+pub struct MachineSpec {
     pub node: Str,
     /// The node's label `topology.kubernetes.io/zone`; empty when it has none.
     ///
-    /// Simplified: the label as the node began; a later one is not seen.
+    /// Simplified: later changes to the label are ignored.
     pub zone: Str,
-    /// The kubelet on it.
     pub kubelet: Slot,
-    /// The kube-proxy on it.
     pub proxy: Slot,
-    /// Whether that runs in a pod.
+    /// Whether kube-proxy runs in a pod.
     pub proxy_is_pod: bool,
-    /// Its own address, which pods with `hostNetwork` share.
+    /// The node's IP address, which `hostNetwork` pods share.
     pub address: Str,
-    /// The first three numbers of its pods' addresses, with the dot: `10.244.3.`
+    /// The first three octets of the pod addresses, with the dot: `10.244.3.`
     pub pod_prefix: Str,
-    /// Its processors \[thousandths\].
+    /// CPU capacity \[millicores\].
     pub cpu_milli: u64,
-    /// Its memory and its disk.
+    /// Memory and disk capacity.
     pub stock: NodeUsage,
-    /// Where the other machines are.
+    /// The routes to the other machines.
     pub routes: Arc<Routes>,
 }
 
-/// The actor.
+/// The container runtime actor of one machine.
 #[derive(Clone, Debug)]
 pub struct Runtime {
     config: Arc<Config>,
-    machine: Machine,
+    machine: MachineSpec,
     /// On disk.
-    images: Images,
-    /// On disk: numbers are never given twice.
+    images: ImageStore,
+    /// Persisted, so that IDs are never reused.
     last_id: u32,
     /// Behaviour set by faults, over that of the configuration.
     models: OrderedMap<Str, Arc<AppModel>>,
-    plain: program_model_cache::PlainPrograms,
-    proven: Proven,
+    program_cache: program_model_cache::ProgramModelCache,
+    known_healthy: KnownHealthyContainers,
     sandboxes: OrderedMap<SandboxId, Shared<Sandbox>>,
-    containers: OrderedMap<ContainerId, Shared<Process>>,
-    /// Containers that asked for a Service in vain.
-    asking: OrderedSet<ContainerId>,
-    /// Sandboxes in which a probe was called steady, with their pods.
+    containers: OrderedMap<ContainerId, Shared<ContainerProcess>>,
+    /// Containers that wait for a Service to become reachable.
+    awaiting_service: OrderedSet<ContainerId>,
+    /// Sandboxes with a probe reported as steady, and their pods.
     steady: OrderedMap<SandboxId, Uid>,
     lets_probes_sleep: bool,
     last_host: u8,
-    rules: Arc<Rules>,
-    memory: service_routing::Memory,
-    names: dns_resolver::Cache,
+    rules: Arc<ProxyRules>,
+    balancer_state: service_routing::LoadBalancingState,
+    dns_cache: dns_resolver::DnsCache,
     daemon_up: bool,
-    /// The kubelet was told that something runs short, and has not looked since.
-    told_scarce: bool,
-    /// What happened while containerd was dead, for when it is back.
-    untold: Vec<RuntimeReply>,
+    /// Whether the kubelet was notified of low resources and has not checked since.
+    pressure_reported: bool,
+    /// Notifications queued while containerd is down.
+    undelivered: Vec<RuntimeReply>,
 }
 
 impl Runtime {
     /// A machine that is switched on with an empty disk.
     #[must_use]
-    pub fn new(config: Arc<Config>, machine: Machine) -> Self {
+    pub fn new(config: Arc<Config>, machine: MachineSpec) -> Self {
         Runtime {
             config,
             machine,
-            images: Images::default(),
+            images: ImageStore::default(),
             last_id: 0,
             models: OrderedMap::new(),
-            plain: program_model_cache::PlainPrograms::default(),
-            proven: Proven::default(),
+            program_cache: program_model_cache::ProgramModelCache::default(),
+            known_healthy: KnownHealthyContainers::default(),
             sandboxes: OrderedMap::new(),
             containers: OrderedMap::new(),
-            asking: OrderedSet::new(),
+            awaiting_service: OrderedSet::new(),
             steady: OrderedMap::new(),
             lets_probes_sleep: true,
             last_host: 1,
             rules: Arc::default(),
-            memory: service_routing::Memory::default(),
-            names: dns_resolver::Cache::default(),
+            balancer_state: service_routing::LoadBalancingState::default(),
+            dns_cache: dns_resolver::DnsCache::default(),
             daemon_up: true,
-            told_scarce: false,
-            untold: Vec::new(),
+            pressure_reported: false,
+            undelivered: Vec::new(),
         }
     }
 
-    /// Begins a life: nothing runs yet. After a crash the kubelet is told, since it may have
-    /// lived on and wait for answers that will not come.
+    /// Boots the machine. After a crash it notifies the kubelet, which may still be waiting for replies.
     pub fn start(&mut self, cx: &mut Cx<'_>, start: Start) {
-        let stands = start == Start::Boot || self.containers.is_empty();
-        assert!(stands, "a machine begins a new life with nothing running");
-        self.go_on(cx);
-        self.begin_proxy(cx);
+        let is_clean = start == Start::Boot || self.containers.is_empty();
+        assert!(is_clean, "a machine begins a new life with nothing running");
+        self.resume_restored_containers(cx);
+        self.init_proxy_state(cx);
         if start == Start::Restart {
             self.reply(cx, self.config.call, RuntimeReply::Available);
         }
@@ -196,27 +193,27 @@ impl Runtime {
     /// Handles one message.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: RuntimeIn) {
         match msg {
-            RuntimeIn::Cri(call) => self.call(cx, call),
+            RuntimeIn::Cri(call) => self.handle_cri_call(cx, call),
             RuntimeIn::Rules(rules) => self.write_rules(cx, rules),
             RuntimeIn::Dial(dial) => self.dial(cx, &dial, Lookups::Travel),
-            RuntimeIn::Query(query) => self.query(cx, query),
-            RuntimeIn::Resolved(query) => self.resolved(cx, *query),
-            RuntimeIn::Review(review) => self.review(cx, review),
+            RuntimeIn::Query(query) => self.serve_dns_query(cx, query),
+            RuntimeIn::Resolved(query) => self.on_dns_response(cx, *query),
+            RuntimeIn::Review(review) => self.serve_webhook_call(cx, review),
             RuntimeIn::Serve(serve) => self.serve(cx, &serve),
             RuntimeIn::CheckHealth(service) => self.check_health(cx, from, &service),
-            RuntimeIn::Listed(container, duty, listing) => {
-                self.listed(cx, (container, duty), listing)
+            RuntimeIn::Listed(container, role, listing) => {
+                self.on_list_result(cx, (container, role), listing)
             }
-            RuntimeIn::Fault(fault) => self.fault(cx, *fault),
+            RuntimeIn::Fault(fault) => self.inject_fault(cx, *fault),
             RuntimeIn::Timer(RuntimeTimer::Exit(container, ticket)) => {
-                self.process_ends(cx, container, ticket);
+                self.on_exit_timer(cx, container, ticket);
             }
             RuntimeIn::Timer(RuntimeTimer::Done(container, ticket)) => {
-                self.requests_done(cx, container, ticket);
+                self.complete_due_requests(cx, container, ticket);
             }
-            RuntimeIn::Timer(RuntimeTimer::Pulled(pull)) => self.pulled(cx, pull),
-            RuntimeIn::Timer(RuntimeTimer::Relist(container, duty, ticket)) => {
-                self.relist(cx, (container, duty), ticket)
+            RuntimeIn::Timer(RuntimeTimer::Pulled(pull)) => self.finish_pull(cx, pull),
+            RuntimeIn::Timer(RuntimeTimer::Relist(container, role, ticket)) => {
+                self.relist(cx, (container, role), ticket)
             }
         }
     }
@@ -225,29 +222,30 @@ impl Runtime {
     pub fn crash(&mut self) {
         self.sandboxes.clear();
         self.containers.clear();
-        self.asking.clear();
+        self.awaiting_service.clear();
         self.steady.clear();
         self.rules = Arc::default();
-        self.memory = service_routing::Memory::default();
-        self.names = dns_resolver::Cache::default();
-        self.untold.clear();
+        self.balancer_state = service_routing::LoadBalancingState::default();
+        self.dns_cache = dns_resolver::DnsCache::default();
+        self.undelivered.clear();
         self.images.crash();
         self.daemon_up = true;
-        self.told_scarce = false;
+        self.pressure_reported = false;
     }
 
-    /// The machine gets an empty disk; numbers are not given twice all the same.
+    /// Erases the disk. IDs are still never reused.
     pub fn wipe(&mut self) {
-        self.images = Images::default();
+        self.images = ImageStore::default();
     }
 
-    /// Whether containerd is there: without it containers run on, and none is started or stopped.
+    /// Whether containerd is running. While it is down, containers keep running but cannot be started or
+    /// stopped.
     #[must_use]
     pub fn daemon_up(&self) -> bool {
         self.daemon_up
     }
 
-    /// How many containers run, for the census.
+    /// The number of running containers.
     #[must_use]
     pub fn running(&self) -> usize {
         self.containers.values().filter(|process| process.is_running()).count()
@@ -270,12 +268,12 @@ impl Runtime {
         cx.hand_over(self.machine.kubelet, span, KubeletIn::Runtime(reply));
     }
 
-    /// Tells the kubelet something it did not ask for, as soon as containerd is there to tell it.
-    fn announce(&mut self, cx: &mut Cx<'_>, reply: RuntimeReply) {
+    /// Sends a notification, or queues it while containerd is down.
+    fn notify_kubelet(&mut self, cx: &mut Cx<'_>, reply: RuntimeReply) {
         if self.daemon_up {
             self.reply(cx, self.config.call, reply);
         } else {
-            self.untold.push(reply);
+            self.undelivered.push(reply);
         }
     }
 

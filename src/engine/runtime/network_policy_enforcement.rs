@@ -1,109 +1,134 @@
 //! Enforces the NetworkPolicies that the network agent programmed into the kernel: a packet that
 //! none of them allows is dropped silently.
 //!
-//! Both ends look: the machine of the pod that calls at what leaves it, the machine of the pod that is
-//! called at what enters. The kubelet's own calls, the probes, come from the node and always arrive.
+//! The source node checks egress and the destination node checks ingress. Kubelet probes come from the node
+//! and are always allowed.
 
 use crate::api::{ObjectKey, Pod, Str};
 use crate::kernel::Slot;
 use crate::wire::Cx;
-use crate::wire::network_policy_table::{Barred, Caller, Policies};
-use crate::wire::node_machine_messages::{Dial, EntryPoint, Rules, Target};
+use crate::wire::network_policy_table::{ConnectionSource, Policies, PolicyDenial};
+use crate::wire::node_machine_messages::{DialRequest, EntryPoint, ProxyRules, TargetEndpoint};
 use crate::wire::traffic_client_messages::TrafficIn;
 
 use super::Runtime;
-use super::endpoint_selection::Ends;
+use super::endpoint_selection::EndpointSelection;
 
-/// How clients outside are numbered: 198.51.100.0/24 is kept for examples.
+/// External clients get addresses in the documentation range 198.51.100.0/24.
 /// Source: RFC 5737.
-fn outside(source: u32) -> Str {
+fn external_address(source: u32) -> Str {
     format!("198.51.100.{}", source % 254 + 1).into()
 }
 
 impl Runtime {
-    /// The policy that keeps the pod of this node that calls from asking for a name.
-    pub(super) fn bars_name(rules: &Rules, dial: &Dial) -> Option<Barred> {
+    /// The policy that blocks the calling pod's DNS queries, if any.
+    pub(super) fn dns_denial(rules: &ProxyRules, dial: &DialRequest) -> Option<PolicyDenial> {
         let policies = rules.policies()?;
         policies.bars_names(policies.pod(dial.pod.as_ref()?)?)
     }
 
-    /// The policy that keeps the pod of this node that calls from sending to `target`.
-    pub(super) fn bars_leaving(rules: &Rules, dial: &Dial, target: &Target) -> Option<Barred> {
+    /// The policy that blocks the calling pod's traffic to `target`, if any.
+    pub(super) fn egress_denial(
+        rules: &ProxyRules,
+        dial: &DialRequest,
+        target: &TargetEndpoint,
+    ) -> Option<PolicyDenial> {
         let policies = rules.policies()?;
         policies.bars_leaving(policies.pod(dial.pod.as_ref()?)?, target)
     }
 
-    /// Who calls, as the machine `node` sees it.
+    /// The source of a connection as seen by `node`.
     ///
-    /// Simplified: it is not defined which address of a client outside a policy sees. Here it is the
-    /// client's own on the node that he calls, or with `externalTrafficPolicy: Local`; else that of the
-    /// node which passes him on, as with kube-proxy's iptables and Calico.
-    pub(super) fn caller(&self, rules: &Rules, dial: &Dial, node: &Str) -> Caller {
-        let Some(policies) = rules.policies() else { return Caller::Somebody };
+    /// Simplified: Kubernetes does not define which address of an external client a policy sees. Here it is
+    /// the client's address on the entry node or with `externalTrafficPolicy: Local`, and otherwise the
+    /// forwarding node's, as with iptables mode and Calico.
+    pub(super) fn connection_source(
+        &self,
+        rules: &ProxyRules,
+        dial: &DialRequest,
+        node: &Str,
+    ) -> ConnectionSource {
+        let Some(policies) = rules.policies() else { return ConnectionSource::Somebody };
         if let Some(pod) = &dial.pod {
-            let is_node = policies.pod(pod).is_some_and(|own| own.spec.host_network);
-            let node = || Caller::Address(self.machine.address.clone());
-            return if is_node { node() } else { Caller::Pod(pod.clone()) };
+            let is_node = policies.pod(pod).is_some_and(|pod| pod.spec.host_network);
+            let node = || ConnectionSource::Address(self.machine.address.clone());
+            return if is_node { node() } else { ConnectionSource::Pod(pod.clone()) };
         }
-        let service = rules.get(&dial.service).map(|own| &own.service);
+        let service = rules.get(&dial.service).map(|rules| &rules.service);
         match dial.door {
-            EntryPoint::Inside => Caller::Address(self.machine.address.clone()),
-            EntryPoint::Any if !service.is_some_and(|own| own.is_on_nodes()) => Caller::Somebody,
+            EntryPoint::Inside => ConnectionSource::Address(self.machine.address.clone()),
+            EntryPoint::Any if !service.is_some_and(|service| service.is_on_nodes()) => {
+                ConnectionSource::Somebody
+            }
             EntryPoint::Any | EntryPoint::Outside | EntryPoint::NodePort => {
-                let keeps = service.is_some_and(|own| own.keeps_outside_local());
-                let stays = keeps || *node == self.machine.node;
-                let passed_on = || self.machine.address.clone();
-                Caller::Address(if stays { outside(dial.source) } else { passed_on() })
+                let is_local = service.is_some_and(|service| service.keeps_outside_local());
+                let keeps_source = is_local || *node == self.machine.node;
+                let node_address = || self.machine.address.clone();
+                ConnectionSource::Address(if keeps_source {
+                    external_address(dial.source)
+                } else {
+                    node_address()
+                })
             }
         }
     }
 
-    /// The policy that keeps `from` from a pod of this node.
-    pub(super) fn bars_entering(
+    /// The policy that blocks traffic from `from` to a pod on this node, if any.
+    pub(super) fn ingress_denial(
         &self,
         pod: &Pod,
-        target: &Target,
-        from: &Caller,
-    ) -> Option<Barred> {
+        target: &TargetEndpoint,
+        from: &ConnectionSource,
+    ) -> Option<PolicyDenial> {
         let policies = self.rules.policies()?;
-        let is_from_here = matches!(from, Caller::Address(own) if *own == self.machine.address);
-        // The node of a pod always reaches it.
+        let is_from_here =
+            matches!(from, ConnectionSource::Address(address) if *address == self.machine.address);
+        // Traffic from the pod's own node is always allowed.
         if is_from_here { None } else { policies.bars_entering(pod, target, from) }
     }
 
     /// Whether a pod of this node reaches `target`.
-    pub(super) fn lets(&self, pod: &Pod, target: &Target) -> bool {
-        self.rules.policies().is_none_or(|policies| bars_way(policies, pod, target).is_none())
+    pub(super) fn policies_allow(&self, pod: &Pod, target: &TargetEndpoint) -> bool {
+        self.rules
+            .policies()
+            .is_none_or(|policies| connection_denial(policies, pod, target).is_none())
     }
 
-    /// The policy that keeps a pod of this node from every pod of a Service, or from asking for its name.
-    pub(super) fn bars_service(
+    /// The policy that blocks a pod's DNS queries or its traffic to all endpoints of a Service, if any.
+    pub(super) fn service_denial(
         &self,
         pod: &Pod,
         (service, port): (&ObjectKey, i32),
-    ) -> Option<Barred> {
+    ) -> Option<PolicyDenial> {
         let policies = self.rules.policies()?;
-        if let Some(barred) = policies.bars_names(pod) {
-            return Some(barred);
+        if let Some(denial) = policies.bars_names(pod) {
+            return Some(denial);
         }
         let mut first = None;
-        for target in Ends::of(self.rules.get(service)?, port).targets() {
-            let barred = bars_way(policies, pod, &target)?;
-            first = first.or(Some(barred));
+        for target in EndpointSelection::for_port(self.rules.get(service)?, port).targets() {
+            let denial = connection_denial(policies, pod, &target)?;
+            first = first.or(Some(denial));
         }
         first
     }
 
-    /// A client's packets are dropped.
-    pub(super) fn drops(cx: &mut Cx<'_>, (client, request): (Slot, u64), by: Barred) {
-        cx.send(client, TrafficIn::Barred { request, by: Box::new(by) });
+    pub(super) fn report_policy_drop(
+        cx: &mut Cx<'_>,
+        (client, request): (Slot, u64),
+        denial: PolicyDenial,
+    ) {
+        cx.send(client, TrafficIn::Barred { request, by: Box::new(denial) });
     }
 }
 
-/// The policy at either end that keeps a pod from `target`.
-fn bars_way(policies: &Policies, pod: &Pod, target: &Target) -> Option<Barred> {
+/// The egress or ingress policy that blocks a pod's traffic to `target`, if any.
+fn connection_denial(
+    policies: &Policies,
+    pod: &Pod,
+    target: &TargetEndpoint,
+) -> Option<PolicyDenial> {
     let enters = || {
-        let from = Caller::Pod(pod.metadata.key());
+        let from = ConnectionSource::Pod(pod.metadata.key());
         policies.bars_entering(policies.pod(&target.pod)?, target, &from)
     };
     policies.bars_leaving(pod, target).or_else(enters)

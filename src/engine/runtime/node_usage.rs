@@ -1,43 +1,43 @@
 //! A machine's resource usage: memory pressure, disk usage, and the OOM killer.
 //!
-//! Simplified: the operating system itself takes nothing, and images take no inodes. Where inodes or
-//! process numbers have run out, only the program that asks for more gets none.
+//! Simplified: the operating system uses no resources, and images use no inodes. When inodes or PIDs run out,
+//! only the program that requests more is affected.
 
 use std::sync::Arc;
 
 use crate::api::ObjectKey;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, RuntimeReply};
-use crate::wire::stats_summary::{ContainerUse, NodeUse, PodUse, Share};
+use crate::wire::stats_summary::{ContainerStats, NodeStats, PodStats, ResourceStats};
 
 use super::Runtime;
-use super::container_process::{End, Process};
+use super::container_process::{ContainerProcess, PlannedExit};
 use super::cri_calls::SIGKILLED;
 use super::oom_score::{oom_score_adj, permille};
 use super::sandbox::Sandbox;
 use super::tmpfs_size;
 
-/// A file system is made with one inode for so many bytes. Source: e2fsprogs, mke2fs.conf `inode_ratio`.
+/// The default bytes per inode. Source: e2fsprogs, mke2fs.conf `inode_ratio`.
 const BYTES_PER_INODE: u64 = 16 << 10;
-/// The kernel allows one task for so much memory: their stacks may take an eighth of it.
+/// The kernel allows one task per this many bytes, so that stacks use at most an eighth of memory.
 /// Source: Linux, Documentation/admin-guide/sysctl/kernel.rst `threads-max`.
 const MEMORY_PER_PROCESS: u64 = 128 << 10;
 
 /// Memory and disk of a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeUsage {
-    /// Memory that the pods may hold together \[bytes\]; beyond it the kernel ends processes.
+    /// The memory available to all pods \[bytes\]. Exceeding it triggers the OOM killer.
     pub memory: u64,
-    /// From so much held memory on the kubelet is told \[bytes\].
+    /// The memory usage above which the kubelet is notified \[bytes\].
     pub memory_watched: u64,
     /// The disk \[bytes\].
     pub disk: u64,
-    /// From so much on the disk on the kubelet is told \[bytes\].
+    /// The disk usage above which the kubelet is notified \[bytes\].
     pub disk_watched: u64,
 }
 
 impl Default for NodeUsage {
-    /// A machine where nothing ever runs short.
+    /// A machine with unlimited resources.
     fn default() -> Self {
         let all = u64::MAX;
         NodeUsage { memory: all, memory_watched: all, disk: all, disk_watched: all }
@@ -45,39 +45,38 @@ impl Default for NodeUsage {
 }
 
 impl Runtime {
-    /// Somebody holds more memory than before. Beyond what there is the kernel ends processes, and
-    /// below that the kubelet is told in time.
-    pub(super) fn weigh(&mut self, cx: &mut Cx<'_>) {
-        let stock = self.machine.stock;
-        let mut held = self.held_memory();
-        while held > stock.memory {
-            let Some(id) = self.worst_process() else { break };
-            let end = End { at: cx.now(), code: SIGKILLED, oom: true };
+    /// Kills processes while usage exceeds capacity, and notifies the kubelet above the threshold.
+    pub(super) fn check_memory_pressure(&mut self, cx: &mut Cx<'_>) {
+        let capacity = self.machine.stock;
+        let mut used = self.used_memory();
+        while used > capacity.memory {
+            let Some(id) = self.oom_victim() else { break };
+            let end = PlannedExit { at: cx.now(), code: SIGKILLED, oom: true };
             self.end_process(cx, id, end);
-            held = self.held_memory();
+            used = self.used_memory();
         }
-        if held > stock.memory_watched {
-            self.tell_scarcity(cx);
-        }
-    }
-
-    /// Tells the kubelet once that it is time to look.
-    fn tell_scarcity(&mut self, cx: &mut Cx<'_>) {
-        if !std::mem::replace(&mut self.told_scarce, true) {
-            self.announce(cx, RuntimeReply::Scarce);
+        if used > capacity.memory_watched {
+            self.report_low_resources(cx);
         }
     }
 
-    pub(super) fn held_memory(&self) -> u64 {
+    /// Notifies the kubelet, at most once until it checks.
+    fn report_low_resources(&mut self, cx: &mut Cx<'_>) {
+        if !std::mem::replace(&mut self.pressure_reported, true) {
+            self.notify_kubelet(cx, RuntimeReply::Scarce);
+        }
+    }
+
+    pub(super) fn used_memory(&self) -> u64 {
         let running = self.containers.values().filter(|process| process.is_running());
         running.map(|process| process.memory).sum()
     }
 
-    /// Whom the kernel ends first: who holds much, and is protected little.
-    fn worst_process(&self) -> Option<ContainerId> {
+    /// The process with the highest OOM score.
+    fn oom_victim(&self) -> Option<ContainerId> {
         let memory = self.machine.stock.memory;
         let running = self.containers.iter().filter(|(_, process)| process.is_running());
-        let score = |process: &Process| {
+        let score = |process: &ContainerProcess| {
             let pod = &self.sandboxes.get(&process.sandbox)?.pod;
             Some(permille(process.memory, memory) + oom_score_adj(pod, process.index, memory))
         };
@@ -85,123 +84,125 @@ impl Runtime {
         worst.map(|(id, _)| *id)
     }
 
-    fn inodes(&self) -> Share {
+    fn inode_usage(&self) -> ResourceStats {
         let used = self.containers.values().map(|process| u64::from(process.files)).sum();
-        Share { capacity: self.machine.stock.disk / BYTES_PER_INODE, used }
+        ResourceStats { capacity: self.machine.stock.disk / BYTES_PER_INODE, used }
     }
 
-    fn processes(&self) -> Share {
-        let used = self.containers.values().map(|process| process.count()).sum();
-        Share { capacity: self.machine.stock.memory / MEMORY_PER_PROCESS, used }
+    fn pid_usage(&self) -> ResourceStats {
+        let used = self.containers.values().map(|process| process.process_count()).sum();
+        ResourceStats { capacity: self.machine.stock.memory / MEMORY_PER_PROCESS, used }
     }
 
-    /// The programs of a pod make empty files, as long as there are inodes.
-    pub(super) fn make_files(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, count: u64) {
+    /// Creates empty files in a pod's containers, up to the available inodes.
+    pub(super) fn create_files(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, count: u64) {
         for id in self.containers_of(pod, None) {
-            let more = u32::try_from(count.min(self.inodes().available())).unwrap_or(u32::MAX);
+            let more = u32::try_from(count.min(self.inode_usage().available())).unwrap_or(u32::MAX);
             if let Some(process) = self.containers.get_mut(&id) {
                 process.files = process.files.saturating_add(more);
             }
         }
-        self.announce(cx, RuntimeReply::Scarce);
+        self.notify_kubelet(cx, RuntimeReply::Scarce);
     }
 
-    /// The programs of a pod start processes, as long as there are numbers for them.
+    /// Starts processes in a pod's containers, up to the available PIDs.
     pub(super) fn start_processes(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, count: u64) {
         for id in self.containers_of(pod, None) {
-            let more = u32::try_from(count.min(self.processes().available())).unwrap_or(u32::MAX);
+            let more = u32::try_from(count.min(self.pid_usage().available())).unwrap_or(u32::MAX);
             if let Some(process) = self.containers.get_mut(&id) {
                 process.children = process.children.saturating_add(more);
             }
         }
-        self.announce(cx, RuntimeReply::Scarce);
+        self.notify_kubelet(cx, RuntimeReply::Scarce);
     }
 
-    /// An image came: does the disk have room for many more?
-    pub(super) fn weigh_disk(&mut self, cx: &mut Cx<'_>) {
-        let watched = self.machine.stock.disk_watched;
-        if watched < u64::MAX && self.held_disk() > watched {
-            self.tell_scarcity(cx);
+    /// Notifies the kubelet if disk usage exceeds the threshold.
+    pub(super) fn check_disk_pressure(&mut self, cx: &mut Cx<'_>) {
+        let threshold = self.machine.stock.disk_watched;
+        if threshold < u64::MAX && self.used_disk() > threshold {
+            self.report_low_resources(cx);
         }
     }
 
-    fn held_disk(&self) -> u64 {
+    fn used_disk(&self) -> u64 {
         let layers: u64 = self.containers.values().map(|process| process.disk).sum();
         let volumes = self.sandboxes.values().flat_map(|sandbox| sandbox.volumes.values());
-        self.images.bytes(&self.config.images) + layers + volumes.sum::<u64>()
+        self.images.total_bytes(&self.config.images) + layers + volumes.sum::<u64>()
     }
 
-    /// A program writes; a full disk takes no more.
-    pub(super) fn fill(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, what: Written) {
-        let room = self.machine.stock.disk.saturating_sub(self.held_disk());
+    /// Writes to a volume or the writable layer, up to the free space.
+    pub(super) fn write_data(&mut self, cx: &mut Cx<'_>, pod: &ObjectKey, write: DataWrite) {
+        let free = self.machine.stock.disk.saturating_sub(self.used_disk());
         let first = self.containers_of(pod, None).first().copied();
         let Some(process) = first.and_then(|id| self.containers.get_mut(&id)) else { return };
         let Some(sandbox) = self.sandboxes.get_mut(&process.sandbox) else { return };
-        let own = Arc::clone(&sandbox.pod);
-        let volume = own.spec.volumes.iter().find(|it| Some(&it.name) == what.volume.as_ref());
-        let in_memory =
-            volume.and_then(|it| it.empty_dir.as_ref()).filter(|it| it.medium == "Memory");
+        let current = Arc::clone(&sandbox.pod);
+        let volume =
+            current.spec.volumes.iter().find(|volume| Some(&volume.name) == write.volume.as_ref());
+        let in_memory = volume
+            .and_then(|volume| volume.empty_dir.as_ref())
+            .filter(|dir| dir.medium == "Memory");
         if let (Some(volume), Some(source)) = (volume, in_memory) {
-            let size = tmpfs_size::size(source, &own.spec, self.machine.stock.memory);
-            let place = (&volume.name, size);
-            let bytes = sandbox.keep_in_memory(place, process.index, what.bytes);
-            // Its pages count as memory of whoever wrote them.
+            let size = tmpfs_size::size(source, &current.spec, self.machine.stock.memory);
+            let tmpfs = (&volume.name, size);
+            let bytes = sandbox.write_to_tmpfs(tmpfs, process.index, write.bytes);
+            // tmpfs pages are charged to the writing container.
             process.memory = process.memory.saturating_add(bytes);
         } else if let Some(volume) = volume {
-            *sandbox.volumes.entry(volume.name.clone()).or_default() += what.bytes.min(room);
+            *sandbox.volumes.entry(volume.name.clone()).or_default() += write.bytes.min(free);
         } else {
-            process.disk += what.bytes.min(room);
+            process.disk += write.bytes.min(free);
         }
         if in_memory.is_some() {
             self.end_if_out_of_memory(cx, first);
-            self.weigh(cx);
+            self.check_memory_pressure(cx);
         }
-        // Limits of single pods are looked at too, however much room there is.
-        self.tell_scarcity(cx);
+        // Always notify, since the kubelet also enforces per-pod limits.
+        self.report_low_resources(cx);
     }
 
     fn end_if_out_of_memory(&mut self, cx: &mut Cx<'_>, id: Option<ContainerId>) {
-        let found = id.filter(|id| self.containers.get(id).is_some_and(|it| it.is_out_of_memory()));
-        if let Some(id) = found {
-            self.end_process(cx, id, End { at: cx.now(), code: SIGKILLED, oom: true });
+        let victim = id
+            .filter(|id| self.containers.get(id).is_some_and(|process| process.is_out_of_memory()));
+        if let Some(id) = victim {
+            self.end_process(cx, id, PlannedExit { at: cx.now(), code: SIGKILLED, oom: true });
         }
     }
 
-    /// Tells what there is and what the pods use.
-    pub(super) fn node_use(&mut self, cx: &mut Cx<'_>, clean: bool) {
+    pub(super) fn report_node_usage(&mut self, cx: &mut Cx<'_>, clean: bool) {
         if clean {
             self.remove_unused();
         }
-        let stock = self.machine.stock;
-        let (memory, disk) = (self.held_memory(), self.held_disk());
-        self.told_scarce = memory > stock.memory_watched || disk > stock.disk_watched;
+        let capacity = self.machine.stock;
+        let (memory, disk) = (self.used_memory(), self.used_disk());
+        self.pressure_reported = memory > capacity.memory_watched || disk > capacity.disk_watched;
         let pods = self.sandboxes.values().filter(|sandbox| sandbox.ready);
-        let found = NodeUse {
-            memory: Share { capacity: stock.memory, used: memory },
-            disk: Share { capacity: stock.disk, used: disk },
-            inodes: self.inodes(),
-            processes: self.processes(),
-            pods: pods.map(|sandbox| self.pod_use(sandbox)).collect(),
+        let usage = NodeStats {
+            memory: ResourceStats { capacity: capacity.memory, used: memory },
+            disk: ResourceStats { capacity: capacity.disk, used: disk },
+            inodes: self.inode_usage(),
+            processes: self.pid_usage(),
+            pods: pods.map(|sandbox| self.pod_usage(sandbox)).collect(),
         };
-        self.reply(cx, self.config.call, RuntimeReply::NodeUse(Arc::new(found)));
+        self.reply(cx, self.config.call, RuntimeReply::NodeUse(Arc::new(usage)));
     }
 
-    fn pod_use(&self, sandbox: &Sandbox) -> PodUse {
-        let own = sandbox.containers.iter().filter_map(|id| self.containers.get(id));
-        let containers = own.map(|process| ContainerUse {
+    fn pod_usage(&self, sandbox: &Sandbox) -> PodStats {
+        let processes = sandbox.containers.iter().filter_map(|id| self.containers.get(id));
+        let containers = processes.map(|process| ContainerStats {
             index: process.index,
             memory: if process.is_running() { process.memory } else { 0 },
             disk: process.disk,
-            // Its layer is a folder itself.
+            // The layer's directory uses one inode.
             inodes: u64::from(process.files) + 1,
-            processes: process.count(),
+            processes: process.process_count(),
         });
         let volumes = sandbox.volumes.iter().map(|(name, bytes)| (name.clone(), *bytes));
         let pod = sandbox.pod.metadata.uid;
-        PodUse { pod, containers: containers.collect(), volumes: volumes.collect() }
+        PodStats { pod, containers: containers.collect(), volumes: volumes.collect() }
     }
 
-    /// Removes images that no container uses, and what dead containers wrote.
+    /// Removes unused images and the writable layers of exited containers.
     ///
     /// Source: kubernetes/kubernetes:pkg/kubelet/eviction/helpers.go `buildSignalToNodeReclaimFuncs`.
     fn remove_unused(&mut self) {
@@ -211,24 +212,24 @@ impl Runtime {
         let ready = self.sandboxes.values().filter(|sandbox| sandbox.ready);
         let used = ready.flat_map(|sandbox| {
             let spec = &sandbox.pod.spec;
-            spec.init_containers.iter().chain(&*spec.containers).map(|own| own.image.clone())
+            spec.init_containers
+                .iter()
+                .chain(&*spec.containers)
+                .map(|container| container.image.clone())
         });
-        self.images.keep_only(&used.collect());
+        self.images.retain_used(&used.collect());
     }
 }
 
-impl Process {
-    /// How many processes run in its container.
-    fn count(&self) -> u64 {
+impl ContainerProcess {
+    fn process_count(&self) -> u64 {
         if self.is_running() { u64::from(self.children) + 1 } else { 0 }
     }
 }
 
-/// What a program writes.
 #[derive(Clone, Debug)]
-pub(super) struct Written {
-    /// Into which emptyDir; none means its own layer.
+pub(super) struct DataWrite {
+    /// The target emptyDir, or `None` for the writable layer.
     pub(super) volume: Option<crate::api::Str>,
-    /// How much more \[bytes\].
     pub(super) bytes: u64,
 }

@@ -5,8 +5,7 @@ use crate::api::pod_status::QosClass;
 use crate::api::{Container, Pod, well_known_constants};
 use crate::wire::cri::ContainerIndex;
 
-/// What the kernel adds to a process's score for its pod's class, so that the least protected ends
-/// first.
+/// The OOM score adjustment for a container, based on its pod's QoS class.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/qos/policy.go `GetContainerOOMScoreAdjust`.
 pub(super) fn oom_score_adj(pod: &Pod, container: ContainerIndex, memory: u64) -> i64 {
@@ -18,32 +17,36 @@ pub(super) fn oom_score_adj(pod: &Pod, container: ContainerIndex, memory: u64) -
         QosClass::Guaranteed => -997,
         QosClass::BestEffort => 1000,
         QosClass::Burstable => {
-            let asked = container.of(&pod.spec).map_or(0, |own| counted(pod, own));
-            (1000 - permille(asked, memory)).clamp(3, 999)
+            let request =
+                container.of(&pod.spec).map_or(0, |spec| effective_memory_request(pod, spec));
+            (1000 - permille(request, memory)).clamp(3, 999)
         }
     }
 }
 
-/// The memory that counts as asked for by a container \[bytes\]: a sidecar is protected at least as well
-/// as the container that it serves, and what only the pod as a whole asks for is shared equally.
-fn counted(pod: &Pod, container: &Container) -> u64 {
+/// In bytes. A sidecar counts at least the smallest request of the regular containers, and the remaining
+/// pod-level request is shared equally.
+fn effective_memory_request(pod: &Pod, container: &Container) -> u64 {
     let spec = &pod.spec;
-    let own = |it: &Container| {
-        it.resources.requests.get(&well_known_constants::MEMORY).map_or(0, |it| it.value())
+    let request_of = |container: &Container| {
+        container
+            .resources
+            .requests
+            .get(&well_known_constants::MEMORY)
+            .map_or(0, |amount| amount.value())
     };
-    let mut asked = own(container);
-    let is_init = spec.init_containers.iter().any(|it| it.name == container.name);
+    let mut request = request_of(container);
+    let is_init = spec.init_containers.iter().any(|init| init.name == container.name);
     if is_init && container.restart_policy == Some(RestartPolicy::Always) {
-        asked = asked.max(spec.containers.iter().map(own).min().unwrap_or(0));
+        request = request.max(spec.containers.iter().map(request_of).min().unwrap_or(0));
     }
     let count = spec.containers.len() + spec.init_containers.len();
     let share = spec.unshared_memory() / i64::try_from(count.max(1)).unwrap_or(i64::MAX);
-    u64::try_from(asked + share).unwrap_or(0)
+    u64::try_from(request + share).unwrap_or(0)
 }
 
-/// Thousandths of a whole.
-pub(super) fn permille(part: u64, whole: u64) -> i64 {
-    let parts = u128::from(part) * 1000 / u128::from(whole.max(1));
+pub(super) fn permille(part: u64, total: u64) -> i64 {
+    let parts = u128::from(part) * 1000 / u128::from(total.max(1));
     i64::try_from(parts).unwrap_or(i64::MAX / 2)
 }
 
@@ -58,25 +61,25 @@ mod tests {
         oom_score_adj(Pod::of(&object).expect("a pod"), ContainerIndex(container), 1000 << 20)
     }
 
-    fn asks(name: &str, memory: &str) -> Value {
+    fn requesting(name: &str, memory: &str) -> Value {
         json!({"name": name, "resources": {"requests": {"memory": memory}}})
     }
 
     /// Source: kubernetes/kubernetes:pkg/kubelet/qos/policy_test.go.
     #[test]
-    fn who_asks_for_more_is_protected_better() {
+    fn larger_memory_request_lowers_the_oom_score() {
         assert_eq!(score(json!({"containers": [{"name": "a"}]}), 0), 1000);
-        assert_eq!(score(json!({"containers": [asks("a", "100Mi")]}), 0), 900);
-        assert_eq!(score(json!({"containers": [asks("a", "1")]}), 0), 999);
-        assert_eq!(score(json!({"containers": [asks("a", "5000Mi")]}), 0), 3);
+        assert_eq!(score(json!({"containers": [requesting("a", "100Mi")]}), 0), 900);
+        assert_eq!(score(json!({"containers": [requesting("a", "1")]}), 0), 999);
+        assert_eq!(score(json!({"containers": [requesting("a", "5000Mi")]}), 0), 3);
         let all = json!({"cpu": "1", "memory": "100Mi"});
-        let whole = json!({"name": "a", "resources": {"requests": all, "limits": all}});
-        assert_eq!(score(json!({"containers": [whole]}), 0), -997);
+        let guaranteed = json!({"name": "a", "resources": {"requests": all, "limits": all}});
+        assert_eq!(score(json!({"containers": [guaranteed]}), 0), -997);
     }
 
     #[test]
-    fn only_what_the_node_cannot_do_without_is_as_safe_as_a_guaranteed_pod() {
-        let of = |class: &str| {
+    fn only_node_critical_pods_score_like_guaranteed_pods() {
+        let score_for = |class: &str| {
             let priority = 2_000_000_000;
             score(
                 json!({"containers": [{"name": "a"}], "priority": priority,
@@ -84,23 +87,23 @@ mod tests {
                 0,
             )
         };
-        assert_eq!(of("system-node-critical"), -997);
-        assert_eq!(of("system-cluster-critical"), 1000);
+        assert_eq!(score_for("system-node-critical"), -997);
+        assert_eq!(score_for("system-cluster-critical"), 1000);
     }
 
     #[test]
-    fn a_sidecar_goes_no_sooner_than_whom_it_serves() {
-        let mut sidecar = asks("s", "10Mi");
-        let spec = |sidecar: &Value| json!({"initContainers": [sidecar], "containers": [asks("a", "300Mi"), asks("b", "200Mi")]});
+    fn sidecar_scores_no_higher_than_regular_containers() {
+        let mut sidecar = requesting("s", "10Mi");
+        let spec = |sidecar: &Value| json!({"initContainers": [sidecar], "containers": [requesting("a", "300Mi"), requesting("b", "200Mi")]});
         assert_eq!(score(spec(&sidecar), 0), 990, "an init container has only its own");
         sidecar["restartPolicy"] = json!("Always");
         assert_eq!(score(spec(&sidecar), 0), 800);
     }
 
     #[test]
-    fn what_the_pod_asks_for_as_a_whole_is_shared() {
+    fn pod_level_request_is_shared_among_containers() {
         let spec = json!({"resources": {"requests": {"memory": "500Mi"}},
-            "containers": [asks("a", "100Mi"), {"name": "b"}]});
+            "containers": [requesting("a", "100Mi"), {"name": "b"}]});
         assert_eq!((score(spec.clone(), 0), score(spec, 1)), (700, 800));
     }
 }

@@ -6,29 +6,26 @@ use crate::kernel::{SimTime, Span};
 use crate::programs::Catalog;
 use crate::programs::shell::{self, Behavior, Need};
 use crate::wire::cri::{ContainerId, ContainerIndex, RunState};
-use crate::wire::network_policy_table::Caller;
-use crate::wire::node_machine_messages::{Rules, ServiceRules, Target};
+use crate::wire::network_policy_table::ConnectionSource;
+use crate::wire::node_machine_messages::{ProxyRules, ServiceRules, TargetEndpoint};
 
 use super::Runtime;
-use super::endpoint_selection::{Ends, Here};
+use super::endpoint_selection::{EndpointSelection, NodeTopology};
 
 /// One run of a container.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
 pub struct ContainerRun<'r> {
-    /// Which run.
     pub id: ContainerId,
     /// The pod as the runtime got it, with the values of ConfigMaps and Secrets in its environment.
     pub pod: &'r Pod,
     /// The pod's IP address.
     pub address: &'r Str,
-    /// Which container of the pod.
     pub index: ContainerIndex,
     /// How often it was started before.
     pub attempt: u32,
-    /// Its state.
     pub state: RunState,
-    /// What its command does; none when only its image knows.
+    /// The behavior of the command, or `None` if the image determines it.
     pub behavior: Option<&'r Behavior>,
     /// The Services that it waited for, each with the container's age when it appeared.
     pub awaited: &'r [(Need, Span)],
@@ -39,20 +36,22 @@ pub struct ContainerRun<'r> {
 impl ContainerRun<'_> {
     /// Whether its command found a Service when the container had this age.
     #[must_use]
-    pub fn saw(&self, need: &Need, age: Span) -> Option<bool> {
-        if self.awaited.iter().any(|(own, appeared)| own == need && age < *appeared) {
+    pub fn service_was_reachable(&self, need: &Need, age: Span) -> Option<bool> {
+        if self.awaited.iter().any(|(other, appeared)| other == need && age < *appeared) {
             return Some(false);
         }
         // Answers are kept only while one of them is a failure.
-        let heard = self.behavior.and_then(|own| own.heard.iter().find(|(own, _)| own == need));
-        heard.map_or((need.service != shell::HERE).then_some(true), |(_, found)| *found)
+        let result = self
+            .behavior
+            .and_then(|behavior| behavior.heard.iter().find(|(other, _)| other == need));
+        result.map_or((need.service != shell::HERE).then_some(true), |(_, found)| *found)
     }
 }
 
-/// What becomes of a connection on the machine that it is sent to.
+/// The outcome of a connection at the destination machine.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Arrival {
+pub enum ConnectionOutcome {
     /// A program answers.
     Answered,
     /// No program listens.
@@ -68,12 +67,12 @@ impl Runtime {
     pub fn runs_of(&self, pod: &Pod) -> Vec<ContainerRun<'_>> {
         // A mirror pod has another UID than its static pod.
         let is_mirror = pod.metadata.annotations.get("kubernetes.io/config.mirror").is_some();
-        let is_it = |own: &Pod| {
-            own.metadata.uid == pod.metadata.uid
-                || is_mirror && own.metadata.key() == pod.metadata.key()
+        let matches = |other: &Pod| {
+            other.metadata.uid == pod.metadata.uid
+                || is_mirror && other.metadata.key() == pod.metadata.key()
         };
         let mut runs = Vec::new();
-        for sandbox in self.sandboxes.values().filter(|own| is_it(&own.pod)) {
+        for sandbox in self.sandboxes.values().filter(|sandbox| matches(&sandbox.pod)) {
             for id in &sandbox.containers {
                 let Some(process) = self.containers.get(id) else { continue };
                 runs.push(ContainerRun {
@@ -83,7 +82,7 @@ impl Runtime {
                     index: process.index,
                     attempt: process.attempt,
                     state: process.state,
-                    behavior: process.played.as_deref(),
+                    behavior: process.behavior.as_deref(),
                     awaited: &process.awaited,
                     catalog: &self.config.catalog,
                 });
@@ -95,7 +94,7 @@ impl Runtime {
     /// The packet rules in the machine's kernel.
     #[doc(hidden)]
     #[must_use]
-    pub fn packet_rules(&self) -> &Rules {
+    pub fn packet_rules(&self) -> &ProxyRules {
         &self.rules
     }
 
@@ -103,46 +102,55 @@ impl Runtime {
     /// when its packets are dropped, because a traffic policy `Local` excludes every endpoint.
     #[doc(hidden)]
     #[must_use]
-    pub fn endpoints_from_here(
+    pub fn reachable_endpoints(
         &self,
         rules: &ServiceRules,
         port: i32,
-    ) -> Option<Vec<(Target, Str)>> {
-        let here = Here { node: &self.machine.node, zone: &self.machine.zone };
-        let ends = Ends::reachable(rules, port, (here, false));
-        let is_dropped = ends.count == 0 && Ends::of(rules, port).count > 0;
-        (!is_dropped).then(|| ends.places().map(|(target, node)| (target, node.clone())).collect())
+    ) -> Option<Vec<(TargetEndpoint, Str)>> {
+        let origin = NodeTopology { node: &self.machine.node, zone: &self.machine.zone };
+        let endpoints = EndpointSelection::reachable(rules, port, (origin, false));
+        let is_dropped = endpoints.count == 0 && EndpointSelection::for_port(rules, port).count > 0;
+        (!is_dropped).then(|| {
+            endpoints.targets_with_nodes().map(|(target, node)| (target, node.clone())).collect()
+        })
     }
 
-    /// The DNS pods that the rules lead to, with their nodes. None in a cluster without DNS pods,
-    /// where every node's rules stand for DNS.
+    /// The DNS pods in the rules, with their nodes. `None` in a cluster without DNS pods, where names are
+    /// resolved from the node's rules.
     #[doc(hidden)]
     #[must_use]
-    pub fn dns_pods(&self) -> Option<Vec<(Target, Str)>> {
-        let ends = self.rules.get(&dns_service()).and_then(|own| self.endpoints_from_here(own, 0));
-        self.config.asks_dns.then(|| ends.unwrap_or_default())
+    pub fn dns_pods(&self) -> Option<Vec<(TargetEndpoint, Str)>> {
+        let endpoints =
+            self.rules.get(&dns_service()).and_then(|rules| self.reachable_endpoints(rules, 0));
+        self.config.asks_dns.then(|| endpoints.unwrap_or_default())
     }
 
     /// The Services that a DNS pod on this machine knows; none when it does not answer.
     #[doc(hidden)]
     #[must_use]
-    pub fn dns_view(&self, now: SimTime, server: &Target) -> Option<&Rules> {
+    pub fn dns_view(&self, now: SimTime, server: &TargetEndpoint) -> Option<&ProxyRules> {
         let (_, hangs, rules) = self.name_server(now, server)?;
         (!hangs).then_some(rules)
     }
 
-    /// What a connection to a pod on this machine would meet.
+    /// The outcome that a connection to a pod on this machine would have.
     #[doc(hidden)]
     #[must_use]
-    pub fn arrival(&self, now: SimTime, target: &Target, from: &Caller) -> Arrival {
-        let sandbox = self.sandboxes.values().find(|own| own.is_at(target));
-        if sandbox.is_some_and(|own| self.bars_entering(&own.pod, target, from).is_some()) {
-            return Arrival::Unanswered;
+    pub fn arrival(
+        &self,
+        now: SimTime,
+        target: &TargetEndpoint,
+        from: &ConnectionSource,
+    ) -> ConnectionOutcome {
+        let sandbox = self.sandboxes.values().find(|sandbox| sandbox.has_address(target));
+        if sandbox.is_some_and(|sandbox| self.ingress_denial(&sandbox.pod, target, from).is_some())
+        {
+            return ConnectionOutcome::Unanswered;
         }
-        match self.program_at(target).filter(|(_, _, process)| process.listens(now)) {
-            None => Arrival::Refused,
-            Some((_, _, process)) if process.hangs => Arrival::Unanswered,
-            Some(_) => Arrival::Answered,
+        match self.program_at(target).filter(|(_, _, process)| process.is_listening(now)) {
+            None => ConnectionOutcome::Refused,
+            Some((_, _, process)) if process.hangs => ConnectionOutcome::Unanswered,
+            Some(_) => ConnectionOutcome::Answered,
         }
     }
 }

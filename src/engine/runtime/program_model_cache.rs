@@ -1,7 +1,7 @@
 //! Caches the program models of containers whose behavior depends only on their pod's spec.
 //!
-//! Before a container starts, its image and its command are held against everything that is known of
-//! programs. Replicas have the same answer, unless it turned on a Service or on the pod's own name.
+//! Before a container starts, its image and command are matched against the program catalog. The result is
+//! the same for all replicas, unless it depends on a Service or on the pod's name.
 
 use std::cell::Cell;
 use std::sync::Arc;
@@ -13,85 +13,92 @@ use crate::wire::node_machine_messages::AppModel;
 
 use crate::programs::shell::Behavior;
 
-/// How the program of a container behaves, and what its command says of it.
-pub(super) type Program = (Arc<AppModel>, Option<Box<Behavior>>);
+/// A container's application model and the behavior of its command.
+pub(super) type DerivedProgram = (Arc<AppModel>, Option<Box<Behavior>>);
 
 /// A container of a pod, and whether its machine knows of any Service yet.
-pub(super) type Start<'p> = (&'p Pod, ContainerIndex, bool);
+pub(super) type ProgramKey<'p> = (&'p Pod, ContainerIndex, bool);
 
-/// So many containers are remembered on a machine.
-const KEPT_MAX: usize = 4;
+/// The cache capacity per machine.
+const MAX_ENTRIES: usize = 4;
 
-/// The last ones that were started, the oldest first. Forgetting them costs time, and nothing else.
+/// The most recently started containers, oldest first. Eviction only affects performance.
 #[derive(Clone, Debug, Default)]
-pub(super) struct PlainPrograms(Vec<Kept>);
+pub(super) struct ProgramModelCache(Vec<CachedProgram>);
 
 #[derive(Clone, Debug)]
-struct Kept {
+struct CachedProgram {
     spec: Shared<PodSpec>,
     index: ContainerIndex,
     knows_services: bool,
-    /// The Services that the program would have minded, had they been there.
+    /// The absent Services that would have changed the result.
     missing: Vec<Str>,
-    program: Program,
+    program: DerivedProgram,
 }
 
-/// What was asked about Services while a program was worked out.
+/// The Service lookups made while deriving a program model.
 #[derive(Default)]
-pub(super) struct Questions {
+pub(super) struct ServiceLookupLog {
     missing: Cell<Vec<Str>>,
-    has_answers: Cell<bool>,
+    has_results: Cell<bool>,
 }
 
-impl Questions {
-    /// No Service of this name stands in the container's environment.
-    pub(super) fn is_missing(&self, name: &str) {
+impl ServiceLookupLog {
+    /// Records that a Service is absent from the container's environment.
+    pub(super) fn record_missing(&self, name: &str) {
         let mut missing = self.missing.take();
         missing.push(name.into());
         self.missing.set(missing);
     }
 
-    /// Something else was learned of a Service.
-    pub(super) fn is_answered(&self) {
-        self.has_answers.set(true);
+    /// Records any other lookup result, which prevents caching.
+    pub(super) fn record_result(&self) {
+        self.has_results.set(true);
     }
 }
 
-impl PlainPrograms {
-    /// The program of a container, if one like it was started before, and `is_there` denies each Service
-    /// that was missing then.
-    pub(super) fn of(
+impl ProgramModelCache {
+    /// The cached model of an identical container, provided that its missing Services are still absent.
+    pub(super) fn get(
         &self,
-        (pod, index, knows_services): Start<'_>,
-        is_there: impl Fn(&str) -> bool,
-    ) -> Option<&Program> {
-        let is_like = |kept: &&Kept| {
-            (kept.index, kept.knows_services) == (index, knows_services) && kept.spec == pod.spec
+        (pod, index, knows_services): ProgramKey<'_>,
+        exists: impl Fn(&str) -> bool,
+    ) -> Option<&DerivedProgram> {
+        let matches = |entry: &&CachedProgram| {
+            (entry.index, entry.knows_services) == (index, knows_services) && entry.spec == pod.spec
         };
-        let kept = self.0.iter().rev().find(is_like)?;
-        kept.missing.iter().all(|name| !is_there(name)).then_some(&kept.program)
+        let entry = self.0.iter().rev().find(matches)?;
+        entry.missing.iter().all(|name| !exists(name)).then_some(&entry.program)
     }
 
-    /// Remembers the program of a container, unless it could tell one replica from another: by a Service,
-    /// by a command or a script that reads the host's name, or by a variable.
-    pub(super) fn keep(
+    /// Caches a model unless it could differ between replicas, through a Service, a command or script that
+    /// reads the hostname, or a variable.
+    pub(super) fn insert(
         &mut self,
-        (pod, index, knows_services): Start<'_>,
-        questions: Questions,
-        program: &Program,
+        (pod, index, knows_services): ProgramKey<'_>,
+        lookups: ServiceLookupLog,
+        program: &DerivedProgram,
     ) {
-        let Some(own) = index.of(&pod.spec).filter(|_| !questions.has_answers.get()) else {
+        let Some(container) = index.of(&pod.spec).filter(|_| !lookups.has_results.get()) else {
             return;
         };
-        let is_bare = own.command.is_empty() && own.args.is_empty() && own.volume_mounts.is_empty();
-        if !is_bare || own.env.iter().any(|variable| variable.value_from.is_some()) {
+        let uses_defaults = container.command.is_empty()
+            && container.args.is_empty()
+            && container.volume_mounts.is_empty();
+        if !uses_defaults || container.env.iter().any(|variable| variable.value_from.is_some()) {
             return;
         }
-        if self.0.len() == KEPT_MAX {
+        if self.0.len() == MAX_ENTRIES {
             self.0.remove(0);
         }
-        let (spec, missing) = (pod.spec.clone(), questions.missing.into_inner());
-        self.0.push(Kept { spec, index, knows_services, missing, program: program.clone() });
+        let (spec, missing) = (pod.spec.clone(), lookups.missing.into_inner());
+        self.0.push(CachedProgram {
+            spec,
+            index,
+            knows_services,
+            missing,
+            program: program.clone(),
+        });
     }
 }
 
@@ -107,42 +114,45 @@ mod tests {
         serde_json::from_value(json!({"spec": {"containers": [container]}})).expect("a pod")
     }
 
-    fn after(pod: &Pod, questions: Questions) -> PlainPrograms {
-        let mut programs = PlainPrograms::default();
+    fn cache_with(pod: &Pod, lookups: ServiceLookupLog) -> ProgramModelCache {
+        let mut programs = ProgramModelCache::default();
         let program = (crate::runtime::AppModels::default().server, None);
-        programs.keep((pod, FIRST, true), questions, &program);
+        programs.insert((pod, FIRST, true), lookups, &program);
         programs
     }
 
     #[test]
-    fn only_a_container_that_is_the_same_in_everything_is_remembered() {
+    fn cache_hits_only_for_identical_containers() {
         let web = pod(&json!({"name": "c", "image": "shop/web:v1"}));
-        let programs = after(&web, Questions::default());
-        let knows = |start: Start<'_>| programs.of(start, |_| false).is_some();
-        assert!(knows((&web.clone(), FIRST, true)));
-        assert!(!knows((&web, FIRST, false)) && !knows((&web, ContainerIndex(1), true)));
-        assert!(!knows((&pod(&json!({"name": "c", "image": "shop/web:v2"})), FIRST, true)));
+        let programs = cache_with(&web, ServiceLookupLog::default());
+        let is_cached = |start: ProgramKey<'_>| programs.get(start, |_| false).is_some();
+        assert!(is_cached((&web.clone(), FIRST, true)));
+        assert!(!is_cached((&web, FIRST, false)) && !is_cached((&web, ContainerIndex(1), true)));
+        assert!(!is_cached((&pod(&json!({"name": "c", "image": "shop/web:v2"})), FIRST, true)));
 
-        let own = json!({"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}});
-        for told in [json!({"name": "c", "env": [own]}), json!({"name": "c", "args": ["hostname"]})]
+        let var = json!({"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}});
+        for json in [json!({"name": "c", "env": [var]}), json!({"name": "c", "args": ["hostname"]})]
         {
-            let told = pod(&told);
-            let programs = after(&told, Questions::default());
-            assert!(programs.of((&told, FIRST, true), |_| false).is_none(), "replicas have names");
+            let replica = pod(&json);
+            let programs = cache_with(&replica, ServiceLookupLog::default());
+            assert!(
+                programs.get((&replica, FIRST, true), |_| false).is_none(),
+                "replicas have names"
+            );
         }
     }
 
     #[test]
-    fn a_service_that_comes_or_was_there_makes_it_another_program() {
+    fn cache_misses_if_a_referenced_service_exists() {
         let web = pod(&json!({"name": "c", "image": "shop/web:v1"}));
-        let questions = Questions::default();
-        questions.is_missing("flower");
-        let programs = after(&web, questions);
-        assert!(programs.of((&web, FIRST, true), |name| name == "db").is_some());
-        assert!(programs.of((&web, FIRST, true), |name| name == "flower").is_none());
+        let lookups = ServiceLookupLog::default();
+        lookups.record_missing("flower");
+        let programs = cache_with(&web, lookups);
+        assert!(programs.get((&web, FIRST, true), |name| name == "db").is_some());
+        assert!(programs.get((&web, FIRST, true), |name| name == "flower").is_none());
 
-        let questions = Questions::default();
-        questions.is_answered();
-        assert!(after(&web, questions).of((&web, FIRST, true), |_| false).is_none());
+        let lookups = ServiceLookupLog::default();
+        lookups.record_result();
+        assert!(cache_with(&web, lookups).get((&web, FIRST, true), |_| false).is_none());
     }
 }

@@ -10,32 +10,32 @@ use crate::wire::cri::{ContainerId, ContainerIndex, RunState, SandboxId};
 use crate::wire::node_machine_messages::AppModel;
 
 use super::Runtime;
-use super::container_process::Process;
+use super::container_process::ContainerProcess;
 use super::cri_calls::SIGKILLED;
 
-/// The reason of an end for want of memory.
+/// The termination reason of an OOM kill.
 const OUT_OF_MEMORY: &str = "OOMKilled";
 
 impl Runtime {
-    /// Takes a pod over as its status describes it: its sandbox with the address that it has, and
-    /// the newest run of each of its containers. Gives the runs the names that they have here.
+    /// Restores a pod from its status: its sandbox and address, and the newest run of each container. Returns
+    /// the assigned container IDs.
     pub fn take_over(&mut self, pod: &Arc<Pod>) -> Vec<(ContainerIndex, ContainerId)> {
         let count = pod.spec.init_containers.len() + pod.spec.containers.len();
         let indexes = (0..u16::try_from(count).unwrap_or(u16::MAX)).map(ContainerIndex);
         let runs = indexes.filter_map(|index| Some((index, status_of(pod, index)?)));
         let runs: Vec<_> =
-            runs.filter_map(|(at, status)| Some((at, status, run(status)?))).collect();
+            runs.filter_map(|(at, status)| Some((at, status, last_run_state(status)?))).collect();
         if runs.is_empty() && pod.status.pod_ip.is_empty() {
             return Vec::new();
         }
         let fresh = pod.status.pod_ip.is_empty().then(|| self.new_sandbox(pod.clone())).flatten();
         let sandbox = match fresh {
             Some((sandbox, _)) => sandbox,
-            None => self.standing_sandbox(pod.clone(), pod.status.pod_ip.clone()),
+            None => self.restore_sandbox(pod.clone(), pod.status.pod_ip.clone()),
         };
         let uid = pod.metadata.uid;
         let found = runs.into_iter().filter_map(|(index, status, state)| {
-            let id = self.stand((uid, sandbox, index), pod, (status, state))?;
+            let id = self.restore_container((uid, sandbox, index), pod, (status, state))?;
             Some((index, id))
         });
         found.collect()
@@ -45,62 +45,60 @@ impl Runtime {
     /// a guess: where the guesses add up to too much, they are scaled down to three quarters of the eviction
     /// threshold.
     pub(crate) fn fit_memory(&mut self) {
-        let (held, most) = (self.held_memory(), self.machine.stock.memory_watched);
-        if held <= most {
+        let (used, max) = (self.used_memory(), self.machine.stock.memory_watched);
+        if used <= max {
             return;
         }
         for process in self.containers.values_mut().filter(|process| process.is_running()) {
-            let share = u128::from(process.memory) * u128::from(most / 4 * 3) / u128::from(held);
+            let share = u128::from(process.memory) * u128::from(max / 4 * 3) / u128::from(used);
             process.memory = u64::try_from(share).unwrap_or(process.memory);
         }
     }
 
-    /// Containers like these are known to work.
-    pub(crate) fn trust(&mut self, proven: super::Proven) {
-        self.proven = proven;
+    pub(crate) fn set_known_healthy(&mut self, proven: super::KnownHealthyContainers) {
+        self.known_healthy = proven;
     }
 
-    /// An image that is on the disk from the beginning.
+    /// Marks an image as present from the start.
     pub fn keep_image(&mut self, image: Str) {
-        self.images.keep(image);
+        self.images.insert(image);
     }
 
-    /// An image that cannot be fetched from the beginning.
+    /// Makes pulls of an image fail from the start.
     pub fn miss_image(&mut self, image: Str) {
-        // Without a tag the name would stand for every tag.
-        let is_bare = super::image_store::tagless(&image) == image.as_str();
-        let image = if is_bare { arcstr::format!("{image}:latest") } else { image };
+        // An untagged name would match every tag.
+        let is_untagged = super::image_store::strip_tag(&image) == image.as_str();
+        let image = if is_untagged { arcstr::format!("{image}:latest") } else { image };
         self.images.set_failing(Some(image), true);
     }
 
-    /// One container with its newest run.
-    fn stand(
+    fn restore_container(
         &mut self,
-        place: (Uid, SandboxId, ContainerIndex),
+        ids: (Uid, SandboxId, ContainerIndex),
         pod: &Pod,
         (status, state): (&ContainerStatus, RunState),
     ) -> Option<ContainerId> {
-        let spec = place.2.of(&pod.spec)?;
-        self.images.keep(spec.image.clone());
-        let usual = self.settled_model(pod, place.2);
-        let mut model = AppModel { listens_after: Span::ZERO, ..usual };
+        let spec = ids.2.of(&pod.spec)?;
+        self.images.insert(spec.image.clone());
+        let base = self.steady_state_model(pod, ids.2);
+        let mut model = AppModel { listens_after: Span::ZERO, ..base };
         if status.ready {
-            // It serves, whatever its command seems to say.
-            let plain = self.plain_model(pod, place.2);
+            // A ready container is serving, regardless of what its command suggests.
+            let plain = self.model_without_command(pod, ids.2);
             (model.ports, model.runs_for) = (plain.ports.clone(), plain.runs_for);
             model.ready_after = Span::ZERO;
         }
         let model = Arc::new(model);
         let attempt = u32::try_from(status.restart_count).unwrap_or(0);
-        let mut process = Process::new(
-            place,
+        let mut process = ContainerProcess::new(
+            ids,
             attempt,
             model,
             (spec, self.machine.cpu_milli),
             &self.config.catalog,
         );
         if status.ready {
-            process.prove();
+            process.mark_known_healthy();
         }
         match state {
             RunState::Running { since } => process.run(since),
@@ -108,18 +106,21 @@ impl Runtime {
         }
         let id = ContainerId(self.next_id());
         self.containers.insert(id, Shared::new(process));
-        if let Some(sandbox) = self.sandboxes.get_mut(&place.1) {
+        if let Some(sandbox) = self.sandboxes.get_mut(&ids.1) {
             sandbox.containers.push(id);
         }
         Some(id)
     }
 
-    /// What runs already goes on, and ends when it would.
-    pub(super) fn go_on(&mut self, cx: &mut Cx<'_>) {
-        let running = self.containers.iter().filter_map(|(id, own)| Some((*id, own.since()?)));
+    /// Schedules the exits and starts the informers of already running containers.
+    pub(super) fn resume_restored_containers(&mut self, cx: &mut Cx<'_>) {
+        let running = self
+            .containers
+            .iter()
+            .filter_map(|(id, process)| Some((*id, process.running_since()?)));
         let running: Vec<_> = running.collect();
         for (id, since) in running {
-            self.plan_end(cx, id, since);
+            self.schedule_natural_exit(cx, id, since);
             self.begin_informers(cx, id, true);
         }
     }
@@ -133,11 +134,11 @@ fn status_of(pod: &Pod, index: ContainerIndex) -> Option<&ContainerStatus> {
     } else {
         &status.container_statuses
     };
-    all.iter().find(|own| own.name == *name)
+    all.iter().find(|container| container.name == *name)
 }
 
-/// The newest run that a status tells of; none when the container was never started.
-fn run(status: &ContainerStatus) -> Option<RunState> {
+/// Returns `None` if the container was never started.
+fn last_run_state(status: &ContainerStatus) -> Option<RunState> {
     let ContainerState { running, terminated, .. } = &status.state;
     if let Some(running) = running {
         return Some(RunState::Running { since: running.started_at.0 });

@@ -13,41 +13,42 @@ use super::Runtime;
 pub(super) struct Sandbox {
     pub(super) pod: Arc<Pod>,
     pub(super) ip: Str,
-    /// The last number of `ip`; 0 on the host's network.
+    /// The last octet of `ip`; 0 on the host network.
     pub(super) host: u8,
     pub(super) ready: bool,
     pub(super) containers: Vec<ContainerId>,
-    /// What its emptyDir volumes hold on the disk \[bytes\].
+    /// The size of each disk-backed emptyDir \[bytes\].
     pub(super) volumes: OrderedMap<Str, u64>,
-    /// What its emptyDir volumes in memory hold, by who wrote it.
+    /// The bytes in each memory-backed emptyDir, by writing container.
     pub(super) in_memory: OrderedMap<(Str, ContainerIndex), u64>,
-    /// Every answer takes longer by so much.
-    pub(super) slow: Span,
-    /// The readiness probe gets a bad answer.
+    pub(super) extra_latency: Span,
+    /// Forces the readiness probe to fail.
     pub(super) not_ready: bool,
 }
 
 impl Sandbox {
-    /// What a container finds of its own in memory when it starts again \[bytes\]: who was ended for
-    /// it is ended again.
+    /// The tmpfs bytes still charged to a restarted container, which can cause a repeated OOM kill.
     ///
     /// Simplified: it counts as that container's memory, and not as the pod's.
     /// Source: kubernetes/kubernetes issue 128339.
-    pub(super) fn left_in_memory(&self, by: ContainerIndex) -> u64 {
-        self.in_memory.iter().filter(|((_, own), _)| *own == by).map(|(_, bytes)| bytes).sum()
+    pub(super) fn tmpfs_bytes_of(&self, writer: ContainerIndex) -> u64 {
+        self.in_memory
+            .iter()
+            .filter(|((_, index), _)| *index == writer)
+            .map(|(_, bytes)| bytes)
+            .sum()
     }
 
-    /// How much the program of a container can write into a volume in memory \[bytes\], which then
-    /// lies there.
-    pub(super) fn keep_in_memory(
+    /// Writes to a memory-backed volume. Returns the number of bytes that fit.
+    pub(super) fn write_to_tmpfs(
         &mut self,
         (volume, size): (&Str, u64),
-        by: ContainerIndex,
+        writer: ContainerIndex,
         bytes: u64,
     ) -> u64 {
-        let there = self.in_memory.iter().filter(|((own, _), _)| own == volume);
-        let bytes = bytes.min(size.saturating_sub(there.map(|(_, bytes)| bytes).sum()));
-        *self.in_memory.entry((volume.clone(), by)).or_default() += bytes;
+        let entries = self.in_memory.iter().filter(|((name, _), _)| name == volume);
+        let bytes = bytes.min(size.saturating_sub(entries.map(|(_, bytes)| bytes).sum()));
+        *self.in_memory.entry((volume.clone(), writer)).or_default() += bytes;
         bytes
     }
 }
@@ -77,30 +78,31 @@ impl Runtime {
             containers: Vec::new(),
             volumes: OrderedMap::new(),
             in_memory: OrderedMap::new(),
-            slow: Span::ZERO,
+            extra_latency: Span::ZERO,
             not_ready: false,
         };
         self.sandboxes.insert(id, Shared::new(sandbox));
         id
     }
 
-    /// The sandbox of a pod that has its address already.
-    pub(super) fn standing_sandbox(&mut self, pod: Arc<Pod>, ip: Str) -> SandboxId {
-        let own = ip.strip_prefix(self.machine.pod_prefix.as_str()).filter(|own| !own.is_empty());
+    /// Creates the sandbox of a pod that already has an address.
+    pub(super) fn restore_sandbox(&mut self, pod: Arc<Pod>, ip: Str) -> SandboxId {
+        let octet =
+            ip.strip_prefix(self.machine.pod_prefix.as_str()).filter(|octet| !octet.is_empty());
         let on_host = pod.spec.host_network;
-        let host = own.filter(|_| !on_host).and_then(|own| own.parse().ok()).unwrap_or(0);
+        let host = octet.filter(|_| !on_host).and_then(|octet| octet.parse().ok()).unwrap_or(0);
         self.last_host = self.last_host.max(host.min(LAST_HOST));
         self.insert_sandbox(pod, ip, host)
     }
 
-    /// The next free number after the last one given, around the circle: an address rests as
-    /// long as possible before it comes back, so that stale rules rarely hit another pod.
+    /// Allocates round-robin, so that addresses are reused as late as possible and stale rules rarely hit
+    /// another pod.
     /// Source: containernetworking/plugins:plugins/ipam/host-local.
     fn next_host(&mut self) -> Option<u8> {
         let taken =
             |host| self.sandboxes.values().any(|sandbox| sandbox.ready && sandbox.host == host);
-        let circle = (self.last_host + 1..=LAST_HOST).chain(2..=self.last_host);
-        let host = circle.into_iter().find(|host| !taken(*host))?;
+        let candidates = (self.last_host + 1..=LAST_HOST).chain(2..=self.last_host);
+        let host = candidates.into_iter().find(|host| !taken(*host))?;
         self.last_host = host;
         Some(host)
     }
@@ -111,13 +113,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_volume_in_memory_is_full_at_its_size_and_outlives_its_writer() {
+    fn tmpfs_writes_are_capped_and_tracked_per_container() {
         let mut sandbox = Sandbox::default();
         let (first, second) = (ContainerIndex(0), ContainerIndex(1));
         let volume = Str::from("cache");
-        assert_eq!(sandbox.keep_in_memory((&volume, 100), first, 70), 70);
-        assert_eq!(sandbox.keep_in_memory((&volume, 100), second, 70), 30);
-        assert_eq!(sandbox.keep_in_memory((&volume, 100), first, 1), 0);
-        assert_eq!((sandbox.left_in_memory(first), sandbox.left_in_memory(second)), (70, 30));
+        assert_eq!(sandbox.write_to_tmpfs((&volume, 100), first, 70), 70);
+        assert_eq!(sandbox.write_to_tmpfs((&volume, 100), second, 70), 30);
+        assert_eq!(sandbox.write_to_tmpfs((&volume, 100), first, 1), 0);
+        assert_eq!((sandbox.tmpfs_bytes_of(first), sandbox.tmpfs_bytes_of(second)), (70, 30));
     }
 }

@@ -4,178 +4,194 @@ use crate::api::service::ServiceType;
 use crate::api::{ObjectKey, Service, Str};
 use crate::kernel::{Digest, OrderedMap, Purpose, SimTime, Slot, Span};
 use crate::wire::Cx;
-use crate::wire::dns::Answer;
+use crate::wire::dns::DnsAnswer;
 use crate::wire::kube_proxy_messages::IpvsScheduler;
-use crate::wire::node_machine_messages::{Dial, EntryPoint, Rules, ServiceRules};
+use crate::wire::node_machine_messages::{DialRequest, EntryPoint, ProxyRules, ServiceRules};
 use crate::wire::observer_notes::RequestLost;
-use crate::wire::request_hop::{Choice, Chooser};
+use crate::wire::request_hop::{EndpointChoice, SelectionMethod};
 
-use super::dns_resolver::named;
-use super::endpoint_selection::{Ends, Here};
-use super::{Machine, Runtime};
+use super::dns_resolver::resolve_service;
+use super::endpoint_selection::{EndpointSelection, NodeTopology};
+use super::{MachineSpec, Runtime};
 
-/// Which endpoint a connection goes to.
+/// The random stream for choosing an endpoint.
 const ENDPOINT: Purpose = Purpose::named("endpoint");
 
-/// Where a connection goes.
-pub(super) enum Way {
-    /// To this pod.
-    To(Choice),
-    /// Nowhere, and the client hears why.
-    Lost(RequestLost),
-    /// Nowhere, and the client hears nothing.
+pub(super) enum ConnectionRoute {
+    To(EndpointChoice),
+    /// The client receives an error.
+    Rejected(RequestLost),
+    /// The client receives no response.
     Dropped,
 }
 
-/// What the machine's kernel keeps for clients of Services.
+/// The kernel's session affinity and IPVS scheduler state.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Memory {
-    /// The address to which a client was last sent, and when: the module `recent` of iptables.
-    clients: OrderedMap<Connected, (Str, SimTime)>,
-    /// Whose turn it is at a port of a Service, where IPVS takes one after the other.
-    turns: OrderedMap<(ObjectKey, i32), usize>,
+pub(super) struct LoadBalancingState {
+    /// Each client's last endpoint and connection time, like the iptables `recent` module.
+    clients: OrderedMap<AffinityKey, (Str, SimTime)>,
+    /// The next endpoint index for each Service port under IPVS round-robin.
+    round_robin: OrderedMap<(ObjectKey, i32), usize>,
 }
 
-/// A client as a Service sees it: the Service, its port, the client and which of its addresses.
-type Connected = (ObjectKey, i32, Slot, u32);
+/// The Service, its port, the client and the client's source address.
+type AffinityKey = (ObjectKey, i32, Slot, u32);
 
-/// Whether a client calls a name; from outside an address is called.
-pub(super) fn calls_name(rules: &Rules, dial: &Dial) -> bool {
+/// Whether the client dials a name. External clients dial an address.
+pub(super) fn uses_dns(rules: &ProxyRules, dial: &DialRequest) -> bool {
     match dial.door {
         EntryPoint::Inside => true,
-        EntryPoint::Any => {
-            !named(rules, &dial.service).is_some_and(|own| own.service.is_on_nodes())
-        }
+        EntryPoint::Any => !resolve_service(rules, &dial.service)
+            .is_some_and(|target| target.service.is_on_nodes()),
         EntryPoint::Outside | EntryPoint::NodePort => false,
     }
 }
 
-/// The rules at the address that is called: the one that DNS gave, or else the Service's door.
-pub(super) fn called<'r>(
-    rules: &'r Rules,
-    dial: &Dial,
-    answer: Option<&Answer>,
+/// The rules for the dialed address, from the DNS answer or the external entry point.
+pub(super) fn target_service<'r>(
+    rules: &'r ProxyRules,
+    dial: &DialRequest,
+    answer: Option<&DnsAnswer>,
 ) -> Option<&'r ServiceRules> {
     match answer {
-        None => named(rules, &dial.service).map(AsRef::as_ref),
-        Some(Answer::Found(found)) => {
-            let own = rules.get(&found.service.metadata.key());
-            own.filter(|own| own.service.spec.cluster_ip == found.service.spec.cluster_ip)
+        None => resolve_service(rules, &dial.service).map(AsRef::as_ref),
+        Some(DnsAnswer::Found(found)) => {
+            let target = rules.get(&found.service.metadata.key());
+            target.filter(|target| target.service.spec.cluster_ip == found.service.spec.cluster_ip)
         }
-        Some(Answer::NoName | Answer::NoServer | Answer::Awaited) => None,
+        Some(DnsAnswer::NoName | DnsAnswer::NoServer | DnsAnswer::Awaited) => None,
     }
 }
 
 impl Runtime {
-    /// Where a connection goes by the rules of this node, with what DNS said if a name was called.
-    pub(super) fn way(
+    /// Routes by this node's rules, using the DNS answer if a name was dialed.
+    pub(super) fn route_connection(
         &mut self,
         cx: &mut Cx<'_>,
-        (rules, dial): (&Rules, &Dial),
-        answer: Option<&Answer>,
-    ) -> Way {
-        let own = called(rules, dial, answer);
+        (rules, dial): (&ProxyRules, &DialRequest),
+        answer: Option<&DnsAnswer>,
+    ) -> ConnectionRoute {
+        let target = target_service(rules, dial, answer);
         match answer {
-            None => match own.map(|own| (own, comes_from_outside(&own.service, dial.door))) {
-                None => Way::Lost(RequestLost::Refused),
-                Some((_, Err(why))) => Way::Lost(why),
-                Some((own, Ok(outside))) => self.by_rules(cx, (own, dial), outside),
+            None => match target
+                .map(|target| (target, is_external_traffic(&target.service, dial.door)))
+            {
+                None => ConnectionRoute::Rejected(RequestLost::Refused),
+                Some((_, Err(reason))) => ConnectionRoute::Rejected(reason),
+                Some((target, Ok(external))) => self.route_by_rules(cx, (target, dial), external),
             },
-            Some(Answer::NoName) => Way::Lost(RequestLost::NoName),
-            Some(Answer::NoServer) => Way::Lost(RequestLost::NoDns),
-            Some(Answer::Awaited) => Way::Dropped,
-            Some(Answer::Found(found)) if found.service.spec.kind == ServiceType::ExternalName => {
-                Way::Lost(RequestLost::Leaves)
+            Some(DnsAnswer::NoName) => ConnectionRoute::Rejected(RequestLost::NoName),
+            Some(DnsAnswer::NoServer) => ConnectionRoute::Rejected(RequestLost::NoDns),
+            Some(DnsAnswer::Awaited) => ConnectionRoute::Dropped,
+            Some(DnsAnswer::Found(found))
+                if found.service.spec.kind == ServiceType::ExternalName =>
+            {
+                ConnectionRoute::Rejected(RequestLost::Leaves)
             }
-            Some(Answer::Found(found)) if found.service.spec.is_headless() => {
-                by_name(cx, found, dial)
+            Some(DnsAnswer::Found(found)) if found.service.spec.is_headless() => {
+                route_headless(cx, found, dial)
             }
-            // No machine has a Service's address: without a rule for it nobody answers.
-            Some(Answer::Found(_)) => {
-                own.map_or(Way::Dropped, |own| self.by_rules(cx, (own, dial), false))
-            }
+            // A cluster IP is virtual, so without a rule the packet is dropped.
+            Some(DnsAnswer::Found(_)) => target.map_or(ConnectionRoute::Dropped, |target| {
+                self.route_by_rules(cx, (target, dial), false)
+            }),
         }
     }
 
-    fn by_rules(
+    fn route_by_rules(
         &mut self,
         cx: &mut Cx<'_>,
-        (own, dial): (&ServiceRules, &Dial),
-        outside: bool,
-    ) -> Way {
-        let ends = Ends::reachable(own, dial.port, (here(&self.machine), outside));
-        if ends.count == 0 {
-            // Pods elsewhere that a policy `Local` keeps out of reach: such packets are dropped.
+        (target, dial): (&ServiceRules, &DialRequest),
+        external: bool,
+    ) -> ConnectionRoute {
+        let endpoints =
+            EndpointSelection::reachable(target, dial.port, (topology_of(&self.machine), external));
+        if endpoints.count == 0 {
+            // Packets are dropped if policy `Local` excludes all existing endpoints.
             // Source: kubernetes/kubernetes:pkg/proxy/iptables/proxier.go `has no local endpoints`.
-            let elsewhere = Ends::of(own, dial.port).count > 0;
-            return if elsewhere { Way::Dropped } else { Way::Lost(RequestLost::NoEndpoint) };
+            let elsewhere = EndpointSelection::for_port(target, dial.port).count > 0;
+            return if elsewhere {
+                ConnectionRoute::Dropped
+            } else {
+                ConnectionRoute::Rejected(RequestLost::NoEndpoint)
+            };
         }
         let balancing = self.config.balancing;
-        let choose = |memory: &mut Memory, cx: &mut Cx<'_>| {
-            let place = memory.place(cx, balancing.scheduler(), dial, ends.count);
-            ends.choice(Chooser::Rules(balancing), ends.pick(place))
+        let choose = |state: &mut LoadBalancingState, cx: &mut Cx<'_>| {
+            let index = state.pick_index(cx, balancing.scheduler(), dial, endpoints.count);
+            endpoints.choice(SelectionMethod::Rules(balancing), endpoints.pick(index))
         };
-        let Some(stays) = own.service.affinity() else { return to(choose(&mut self.memory, cx)) };
+        let Some(timeout) = target.service.affinity() else {
+            return route_to(choose(&mut self.balancer_state, cx));
+        };
         let client = (dial.service.clone(), dial.port, dial.client, dial.source);
-        let known = self.memory.kept(&client, (cx.now(), stays)).and_then(|own| ends.at(&own));
-        let found = ends.choice(Chooser::Affinity, known).or_else(|| choose(&mut self.memory, cx));
+        let sticky = self
+            .balancer_state
+            .affinity_address(&client, (cx.now(), timeout))
+            .and_then(|address| endpoints.find_by_address(&address));
+        let found = endpoints
+            .choice(SelectionMethod::Affinity, sticky)
+            .or_else(|| choose(&mut self.balancer_state, cx));
         if let Some(choice) = &found {
-            self.memory.clients.insert(client, (choice.target.address.clone(), cx.now()));
+            self.balancer_state.clients.insert(client, (choice.target.address.clone(), cx.now()));
         }
-        to(found)
+        route_to(found)
     }
 
-    /// Whether a balancer outside may send connections for a Service here, and whether a cloud put it
-    /// there. With `externalTrafficPolicy: Local` it asks the port `healthCheckNodePort`, where the
-    /// node's proxy answers only while a pod here is ready.
+    /// Returns `None` if an external load balancer must not use this node, otherwise whether a cloud
+    /// provisioned the balancer. With `externalTrafficPolicy: Local`, the `healthCheckNodePort` passes only
+    /// while a local pod is ready.
     ///
     /// Source: kubernetes/kubernetes:pkg/proxy/healthcheck/service_health.go.
-    pub(super) fn takes(&self, service: &ObjectKey) -> Option<bool> {
-        let own = self.rules.get(service)?;
-        let balanced = own.service.ingress().next().is_some();
-        let ends = || Ends::reachable(own, 0, (here(&self.machine), true));
-        let is_open = !own.service.is_on_nodes() || !own.service.keeps_outside_local() || {
-            let ends = ends();
-            ends.count > 0 && !ends.are_ending()
+    pub(super) fn health_check_result(&self, service: &ObjectKey) -> Option<bool> {
+        let target = self.rules.get(service)?;
+        let balanced = target.service.ingress().next().is_some();
+        let endpoints =
+            || EndpointSelection::reachable(target, 0, (topology_of(&self.machine), true));
+        let is_open = !target.service.is_on_nodes() || !target.service.keeps_outside_local() || {
+            let endpoints = endpoints();
+            endpoints.count > 0 && !endpoints.is_terminating_only()
         };
         is_open.then_some(balanced)
     }
 }
 
-/// A headless Service has no address and no rules: its name stands for the addresses of its ready pods, and
-/// the client calls one of them at the very port that it names. Whoever remembers the answer calls pods
-/// that are gone.
-fn by_name(cx: &mut Cx<'_>, answer: &ServiceRules, dial: &Dial) -> Way {
-    let ends = Ends::of(answer, dial.port);
-    if ends.count == 0 || ends.are_ending() {
-        return Way::Lost(RequestLost::NoEndpoint);
+/// A headless Service resolves to its ready pods, and the client dials one of them without port translation.
+/// A cached answer may point to deleted pods.
+fn route_headless(cx: &mut Cx<'_>, answer: &ServiceRules, dial: &DialRequest) -> ConnectionRoute {
+    let endpoints = EndpointSelection::for_port(answer, dial.port);
+    if endpoints.count == 0 || endpoints.is_terminating_only() {
+        return ConnectionRoute::Rejected(RequestLost::NoEndpoint);
     }
-    let found = ends.choice(Chooser::Client, ends.pick(cx.chance(ENDPOINT).index(ends.count)));
-    to(found.map(|mut choice| {
-        choice.target.port = ends.called_port().unwrap_or(choice.target.port);
+    let found = endpoints.choice(
+        SelectionMethod::Client,
+        endpoints.pick(cx.chance(ENDPOINT).index(endpoints.count)),
+    );
+    route_to(found.map(|mut choice| {
+        choice.target.port = endpoints.service_port().unwrap_or(choice.target.port);
         choice
     }))
 }
 
-impl Memory {
-    /// Which of `count` endpoints a new connection gets: any, unless a scheduler of IPVS says which.
+impl LoadBalancingState {
+    /// Picks one of `count` endpoints, at random unless an IPVS scheduler is set.
     ///
     /// Simplified: the hash of a client's address is not the kernel's.
     /// Source: kubernetes.io/docs/reference/networking/virtual-ips, "Proxy modes".
-    fn place(
+    fn pick_index(
         &mut self,
         cx: &mut Cx<'_>,
         scheduler: Option<IpvsScheduler>,
-        dial: &Dial,
+        dial: &DialRequest,
         count: usize,
     ) -> usize {
         match scheduler {
             None => cx.chance(ENDPOINT).index(count),
             Some(IpvsScheduler::RoundRobin) => {
-                let turn = self.turns.entry((dial.service.clone(), dial.port)).or_default();
-                let place = *turn % count;
-                *turn = place + 1;
-                place
+                let turn = self.round_robin.entry((dial.service.clone(), dial.port)).or_default();
+                let index = *turn % count;
+                *turn = index + 1;
+                index
             }
             Some(IpvsScheduler::SourceHashing) => {
                 let mut hash = Digest::default();
@@ -185,30 +201,31 @@ impl Memory {
         }
     }
 
-    /// Where a client was sent, if that is not too long ago.
-    fn kept(&self, client: &Connected, (now, stays): (SimTime, Span)) -> Option<Str> {
+    /// The client's last endpoint, if within the affinity timeout.
+    fn affinity_address(
+        &self,
+        client: &AffinityKey,
+        (now, timeout): (SimTime, Span),
+    ) -> Option<Str> {
         let (address, at) = self.clients.get(client)?;
-        (now.since(*at) <= stays).then(|| address.clone())
+        (now.since(*at) <= timeout).then(|| address.clone())
     }
 }
 
-fn here(machine: &Machine) -> Here<'_> {
-    Here { node: &machine.node, zone: &machine.zone }
+fn topology_of(machine: &MachineSpec) -> NodeTopology<'_> {
+    NodeTopology { node: &machine.node, zone: &machine.zone }
 }
 
-fn to(found: Option<Choice>) -> Way {
-    found.map_or(Way::Dropped, Way::To)
+fn route_to(found: Option<EndpointChoice>) -> ConnectionRoute {
+    found.map_or(ConnectionRoute::Dropped, ConnectionRoute::To)
 }
 
-/// Whether a connection comes from outside.
-///
-/// Simplified: a client outside that calls a `ClusterIP` is told at once; in reality no router knows
-/// the way to the address, and it waits for its own time limit.
-fn comes_from_outside(service: &Service, door: EntryPoint) -> Result<bool, RequestLost> {
+/// Simplified: an external client that dials a `ClusterIP` fails immediately; in reality it would time out.
+fn is_external_traffic(service: &Service, entry: EntryPoint) -> Result<bool, RequestLost> {
     let is_open = service.is_on_nodes();
     let is_pending =
         || service.spec.kind == ServiceType::LoadBalancer && service.ingress().next().is_none();
-    match door {
+    match entry {
         EntryPoint::Inside => Ok(false),
         EntryPoint::Any => Ok(is_open),
         EntryPoint::Outside | EntryPoint::NodePort if !is_open => Err(RequestLost::Closed),
@@ -231,25 +248,26 @@ mod tests {
     }
 
     #[test]
-    fn only_services_with_a_door_outside_take_clients_from_there() {
-        let of = |kind: &str, door| comes_from_outside(&service("a", json!({"type": kind})), door);
-        assert_eq!(of("ClusterIP", EntryPoint::Outside), Err(RequestLost::Closed));
-        assert_eq!(of("ClusterIP", EntryPoint::Any), Ok(false), "it starts inside then");
-        assert_eq!(of("NodePort", EntryPoint::Outside), Ok(true));
-        assert_eq!(of("LoadBalancer", EntryPoint::Outside), Err(RequestLost::Pending));
-        assert_eq!(of("LoadBalancer", EntryPoint::NodePort), Ok(true));
+    fn only_exposed_services_accept_external_clients() {
+        let check =
+            |kind: &str, entry| is_external_traffic(&service("a", json!({"type": kind})), entry);
+        assert_eq!(check("ClusterIP", EntryPoint::Outside), Err(RequestLost::Closed));
+        assert_eq!(check("ClusterIP", EntryPoint::Any), Ok(false), "it starts inside then");
+        assert_eq!(check("NodePort", EntryPoint::Outside), Ok(true));
+        assert_eq!(check("LoadBalancer", EntryPoint::Outside), Err(RequestLost::Pending));
+        assert_eq!(check("LoadBalancer", EntryPoint::NodePort), Ok(true));
     }
 
     #[test]
-    fn an_alias_leads_to_another_service_of_the_cluster() {
-        let mut rules = Rules::default();
+    fn external_name_resolves_to_another_service_in_the_cluster() {
+        let mut rules = ProxyRules::default();
         let alias = json!({"type": "ExternalName", "externalName": "db.default.svc.cluster.local"});
-        for own in [service("old", alias), service("db", json!({"ports": [{"port": 1}]}))] {
-            let key = own.metadata.key();
-            rules.set(&key, Some(ServiceRules::new(own, Vec::new())));
+        for entry in [service("old", alias), service("db", json!({"ports": [{"port": 1}]}))] {
+            let key = entry.metadata.key();
+            rules.set(&key, Some(ServiceRules::new(entry, Vec::new())));
         }
-        let found = |name| named(&rules, &ObjectKey::new("default", name));
-        assert_eq!(found("old").map(|own| own.service.metadata.name.as_str()), Some("db"));
+        let found = |name| resolve_service(&rules, &ObjectKey::new("default", name));
+        assert_eq!(found("old").map(|target| target.service.metadata.name.as_str()), Some("db"));
         assert!(found("new").is_none());
     }
 }

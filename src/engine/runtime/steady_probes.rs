@@ -1,8 +1,8 @@
 //! Tells the kubelet which probes can only succeed, so that they may sleep, and when that ends.
 //!
-//! Both messages take no time: they are no part of the CRI, and the real kubelet probes on.
+//! Both messages are instantaneous. They are not part of the CRI; the real kubelet keeps probing.
 //!
-//! Invariant: whatever changes something that `probe` reads of a pod calls `wake_probes`.
+//! Invariant: any change to pod state that `probe` reads must call `wake_probes`.
 
 use crate::kernel::{SimTime, Span};
 use crate::programs::shell;
@@ -10,7 +10,7 @@ use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ProbeKind, ProbeOutcome, RuntimeReply, SandboxId};
 
 use super::Runtime;
-use super::container_process::Process;
+use super::container_process::ContainerProcess;
 use super::handler_specs;
 use super::sandbox::Sandbox;
 
@@ -19,69 +19,82 @@ use super::sandbox::Sandbox;
 pub(super) const STEADY_WAIT_MAX: Span = Span::millis(500);
 
 impl Runtime {
-    /// Whether a probe that has just succeeded, without asking for a Service, does so at any later time
-    /// unless its pod is changed.
+    /// Whether a probe that just succeeded, without depending on a Service, keeps succeeding until its pod
+    /// changes.
     pub(super) fn stays_successful(
         &self,
         now: SimTime,
-        (process, sandbox): (&Process, &Sandbox),
-        ask: (ProbeKind, Span),
+        (process, sandbox): (&ContainerProcess, &Sandbox),
+        request: (ProbeKind, Span),
     ) -> bool {
-        let (kind, _) = ask;
-        // With time alone a program only comes to listen, gets ready and works off its backlog.
-        let (waits, outcome) = process.probe(now, ask, (sandbox.slow, sandbox.not_ready));
-        let is_well = outcome == ProbeOutcome::Success && waits <= STEADY_WAIT_MAX;
+        let (kind, _) = request;
+        // Over time a program only improves: it starts listening, becomes ready and drains its backlog.
+        let (delay, outcome) =
+            process.probe(now, request, (sandbox.extra_latency, sandbox.not_ready));
+        let is_healthy = outcome == ProbeOutcome::Success && delay <= STEADY_WAIT_MAX;
         let is_last = kind == ProbeKind::Startup || process.terminating;
-        if !self.lets_probes_sleep || !is_well || is_last || process.failed_until(kind) >= now {
+        if !self.lets_probes_sleep || !is_healthy || is_last || process.failed_until(kind) >= now {
             return false;
         }
-        if process.proven {
+        if process.known_healthy {
             return true;
         }
-        let Some(own) = process.index.of(&sandbox.pod.spec) else { return false };
-        let Some(probe) = handler_specs::probe(own, kind) else { return false };
+        let Some(container) = process.index.of(&sandbox.pod.spec) else { return false };
+        let Some(probe) = handler_specs::probe(container, kind) else { return false };
         if probe.exec.is_some() {
-            let age = now.since(process.since().unwrap_or(now));
-            return process.played.as_ref().is_none_or(|own| own.files.after(age) == own.files);
+            let age = now.since(process.running_since().unwrap_or(now));
+            return process
+                .behavior
+                .as_ref()
+                .is_none_or(|behavior| behavior.files.after(age) == behavior.files);
         }
-        // A program that falters with age does not recover.
-        shell::falters(&self.config.catalog, (own, Span::MAX), probe, &|_| Some(false)).is_none()
+        // A program that degrades with age does not recover.
+        shell::falters(&self.config.catalog, (container, Span::MAX), probe, &|_| Some(false))
+            .is_none()
     }
 
-    /// Lets a probe sleep.
-    pub(super) fn tell_steady(&mut self, cx: &mut Cx<'_>, id: ContainerId, probe: ProbeKind) {
+    pub(super) fn report_steady_probe(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: ContainerId,
+        probe: ProbeKind,
+    ) {
         let Some(process) = self.containers.get(&id) else { return };
         let (pod, at) = (process.pod, cx.now());
         self.steady.insert(process.sandbox, pod);
         self.reply(cx, Span::ZERO, RuntimeReply::ProbeSteady { pod, container: id, probe, at });
     }
 
-    /// The probes of a sandbox may get other answers from now on.
+    /// Notifies the kubelet that the results of a sandbox's probes may change.
     pub(super) fn wake_probes(&mut self, cx: &mut Cx<'_>, sandbox: SandboxId) {
-        self.revoke(cx, sandbox, false);
+        self.revoke_steady(cx, sandbox, false);
     }
 
-    /// The same for the sandbox of a container: containers share ports, so each can change the others' answers.
-    pub(super) fn wake_probes_beside(&mut self, cx: &mut Cx<'_>, id: ContainerId) {
+    /// Wakes all probes of a container's sandbox, since containers share ports.
+    pub(super) fn wake_pod_probes(&mut self, cx: &mut Cx<'_>, id: ContainerId) {
         if let Some(process) = self.containers.get(&id) {
             self.wake_probes(cx, process.sandbox);
         }
     }
 
-    /// The same for all sandboxes.
     pub(super) fn wake_all_probes(&mut self, cx: &mut Cx<'_>) {
         let all: Vec<SandboxId> = self.steady.keys().copied().collect();
         all.into_iter().for_each(|sandbox| self.wake_probes(cx, sandbox));
     }
 
     /// With `before_calls`, the change was queued before the probes that arrive at this instant.
-    pub(super) fn revoke(&mut self, cx: &mut Cx<'_>, sandbox: SandboxId, before_calls: bool) {
+    pub(super) fn revoke_steady(
+        &mut self,
+        cx: &mut Cx<'_>,
+        sandbox: SandboxId,
+        before_calls: bool,
+    ) {
         if let Some(pod) = self.steady.remove(&sandbox) {
             self.reply(cx, Span::ZERO, RuntimeReply::ProbesMayFail { pod, before_calls });
         }
     }
 
-    /// No probe is called steady.
+    /// Disables steady-probe reports.
     pub(crate) const fn keep_probes_awake(&mut self) {
         self.lets_probes_sleep = false;
     }

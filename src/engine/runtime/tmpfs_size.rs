@@ -3,14 +3,14 @@
 use crate::api::PodSpec;
 use crate::api::pod_volumes::EmptyDirVolumeSource;
 
-/// The size of the file system \[bytes\]: the smallest of what the machine has for pods, what the pod
-/// may hold, and the volume's own limit. A write beyond it fails; nobody is evicted for it.
+/// The tmpfs size \[bytes\]: the minimum of the node's memory for pods, the pod's memory limit and the
+/// volume's size limit. Writes beyond it fail but cause no eviction.
 ///
 /// Source: kubernetes/kubernetes:pkg/volume/emptydir/empty_dir.go `calculateEmptyDirMemorySize`.
 pub(super) fn size(volume: &EmptyDirVolumeSource, spec: &PodSpec, machine: u64) -> u64 {
     let bounds = [spec.memory_bound(), volume.size_limit];
-    let bounds = bounds.iter().flatten().filter_map(|own| u64::try_from(own.value()).ok());
-    bounds.filter(|own| *own > 0).fold(machine, u64::min)
+    let bounds = bounds.iter().flatten().filter_map(|limit| u64::try_from(limit.value()).ok());
+    bounds.filter(|limit| *limit > 0).fold(machine, u64::min)
 }
 
 #[cfg(test)]
@@ -19,8 +19,8 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn the_smallest_bound_counts() {
-        let of = |limits: [&str; 2], size_limit: Option<&str>| {
+    fn size_is_the_smallest_limit() {
+        let size_for = |limits: [&str; 2], size_limit: Option<&str>| {
             let container = |memory: &&str| match *memory {
                 "" => json!({"name": "a"}),
                 memory => json!({"name": "a", "resources": {"limits": {"memory": memory}}}),
@@ -30,11 +30,11 @@ mod tests {
             let volume = json!({"medium": "Memory", "sizeLimit": size_limit});
             size(&serde_json::from_value(volume).expect("a volume"), &spec, 1000)
         };
-        assert_eq!(of(["", ""], None), 1000);
-        assert_eq!(of(["100", ""], None), 1000, "one container has no bound");
-        assert_eq!(of(["100", "200"], None), 300);
-        assert_eq!(of(["100", "200"], Some("50")), 50);
-        assert_eq!(of(["100", "200"], Some("400")), 300);
-        assert_eq!(of(["", ""], Some("0")), 1000);
+        assert_eq!(size_for(["", ""], None), 1000);
+        assert_eq!(size_for(["100", ""], None), 1000, "one container has no bound");
+        assert_eq!(size_for(["100", "200"], None), 300);
+        assert_eq!(size_for(["100", "200"], Some("50")), 50);
+        assert_eq!(size_for(["100", "200"], Some("400")), 300);
+        assert_eq!(size_for(["", ""], Some("0")), 1000);
     }
 }

@@ -1,7 +1,8 @@
 //! The resources that CoreDNS and the ingress and Gateway controllers must list before they can
 //! work, by image and options.
 //!
-//! Simplified: only the kinds count without which no version of the program works. Options in files are not read.
+//! Simplified: only the kinds that every version of the program requires are included. Configuration files
+//! are not read.
 //! Source: kubernetes/ingress-nginx:internal/ingress/controller/store/store.go (EndpointSlices since 1.4);
 //! traefik/traefik:pkg/provider/kubernetes/{ingress,gateway}/client.go `WatchAll` (EndpointSlices since 3.1);
 //! coredns/coredns:plugin/kubernetes/controller.go.
@@ -9,99 +10,103 @@
 use crate::api::gateway::{GATEWAY, GATEWAY_CLASS, HTTP_ROUTE, REFERENCE_GRANT};
 use crate::api::{Container, Kind, Pod, Str};
 use crate::programs::reference::{repository, tag, version};
-use crate::wire::pod_api_calls::Duty;
+use crate::wire::pod_api_calls::InformerGroup;
 
 use super::dns_resolver::is_cluster_dns;
 
 /// The image of ingress-nginx.
 pub(super) const NGINX: &str = "ingress-nginx/controller";
-/// How the options of Traefik's two providers begin, without their dashes.
+/// The flag prefixes of Traefik's two providers, without dashes.
 const INGRESS: &str = "providers.kubernetesingress";
 const ROUTES: &str = "providers.kubernetesgateway";
 
-/// What a program does until its first lists are there.
+/// How a program behaves until its initial lists succeed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Unsynced {
+pub(super) enum UnsyncedBehavior {
     /// It opens no port, and is not healthy.
     /// Source: kubernetes/ingress-nginx:internal/ingress/controller/{nginx,checker}.go.
     Closed,
-    /// It lives, is not ready, and finds no name. Source: coredns/coredns:plugin/kubernetes/ready.go.
+    /// Live but not ready, and resolves no names. Source: coredns/coredns:plugin/kubernetes/ready.go.
     Unready,
     /// It is ready, and has no rule. Source: traefik/traefik:pkg/provider/aggregator/aggregator.go.
     Empty,
 }
 
-/// What a program lists for one part of its work.
+/// The resources that a program lists for one controller role.
 #[derive(Clone, Debug)]
-pub(super) struct Reading {
-    pub(super) duty: Duty,
-    pub(super) unsynced: Unsynced,
+pub(super) struct WatchSpec {
+    pub(super) role: InformerGroup,
+    pub(super) unsynced: UnsyncedBehavior,
     pub(super) kinds: Vec<Kind>,
-    /// The only namespaces that it looks at; none: all.
+    /// The watched namespaces. Empty means all.
     pub(super) namespaces: Vec<Str>,
 }
 
-/// The options of a program by their names in lower case, without dashes; a bare one is `true`.
-struct Options(Vec<(String, String)>);
+/// A program's flags, by lowercase name without dashes. A flag without a value is `true`.
+struct CommandFlags(Vec<(String, String)>);
 
-impl Options {
-    fn of(container: &Container) -> Options {
-        let mut words = container.command.iter().chain(&container.args).peekable();
+impl CommandFlags {
+    fn parse(container: &Container) -> CommandFlags {
+        let mut args = container.command.iter().chain(&container.args).peekable();
         let mut all = Vec::new();
-        while let Some(word) = words.next() {
-            let Some(option) = word.strip_prefix('-') else { continue };
+        while let Some(arg) = args.next() {
+            let Some(option) = arg.strip_prefix('-') else { continue };
             let (name, value) = option.split_once('=').unwrap_or_else(|| {
-                (option, words.next_if(|own| !own.starts_with('-')).map_or("true", Str::as_str))
+                (option, args.next_if(|next| !next.starts_with('-')).map_or("true", Str::as_str))
             });
             all.push((name.trim_start_matches('-').to_ascii_lowercase(), value.to_owned()));
         }
-        Options(all)
+        CommandFlags(all)
     }
 
     fn value(&self, name: &str) -> Option<&str> {
-        self.0.iter().rev().find(|(own, _)| own == name).map(|(_, value)| value.as_str())
+        self.0.iter().rev().find(|(flag, _)| flag == name).map(|(_, value)| value.as_str())
     }
 
-    /// Whether an option with this beginning is given, and the whole of it is not switched off.
-    fn has(&self, start: &str) -> bool {
-        self.0.iter().any(|(own, _)| own.starts_with(start)) && self.value(start) != Some("false")
+    /// Whether any flag has this prefix and the prefix flag itself is not `false`.
+    fn has(&self, prefix: &str) -> bool {
+        self.0.iter().any(|(flag, _)| flag.starts_with(prefix))
+            && self.value(prefix) != Some("false")
     }
 
-    /// The namespaces that an option names. A variable there is the pod's own in every chart.
+    /// The namespaces that a flag lists. A variable is taken to be the pod's namespace, as in every chart.
     fn namespaces(&self, name: &str, pod: &Pod) -> Vec<Str> {
         let all = self
             .value(name)
             .into_iter()
-            .flat_map(|own| own.split(','))
-            .filter(|own| !own.is_empty());
+            .flat_map(|value| value.split(','))
+            .filter(|value| !value.is_empty());
         all.map(
-            |own| if own.starts_with("$(") { pod.metadata.namespace.clone() } else { own.into() },
+            |value| {
+                if value.starts_with("$(") { pod.metadata.namespace.clone() } else { value.into() }
+            },
         )
         .collect()
     }
 }
 
-/// What the program of a container reads; nothing for all other programs.
-pub(super) fn readings(pod: &Pod, own: &Container) -> Vec<Reading> {
-    let reads = |(duty, unsynced), kinds: &[Kind], slices_since, namespaces| {
-        let slices = (version(tag(&own.image)) >= slices_since).then_some(Kind::EndpointSlice);
+/// Returns an empty list for unrecognized programs.
+pub(super) fn required_watches(pod: &Pod, container: &Container) -> Vec<WatchSpec> {
+    let watch = |(role, unsynced), kinds: &[Kind], slices_since, namespaces| {
+        let slices =
+            (version(tag(&container.image)) >= slices_since).then_some(Kind::EndpointSlice);
         let kinds = kinds.iter().copied().chain(slices).chain([Kind::Service]).collect();
-        Reading { duty, unsynced, kinds, namespaces }
+        WatchSpec { role, unsynced, kinds, namespaces }
     };
-    let watched = || Options::of(own).namespaces("watch-namespace", pod);
-    let closed = (Duty::Ingresses, Unsynced::Closed);
-    match repository(&own.image) {
+    let watched = || CommandFlags::parse(container).namespaces("watch-namespace", pod);
+    let closed = (InformerGroup::Ingresses, UnsyncedBehavior::Closed);
+    match repository(&container.image) {
         NGINX => {
-            vec![reads(closed, &[Kind::Ingress, Kind::Secret, Kind::ConfigMap], (1, 4), watched())]
+            vec![watch(closed, &[Kind::Ingress, Kind::Secret, Kind::ConfigMap], (1, 4), watched())]
         }
         "nginx/nginx-ingress" => {
-            vec![reads(closed, &[Kind::Ingress, Kind::Secret], (3, 0), watched())]
+            vec![watch(closed, &[Kind::Ingress, Kind::Secret], (3, 0), watched())]
         }
         "traefik" => {
-            let options = Options::of(own);
-            let provider = |duty, start: &str, kinds: &[Kind]| {
-                let namespaces = options.namespaces(&format!("{start}.namespaces"), pod);
-                reads((duty, Unsynced::Empty), kinds, (3, 1), namespaces)
+            let options = CommandFlags::parse(container);
+            let provider = |role, prefix: &str, kinds: &[Kind]| {
+                let namespaces = options.namespaces(&format!("{prefix}.namespaces"), pod);
+                watch((role, UnsyncedBehavior::Empty), kinds, (3, 1), namespaces)
             };
             let is_local = ["disableingressclasslookup", "disableclusterscoperesources"]
                 .iter()
@@ -109,14 +114,21 @@ pub(super) fn readings(pod: &Pod, own: &Container) -> Vec<Reading> {
             let kinds =
                 &[Kind::Ingress, Kind::Secret, Kind::IngressClass][..if is_local { 2 } else { 3 }];
             // Without any such option its providers stand in a file.
-            let leads = options.has(INGRESS) || !options.has("providers.");
+            let serves_ingress = options.has(INGRESS) || !options.has("providers.");
             let routes = [GATEWAY_CLASS, GATEWAY, HTTP_ROUTE, REFERENCE_GRANT, Kind::Secret];
-            let ingresses = leads.then(|| provider(Duty::Ingresses, INGRESS, kinds));
-            let gateways = options.has(ROUTES).then(|| provider(Duty::Gateways, ROUTES, &routes));
+            let ingresses =
+                serves_ingress.then(|| provider(InformerGroup::Ingresses, INGRESS, kinds));
+            let gateways =
+                options.has(ROUTES).then(|| provider(InformerGroup::Gateways, ROUTES, &routes));
             ingresses.into_iter().chain(gateways).collect()
         }
         name if name.ends_with("coredns") && is_cluster_dns(pod) => {
-            vec![reads((Duty::Names, Unsynced::Unready), &[Kind::Namespace], (1, 9), Vec::new())]
+            vec![watch(
+                (InformerGroup::Names, UnsyncedBehavior::Unready),
+                &[Kind::Namespace],
+                (1, 9),
+                Vec::new(),
+            )]
         }
         _ => Vec::new(),
     }
@@ -126,20 +138,20 @@ pub(super) fn readings(pod: &Pod, own: &Container) -> Vec<Reading> {
 mod tests {
     use super::*;
 
-    fn read(image: &str, args: &str) -> Vec<String> {
+    fn watches_of(image: &str, args: &str) -> Vec<String> {
         let args = args.split_whitespace().map(Str::from).collect();
-        let own = Container { image: image.into(), args, ..Container::default() };
-        let all = readings(&Pod::default(), &own);
-        all.iter().map(|it| format!("{:?} {}", it.duty, it.namespaces.join("+"))).collect()
+        let container = Container { image: image.into(), args, ..Container::default() };
+        let all = required_watches(&Pod::default(), &container);
+        all.iter().map(|spec| format!("{:?} {}", spec.role, spec.namespaces.join("+"))).collect()
     }
 
     #[test]
-    fn options_say_what_is_read_and_where() {
-        assert_eq!(read("nginx", "--watch-namespace=a"), [""; 0]);
-        assert_eq!(read(NGINX, "/controller --watch-namespace a --v=2"), ["Ingresses a"]);
-        assert_eq!(read("traefik", "--providers.kubernetescrd"), [""; 0]);
+    fn flags_determine_the_watched_roles_and_namespaces() {
+        assert_eq!(watches_of("nginx", "--watch-namespace=a"), [""; 0]);
+        assert_eq!(watches_of(NGINX, "/controller --watch-namespace a --v=2"), ["Ingresses a"]);
+        assert_eq!(watches_of("traefik", "--providers.kubernetescrd"), [""; 0]);
         let both = "--providers.kubernetesIngress.namespaces=a,b --providers.kubernetesGateway";
-        assert_eq!(read("traefik", both), ["Ingresses a+b", "Gateways "]);
-        assert_eq!(read("traefik", &format!("{both}=false")), ["Ingresses a+b"]);
+        assert_eq!(watches_of("traefik", both), ["Ingresses a+b", "Gateways "]);
+        assert_eq!(watches_of("traefik", &format!("{both}=false")), ["Ingresses a+b"]);
     }
 }

@@ -1,7 +1,7 @@
 //! The scheduler actor: its watches, the timing of its cycles, and its reports.
 //!
-//! One pod is decided on at a time, and the decision takes virtual time; bindings are written
-//! while the next pods are being decided on.
+//! Pods are scheduled one at a time, and each cycle takes virtual time. Bindings are written concurrently
+//! with later cycles.
 
 use std::sync::Arc;
 
@@ -10,8 +10,8 @@ use crate::api::{
     ReplicaSet, Service, StorageClass, Str, Uid,
 };
 use crate::client::{
-    Alarm, ApiClient, EventRecorder, EventsConfig, Incoming, Informer, InformerId, LeaderElector,
-    Leadership,
+    ApiClient, DeadlineTimer, EventRecorder, EventsConfig, Incoming, Informer, InformerId,
+    LeaderElector, LeadershipChange,
 };
 use crate::kernel::{Purpose, Slot, Start, Timer};
 use crate::wire::Cx;
@@ -23,14 +23,14 @@ use super::cluster_snapshot::Snapshot;
 use super::config::{Config, NAME};
 use super::framework::Profile;
 use super::node_info::PodInfo;
-use super::nominator::Nominated;
-use super::owner_informers::Owners;
-use super::pods_awaiting_volumes::HeldPods;
+use super::nominator::Nominator;
+use super::owner_informers::OwnerInformers;
+use super::pods_awaiting_volumes::PodsAwaitingVolumes;
 use super::prebind_devices::{DEVICES, ReservingPods};
-use super::preemption_executor::{Attempt, Preemptions};
-use super::profiles::{Idle, others};
-use super::queue::Queue;
-use super::scheduling_cycle::{Algorithm, Outcome};
+use super::preemption_executor::{PreemptionResult, Preemptions};
+use super::profiles::{InactiveProfile, inactive_profiles};
+use super::queue::SchedulingQueue;
+use super::scheduling_cycle::{Algorithm, ScheduleResult};
 
 const PODS: InformerId = InformerId(0);
 const NODES: InformerId = InformerId(1);
@@ -39,57 +39,57 @@ const REPLICA_SETS: InformerId = InformerId(3);
 const NAMESPACES: InformerId = InformerId(4);
 const CLAIMS: InformerId = InformerId(5);
 const VOLUMES: InformerId = InformerId(6);
-/// Behind those of `owners`.
+/// Numbered after the informers of `owners`.
 const CLASSES: InformerId = InformerId(101);
 const DRIVERS: InformerId = InformerId(102);
-/// Behind those of `owners`.
+/// Numbered after the informers of `owners`.
 const BUDGETS: InformerId = InformerId(100);
 
 /// Breaks ties between equally good nodes.
 const TIE: Purpose = Purpose::named("scheduler-tie");
 
-/// A call of the scheduler.
+/// Identifies the purpose of a scheduler API request.
 #[derive(Clone, Debug)]
-pub(super) enum Tag {
+pub(super) enum SchedulerRequestTag {
     /// The binding of this pod to this node.
     Bind(Arc<PodInfo>, Str),
-    /// What a claim of this pod gets before the pod is bound.
+    /// A volume binding write for this pod.
     Volume(Uid),
-    /// The devices of this pod, in one of its claims.
+    /// A device allocation write for this pod.
     Devices(Uid),
-    /// Something in the status of a pod, which nobody waits for.
+    /// A pod status patch whose response is ignored.
     Condition,
-    /// That a pod could not be given a node: the next one is not looked at before this is written.
+    /// The status patch of a scheduling failure, which blocks the next cycle.
     Failure,
-    /// The deletion of the second pod, which makes room for the first.
+    /// The deletion of a preemption victim: the preemptor's UID, then the victim's.
     Victim(Uid, Uid),
 }
 
 /// A decision that takes effect at the end of its cycle.
 #[derive(Clone, Debug)]
-pub(super) enum Decision {
-    /// The pod shall run on this node.
-    Place(Arc<PodInfo>, Str),
-    /// No node for the pod; perhaps others go for it.
-    Refuse(Arc<PodInfo>, Outcome, Attempt),
+pub(super) enum CycleDecision {
+    /// Bind the pod to this node.
+    Bind(Arc<PodInfo>, Str),
+    /// No node fits. Includes the result of the preemption attempt.
+    Unschedulable(Arc<PodInfo>, ScheduleResult, PreemptionResult),
 }
 
-/// A scheduler.
+/// The kube-scheduler actor.
 #[derive(Clone, Debug)]
 pub struct Scheduler {
     pub(super) config: Config,
-    /// The profile that decides at the moment, by its name.
-    pub(super) in_use: Str,
+    /// The name of the active profile.
+    pub(super) active_profile: Str,
     pub(super) profile: Profile,
-    pub(super) others: Vec<Idle>,
-    pub(super) client: ApiClient<Tag>,
+    pub(super) inactive_profiles: Vec<InactiveProfile>,
+    pub(super) client: ApiClient<SchedulerRequestTag>,
     pub(super) recorder: EventRecorder,
     pub(super) pods: Informer<Pod>,
     pub(super) snapshot: Snapshot,
-    pub(super) queue: Queue,
+    pub(super) queue: SchedulingQueue,
     pub(super) algorithm: Algorithm,
     elector: LeaderElector,
-    owners: Owners,
+    owners: OwnerInformers,
     nodes: Informer<Node>,
     services: Informer<Service>,
     replica_sets: Informer<ReplicaSet>,
@@ -99,16 +99,16 @@ pub struct Scheduler {
     classes: Informer<StorageClass>,
     drivers: Informer<CSINode>,
     /// Pods that have a node and wait for their volumes there.
-    pub(super) held: HeldPods,
+    pub(super) awaiting_volumes: PodsAwaitingVolumes,
     /// Pods that have a node and whose device claims are being written.
     pub(super) reserving: ReservingPods,
     pub(super) budgets: Informer<PodDisruptionBudget>,
-    pub(super) nominated: Nominated,
+    pub(super) nominated: Nominator,
     pub(super) preemptions: Preemptions,
     cycle: Timer,
-    decision: Option<Decision>,
-    /// Whether a failure is being written. Upstream writes it in the loop that takes one pod after
-    /// the other, so that many pods without a node go no faster than the client's limit.
+    decision: Option<CycleDecision>,
+    /// Whether a failure is being written. Upstream does this inside the scheduling loop, so unschedulable
+    /// pods are processed no faster than the client's rate limit.
     /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `handleSchedulingFailure`;
     /// the gate SchedulerAsyncAPICalls, which ends that, is off by default.
     pub(super) writes_failure: bool,
@@ -116,16 +116,16 @@ pub struct Scheduler {
     hides_taints: bool,
     /// Whether the note of a decision has each plugin's score for each node.
     pub(crate) describes_scores: bool,
-    flush: Alarm,
+    flush: DeadlineTimer,
 }
 
-fn wrap(timer: crate::wire::api::ClientTimer) -> Msg {
+fn timer_message(timer: crate::wire::api::ClientTimer) -> Msg {
     SchedulerIn::Client(timer).into()
 }
 
 impl Scheduler {
-    /// A scheduler that reaches the API servers through `balancer` and stands for election as
-    /// `identity` (its host).
+    /// Creates a scheduler that reaches the API servers through `balancer` and uses `identity` (its host) for
+    /// leader election.
     #[must_use]
     pub fn new(config: Config, balancer: Slot, identity: impl Into<Str>) -> Self {
         let events = EventsConfig::new(NAME, Str::new()).limited_to(
@@ -134,17 +134,17 @@ impl Scheduler {
             1,
         );
         Scheduler {
-            in_use: NAME,
+            active_profile: NAME,
             profile: config.profile(),
-            others: others(&config),
-            client: ApiClient::new(config.client(), balancer, wrap),
+            inactive_profiles: inactive_profiles(&config),
+            client: ApiClient::new(config.client(), balancer, timer_message),
             recorder: EventRecorder::new(events),
             pods: Informer::new(PODS),
             snapshot: Snapshot::default(),
-            queue: Queue::new(config.queue()),
+            queue: SchedulingQueue::new(config.queue()),
             algorithm: Algorithm::new(config.percentage_of_nodes_to_score),
             elector: LeaderElector::new(config.leader(identity.into())),
-            owners: Owners::new(),
+            owners: OwnerInformers::new(),
             nodes: Informer::new(NODES),
             services: Informer::new(SERVICES),
             replica_sets: Informer::new(REPLICA_SETS),
@@ -153,17 +153,17 @@ impl Scheduler {
             volumes: Informer::new(VOLUMES),
             classes: Informer::new(CLASSES),
             drivers: Informer::new(DRIVERS),
-            held: HeldPods::default(),
+            awaiting_volumes: PodsAwaitingVolumes::default(),
             reserving: ReservingPods::default(),
             budgets: Informer::new(BUDGETS),
-            nominated: Nominated::default(),
+            nominated: Nominator::default(),
             preemptions: Preemptions::default(),
             cycle: Timer::default(),
             decision: None,
             writes_failure: false,
             hides_taints: false,
             describes_scores: true,
-            flush: Alarm::default(),
+            flush: DeadlineTimer::default(),
             config,
         }
     }
@@ -175,7 +175,7 @@ impl Scheduler {
         self
     }
 
-    /// Begins a life: watches at once, works as soon as it leads.
+    /// Starts the informers. Scheduling begins once this instance is the leader.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
         self.snapshot.hides_taints = self.hides_taints;
         self.snapshot.ignores_declared_features = !self.config.node_declared_features;
@@ -197,7 +197,7 @@ impl Scheduler {
         }
     }
 
-    /// Forgets everything: a scheduler keeps nothing on disk.
+    /// Discards all state, since a scheduler persists nothing.
     pub fn crash(&mut self) {
         self.client.crash();
         self.recorder.crash();
@@ -211,17 +211,17 @@ impl Scheduler {
         self.volumes.crash();
         self.classes.crash();
         self.drivers.crash();
-        self.held = HeldPods::default();
+        self.awaiting_volumes = PodsAwaitingVolumes::default();
         self.reserving = ReservingPods::default();
         self.budgets.crash();
-        self.nominated = Nominated::default();
+        self.nominated = Nominator::default();
         self.preemptions = Preemptions::default();
         self.elector.crash();
         self.snapshot = Snapshot::default();
-        self.queue = Queue::new(self.config.queue());
-        self.in_use = NAME;
+        self.queue = SchedulingQueue::new(self.config.queue());
+        self.active_profile = NAME;
         self.profile = self.config.profile();
-        self.others = others(&self.config);
+        self.inactive_profiles = inactive_profiles(&self.config);
         self.algorithm = Algorithm::new(self.config.percentage_of_nodes_to_score);
         self.decision = None;
         self.writes_failure = false;
@@ -229,7 +229,7 @@ impl Scheduler {
         self.flush.stop();
     }
 
-    /// A message or a timer.
+    /// Handles a message or a timer.
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: SchedulerIn) {
         match msg {
             SchedulerIn::Api(reply) => self.client.handle(cx, from, reply),
@@ -246,36 +246,41 @@ impl Scheduler {
             }
         }
         while let Some(incoming) = self.client.next() {
-            self.take(cx, incoming);
+            self.handle_incoming(cx, incoming);
         }
         self.watch_devices(cx);
-        self.look_at_held(cx);
+        self.check_pending_volumes(cx);
         self.begin_cycle(cx);
-        let due = self.queue.next_flush(cx.now()).into_iter().chain(self.held.next_due()).min();
+        let due = self
+            .queue
+            .next_flush(cx.now())
+            .into_iter()
+            .chain(self.awaiting_volumes.next_due())
+            .min();
         self.flush.set_if(cx, due, |ticket| SchedulerIn::Flush(ticket).into());
     }
 
-    /// Whether this scheduler leads; without leader election every one does.
+    /// Always true without leader election.
     #[must_use]
     pub const fn is_leader(&self) -> bool {
         !self.config.elects_leader() || self.elector.is_leader()
     }
 
-    /// The pods that wait.
+    /// The scheduling queue.
     #[must_use]
-    pub const fn queue(&self) -> &Queue {
+    pub const fn queue(&self) -> &SchedulingQueue {
         &self.queue
     }
 
-    /// Its picture of the cluster.
+    /// The scheduler's snapshot of the cluster.
     #[must_use]
     pub const fn snapshot(&self) -> &Snapshot {
         &self.snapshot
     }
 
-    fn take(&mut self, cx: &mut Cx<'_>, incoming: Incoming<Tag>) {
+    fn handle_incoming(&mut self, cx: &mut Cx<'_>, incoming: Incoming<SchedulerRequestTag>) {
         match incoming {
-            Incoming::Answer { tag, result } => self.answer(cx, tag, result),
+            Incoming::Answer { tag, result } => self.on_api_response(cx, tag, result),
             Incoming::Feed(PODS, feed) => {
                 for delta in self.pods.apply(feed) {
                     self.on_pod(delta.old, delta.new, cx.now());
@@ -330,9 +335,9 @@ impl Scheduler {
                 self.owners.apply(id, feed, &mut self.snapshot.selectors);
             }
             Incoming::Leader(input) => match self.elector.handle(cx, &mut self.client, input) {
-                Leadership::Unchanged | Leadership::Won => {}
+                LeadershipChange::Unchanged | LeadershipChange::Won => {}
                 // The real process exits here and is started again.
-                Leadership::Lost => {
+                LeadershipChange::Lost => {
                     self.crash();
                     self.start(cx, Start::Restart);
                 }
@@ -341,17 +346,24 @@ impl Scheduler {
         }
     }
 
-    fn answer(&mut self, cx: &mut Cx<'_>, tag: Tag, result: Result<ApiOk, Status>) {
+    fn on_api_response(
+        &mut self,
+        cx: &mut Cx<'_>,
+        tag: SchedulerRequestTag,
+        result: Result<ApiOk, Status>,
+    ) {
         match (tag, result) {
-            (Tag::Bind(pod, node), Ok(_)) => self.bound(cx, &pod, &node),
-            (Tag::Bind(pod, _), Err(status)) => self.binding_failed(cx, &pod, &status),
+            (SchedulerRequestTag::Bind(pod, node), Ok(_)) => self.on_bound(cx, &pod, &node),
+            (SchedulerRequestTag::Bind(pod, _), Err(status)) => {
+                self.on_binding_failed(cx, &pod, &status)
+            }
             // A condition that could not be written is written with the next failure.
-            (Tag::Condition, Ok(_) | Err(_)) => {}
-            (Tag::Volume(pod), result) => self.volume_written(pod, result),
-            (Tag::Devices(pod), result) => self.claim_written(cx, pod, result),
-            (Tag::Failure, Ok(_) | Err(_)) => self.writes_failure = false,
-            (Tag::Victim(pod, victim), result) => {
-                self.victim_is_told(pod, victim, result.is_err(), cx.now());
+            (SchedulerRequestTag::Condition, Ok(_) | Err(_)) => {}
+            (SchedulerRequestTag::Volume(pod), result) => self.on_volume_written(pod, result),
+            (SchedulerRequestTag::Devices(pod), result) => self.on_claim_written(cx, pod, result),
+            (SchedulerRequestTag::Failure, Ok(_) | Err(_)) => self.writes_failure = false,
+            (SchedulerRequestTag::Victim(pod, victim), result) => {
+                self.on_victim_deleted(pod, victim, result.is_err(), cx.now());
             }
         }
     }
@@ -369,62 +381,64 @@ impl Scheduler {
             && self.classes.has_synced()
             && self.drivers.has_synced()
             && self.budgets.has_synced()
-            && self.knows_devices()
+            && self.lazy_watches_synced()
     }
 
-    /// Decides on the next pod, unless a decision is under way.
+    /// Schedules the next pod, unless a cycle is in progress.
     fn begin_cycle(&mut self, cx: &mut Cx<'_>) {
         let busy = self.cycle.armed() || self.writes_failure;
         if busy || !self.is_leader() || !self.has_synced() {
             return;
         }
         while let Some(pod) = self.queue.pop() {
-            if self.skips(cx, &pod) || self.waits_for_victims(&pod) {
+            if self.skip_pod_schedule(cx, &pod) || self.waits_for_victims(&pod) {
                 continue;
             }
-            self.take_up(&pod.pod);
+            self.activate_profile(&pod.pod);
             let Scheduler { algorithm, profile, snapshot, nominated, .. } = self;
-            let mut found =
+            let mut outcome =
                 nominated.respected(&pod, snapshot, |snapshot| match nominated.node_of(&pod) {
                     Some(node) if algorithm.suits_nominated(profile, &pod, snapshot, node) => {
-                        Outcome::Node(node)
+                        ScheduleResult::Node(node)
                     }
                     _ => algorithm.schedule(profile, &pod, snapshot, || cx.chance(TIE)),
                 });
-            let victims = self.find_victims(cx, &pod, &mut found);
-            self.note_decision(cx, &pod, &found);
-            self.decision = Some(match found {
-                Outcome::Node(id) => {
+            let victims = self.find_victims(cx, &pod, &mut outcome);
+            self.record_decision(cx, &pod, &outcome);
+            self.decision = Some(match outcome {
+                ScheduleResult::Node(id) => {
                     let node = self.snapshot.node(id).name.clone();
                     self.snapshot.assume(Arc::clone(&pod), id);
                     self.nominated.remove(pod.pod.metadata.uid);
                     self.queue.decided(pod.pod.metadata.uid);
-                    Decision::Place(pod, node)
+                    CycleDecision::Bind(pod, node)
                 }
-                Outcome::NoNodes | Outcome::Unschedulable { .. } => {
-                    Decision::Refuse(pod, found, victims)
+                ScheduleResult::NoNodes | ScheduleResult::Unschedulable { .. } => {
+                    CycleDecision::Unschedulable(pod, outcome, victims)
                 }
             });
-            let takes = self.config.cost.of(self.algorithm.work());
-            self.cycle.arm(cx, takes, |ticket| SchedulerIn::Cycle(ticket).into());
+            let duration = self.config.cost.of(self.algorithm.work());
+            self.cycle.arm(cx, duration, |ticket| SchedulerIn::Cycle(ticket).into());
             return;
         }
     }
 
-    /// The decision takes effect.
+    /// Applies the cycle's decision.
     fn end_cycle(&mut self, cx: &mut Cx<'_>) {
         match self.decision.take() {
-            Some(Decision::Place(pod, node)) => self.reserve(cx, pod, node),
-            Some(Decision::Refuse(pod, outcome, attempt)) => match attempt {
-                Attempt::NotAllowed => self.refuse(cx, &pod, &outcome, None),
-                Attempt::Nobody => {
-                    self.nominated.remove(pod.pod.metadata.uid);
-                    self.refuse(cx, &pod, &outcome, Some(Str::new()));
+            Some(CycleDecision::Bind(pod, node)) => self.reserve(cx, pod, node),
+            Some(CycleDecision::Unschedulable(pod, outcome, attempt)) => match attempt {
+                PreemptionResult::NotEligible => {
+                    self.handle_unschedulable(cx, &pod, &outcome, None)
                 }
-                Attempt::Found(chosen) => {
+                PreemptionResult::NoCandidate => {
+                    self.nominated.remove(pod.pod.metadata.uid);
+                    self.handle_unschedulable(cx, &pod, &outcome, Some(Str::new()));
+                }
+                PreemptionResult::Found(chosen) => {
                     let node = self.snapshot.node(chosen.node).name.clone();
                     self.nominated.insert(Arc::clone(&pod), chosen.node);
-                    self.refuse(cx, &pod, &outcome, Some(node));
+                    self.handle_unschedulable(cx, &pod, &outcome, Some(node));
                     self.preempt(cx, &pod, chosen, &outcome);
                 }
             },

@@ -8,7 +8,7 @@ use crate::api::{
     Event, Kind, Node, Object, ObjectKey, ObjectMeta, PersistentVolumeClaim, Pod, Quantity,
     ResourceList, Str, Taint, TaintEffect,
 };
-use crate::client::testing::{Component, Stage, cut_off, write};
+use crate::client::testing::{ClientHarness, TestComponent, cut_off, write};
 use crate::kernel::{Sim, Slot, Span, Start};
 use crate::scheduler::{Config, Scheduler};
 use crate::wire::Cx;
@@ -16,7 +16,7 @@ use crate::wire::Msg;
 use crate::wire::scheduler_messages::SchedulerIn;
 use serde_json::{Value, json};
 
-impl Component for Scheduler {
+impl TestComponent for Scheduler {
     fn start(&mut self, cx: &mut Cx<'_>, start: Start) {
         Scheduler::start(self, cx, start);
     }
@@ -32,16 +32,18 @@ impl Component for Scheduler {
     }
 }
 
-type Run = Sim<Stage<Scheduler>>;
+type TestSim = Sim<ClientHarness<Scheduler>>;
 
-fn run(schedulers: usize) -> Run {
-    let one = |number| {
+fn run(schedulers: usize) -> TestSim {
+    let scheduler = |number| {
         Scheduler::new(Config::default(), crate::client::testing::BALANCER, format!("m{number}"))
     };
-    Stage::run(1, (0..schedulers).map(one).collect(), |reply| SchedulerIn::Api(reply).into())
+    ClientHarness::run(1, (0..schedulers).map(scheduler).collect(), |reply| {
+        SchedulerIn::Api(reply).into()
+    })
 }
 
-fn amounts(cpu: i64, pods: i64) -> ResourceList {
+fn resource_list(cpu: i64, pods: i64) -> ResourceList {
     let mut list = ResourceList::new();
     list.insert("cpu".into(), Quantity::from_milli(cpu));
     list.insert("pods".into(), Quantity::from_milli(pods * 1000));
@@ -51,7 +53,7 @@ fn amounts(cpu: i64, pods: i64) -> ResourceList {
 fn node(name: &str, cpu: i64, taints: &[(&str, TaintEffect)]) -> Object {
     let mut node = Node { metadata: ObjectMeta::named("", name), ..Node::default() };
     node.metadata.labels = [(LABEL_ZONE, "z")].into_iter().collect();
-    node.status.allocatable = amounts(cpu, 110);
+    node.status.allocatable = resource_list(cpu, 110);
     node.spec.taints = taints
         .iter()
         .map(|(key, effect)| Taint { key: (*key).into(), effect: *effect, ..Taint::default() })
@@ -68,20 +70,20 @@ fn pod(name: &str, cpu: i64) -> Object {
     pod.into()
 }
 
-fn stored(run: &Run, name: &str) -> Pod {
+fn stored_pod(run: &TestSim, name: &str) -> Pod {
     let key = ObjectKey::new("default", name);
     let object = run.world().store.get(Kind::Pod, &key).expect("the pod is there");
     Pod::clone(object.as_kind::<Pod>().expect("a pod"))
 }
 
 /// `reason: message (times)` of every Event.
-fn events(run: &Run) -> Vec<String> {
+fn events(run: &TestSim) -> Vec<String> {
     let all = run.world().store.all(Kind::Event).filter_map(Object::as_kind::<Event>);
     all.map(|event| format!("{}: {}", event.reason, event.message)).collect()
 }
 
 #[test]
-fn a_pod_gets_the_emptier_node_and_an_event_says_so() {
+fn pod_is_bound_to_the_least_allocated_node_with_an_event() {
     let mut run = run(1);
     write(&mut run, |store| {
         store.put(node("n1", 1000, &[]));
@@ -89,13 +91,13 @@ fn a_pod_gets_the_emptier_node_and_an_event_says_so() {
         store.put(pod("web", 500));
     });
     run.run_for(Span::secs(5));
-    assert_eq!(stored(&run, "web").spec.node_name, "n2");
+    assert_eq!(stored_pod(&run, "web").spec.node_name, "n2");
     assert_eq!(events(&run), ["Scheduled: Successfully assigned default/web to n2"]);
     assert_eq!(run.world().components[0].queue().sizes(), Default::default());
 }
 
 #[test]
-fn a_pod_without_a_node_is_told_of_in_kubernetes_words_and_waits_for_what_it_needs() {
+fn unschedulable_pod_gets_the_upstream_message_and_is_retried_when_space_frees() {
     let mut run = run(1);
     write(&mut run, |store| {
         store.put(node("n1", 1000, &[]));
@@ -104,7 +106,7 @@ fn a_pod_without_a_node_is_told_of_in_kubernetes_words_and_waits_for_what_it_nee
         store.put(pod("first", 1500));
     });
     run.run_for(Span::secs(5));
-    assert_eq!(stored(&run, "first").spec.node_name, "n2");
+    assert_eq!(stored_pod(&run, "first").spec.node_name, "n2");
     write(&mut run, |store| {
         store.put(pod("second", 1500));
     });
@@ -113,7 +115,7 @@ fn a_pod_without_a_node_is_told_of_in_kubernetes_words_and_waits_for_what_it_nee
         {node.kubernetes.io/unreachable: }, 2 Insufficient cpu. preemption: 0/3 nodes are \
         available: 1 No preemption victims found for incoming pod, 2 Preemption is not helpful \
         for scheduling.";
-    let conditions = stored(&run, "second").status.conditions;
+    let conditions = stored_pod(&run, "second").status.conditions;
     let condition = conditions.get(&POD_SCHEDULED).expect("the condition was written");
     assert_eq!((condition.reason.as_str(), condition.message.as_str()), ("Unschedulable", message));
     assert_eq!(events(&run)[1..], [format!("FailedScheduling: {message}")]);
@@ -123,28 +125,28 @@ fn a_pod_without_a_node_is_told_of_in_kubernetes_words_and_waits_for_what_it_nee
         store.remove(Kind::Pod, &ObjectKey::new("default", "first"));
     });
     run.run_for(Span::secs(2));
-    assert_eq!(stored(&run, "second").spec.node_name, "n2");
+    assert_eq!(stored_pod(&run, "second").spec.node_name, "n2");
 }
 
 #[test]
-fn without_any_node_the_message_says_so() {
+fn empty_cluster_reports_no_nodes_available() {
     let mut run = run(1);
     write(&mut run, |store| {
         store.put(pod("web", 500));
     });
     run.run_for(Span::secs(3));
-    let conditions = stored(&run, "web").status.conditions;
+    let conditions = stored_pod(&run, "web").status.conditions;
     let message = conditions.get(&POD_SCHEDULED).map(|condition| condition.message.to_string());
     assert_eq!(message.as_deref(), Some("no nodes available to schedule pods"));
     write(&mut run, |store| {
         store.put(node("n1", 1000, &[]));
     });
     run.run_for(Span::secs(11));
-    assert_eq!(stored(&run, "web").spec.node_name, "n1");
+    assert_eq!(stored_pod(&run, "web").spec.node_name, "n1");
 }
 
 #[test]
-fn of_two_schedulers_one_works_and_the_other_takes_over() {
+fn standby_scheduler_takes_over_from_a_partitioned_leader() {
     let mut run = run(2);
     write(&mut run, |store| {
         store.put(node("n1", 10_000, &[]));
@@ -158,12 +160,12 @@ fn of_two_schedulers_one_works_and_the_other_takes_over() {
         store.put(pod("web", 500));
     });
     run.run_for(Span::secs(25));
-    assert_eq!(stored(&run, "web").spec.node_name, "n1");
+    assert_eq!(stored_pod(&run, "web").spec.node_name, "n1");
     assert!(!run.world().components[leader].is_leader(), "who cannot renew gives up");
 }
 
 #[test]
-fn a_restarted_scheduler_counts_what_is_there_and_goes_on() {
+fn restarted_scheduler_accounts_for_existing_pods() {
     let mut run = run(1);
     write(&mut run, |store| {
         store.put(node("n1", 1000, &[]));
@@ -178,12 +180,12 @@ fn a_restarted_scheduler_counts_what_is_there_and_goes_on() {
     run.run_for(Span::secs(5));
     run.restart(slot);
     run.run_for(Span::secs(30));
-    assert_eq!(stored(&run, "one").spec.node_name, "n1");
-    assert_eq!(stored(&run, "two").spec.node_name, "", "there is no room for two");
+    assert_eq!(stored_pod(&run, "one").spec.node_name, "n1");
+    assert_eq!(stored_pod(&run, "two").spec.node_name, "", "there is no room for two");
 }
 
 #[test]
-fn many_pods_are_bound_while_others_are_decided_on() {
+fn concurrent_bindings_do_not_overcommit_nodes() {
     let mut run = run(1);
     write(&mut run, |store| {
         for number in 0..10 {
@@ -202,8 +204,7 @@ fn many_pods_are_bound_while_others_are_decided_on() {
     assert_eq!(used.values().copied().collect::<Vec<_>>(), [10; 10], "each node is full");
 }
 
-/// A pod with rules about its neighbours by host name, as JSON.
-fn neighbourly(name: &str, app: &str, rules: &serde_json::Value) -> Object {
+fn pod_with_affinity(name: &str, app: &str, rules: &serde_json::Value) -> Object {
     let json = serde_json::json!({
         "metadata": {"name": name, "namespace": "default", "labels": {"app": app}},
         "spec": {"containers": [{"name": "c", "image": "x"}], "affinity": rules},
@@ -212,7 +213,7 @@ fn neighbourly(name: &str, app: &str, rules: &serde_json::Value) -> Object {
 }
 
 #[test]
-fn neighbours_are_sought_and_avoided() {
+fn required_pod_affinity_and_anti_affinity_are_enforced() {
     let term = |app: &str| {
         serde_json::json!({"requiredDuringSchedulingIgnoredDuringExecution": [{
             "labelSelector": {"matchLabels": {"app": app}}, "topologyKey": "name",
@@ -228,29 +229,29 @@ fn neighbours_are_sought_and_avoided() {
         }
         let apart = serde_json::json!({"podAntiAffinity": term("kite")});
         for name in ["a", "b", "c"] {
-            store.put(neighbourly(name, "kite", &apart));
+            store.put(pod_with_affinity(name, "kite", &apart));
         }
         let near = serde_json::json!({"podAffinity": term("nobody")});
-        store.put(neighbourly("lonely", "shy", &near));
-        // The first of its kind may begin a group.
-        let own = serde_json::json!({"podAffinity": term("herd")});
-        store.put(neighbourly("first", "herd", &own));
-        store.put(neighbourly("second", "herd", &own));
+        store.put(pod_with_affinity("lonely", "shy", &near));
+        // A pod that matches its own affinity term may be the first of its group.
+        let together = serde_json::json!({"podAffinity": term("herd")});
+        store.put(pod_with_affinity("first", "herd", &together));
+        store.put(pod_with_affinity("second", "herd", &together));
     });
     run.run_for(Span::secs(5));
-    let place = |name: &str| stored(&run, name).spec.node_name.to_string();
-    let mut kites = [place("a"), place("b"), place("c")];
+    let node_of = |name: &str| stored_pod(&run, name).spec.node_name.to_string();
+    let mut kites = [node_of("a"), node_of("b"), node_of("c")];
     kites.sort();
     assert_eq!(kites, ["", "n1", "n2"]);
-    assert_eq!(place("lonely"), "");
-    assert!(!place("first").is_empty() && place("first") == place("second"));
-    let told = events(&run).join("\n");
-    assert!(told.contains("2 node(s) didn't match pod anti-affinity rules"), "{told}");
-    assert!(told.contains("2 node(s) didn't match pod affinity rules"), "{told}");
+    assert_eq!(node_of("lonely"), "");
+    assert!(!node_of("first").is_empty() && node_of("first") == node_of("second"));
+    let text = events(&run).join("\n");
+    assert!(text.contains("2 node(s) didn't match pod anti-affinity rules"), "{text}");
+    assert!(text.contains("2 node(s) didn't match pod affinity rules"), "{text}");
 }
 
 #[test]
-fn a_gate_keeps_a_pod_from_the_scheduler() {
+fn gated_pod_is_not_scheduled() {
     let mut run = run(1);
     write(&mut run, |store| {
         store.put(node("n1", 4000, &[]));
@@ -261,32 +262,32 @@ fn a_gate_keeps_a_pod_from_the_scheduler() {
         store.put(Object::from_json(Kind::Pod, json).expect("a pod"));
     });
     run.run_for(Span::secs(5));
-    assert_eq!((stored(&run, "gated").spec.node_name.as_str(), events(&run).len()), ("", 0));
+    assert_eq!((stored_pod(&run, "gated").spec.node_name.as_str(), events(&run).len()), ("", 0));
 }
 
-/// Two nodes, and a pod whose claim gets its volume where the pod will run.
-fn with_claim() -> Run {
+/// Two nodes and a pod with a `WaitForFirstConsumer` claim.
+fn cluster_with_claim() -> TestSim {
     let mut run = run(1);
-    let made = |kind: Kind, json: Value| Object::from_json(kind, json).expect("an object");
+    let object = |kind: Kind, json: Value| Object::from_json(kind, json).expect("an object");
     write(&mut run, |store| {
         store.put(node("n1", 1000, &[]));
         store.put(node("n2", 1000, &[]));
         let class = json!({"metadata": {"name": "fast"}, "provisioner": "disk.example.com",
             "volumeBindingMode": "WaitForFirstConsumer"});
-        store.put(made(Kind::StorageClass, class));
+        store.put(object(Kind::StorageClass, class));
         let claim = json!({"metadata": {"name": "data", "namespace": "default"},
             "spec": {"storageClassName": "fast", "accessModes": ["ReadWriteOnce"]}});
-        store.put(made(Kind::PersistentVolumeClaim, claim));
+        store.put(object(Kind::PersistentVolumeClaim, claim));
         let volumes = json!([{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}]);
         let pod = json!({"metadata": {"name": "db", "namespace": "default"},
             "spec": {"containers": [{"name": "c"}], "volumes": volumes}});
-        store.put(made(Kind::Pod, pod));
+        store.put(object(Kind::Pod, pod));
     });
     run.run_for(Span::secs(2));
     run
 }
 
-fn change_claim(run: &mut Run, change: impl FnOnce(&mut PersistentVolumeClaim)) {
+fn change_claim(run: &mut TestSim, change: impl FnOnce(&mut PersistentVolumeClaim)) {
     let mut claim = claim(run);
     change(&mut claim);
     write(run, |store| {
@@ -294,49 +295,51 @@ fn change_claim(run: &mut Run, change: impl FnOnce(&mut PersistentVolumeClaim)) 
     });
 }
 
-fn claim(run: &Run) -> PersistentVolumeClaim {
+fn claim(run: &TestSim) -> PersistentVolumeClaim {
     let key = ObjectKey::new("default", "data");
     let object = run.world().store.get(Kind::PersistentVolumeClaim, &key);
     let claim = object.and_then(Object::as_kind::<PersistentVolumeClaim>);
     PersistentVolumeClaim::clone(claim.expect("the claim is there"))
 }
 
-fn node_of_claim(run: &Run) -> Option<Str> {
+fn node_of_claim(run: &TestSim) -> Option<Str> {
     claim(run).metadata.annotations.get(&SELECTED_NODE).cloned()
 }
 
 #[test]
-fn a_pod_is_bound_when_its_volume_is_there_and_tried_again_when_it_cannot_be_made() {
-    let mut run = with_claim();
+fn pod_is_retried_after_provisioning_fails_and_bound_once_it_succeeds() {
+    let mut run = cluster_with_claim();
     assert!(node_of_claim(&run).is_some());
-    assert_eq!(stored(&run, "db").spec.node_name, "", "its volume is not there yet");
-    change_claim(&mut run, |own| own.metadata.annotations = Default::default());
+    assert_eq!(stored_pod(&run, "db").spec.node_name, "", "its volume is not there yet");
+    change_claim(&mut run, |claim| claim.metadata.annotations = Default::default());
     run.run_for(Span::millis(500));
-    let told = "running PreBind plugin \"VolumeBinding\": binding volumes: provisioning failed for PVC \"data\"";
-    assert!(events(&run).iter().any(|own| own.ends_with(told)), "{:?}", events(&run));
+    let text = "running PreBind plugin \"VolumeBinding\": binding volumes: provisioning failed for PVC \"data\"";
+    assert!(events(&run).iter().any(|event| event.ends_with(text)), "{:?}", events(&run));
     assert_eq!(node_of_claim(&run), None);
     run.run_for(Span::secs(5));
     let node = node_of_claim(&run).expect("it is tried again");
-    change_claim(&mut run, |own| {
-        own.spec.volume_name = "disk".into();
-        own.status.phase = "Bound".into();
+    change_claim(&mut run, |claim| {
+        claim.spec.volume_name = "disk".into();
+        claim.status.phase = "Bound".into();
     });
     run.run_for(Span::secs(1));
-    assert_eq!(stored(&run, "db").spec.node_name, node);
+    assert_eq!(stored_pod(&run, "db").spec.node_name, node);
 }
 
 #[test]
 fn a_pod_waits_ten_minutes_for_its_volume() {
-    let mut run = with_claim();
-    let late = |run: &Run| events(run).iter().any(|own| own.ends_with("context deadline exceeded"));
+    let mut run = cluster_with_claim();
+    let timed_out = |run: &TestSim| {
+        events(run).iter().any(|event| event.ends_with("context deadline exceeded"))
+    };
     run.run_for(Span::secs(595));
-    assert!(!late(&run));
+    assert!(!timed_out(&run));
     run.run_for(Span::secs(10));
-    assert!(late(&run), "{:?}", events(&run));
+    assert!(timed_out(&run), "{:?}", events(&run));
 }
 
-/// A cluster as full as can be: so many nodes for four pods each, all taken by unimportant ones.
-fn full(nodes: usize) -> Run {
+/// A cluster of `nodes` nodes, each filled by four low-priority pods.
+fn full_cluster(nodes: usize) -> TestSim {
     let mut run = run(1);
     write(&mut run, |store| {
         for number in 0..nodes {
@@ -350,7 +353,7 @@ fn full(nodes: usize) -> Run {
     run
 }
 
-fn important(name: &str, cpu: i64) -> Object {
+fn high_priority_pod(name: &str, cpu: i64) -> Object {
     let mut object = pod(name, cpu);
     if let Object::Pod(pod) = &mut object {
         std::sync::Arc::make_mut(pod).spec.priority = 1000;
@@ -359,16 +362,17 @@ fn important(name: &str, cpu: i64) -> Object {
 }
 
 #[test]
-fn many_important_pods_make_their_room_as_fast_as_the_client_may_call() {
-    let mut run = full(20);
+fn preemption_proceeds_at_the_client_rate_limit() {
+    let mut run = full_cluster(20);
     write(&mut run, |store| {
         for number in 0..40 {
-            store.put(important(&format!("big-{number}"), 1000));
+            store.put(high_priority_pod(&format!("big-{number}"), 1000));
         }
     });
     // 80 victims and 40 bindings are 200 calls and more; 50 a second are allowed.
     run.run_for(Span::secs(15));
-    let placed = (0..40).filter(|n| !stored(&run, &format!("big-{n}")).spec.node_name.is_empty());
+    let placed =
+        (0..40).filter(|n| !stored_pod(&run, &format!("big-{n}")).spec.node_name.is_empty());
     assert_eq!(placed.count(), 40);
     let left = (0..80).filter(|n| {
         let key = ObjectKey::new("default", format!("small-{n}"));
@@ -378,14 +382,14 @@ fn many_important_pods_make_their_room_as_fast_as_the_client_may_call() {
 }
 
 #[test]
-fn a_pod_waits_for_its_victims_on_the_node_that_it_was_promised() {
-    let mut run = full(3);
+fn preemptor_is_bound_to_its_nominated_node() {
+    let mut run = full_cluster(3);
     write(&mut run, |store| {
-        store.put(important("big", 1000));
+        store.put(high_priority_pod("big", 1000));
     });
     run.run_for(Span::millis(30));
-    let promised = stored(&run, "big").status.nominated_node_name;
-    assert!(!promised.is_empty());
+    let nominated = stored_pod(&run, "big").status.nominated_node_name;
+    assert!(!nominated.is_empty());
     run.run_for(Span::secs(15));
-    assert_eq!(stored(&run, "big").spec.node_name, promised);
+    assert_eq!(stored_pod(&run, "big").spec.node_name, nominated);
 }

@@ -6,34 +6,32 @@
 use std::sync::Arc;
 
 use crate::api::{LabelSelector, Labels, Pod, Str};
-use crate::client::{LabelIndex, OWN_LABELS, SelectorIndex, requirements, shared_labels};
+use crate::client::{LabelIndex, PER_POD_LABELS, SelectorIndex, requirements, shared_labels};
 use crate::kernel::{OrderedMap, OrderedSet, Shared, SharedMap};
 
 use super::node_info::NodeId;
 use super::plugins::inter_pod_affinity::all_terms;
 
-/// Stands for every namespace in the indexes.
-const EVERYWHERE: Str = arcstr::literal!("");
+const ALL_NAMESPACES: Str = arcstr::literal!("");
 
-/// Pods that no term tells apart.
+/// Pods that are equivalent for every affinity term.
 #[derive(Clone, Debug)]
-pub(super) struct Class {
-    /// One of them, or one that was.
+pub(super) struct AffinityClass {
+    /// A representative pod, which may have been removed since.
     pub(super) pod: Arc<Pod>,
-    /// How many there are on each node.
+    /// The number of pods on each node.
     pub(super) nodes: OrderedMap<NodeId, u32>,
 }
 
-/// The index.
 #[derive(Clone, Debug, Default)]
 pub(super) struct AffinityIndex {
-    /// Whether classes go by the labels that each pod of a set has for itself, too.
-    by_own_labels: bool,
+    /// Whether classes are also keyed by labels that are unique to each pod of a set.
+    uses_per_pod_labels: bool,
     ids: SharedMap<(Str, Labels), Vec<u64>>,
-    classes: SharedMap<u64, Shared<Class>>,
+    classes: SharedMap<u64, Shared<AffinityClass>>,
     last_id: u64,
     labels: LabelIndex<u64>,
-    /// By class, and by the place in [`selectors`].
+    /// Keyed by class and by the index in [`selectors`].
     terms: SelectorIndex<(u64, usize)>,
 }
 
@@ -43,7 +41,7 @@ fn selectors(pod: &Pod) -> Vec<(Str, &LabelSelector)> {
     for term in all_terms(pod) {
         let Some(selector) = &term.label_selector else { continue };
         if term.namespace_selector.is_some() {
-            all.push((EVERYWHERE, selector));
+            all.push((ALL_NAMESPACES, selector));
         } else if term.namespaces.is_empty() {
             all.push((pod.metadata.namespace.clone(), selector));
         } else {
@@ -53,52 +51,56 @@ fn selectors(pod: &Pod) -> Vec<(Str, &LabelSelector)> {
     all
 }
 
-/// Whether a term of the pod names a label that each pod of a set has for itself.
-fn names_own_labels(pod: &Pod) -> bool {
+/// Whether a term uses a label that is unique to each pod of a set.
+fn references_per_pod_labels(pod: &Pod) -> bool {
     all_terms(pod).any(|term| {
         let of_selector = term.label_selector.iter().flat_map(|selector| {
-            let expressions = selector.match_expressions.iter().map(|it| &it.key);
+            let expressions = selector.match_expressions.iter().map(|requirement| &requirement.key);
             selector.match_labels.iter().map(|(key, _)| key).chain(expressions)
         });
         let mut keys = of_selector.chain(&term.match_label_keys).chain(&term.mismatch_label_keys);
-        keys.any(|key| OWN_LABELS.contains(&key.as_str()))
+        keys.any(|key| PER_POD_LABELS.contains(&key.as_str()))
     })
 }
 
 impl AffinityIndex {
-    /// An empty index that can answer for `pod`.
-    pub(super) fn suiting(pod: &Pod) -> Self {
-        AffinityIndex { by_own_labels: names_own_labels(pod), ..AffinityIndex::default() }
+    /// An empty index that supports the terms of `pod`.
+    pub(super) fn for_pod(pod: &Pod) -> Self {
+        AffinityIndex {
+            uses_per_pod_labels: references_per_pod_labels(pod),
+            ..AffinityIndex::default()
+        }
     }
 
     /// Whether its classes are fine enough for the terms of `pod`.
-    pub(super) fn suits(&self, pod: &Pod) -> bool {
-        self.by_own_labels || !names_own_labels(pod)
+    pub(super) fn supports(&self, pod: &Pod) -> bool {
+        self.uses_per_pod_labels || !references_per_pod_labels(pod)
     }
 
     fn key(&self, pod: &Pod) -> (Str, Labels) {
         let labels = &pod.metadata.labels;
-        let labels = if self.by_own_labels { labels.clone() } else { shared_labels(labels) };
+        let labels = if self.uses_per_pod_labels { labels.clone() } else { shared_labels(labels) };
         (pod.metadata.namespace.clone(), labels)
     }
 
     fn class_of(&self, key: &(Str, Labels), pod: &Pod) -> Option<u64> {
-        let is_alike = |class: &Shared<Class>| class.pod.spec.affinity == pod.spec.affinity;
-        self.ids.get(key)?.iter().copied().find(|id| self.classes.get(id).is_some_and(is_alike))
+        let matches = |class: &Shared<AffinityClass>| class.pod.spec.affinity == pod.spec.affinity;
+        self.ids.get(key)?.iter().copied().find(|id| self.classes.get(id).is_some_and(matches))
     }
 
-    /// A pod is on `node` now. Returns its class, for removing it again.
+    /// Adds a pod on `node`. Returns its class ID, for `remove`.
     pub(super) fn add(&mut self, pod: &Arc<Pod>, node: NodeId) -> u64 {
         let key = self.key(pod);
         let id = self.class_of(&key, pod).unwrap_or_else(|| {
             self.last_id += 1;
             let id = self.last_id;
             self.ids.get_or_default(&key).push(id);
-            self.classes.insert(id, Class { pod: pod.clone(), nodes: OrderedMap::new() }.into());
+            self.classes
+                .insert(id, AffinityClass { pod: pod.clone(), nodes: OrderedMap::new() }.into());
             self.labels.insert(&key.0, &id, &key.1);
-            self.labels.insert(&EVERYWHERE, &id, &key.1);
-            for (place, (namespace, selector)) in selectors(pod).into_iter().enumerate() {
-                self.terms.set(&namespace, (id, place), Some(selector));
+            self.labels.insert(&ALL_NAMESPACES, &id, &key.1);
+            for (index, (namespace, selector)) in selectors(pod).into_iter().enumerate() {
+                self.terms.set(&namespace, (id, index), Some(selector));
             }
             id
         });
@@ -108,12 +110,12 @@ impl AffinityIndex {
         id
     }
 
-    /// A pod of this class has left `node`.
+    /// Removes one pod of this class from `node`.
     pub(super) fn remove(&mut self, id: u64, node: NodeId) {
         let Some(class) = self.classes.get_mut(&id) else { return };
-        let Some(here) = class.nodes.get_mut(&node) else { return };
-        *here -= 1;
-        if *here == 0 {
+        let Some(count) = class.nodes.get_mut(&node) else { return };
+        *count -= 1;
+        if *count == 0 {
             class.nodes.remove(&node);
         }
         if !class.nodes.is_empty() {
@@ -128,22 +130,22 @@ impl AffinityIndex {
             self.ids.remove(&key);
         }
         self.labels.remove(&key.0, &id, &key.1);
-        self.labels.remove(&EVERYWHERE, &id, &key.1);
-        for (place, (namespace, _)) in selectors(&pod).into_iter().enumerate() {
-            self.terms.set(&namespace, (id, place), None);
+        self.labels.remove(&ALL_NAMESPACES, &id, &key.1);
+        for (index, (namespace, _)) in selectors(&pod).into_iter().enumerate() {
+            self.terms.set(&namespace, (id, index), None);
         }
     }
 
     /// The classes that a term of `pod` may match, and those with a term that may match `pod`.
-    pub(super) fn related(&self, pod: &Pod) -> Vec<Shared<Class>> {
+    pub(super) fn related_classes(&self, pod: &Pod) -> Vec<Shared<AffinityClass>> {
         let mut ids: OrderedSet<u64> = OrderedSet::new();
         for (namespace, selector) in selectors(pod) {
             ids.extend(
-                self.labels.selected(&namespace, requirements(selector)).into_iter().copied(),
+                self.labels.matching_keys(&namespace, requirements(selector)).into_iter().copied(),
             );
         }
-        for namespace in [&pod.metadata.namespace, &EVERYWHERE] {
-            let terms = self.terms.selecting(namespace, &pod.metadata.labels);
+        for namespace in [&pod.metadata.namespace, &ALL_NAMESPACES] {
+            let terms = self.terms.matching_selectors(namespace, &pod.metadata.labels);
             ids.extend(terms.into_iter().map(|(id, _)| *id));
         }
         ids.iter().filter_map(|id| self.classes.get(id)).cloned().collect()

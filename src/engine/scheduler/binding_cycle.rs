@@ -7,36 +7,34 @@ use std::sync::Arc;
 use crate::api::conditions::{Condition, ConditionStatus};
 use crate::api::well_known_constants::POD_SCHEDULED;
 use crate::api::{Kind, ObjectReference, Str, Time};
-use crate::client::Told;
+use crate::client::EventDetails;
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, Patch, Status};
 use crate::wire::observer_notes::{DecisionNote, NodeScore, Note};
 
-use super::actor::{Scheduler, Tag};
+use super::actor::{Scheduler, SchedulerRequestTag};
 use super::framework::PluginSet;
 use super::node_info::{NodeId, PodInfo};
 use super::plugins::default_binder::binding;
-use super::scheduling_cycle::{NO_NODES, Outcome};
+use super::scheduling_cycle::{NO_NODES, ScheduleResult};
 
-/// Reason of the condition when no node suits.
+/// The condition reason when no node fits.
 const UNSCHEDULABLE: Str = arcstr::literal!("Unschedulable");
-/// Reason of the condition when something went wrong.
+/// The condition reason after an internal error.
 const SCHEDULER_ERROR: Str = arcstr::literal!("SchedulerError");
-/// Reason of the event when a pod has its node.
 const SCHEDULED: Str = arcstr::literal!("Scheduled");
-/// Reason of the event when a pod could not be given a node.
 const FAILED_SCHEDULING: Str = arcstr::literal!("FailedScheduling");
 /// Longer messages are cut in events.
 /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `truncateMessage`.
 const MESSAGE_LENGTH_MAX: usize = 1024;
 
 impl Scheduler {
-    /// Whether the pod needs no decision after all.
-    pub(super) fn skips(&mut self, cx: &mut Cx<'_>, pod: &PodInfo) -> bool {
+    /// Whether to skip a pod because it is being deleted or is already assumed.
+    pub(super) fn skip_pod_schedule(&mut self, cx: &mut Cx<'_>, pod: &PodInfo) -> bool {
         let meta = &pod.pod.metadata;
         if meta.is_terminating() {
             let message = format!("skip schedule deleting pod: {}/{}", meta.namespace, meta.name);
-            self.tell(cx, pod, Told::warning(FAILED_SCHEDULING, message));
+            self.record_event(cx, pod, EventDetails::warning(FAILED_SCHEDULING, message));
             self.queue.remove(meta.uid);
             return true;
         }
@@ -50,90 +48,91 @@ impl Scheduler {
     /// Writes the binding; the next cycle does not wait for it.
     pub(super) fn bind(&mut self, cx: &mut Cx<'_>, pod: Arc<PodInfo>, node: Str) {
         let call = binding(&pod.pod, &node);
-        self.client.call(cx, Tag::Bind(pod, node), call);
+        self.client.call(cx, SchedulerRequestTag::Bind(pod, node), call);
     }
 
-    /// The binding is written.
-    pub(super) fn bound(&mut self, cx: &mut Cx<'_>, pod: &PodInfo, node: &Str) {
+    pub(super) fn on_bound(&mut self, cx: &mut Cx<'_>, pod: &PodInfo, node: &Str) {
         let meta = &pod.pod.metadata;
         self.queue.remove(meta.uid);
-        let known = self.pods.get(&meta.key()).is_some_and(|pod| pod.metadata.uid == meta.uid);
-        if !known && self.snapshot.is_assumed(meta.uid) {
-            // It was deleted before anybody saw it on its node.
-            self.pod_left(meta.uid, cx.now());
+        let exists = self.pods.get(&meta.key()).is_some_and(|pod| pod.metadata.uid == meta.uid);
+        if !exists && self.snapshot.is_assumed(meta.uid) {
+            // The pod was deleted before the watch showed it as bound.
+            self.remove_assigned_pod(meta.uid, cx.now());
         }
         let message = format!("Successfully assigned {}/{} to {node}", meta.namespace, meta.name);
-        self.tell(cx, pod, Told::normal(SCHEDULED, message));
+        self.record_event(cx, pod, EventDetails::normal(SCHEDULED, message));
     }
 
-    /// The binding was refused, or nobody knows what became of it: the pod is forgotten on its
-    /// node and tried again. If the binding was written after all, the watch will tell.
-    pub(super) fn binding_failed(&mut self, cx: &mut Cx<'_>, pod: &PodInfo, status: &Status) {
+    /// Forgets the assumed pod and requeues it. If the binding did succeed, the watch will report it.
+    pub(super) fn on_binding_failed(&mut self, cx: &mut Cx<'_>, pod: &PodInfo, status: &Status) {
         let uid = pod.pod.metadata.uid;
         if self.snapshot.is_assumed(uid) {
-            self.pod_left(uid, cx.now());
+            self.remove_assigned_pod(uid, cx.now());
         }
         let message =
             format!("binding rejected: running Bind plugin \"DefaultBinder\": {}", status.message);
         self.queue.give_back(uid, PluginSet::default(), &self.profile, cx.now());
         let none = Some(Str::new());
-        if let Some(call) = self.tell_failure(cx, pod, (SCHEDULER_ERROR, message.into()), none) {
-            self.client.call(cx, Tag::Condition, call);
+        if let Some(call) = self.record_failure(cx, pod, (SCHEDULER_ERROR, message.into()), none) {
+            self.client.call(cx, SchedulerRequestTag::Condition, call);
         }
     }
 
-    /// What the pod needs does not come where it was to run: it is tried again.
-    pub(super) fn pre_bind_failed(
+    /// Forgets the assumed pod and requeues it.
+    pub(super) fn on_pre_bind_failed(
         &mut self,
         cx: &mut Cx<'_>,
         pod: &PodInfo,
         plugin: &str,
-        why: &str,
+        reason: &str,
     ) {
         let uid = pod.pod.metadata.uid;
         if self.snapshot.is_assumed(uid) {
-            self.pod_left(uid, cx.now());
+            self.remove_assigned_pod(uid, cx.now());
         }
-        let message = format!("running PreBind plugin \"{plugin}\": {why}");
+        let message = format!("running PreBind plugin \"{plugin}\": {reason}");
         self.queue.give_back(uid, PluginSet::default(), &self.profile, cx.now());
         let none = Some(Str::new());
-        if let Some(call) = self.tell_failure(cx, pod, (SCHEDULER_ERROR, message.into()), none) {
-            self.client.call(cx, Tag::Condition, call);
+        if let Some(call) = self.record_failure(cx, pod, (SCHEDULER_ERROR, message.into()), none) {
+            self.client.call(cx, SchedulerRequestTag::Condition, call);
         }
     }
 
-    /// No node suits; `nominated` is the node that the pod is promised from now on, when that
-    /// changes (empty: none).
-    pub(super) fn refuse(
+    /// Requeues a pod that fits no node. `nominated` updates its nominated node; an empty name clears it.
+    pub(super) fn handle_unschedulable(
         &mut self,
         cx: &mut Cx<'_>,
         pod: &PodInfo,
-        outcome: &Outcome,
+        outcome: &ScheduleResult,
         nominated: Option<Str>,
     ) {
         let uid = pod.pod.metadata.uid;
         let refused_by = match outcome {
-            Outcome::Unschedulable { refused_by, .. } => *refused_by,
-            Outcome::NoNodes | Outcome::Node(_) => PluginSet::default(),
+            ScheduleResult::Unschedulable { refused_by, .. } => *refused_by,
+            ScheduleResult::NoNodes | ScheduleResult::Node(_) => PluginSet::default(),
         };
         self.queue.give_back(uid, refused_by, &self.profile, cx.now());
-        let call = self.tell_failure(cx, pod, (UNSCHEDULABLE, message_of(outcome)), nominated);
+        let call =
+            self.record_failure(cx, pod, (UNSCHEDULABLE, failure_message(outcome)), nominated);
         if let Some(call) = call {
             self.writes_failure = true;
-            self.client.call(cx, Tag::Failure, call);
+            self.client.call(cx, SchedulerRequestTag::Failure, call);
         }
     }
 
-    /// Tells the world that a pod has no node: an event each time. Gives the call that writes what
-    /// changed in its status.
-    fn tell_failure(
+    /// Records a FailedScheduling Event. Returns the status patch, if the status changed.
+    fn record_failure(
         &mut self,
         cx: &mut Cx<'_>,
         pod: &PodInfo,
         (reason, message): (Str, Str),
         nominated: Option<Str>,
     ) -> Option<ApiCall> {
-        self.tell(cx, pod, Told::warning(FAILED_SCHEDULING, truncated(&message)));
+        self.record_event(
+            cx,
+            pod,
+            EventDetails::warning(FAILED_SCHEDULING, truncate_message(&message)),
+        );
         let meta = &pod.pod.metadata;
         let key = meta.key();
         let current = self.pods.get(&key).filter(|pod| pod.metadata.uid == meta.uid);
@@ -151,30 +150,30 @@ impl Scheduler {
         Some(ApiCall::Patch { kind: Kind::Pod, key, patch })
     }
 
-    fn tell(&mut self, cx: &mut Cx<'_>, pod: &PodInfo, told: Told) {
-        let about = ObjectReference::to(Kind::Pod, &pod.pod.metadata);
-        self.recorder.record(cx, &mut self.client, &about, told);
+    fn record_event(&mut self, cx: &mut Cx<'_>, pod: &PodInfo, event: EventDetails) {
+        let reference = ObjectReference::to(Kind::Pod, &pod.pod.metadata);
+        self.recorder.record(cx, &mut self.client, &reference, event);
     }
 
-    /// Tells the observers how the decision came about.
-    pub(super) fn note_decision(&self, cx: &mut Cx<'_>, pod: &PodInfo, outcome: &Outcome) {
+    /// Records the filter and score results for observers.
+    pub(super) fn record_decision(&self, cx: &mut Cx<'_>, pod: &PodInfo, outcome: &ScheduleResult) {
         let name = |id: NodeId| self.snapshot.node(id).name.clone();
         cx.note_in_detail(|| {
             let node = match outcome {
-                Outcome::Node(id) => Some(name(*id)),
-                Outcome::NoNodes | Outcome::Unschedulable { .. } => None,
+                ScheduleResult::Node(id) => Some(name(*id)),
+                ScheduleResult::NoNodes | ScheduleResult::Unschedulable { .. } => None,
             };
             let refused = self.algorithm.refused().iter();
             let filtered = refused.map(|(id, rejection)| {
-                let why = rejection.reason.texts().join(", ").into();
-                (name(*id), rejection.plugin.name(), why)
+                let reason = rejection.reason.texts().join(", ").into();
+                (name(*id), rejection.plugin.name(), reason)
             });
             let table = self.algorithm.table();
             let columns = if self.describes_scores { table.columns() } else { &[] };
             let scored = self.algorithm.suitable().iter().zip(&table.totals).enumerate();
-            let scored = scored.map(|(place, (id, total))| NodeScore {
+            let scored = scored.map(|(index, (id, total))| NodeScore {
                 node: name(*id),
-                plugins: columns.iter().map(|c| (c.plugin.name(), c.scores[place])).collect(),
+                plugins: columns.iter().map(|c| (c.plugin.name(), c.scores[index])).collect(),
                 total: *total,
             });
             Note::Decision(Box::new(DecisionNote {
@@ -182,23 +181,23 @@ impl Scheduler {
                 node,
                 filtered: filtered.collect(),
                 scored: scored.collect(),
-                message: message_of(outcome),
+                message: failure_message(outcome),
             }))
         });
     }
 }
 
 /// The FailedScheduling message; empty when there is a node.
-fn message_of(outcome: &Outcome) -> Str {
+fn failure_message(outcome: &ScheduleResult) -> Str {
     match outcome {
-        Outcome::Node(_) => Str::new(),
-        Outcome::NoNodes => arcstr::literal!(NO_NODES),
-        Outcome::Unschedulable { error, .. } => error.to_string().into(),
+        ScheduleResult::Node(_) => Str::new(),
+        ScheduleResult::NoNodes => arcstr::literal!(NO_NODES),
+        ScheduleResult::Unschedulable { error, .. } => error.to_string().into(),
     }
 }
 
 /// At most 1024 bytes, with dots at the end when something was cut.
-fn truncated(message: &Str) -> Str {
+fn truncate_message(message: &Str) -> Str {
     if message.len() <= MESSAGE_LENGTH_MAX {
         return message.clone();
     }

@@ -1,7 +1,7 @@
 //! Cluster events that can make an unschedulable pod schedulable.
 //!
-//! Every plugin says for each event whether it may help a pod that the plugin has refused (its
-//! *queueing hint*), so that a pod waits for what it really needs and not for just anything.
+//! Each plugin has a *queueing hint* that reports whether an event may help a pod it rejected, so that pods
+//! are only retried after relevant events.
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/events.go.
 
 use std::sync::Arc;
@@ -11,39 +11,37 @@ use crate::api::{Labels, Node, ObjectKey, Pod, Taint};
 use super::framework::{PluginId, PluginSet};
 use super::node_info::PodInfo;
 
-/// Something that happened.
+#[doc(hidden)]
+pub use crate::aliases::scheduler_cluster_events::*;
+
+/// A change in the cluster that may trigger a requeue.
 #[derive(Clone, Debug)]
 pub enum ClusterEvent {
-    /// A node came (`old` missing) or changed in a way that matters.
+    /// A node was added (`old` is `None`) or had a relevant update.
     Node {
-        /// How it was.
         old: Option<Arc<Node>>,
-        /// How it is.
         new: Arc<Node>,
     },
-    /// A node went.
     NodeDeleted(Arc<Node>),
-    /// A pod is on a node now.
+    /// A pod was bound to a node.
     PodAdded(Arc<Pod>),
-    /// A pod on a node has other labels now, or is being deleted.
+    /// A bound pod's labels changed, or it began terminating.
     PodChanged {
-        /// How it was.
         old: Arc<Pod>,
-        /// How it is.
         new: Arc<Pod>,
     },
-    /// A pod that was on a node is gone (or has ended).
+    /// A bound pod was deleted or has finished.
     PodDeleted(Arc<PodInfo>),
-    /// A pod on a node takes less than before.
+    /// A bound pod's requests decreased.
     PodScaledDown,
-    /// A claim to storage came or changed; none: a volume or a class did.
+    /// A PersistentVolumeClaim was added or updated. `None` for a volume or a StorageClass.
     Storage(Option<ObjectKey>),
-    /// A claim to devices, their class or what a driver offers came, changed or went.
+    /// A ResourceClaim, DeviceClass or ResourceSlice was added, updated or deleted.
     Devices,
 }
 
 impl ClusterEvent {
-    /// The event of a node that was updated; none when nothing changed that a plugin looks at.
+    /// The event for a node update, or `None` if no field that plugins use changed.
     ///
     /// Heart-beats change nothing here: status conditions reach the scheduler as taints.
     #[must_use]
@@ -65,12 +63,12 @@ pub fn labels_of(node: &Node) -> &Labels {
 }
 
 /// The taints that keep new pods off a node.
-pub fn forbidding(node: &Node) -> impl Iterator<Item = &Taint> {
+pub fn blocking_taints(node: &Node) -> impl Iterator<Item = &Taint> {
     node.spec.taints.iter().filter(|taint| taint.effect.forbids_placing())
 }
 
 impl ClusterEvent {
-    /// The plugins that may have a hint for this kind of event: the others need not be asked.
+    /// The plugins that may have a queueing hint for this kind of event.
     #[must_use]
     pub fn concerns(&self) -> PluginSet {
         let plugins: &[PluginId] = match self {

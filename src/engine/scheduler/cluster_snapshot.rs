@@ -4,29 +4,31 @@
 //! arrive while plugins run in parallel. Here events and cycles never overlap, so the cache is the
 //! snapshot. Every event costs the same, however large the cluster is.
 //!
-//! An *assumed* pod counts on its node from the moment of the decision, long before the binding
-//! is confirmed; otherwise the next cycles would give its place away again.
+//! An *assumed* pod counts on its node as soon as it is scheduled, before the binding is confirmed. Otherwise
+//! later cycles would reuse its resources.
 
 use std::sync::Arc;
 
 use crate::api::{Labels, Node, Pod, Str, Uid};
 use crate::kernel::{FixedMap, OrderedMap, OrderedSet, Shared};
 
-use super::affinity_index::{AffinityIndex, Class};
-use super::default_spread_selectors::Selectors;
-use super::devices::Devices;
-use super::image_index::Images;
+use super::affinity_index::{AffinityClass, AffinityIndex};
+use super::default_spread_selectors::SpreadSelectors;
+use super::devices::DeviceCache;
+use super::image_index::ImageIndex;
 use super::node_info::{NodeId, NodeInfo, PodInfo};
-use super::plugins::inter_pod_affinity::{all_terms, has_likings, keeps_others_away};
+use super::plugins::inter_pod_affinity::{
+    all_terms, has_required_anti_affinity, has_scored_affinity,
+};
 use super::spread_count_index::{ClassId, GroupId, SpreadIndex};
-use super::topology_interning::{KeyId, Topology, ValueId};
-use super::volume_binder::Claims;
+use super::topology_interning::{KeyId, TopologyIndex, ValueId};
+use super::volume_binder::StorageCache;
 use super::zone_round_robin::NodeOrder;
 use crate::api::LabelSelector;
 
 /// A pod on a node.
 #[derive(Clone, Debug)]
-struct Placed {
+struct AssignedPod {
     info: Arc<PodInfo>,
     node: NodeId,
     class: Option<ClassId>,
@@ -35,7 +37,7 @@ struct Placed {
     assumed: bool,
 }
 
-/// The picture.
+/// The nodes and the pods assigned to them.
 #[derive(Clone, Debug, Default)]
 pub struct Snapshot {
     /// Whether no kubelet declares features yet, as before 1.36.
@@ -43,41 +45,41 @@ pub struct Snapshot {
     /// Whether FailedScheduling leaves out which taints a pod does not tolerate.
     pub(super) hides_taints: bool,
     nodes: Vec<NodeInfo>,
-    /// How often each of them has changed, from 1 on.
-    changes: Vec<u32>,
+    /// The change counter of each node, starting at 1.
+    generations: Vec<u32>,
     by_name: FixedMap<Str, NodeId>,
     free: Vec<NodeId>,
     order: NodeOrder,
-    pods: FixedMap<Uid, Placed>,
+    pods: FixedMap<Uid, AssignedPod>,
     pod_count: usize,
-    has_seen_mild_taints: bool,
-    topology: Topology,
+    has_seen_soft_taints: bool,
+    topology: TopologyIndex,
     spread: SpreadIndex,
     /// Built when the first pod with inter-pod affinity appears.
     affinity: Option<AffinityIndex>,
-    images: Images,
+    images: ImageIndex,
     /// How many pods there are of each priority.
     priorities: OrderedMap<i32, usize>,
-    /// Pods on nodes that keep others away.
-    keeping_away: OrderedSet<Uid>,
-    /// Pods on nodes that like or dislike others.
-    with_likings: OrderedSet<Uid>,
+    /// Assigned pods with required anti-affinity.
+    with_anti_affinity: OrderedSet<Uid>,
+    /// Assigned pods with affinity terms that affect scoring.
+    with_scored_affinity: OrderedSet<Uid>,
     /// The labels of the namespaces.
     namespaces: OrderedMap<Str, Labels>,
     /// Services and ReplicaSets, for the default constraints.
-    pub selectors: Selectors,
-    /// Claims to storage, and volumes.
-    pub claims: Claims,
-    /// Devices, and the claims to them.
-    pub devices: Devices,
+    pub selectors: SpreadSelectors,
+    /// PersistentVolumeClaims and PersistentVolumes.
+    pub claims: StorageCache,
+    /// Devices and ResourceClaims.
+    pub devices: DeviceCache,
 }
 
 impl Snapshot {
-    /// A node came or changed.
+    /// Adds or updates a node.
     pub fn set_node(&mut self, node: Arc<Node>) {
-        let id = self.place(&node.metadata.name);
+        let id = self.get_or_insert_node(&node.metadata.name);
         let values = self.topology.values_of(&node.metadata.labels);
-        self.has_changed(id);
+        self.bump_generation(id);
         let info = &mut self.nodes[id.index()];
         let old = info.node.clone();
         self.images.update(id, old.as_deref(), Some(&node));
@@ -90,25 +92,25 @@ impl Snapshot {
                 self.topology.count_node(info.values(), false);
                 self.spread.count_node(info, false);
             }
-            self.topology.place_node(id, &values);
+            self.topology.set_node_values(id, &values);
             info.set_values(values);
             self.topology.count_node(info.values(), true);
             self.spread.count_node(info, true);
         }
         info.set_node(node);
-        self.has_seen_mild_taints |= info.has_mild_taints;
+        self.has_seen_soft_taints |= info.has_mild_taints;
     }
 
     /// Whether a node has ever had a taint with the effect `PreferNoSchedule`; in most clusters none has.
     #[must_use]
     pub const fn has_seen_mild_taints(&self) -> bool {
-        self.has_seen_mild_taints
+        self.has_seen_soft_taints
     }
 
-    /// A node went. Its pods stay accounted for until they go too.
+    /// Removes a node. Its pods remain accounted for until they are removed.
     pub fn remove_node(&mut self, name: &str) {
         let Some(id) = self.by_name.get(name).copied() else { return };
-        self.has_changed(id);
+        self.bump_generation(id);
         let info = &mut self.nodes[id.index()];
         let Some(old) = info.node.take() else { return };
         self.topology.count_node(info.values(), false);
@@ -120,8 +122,7 @@ impl Snapshot {
         self.free_if_empty(id);
     }
 
-    /// A pod is on the node that its spec names (or has changed there). Replaces what was known
-    /// of it, an assumption too.
+    /// Adds or updates a pod on the node in its spec, replacing any assumed entry.
     pub fn set_pod(&mut self, pod: Arc<Pod>) {
         if let Some(placed) = self.pods.get_mut(&pod.metadata.uid)
             && !placed.assumed
@@ -131,55 +132,55 @@ impl Snapshot {
             return;
         }
         let node = pod.spec.node_name.clone();
-        let known = self.pods.get(&pod.metadata.uid).map(|placed| &placed.info);
-        let info = match known {
-            Some(known) => known.renewed(pod),
+        let existing = self.pods.get(&pod.metadata.uid).map(|placed| &placed.info);
+        let info = match existing {
+            Some(existing) => existing.renewed(pod),
             None => PodInfo::of(pod),
         };
-        self.put(Arc::new(info), &node, false);
+        self.insert_pod(Arc::new(info), &node, false);
     }
 
-    /// The scheduler has decided: from now on the pod counts on `node`.
+    /// Counts the pod on `node` before its binding is confirmed.
     pub fn assume(&mut self, info: Arc<PodInfo>, node: NodeId) {
         let name = self.nodes[node.index()].name.clone();
-        self.put(info, &name, true);
+        self.insert_pod(info, &name, true);
     }
 
-    /// A pod that was taken off its node for a trial is on it again.
-    pub(super) fn put_back(&mut self, info: Arc<PodInfo>) {
+    /// Restores a pod that was removed for a preemption dry run.
+    pub(super) fn restore_pod(&mut self, info: Arc<PodInfo>) {
         let name = info.pod.spec.node_name.clone();
-        self.put(info, &name, false);
+        self.insert_pod(info, &name, false);
     }
 
-    /// What the pod asks for counts as taken on the node, without the pod being there.
+    /// Counts a pod's requests on a node without adding the pod.
     pub(super) fn reserve(&mut self, info: &PodInfo, node: NodeId) {
-        self.has_changed(node);
+        self.bump_generation(node);
         self.nodes[node.index()].add_pod(info);
     }
 
-    /// Takes a [`Snapshot::reserve`] back.
+    /// Undoes [`Snapshot::reserve`].
     pub(super) fn release(&mut self, info: &PodInfo, node: NodeId) {
-        self.has_changed(node);
+        self.bump_generation(node);
         self.nodes[node.index()].remove_pod(info);
     }
 
-    /// Whether any pod on a node keeps others away.
+    /// Whether any assigned pod has required anti-affinity.
     #[must_use]
-    pub(super) fn is_anybody_kept_away(&self) -> bool {
-        !self.keeping_away.is_empty()
+    pub(super) fn has_required_anti_affinity(&self) -> bool {
+        !self.with_anti_affinity.is_empty()
     }
 
-    /// Whether the pod is on a node only by decision, not yet by its spec.
+    /// Whether the pod is assumed but not yet bound.
     #[must_use]
     pub fn is_assumed(&self, uid: Uid) -> bool {
         self.pods.get(&uid).is_some_and(|placed| placed.assumed)
     }
 
-    /// The pod is on no node any more. Whether it was on one.
+    /// Removes a pod. Returns whether it was present.
     pub fn remove_pod(&mut self, uid: Uid) -> bool {
         let Some(placed) = self.pods.remove(&uid) else { return false };
-        self.keeping_away.remove(&uid);
-        self.with_likings.remove(&uid);
+        self.with_anti_affinity.remove(&uid);
+        self.with_scored_affinity.remove(&uid);
         if let Some(index) = &mut self.affinity {
             index.remove(placed.affinity_class, placed.node);
         }
@@ -191,7 +192,7 @@ impl Snapshot {
                 self.priorities.remove(&priority);
             }
         }
-        self.has_changed(placed.node);
+        self.bump_generation(placed.node);
         let info = &mut self.nodes[placed.node.index()];
         if let Some(class) = placed.class {
             self.spread.remove(class, info);
@@ -201,47 +202,48 @@ impl Snapshot {
         true
     }
 
-    fn put(&mut self, info: Arc<PodInfo>, node: &Str, assumed: bool) {
+    fn insert_pod(&mut self, info: Arc<PodInfo>, node: &Str, assumed: bool) {
         let uid = info.pod.metadata.uid;
-        if let Some(known) = self.pods.get_mut(&uid)
-            && self.nodes[known.node.index()].name == *node
-            && known.info.requests == info.requests
-            && known.info.ports == info.ports
-            && known.info.pod.metadata.labels == info.pod.metadata.labels
-            && known.info.pod.metadata.is_terminating() == info.pod.metadata.is_terminating()
+        if let Some(existing) = self.pods.get_mut(&uid)
+            && self.nodes[existing.node.index()].name == *node
+            && existing.info.requests == info.requests
+            && existing.info.ports == info.ports
+            && existing.info.pod.metadata.labels == info.pod.metadata.labels
+            && existing.info.pod.metadata.is_terminating() == info.pod.metadata.is_terminating()
         {
-            known.info = info;
-            known.assumed = assumed;
+            existing.info = info;
+            existing.assumed = assumed;
             return;
         }
         self.remove_pod(uid);
         self.index_affinity_for(&info.pod);
-        let id = self.place(node);
-        self.has_changed(id);
+        let id = self.get_or_insert_node(node);
+        self.bump_generation(id);
         let meta = &info.pod.metadata;
-        let at = &mut self.nodes[id.index()];
+        let node_info = &mut self.nodes[id.index()];
         let counts = !meta.is_terminating();
-        let class = counts.then(|| self.spread.add(&meta.namespace, &meta.labels, at));
-        at.add_pod(&info);
-        if keeps_others_away(&info.pod) {
-            self.keeping_away.insert(uid);
+        let class = counts.then(|| self.spread.add(&meta.namespace, &meta.labels, node_info));
+        node_info.add_pod(&info);
+        if has_required_anti_affinity(&info.pod) {
+            self.with_anti_affinity.insert(uid);
         }
-        if has_likings(&info.pod) {
-            self.with_likings.insert(uid);
+        if has_scored_affinity(&info.pod) {
+            self.with_scored_affinity.insert(uid);
         }
         *self.priorities.entry(info.pod.spec.priority).or_default() += 1;
         let affinity_class = self.affinity.as_mut().map_or(0, |index| index.add(&info.pod, id));
-        self.pods.insert(uid, Placed { info, node: id, class, affinity_class, assumed });
+        self.pods.insert(uid, AssignedPod { info, node: id, class, affinity_class, assumed });
         self.pod_count += 1;
     }
 
     /// Builds the affinity index if the terms of `pod` need one, or a finer one: twice at most.
     fn index_affinity_for(&mut self, pod: &Pod) {
-        if all_terms(pod).next().is_none() || self.affinity.as_ref().is_some_and(|it| it.suits(pod))
+        if all_terms(pod).next().is_none()
+            || self.affinity.as_ref().is_some_and(|index| index.supports(pod))
         {
             return;
         }
-        let mut index = AffinityIndex::suiting(pod);
+        let mut index = AffinityIndex::for_pod(pod);
         let uids: OrderedSet<&Uid> = self.nodes.iter().flat_map(|node| node.pods.iter()).collect();
         for uid in uids {
             if let Some(placed) = self.pods.get_mut(uid) {
@@ -252,16 +254,16 @@ impl Snapshot {
     }
 
     /// The pods on nodes that a term of `pod` may match, and those with a term that may match `pod`.
-    pub(super) fn related_by_affinity(&mut self, pod: &Pod) -> Vec<Shared<Class>> {
+    pub(super) fn related_by_affinity(&mut self, pod: &Pod) -> Vec<Shared<AffinityClass>> {
         self.index_affinity_for(pod);
-        self.affinity.as_ref().map(|index| index.related(pod)).unwrap_or_default()
+        self.affinity.as_ref().map(|index| index.related_classes(pod)).unwrap_or_default()
     }
 
     /// For each present node with pods of a class: its value of a topology key, if it has one, and
     /// the number of those pods.
     pub(super) fn values_of<'s>(
         &'s self,
-        class: &'s Class,
+        class: &'s AffinityClass,
         key: KeyId,
     ) -> impl Iterator<Item = (ValueId, u32)> {
         let nodes = class.nodes.iter().map(|(id, pods)| (self.node(*id), *pods));
@@ -270,10 +272,9 @@ impl Snapshot {
         values.filter(|(value, _)| *value != ValueId::MISSING)
     }
 
-    /// The place of the node called `name`, made if need be.
-    fn place(&mut self, name: &Str) -> NodeId {
-        if let Some(known) = self.by_name.get(name) {
-            return *known;
+    fn get_or_insert_node(&mut self, name: &Str) -> NodeId {
+        if let Some(existing) = self.by_name.get(name) {
+            return *existing;
         }
         let id = match self.free.pop() {
             Some(id) => {
@@ -284,7 +285,7 @@ impl Snapshot {
                 let id =
                     NodeId(u32::try_from(self.nodes.len()).expect("nodes are fewer than 2^32"));
                 self.nodes.push(NodeInfo::named(id, name.clone()));
-                self.changes.push(1);
+                self.generations.push(1);
                 id
             }
         };
@@ -292,9 +293,9 @@ impl Snapshot {
         id
     }
 
-    /// What was said of the node counts no more.
-    fn has_changed(&mut self, id: NodeId) {
-        self.changes[id.index()] += 1;
+    /// Invalidates the cached results for a node.
+    fn bump_generation(&mut self, id: NodeId) {
+        self.generations[id.index()] += 1;
     }
 
     fn free_if_empty(&mut self, id: NodeId) {
@@ -305,7 +306,7 @@ impl Snapshot {
         }
     }
 
-    /// The nodes in the order in which they are looked at.
+    /// The nodes in evaluation order.
     pub fn order(&mut self) -> &[NodeId] {
         self.order.refresh();
         self.order.list()
@@ -317,22 +318,20 @@ impl Snapshot {
         self.order.list()
     }
 
-    /// A node.
     #[inline]
     #[must_use]
     pub fn node(&self, id: NodeId) -> &NodeInfo {
         &self.nodes[id.index()]
     }
 
-    /// How often what the node has and what is taken of it has changed: with the same number it is
-    /// the same. Never 0.
+    /// The node's generation, which changes with its capacity or its pods. Never 0.
     #[inline]
     #[must_use]
     pub fn changes_of(&self, id: NodeId) -> u32 {
-        self.changes[id.index()]
+        self.generations[id.index()]
     }
 
-    /// One more than the highest place of a node.
+    /// The highest node index plus one.
     #[must_use]
     pub fn places(&self) -> usize {
         self.nodes.len()
@@ -345,7 +344,7 @@ impl Snapshot {
         Some(self.node(*id)).filter(|info| info.node.is_some())
     }
 
-    /// Every present node, by its place.
+    /// All existing nodes, in ID order.
     pub fn present(&self) -> impl Iterator<Item = &NodeInfo> {
         self.nodes.iter().filter(|info| info.node.is_some())
     }
@@ -356,16 +355,16 @@ impl Snapshot {
         self.pods.get(&uid).map(|placed| &placed.info)
     }
 
-    /// The pods on nodes that keep others away.
+    /// The assigned pods with required anti-affinity.
     #[must_use]
     pub fn keeping_away(&self) -> Vec<Uid> {
-        self.keeping_away.iter().copied().collect()
+        self.with_anti_affinity.iter().copied().collect()
     }
 
-    /// The pods on nodes that like or dislike others.
+    /// The assigned pods with affinity terms that affect scoring.
     #[must_use]
     pub fn with_likings(&self) -> Vec<Uid> {
-        self.with_likings.iter().copied().collect()
+        self.with_scored_affinity.iter().copied().collect()
     }
 
     /// The node that the pod is on, if it is present.
@@ -382,7 +381,7 @@ impl Snapshot {
         (value != ValueId::MISSING).then_some(value)
     }
 
-    /// A namespace came or changed (`labels` missing: it went).
+    /// Sets a namespace's labels, or removes the namespace if `labels` is `None`.
     pub fn set_namespace(&mut self, name: &Str, labels: Option<&Labels>) {
         match labels {
             Some(labels) => drop(self.namespaces.insert(name.clone(), labels.clone())),
@@ -402,7 +401,7 @@ impl Snapshot {
         self.pods.get(&uid).map(|placed| &self.node(placed.node).name)
     }
 
-    /// Whether there are pods on nodes that are less important.
+    /// Whether any assigned pod has a lower priority.
     #[must_use]
     pub fn has_pods_below(&self, priority: i32) -> bool {
         self.priorities.first_key_value().is_some_and(|(lowest, _)| *lowest < priority)
@@ -416,13 +415,13 @@ impl Snapshot {
 
     /// Images on nodes.
     #[must_use]
-    pub const fn images(&self) -> &Images {
+    pub const fn images(&self) -> &ImageIndex {
         &self.images
     }
 
     /// Topology keys and values.
     #[must_use]
-    pub const fn topology(&self) -> &Topology {
+    pub const fn topology(&self) -> &TopologyIndex {
         &self.topology
     }
 
@@ -432,17 +431,17 @@ impl Snapshot {
         &self.spread
     }
 
-    /// The number of a topology key; the first use gives every node its value.
+    /// The ID of a topology key. The first use indexes its value on every node.
     pub fn topology_key(&mut self, name: &Str) -> KeyId {
-        if let Some(known) = self.topology.key(name) {
-            return known;
+        if let Some(existing) = self.topology.key(name) {
+            return existing;
         }
         let id = self.topology.register(name);
         for info in &mut self.nodes {
             if let Some(node) = &info.node {
                 let values = self.topology.values_of(&node.metadata.labels);
                 self.topology.count_node_in(id, values[id.index()]);
-                self.topology.place_node(info.id, &values);
+                self.topology.set_node_values(info.id, &values);
                 info.set_values(values);
             }
         }

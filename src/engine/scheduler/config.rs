@@ -8,54 +8,56 @@ use crate::wire::setting_definition::{Setting, SettingValue, read};
 
 use super::framework::{Profile, Weights};
 use super::plugins::inter_pod_affinity::InterPodAffinity;
-use super::plugins::node_resources_fit::{NodeResourcesFit, Strategy};
+use super::plugins::node_resources_fit::{NodeResourcesFit, ScoringStrategy};
 use super::profiles::Profiles;
 use super::queue::{MAX_IN_UNSCHEDULABLE, QueueConfig};
-use super::scheduling_cycle::Work;
+use super::scheduling_cycle::CycleWork;
 
-/// As whom the scheduler calls.
+/// The scheduler's API user.
 pub const USER: Str = arcstr::literal!("system:kube-scheduler");
-/// The Lease that schedulers fight for, in `kube-system`.
+/// The leader election Lease in `kube-system`.
 pub const LEASE: Str = arcstr::literal!("kube-scheduler");
-/// Which pods it is for (`spec.schedulerName`), and the reporter of its events.
+/// The default `spec.schedulerName`, also used as the Event reporter.
 pub const NAME: Str = arcstr::literal!("default-scheduler");
 
 /// Configuration of a scheduler.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Config {
-    /// Share of the nodes that must suit before the search ends [%]; 0: by the cluster's size.
+    /// The share of nodes that must be feasible before the search stops [%]. 0 adapts to the cluster size.
     pub percentage_of_nodes_to_score: u32,
     /// First back-off of a pod \[s\]. Default: 1.
     pub pod_initial_backoff_seconds: u64,
     /// Longest back-off of a pod \[s\]. Default: 10.
     pub pod_max_backoff_seconds: u64,
-    /// Longest stay among the unschedulable. Default: 5 min.
+    /// The maximum time that a pod stays in the unschedulable pool. Default: 5 min.
     pub pod_max_in_unschedulable: Span,
-    /// Whether back-offs are cut short when nothing else waits. Default: true (since 1.33).
+    /// Whether pods are popped from the backoff queue when the active queue is empty. Default: true (since
+    /// 1.33).
     pub pop_from_backoff: bool,
     /// Whether a DeviceClass can serve extended resources. Default: true (since 1.36).
     pub extended_resources_by_class: bool,
-    /// Whether a node must declare the young features that a pod needs. Default: true (since 1.36).
+    /// Whether a node must declare the features that a pod requires. Default: true (since 1.36).
     pub node_declared_features: bool,
     /// Calls per second. Default: 50.
     pub kube_api_qps: u32,
-    /// Calls at once. Default: 100.
+    /// The burst limit for API calls. Default: 100.
     pub kube_api_burst: u32,
-    /// Others wait so long for a silent leader; zero turns leader election off. Default: 15 s.
+    /// How long candidates wait before replacing an unresponsive leader. Zero disables leader election.
+    /// Default: 15 s.
     pub leader_elect_lease_duration: Span,
     /// A leader that cannot renew gives up after this. Default: 10 s.
     pub leader_elect_renew_deadline: Span,
-    /// Between two attempts. Default: 2 s.
+    /// The interval between election attempts. Default: 2 s.
     pub leader_elect_retry_period: Span,
-    /// How full nodes should be. Default: LeastAllocated.
-    pub scoring_strategy: Strategy,
-    /// What each plugin's score is multiplied with.
+    /// The scoring strategy of NodeResourcesFit. Default: LeastAllocated.
+    pub scoring_strategy: ScoringStrategy,
+    /// The score weight of each plugin.
     pub weights: Weights,
-    /// What a neighbour's hard affinity rule is worth as a wish. Default: 1.
+    /// The score weight of an existing pod's required affinity term. Default: 1.
     pub hard_pod_affinity_weight: i64,
-    /// Profiles beside the default one. Default: none.
+    /// Additional scheduling profiles. Default: none.
     pub profiles: Profiles,
-    /// What a cycle costs.
+    /// The virtual duration of a scheduling cycle.
     pub cost: CycleCost,
 }
 
@@ -76,7 +78,7 @@ impl Default for Config {
             leader_elect_lease_duration: Span::secs(15),
             leader_elect_renew_deadline: Span::secs(10),
             leader_elect_retry_period: Span::secs(2),
-            scoring_strategy: Strategy::LeastAllocated,
+            scoring_strategy: ScoringStrategy::LeastAllocated,
             weights: Weights::default(),
             hard_pod_affinity_weight: 1,
             profiles: Profiles::default(),
@@ -94,7 +96,7 @@ impl Default for Config {
 /// Source: kubernetes/kubernetes:test/integration/scheduler_perf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CycleCost {
-    /// Whatever the cluster's size.
+    /// The fixed cost of every cycle.
     pub base: Span,
     /// Per node that is filtered.
     pub filtered: Span,
@@ -116,9 +118,9 @@ impl Default for CycleCost {
 }
 
 impl CycleCost {
-    /// How long a cycle with so much work takes.
+    /// The duration of a cycle that does `work`.
     #[must_use]
-    pub fn of(&self, work: Work) -> Span {
+    pub fn of(&self, work: CycleWork) -> Span {
         let times = |span: Span, count: usize| span.saturating_mul(count as u64);
         self.base
             + times(self.filtered, work.filtered)
@@ -128,7 +130,7 @@ impl CycleCost {
 }
 
 impl Config {
-    /// The API client's part.
+    /// The API client configuration.
     #[must_use]
     pub fn client(&self) -> ClientConfig {
         ClientConfig::new(USER).limited_to(self.kube_api_qps, self.kube_api_burst)
@@ -139,7 +141,7 @@ impl Config {
         self.leader_elect_lease_duration.as_nanos() != 0
     }
 
-    /// The leader election's part, for the candidate called `identity`.
+    /// The leader election configuration for the candidate `identity`.
     #[must_use]
     pub fn leader(&self, identity: Str) -> LeaderConfig {
         LeaderConfig {
@@ -151,7 +153,7 @@ impl Config {
         }
     }
 
-    /// The queue's part.
+    /// The scheduling queue configuration.
     #[must_use]
     pub const fn queue(&self) -> QueueConfig {
         QueueConfig {
@@ -162,7 +164,7 @@ impl Config {
         }
     }
 
-    /// The plugins' part.
+    /// The default plugin profile.
     #[must_use]
     pub fn profile(&self) -> Profile {
         let strategy = self.scoring_strategy.clone();
@@ -177,7 +179,7 @@ impl Config {
     }
 }
 
-impl SettingValue for Strategy {
+impl SettingValue for ScoringStrategy {
     const EXPECTED: &'static str = "LeastAllocated, MostAllocated, or \
         RequestedToCapacityRatio:0=0,100=10 (utilisation=score, rising)";
 
@@ -188,22 +190,22 @@ impl SettingValue for Strategy {
                 Some((at.parse().ok()?, score.parse().ok()?))
             };
             let shape: Option<Vec<(i64, i64)>> = points.split(',').map(point).collect();
-            let strategy = Strategy::RequestedToCapacityRatio(shape?);
+            let strategy = ScoringStrategy::RequestedToCapacityRatio(shape?);
             let checked = NodeResourcesFit { strategy, ..NodeResourcesFit::default() };
             return checked.config_errors().is_empty().then_some(checked.strategy);
         }
         match text {
-            "LeastAllocated" => Some(Strategy::LeastAllocated),
-            "MostAllocated" => Some(Strategy::MostAllocated),
+            "LeastAllocated" => Some(ScoringStrategy::LeastAllocated),
+            "MostAllocated" => Some(ScoringStrategy::MostAllocated),
             _ => None,
         }
     }
 
     fn write(&self) -> String {
         match self {
-            Strategy::LeastAllocated => "LeastAllocated".into(),
-            Strategy::MostAllocated => "MostAllocated".into(),
-            Strategy::RequestedToCapacityRatio(shape) => {
+            ScoringStrategy::LeastAllocated => "LeastAllocated".into(),
+            ScoringStrategy::MostAllocated => "MostAllocated".into(),
+            ScoringStrategy::RequestedToCapacityRatio(shape) => {
                 let points: Vec<String> =
                     shape.iter().map(|(at, score)| format!("{at}={score}")).collect();
                 format!("RequestedToCapacityRatio:{}", points.join(","))
@@ -212,10 +214,10 @@ impl SettingValue for Strategy {
     }
 }
 
-/// Where the weights of the plugins stand.
+/// The source of the default plugin weights.
 const PLUGINS: &str = "kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go";
 
-/// What a scenario can change.
+/// The settings that a scenario can override.
 pub const SETTINGS: &[Setting<Config>] = &[
     setting!(
         Config,
@@ -352,7 +354,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_setting_reads_what_it_writes() {
+    fn settings_round_trip() {
         let mut names = Vec::new();
         for setting in SETTINGS {
             let mut config = Config::default();
@@ -369,20 +371,23 @@ mod tests {
     }
 
     #[test]
-    fn a_curve_is_read_and_checked() {
+    fn capacity_ratio_shape_is_parsed_and_validated() {
         let curve = "RequestedToCapacityRatio:0=0,100=10";
-        assert_eq!(Strategy::read(curve).map(|strategy| strategy.write()), Some(curve.into()));
-        assert_eq!(Strategy::read("RequestedToCapacityRatio:100=0,0=10"), None);
-        assert_eq!(Strategy::read("RequestedToCapacityRatio:0=11"), None);
+        assert_eq!(
+            ScoringStrategy::read(curve).map(|strategy| strategy.write()),
+            Some(curve.into())
+        );
+        assert_eq!(ScoringStrategy::read("RequestedToCapacityRatio:100=0,0=10"), None);
+        assert_eq!(ScoringStrategy::read("RequestedToCapacityRatio:0=11"), None);
     }
 
     #[test]
     fn five_thousand_nodes_are_scheduled_as_fast_as_upstream_does() {
         let cost = CycleCost::default();
-        let basic = Work { filtered: 500, scored: 500, counted: 0 };
+        let basic = CycleWork { filtered: 500, scored: 500, counted: 0 };
         let per_second = 1_000_000_000 / cost.of(basic).as_nanos();
         assert!((680..=810).contains(&per_second), "{per_second} pods per second");
-        let spread = Work { counted: 5_000, ..basic };
+        let spread = CycleWork { counted: 5_000, ..basic };
         let per_second = 1_000_000_000 / cost.of(spread).as_nanos();
         assert!((160..=460).contains(&per_second), "{per_second} pods per second");
     }

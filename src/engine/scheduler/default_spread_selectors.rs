@@ -9,37 +9,39 @@ use crate::api::{Service, Str};
 use crate::client::SelectorIndex;
 use crate::kernel::{FixedMap, OrderedMap};
 
-/// Answers that are remembered at most; then all are forgotten. Pods of a StatefulSet each have
-/// labels of their own, and so an answer of their own.
+#[doc(hidden)]
+pub use crate::aliases::scheduler_default_spread_selectors::*;
+
+/// The memo is cleared at this size. Each StatefulSet pod has unique labels, and so its own entry.
 const MEMO_MAX: usize = 1024;
 
-/// What an answer rests on: the pod's labels, its owner, its namespace.
-type Asked = (Labels, Option<(Kind, ObjectKey)>, Str);
+/// A pod's labels, owner and namespace.
+type SelectorMemoKey = (Labels, Option<(Kind, ObjectKey)>, Str);
 
-/// What is known of Services and of the sets that own pods.
+/// The selectors of Services and of the controllers that own pods.
 #[derive(Clone, Debug, Default)]
-pub struct Selectors {
+pub struct SpreadSelectors {
     /// Selectors of the Services of a namespace, by name.
     services: SelectorIndex<Str>,
     /// Selectors of ReplicaSets, StatefulSets and ReplicationControllers.
     sets: FixedMap<(Kind, ObjectKey), (LabelSelector, u64)>,
-    memo: FixedMap<Asked, Remembered>,
+    memo: FixedMap<SelectorMemoKey, MemoizedSelector>,
     /// Grows with every change of a Service's selector.
     services_version: u64,
     /// Grows with every new or changed selector of a set.
     stamp: u64,
 }
 
-/// An answer, and on what it rested.
+/// A cached selector and the versions it was computed from.
 #[derive(Clone, Debug)]
-struct Remembered {
+struct MemoizedSelector {
     services_version: u64,
     set_stamp: u64,
     selector: Option<Arc<LabelSelector>>,
 }
 
-impl Selectors {
-    /// A Service came, changed or went.
+impl SpreadSelectors {
+    /// Adds, updates or removes a Service.
     pub fn set_service(&mut self, key: &ObjectKey, service: Option<&Service>) {
         let selector = service.map(|service| &service.spec.selector).filter(|s| !s.is_empty());
         let selector = selector.cloned().map(LabelSelector::of);
@@ -48,19 +50,19 @@ impl Selectors {
         }
     }
 
-    /// A ReplicaSet came, changed or went.
+    /// Adds, updates or removes a ReplicaSet.
     pub fn set_replica_set(&mut self, key: &ObjectKey, set: Option<&ReplicaSet>) {
         self.set_owner(Kind::ReplicaSet, key, set.map(|set| &set.spec.selector));
     }
 
-    /// A set of some kind came, changed or went.
+    /// Adds, updates or removes the selector of an owning controller.
     pub fn set_owner(&mut self, kind: Kind, key: &ObjectKey, selector: Option<&LabelSelector>) {
         let owner = (kind, key.clone());
         let Some(selector) = selector else {
             self.sets.remove(&owner);
             return;
         };
-        if self.sets.get(&owner).is_none_or(|(known, _)| known != selector) {
+        if self.sets.get(&owner).is_none_or(|(existing, _)| existing != selector) {
             self.stamp += 1;
             self.sets.insert(owner, (selector.clone(), self.stamp));
         }
@@ -78,28 +80,33 @@ impl Selectors {
         });
         let set = owner.as_ref().and_then(|owner| self.sets.get(owner));
         let set_stamp = set.map_or(0, |(_, stamp)| *stamp);
-        let question =
+        let memo_key =
             (meta.labels.clone(), owner.filter(|_| set.is_some()), meta.namespace.clone());
-        if let Some(known) = self.memo.get(&question)
-            && known.services_version == self.services_version
-            && known.set_stamp == set_stamp
+        if let Some(existing) = self.memo.get(&memo_key)
+            && existing.services_version == self.services_version
+            && existing.set_stamp == set_stamp
         {
-            return known.selector.clone();
+            return existing.selector.clone();
         }
         let set = set.map(|(selector, _)| selector);
-        let joined = self.join(&meta.namespace, &meta.labels, set);
+        let joined = self.merge_selectors(&meta.namespace, &meta.labels, set);
         let selector = (!joined.is_empty()).then(|| Arc::new(joined));
         let services_version = self.services_version;
-        let answer = Remembered { services_version, set_stamp, selector: selector.clone() };
+        let entry = MemoizedSelector { services_version, set_stamp, selector: selector.clone() };
         if self.memo.len() >= MEMO_MAX {
             self.memo.clear();
         }
-        self.memo.insert(question, answer);
+        self.memo.insert(memo_key, entry);
         selector
     }
 
-    fn join(&self, namespace: &Str, labels: &Labels, set: Option<&LabelSelector>) -> LabelSelector {
-        let services = self.services.selecting(namespace, labels).into_iter();
+    fn merge_selectors(
+        &self,
+        namespace: &Str,
+        labels: &Labels,
+        set: Option<&LabelSelector>,
+    ) -> LabelSelector {
+        let services = self.services.matching_selectors(namespace, labels).into_iter();
         let mut pairs: OrderedMap<Str, Str> = OrderedMap::new();
         for selector in services.filter_map(|name| self.services.get(namespace, name)) {
             let selector = &selector.match_labels;
@@ -109,8 +116,8 @@ impl Selectors {
         if let Some(set) = set {
             expressions.clone_from(&set.match_expressions);
             for (key, value) in set.match_labels.iter() {
-                let known = pairs.entry(key.clone()).or_insert_with(|| value.clone());
-                if known != value {
+                let existing = pairs.entry(key.clone()).or_insert_with(|| value.clone());
+                if existing != value {
                     let (key, values) = (key.clone(), vec![value.clone()]);
                     expressions.push(LabelRequirement { key, operator: Operator::In, values });
                 }
@@ -127,10 +134,11 @@ mod tests {
 
     #[test]
     fn pods_of_a_stateful_set_are_spread_by_its_selector() {
-        let mut selectors = Selectors::default();
+        let mut selectors = SpreadSelectors::default();
         let key = ObjectKey { namespace: Str::from("default"), name: Str::from("db") };
-        let wanted = LabelSelector::of([(Str::from("app"), Str::from("db"))].into_iter().collect());
-        selectors.set_owner(Kind::StatefulSet, &key, Some(&wanted));
+        let selector =
+            LabelSelector::of([(Str::from("app"), Str::from("db"))].into_iter().collect());
+        selectors.set_owner(Kind::StatefulSet, &key, Some(&selector));
         let mut pod = Pod::default();
         pod.metadata.namespace = Str::from("default");
         pod.metadata.labels = [
@@ -148,7 +156,7 @@ mod tests {
             block_owner_deletion: true,
         };
         pod.metadata.owner_references.push(owner);
-        assert_eq!(selectors.default_selector(&pod).as_deref(), Some(&wanted));
+        assert_eq!(selectors.default_selector(&pod).as_deref(), Some(&selector));
         selectors.set_owner(Kind::StatefulSet, &key, None);
         assert_eq!(selectors.default_selector(&pod), None, "the set is gone");
     }

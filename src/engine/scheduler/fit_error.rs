@@ -9,14 +9,18 @@ use crate::kernel::OrderedMap;
 
 use super::framework::PluginId;
 
-/// Why a plugin refuses a node. Not yet a text: 5,000 refusals are usually two or three texts.
+#[doc(hidden)]
+pub use crate::aliases::scheduler_fit_error::*;
+
+/// The reason why a plugin rejects a node. Formatted lazily, since 5,000 rejections usually share two or
+/// three messages.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Reason {
-    /// A fixed sentence.
+pub enum FilterReason {
+    /// A static message.
     Plain(&'static str),
-    /// Several fixed sentences, each a reason of its own.
+    /// Several static messages, counted separately.
     Several(&'static [&'static str]),
-    /// A sentence made for the occasion.
+    /// A dynamic message.
     Text(Str),
     /// A taint without a matching toleration.
     Untolerated {
@@ -25,46 +29,42 @@ pub enum Reason {
         /// The taint's value.
         value: Str,
     },
-    /// Resources that are short; each is a reason of its own.
-    Insufficient(Shortage),
+    /// Insufficient resources, each counted separately.
+    Insufficient(InsufficientResources),
 }
 
-/// Which resources are short.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Shortage {
-    /// No room for one pod more.
+pub struct InsufficientResources {
+    /// The node is at its pod limit.
     pub pods: bool,
-    /// CPU.
     pub cpu: bool,
-    /// Memory.
     pub memory: bool,
-    /// Ephemeral storage.
     pub ephemeral_storage: bool,
     /// Anything else, by name.
     pub scalar: Option<Arc<[Str]>>,
 }
 
-impl Shortage {
-    /// Whether nothing is short.
+impl InsufficientResources {
+    /// Whether all resources are sufficient.
     #[must_use]
     pub const fn is_none(&self) -> bool {
         !(self.pods || self.cpu || self.memory || self.ephemeral_storage) && self.scalar.is_none()
     }
 }
 
-impl Reason {
-    /// The sentences, as Kubernetes words them.
+impl FilterReason {
+    /// Upstream's messages for this reason.
     #[must_use]
     pub fn texts(&self) -> Vec<String> {
         match self {
-            Reason::Plain(text) => vec![(*text).to_owned()],
-            Reason::Several(texts) => texts.iter().map(|text| (*text).to_owned()).collect(),
-            Reason::Text(text) => vec![text.to_string()],
+            FilterReason::Plain(text) => vec![(*text).to_owned()],
+            FilterReason::Several(texts) => texts.iter().map(|text| (*text).to_owned()).collect(),
+            FilterReason::Text(text) => vec![text.to_string()],
             // Some versions leave the taint out of FailedScheduling: see `Algorithm::diagnose`.
-            Reason::Untolerated { key, value } => {
+            FilterReason::Untolerated { key, value } => {
                 vec![format!("node(s) had untolerated taint {{{key}: {value}}}")]
             }
-            Reason::Insufficient(short) => {
+            FilterReason::Insufficient(short) => {
                 let mut texts = Vec::new();
                 let named = [
                     (short.pods, "Too many pods"),
@@ -72,8 +72,12 @@ impl Reason {
                     (short.memory, "Insufficient memory"),
                     (short.ephemeral_storage, "Insufficient ephemeral-storage"),
                 ];
-                texts
-                    .extend(named.iter().filter(|(is, _)| *is).map(|(_, text)| (*text).to_owned()));
+                texts.extend(
+                    named
+                        .iter()
+                        .filter(|(is_short, _)| *is_short)
+                        .map(|(_, text)| (*text).to_owned()),
+                );
                 let scalar = short.scalar.iter().flat_map(|names| names.iter());
                 texts.extend(scalar.map(|name| format!("Insufficient {name}")));
                 texts
@@ -82,29 +86,27 @@ impl Reason {
     }
 }
 
-/// A node that a plugin refuses for a pod.
+/// A filter plugin's rejection of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rejection {
-    /// Which plugin.
+pub struct FilterRejection {
     pub plugin: PluginId,
     /// Whether evicting other pods could help (`Unschedulable`); if not, it is
     /// `UnschedulableAndUnresolvable`.
     pub resolvable: bool,
-    /// Why.
-    pub reason: Reason,
+    pub reason: FilterReason,
 }
 
-impl Rejection {
-    /// A refusal that evicting other pods could undo.
+impl FilterRejection {
+    /// A rejection that preemption could resolve.
     #[must_use]
-    pub const fn unschedulable(plugin: PluginId, reason: Reason) -> Self {
-        Rejection { plugin, resolvable: true, reason }
+    pub const fn unschedulable(plugin: PluginId, reason: FilterReason) -> Self {
+        FilterRejection { plugin, resolvable: true, reason }
     }
 
-    /// A refusal that stands, whoever is evicted.
+    /// A rejection that preemption cannot resolve.
     #[must_use]
-    pub const fn unresolvable(plugin: PluginId, reason: Reason) -> Self {
-        Rejection { plugin, resolvable: false, reason }
+    pub const fn unresolvable(plugin: PluginId, reason: FilterReason) -> Self {
+        FilterRejection { plugin, resolvable: false, reason }
     }
 
     /// The status code, as upstream names it.
@@ -114,24 +116,24 @@ impl Rejection {
     }
 }
 
-/// Why no node suits a pod: the FailedScheduling message.
+/// The FailedScheduling message for a pod that fits no node.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/framework/types.go `FitError.Error`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FitError {
     /// How many nodes there are.
     pub nodes: usize,
-    /// What PreFilter said, when it ended the search.
+    /// The PreFilter message, if PreFilter rejected the pod.
     pub pre_filter: String,
-    /// How many nodes each sentence is true of.
+    /// The number of nodes for each message.
     pub reasons: OrderedMap<String, usize>,
-    /// What PostFilter (preemption) said.
+    /// The PostFilter (preemption) message.
     pub post_filter: String,
 }
 
 impl FitError {
-    /// Counts a reason in for `nodes` nodes.
-    pub fn count(&mut self, reason: &Reason, nodes: usize) {
+    /// Adds `nodes` to the count for a reason.
+    pub fn count(&mut self, reason: &FilterReason, nodes: usize) {
         for text in reason.texts() {
             *self.reasons.entry(text).or_insert(0) += nodes;
         }
@@ -146,7 +148,7 @@ impl fmt::Display for FitError {
         } else if !self.reasons.is_empty() {
             let mut counted: Vec<String> =
                 self.reasons.iter().map(|(text, nodes)| format!("{nodes} {text}")).collect();
-            // Sorted as texts, so "10 …" stands before "2 …": upstream does the same.
+            // Sorted as strings, as upstream, so "10 …" precedes "2 …".
             counted.sort();
             write!(f, " {}.", counted.join(", "))?;
         }
@@ -165,10 +167,11 @@ mod tests {
     #[test]
     fn reasons_are_counted_and_sorted_as_texts() {
         let mut error = FitError { nodes: 13, ..FitError::default() };
-        error.count(&Reason::Plain("node(s) were unschedulable"), 2);
-        let short = Shortage { cpu: true, memory: true, ..Shortage::default() };
-        error.count(&Reason::Insufficient(short), 10);
-        let taint = Reason::Untolerated { key: "k".into(), value: "v".into() };
+        error.count(&FilterReason::Plain("node(s) were unschedulable"), 2);
+        let short =
+            InsufficientResources { cpu: true, memory: true, ..InsufficientResources::default() };
+        error.count(&FilterReason::Insufficient(short), 10);
+        let taint = FilterReason::Untolerated { key: "k".into(), value: "v".into() };
         error.count(&taint, 1);
         assert_eq!(
             error.to_string(),

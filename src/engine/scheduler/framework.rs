@@ -9,10 +9,10 @@
 
 use super::cluster_events::ClusterEvent;
 use super::cluster_snapshot::Snapshot;
-use super::fit_error::{Reason, Rejection};
+use super::fit_error::{FilterReason, FilterRejection};
 use super::node_info::{NodeId, NodeInfo, PodInfo};
-pub use super::plugin_list::{PLUGINS, PluginEntry, PluginId, PluginSet, Point};
-use super::plugin_result_cache::Memory;
+pub use super::plugin_list::{ExtensionPoint, PLUGINS, PluginEntry, PluginId, PluginSet};
+use super::plugin_result_cache::PluginResultCache;
 use super::plugins::dynamic_resources::DynamicResources;
 use super::plugins::image_locality::ImageLocality;
 use super::plugins::inter_pod_affinity::InterPodAffinity;
@@ -30,34 +30,42 @@ use super::plugins::volume_binding::VolumeBinding;
 use super::plugins::volume_restrictions::VolumeRestrictions;
 use super::plugins::volume_zone::VolumeZone;
 
+#[doc(hidden)]
+pub use crate::aliases::scheduler_framework::*;
+
 /// The highest score of a node after normalising.
 pub const MAX_NODE_SCORE: i64 = 100;
 
-/// What PreFilter says about a pod.
+/// The result of PreFilter for a pod.
 #[derive(Clone, Debug)]
 pub enum PreFiltered<S> {
     /// Nothing to filter: the plugin is left out for this pod.
     Skip,
-    /// Nodes will be judged with this state.
+    /// Filter runs with this state.
     Ready(S),
-    /// As `Ready`, and only these nodes come into question.
+    /// Like `Ready`, but restricted to these nodes.
     Only(S, Vec<NodeId>),
-    /// No node can ever suit.
-    Rejected(Rejection),
+    /// No node can fit.
+    Rejected(FilterRejection),
 }
 
 /// A plugin that rules nodes out.
 pub trait FilterPlugin {
-    /// What it computes once per pod.
+    /// The state computed once per pod.
     type State;
 
-    /// Reads the pod, before any node is looked at.
+    /// Runs once per pod, before any node is filtered.
     fn pre_filter(&self, pod: &PodInfo, snapshot: &mut Snapshot) -> PreFiltered<Self::State>;
 
-    /// Whether the node suits.
+    /// Checks whether the pod fits the node.
     ///
-    /// Errors: why it does not.
-    fn filter(&self, state: &Self::State, pod: &PodInfo, node: &NodeInfo) -> Result<(), Rejection>;
+    /// Errors: the reason for the rejection.
+    fn filter(
+        &self,
+        state: &Self::State,
+        pod: &PodInfo,
+        node: &NodeInfo,
+    ) -> Result<(), FilterRejection>;
 
     /// Whether `event` may make a pod fit that this plugin has refused.
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool;
@@ -65,10 +73,10 @@ pub trait FilterPlugin {
 
 /// A plugin that prefers some nodes over others.
 pub trait ScorePlugin {
-    /// What it computes once per pod.
+    /// The state computed once per pod.
     type State;
 
-    /// Reads the pod when the suitable nodes are known; none leaves the plugin out for this pod.
+    /// Runs once the feasible nodes are known. `None` skips the plugin for this pod.
     fn pre_score(
         &self,
         pod: &PodInfo,
@@ -76,14 +84,14 @@ pub trait ScorePlugin {
         snapshot: &mut Snapshot,
     ) -> Option<Self::State>;
 
-    /// How well a node suits.
+    /// Scores one node.
     fn score(&self, state: &Self::State, node: &NodeInfo, snapshot: &Snapshot) -> i64;
 
-    /// Whether the score follows from what the pod asks for and puts up with, and from the node
-    /// alone: then it is remembered until the node changes.
+    /// Whether the score depends only on the node and on the pod's requests and tolerations, so that it can
+    /// be cached.
     const OF_ONE_NODE: bool = false;
 
-    /// The score that every node has after normalising, if that is known without a look at them.
+    /// The normalized score of all nodes, if it is known to be uniform.
     fn same_for_all(&self, _state: &Self::State, _snapshot: &Snapshot) -> Option<i64> {
         None
     }
@@ -100,12 +108,11 @@ pub trait ScorePlugin {
         scores.extend(nodes.map(|node| self.score(state, node, snapshot)));
     }
 
-    /// Brings the scores to 0 ..= [`MAX_NODE_SCORE`]; plugins whose scores lie there already
-    /// leave it out.
+    /// Scales the scores to 0 ..= [`MAX_NODE_SCORE`]. The default does nothing.
     fn normalize(&self, _state: &Self::State, _scores: &mut [i64]) {}
 }
 
-/// Scales scores to 0 ..= 100 by the highest of them; `reverse` turns them round.
+/// Scales scores to 0 ..= 100 relative to the maximum; `reverse` inverts them.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/helper/normalize_score.go.
 pub fn default_normalize(scores: &mut [i64], reverse: bool) {
@@ -123,41 +130,28 @@ pub struct Profile {
     pub node_unschedulable: NodeUnschedulable,
     /// Honours a node that the pod names.
     pub node_name: NodeName,
-    /// Taints.
     pub taint_toleration: TaintToleration,
     /// Node selectors and node affinity.
     pub node_affinity: NodeAffinity,
-    /// Host ports.
     pub node_ports: NodePorts,
-    /// Resources.
     pub node_resources_fit: NodeResourcesFit,
-    /// Claims that only one pod may have.
     pub volume_restrictions: VolumeRestrictions,
-    /// How many disks a node can have.
     pub node_volume_limits: NodeVolumeLimits,
-    /// Claims to storage.
     pub volume_binding: VolumeBinding,
     /// Volumes that are labelled with a zone.
     pub volume_zone: VolumeZone,
-    /// Even spreading.
     pub pod_topology_spread: PodTopologySpread,
-    /// Neighbours.
     pub inter_pod_affinity: InterPodAffinity,
-    /// Claims to devices.
     pub dynamic_resources: DynamicResources,
-    /// Young features of kubelets.
     pub node_declared_features: NodeDeclaredFeatures,
     /// Equal use of CPU and memory.
     pub node_resources_balanced_allocation: NodeResourcesBalancedAllocation,
-    /// Images that are there already.
     pub image_locality: ImageLocality,
-    /// What each plugin's score is multiplied with.
     pub weights: Weights,
-    /// The plugins that take no part.
     pub disabled: PluginSet,
 }
 
-/// What each plugin's score is multiplied with.
+/// The score weight of each plugin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Weights {
     /// TaintToleration. Default: 3.
@@ -200,14 +194,14 @@ impl Default for Weights {
 
 macro_rules! filters {
     ($($field:ident: $plugin:ident),* $(,)?) => {
-        /// What the filter plugins computed for one pod; none where a plugin has nothing to say.
+        /// Each filter plugin's state for one pod, or `None` if it is skipped.
         #[derive(Debug, Default)]
         pub struct FilterStates {
             $($field: Option<<$plugin as FilterPlugin>::State>,)*
         }
 
         impl FilterStates {
-            /// The plugins that have something to say.
+            /// The plugins that are not skipped.
             fn asked(&self) -> PluginSet {
                 let mut asked = PluginSet::default();
                 $(if self.$field.is_some() {
@@ -218,24 +212,24 @@ macro_rules! filters {
         }
 
         impl Profile {
-            /// Runs PreFilter of every plugin. Gives the states and, when some plugin narrowed
-            /// the choice, the nodes that are left and who narrowed it.
+            /// Runs PreFilter for every plugin. Returns the states and, if any plugin restricted the nodes,
+            /// the remaining nodes and those plugins.
             ///
-            /// Errors: no node can ever suit.
+            /// Errors: no node can fit.
             pub fn pre_filter(
                 &self,
                 pod: &PodInfo,
                 snapshot: &mut Snapshot,
-            ) -> Result<(FilterStates, Option<(Vec<NodeId>, PluginSet)>), Rejection> {
+            ) -> Result<(FilterStates, Option<(Vec<NodeId>, PluginSet)>), FilterRejection> {
                 let mut states = FilterStates::default();
                 let mut narrowed: Option<(Vec<NodeId>, PluginSet)> = None;
-                $(if self.has(PluginId::$plugin) {
+                $(if self.is_enabled(PluginId::$plugin) {
                     match self.$field.pre_filter(pod, snapshot) {
                         PreFiltered::Skip => {}
                         PreFiltered::Ready(state) => states.$field = Some(state),
                         PreFiltered::Only(state, nodes) => {
                             states.$field = Some(state);
-                            narrow(&mut narrowed, PluginId::$plugin, nodes);
+                            intersect_nodes(&mut narrowed, PluginId::$plugin, nodes);
                         }
                         PreFiltered::Rejected(rejection) => return Err(rejection),
                     }
@@ -252,7 +246,7 @@ macro_rules! filters {
                 states: &FilterStates,
                 pod: &PodInfo,
                 node: &NodeInfo,
-            ) -> Result<(), Rejection> {
+            ) -> Result<(), FilterRejection> {
                 $(if let Some(state) = &states.$field {
                     self.$field.filter(state, pod, node)?;
                 })*
@@ -274,7 +268,7 @@ macro_rules! filters {
     };
 }
 
-// In the order in which they are asked; the first refusal decides.
+// In evaluation order; the first rejection wins.
 filters! {
     node_unschedulable: NodeUnschedulable,
     node_name: NodeName,
@@ -293,9 +287,8 @@ filters! {
 }
 
 impl FilterStates {
-    /// Whether a node's verdict follows from what the pod asks for and puts up with, and from the
-    /// node alone.
-    pub(super) fn look_at_one_node(&self) -> bool {
+    /// Whether the result depends only on the node and on the pod's requests and tolerations.
+    pub(super) fn is_cacheable(&self) -> bool {
         self.asked().is_within(&[
             PluginId::NodeUnschedulable,
             PluginId::TaintToleration,
@@ -303,8 +296,8 @@ impl FilterStates {
         ])
     }
 
-    /// Whether a node's verdict follows from the pod, and from the node with what is on it.
-    pub(super) fn stay_on_the_node(&self) -> bool {
+    /// Whether the result depends only on the pod, the node and that node's pods.
+    pub(super) fn is_node_local(&self) -> bool {
         self.asked().is_within(&[
             PluginId::NodeUnschedulable,
             PluginId::NodeName,
@@ -324,17 +317,16 @@ impl FilterStates {
 
 /// The scores of one plugin.
 #[derive(Clone, Debug)]
-pub struct Column {
-    /// Whose.
+pub struct PluginScores {
     pub plugin: PluginId,
-    /// Already multiplied with the weight; by candidate.
+    /// The weighted score of each candidate node.
     pub scores: Vec<i64>,
 }
 
 /// The score table of one pod; its memory is used again for the next.
 #[derive(Clone, Debug, Default)]
 pub struct ScoreTable {
-    columns: Vec<Column>,
+    columns: Vec<PluginScores>,
     used: usize,
     /// The sums, by candidate.
     pub totals: Vec<i64>,
@@ -347,15 +339,15 @@ impl ScoreTable {
         self.totals.clear();
     }
 
-    /// The columns of the plugins that had something to say.
+    /// The scores of the plugins that were not skipped.
     #[must_use]
-    pub fn columns(&self) -> &[Column] {
+    pub fn columns(&self) -> &[PluginScores] {
         &self.columns[..self.used]
     }
 
     fn column(&mut self, plugin: PluginId) -> &mut Vec<i64> {
         if self.used == self.columns.len() {
-            self.columns.push(Column { plugin, scores: Vec::new() });
+            self.columns.push(PluginScores { plugin, scores: Vec::new() });
         }
         let column = &mut self.columns[self.used];
         self.used += 1;
@@ -383,12 +375,12 @@ macro_rules! scores {
                 pod: &PodInfo,
                 nodes: &[NodeId],
                 snapshot: &mut Snapshot,
-                (table, memory): (&mut ScoreTable, &mut Memory),
+                (table, memory): (&mut ScoreTable, &mut PluginResultCache),
             ) {
                 table.clear();
                 table.totals.resize(nodes.len(), 0);
                 $(if self.weights.$field != 0
-                    && self.has(PluginId::$plugin)
+                    && self.is_enabled(PluginId::$plugin)
                     && let Some(state) = self.$field.pre_score(pod, nodes, snapshot)
                 {
                     let mut totals = std::mem::take(&mut table.totals);
@@ -429,20 +421,23 @@ scores! {
     image_locality: ImageLocality,
 }
 
-/// Keeps only what is in both sets of nodes.
-fn narrow(known: &mut Option<(Vec<NodeId>, PluginSet)>, plugin: PluginId, nodes: Vec<NodeId>) {
-    let (left, by) = known.get_or_insert_with(|| (nodes.clone(), PluginSet::default()));
+fn intersect_nodes(
+    narrowed: &mut Option<(Vec<NodeId>, PluginSet)>,
+    plugin: PluginId,
+    nodes: Vec<NodeId>,
+) {
+    let (left, plugins) = narrowed.get_or_insert_with(|| (nodes.clone(), PluginSet::default()));
     left.retain(|node| nodes.contains(node));
-    by.insert(plugin);
+    plugins.insert(plugin);
 }
 
-/// The refusal of the nodes that PreFilter left out.
+/// The rejection reason for nodes that PreFilter excluded.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `findNodesThatFitPod`.
 #[must_use]
-pub fn left_out(by: PluginSet) -> Reason {
-    let names: Vec<&str> = by.iter().map(PluginId::name).collect();
-    Reason::Text(format!("node(s) didn't satisfy plugin(s) [{}]", names.join(" ")).into())
+pub fn prefilter_exclusion_reason(plugins: PluginSet) -> FilterReason {
+    let names: Vec<&str> = plugins.iter().map(PluginId::name).collect();
+    FilterReason::Text(format!("node(s) didn't satisfy plugin(s) [{}]", names.join(" ")).into())
 }
 
 #[cfg(test)]

@@ -5,10 +5,13 @@ use crate::kernel::FixedMap;
 
 use super::node_info::NodeId;
 
-/// One image, wherever it is.
+#[doc(hidden)]
+pub use crate::aliases::scheduler_image_index::*;
+
+/// An image and the nodes that have it.
 #[derive(Clone, Debug, Default)]
 pub struct ImageState {
-    /// Size as the node reported that told of it last \[bytes\].
+    /// The most recently reported size \[bytes\].
     pub size: i64,
     /// How many nodes have it.
     pub nodes: u32,
@@ -17,18 +20,18 @@ pub struct ImageState {
 
 /// All images that nodes report.
 #[derive(Clone, Debug, Default)]
-pub struct Images {
+pub struct ImageIndex {
     by_name: FixedMap<Str, ImageState>,
 }
 
-impl Images {
+impl ImageIndex {
     /// The image called `name` (with its tag).
     #[must_use]
     pub fn get(&self, name: &str) -> Option<&ImageState> {
         self.by_name.get(name)
     }
 
-    /// A node's list of images changed from what `old` says to what `new` says.
+    /// Applies the change in a node's image list.
     pub(super) fn update(&mut self, id: NodeId, old: Option<&Node>, new: Option<&Node>) {
         if let (Some(old), Some(new)) = (old, new)
             && old.status.images == new.status.images
@@ -68,8 +71,8 @@ impl ImageState {
         word >> (node.index() % 64) & 1 == 1
     }
 
-    fn set(&mut self, node: NodeId, here: bool) {
-        if self.is_on(node) == here {
+    fn set(&mut self, node: NodeId, present: bool) {
+        if self.is_on(node) == present {
             return;
         }
         let word = node.index() / 64;
@@ -77,6 +80,6 @@ impl ImageState {
             self.bits.resize(word + 1, 0);
         }
         self.bits[word] ^= 1 << (node.index() % 64);
-        self.nodes = if here { self.nodes + 1 } else { self.nodes - 1 };
+        self.nodes = if present { self.nodes + 1 } else { self.nodes - 1 };
     }
 }

@@ -3,20 +3,23 @@
 //! Simplified: upstream watches always.
 
 use crate::api::{Kind, Object, ObjectKey};
-use crate::client::Feed;
+use crate::client::InformerUpdate;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::wire::api::WatchChange;
 
-/// What the API server has shown of some kinds.
+#[doc(hidden)]
+pub use crate::aliases::scheduler_lazy_watch_cache::*;
+
+/// The cached objects of the lazily watched kinds.
 #[derive(Clone, Debug, Default)]
-pub struct Followed {
+pub struct LazyWatchCache {
     objects: OrderedMap<(Kind, ObjectKey), Object>,
-    /// The kinds whose first list is here.
+    /// The kinds whose initial list has arrived.
     listed: OrderedSet<Kind>,
 }
 
-impl Followed {
-    /// An object came, changed or went.
+impl LazyWatchCache {
+    /// Inserts or updates an object, or removes it if `None`.
     pub fn set(&mut self, kind: Kind, key: ObjectKey, object: Option<Object>) {
         match object {
             Some(object) => drop(self.objects.insert((kind, key), object)),
@@ -24,40 +27,41 @@ impl Followed {
         }
     }
 
-    /// All objects of a kind are here: what was known of it and is not among them is gone.
+    /// Replaces all objects of a kind with a new list.
     pub fn replace(&mut self, kind: Kind, items: &[Object]) {
-        self.objects.retain(|(own, _), _| *own != kind);
-        self.objects.extend(items.iter().map(|own| ((kind, own.key()), own.clone())));
+        self.objects.retain(|(other, _), _| *other != kind);
+        self.objects.extend(items.iter().map(|object| ((kind, object.key()), object.clone())));
         self.listed.insert(kind);
     }
 
-    /// Takes news of a kind in.
-    pub(super) fn apply(&mut self, kind: Kind, feed: Feed) {
+    /// Applies a list or watch event.
+    pub(super) fn apply(&mut self, kind: Kind, feed: InformerUpdate) {
         match feed {
-            Feed::Replace { items, .. } => self.replace(kind, &items),
-            Feed::Change(change) => self.change(kind, &change),
-            Feed::Resync => {}
+            InformerUpdate::Replace { items, .. } => self.replace(kind, &items),
+            InformerUpdate::Change(change) => self.apply_change(kind, &change),
+            InformerUpdate::Resync => {}
         }
     }
 
-    fn change(&mut self, kind: Kind, change: &WatchChange) {
+    fn apply_change(&mut self, kind: Kind, change: &WatchChange) {
         match change {
             WatchChange::Added(object) | WatchChange::Modified(object) => {
                 self.set(kind, object.key(), Some(object.clone()));
             }
             WatchChange::Deleted(object) => self.set(kind, object.key(), None),
-            WatchChange::Several(all) => all.iter().for_each(|one| self.change(kind, one)),
+            WatchChange::Several(changes) => {
+                changes.iter().for_each(|change| self.apply_change(kind, change))
+            }
             WatchChange::Bookmark(_) | WatchChange::Expired | WatchChange::Closed => {}
         }
     }
 
-    /// Whether the first lists of these kinds are here.
+    /// Whether the initial lists of these kinds have arrived.
     #[must_use]
     pub fn has_listed(&self, kinds: &[Kind]) -> bool {
         kinds.iter().all(|kind| self.listed.contains(kind))
     }
 
-    /// One object.
     #[must_use]
     pub fn get(&self, kind: Kind, key: &ObjectKey) -> Option<&Object> {
         self.objects.get(&(kind, key.clone()))
@@ -66,6 +70,6 @@ impl Followed {
     /// All objects of a kind.
     pub fn all(&self, kind: Kind) -> impl Iterator<Item = &Object> {
         let rest = self.objects.range((kind, ObjectKey::new("", ""))..);
-        rest.take_while(move |((own, _), _)| *own == kind).map(|(_, object)| object)
+        rest.take_while(move |((other, _), _)| *other == kind).map(|(_, object)| object)
     }
 }

@@ -1,7 +1,7 @@
 //! The scheduler's view of one node: its allocatable and requested resources, and its topology.
 //!
-//! Everything that a plugin asks of a node in its inner loop is a number in here, brought up to
-//! date once per event; no label is looked up by its text while nodes are being compared.
+//! Everything that plugins read in their inner loops is precomputed here as numbers, once per event, so
+//! comparing nodes needs no label lookups.
 
 use std::sync::Arc;
 
@@ -10,9 +10,9 @@ use crate::api::{Container, Labels, Node, Pod, Str, Taint, Uid};
 
 use super::resource_amounts::{PodRequests, Resources};
 use super::topology_interning::{KeyId, ValueId};
-use super::volume_binder::claimed;
+use super::volume_binder::claim_names;
 
-/// The place of a node in the snapshot; reused after the node and all its pods are gone.
+/// A node's index in the snapshot, reused once the node and all its pods are removed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId(pub u32);
 
@@ -24,14 +24,13 @@ impl NodeId {
     }
 }
 
-/// A port of the node itself that a pod takes.
+/// A host port used by a pod.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct HostPort {
-    /// On which of the node's addresses; `ALL_ADDRESSES` stands for every one.
+    /// The host IP, or `ALL_ADDRESSES`.
     pub address: Str,
     /// `TCP`, `UDP`, `SCTP`.
     pub protocol: Str,
-    /// The number.
     pub port: i32,
 }
 
@@ -39,7 +38,7 @@ pub struct HostPort {
 const ALL_ADDRESSES: Str = arcstr::literal!("0.0.0.0");
 
 impl HostPort {
-    /// Whether no two pods can have both.
+    /// Whether the two ports cannot be used on the same node.
     ///
     /// Source: kubernetes/kubernetes:pkg/scheduler/framework/types.go `HostPortInfo.CheckConflict`.
     #[must_use]
@@ -50,26 +49,24 @@ impl HostPort {
     }
 }
 
-/// A pod with everything about it that is worth computing once.
+/// A pod with its precomputed scheduling data.
 #[derive(Clone, Debug)]
 pub struct PodInfo {
-    /// The pod.
     pub pod: Arc<Pod>,
-    /// What it asks for.
     pub requests: PodRequests,
-    /// The node's ports that it takes.
+    /// The pod's host ports.
     pub ports: Vec<HostPort>,
 }
 
 impl PodInfo {
-    /// The pod, read once.
+    /// Computes the pod's requests and host ports.
     #[must_use]
     pub fn of(pod: Arc<Pod>) -> Self {
         let requests = PodRequests::of(&pod.counted_spec());
         PodInfo { requests, ports: host_ports(&pod.spec), pod }
     }
 
-    /// Whether a newer version of the pod says nothing new about where it lies and what it takes.
+    /// Whether a newer version has the same placement and resource usage.
     #[must_use]
     pub fn differs_only_in_status(&self, newer: &Pod) -> bool {
         let (old, new) = (&self.pod.metadata, &newer.metadata);
@@ -79,12 +76,12 @@ impl PodInfo {
             && !self.was_resized(newer)
     }
 
-    /// Whether the status says what the pod takes, now or before.
+    /// Whether either version reports resources in its status.
     fn was_resized(&self, newer: &Pod) -> bool {
         newer.tells_resources() || self.pod.tells_resources()
     }
 
-    /// The same pod in a newer version; nothing is added up again when only its status changed.
+    /// Updates to a newer version, reusing the requests if only the status changed.
     #[must_use]
     pub fn renewed(&self, pod: Arc<Pod>) -> Self {
         let (old, new) = (&self.pod.spec, &pod.spec);
@@ -99,10 +96,11 @@ impl PodInfo {
     }
 }
 
-/// The ports of containers that stay: the regular ones, and sidecars.
+/// The host ports of regular containers and sidecars.
 fn host_ports(spec: &PodSpec) -> Vec<HostPort> {
-    let stays = |container: &&Container| container.restart_policy == Some(RestartPolicy::Always);
-    let sidecars = spec.init_containers.iter().filter(stays);
+    let is_sidecar =
+        |container: &&Container| container.restart_policy == Some(RestartPolicy::Always);
+    let sidecars = spec.init_containers.iter().filter(is_sidecar);
     let ports = spec.containers.iter().chain(sidecars).flat_map(|container| &container.ports);
     ports
         .filter(|port| port.host_port > 0)
@@ -116,62 +114,59 @@ fn host_ports(spec: &PodSpec) -> Vec<HostPort> {
         .collect()
 }
 
-/// One node and what is taken on it.
+/// A node and the resources used on it.
 #[derive(Clone, Debug)]
 pub struct NodeInfo {
-    /// Its place in the snapshot.
     pub id: NodeId,
-    /// The object; none while pods are on a node that is not known (yet, or any more).
+    /// `None` while pods refer to a node that is not in the cache.
     pub node: Option<Arc<Node>>,
-    /// Its name.
     pub name: Str,
     /// Whether it is cordoned.
     pub unschedulable: bool,
     /// Whether it has taints that keep pods off (NoSchedule, NoExecute).
     pub has_barring_taints: bool,
-    /// Whether it has taints that only make it less welcome (PreferNoSchedule).
+    /// Whether the node has `PreferNoSchedule` taints.
     pub has_mild_taints: bool,
-    /// What pods may use.
+    /// The resources available to pods.
     pub allocatable: Resources,
     /// How many pods it may run.
     pub allowed_pods: i64,
-    /// What its pods ask for, together.
+    /// The total requests of the node's pods.
     pub requested: Resources,
-    /// CPU of its pods as scores count it \[millicores\].
+    /// Requested CPU, with the non-zero defaults used for scoring \[millicores\].
     pub non_zero_milli_cpu: i64,
-    /// Memory of its pods as scores count it \[bytes\].
+    /// Requested memory, with the non-zero defaults used for scoring \[bytes\].
     pub non_zero_memory: i64,
     /// Its pods, in no order.
     pub pods: Vec<Uid>,
     /// Host ports that are taken.
     pub ports: Vec<HostPort>,
-    /// How many claims to storage its pods name, those of several pods several times.
+    /// The number of PVC references, counting a shared claim once per pod.
     pub claims: usize,
-    /// Its value of every topology key that any pod has asked about.
-    topology: Values,
+    /// The node's value for each registered topology key.
+    topology: TopologyValues,
 }
 
-/// Keys whose values stand in the node itself; clusters rarely spread over more.
+/// The number of topology values stored inline. Clusters rarely use more keys.
 const INLINE_KEYS: usize = 4;
 
-/// A node's values of the topology keys: the first few without a detour through the heap, which
-/// would cost more than everything else that is asked of a node.
+/// A node's topology values. The first few are inline, since a heap access would dominate the per-node cost.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Values {
+struct TopologyValues {
     inline: [ValueId; INLINE_KEYS],
     all: Vec<ValueId>,
 }
 
-impl Values {
+impl TopologyValues {
     fn of(all: Vec<ValueId>) -> Self {
         let mut inline = [ValueId::MISSING; INLINE_KEYS];
-        inline.iter_mut().zip(&all).for_each(|(place, value)| *place = *value);
-        Values { inline, all }
+        inline.iter_mut().zip(&all).for_each(|(slot, value)| *slot = *value);
+        TopologyValues { inline, all }
     }
 }
 
 impl NodeInfo {
-    /// A place for a node of which only the name is known.
+    /// A placeholder for a node known only by name.
     #[must_use]
     pub fn named(id: NodeId, name: Str) -> Self {
         NodeInfo {
@@ -189,11 +184,11 @@ impl NodeInfo {
             pods: Vec::new(),
             ports: Vec::new(),
             claims: 0,
-            topology: Values::of(Vec::new()),
+            topology: TopologyValues::of(Vec::new()),
         }
     }
 
-    /// Takes over what the object says.
+    /// Updates the derived fields from the Node object.
     pub fn set_node(&mut self, node: Arc<Node>) {
         let allocatable = &node.status.allocatable;
         let taints = &node.spec.taints;
@@ -205,13 +200,11 @@ impl NodeInfo {
         self.node = Some(node);
     }
 
-    /// Its labels.
     #[must_use]
     pub fn labels(&self) -> Option<&Labels> {
         self.node.as_ref().map(|node| &node.metadata.labels)
     }
 
-    /// Its taints.
     #[must_use]
     pub fn taints(&self) -> &[Taint] {
         self.node.as_ref().map_or(&[], |node| &node.spec.taints)
@@ -240,41 +233,40 @@ impl NodeInfo {
         &self.topology.all
     }
 
-    /// Gives it its values of all registered topology keys.
     pub(super) fn set_values(&mut self, values: Vec<ValueId>) {
-        self.topology = Values::of(values);
+        self.topology = TopologyValues::of(values);
     }
 
-    /// Whether none of `wanted` is taken.
+    /// Whether none of `ports` is taken.
     #[must_use]
-    pub fn has_free(&self, wanted: &[HostPort]) -> bool {
-        !wanted.iter().any(|port| self.ports.iter().any(|taken| taken.conflicts(port)))
+    pub fn has_free(&self, ports: &[HostPort]) -> bool {
+        !ports.iter().any(|port| self.ports.iter().any(|taken| taken.conflicts(port)))
     }
 
-    /// Counts a pod in.
+    /// Adds a pod's requests, ports and claims.
     pub fn add_pod(&mut self, info: &PodInfo) {
         self.requested.add(&info.requests.requested);
         self.non_zero_milli_cpu += info.requests.non_zero_milli_cpu;
         self.non_zero_memory += info.requests.non_zero_memory;
         self.ports.extend(info.ports.iter().cloned());
-        self.claims += claimed(&info.pod).count();
+        self.claims += claim_names(&info.pod).count();
         self.pods.push(info.pod.metadata.uid);
     }
 
-    /// Counts a pod out that was counted in.
+    /// Reverses `add_pod`.
     pub fn remove_pod(&mut self, info: &PodInfo) {
         self.requested.subtract(&info.requests.requested);
         self.non_zero_milli_cpu -= info.requests.non_zero_milli_cpu;
         self.non_zero_memory -= info.requests.non_zero_memory;
         for port in &info.ports {
-            if let Some(place) = self.ports.iter().position(|taken| taken == port) {
-                self.ports.swap_remove(place);
+            if let Some(index) = self.ports.iter().position(|taken| taken == port) {
+                self.ports.swap_remove(index);
             }
         }
-        self.claims = self.claims.saturating_sub(claimed(&info.pod).count());
+        self.claims = self.claims.saturating_sub(claim_names(&info.pod).count());
         let uid = info.pod.metadata.uid;
-        if let Some(place) = self.pods.iter().position(|known| *known == uid) {
-            self.pods.swap_remove(place);
+        if let Some(index) = self.pods.iter().position(|other| *other == uid) {
+            self.pods.swap_remove(index);
         }
     }
 }
@@ -286,7 +278,7 @@ mod tests {
     /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/nodeports/node_ports_test.go
     /// `TestNodePorts`.
     #[test]
-    fn a_port_is_taken_on_one_address_or_on_all() {
+    fn host_ports_conflict_on_the_same_or_wildcard_address() {
         let port = |address: &str, protocol: &str, port: i32| HostPort {
             address: address.into(),
             protocol: protocol.into(),

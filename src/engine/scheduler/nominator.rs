@@ -10,65 +10,68 @@ use crate::kernel::OrderedMap;
 
 use super::cluster_snapshot::Snapshot;
 use super::node_info::{NodeId, PodInfo};
-use super::plugins::inter_pod_affinity::{has_likings, keeps_others_away};
+use super::plugins::inter_pod_affinity::{has_required_anti_affinity, has_scored_affinity};
+
+#[doc(hidden)]
+pub use crate::aliases::scheduler_nominator::*;
 
 /// The pods with a nominated node.
 #[derive(Clone, Debug, Default)]
-pub struct Nominated(OrderedMap<Uid, (Arc<PodInfo>, NodeId)>);
+pub struct Nominator(OrderedMap<Uid, (Arc<PodInfo>, NodeId)>);
 
-impl Nominated {
-    /// The pod waits for a place on `node`.
+impl Nominator {
+    /// Nominates `node` for the pod.
     pub fn insert(&mut self, pod: Arc<PodInfo>, node: NodeId) {
         self.0.insert(pod.pod.metadata.uid, (pod, node));
     }
 
-    /// The pod does not wait for a place any more: it has one, is gone, or none was found.
+    /// Clears a pod's nomination.
     pub fn remove(&mut self, uid: Uid) {
         self.0.remove(&uid);
     }
 
-    /// Where the pod waits for a place.
+    /// The pod's nominated node.
     #[must_use]
     pub fn node_of(&self, pod: &PodInfo) -> Option<NodeId> {
         self.0.get(&pod.pod.metadata.uid).map(|(_, node)| *node)
     }
 
-    /// Those on `node` that are less important: their place may be gone.
+    /// The lower-priority pods nominated for `node`, which may no longer fit.
     ///
     /// Source: kubernetes/kubernetes:pkg/scheduler/framework/preemption/executor.go
     /// `getLowerPriorityNominatedPods`.
     #[must_use]
     pub fn below(&self, priority: i32, node: NodeId) -> Vec<Arc<PodInfo>> {
-        let on_node = self.0.values().filter(|(_, at)| *at == node).map(|(pod, _)| pod);
+        let on_node = self.0.values().filter(|(_, id)| *id == node).map(|(pod, _)| pod);
         on_node.filter(|pod| pod.pod.spec.priority < priority).cloned().collect()
     }
 
-    /// Does something while the places of all others count as taken that are at least as important.
+    /// Runs a closure with all other nominated pods of equal or higher priority added to the snapshot.
     ///
-    /// Where no pod looks at its neighbours, only what they take on their nodes is counted in.
+    /// Without inter-pod constraints, only their resources are added.
     ///
-    /// Simplified: upstream also asks whether the pod would suit without them.
+    /// Simplified: upstream also checks that the pod fits without them.
     /// Source: kubernetes/kubernetes:pkg/scheduler/framework/runtime/framework.go
     /// `RunFilterPluginsWithNominatedPods`.
     pub fn respected<T>(
         &self,
         pod: &PodInfo,
         snapshot: &mut Snapshot,
-        act: impl FnOnce(&mut Snapshot) -> T,
+        action: impl FnOnce(&mut Snapshot) -> T,
     ) -> T {
         let uid = pod.pod.metadata.uid;
-        let comes_first = |(other, node): &&(Arc<PodInfo>, NodeId)| {
+        let has_precedence = |(other, node): &&(Arc<PodInfo>, NodeId)| {
             let meta = &other.pod.metadata;
             meta.uid != uid
                 && other.pod.spec.priority >= pod.pod.spec.priority
                 && snapshot.pod(meta.uid).is_none()
                 && snapshot.node(*node).node.is_some()
         };
-        let others: Vec<_> = self.0.values().filter(comes_first).collect();
+        let others: Vec<_> = self.0.values().filter(has_precedence).collect();
         let fully = !others.is_empty()
-            && (looks_around(pod)
-                || snapshot.is_anybody_kept_away()
-                || others.iter().any(|(other, _)| looks_around(other)));
+            && (has_inter_pod_constraints(pod)
+                || snapshot.has_required_anti_affinity()
+                || others.iter().any(|(other, _)| has_inter_pod_constraints(other)));
         for (other, node) in &others {
             if fully {
                 snapshot.assume(Arc::clone(other), *node);
@@ -76,7 +79,7 @@ impl Nominated {
                 snapshot.reserve(other, *node);
             }
         }
-        let result = act(snapshot);
+        let result = action(snapshot);
         for (other, node) in &others {
             if fully {
                 snapshot.remove_pod(other.pod.metadata.uid);
@@ -88,8 +91,10 @@ impl Nominated {
     }
 }
 
-/// Whether it matters to the pod, or to others because of it, who its neighbours are.
-fn looks_around(info: &PodInfo) -> bool {
+/// Whether the pod has spread constraints or inter-pod affinity.
+fn has_inter_pod_constraints(info: &PodInfo) -> bool {
     let pod = &info.pod;
-    !pod.spec.topology_spread_constraints.is_empty() || keeps_others_away(pod) || has_likings(pod)
+    !pod.spec.topology_spread_constraints.is_empty()
+        || has_required_anti_affinity(pod)
+        || has_scored_affinity(pod)
 }

@@ -2,31 +2,30 @@
 //! scheduler watches ReplicaSets itself.)
 
 use crate::api::{Kind, LabelSelector, ReplicationController, StatefulSet};
-use crate::client::{ApiClient, Feed, Informer, InformerId};
+use crate::client::{ApiClient, Informer, InformerId, InformerUpdate};
 use crate::wire::Cx;
 
-use super::actor::Tag;
-use super::default_spread_selectors::Selectors;
+use super::actor::SchedulerRequestTag;
+use super::default_spread_selectors::SpreadSelectors;
 
 const STATEFUL_SETS: InformerId = InformerId(20);
 const REPLICATION_CONTROLLERS: InformerId = InformerId(21);
 
-/// The informers.
 #[derive(Clone, Debug)]
-pub(super) struct Owners {
+pub(super) struct OwnerInformers {
     stateful_sets: Informer<StatefulSet>,
     replication_controllers: Informer<ReplicationController>,
 }
 
-impl Owners {
-    pub(super) fn new() -> Owners {
-        Owners {
+impl OwnerInformers {
+    pub(super) fn new() -> OwnerInformers {
+        OwnerInformers {
             stateful_sets: Informer::new(STATEFUL_SETS),
             replication_controllers: Informer::new(REPLICATION_CONTROLLERS),
         }
     }
 
-    pub(super) fn start(&self, cx: &mut Cx<'_>, client: &mut ApiClient<Tag>) {
+    pub(super) fn start(&self, cx: &mut Cx<'_>, client: &mut ApiClient<SchedulerRequestTag>) {
         client.inform(cx, &self.stateful_sets);
         client.inform(cx, &self.replication_controllers);
     }
@@ -40,8 +39,13 @@ impl Owners {
         self.stateful_sets.has_synced() && self.replication_controllers.has_synced()
     }
 
-    /// Takes what came from one of the informers.
-    pub(super) fn apply(&mut self, from: InformerId, feed: Feed, selectors: &mut Selectors) {
+    /// Updates the selectors from an informer's events.
+    pub(super) fn apply(
+        &mut self,
+        from: InformerId,
+        feed: InformerUpdate,
+        selectors: &mut SpreadSelectors,
+    ) {
         if from == STATEFUL_SETS {
             for delta in self.stateful_sets.apply(feed) {
                 let selector = delta.new.as_ref().map(|set| &set.spec.selector);
@@ -50,7 +54,8 @@ impl Owners {
         } else if from == REPLICATION_CONTROLLERS {
             for delta in self.replication_controllers.apply(feed) {
                 let new = delta.new.as_ref();
-                let selector = new.map(|it| LabelSelector::of(it.spec.selector.clone()));
+                let selector =
+                    new.map(|controller| LabelSelector::of(controller.spec.selector.clone()));
                 selectors.set_owner(Kind::ReplicationController, &delta.key(), selector.as_ref());
             }
         }

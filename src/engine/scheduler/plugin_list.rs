@@ -1,6 +1,6 @@
 //! The closed list of plugins: names, weights, extension points.
 
-/// A plugin, by its place in [`PLUGINS`].
+/// Identifies a plugin by its index in [`PLUGINS`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PluginId {
     /// Orders the active queue.
@@ -17,19 +17,19 @@ pub enum PluginId {
     NodePorts,
     /// CPU, memory and the rest.
     NodeResourcesFit,
-    /// Claims that only one pod may have.
+    /// Enforces claims that only one pod may use.
     VolumeRestrictions,
-    /// How many disks a node can have.
+    /// Enforces the limit on attached volumes per node.
     NodeVolumeLimits,
-    /// Claims to storage.
+    /// Binds PersistentVolumeClaims.
     VolumeBinding,
     /// Volumes that are labelled with a zone.
     VolumeZone,
-    /// Even spreading.
+    /// Topology spread constraints.
     PodTopologySpread,
-    /// Neighbours.
+    /// Pod affinity and anti-affinity.
     InterPodAffinity,
-    /// Claims to devices.
+    /// Allocates devices for ResourceClaims.
     DynamicResources,
     /// Equal use of CPU and memory.
     NodeResourcesBalancedAllocation,
@@ -37,47 +37,49 @@ pub enum PluginId {
     ImageLocality,
     /// Posts the binding.
     DefaultBinder,
-    /// Young features of kubelets.
+    /// Requires the node to declare the features that the pod needs.
     NodeDeclaredFeatures,
 }
 
-/// Where a plugin can stand.
+/// An extension point of the scheduling framework.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Point {
+pub enum ExtensionPoint {
     /// Orders the active queue.
     QueueSort,
-    /// Once per pod, before any node is looked at.
+    /// Runs once per pod, before filtering.
     PreFilter,
-    /// Once per node: does it suit?
+    /// Checks whether the pod fits one node.
     Filter,
     /// Once per pod, when suitable nodes are known.
     PreScore,
-    /// Once per suitable node: how well?
+    /// Scores one feasible node.
     Score,
     /// Once over all scores of a plugin: bring them to 0 ..= 100.
     NormalizeScore,
-    /// Makes the decision known.
+    /// Writes the binding.
     Bind,
 }
 
 /// One plugin of the default profile.
 #[derive(Clone, Copy, Debug)]
 pub struct PluginEntry {
-    /// Which.
     pub id: PluginId,
     /// Its name, as in a KubeSchedulerConfiguration.
     pub name: &'static str,
-    /// What its score is multiplied with; 0 without a score.
+    /// The score weight; 0 if the plugin does not score.
     pub weight: i64,
-    /// Where it stands.
-    pub points: &'static [Point],
+    /// The extension points that the plugin implements.
+    pub points: &'static [ExtensionPoint],
 }
 
-use Point::{Bind, Filter, NormalizeScore, PreFilter, PreScore, QueueSort, Score};
+use ExtensionPoint::{Bind, Filter, NormalizeScore, PreFilter, PreScore, QueueSort, Score};
+
+#[doc(hidden)]
+pub use crate::aliases::scheduler_plugin_list::*;
 
 /// The default profile, in upstream's order.
 ///
-/// SchedulingGates and DefaultPreemption have no column in a decision: they stand in `watching` and
+/// SchedulingGates and DefaultPreemption are not listed: they are implemented in `event_handlers` and
 /// `preemption`.
 /// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go.
 pub const PLUGINS: &[PluginEntry] = &[
@@ -135,7 +137,7 @@ const fn entry(
     id: PluginId,
     name: &'static str,
     weight: i64,
-    points: &'static [Point],
+    points: &'static [ExtensionPoint],
 ) -> PluginEntry {
     PluginEntry { id, name, weight, points }
 }
@@ -161,18 +163,15 @@ pub struct PluginSet(u32);
 const _: () = assert!(PLUGINS.len() <= u32::BITS as usize, "a plugin has no bit in `PluginSet`");
 
 impl PluginSet {
-    /// Adds one.
     pub fn insert(&mut self, plugin: PluginId) {
         self.0 |= 1 << plugin as u32;
     }
 
-    /// Whether `plugin` is in it.
     #[must_use]
     pub const fn contains(self, plugin: PluginId) -> bool {
         self.0 & 1 << plugin as u32 != 0
     }
 
-    /// Whether there is none.
     #[must_use]
     pub const fn is_empty(self) -> bool {
         self.0 == 0
@@ -200,7 +199,7 @@ impl PluginSet {
 mod tests {
     use super::*;
 
-    /// Upstream's default profile; those that stand elsewhere have no weight entry.
+    /// Upstream's default profile. Plugins implemented elsewhere have no weight.
     const UPSTREAM: &[(&str, Option<i64>)] = &[
         ("SchedulingGates", None),
         ("PrioritySort", Some(0)),
@@ -216,28 +215,28 @@ mod tests {
         ("VolumeZone", Some(0)),
         ("PodTopologySpread", Some(2)),
         ("InterPodAffinity", Some(2)),
-        // Upstream puts it there by a gate that is on.
+        // Upstream adds this through a feature gate that is on.
         ("DynamicResources", Some(2)),
         ("DefaultPreemption", None),
         ("NodeResourcesBalancedAllocation", Some(1)),
         ("ImageLocality", Some(1)),
         ("DefaultBinder", Some(0)),
-        // By a gate, too.
+        // Also feature-gated.
         ("NodeDeclaredFeatures", Some(0)),
     ];
 
     #[test]
     fn the_list_has_upstreams_names_order_and_weights() {
-        let ours: Vec<_> = PLUGINS.iter().map(|entry| (entry.name, Some(entry.weight))).collect();
-        let theirs: Vec<_> =
+        let actual: Vec<_> = PLUGINS.iter().map(|entry| (entry.name, Some(entry.weight))).collect();
+        let expected: Vec<_> =
             UPSTREAM.iter().copied().filter(|(_, weight)| weight.is_some()).collect();
-        assert_eq!(ours, theirs);
+        assert_eq!(actual, expected);
     }
 
     #[test]
-    fn every_plugin_finds_its_own_line() {
-        for (place, entry) in PLUGINS.iter().enumerate() {
-            assert_eq!(entry.id as usize, place, "{}", entry.name);
+    fn plugin_ids_match_their_table_entries() {
+        for (index, entry) in PLUGINS.iter().enumerate() {
+            assert_eq!(entry.id as usize, index, "{}", entry.name);
             assert_eq!(format!("{:?}", entry.id), entry.name);
             let scores = entry.points.contains(&Score);
             assert_eq!(

@@ -1,11 +1,11 @@
 //! Caches the results of node-local plugins for pods of the same shape.
 //!
-//! The pods of a template ask for the same, and a node changes only when a pod comes or goes: most
-//! answers are known already. Here they lie close together, while the nodes themselves take more
-//! memory than a processor has near at hand; that is what keeps a cycle cheap in a large cluster.
+//! Pods from one template have the same requests, and nodes change rarely, so most results can be reused.
+//! They are stored compactly, whereas the nodes do not fit in the CPU cache. This keeps cycles cheap in a
+//! large cluster.
 //!
-//! An answer counts until the node's [number of changes](super::cluster_snapshot::Snapshot::changes_of) is
-//! another one. The memory serves one profile.
+//! A result is valid until the node's [generation](super::cluster_snapshot::Snapshot::changes_of) changes.
+//! Each cache serves one profile.
 
 use std::sync::Arc;
 
@@ -15,101 +15,104 @@ use super::node_info::{NodeId, PodInfo};
 use super::plugin_list::{PLUGINS, PluginId};
 use super::resource_amounts::PodRequests;
 
-/// So many shapes are remembered; the one unused for longest gives way.
+/// The number of cached shapes, with LRU eviction.
 const SHAPES_MAX: usize = 4;
 
-/// An answer, and the node's number of changes when it was given; 0 when there is none yet.
-type Answer = (u32, i32);
+/// A node generation (0 if empty) and the score computed at it.
+type CachedScore = (u32, i32);
 
-/// The answers, by shape.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Memory {
-    shapes: Vec<Shape>,
-    /// The shape of the pod that is being decided on.
-    present: usize,
+pub(super) struct PluginResultCache {
+    shapes: Vec<PodShape>,
+    /// The shape of the pod being scheduled.
+    current: usize,
     clock: u64,
 }
 
-/// Pods that such a plugin cannot tell apart, and what was said of nodes for them.
+/// The cached results for pods with equal requests and tolerations.
 #[derive(Clone, Debug)]
-struct Shape {
+struct PodShape {
     requests: PodRequests,
     tolerations: Arc<[Toleration]>,
-    used: u64,
-    /// The numbers of changes at which the nodes suited.
-    suited: Vec<u32>,
+    last_used: u64,
+    /// The generation at which each node was last feasible.
+    feasible_at: Vec<u32>,
     /// By plugin.
-    scores: Vec<Vec<Answer>>,
+    scores: Vec<Vec<CachedScore>>,
 }
 
-impl Memory {
-    /// From now on a pod like this is being decided on.
-    pub(super) fn turn_to(&mut self, pod: &PodInfo, nodes: usize) {
+impl PluginResultCache {
+    /// Makes the pod's shape current, inserting it if needed.
+    pub(super) fn select_shape(&mut self, pod: &PodInfo, nodes: usize) {
         self.clock += 1;
         let tolerations = &pod.pod.spec.tolerations;
-        let is_like = |it: &Shape| it.requests == pod.requests && it.tolerations == *tolerations;
-        let known = self.shapes.iter().position(is_like);
-        self.present = known.unwrap_or_else(|| {
-            let shape = Shape {
+        let matches =
+            |shape: &PodShape| shape.requests == pod.requests && shape.tolerations == *tolerations;
+        let cached = self.shapes.iter().position(matches);
+        self.current = cached.unwrap_or_else(|| {
+            let shape = PodShape {
                 requests: pod.requests.clone(),
                 tolerations: tolerations.clone(),
-                used: 0,
-                suited: Vec::new(),
+                last_used: 0,
+                feasible_at: Vec::new(),
                 scores: vec![Vec::new(); PLUGINS.len()],
             };
             if self.shapes.len() < SHAPES_MAX {
                 self.shapes.push(shape);
                 return self.shapes.len() - 1;
             }
-            let oldest = (0..self.shapes.len()).min_by_key(|place| self.shapes[*place].used);
-            let place = oldest.unwrap_or(0);
-            self.shapes[place] = shape;
-            place
+            let oldest = (0..self.shapes.len()).min_by_key(|index| self.shapes[*index].last_used);
+            let index = oldest.unwrap_or(0);
+            self.shapes[index] = shape;
+            index
         });
-        let shape = &mut self.shapes[self.present];
-        shape.used = self.clock;
-        if shape.suited.len() < nodes {
-            shape.suited.resize(nodes, 0);
+        let shape = &mut self.shapes[self.current];
+        shape.last_used = self.clock;
+        if shape.feasible_at.len() < nodes {
+            shape.feasible_at.resize(nodes, 0);
         }
     }
 
-    /// Whether the node is known to suit.
     #[inline]
-    pub(super) fn suits(&self, node: NodeId, changes: u32) -> bool {
-        self.shapes[self.present].suited.get(node.index()) == Some(&changes)
+    pub(super) fn is_known_feasible(&self, node: NodeId, generation: u32) -> bool {
+        self.shapes[self.current].feasible_at.get(node.index()) == Some(&generation)
     }
 
-    /// The node suits, as it is now.
     #[inline]
-    pub(super) fn has_suited(&mut self, node: NodeId, changes: u32) {
-        if let Some(known) = self.shapes[self.present].suited.get_mut(node.index()) {
-            *known = changes;
+    pub(super) fn mark_feasible(&mut self, node: NodeId, generation: u32) {
+        if let Some(cached) = self.shapes[self.current].feasible_at.get_mut(node.index()) {
+            *cached = generation;
         }
     }
 
     /// The scores that a plugin has given.
     pub(super) fn scores_of(&mut self, plugin: PluginId) -> Scores<'_> {
-        let shape = &mut self.shapes[self.present];
-        let known = &mut shape.scores[plugin as usize];
-        known.resize(shape.suited.len(), (0, 0));
-        Scores(known)
+        let shape = &mut self.shapes[self.current];
+        let cached = &mut shape.scores[plugin as usize];
+        cached.resize(shape.feasible_at.len(), (0, 0));
+        Scores(cached)
     }
 }
 
 /// The scores of one plugin for pods of one shape.
-pub(super) struct Scores<'a>(&'a mut [Answer]);
+pub(super) struct Scores<'a>(&'a mut [CachedScore]);
 
 impl Scores<'_> {
-    /// The node's score; `find` is asked when it has changed since.
+    /// The cached score, recomputed if the node has changed.
     #[inline]
-    pub(super) fn get(&mut self, node: NodeId, changes: u32, find: impl FnOnce() -> i64) -> i64 {
-        let Some(known) = self.0.get_mut(node.index()) else { return find() };
-        if known.0 == changes {
-            return i64::from(known.1);
+    pub(super) fn get(
+        &mut self,
+        node: NodeId,
+        generation: u32,
+        compute: impl FnOnce() -> i64,
+    ) -> i64 {
+        let Some(cached) = self.0.get_mut(node.index()) else { return compute() };
+        if cached.0 == generation {
+            return i64::from(cached.1);
         }
-        let score = find();
+        let score = compute();
         if let Ok(small) = i32::try_from(score) {
-            *known = (changes, small);
+            *cached = (generation, small);
         }
         score
     }
@@ -127,33 +130,33 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_counts_until_the_node_changes_and_for_pods_of_the_same_shape() {
-        let mut memory = Memory::default();
+    fn results_are_cached_per_shape_until_the_node_changes() {
+        let mut cache = PluginResultCache::default();
         let node = NodeId(3);
-        memory.turn_to(&pod(100), 5);
-        assert!(!memory.suits(node, 1));
-        memory.has_suited(node, 1);
+        cache.select_shape(&pod(100), 5);
+        assert!(!cache.is_known_feasible(node, 1));
+        cache.mark_feasible(node, 1);
         let fit = PluginId::NodeResourcesFit;
-        assert_eq!(memory.scores_of(fit).get(node, 1, || 70), 70);
-        memory.turn_to(&pod(200), 5);
-        assert!(!memory.suits(node, 1));
-        assert_eq!(memory.scores_of(fit).get(node, 1, || 60), 60);
-        memory.turn_to(&pod(100), 5);
-        assert!(memory.suits(node, 1) && !memory.suits(node, 2));
-        assert_eq!(memory.scores_of(fit).get(node, 1, || 0), 70);
-        assert_eq!(memory.scores_of(fit).get(node, 2, || 50), 50);
+        assert_eq!(cache.scores_of(fit).get(node, 1, || 70), 70);
+        cache.select_shape(&pod(200), 5);
+        assert!(!cache.is_known_feasible(node, 1));
+        assert_eq!(cache.scores_of(fit).get(node, 1, || 60), 60);
+        cache.select_shape(&pod(100), 5);
+        assert!(cache.is_known_feasible(node, 1) && !cache.is_known_feasible(node, 2));
+        assert_eq!(cache.scores_of(fit).get(node, 1, || 0), 70);
+        assert_eq!(cache.scores_of(fit).get(node, 2, || 50), 50);
     }
 
     #[test]
-    fn the_shape_unused_for_longest_gives_way() {
-        let mut memory = Memory::default();
+    fn least_recently_used_shape_is_evicted() {
+        let mut cache = PluginResultCache::default();
         for milli_cpu in [1, 2, 3, 4, 1, 5] {
-            memory.turn_to(&pod(milli_cpu), 1);
-            memory.has_suited(NodeId(0), 1);
+            cache.select_shape(&pod(milli_cpu), 1);
+            cache.mark_feasible(NodeId(0), 1);
         }
-        memory.turn_to(&pod(1), 1);
-        assert!(memory.suits(NodeId(0), 1));
-        memory.turn_to(&pod(2), 1);
-        assert!(!memory.suits(NodeId(0), 1));
+        cache.select_shape(&pod(1), 1);
+        assert!(cache.is_known_feasible(NodeId(0), 1));
+        cache.select_shape(&pod(2), 1);
+        assert!(!cache.is_known_feasible(NodeId(0), 1));
     }
 }

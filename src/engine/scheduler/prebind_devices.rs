@@ -7,38 +7,37 @@ use std::sync::Arc;
 
 use crate::api::resource_claims::with_status;
 use crate::api::{Kind, Object, ObjectKey, Str, Uid};
-use crate::client::{Feed, InformerId};
+use crate::client::{InformerId, InformerUpdate};
 use crate::kernel::OrderedMap;
 use crate::wire::Cx;
-use crate::wire::api::{ApiCall, ApiOk, Part, Status};
+use crate::wire::api::{ApiCall, ApiOk, ObjectPart, Status};
 
-use super::actor::{Scheduler, Tag};
+use super::actor::{Scheduler, SchedulerRequestTag};
 use super::cluster_events::ClusterEvent;
 use super::devices::KINDS;
 use super::node_info::PodInfo;
 use super::volume_binder::CAPACITY_KINDS;
 
-/// The first number of the informers of devices; behind those of everything else but capacities.
+/// The first informer ID for devices. Only capacities have higher IDs.
 pub(super) const DEVICES: u16 = 110;
-/// The first number of the informers of capacities.
+/// The first informer ID for storage capacities.
 const CAPACITIES: u16 = 120;
 
 /// A pod whose claims are being written.
 #[derive(Clone, Debug)]
-struct Reserving {
+struct DeviceReservation {
     pod: Arc<PodInfo>,
     node: Str,
-    /// How many answers are missing.
-    open: usize,
-    /// The claims as they were, for the case that one is refused.
+    /// The number of pending responses.
+    outstanding: usize,
+    /// The original claims, for rollback.
     before: Vec<Object>,
-    refused: Option<Str>,
+    error: Option<Str>,
 }
 
 /// Whether the objects of some kinds are watched.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Watch {
-    /// Somebody needs them.
+pub(super) struct LazyWatch {
     pub(super) is_wanted: bool,
     has_begun: bool,
 }
@@ -46,21 +45,21 @@ pub(super) struct Watch {
 /// The pods whose claims are being written, and whether devices and capacities are watched at all.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReservingPods {
-    pods: OrderedMap<Uid, Reserving>,
+    pods: OrderedMap<Uid, DeviceReservation>,
     /// Pods for whose extended resources a claim is being made, with their nodes.
     awaiting: OrderedMap<Uid, (Arc<PodInfo>, Str)>,
-    pub(super) devices: Watch,
-    pub(super) capacities: Watch,
+    pub(super) devices: LazyWatch,
+    pub(super) capacities: LazyWatch,
 }
 
-/// Where the claim for the extended resources of a pod holds its devices until the API server has named it.
-fn in_flight(pod: Uid) -> ObjectKey {
+/// The temporary cache key of an extended resource claim, until the API server names it.
+fn placeholder_key(pod: Uid) -> ObjectKey {
     ObjectKey::new("", format!("<extended-resources>{pod}"))
 }
 
 impl Scheduler {
-    /// From the first pod on that asks for a device the scheduler watches what there is, and from the first
-    /// class on whose driver could run out of room, that.
+    /// Starts the device watches once a pod requests a device, and the capacity watches once a StorageClass
+    /// needs them.
     pub(super) fn watch_devices(&mut self, cx: &mut Cx<'_>) {
         let ReservingPods { devices, capacities, .. } = &mut self.reserving;
         for (watch, kinds, first) in
@@ -74,16 +73,16 @@ impl Scheduler {
         }
     }
 
-    /// Whether the first lists of what it has begun to watch are here.
-    pub(super) fn knows_devices(&self) -> bool {
+    /// Whether all requested watches have their initial lists.
+    pub(super) fn lazy_watches_synced(&self) -> bool {
         (!self.reserving.devices.is_wanted || self.snapshot.devices.objects.has_listed(&KINDS))
             && (!self.reserving.capacities.is_wanted
                 || self.snapshot.claims.capacities.has_listed(&CAPACITY_KINDS))
     }
 
-    /// News of classes, claims or slices, or of capacities.
-    pub(super) fn on_devices(&mut self, cx: &mut Cx<'_>, number: u16, feed: Feed) {
-        let (kinds, first, known, event) = if number >= CAPACITIES {
+    /// Applies watch events for devices or storage capacities.
+    pub(super) fn on_devices(&mut self, cx: &mut Cx<'_>, number: u16, feed: InformerUpdate) {
+        let (kinds, first, cache, event) = if number >= CAPACITIES {
             (
                 &CAPACITY_KINDS[..],
                 CAPACITIES,
@@ -94,64 +93,73 @@ impl Scheduler {
             (&KINDS[..], DEVICES, &mut self.snapshot.devices.objects, ClusterEvent::Devices)
         };
         if let (Some(kind), false) =
-            (kinds.get(usize::from(number - first)), matches!(feed, Feed::Resync))
+            (kinds.get(usize::from(number - first)), matches!(feed, InformerUpdate::Resync))
         {
-            known.apply(*kind, feed);
+            cache.apply(*kind, feed);
             self.queue.on_event(&event, &self.profile, cx.now());
         }
     }
 
-    /// Makes the claim for the extended resources of a pod; `claim` has its devices already, so that no other
-    /// pod gets them meanwhile.
-    fn make_claim(&mut self, cx: &mut Cx<'_>, (pod, node): (Arc<PodInfo>, Str), claim: &Object) {
+    /// Creates the claim, caching its allocation so that no other pod takes the devices.
+    fn create_extended_claim(
+        &mut self,
+        cx: &mut Cx<'_>,
+        (pod, node): (Arc<PodInfo>, Str),
+        claim: &Object,
+    ) {
         let uid = pod.pod.metadata.uid;
-        self.snapshot.devices.objects.set(Kind::ResourceClaim, in_flight(uid), Some(claim.clone()));
+        self.snapshot.devices.objects.set(
+            Kind::ResourceClaim,
+            placeholder_key(uid),
+            Some(claim.clone()),
+        );
         self.reserving.awaiting.insert(uid, (pod, node));
         let call = ApiCall::Create { object: with_status(claim, None) };
-        self.client.call(cx, Tag::Devices(uid), call);
+        self.client.call(cx, SchedulerRequestTag::Devices(uid), call);
     }
 
-    /// That claim was made, and is one like any other from now on; or it could not be.
-    fn claim_made(
+    /// Replaces the placeholder and continues the reservation, or fails PreBind.
+    fn on_extended_claim_created(
         &mut self,
         cx: &mut Cx<'_>,
         (pod, node): (Arc<PodInfo>, Str),
         result: Result<ApiOk, Status>,
     ) {
-        let known = &mut self.snapshot.devices.objects;
-        known.set(Kind::ResourceClaim, in_flight(pod.pod.metadata.uid), None);
+        let cache = &mut self.snapshot.devices.objects;
+        cache.set(Kind::ResourceClaim, placeholder_key(pod.pod.metadata.uid), None);
         match result {
             Ok(ApiOk::Object(claim)) => {
-                known.set(Kind::ResourceClaim, claim.key(), Some(claim));
+                cache.set(Kind::ResourceClaim, claim.key(), Some(claim));
                 self.reserve(cx, pod, node);
             }
             Ok(ApiOk::List { .. } | ApiOk::Token(_) | ApiOk::Done) => {}
-            Err(status) => self.pre_bind_failed(cx, &pod, "DynamicResources", &status.message),
+            Err(status) => self.on_pre_bind_failed(cx, &pod, "DynamicResources", &status.message),
         }
     }
 
-    /// Carries a decision out: first the devices, then the volumes, then the binding.
+    /// Starts the binding cycle: devices, then volumes, then the binding.
     pub(super) fn reserve(&mut self, cx: &mut Cx<'_>, pod: Arc<PodInfo>, node: Str) {
         if !self.reserving.devices.is_wanted {
-            return self.place(cx, pod, node);
+            return self.bind_volumes(cx, pod, node);
         }
-        // Since the decision a claim can have gone, or somebody else can have its device.
-        let wishes = self.snapshot.devices.wishes(&pod.pod).map(Option::unwrap_or_default);
-        let has = self.snapshot.find(&node).map(|own| own.allocatable.clone()).unwrap_or_default();
-        let claims = wishes.and_then(|wishes| {
-            let wishes = wishes.on(&pod.pod, &has);
-            let chosen = wishes.choose(&node)?.ok_or("cannot allocate all claims")?;
-            Ok(wishes.reserved(&pod.pod, &node, &chosen))
+        // A claim may have been deleted, or its device taken, since the decision.
+        let needs = self.snapshot.devices.wishes(&pod.pod).map(Option::unwrap_or_default);
+        let allocatable =
+            self.snapshot.find(&node).map(|info| info.allocatable.clone()).unwrap_or_default();
+        let claims = needs.and_then(|needs| {
+            let needs = needs.on(&pod.pod, &allocatable);
+            let chosen = needs.choose(&node)?.ok_or("cannot allocate all claims")?;
+            Ok(needs.reserved(&pod.pod, &node, &chosen))
         });
         let claims = match claims {
             Ok(claims) => claims,
-            Err(why) => return self.pre_bind_failed(cx, &pod, "DynamicResources", &why),
+            Err(message) => return self.on_pre_bind_failed(cx, &pod, "DynamicResources", &message),
         };
         if claims.is_empty() {
-            return self.place(cx, pod, node);
+            return self.bind_volumes(cx, pod, node);
         }
-        if let Some(claim) = claims.iter().find(|own| own.meta().name.is_empty()) {
-            return self.make_claim(cx, (pod, node), claim);
+        if let Some(claim) = claims.iter().find(|claim| claim.meta().name.is_empty()) {
+            return self.create_extended_claim(cx, (pod, node), claim);
         }
         let uid = pod.pod.metadata.uid;
         let mut before = Vec::with_capacity(claims.len());
@@ -160,47 +168,48 @@ impl Scheduler {
             before.extend(self.snapshot.devices.claim(&key).cloned());
             self.snapshot.devices.objects.set(Kind::ResourceClaim, key, Some(claim.clone()));
         }
-        let reserving = Reserving { pod, node, open: claims.len(), before, refused: None };
+        let reserving =
+            DeviceReservation { pod, node, outstanding: claims.len(), before, error: None };
         self.reserving.pods.insert(uid, reserving);
         for object in claims {
-            let call = ApiCall::Update { object, part: Part::Status };
-            self.client.call(cx, Tag::Devices(uid), call);
+            let call = ApiCall::Update { object, part: ObjectPart::Status };
+            self.client.call(cx, SchedulerRequestTag::Devices(uid), call);
         }
     }
 
-    /// A claim of a pod was written, or could not be.
-    pub(super) fn claim_written(
+    pub(super) fn on_claim_written(
         &mut self,
         cx: &mut Cx<'_>,
         uid: Uid,
         result: Result<ApiOk, Status>,
     ) {
         if let Some(awaiting) = self.reserving.awaiting.remove(&uid) {
-            return self.claim_made(cx, awaiting, result);
+            return self.on_extended_claim_created(cx, awaiting, result);
         }
-        let Some(own) = self.reserving.pods.get_mut(&uid) else { return };
-        own.open -= 1;
+        let Some(entry) = self.reserving.pods.get_mut(&uid) else { return };
+        entry.outstanding -= 1;
         if let Err(status) = result {
-            own.refused = Some(status.message);
+            entry.error = Some(status.message);
         }
-        if own.open > 0 {
+        if entry.outstanding > 0 {
             return;
         }
-        let Some(Reserving { pod, node, before, refused, .. }) = self.reserving.pods.remove(&uid)
+        let Some(DeviceReservation { pod, node, before, error, .. }) =
+            self.reserving.pods.remove(&uid)
         else {
             return;
         };
-        let Some(why) = refused else { return self.place(cx, pod, node) };
-        // What was written meanwhile is newer than what was there before.
+        let Some(message) = error else { return self.bind_volumes(cx, pod, node) };
+        // Roll back only the claims that have not been updated since.
         for claim in before {
             let key: ObjectKey = claim.key();
-            let is_ours = self.snapshot.devices.claim(&key).is_some_and(|known| {
-                known.meta().resource_version == claim.meta().resource_version
+            let is_ours = self.snapshot.devices.claim(&key).is_some_and(|cached| {
+                cached.meta().resource_version == claim.meta().resource_version
             });
             if is_ours {
                 self.snapshot.devices.objects.set(Kind::ResourceClaim, key, Some(claim));
             }
         }
-        self.pre_bind_failed(cx, &pod, "DynamicResources", &why);
+        self.on_pre_bind_failed(cx, &pod, "DynamicResources", &message);
     }
 }

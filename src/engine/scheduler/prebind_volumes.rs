@@ -9,151 +9,162 @@ use crate::api::persistent_volume_claim::SELECTED_NODE;
 use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Str, Uid};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::wire::Cx;
-use crate::wire::api::{ApiCall, ApiOk, Part, Patch, Status};
+use crate::wire::api::{ApiCall, ApiOk, ObjectPart, Patch, Status};
 
-use super::actor::{Scheduler, Tag};
+use super::actor::{Scheduler, SchedulerRequestTag};
 use super::node_info::PodInfo;
-use super::pods_awaiting_volumes::Held;
-use super::volume_binder::{Choice, claimed};
+use super::pods_awaiting_volumes::PodAwaitingVolumes;
+use super::volume_binder::{VolumeChoice, claim_names};
 
 /// How long a pod waits for its volumes.
 /// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go
 /// `SetDefaults_VolumeBindingArgs`.
 const BIND_TIMEOUT: Span = Span::secs(600);
 
-/// How a pod stands that waits for its volumes.
-enum Standing {
-    Waits,
+enum VolumeBindStatus {
+    Pending,
     Ready,
     Failed(Str),
-    Gone,
+    PodDeleted,
 }
 
 impl Scheduler {
-    /// Carries a decision out: at once, or when the pod's claims have their volumes.
-    pub(super) fn place(&mut self, cx: &mut Cx<'_>, pod: Arc<PodInfo>, node: Str) {
-        if claimed(&pod.pod).next().is_none() {
+    /// Binds a pod immediately if it has no claims, otherwise once they are bound.
+    pub(super) fn bind_volumes(&mut self, cx: &mut Cx<'_>, pod: Arc<PodInfo>, node: Str) {
+        if claim_names(&pod.pod).next().is_none() {
             return self.bind(cx, pod, node);
         }
-        let labels = self.snapshot.find(&node).and_then(|own| own.labels()).cloned();
-        let wishes = self.snapshot.claims.wishes(&pod.pod).unwrap_or_default();
-        let choices = wishes.choose(&node, &labels.unwrap_or_default()).unwrap_or_default();
+        let labels = self.snapshot.find(&node).and_then(|info| info.labels()).cloned();
+        let needs = self.snapshot.claims.wishes(&pod.pod).unwrap_or_default();
+        let choices = needs.choose(&node, &labels.unwrap_or_default()).unwrap_or_default();
         let mut volumes = Vec::new();
-        for (own, choice) in wishes.waiting.iter().zip(choices) {
-            let kept = self.snapshot.claims.assume(&own.claim, &choice, &node);
-            let call = match (choice, kept) {
-                (Choice::Volume(_), Some(volume)) => {
+        for (pending, choice) in needs.waiting.iter().zip(choices) {
+            let assumed = self.snapshot.claims.assume(&pending.claim, &choice, &node);
+            let call = match (choice, assumed) {
+                (VolumeChoice::Volume(_), Some(volume)) => {
                     volumes.push(volume.metadata.name.clone());
-                    ApiCall::Update { object: volume.into(), part: Part::Main }
+                    ApiCall::Update { object: volume.into(), part: ObjectPart::Main }
                 }
                 _ => {
                     let chosen = vec![(SELECTED_NODE, Some(node.clone()))];
                     let patch = Box::new(Patch::Annotations(chosen));
-                    let (kind, key) = (Kind::PersistentVolumeClaim, own.claim.metadata.key());
+                    let (kind, key) = (Kind::PersistentVolumeClaim, pending.claim.metadata.key());
                     ApiCall::Patch { kind, key, patch }
                 }
             };
-            self.client.call(cx, Tag::Volume(pod.pod.metadata.uid), call);
+            self.client.call(cx, SchedulerRequestTag::Volume(pod.pod.metadata.uid), call);
         }
-        let (until, told) = (cx.now() + BIND_TIMEOUT, OrderedMap::new());
-        self.held.insert(Held { pod, node, until, volumes, told, refused: None });
+        let (deadline, annotated) = (cx.now() + BIND_TIMEOUT, OrderedMap::new());
+        self.awaiting_volumes.insert(PodAwaitingVolumes {
+            pod,
+            node,
+            deadline,
+            volumes,
+            annotated,
+            error: None,
+        });
     }
 
-    /// Something was written for the volumes of a pod, or could not be.
-    pub(super) fn volume_written(&mut self, pod: Uid, result: Result<ApiOk, Status>) {
-        let Some(held) = self.held.touch(pod) else { return };
+    pub(super) fn on_volume_written(&mut self, pod: Uid, result: Result<ApiOk, Status>) {
+        let Some(entry) = self.awaiting_volumes.touch(pod) else { return };
         match result {
             Ok(ApiOk::Object(object)) => {
                 if let Some(claim) = object.as_kind::<PersistentVolumeClaim>() {
-                    held.told.insert(claim.metadata.key(), claim.metadata.resource_version);
+                    entry.annotated.insert(claim.metadata.key(), claim.metadata.resource_version);
                 }
             }
             Ok(ApiOk::List { .. } | ApiOk::Token(_) | ApiOk::Done) => {}
-            Err(status) => held.refused = Some(status.message),
+            Err(status) => entry.error = Some(status.message),
         }
     }
 
-    /// Binds the pods whose volumes are there by now.
-    pub(super) fn look_at_held(&mut self, cx: &mut Cx<'_>) {
-        for uid in self.held.take_touched(cx.now()) {
-            let Some(own) = self.held.get(uid) else { continue };
-            let standing = self.standing(own, cx.now());
-            if matches!(standing, Standing::Waits) {
+    /// Binds the pods whose volumes are ready and fails those with errors.
+    pub(super) fn check_pending_volumes(&mut self, cx: &mut Cx<'_>) {
+        for uid in self.awaiting_volumes.take_touched(cx.now()) {
+            let Some(pending) = self.awaiting_volumes.get(uid) else { continue };
+            let status = self.check_bindings(pending, cx.now());
+            if matches!(status, VolumeBindStatus::Pending) {
                 continue;
             }
-            let Some(held) = self.held.remove(uid) else { continue };
-            match standing {
-                Standing::Ready => self.bind(cx, held.pod, held.node),
-                Standing::Failed(why) => {
-                    self.take_back(&held);
-                    self.pre_bind_failed(cx, &held.pod, "VolumeBinding", &why);
+            let Some(entry) = self.awaiting_volumes.remove(uid) else { continue };
+            match status {
+                VolumeBindStatus::Ready => self.bind(cx, entry.pod, entry.node),
+                VolumeBindStatus::Failed(reason) => {
+                    self.revert_assumed_volumes(&entry);
+                    self.on_pre_bind_failed(cx, &entry.pod, "VolumeBinding", &reason);
                 }
-                Standing::Gone => {
-                    self.take_back(&held);
+                VolumeBindStatus::PodDeleted => {
+                    self.revert_assumed_volumes(&entry);
                     self.queue.remove(uid);
                     if self.snapshot.is_assumed(uid) {
-                        self.pod_left(uid, cx.now());
+                        self.remove_assigned_pod(uid, cx.now());
                     }
                 }
-                Standing::Waits => {}
+                VolumeBindStatus::Pending => {}
             }
         }
     }
 
-    /// What was taken for done for the pod's volumes counts no more: only what the API server shows.
+    /// Resets the assumed claims and volumes to the informers' state.
     ///
     /// Source: `RevertAssumedPodVolumes`.
-    fn take_back(&mut self, held: &Held) {
-        for key in held.claims() {
-            let shown = self.claims.get(&key).cloned();
-            self.snapshot.claims.set_claim(key, shown);
+    fn revert_assumed_volumes(&mut self, entry: &PodAwaitingVolumes) {
+        for key in entry.claims() {
+            let observed = self.claims.get(&key).cloned();
+            self.snapshot.claims.set_claim(key, observed);
         }
-        for name in &held.volumes {
-            let shown = self.volumes.get(&ObjectKey::new("", name.clone())).cloned();
-            self.snapshot.claims.set_volume(name, shown);
+        for name in &entry.volumes {
+            let observed = self.volumes.get(&ObjectKey::new("", name.clone())).cloned();
+            self.snapshot.claims.set_volume(name, observed);
         }
     }
 
     /// Source: `checkBindings`.
-    fn standing(&self, held: &Held, now: SimTime) -> Standing {
-        let pod = &held.pod.pod;
-        let known = self.pods.get(&pod.metadata.key());
-        if known.is_none_or(|own| own.metadata.uid != pod.metadata.uid) {
-            return Standing::Gone;
+    fn check_bindings(&self, entry: &PodAwaitingVolumes, now: SimTime) -> VolumeBindStatus {
+        let pod = &entry.pod.pod;
+        let cached = self.pods.get(&pod.metadata.key());
+        if cached.is_none_or(|cached| cached.metadata.uid != pod.metadata.uid) {
+            return VolumeBindStatus::PodDeleted;
         }
-        let failed = |why: &str| Standing::Failed(arcstr::format!("binding volumes: {why}"));
-        if let Some(why) = &held.refused {
-            return failed(why);
+        let failed =
+            |reason: &str| VolumeBindStatus::Failed(arcstr::format!("binding volumes: {reason}"));
+        if let Some(reason) = &entry.error {
+            return failed(reason);
         }
-        let Some(node) = self.snapshot.find(&held.node) else {
-            let name = &held.node;
+        let Some(node) = self.snapshot.find(&entry.node) else {
+            let name = &entry.node;
             return failed(&format!("failed to get node \"{name}\": node \"{name}\" not found"));
         };
         let claims = &self.snapshot.claims;
         let mut bound = true;
-        for name in claimed(pod) {
+        for name in claim_names(pod) {
             let claim = claims.get(&pod.metadata.namespace, &name);
-            let Some(claim) = claim.filter(|own| !own.metadata.is_terminating()) else {
+            let Some(claim) = claim.filter(|claim| !claim.metadata.is_terminating()) else {
                 return failed("a claim is gone");
             };
-            // Who makes the volume takes the node's name away when it cannot be made there.
-            let told = held.told.get(&claim.metadata.key());
-            let shown = told.is_some_and(|version| *version <= claim.metadata.resource_version);
+            // The provisioner removes the selected-node annotation when it fails.
+            let annotated = entry.annotated.get(&claim.metadata.key());
+            let observed =
+                annotated.is_some_and(|version| *version <= claim.metadata.resource_version);
             let selected = claim.metadata.annotations.get(&SELECTED_NODE);
-            if shown && selected != Some(&held.node) {
+            if observed && selected != Some(&entry.node) {
                 return failed(&format!("provisioning failed for PVC \"{name}\""));
             }
             bound &= claim.is_bound();
         }
-        if !bound && now >= held.until {
+        if !bound && now >= entry.deadline {
             return failed("context deadline exceeded");
         } else if !bound {
-            return Standing::Waits;
+            return VolumeBindStatus::Pending;
         }
         let labels = node.labels();
-        let near = labels.is_some_and(|labels| {
-            claims.volumes_of(pod).all(|volume| volume.is_near(&held.node, labels))
+        let reachable = labels.is_some_and(|labels| {
+            claims.volumes_of(pod).all(|volume| volume.is_near(&entry.node, labels))
         });
-        if near { Standing::Ready } else { failed("pv node affinity doesn't match node") }
+        if reachable {
+            VolumeBindStatus::Ready
+        } else {
+            failed("pv node affinity doesn't match node")
+        }
     }
 }

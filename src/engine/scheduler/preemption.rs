@@ -1,7 +1,7 @@
 //! DefaultPreemption: selects the lower-priority victims that make a pod fit, and the node where
 //! that is least disruptive.
 //!
-//! Nothing is changed in here: every node is tried out on a copy, or put back as it was.
+//! This is a dry run: each node is evaluated on a copy or restored afterwards.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/defaultpreemption/
 //! default_preemption.go, pkg/scheduler/framework/preemption/preemption.go.
@@ -15,150 +15,151 @@ use super::cluster_snapshot::Snapshot;
 use super::framework::{FilterStates, Profile};
 use super::node_info::{NodeId, NodeInfo, PodInfo};
 
-/// At least this part of the nodes is tried out [%].
+#[doc(hidden)]
+pub use crate::aliases::scheduler_preemption::*;
+
+/// The minimum share of nodes to find as candidates [%].
 /// Source: pkg/scheduler/apis/config/v1/defaults.go, `MinCandidateNodesPercentage`.
 pub const MIN_CANDIDATE_NODES_PERCENTAGE: usize = 10;
-/// At least so many nodes are tried out.
+/// The minimum number of candidates to find.
 /// Source: as above, `MinCandidateNodesAbsolute`.
 pub const MIN_CANDIDATE_NODES_ABSOLUTE: usize = 100;
 
-/// A node that would have a place.
+/// A node where the pod would fit after preemption.
 #[derive(Clone, Debug)]
 pub struct Candidate {
-    /// Which node.
     pub node: NodeId,
-    /// Who must go, the most important first.
+    /// The pods to evict, most important first.
     pub victims: Vec<Arc<PodInfo>>,
-    /// How many of them their disruption budgets would hold.
+    /// The number of victims whose eviction violates a PodDisruptionBudget.
     pub violations: usize,
 }
 
-/// After how many candidates the search ends.
+/// The number of candidates after which the search stops.
 #[must_use]
 pub fn candidates_to_find(nodes: usize, percentage: usize, absolute: usize) -> usize {
     (nodes * percentage / 100).max(absolute).min(nodes)
 }
 
-/// Who may be a victim, and in which order they are spared.
+/// Determines which pods may be victims and in which order they are reprieved.
 ///
 /// Source: default_preemption.go, `IsEligiblePod`, `MoreImportantPod`.
-pub struct Rules<E, O> {
-    /// Who may be a victim at all.
+pub struct VictimPolicy<E, O> {
     pub may_go: E,
-    /// Of two pods, the more important one comes first.
+    /// Sorts more important pods first.
     pub order: O,
 }
 
-/// Tries out nodes, from the one at `start`, until there are `enough` candidates.
+/// Evaluates nodes, beginning at `start`, until there are `enough` candidates.
 ///
-/// While each of them would overdraw a budget the search goes on, for one that does not.
+/// The search continues while all candidates violate a PodDisruptionBudget.
 /// Source: preemption.go, `DryRunPreemption`.
 pub fn candidates<E: Fn(&PodInfo) -> bool, O: Fn(&Pod, &Pod) -> Ordering>(
     (profile, pod): (&Profile, &PodInfo),
     snapshot: &mut Snapshot,
     (nodes, start, enough): (&[NodeId], usize, usize),
     budgets: &[&Arc<PodDisruptionBudget>],
-    Rules { may_go, order }: &Rules<E, O>,
+    VictimPolicy { may_go, order }: &VictimPolicy<E, O>,
 ) -> Vec<Candidate> {
     let mut found: Vec<Candidate> = Vec::new();
     let Ok((states, only)) = profile.pre_filter(pod, snapshot) else { return found };
-    let comes_into_question =
-        |node: &NodeId| only.as_ref().is_none_or(|(only, _)| only.contains(node));
+    let is_allowed = |node: &NodeId| only.as_ref().is_none_or(|(only, _)| only.contains(node));
     let (before, after) = nodes.split_at(start.min(nodes.len()));
-    for node in after.iter().chain(before).filter(|node| comes_into_question(node)) {
-        if found.len() >= enough && found.iter().any(|it| it.violations == 0) {
+    for node in after.iter().chain(before).filter(|node| is_allowed(node)) {
+        if found.len() >= enough && found.iter().any(|candidate| candidate.violations == 0) {
             break;
         }
         let on_node = snapshot.node(*node).pods.iter().filter_map(|uid| snapshot.pod(*uid));
-        let chosen =
+        let eligible =
             on_node.filter(|other| may_go(other) && !snapshot.is_assumed(other.pod.metadata.uid));
-        let mut chosen: Vec<Arc<PodInfo>> = chosen.cloned().collect();
-        if chosen.is_empty() {
+        let mut eligible: Vec<Arc<PodInfo>> = eligible.cloned().collect();
+        if eligible.is_empty() {
             continue;
         }
-        chosen.sort_by(|one, other| order(&one.pod, &other.pod));
-        let mut trial = if states.stay_on_the_node() {
-            Trial::Node(Box::new(snapshot.node(*node).clone()), &states)
+        eligible.sort_by(|first, other| order(&first.pod, &other.pod));
+        let mut trial = if states.is_node_local() {
+            PreemptionDryRun::Node(Box::new(snapshot.node(*node).clone()), &states)
         } else {
-            Trial::Cluster(&mut *snapshot, *node)
+            PreemptionDryRun::Cluster(&mut *snapshot, *node)
         };
-        // Of those that overdraw a budget, no more than enough are kept.
-        let may_overdraw = found.iter().filter(|it| it.violations > 0).count() < enough;
-        let budgets = (budgets, may_overdraw);
-        let tried = try_out((profile, pod), &mut trial, *node, &chosen, budgets);
+        // Keep at most `enough` violating candidates.
+        let may_violate =
+            found.iter().filter(|candidate| candidate.violations > 0).count() < enough;
+        let budgets = (budgets, may_violate);
+        let tried = select_victims_on_node((profile, pod), &mut trial, *node, &eligible, budgets);
         let Some(mut candidate) = tried else { continue };
-        candidate.victims.sort_by(|one, other| order(&one.pod, &other.pod));
+        candidate.victims.sort_by(|first, other| order(&first.pod, &other.pod));
         found.push(candidate);
     }
     found
 }
 
-/// Where it is tried out who must go.
-enum Trial<'t> {
-    /// On a copy of the node: to this pod nothing else matters. That is nearly every pod, and it
-    /// costs a hundredth of the other way.
+/// The state on which victim removal is simulated.
+enum PreemptionDryRun<'t> {
+    /// A copy of the node, if all filters are node-local. This is the common case and 100 times cheaper.
     Node(Box<NodeInfo>, &'t FilterStates),
-    /// In the picture of the whole cluster: the pod's neighbours count.
+    /// The full snapshot, if pods on other nodes matter.
     Cluster(&'t mut Snapshot, NodeId),
 }
 
-impl Trial<'_> {
-    fn take_off(&mut self, other: &PodInfo) {
+impl PreemptionDryRun<'_> {
+    fn remove_pod(&mut self, other: &PodInfo) {
         match self {
-            Trial::Node(node, _) => node.remove_pod(other),
-            Trial::Cluster(snapshot, _) => drop(snapshot.remove_pod(other.pod.metadata.uid)),
+            PreemptionDryRun::Node(node, _) => node.remove_pod(other),
+            PreemptionDryRun::Cluster(snapshot, _) => {
+                drop(snapshot.remove_pod(other.pod.metadata.uid))
+            }
         }
     }
 
-    fn put_back(&mut self, other: &Arc<PodInfo>) {
+    fn add_pod(&mut self, other: &Arc<PodInfo>) {
         match self {
-            Trial::Node(node, _) => node.add_pod(other),
-            Trial::Cluster(snapshot, _) => snapshot.put_back(Arc::clone(other)),
+            PreemptionDryRun::Node(node, _) => node.add_pod(other),
+            PreemptionDryRun::Cluster(snapshot, _) => snapshot.restore_pod(Arc::clone(other)),
         }
     }
 
     fn fits(&mut self, (profile, pod): (&Profile, &PodInfo)) -> bool {
         match self {
-            Trial::Node(node, states) => profile.filter(states, pod, node).is_ok(),
-            Trial::Cluster(snapshot, node) => fits((profile, pod), snapshot, *node),
+            PreemptionDryRun::Node(node, states) => profile.filter(states, pod, node).is_ok(),
+            PreemptionDryRun::Cluster(snapshot, node) => fits((profile, pod), snapshot, *node),
         }
     }
 }
 
-/// Takes everybody off a node who may go, and lets back whoever has room beside the pod: first those
-/// whom a budget holds, the more important ones before the others. It gives up when a budget would be
-/// overdrawn that may not be.
-fn try_out(
+/// Removes all eligible pods, then reprieves those that still fit: PDB-protected ones first, in order of
+/// importance. Gives up on a violation unless that is allowed.
+fn select_victims_on_node(
     pod: (&Profile, &PodInfo),
-    trial: &mut Trial<'_>,
+    trial: &mut PreemptionDryRun<'_>,
     node: NodeId,
-    chosen: &[Arc<PodInfo>],
-    (budgets, may_overdraw): (&[&Arc<PodDisruptionBudget>], bool),
+    eligible: &[Arc<PodInfo>],
+    (budgets, may_violate): (&[&Arc<PodDisruptionBudget>], bool),
 ) -> Option<Candidate> {
-    for other in chosen {
-        trial.take_off(other);
+    for other in eligible {
+        trial.remove_pod(other);
     }
     let mut candidate = Candidate { node, victims: Vec::new(), violations: 0 };
     let fits = trial.fits(pod);
-    let (held, free) = by_budget(chosen, budgets);
-    let held = held.into_iter().map(|other| (other, 1));
-    let mut away = held.chain(free.into_iter().map(|other| (other, 0)));
+    let (violating, free) = split_by_pdb_violation(eligible, budgets);
+    let violating = violating.into_iter().map(|other| (other, 1));
+    let mut removed = violating.chain(free.into_iter().map(|other| (other, 0)));
     let mut is_allowed = true;
-    while is_allowed && let Some((other, violation)) = away.next() {
-        trial.put_back(&other);
+    while is_allowed && let Some((other, violation)) = removed.next() {
+        trial.add_pod(&other);
         if fits && !trial.fits(pod) {
-            trial.take_off(&other);
+            trial.remove_pod(&other);
             candidate.violations += violation;
             candidate.victims.push(other);
-            is_allowed = may_overdraw || candidate.violations == 0;
+            is_allowed = may_violate || candidate.violations == 0;
         }
     }
-    candidate.victims.iter().for_each(|victim| trial.put_back(victim));
-    away.for_each(|(other, _)| trial.put_back(&other));
+    candidate.victims.iter().for_each(|victim| trial.add_pod(victim));
+    removed.for_each(|(other, _)| trial.add_pod(&other));
     (is_allowed && fits && !candidate.victims.is_empty()).then_some(candidate)
 }
 
-/// Whether the pod has a place on the node as things stand.
+/// Whether the pod currently passes all filters on the node.
 pub(super) fn fits(
     (profile, pod): (&Profile, &PodInfo),
     snapshot: &mut Snapshot,
@@ -173,57 +174,59 @@ pub(super) fn fits(
 ///
 /// Source: pkg/scheduler/util/utils.go, `MoreImportantPod`.
 #[must_use]
-pub fn by_importance(one: &Pod, other: &Pod) -> Ordering {
-    let key = |pod: &Pod| (Reverse(pod.spec.priority), start(pod), pod.metadata.uid);
-    key(one).cmp(&key(other))
+pub fn by_importance(first: &Pod, other: &Pod) -> Ordering {
+    let key = |pod: &Pod| (Reverse(pod.spec.priority), start_time_key(pod), pod.metadata.uid);
+    key(first).cmp(&key(other))
 }
 
-/// Since when the pod runs. One that does not run yet counts as if it started now: as the youngest.
+/// A pod that has not started sorts as the youngest.
 ///
 /// Source: pkg/scheduler/util/utils.go, `GetPodStartTime`.
-fn start(pod: &Pod) -> (bool, Option<Time>) {
+fn start_time_key(pod: &Pod) -> (bool, Option<Time>) {
     let time = pod.status.start_time;
     (time.is_none(), time)
 }
 
-/// Those whose disruption budgets would be overdrawn, and the others.
+/// Returns the pods whose eviction violates a budget, and the rest.
 ///
 /// Source: default_preemption.go, `filterPodsWithPDBViolation`.
-fn by_budget(
+fn split_by_pdb_violation(
     pods: &[Arc<PodInfo>],
     budgets: &[&Arc<PodDisruptionBudget>],
 ) -> (Vec<Arc<PodInfo>>, Vec<Arc<PodInfo>>) {
-    let mut left: Vec<i32> = budgets.iter().map(|own| own.status.disruptions_allowed).collect();
+    let mut left: Vec<i32> =
+        budgets.iter().map(|budget| budget.status.disruptions_allowed).collect();
     pods.iter().cloned().partition(|info| {
-        let mut is_held = false;
+        let mut violates = false;
         for (budget, left) in budgets.iter().zip(&mut left) {
-            let is_empty = budget.spec.selector.as_ref().is_none_or(|own| own.is_empty());
+            let is_empty = budget.spec.selector.as_ref().is_none_or(|selector| selector.is_empty());
             let counted = || budget.status.disrupted_pods.contains_key(&info.pod.metadata.name);
             if !is_empty && budget.selects(&info.pod) && !counted() {
                 *left -= 1;
-                is_held |= *left < 0;
+                violates |= *left < 0;
             }
         }
-        is_held
+        violates
     })
 }
 
-/// The candidate that harms least: fewest budgets overdrawn, then the least important victims, then
-/// the fewest, then those that have run for the shortest time.
+/// Picks by fewest PDB violations, then lowest victim priority, then fewest victims, then latest start time.
 ///
 /// Source: preemption.go, `pickOneNodeForPreemption`.
 #[must_use]
 pub fn best(candidates: Vec<Candidate>) -> Option<Candidate> {
-    let harm = |candidate: &Candidate| {
+    let cost = |candidate: &Candidate| {
         let victims = &candidate.victims;
         let highest = victims.first().map(|victim| victim.pod.spec.priority);
-        let sum: i64 =
-            victims.iter().map(|it| i64::from(it.pod.spec.priority) - i64::from(i32::MIN)).sum();
-        let top = victims.iter().filter(|it| Some(it.pod.spec.priority) == highest);
-        let earliest = top.map(|victim| start(&victim.pod)).min();
+        let sum: i64 = victims
+            .iter()
+            .map(|victim| i64::from(victim.pod.spec.priority) - i64::from(i32::MIN))
+            .sum();
+        let top = victims.iter().filter(|victim| Some(victim.pod.spec.priority) == highest);
+        let earliest = top.map(|victim| start_time_key(&victim.pod)).min();
         (candidate.violations, highest, sum, victims.len(), Reverse(earliest))
     };
-    candidates.into_iter().min_by_key(harm)
+    candidates.into_iter().min_by_key(cost)
 }
 
 #[cfg(test)]
@@ -233,7 +236,7 @@ mod tests {
     use crate::kernel::SimTime;
 
     #[test]
-    fn who_has_not_started_yet_is_the_youngest() {
+    fn unstarted_pod_counts_as_the_youngest() {
         let pod = |uid: u64, start: Option<u64>| {
             let mut pod = Pod::default();
             pod.metadata.uid = Uid::new(uid);

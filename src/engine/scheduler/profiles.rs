@@ -1,7 +1,7 @@
 //! Scheduler profiles: a pod selects one with `spec.schedulerName`.
 //!
-//! All share one queue and one picture of the cluster. A pod with a name that no scheduler has waits
-//! for ever, and nobody says so.
+//! All profiles share one queue and one snapshot. A pod with an unknown scheduler name stays pending with no
+//! Event.
 //!
 //! Simplified: Events of all profiles come from `default-scheduler`; a plugin cannot be added that the
 //! default profile does not have.
@@ -18,26 +18,26 @@ use super::config::{Config, NAME, SETTINGS};
 use super::framework::{PLUGINS, PluginId, PluginSet, Profile};
 use super::scheduling_cycle::Algorithm;
 
-/// The word that takes a plugin out of a profile.
+/// The setting that disables a plugin.
 const DISABLED: &str = "disabled";
 
-/// What can be different in a profile, by the name's end.
-const OF_PROFILES: [&str; 3] = [".weight", ".scoringStrategy", ".hardPodAffinityWeight"];
+/// The suffixes of the settings that a profile can override.
+const PER_PROFILE_SUFFIXES: [&str; 3] = [".weight", ".scoringStrategy", ".hardPodAffinityWeight"];
 
-/// One profile beside the default one.
+/// An additional profile.
 #[derive(Clone, Debug, PartialEq)]
-struct Written {
+struct ProfileSpec {
     name: Str,
     /// Settings with their values, as they were written.
     settings: Vec<(String, String)>,
 }
 
-/// The profiles beside the default one.
+/// The profiles other than the default.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Profiles(Vec<Written>);
+pub struct Profiles(Vec<ProfileSpec>);
 
-impl Written {
-    /// The plugins as they are configured; none for a setting that there is not.
+impl ProfileSpec {
+    /// Builds the profile, or returns `None` if a setting is invalid.
     fn profile(&self) -> Option<Profile> {
         let mut config = Config::default();
         let mut disabled = PluginSet::default();
@@ -47,9 +47,9 @@ impl Written {
                 disabled.insert(plugin.id);
                 continue;
             }
-            let known = SETTINGS.iter().find(|setting| setting.name == name)?;
-            let fits = OF_PROFILES.iter().any(|end| name.ends_with(end));
-            fits.then(|| (known.set)(&mut config, value).ok()).flatten()?;
+            let setting = SETTINGS.iter().find(|setting| setting.name == name)?;
+            let fits = PER_PROFILE_SUFFIXES.iter().any(|end| name.ends_with(end));
+            fits.then(|| (setting.set)(&mut config, value).ok()).flatten()?;
         }
         Some(Profile { disabled, ..config.profile() })
     }
@@ -61,7 +61,7 @@ impl SettingValue for Profiles {
         disabled=PodTopologySpread; another: …";
 
     fn read(text: &str) -> Option<Self> {
-        let mut all: Vec<Written> = Vec::new();
+        let mut all: Vec<ProfileSpec> = Vec::new();
         for part in text.split(';').map(str::trim).filter(|part| !part.is_empty()) {
             let (name, rest) = part.split_once(':').unwrap_or((part, ""));
             let name = Str::from(name.trim());
@@ -69,65 +69,67 @@ impl SettingValue for Profiles {
                 let (name, value) = word.split_once('=')?;
                 Some((name.to_owned(), value.to_owned()))
             });
-            let own = Written { name, settings: settings.collect::<Option<_>>()? };
-            let is_new = own.name != NAME && all.iter().all(|other| other.name != own.name);
-            if !is_new || !is_dns1123_subdomain(&own.name) {
+            let spec = ProfileSpec { name, settings: settings.collect::<Option<_>>()? };
+            let is_new = spec.name != NAME && all.iter().all(|other| other.name != spec.name);
+            if !is_new || !is_dns1123_subdomain(&spec.name) {
                 return None;
             }
-            own.profile()?;
-            all.push(own);
+            spec.profile()?;
+            all.push(spec);
         }
         Some(Profiles(all))
     }
 
     fn write(&self) -> String {
-        let one = |own: &Written| {
-            let settings = own.settings.iter().map(|(name, value)| format!(" {name}={value}"));
-            format!("{}:{}", own.name, settings.collect::<String>())
+        let render = |spec: &ProfileSpec| {
+            let settings = spec.settings.iter().map(|(name, value)| format!(" {name}={value}"));
+            format!("{}:{}", spec.name, settings.collect::<String>())
         };
-        self.0.iter().map(one).collect::<Vec<_>>().join("; ")
+        self.0.iter().map(render).collect::<Vec<_>>().join("; ")
     }
 }
 
-/// A profile that is not in use at the moment, with what it remembers of nodes.
+/// An inactive profile and its cached state.
 #[derive(Clone, Debug)]
-pub(super) struct Idle {
+pub(super) struct InactiveProfile {
     name: Str,
     profile: Profile,
     algorithm: Algorithm,
 }
 
-/// All profiles beside the default one.
-pub(super) fn others(config: &Config) -> Vec<Idle> {
-    let idle = |own: &Written| Idle {
-        name: own.name.clone(),
-        profile: own.profile().unwrap_or_default(),
+pub(super) fn inactive_profiles(config: &Config) -> Vec<InactiveProfile> {
+    let idle = |spec: &ProfileSpec| InactiveProfile {
+        name: spec.name.clone(),
+        profile: spec.profile().unwrap_or_default(),
         algorithm: Algorithm::new(config.percentage_of_nodes_to_score),
     };
     config.profiles.0.iter().map(idle).collect()
 }
 
 impl Scheduler {
-    /// Whether one of the profiles decides on this pod.
-    pub(super) fn serves(&self, pod: &Pod) -> bool {
+    /// Whether a profile matches the pod's `schedulerName`.
+    pub(super) fn is_responsible_for(&self, pod: &Pod) -> bool {
         let name = &pod.spec.scheduler_name;
-        *name == self.in_use || self.others.iter().any(|own| own.name == *name)
+        *name == self.active_profile
+            || self.inactive_profiles.iter().any(|profile| profile.name == *name)
     }
 
-    /// Takes up the profile that decides on this pod.
-    pub(super) fn take_up(&mut self, pod: &Pod) {
+    /// Switches to the profile for this pod.
+    pub(super) fn activate_profile(&mut self, pod: &Pod) {
         let name = &pod.spec.scheduler_name;
-        let Some(other) = self.others.iter_mut().find(|own| own.name == *name) else { return };
-        std::mem::swap(&mut self.in_use, &mut other.name);
+        let Some(other) = self.inactive_profiles.iter_mut().find(|profile| profile.name == *name)
+        else {
+            return;
+        };
+        std::mem::swap(&mut self.active_profile, &mut other.name);
         std::mem::swap(&mut self.profile, &mut other.profile);
         std::mem::swap(&mut self.algorithm, &mut other.algorithm);
     }
 }
 
 impl Profile {
-    /// Whether a plugin takes part.
     #[inline]
-    pub(super) fn has(&self, plugin: PluginId) -> bool {
+    pub(super) fn is_enabled(&self, plugin: PluginId) -> bool {
         !self.disabled.contains(plugin)
     }
 }
@@ -137,18 +139,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn profiles_are_read_as_they_are_written() {
+    fn profiles_round_trip() {
         let text = "tight: NodeResourcesFitArgs.scoringStrategy=MostAllocated \
                     ImageLocality.weight=5 disabled=PodTopologySpread; plain:";
         let read = Profiles::read(text).expect("two profiles");
         assert_eq!((read.0.len(), Profiles::read(&read.write())), (2, Some(read.clone())));
         let tight = read.0[0].profile().expect("a profile");
         assert_eq!(tight.weights.image_locality, 5);
-        assert!(!tight.has(PluginId::PodTopologySpread) && tight.has(PluginId::NodeAffinity));
+        assert!(
+            !tight.is_enabled(PluginId::PodTopologySpread)
+                && tight.is_enabled(PluginId::NodeAffinity)
+        );
     }
 
     #[test]
-    fn what_is_no_profile_is_refused() {
+    fn invalid_profiles_are_rejected() {
         for text in [
             "?",
             "default-scheduler: ImageLocality.weight=5",

@@ -3,10 +3,8 @@
 //! - *active*: ready to be tried, by priority and time of waiting;
 //! - *backing off*: tried before, and to be tried again when their back-off is over, or at once
 //!   when nothing is active (those that failed by an error wait in any case);
-//! - *unschedulable*: refused by plugins, waiting for an event that helps; nobody waits longer than
-//!   five minutes;
-//! - *in flight*: being tried. What happens meanwhile is remembered, since it may be just what the
-//!   pod will turn out to wait for.
+//! - *unschedulable*: rejected by plugins and waiting for a relevant event, for at most five minutes;
+//! - *in flight*: being scheduled. Events are recorded meanwhile, since they may be what the pod needs.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/backend/queue/scheduling_queue.go.
 
@@ -21,23 +19,25 @@ use super::framework::{PluginSet, Profile};
 use super::node_info::PodInfo;
 use super::plugins::priority_sort::{SortKey, sort_key};
 
+#[doc(hidden)]
+pub use crate::aliases::scheduler_queue::*;
+
 mod preemption_gate;
 
 /// First back-off. Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go.
 pub const POD_INITIAL_BACKOFF: Span = Span::secs(1);
 /// Longest back-off. Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go.
 pub const POD_MAX_BACKOFF: Span = Span::secs(10);
-/// Longest stay among the unschedulable.
+/// The maximum time in the unschedulable pool.
 /// Source: kubernetes/kubernetes:pkg/scheduler/backend/queue `DefaultPodMaxInUnschedulablePodsDuration`.
 pub const MAX_IN_UNSCHEDULABLE: Span = Span::mins(5);
-/// How often the back-off queue is looked at; ends of back-offs are rounded down to it.
+/// How often the backoff queue is flushed. Backoff expiry is rounded down to this.
 /// Source: kubernetes/kubernetes:pkg/scheduler/backend/queue/backoff_queue.go.
 pub const BACKOFF_FLUSH_PERIOD: Span = Span::secs(1);
-/// How often it is looked for pods that have been unschedulable for too long.
+/// How often to requeue pods that have been unschedulable for too long.
 /// Source: kubernetes/kubernetes:pkg/scheduler/backend/queue/scheduling_queue.go `Run`.
 pub const UNSCHEDULABLE_FLUSH_PERIOD: Span = Span::secs(30);
 
-/// How a queue behaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct QueueConfig {
     /// `podInitialBackoffSeconds`.
@@ -70,38 +70,36 @@ pub fn backoff_duration(initial: Span, max: Span, attempts: u32) -> Span {
     if initial.as_nanos() > bound { max } else { Span::nanos(initial.as_nanos() << doublings) }
 }
 
-/// A place among those that back off: end (whole seconds), then as in the active queue.
+/// The backoff queue's sort key: expiry in whole seconds, then the active queue's key.
 type BackoffKey = (SimTime, SortKey);
 
-/// Where a pod is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Place {
+enum SubQueue {
     Active,
     Backoff(SimTime),
-    /// As `Backoff`, after an error: not to be cut short.
+    /// Backoff after an error, which is never popped early.
     ErrorBackoff(SimTime),
     Unschedulable(PluginSet),
-    /// Being tried since this event.
+    /// Being scheduled since the event with this number.
     InFlight(u64),
 }
 
 #[derive(Clone, Debug)]
-struct Entry {
+struct QueuedPod {
     info: Arc<PodInfo>,
     attempts: u32,
-    /// Since when it waits (the last failure).
+    /// When the pod was added or last failed.
     since: SimTime,
     number: u64,
-    place: Place,
+    location: SubQueue,
     /// Whether the pod itself changed while it was in flight.
     changed: bool,
 }
 
-/// The queue.
 #[derive(Clone, Debug)]
-pub struct Queue {
+pub struct SchedulingQueue {
     config: QueueConfig,
-    pods: FixedMap<Uid, Entry>,
+    pods: FixedMap<Uid, QueuedPod>,
     active: OrderedSet<SortKey>,
     backoff: OrderedSet<BackoffKey>,
     error_backoff: OrderedSet<BackoffKey>,
@@ -112,7 +110,7 @@ pub struct Queue {
     last_number: u64,
 }
 
-/// How many pods are where.
+/// The number of pods in each sub-queue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct QueueSizes {
     /// Ready to be tried.
@@ -125,11 +123,11 @@ pub struct QueueSizes {
     pub in_flight: usize,
 }
 
-impl Queue {
+impl SchedulingQueue {
     /// An empty queue.
     #[must_use]
     pub fn new(config: QueueConfig) -> Self {
-        Queue {
+        SchedulingQueue {
             config,
             pods: FixedMap::default(),
             active: OrderedSet::new(),
@@ -143,7 +141,7 @@ impl Queue {
         }
     }
 
-    /// How many pods are where.
+    /// The number of pods in each sub-queue.
     #[must_use]
     pub fn sizes(&self) -> QueueSizes {
         QueueSizes {
@@ -160,15 +158,16 @@ impl Queue {
         self.pods.contains(&uid)
     }
 
-    /// A pod that needs a node, new or changed. A change that matters brings it back into play.
+    /// Adds or updates a pending pod. A change to its spec or labels requeues it.
     pub fn add(&mut self, info: Arc<PodInfo>, now: SimTime) {
         let uid = info.pod.metadata.uid;
         let Some(entry) = self.pods.get_mut(&uid) else {
             self.last_number += 1;
             let number = self.last_number;
-            let place = Place::Active;
+            let location = SubQueue::Active;
             self.active.insert(sort_key(&info.pod, now, number));
-            let entry = Entry { info, attempts: 0, since: now, number, place, changed: false };
+            let entry =
+                QueuedPod { info, attempts: 0, since: now, number, location, changed: false };
             self.pods.insert(uid, entry);
             return;
         };
@@ -178,82 +177,88 @@ impl Queue {
             entry.info = info;
             return;
         }
-        let place = entry.place;
-        self.take_out(uid);
+        let location = entry.location;
+        self.detach(uid);
         if let Some(entry) = self.pods.get_mut(&uid) {
             entry.info = info;
             entry.changed = true;
         }
-        match place {
-            Place::Unschedulable(_) => self.retry(uid, now),
-            Place::Active | Place::Backoff(_) | Place::ErrorBackoff(_) | Place::InFlight(_) => {
-                self.put(uid, place);
+        match location {
+            SubQueue::Unschedulable(_) => self.requeue(uid, now),
+            SubQueue::Active
+            | SubQueue::Backoff(_)
+            | SubQueue::ErrorBackoff(_)
+            | SubQueue::InFlight(_) => {
+                self.attach(uid, location);
             }
         }
     }
 
-    /// The pod needs no node any more: it is gone, or bound.
+    /// Removes a pod that was deleted or bound.
     pub fn remove(&mut self, uid: Uid) {
-        self.take_out(uid);
+        self.detach(uid);
         self.pods.remove(&uid);
         self.forget_old_events();
     }
 
-    /// The next pod to try; it is in flight until [`Queue::remove`] or [`Queue::give_back`].
+    /// The next pod to try; it is in flight until [`SchedulingQueue::remove`] or [`SchedulingQueue::give_back`].
     pub fn pop(&mut self) -> Option<Arc<PodInfo>> {
         let first = self.active.first().map(|(.., uid)| *uid);
         let early = || self.backoff.first().map(|(_, (.., uid))| *uid);
         let uid = first.or_else(|| if self.config.pop_from_backoff { early() } else { None })?;
-        self.take_out(uid);
+        self.detach(uid);
         let entry = self.pods.get_mut(&uid).expect("a queued pod has an entry");
         entry.attempts += 1;
         entry.changed = false;
         let info = Arc::clone(&entry.info);
         let event = self.first_event + self.events.len() as u64;
-        self.put(uid, Place::InFlight(event));
+        self.attach(uid, SubQueue::InFlight(event));
         Some(info)
     }
 
-    /// Whether [`Queue::pop`] would find a pod.
+    /// Whether [`SchedulingQueue::pop`] would find a pod.
     #[must_use]
     pub fn is_ready(&self) -> bool {
         !self.active.is_empty() || (self.config.pop_from_backoff && !self.backoff.is_empty())
     }
 
-    /// The pod was decided on: what happens from now on needs not be remembered for it.
+    /// Stops recording events for a pod that has been scheduled.
     pub fn decided(&mut self, uid: Uid) {
-        if let Some(Entry { place: Place::InFlight(event), .. }) = self.pods.get(&uid) {
+        if let Some(QueuedPod { location: SubQueue::InFlight(event), .. }) = self.pods.get(&uid) {
             self.in_flight.remove(&(*event, uid));
             self.forget_old_events();
         }
     }
 
-    /// The pod could not be given a node. With plugins that refused it, it waits for an event
-    /// that helps (perhaps one that happened meanwhile); without any (an error), it backs off.
+    /// Requeues a pod after a failure. If plugins rejected it, it waits for a relevant event, which may
+    /// already have occurred. After an error, it backs off.
     pub fn give_back(&mut self, uid: Uid, refused_by: PluginSet, profile: &Profile, now: SimTime) {
         let Some(entry) = self.pods.get_mut(&uid) else { return };
-        let Place::InFlight(since_event) = entry.place else { return };
+        let SubQueue::InFlight(since_event) = entry.location else { return };
         entry.since = now;
         let info = Arc::clone(&entry.info);
         let changed = entry.changed;
-        self.take_out(uid);
+        self.detach(uid);
         if refused_by.is_empty() {
             let until = self.backoff_end(uid);
-            let over = until <= whole_second(now);
-            self.put(uid, if over { Place::Active } else { Place::ErrorBackoff(until) });
+            let expired = until <= floor_to_second(now);
+            self.attach(
+                uid,
+                if expired { SubQueue::Active } else { SubQueue::ErrorBackoff(until) },
+            );
         } else {
-            let known = usize::try_from(since_event.saturating_sub(self.first_event)).unwrap_or(0);
+            let offset = usize::try_from(since_event.saturating_sub(self.first_event)).unwrap_or(0);
             let helps = |event: &ClusterEvent| profile.hint(refused_by, &info, event);
-            if changed || self.events.iter().skip(known).any(helps) {
-                self.retry(uid, now);
+            if changed || self.events.iter().skip(offset).any(helps) {
+                self.requeue(uid, now);
             } else {
-                self.put(uid, Place::Unschedulable(refused_by));
+                self.attach(uid, SubQueue::Unschedulable(refused_by));
             }
         }
         self.forget_old_events();
     }
 
-    /// Something happened: pods that it may help come back into play.
+    /// Requeues the unschedulable pods that `event` may help.
     pub fn on_event(&mut self, event: &ClusterEvent, profile: &Profile, now: SimTime) {
         if !self.in_flight.is_empty() {
             self.events.push_back(event.clone());
@@ -269,22 +274,22 @@ impl Queue {
             }
         }
         for uid in helped {
-            self.take_out(uid);
-            self.retry(uid, now);
+            self.detach(uid);
+            self.requeue(uid, now);
         }
     }
 
-    /// Moves on whoever has backed off, or has been unschedulable, for long enough.
+    /// Requeues the pods whose backoff or unschedulable timeout has expired.
     pub fn flush(&mut self, now: SimTime) {
-        let second = whole_second(now);
-        let over = |keys: &OrderedSet<BackoffKey>| -> Vec<Uid> {
+        let second = floor_to_second(now);
+        let expired = |keys: &OrderedSet<BackoffKey>| -> Vec<Uid> {
             keys.iter().take_while(|(end, _)| *end <= second).map(|(_, (.., uid))| *uid).collect()
         };
-        let mut due = over(&self.backoff);
-        due.extend(over(&self.error_backoff));
+        let mut due = expired(&self.backoff);
+        due.extend(expired(&self.error_backoff));
         for uid in due {
-            self.take_out(uid);
-            self.put(uid, Place::Active);
+            self.detach(uid);
+            self.attach(uid, SubQueue::Active);
         }
         let limit = self.config.max_in_unschedulable;
         let old: Vec<Uid> = self
@@ -294,15 +299,14 @@ impl Queue {
             .map(|(_, uid)| *uid)
             .collect();
         for uid in old {
-            self.take_out(uid);
-            self.retry(uid, now);
+            self.detach(uid);
+            self.requeue(uid, now);
         }
     }
 
-    /// When [`Queue::flush`] will have something to do; none while nobody waits.
+    /// When [`SchedulingQueue::flush`] next has work, if ever.
     ///
-    /// Upstream looks every second and every 30 s; here the looks that would find nothing are
-    /// left out.
+    /// Upstream flushes every second and every 30 s; empty flushes are skipped here.
     #[must_use]
     pub fn next_flush(&self, now: SimTime) -> Option<SimTime> {
         let ends = [&self.backoff, &self.error_backoff];
@@ -318,57 +322,57 @@ impl Queue {
     }
 
     /// Puts a pod that is worth another try into the back-off queue or the active one.
-    fn retry(&mut self, uid: Uid, now: SimTime) {
+    fn requeue(&mut self, uid: Uid, now: SimTime) {
         let until = self.backoff_end(uid);
-        let over = until <= whole_second(now);
-        self.put(uid, if over { Place::Active } else { Place::Backoff(until) });
+        let expired = until <= floor_to_second(now);
+        self.attach(uid, if expired { SubQueue::Active } else { SubQueue::Backoff(until) });
     }
 
     fn backoff_end(&self, uid: Uid) -> SimTime {
         self.pods.get(&uid).map_or(SimTime::ZERO, |entry| {
             let (initial, max) = (self.config.initial_backoff, self.config.max_backoff);
-            whole_second(entry.since + backoff_duration(initial, max, entry.attempts))
+            floor_to_second(entry.since + backoff_duration(initial, max, entry.attempts))
         })
     }
 
-    fn put(&mut self, uid: Uid, place: Place) {
+    fn attach(&mut self, uid: Uid, location: SubQueue) {
         let Some(entry) = self.pods.get_mut(&uid) else { return };
-        entry.place = place;
+        entry.location = location;
         let key = sort_key(&entry.info.pod, entry.since, entry.number);
-        match place {
-            Place::Active => {
+        match location {
+            SubQueue::Active => {
                 self.active.insert(key);
             }
-            Place::Backoff(end) => {
+            SubQueue::Backoff(end) => {
                 self.backoff.insert((end, key));
             }
-            Place::ErrorBackoff(end) => {
+            SubQueue::ErrorBackoff(end) => {
                 self.error_backoff.insert((end, key));
             }
-            Place::Unschedulable(by) => {
+            SubQueue::Unschedulable(by) => {
                 self.unschedulable.entry(by).or_default().insert((entry.since, uid));
             }
-            Place::InFlight(event) => {
+            SubQueue::InFlight(event) => {
                 self.in_flight.insert((event, uid));
             }
         }
     }
 
-    /// Takes the pod out of where it is; its entry stays.
-    fn take_out(&mut self, uid: Uid) {
+    /// Removes the pod from its sub-queue but keeps its entry.
+    fn detach(&mut self, uid: Uid) {
         let Some(entry) = self.pods.get(&uid) else { return };
         let key = sort_key(&entry.info.pod, entry.since, entry.number);
-        match entry.place {
-            Place::Active => {
+        match entry.location {
+            SubQueue::Active => {
                 self.active.remove(&key);
             }
-            Place::Backoff(end) => {
+            SubQueue::Backoff(end) => {
                 self.backoff.remove(&(end, key));
             }
-            Place::ErrorBackoff(end) => {
+            SubQueue::ErrorBackoff(end) => {
                 self.error_backoff.remove(&(end, key));
             }
-            Place::Unschedulable(by) => {
+            SubQueue::Unschedulable(by) => {
                 // `since` may have moved on for a pod that is given back; it is in flight then.
                 if let Some(pods) = self.unschedulable.get_mut(&by) {
                     pods.remove(&(entry.since, uid));
@@ -377,13 +381,13 @@ impl Queue {
                     }
                 }
             }
-            Place::InFlight(event) => {
+            SubQueue::InFlight(event) => {
                 self.in_flight.remove(&(event, uid));
             }
         }
     }
 
-    /// Events that happened before the oldest pod in flight concern nobody any more.
+    /// Drops the events older than the oldest in-flight pod.
     fn forget_old_events(&mut self) {
         let end = self.first_event + self.events.len() as u64;
         let needed = self.in_flight.first().map_or(end, |(event, _)| *event);
@@ -394,8 +398,7 @@ impl Queue {
     }
 }
 
-/// The whole second before.
-fn whole_second(at: SimTime) -> SimTime {
+fn floor_to_second(at: SimTime) -> SimTime {
     let period = BACKOFF_FLUSH_PERIOD.as_nanos();
     SimTime::from_nanos(at.as_nanos() / period * period)
 }

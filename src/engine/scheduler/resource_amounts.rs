@@ -7,11 +7,11 @@ use crate::api::pod::{Container, RestartPolicy};
 use crate::api::well_known_constants;
 use crate::api::{PodSpec, Quantity, ResourceList, Str};
 
-/// What a container without a CPU request counts for in scores \[millicores\].
+/// The default CPU request used for scoring \[millicores\].
 /// Source: kubernetes/kubernetes:pkg/scheduler/util/pod_resources.go `DefaultMilliCPURequest`.
 pub const DEFAULT_MILLI_CPU_REQUEST: i64 = 100;
 
-/// What a container without a memory request counts for in scores \[bytes\]: 200 MiB.
+/// The default memory request used for scoring \[bytes\]: 200 MiB.
 /// Source: kubernetes/kubernetes:pkg/scheduler/util/pod_resources.go `DefaultMemoryRequest`.
 pub const DEFAULT_MEMORY_REQUEST: i64 = 200 * 1024 * 1024;
 
@@ -24,7 +24,7 @@ pub struct Resources {
     pub memory: i64,
     /// Ephemeral storage \[bytes\].
     pub ephemeral_storage: i64,
-    /// Huge pages, devices, anything a cluster invents: sorted by name, mostly empty.
+    /// Huge pages and extended resources, sorted by name. Usually empty.
     pub scalar: Vec<(Str, i64)>,
 }
 
@@ -50,20 +50,20 @@ impl Resources {
     }
 
     fn scalar_mut(&mut self, name: &Str) -> &mut i64 {
-        let place = match self.scalar.binary_search_by(|(known, _)| known.cmp(name)) {
-            Ok(place) => place,
-            Err(place) => {
-                self.scalar.insert(place, (name.clone(), 0));
-                place
+        let index = match self.scalar.binary_search_by(|(other, _)| other.cmp(name)) {
+            Ok(index) => index,
+            Err(index) => {
+                self.scalar.insert(index, (name.clone(), 0));
+                index
             }
         };
-        &mut self.scalar[place].1
+        &mut self.scalar[index].1
     }
 
     /// The amount of a scalar resource; none when it is not there.
     #[must_use]
     pub fn scalar(&self, name: &str) -> Option<i64> {
-        self.scalar.iter().find(|(known, _)| known == name).map(|(_, amount)| *amount)
+        self.scalar.iter().find(|(other, _)| other == name).map(|(_, amount)| *amount)
     }
 
     /// The amount of any resource, by name.
@@ -87,7 +87,6 @@ impl Resources {
         }
     }
 
-    /// Takes `other` away again.
     pub fn subtract(&mut self, other: &Resources) {
         self.milli_cpu -= other.milli_cpu;
         self.memory -= other.memory;
@@ -98,21 +97,21 @@ impl Resources {
     }
 
     /// Raises every amount to at least that of `other`.
-    fn raise(&mut self, other: &Resources) {
+    fn set_max(&mut self, other: &Resources) {
         self.milli_cpu = self.milli_cpu.max(other.milli_cpu);
         self.memory = self.memory.max(other.memory);
         self.ephemeral_storage = self.ephemeral_storage.max(other.ephemeral_storage);
         for (name, amount) in &other.scalar {
-            let mine = self.scalar_mut(name);
-            *mine = (*mine).max(*amount);
+            let current = self.scalar_mut(name);
+            *current = (*current).max(*amount);
         }
     }
 }
 
-/// What one pod asks for, in both countings.
+/// A pod's actual requests and its non-zero requests for scoring.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PodRequests {
-    /// What it really asks for: decides whether it fits.
+    /// The actual requests, used for filtering.
     pub requested: Resources,
     /// CPU for scores, where a container without a request counts as 100 m \[millicores\].
     pub non_zero_milli_cpu: i64,
@@ -134,25 +133,25 @@ impl PodRequests {
     pub fn of(spec: &PodSpec) -> Self {
         let counted = |list: &ResourceList| {
             let mut amounts = Resources::default();
-            let known = |name: &Str| list.get(name);
-            amounts.milli_cpu = known(&well_known_constants::CPU)
+            let get = |name: &Str| list.get(name);
+            amounts.milli_cpu = get(&well_known_constants::CPU)
                 .map_or(DEFAULT_MILLI_CPU_REQUEST, Quantity::milli_value);
-            amounts.memory = known(&well_known_constants::MEMORY)
-                .map_or(DEFAULT_MEMORY_REQUEST, Quantity::value);
+            amounts.memory =
+                get(&well_known_constants::MEMORY).map_or(DEFAULT_MEMORY_REQUEST, Quantity::value);
             amounts
         };
-        let mut non_zero = sum_up(spec, counted);
+        let mut non_zero = total_requests(spec, counted);
         let requested = if spec.states_resources() {
-            // What the pod states as a whole counts instead, for what it names.
+            // Pod-level requests override the container totals.
             let stated = spec.requests();
-            let known = |name: &Str| stated.get(name);
+            let get = |name: &Str| stated.get(name);
             non_zero.milli_cpu =
-                known(&well_known_constants::CPU).map_or(non_zero.milli_cpu, Quantity::milli_value);
+                get(&well_known_constants::CPU).map_or(non_zero.milli_cpu, Quantity::milli_value);
             non_zero.memory =
-                known(&well_known_constants::MEMORY).map_or(non_zero.memory, Quantity::value);
+                get(&well_known_constants::MEMORY).map_or(non_zero.memory, Quantity::value);
             Resources::of(&stated)
         } else {
-            sum_up(spec, Resources::of)
+            total_requests(spec, Resources::of)
         };
         PodRequests {
             requested,
@@ -161,7 +160,7 @@ impl PodRequests {
         }
     }
 
-    /// Whether less processor time or memory is asked for than `before`.
+    /// Whether the CPU or memory request is lower than in `before`.
     #[must_use]
     pub fn takes_less_than(&self, before: &PodRequests) -> bool {
         let (now, before) = (&self.requested, &before.requested);
@@ -169,26 +168,26 @@ impl PodRequests {
     }
 }
 
-fn sum_up(spec: &PodSpec, read: impl Fn(&ResourceList) -> Resources) -> Resources {
-    let of = |container: &Container| read(&container.resources.requests);
+fn total_requests(spec: &PodSpec, read: impl Fn(&ResourceList) -> Resources) -> Resources {
+    let requests_of = |container: &Container| read(&container.resources.requests);
     let mut running = Resources::default();
     for container in spec.containers.iter() {
-        running.add(&of(container));
+        running.add(&requests_of(container));
     }
     let mut sidecars = Resources::default();
     let mut starting = Resources::default();
     for container in spec.init_containers.iter() {
-        let mut now = of(container);
+        let mut init = requests_of(container);
         if container.restart_policy == Some(RestartPolicy::Always) {
-            running.add(&now);
-            sidecars.add(&now);
-            starting.raise(&sidecars);
+            running.add(&init);
+            sidecars.add(&init);
+            starting.set_max(&sidecars);
         } else {
-            now.add(&sidecars);
-            starting.raise(&now);
+            init.add(&sidecars);
+            starting.set_max(&init);
         }
     }
-    running.raise(&starting);
+    running.set_max(&starting);
     if !spec.overhead.is_empty() {
         running.add(&Resources::of(&spec.overhead));
     }
@@ -206,7 +205,7 @@ pub fn is_scalar(name: &str) -> bool {
         || name.starts_with("attachable-volumes-")
 }
 
-/// Whether the name is one that a cluster invented: it has a domain that is not Kubernetes' own.
+/// Whether this is an extended resource, with a domain outside `kubernetes.io`.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/v1/helper `IsExtendedResourceName`.
 #[must_use]
@@ -226,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn sidecars_stay_and_init_containers_pass() {
+    fn request_is_the_peak_of_init_and_running_phases_plus_overhead() {
         let always = Some(RestartPolicy::Always);
         let spec = PodSpec {
             init_containers: [container(100, always), container(500, None), container(50, always)]
@@ -241,8 +240,8 @@ mod tests {
 
     #[test]
     fn a_missing_request_counts_in_scores_and_an_explicit_zero_does_not() {
-        let silent = PodSpec { containers: [Container::default()].into(), ..PodSpec::default() };
-        let requests = PodRequests::of(&silent);
+        let unset = PodSpec { containers: [Container::default()].into(), ..PodSpec::default() };
+        let requests = PodRequests::of(&unset);
         assert_eq!(requests.non_zero_milli_cpu, DEFAULT_MILLI_CPU_REQUEST);
         assert_eq!(requests.non_zero_memory, DEFAULT_MEMORY_REQUEST);
         assert_eq!(requests.requested, Resources::default());
@@ -251,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn names_tell_what_is_counted() {
+    fn resource_names_are_classified_as_scalar_or_extended() {
         for (name, scalar, extended) in [
             ("nvidia.com/gpu", true, true),
             ("hugepages-2Mi", true, false),

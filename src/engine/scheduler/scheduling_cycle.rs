@@ -1,52 +1,53 @@
 //! One scheduling cycle: selects a node for a pod.
 //!
-//! Filter until enough nodes suit, score those, take the best. Nothing is changed in here but the
-//! place where the next search begins; the decision is carried out by the caller.
+//! Filters until enough nodes are feasible, scores them and picks the best. Only the start index of the next
+//! search is modified; the caller applies the decision.
 //! Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go.
 
 use crate::kernel::{OrderedMap, Stream};
 
 use super::cluster_snapshot::Snapshot;
-use super::fit_error::{FitError, Reason, Rejection};
-use super::framework::{FilterStates, PluginId, PluginSet, Profile, ScoreTable, left_out};
+use super::fit_error::{FilterReason, FilterRejection, FitError};
+use super::framework::{
+    FilterStates, PluginId, PluginSet, Profile, ScoreTable, prefilter_exclusion_reason,
+};
 use super::node_info::{NodeId, PodInfo};
-use super::plugin_result_cache::Memory;
+use super::plugin_result_cache::PluginResultCache;
 use super::preemption::fits;
 
-/// A cluster with fewer suitable nodes is looked at whole.
+#[doc(hidden)]
+pub use crate::aliases::scheduler_scheduling_cycle::*;
+
+/// The minimum number of feasible nodes to find.
 /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `minFeasibleNodesToFind`.
 pub const MIN_FEASIBLE_NODES_TO_FIND: usize = 100;
 
-/// However large the cluster, this part of it is looked at [%].
+/// The minimum share of the cluster's nodes to find [%].
 /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `minFeasibleNodesPercentageToFind`.
 pub const MIN_FEASIBLE_NODES_PERCENTAGE_TO_FIND: usize = 5;
 
-/// Among more equally good nodes than this one is drawn at once, not one draw for each; the chances
-/// are the same.
+/// Above this many tied nodes, a single random draw replaces reservoir sampling, with the same distribution.
 const SAMPLED_MAX: usize = 100;
 
-/// What is said when there is no node at all.
 pub const NO_NODES: &str = "no nodes available to schedule pods";
 
-/// What came of a cycle.
 #[derive(Clone, Debug)]
-pub enum Outcome {
-    /// The pod shall run here.
+pub enum ScheduleResult {
+    /// The selected node.
     Node(NodeId),
     /// There is no node at all.
     NoNodes,
-    /// No node suits.
+    /// No node fits.
     Unschedulable {
-        /// The message.
         error: FitError,
-        /// The plugins that refused a node: what the pod waits for.
+        /// The plugins that rejected a node, which determine the requeue events.
         refused_by: PluginSet,
     },
 }
 
-/// How much work a cycle was; what virtual time it takes follows from it.
+/// The work done by a cycle, which determines its virtual duration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Work {
+pub struct CycleWork {
     /// Nodes that were filtered.
     pub filtered: usize,
     /// Nodes that were scored.
@@ -55,20 +56,20 @@ pub struct Work {
     pub counted: usize,
 }
 
-/// The algorithm, with its memory.
+/// The scheduling algorithm and its caches.
 #[derive(Clone, Debug, Default)]
 pub struct Algorithm {
-    /// Share of the nodes that must suit before the search ends [%]; 0: by the cluster's size.
+    /// The share of nodes that must be feasible before the search stops [%]. 0 is adaptive.
     percentage_of_nodes_to_score: u32,
     next_start: usize,
-    suitable: Vec<NodeId>,
-    refused: Vec<(NodeId, Rejection)>,
+    feasible: Vec<NodeId>,
+    rejected: Vec<(NodeId, FilterRejection)>,
     table: ScoreTable,
-    memory: Memory,
-    work: Work,
+    cache: PluginResultCache,
+    work: CycleWork,
 }
 
-/// After how many suitable nodes the search ends.
+/// The number of feasible nodes after which the search stops.
 ///
 /// The whole cluster below 100 nodes; else a share that shrinks with the size, from 50 % down to
 /// 5 %, but never fewer than 100 nodes.
@@ -85,55 +86,54 @@ pub fn nodes_to_find(percentage: u32, nodes: usize) -> usize {
 }
 
 impl Algorithm {
-    /// An algorithm that looks at so much of the cluster [%]; 0: by the cluster's size.
+    /// A percentage of 0 adapts to the cluster size.
     #[must_use]
     pub fn new(percentage_of_nodes_to_score: u32) -> Self {
         Algorithm { percentage_of_nodes_to_score, ..Algorithm::default() }
     }
 
-    /// Finds a node for the pod. `chance` breaks ties between equally good nodes.
+    /// Finds a node for the pod. `rng` breaks ties between equally good nodes.
     pub fn schedule<'c>(
         &mut self,
         profile: &Profile,
         pod: &PodInfo,
         snapshot: &mut Snapshot,
-        chance: impl FnOnce() -> &'c mut Stream,
-    ) -> Outcome {
-        self.suitable.clear();
-        self.refused.clear();
+        rng: impl FnOnce() -> &'c mut Stream,
+    ) -> ScheduleResult {
+        self.feasible.clear();
+        self.rejected.clear();
         self.table.clear();
-        self.work = Work::default();
+        self.work = CycleWork::default();
         let nodes = snapshot.order().len();
         if nodes == 0 {
-            return Outcome::NoNodes;
+            return ScheduleResult::NoNodes;
         }
         let (states, narrowed) = match profile.pre_filter(pod, snapshot) {
             Ok(found) => found,
-            Err(rejection) => return refused_at_once(&rejection, nodes),
+            Err(rejection) => return prefilter_failure(&rejection, nodes),
         };
         if states.counts_nodes() {
             self.work.counted += nodes;
         }
         let only = narrowed.as_ref().map(|(only, _)| &only[..]);
-        self.memory.turn_to(pod, snapshot.places());
-        self.find(profile, pod, snapshot, (&states, only));
-        match self.suitable.as_slice() {
+        self.cache.select_shape(pod, snapshot.places());
+        self.find_feasible_nodes(profile, pod, snapshot, (&states, only));
+        match self.feasible.as_slice() {
             [] => self.diagnose(nodes, narrowed.map(|(_, by)| by), snapshot.hides_taints),
-            [only] => Outcome::Node(*only),
+            [only] => ScheduleResult::Node(*only),
             _ => {
-                let into = (&mut self.table, &mut self.memory);
-                profile.score(pod, &self.suitable, snapshot, into);
-                self.work.scored = self.suitable.len();
+                let into = (&mut self.table, &mut self.cache);
+                profile.score(pod, &self.feasible, snapshot, into);
+                self.work.scored = self.feasible.len();
                 if self.table.columns().iter().any(|c| c.plugin == PluginId::PodTopologySpread) {
                     self.work.counted += nodes;
                 }
-                Outcome::Node(self.best(chance))
+                ScheduleResult::Node(self.select_host(rng))
             }
         }
     }
 
-    /// Whether the pod has its place by now on the node that it was promised; the others then are
-    /// not looked at.
+    /// Whether the pod now fits its nominated node, in which case no others are evaluated.
     ///
     /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `evaluateNominatedNode`.
     pub fn suits_nominated(
@@ -145,18 +145,18 @@ impl Algorithm {
     ) -> bool {
         let suits = snapshot.node(node).node.is_some() && fits((profile, pod), snapshot, node);
         if suits {
-            self.suitable = vec![node];
-            self.refused.clear();
+            self.feasible = vec![node];
+            self.rejected.clear();
             self.table.clear();
-            self.work = Work { filtered: 1, ..Work::default() };
+            self.work = CycleWork { filtered: 1, ..CycleWork::default() };
         }
         suits
     }
 
-    /// Filters nodes, from where the last search ended, until enough of them suit.
+    /// Filters nodes, resuming where the last search ended, until enough are feasible.
     ///
     /// Simplified: upstream filters sixteen nodes at a time and may look at a few more.
-    fn find(
+    fn find_feasible_nodes(
         &mut self,
         profile: &Profile,
         pod: &PodInfo,
@@ -168,50 +168,50 @@ impl Algorithm {
         let enough = nodes_to_find(self.percentage_of_nodes_to_score, nodes.len());
         let start = if nodes.is_empty() { 0 } else { self.next_start % nodes.len() };
         let (before, after) = nodes.split_at(start);
-        let alone = states.look_at_one_node();
+        let cacheable = states.is_cacheable();
         for id in after.iter().chain(before) {
-            let changes = snapshot.changes_of(*id);
-            if !(alone && self.memory.suits(*id, changes)) {
+            let generation = snapshot.changes_of(*id);
+            if !(cacheable && self.cache.is_known_feasible(*id, generation)) {
                 if let Err(rejection) = profile.filter(states, pod, snapshot.node(*id)) {
-                    self.refused.push((*id, rejection));
+                    self.rejected.push((*id, rejection));
                     continue;
                 }
-                if alone {
-                    self.memory.has_suited(*id, changes);
+                if cacheable {
+                    self.cache.mark_feasible(*id, generation);
                 }
             }
-            self.suitable.push(*id);
-            if self.suitable.len() >= enough {
+            self.feasible.push(*id);
+            if self.feasible.len() >= enough {
                 break;
             }
         }
-        self.work.filtered = self.suitable.len() + self.refused.len();
+        self.work.filtered = self.feasible.len() + self.rejected.len();
         self.next_start = (self.next_start + self.work.filtered) % all.len();
     }
 
     /// The best node; among equals, each has the same chance (reservoir sampling).
-    fn best<'c>(&self, chance: impl FnOnce() -> &'c mut Stream) -> NodeId {
+    fn select_host<'c>(&self, rng: impl FnOnce() -> &'c mut Stream) -> NodeId {
         let totals = &self.table.totals;
         let highest = totals.iter().copied().max().unwrap_or(0);
         let mut ties = totals.iter().enumerate().filter(|(_, total)| **total == highest);
         let count = ties.clone().count();
         if count > SAMPLED_MAX {
-            let drawn = ties.nth(chance().index(count));
-            return self.suitable[drawn.map_or(0, |(index, _)| index)];
+            let drawn = ties.nth(rng().index(count));
+            return self.feasible[drawn.map_or(0, |(index, _)| index)];
         }
         let mut chosen = ties.next().map_or(0, |(index, _)| index);
         let mut stream = None;
-        let mut chance = Some(chance);
+        let mut rng = Some(rng);
         for (seen, (index, _)) in (2..).zip(ties) {
             let stream = stream.get_or_insert_with(|| {
-                let take = chance.take().expect("the stream is taken once");
+                let take = rng.take().expect("the stream is taken once");
                 take()
             });
             if stream.index(seen) == 0 {
                 chosen = index;
             }
         }
-        self.suitable[chosen]
+        self.feasible[chosen]
     }
 
     fn diagnose(
@@ -219,38 +219,38 @@ impl Algorithm {
         nodes: usize,
         narrowed_by: Option<PluginSet>,
         hides_taints: bool,
-    ) -> Outcome {
+    ) -> ScheduleResult {
         let mut error = FitError { nodes, ..FitError::default() };
         let mut refused_by = narrowed_by.unwrap_or_default();
-        let mut counts: OrderedMap<&Reason, usize> = OrderedMap::new();
-        for (_, rejection) in &self.refused {
+        let mut counts: OrderedMap<&FilterReason, usize> = OrderedMap::new();
+        for (_, rejection) in &self.rejected {
             refused_by.insert(rejection.plugin);
             *counts.entry(&rejection.reason).or_insert(0) += 1;
         }
-        let unnamed = Reason::Plain("node(s) had untolerated taint(s)");
+        let unnamed = FilterReason::Plain("node(s) had untolerated taint(s)");
         for (reason, count) in counts {
-            let is_hidden = hides_taints && matches!(reason, Reason::Untolerated { .. });
+            let is_hidden = hides_taints && matches!(reason, FilterReason::Untolerated { .. });
             error.count(if is_hidden { &unnamed } else { reason }, count);
         }
-        let absent = nodes - self.refused.len();
+        let absent = nodes - self.rejected.len();
         if let Some(by) = narrowed_by.filter(|_| absent > 0) {
-            error.count(&left_out(by), absent);
+            error.count(&prefilter_exclusion_reason(by), absent);
         }
-        let resolvable = self.refused.iter().filter(|(_, rejection)| rejection.resolvable).count();
+        let resolvable = self.rejected.iter().filter(|(_, rejection)| rejection.resolvable).count();
         error.post_filter = post_filter_message(nodes, resolvable);
-        Outcome::Unschedulable { error, refused_by }
+        ScheduleResult::Unschedulable { error, refused_by }
     }
 
-    /// The nodes that suited in the last cycle.
+    /// The feasible nodes of the last cycle.
     #[must_use]
     pub fn suitable(&self) -> &[NodeId] {
-        &self.suitable
+        &self.feasible
     }
 
-    /// The nodes that did not suit in the last cycle, each with the reason.
+    /// The rejected nodes of the last cycle, with the reasons.
     #[must_use]
-    pub fn refused(&self) -> &[(NodeId, Rejection)] {
-        &self.refused
+    pub fn refused(&self) -> &[(NodeId, FilterRejection)] {
+        &self.rejected
     }
 
     /// The scores of the last cycle.
@@ -259,36 +259,39 @@ impl Algorithm {
         &self.table
     }
 
-    /// How much work the last cycle was.
+    /// The work done by the last cycle.
     #[must_use]
-    pub const fn work(&self) -> Work {
+    pub const fn work(&self) -> CycleWork {
         self.work
     }
 }
 
-fn refused_at_once(rejection: &Rejection, nodes: usize) -> Outcome {
+fn prefilter_failure(rejection: &FilterRejection, nodes: usize) -> ScheduleResult {
     let mut refused_by = PluginSet::default();
     refused_by.insert(rejection.plugin);
     let pre_filter = rejection.reason.texts().join(", ");
     let resolvable = if rejection.resolvable { nodes } else { 0 };
     let post_filter = post_filter_message(nodes, resolvable);
     let error = FitError { nodes, pre_filter, post_filter, ..FitError::default() };
-    Outcome::Unschedulable { error, refused_by }
+    ScheduleResult::Unschedulable { error, refused_by }
 }
 
-/// What DefaultPreemption says: eviction could help only on nodes whose refusal is resolvable.
+/// The DefaultPreemption message. Preemption can only help where the rejection is resolvable.
 ///
-/// When there are victims, nothing is said of it. Simplified: a node that has less important pods,
-/// and not enough of them, is counted among those without.
+/// Omitted if victims are found. Simplified: a node with too few lower-priority pods counts as having no
+/// victims.
 /// Source: kubernetes/kubernetes:pkg/scheduler/framework/preemption/preemption.go.
 fn post_filter_message(nodes: usize, resolvable: usize) -> String {
     let mut error = FitError { nodes, ..FitError::default() };
     if resolvable > 0 {
-        error.count(&Reason::Plain("No preemption victims found for incoming pod"), resolvable);
+        error.count(
+            &FilterReason::Plain("No preemption victims found for incoming pod"),
+            resolvable,
+        );
     }
     if nodes > resolvable {
         let rest = nodes - resolvable;
-        error.count(&Reason::Plain("Preemption is not helpful for scheduling"), rest);
+        error.count(&FilterReason::Plain("Preemption is not helpful for scheduling"), rest);
     }
     format!("preemption: {error}")
 }
@@ -298,8 +301,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn large_clusters_are_looked_at_in_part() {
-        for (percentage, nodes, wanted) in [
+    fn large_clusters_are_only_partially_evaluated() {
+        for (percentage, nodes, expected) in [
             (0, 10, 10),
             (0, 1_000, 420),
             (0, 5_000, 500),
@@ -307,7 +310,7 @@ mod tests {
             (40, 1_000, 400),
             (1, 200, 100),
         ] {
-            assert_eq!(nodes_to_find(percentage, nodes), wanted, "{percentage} % of {nodes}");
+            assert_eq!(nodes_to_find(percentage, nodes), expected, "{percentage} % of {nodes}");
         }
     }
 }

@@ -1,10 +1,8 @@
 //! An incrementally updated count of the pods that match a selector, per node and topology value.
 //!
-//! Spreading asks for each new pod how its siblings lie. Counting them anew would walk over all
-//! pods of the cluster. But pods come in *classes* (same namespace, same labels: the pods of one
-//! template), and the selectors that constraints ask about are few; so a selector becomes a
-//! *group* that knows which classes it selects, and a pod that comes or goes changes one number
-//! per group and topology key.
+//! Topology spreading needs the distribution of matching pods, and recounting would scan the whole cluster.
+//! Instead, pods with the same namespace and labels form a *class*, and each selector is a *group* that
+//! tracks the classes it selects. Adding or removing a pod updates one counter per group and topology key.
 //!
 //! Terminating pods are not in here: they do not count for spreading.
 
@@ -19,16 +17,16 @@ use super::topology_interning::KeyId;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ClassId(u32);
 
-/// A selector in a namespace that somebody spreads by.
+/// A namespaced selector used by a spread constraint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct GroupId(u32);
 
-/// Groups that are kept at most; the one unused for longest gives way and is counted anew when it
-/// is asked for again. Bounds memory: a group has a counter per node.
+/// The maximum number of groups, each of which has a counter per node. The least recently used is evicted and
+/// recounted on demand.
 const GROUPS_MAX: usize = 2048;
 
 #[derive(Clone, Debug)]
-struct Class {
+struct PodClass {
     namespace: Str,
     labels: Labels,
     pods: u32,
@@ -37,7 +35,7 @@ struct Class {
 }
 
 #[derive(Clone, Debug)]
-struct Group {
+struct SelectorGroup {
     namespace: Str,
     selector: LabelSelector,
     by_node: Vec<u32>,
@@ -45,13 +43,12 @@ struct Group {
     used: u64,
 }
 
-/// The index.
 #[derive(Clone, Debug, Default)]
 pub struct SpreadIndex {
-    classes: Vec<Class>,
+    classes: Vec<PodClass>,
     free_classes: Vec<ClassId>,
     class_ids: FixedMap<(Str, Labels), ClassId>,
-    groups: Vec<Group>,
+    groups: Vec<SelectorGroup>,
     group_ids: FixedMap<(Str, LabelSelector), GroupId>,
     class_labels: LabelIndex<ClassId>,
     group_selectors: SelectorIndex<GroupId>,
@@ -61,14 +58,14 @@ pub struct SpreadIndex {
 }
 
 impl SpreadIndex {
-    /// A pod with these labels is now on `node`. Returns its class, for taking it out again.
+    /// Counts a pod on `node`. Returns its class, for `remove`.
     pub(super) fn add(&mut self, namespace: &Str, labels: &Labels, node: &NodeInfo) -> ClassId {
         let id = self.class(namespace, labels);
         let class = &mut self.classes[id.0 as usize];
         class.pods += 1;
         *class.nodes.entry(node.id).or_insert(0) += 1;
         for group in &class.groups {
-            self.groups[group.0 as usize].change(node, true);
+            self.groups[group.0 as usize].update_count(node, true);
         }
         id
     }
@@ -77,25 +74,25 @@ impl SpreadIndex {
     pub(super) fn remove(&mut self, id: ClassId, node: &NodeInfo) {
         let class = &mut self.classes[id.0 as usize];
         class.pods -= 1;
-        let here = class.nodes.get_mut(&node.id).expect("a pod leaves the node it was counted on");
-        *here -= 1;
-        if *here == 0 {
+        let count = class.nodes.get_mut(&node.id).expect("a pod leaves the node it was counted on");
+        *count -= 1;
+        if *count == 0 {
             class.nodes.remove(&node.id);
         }
         for group in &class.groups {
-            self.groups[group.0 as usize].change(node, false);
+            self.groups[group.0 as usize].update_count(node, false);
         }
         if class.pods == 0 {
             self.forget_class(id);
         }
     }
 
-    /// A node (with its pods) begins or ceases to count in the topology values it has.
-    pub(super) fn count_node(&mut self, node: &NodeInfo, comes: bool) {
+    /// Adds or subtracts a node's pods in its topology values.
+    pub(super) fn count_node(&mut self, node: &NodeInfo, added: bool) {
         for group in &mut self.groups {
             let pods = group.by_node.get(node.id.index()).copied().unwrap_or(0);
             if pods > 0 {
-                group.change_values(node, pods, comes);
+                group.update_value_counts(node, pods, added);
             }
         }
     }
@@ -108,13 +105,13 @@ impl SpreadIndex {
         nodes: &[NodeInfo],
     ) -> GroupId {
         self.clock += 1;
-        let wanted = (namespace.clone(), selector.clone());
-        if let Some(known) = self.group_ids.get(&wanted) {
-            self.groups[known.0 as usize].used = self.clock;
-            return *known;
+        let key = (namespace.clone(), selector.clone());
+        if let Some(existing) = self.group_ids.get(&key) {
+            self.groups[existing.0 as usize].used = self.clock;
+            return *existing;
         }
-        let id = self.place_for_group();
-        let group = self.count_group(id, wanted.clone(), nodes.len());
+        let id = self.allocate_group_id();
+        let group = self.count_group(id, key.clone(), nodes.len());
         if id.0 as usize == self.groups.len() {
             self.groups.push(group);
         } else {
@@ -122,7 +119,7 @@ impl SpreadIndex {
         }
         self.group_selectors.set(namespace, id, Some(selector));
         self.by_age.insert(self.clock, id);
-        self.group_ids.insert(wanted, id);
+        self.group_ids.insert(key, id);
         id
     }
 
@@ -133,7 +130,7 @@ impl SpreadIndex {
         self.by_node(group).get(node.index()).copied().unwrap_or(0)
     }
 
-    /// The same for all nodes, by their number; those beyond its end have none.
+    /// The counts by node index. Missing entries are 0.
     #[inline]
     #[must_use]
     pub fn by_node(&self, group: GroupId) -> &[u32] {
@@ -143,8 +140,8 @@ impl SpreadIndex {
     /// Pods of the group in each value of a topology key, over all present nodes.
     pub(super) fn by_value(&mut self, group: GroupId, key: KeyId, nodes: &[NodeInfo]) -> &[u32] {
         let group = &mut self.groups[group.0 as usize];
-        let place = match group.by_value.iter().position(|(known, _)| *known == key) {
-            Some(place) => place,
+        let index = match group.by_value.iter().position(|(existing, _)| *existing == key) {
+            Some(index) => index,
             None => {
                 let mut counts = Vec::new();
                 for node in nodes.iter().filter(|node| node.node.is_some()) {
@@ -157,16 +154,17 @@ impl SpreadIndex {
                 group.by_value.len() - 1
             }
         };
-        &group.by_value[place].1
+        &group.by_value[index].1
     }
 
     fn class(&mut self, namespace: &Str, labels: &Labels) -> ClassId {
-        let wanted = (namespace.clone(), labels.clone());
-        if let Some(known) = self.class_ids.get(&wanted) {
-            return *known;
+        let key = (namespace.clone(), labels.clone());
+        if let Some(existing) = self.class_ids.get(&key) {
+            return *existing;
         }
-        let selecting = self.group_selectors.selecting(namespace, labels).into_iter().copied();
-        let class = Class {
+        let selecting =
+            self.group_selectors.matching_selectors(namespace, labels).into_iter().copied();
+        let class = PodClass {
             namespace: namespace.clone(),
             labels: labels.clone(),
             pods: 0,
@@ -184,28 +182,28 @@ impl SpreadIndex {
             }
         };
         self.class_labels.insert(namespace, &id, labels);
-        self.class_ids.insert(wanted, id);
+        self.class_ids.insert(key, id);
         id
     }
 
     fn forget_class(&mut self, id: ClassId) {
         let class = &mut self.classes[id.0 as usize];
-        let known = (class.namespace.clone(), std::mem::take(&mut class.labels));
+        let existing = (class.namespace.clone(), std::mem::take(&mut class.labels));
         class.groups.clear();
-        self.class_ids.remove(&known);
-        self.class_labels.remove(&known.0, &id, &known.1);
+        self.class_ids.remove(&existing);
+        self.class_labels.remove(&existing.0, &id, &existing.1);
         self.free_classes.push(id);
     }
 
-    /// A new number, or that of the group unused for longest.
-    fn place_for_group(&mut self) -> GroupId {
+    /// Returns a new ID, or evicts the least recently used group.
+    fn allocate_group_id(&mut self) -> GroupId {
         if self.groups.len() < GROUPS_MAX {
             return GroupId(u32::try_from(self.groups.len()).expect("groups are few"));
         }
         let id = loop {
-            let (filed, id) = self.by_age.pop_first().expect("every group has an age");
+            let (recorded, id) = self.by_age.pop_first().expect("every group has an age");
             let used = self.groups[id.0 as usize].used;
-            if used == filed {
+            if used == recorded {
                 break id;
             }
             self.by_age.insert(used, id);
@@ -213,7 +211,7 @@ impl SpreadIndex {
         let old = &self.groups[id.0 as usize];
         self.group_ids.remove(&(old.namespace.clone(), old.selector.clone()));
         self.group_selectors.set(&old.namespace, id, None);
-        for class in self.class_labels.selected(&old.namespace, requirements(&old.selector)) {
+        for class in self.class_labels.matching_keys(&old.namespace, requirements(&old.selector)) {
             self.classes[class.0 as usize].groups.retain(|other| *other != id);
         }
         id
@@ -224,38 +222,37 @@ impl SpreadIndex {
         id: GroupId,
         (namespace, selector): (Str, LabelSelector),
         nodes: usize,
-    ) -> Group {
+    ) -> SelectorGroup {
         let mut by_node = vec![0; nodes];
-        for class in self.class_labels.selected(&namespace, requirements(&selector)) {
+        for class in self.class_labels.matching_keys(&namespace, requirements(&selector)) {
             let class = &mut self.classes[class.0 as usize];
             class.groups.push(id);
             for (node, pods) in &class.nodes {
                 *slot(&mut by_node, node.index()) += pods;
             }
         }
-        Group { namespace, selector, by_node, by_value: Vec::new(), used: self.clock }
+        SelectorGroup { namespace, selector, by_node, by_value: Vec::new(), used: self.clock }
     }
 }
 
-impl Group {
-    /// One pod more or less on `node`.
-    fn change(&mut self, node: &NodeInfo, comes: bool) {
-        let here = slot(&mut self.by_node, node.id.index());
-        *here = if comes { *here + 1 } else { *here - 1 };
+impl SelectorGroup {
+    fn update_count(&mut self, node: &NodeInfo, added: bool) {
+        let count = slot(&mut self.by_node, node.id.index());
+        *count = if added { *count + 1 } else { *count - 1 };
         if node.node.is_some() {
-            self.change_values(node, 1, comes);
+            self.update_value_counts(node, 1, added);
         }
     }
 
-    fn change_values(&mut self, node: &NodeInfo, pods: u32, comes: bool) {
+    fn update_value_counts(&mut self, node: &NodeInfo, pods: u32, added: bool) {
         for (key, counts) in &mut self.by_value {
-            let there = slot(counts, node.value(*key).index());
-            *there = if comes { *there + pods } else { *there - pods };
+            let count = slot(counts, node.value(*key).index());
+            *count = if added { *count + pods } else { *count - pods };
         }
     }
 }
 
-/// The counter at `index`, made if need be.
+/// The counter at `index`, growing the vector if needed.
 fn slot(counts: &mut Vec<u32>, index: usize) -> &mut u32 {
     if index >= counts.len() {
         counts.resize(index + 1, 0);

@@ -9,6 +9,9 @@ use crate::kernel::FixedMap;
 
 use super::node_info::NodeId;
 
+#[doc(hidden)]
+pub use crate::aliases::scheduler_topology_interning::*;
+
 /// A registered topology key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct KeyId(u32);
@@ -38,35 +41,35 @@ impl ValueId {
 
 /// One key with its values.
 #[derive(Clone, Debug)]
-struct Key {
+struct TopologyKey {
     name: Str,
     ids: FixedMap<Str, ValueId>,
     names: Vec<Str>,
     /// How many present nodes have each value; at [`ValueId::MISSING`]: have none.
     nodes: Vec<u32>,
-    /// The value of each node, here too, where it is near its neighbours'.
+    /// Each node's value, duplicated here for cache locality.
     by_node: Vec<ValueId>,
 }
 
 /// All registered keys.
 #[derive(Clone, Debug, Default)]
-pub struct Topology {
-    keys: Vec<Key>,
+pub struct TopologyIndex {
+    keys: Vec<TopologyKey>,
 }
 
-impl Topology {
-    /// The number of a key; none when nobody has registered it.
+impl TopologyIndex {
+    /// The ID of a registered key.
     #[must_use]
     pub fn key(&self, name: &str) -> Option<KeyId> {
-        let place = self.keys.iter().position(|key| key.name == name)?;
-        u32::try_from(place).ok().map(KeyId)
+        let index = self.keys.iter().position(|key| key.name == name)?;
+        u32::try_from(index).ok().map(KeyId)
     }
 
     /// Registers a key that is not known yet; the nodes must be given their values afterwards.
     pub(super) fn register(&mut self, name: &Str) -> KeyId {
         let id = KeyId(u32::try_from(self.keys.len()).expect("there are few topology keys"));
         let names = vec![Str::new()];
-        self.keys.push(Key {
+        self.keys.push(TopologyKey {
             name: name.clone(),
             ids: FixedMap::default(),
             names,
@@ -93,21 +96,20 @@ impl Topology {
         self.keys.iter_mut().map(|key| key.value_of(labels)).collect()
     }
 
-    /// A present node has these values (or has them no longer).
-    pub(super) fn count_node(&mut self, values: &[ValueId], comes: bool) {
+    /// Increments or decrements the node count of each value.
+    pub(super) fn count_node(&mut self, values: &[ValueId], added: bool) {
         for (key, value) in self.keys.iter_mut().zip(values) {
             let nodes = &mut key.nodes[value.index()];
-            *nodes = if comes { *nodes + 1 } else { *nodes - 1 };
+            *nodes = if added { *nodes + 1 } else { *nodes - 1 };
         }
     }
 
-    /// One more present node has this value of a key that was just registered.
+    /// Counts a node for a newly registered key.
     pub(super) fn count_node_in(&mut self, key: KeyId, value: ValueId) {
         self.keys[key.index()].nodes[value.index()] += 1;
     }
 
-    /// The values of a node, by key.
-    pub(super) fn place_node(&mut self, node: NodeId, values: &[ValueId]) {
+    pub(super) fn set_node_values(&mut self, node: NodeId, values: &[ValueId]) {
         for (key, value) in self.keys.iter_mut().zip(values) {
             if key.by_node.len() <= node.index() {
                 key.by_node.resize(node.index() + 1, ValueId::MISSING);
@@ -116,15 +118,15 @@ impl Topology {
         }
     }
 
-    /// What `key` is on a present node; [`ValueId::MISSING`] without that label.
+    /// A node's value for `key`, or [`ValueId::MISSING`].
     #[inline]
     #[must_use]
     pub fn value_on(&self, node: NodeId, key: KeyId) -> ValueId {
-        let known = self.keys[key.index()].by_node.get(node.index());
-        known.copied().unwrap_or(ValueId::MISSING)
+        let value = self.keys[key.index()].by_node.get(node.index());
+        value.copied().unwrap_or(ValueId::MISSING)
     }
 
-    /// The same for all nodes, by their number; those beyond its end have none.
+    /// The values by node index. Nodes past the end have none.
     #[must_use]
     pub fn values_by_node(&self, key: KeyId) -> &[ValueId] {
         &self.keys[key.index()].by_node
@@ -149,11 +151,11 @@ impl Topology {
     }
 }
 
-impl Key {
+impl TopologyKey {
     fn value_of(&mut self, labels: &Labels) -> ValueId {
         let Some(text) = labels.get(&self.name) else { return ValueId::MISSING };
-        if let Some(known) = self.ids.get(text) {
-            return *known;
+        if let Some(value) = self.ids.get(text) {
+            return *value;
         }
         let id = ValueId(u32::try_from(self.names.len()).expect("values are fewer than 2^32"));
         self.ids.insert(text.clone(), id);

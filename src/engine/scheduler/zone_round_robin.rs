@@ -1,6 +1,6 @@
 //! The order in which nodes are evaluated: round robin across zones.
 //!
-//! When only a part of a large cluster is looked at, that part lies in all zones.
+//! This ensures that a partial search of a large cluster covers all zones.
 //! Source: kubernetes/kubernetes:pkg/scheduler/backend/cache/node_tree.go.
 
 use crate::api::well_known_constants::{LABEL_REGION, LABEL_ZONE};
@@ -11,7 +11,7 @@ use super::node_info::NodeId;
 /// Region and zone, which together tell zones apart.
 type ZoneKey = (Str, Str);
 
-/// Nodes by zone; zones and nodes in the order in which they came.
+/// Nodes grouped by zone, in insertion order.
 #[derive(Clone, Debug, Default)]
 pub struct NodeOrder {
     zones: Vec<(ZoneKey, Vec<NodeId>)>,
@@ -26,30 +26,28 @@ fn zone_of(node: &Node) -> ZoneKey {
 }
 
 impl NodeOrder {
-    /// A node came.
     pub(super) fn add(&mut self, id: NodeId, node: &Node) {
         let zone = zone_of(node);
-        match self.zones.iter_mut().find(|(known, _)| *known == zone) {
+        match self.zones.iter_mut().find(|(other, _)| *other == zone) {
             Some((_, nodes)) => nodes.push(id),
             None => self.zones.push((zone, vec![id])),
         }
         self.stale = true;
     }
 
-    /// A node went.
     pub(super) fn remove(&mut self, id: NodeId, node: &Node) {
         let zone = zone_of(node);
-        if let Some(place) = self.zones.iter().position(|(known, _)| *known == zone) {
-            let nodes = &mut self.zones[place].1;
-            nodes.retain(|known| *known != id);
+        if let Some(index) = self.zones.iter().position(|(other, _)| *other == zone) {
+            let nodes = &mut self.zones[index].1;
+            nodes.retain(|other| *other != id);
             if nodes.is_empty() {
-                self.zones.remove(place);
+                self.zones.remove(index);
             }
         }
         self.stale = true;
     }
 
-    /// A node changed: it moves only when its zone did.
+    /// Moves a node if its zone changed.
     pub(super) fn update(&mut self, id: NodeId, old: &Node, new: &Node) {
         if zone_of(old) != zone_of(new) {
             self.remove(id, old);
@@ -57,7 +55,7 @@ impl NodeOrder {
         }
     }
 
-    /// The nodes, one of each zone in turn.
+    /// Rebuilds the round-robin order if it is stale.
     pub(super) fn refresh(&mut self) {
         if !self.stale {
             return;
@@ -85,7 +83,7 @@ mod tests {
     use crate::api::ObjectMeta;
 
     #[test]
-    fn zones_take_turns() {
+    fn nodes_are_ordered_round_robin_by_zone() {
         let node = |zone: &str| Node {
             metadata: ObjectMeta {
                 labels: [(LABEL_ZONE, zone)].into_iter().collect(),

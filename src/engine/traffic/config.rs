@@ -11,7 +11,7 @@ pub struct Config {
     pub request_timeout: Span,
     /// How often an outside balancer asks each node whether it takes connections. Default: 5 s.
     pub health_check_interval: Span,
-    /// After so many checks without an answer a node gets no more connections. Default: 2.
+    /// The number of missed checks after which a node is unhealthy. Default: 2.
     pub health_check_threshold: u32,
 }
 
@@ -25,7 +25,7 @@ impl Default for Config {
     }
 }
 
-/// What a scenario can change by name.
+/// The settings that a scenario can override.
 pub const SETTINGS: &[Setting<Config>] = &[
     setting!(Config, request_timeout, "requestTimeout", "Prova: how patient people are", "10ms"),
     setting!(

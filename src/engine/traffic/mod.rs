@@ -1,8 +1,8 @@
 //! Clients that send requests to Services, so that availability is measured per request.
 //!
-//! A client calls at a rate that may change over time, whether the answers come or not (people
-//! do not wait for each other). It stands on a node, or outside before a `node_load_balancer` that spreads
-//! connections over the healthy nodes; the rules of that node decide which pod answers.
+//! A client is open-loop: it sends at a possibly varying rate regardless of responses. It runs on a node, or
+//! externally behind a `node_load_balancer` that spreads connections over healthy nodes. That node's rules
+//! select the pod.
 //!
 //! Layer: 3
 //! Imports: kernel, api, wire
@@ -17,110 +17,108 @@ use std::sync::Arc;
 use crate::api::{ObjectKey, Str};
 use crate::kernel::{Dist, Purpose, SimTime, Slot, Span, Start, Ticket, Timer};
 use crate::wire::Cx;
-use crate::wire::ingress_routing_table::{Led, Url};
-use crate::wire::network_policy_table::Barred;
-use crate::wire::node_machine_messages::{Dial, EntryPoint, RuntimeIn};
+use crate::wire::ingress_routing_table::{MatchedRoute, Url};
+use crate::wire::network_policy_table::PolicyDenial;
+use crate::wire::node_machine_messages::{DialRequest, EntryPoint, RuntimeIn};
 use crate::wire::observer_notes::{Note, RequestLost, RequestNote};
 use crate::wire::traffic_client_messages::{RateCurve, TrafficIn, TrafficTimer};
 
 pub use config::{Config, SETTINGS};
-use node_load_balancer::Balancer;
+use node_load_balancer::NodeLoadBalancer;
 pub use request_stats::Stats;
 
-/// When requests come.
+#[doc(hidden)]
+pub use crate::aliases::traffic::*;
+
+/// The random stream for request arrivals.
 const ARRIVALS: Purpose = Purpose::named("arrivals");
 
 /// One request, in thousandths of a request per second times nanoseconds.
 const ONE_REQUEST: u64 = 1_000_000_000_000;
-/// The rate is looked at least this often.
-const LOOK: Span = Span::secs(1);
+/// The maximum interval between rate updates.
+const RATE_REFRESH: Span = Span::secs(1);
 
-/// A client and whom it calls.
+/// A client and its target Service.
 #[derive(Clone, Debug)]
-pub struct Client {
-    /// Its name.
+pub struct TrafficClient {
     pub name: Str,
-    /// The Service.
     pub service: ObjectKey,
-    /// Which port of it; 0 means the first.
+    /// The Service port; 0 means the first.
     pub port: i32,
-    /// What it asks the Service for: an ingress controller behind it sends the request on by that.
+    /// The request URL, by which an ingress controller routes.
     pub url: Option<Arc<Url>>,
-    /// The Services that each request passes after that one, each called from the machine of the one
-    /// before; the last one keeps what the request brings.
+    /// Further Services that each request passes through, each called from the previous one's node. The last
+    /// one stores the request's data.
     pub through: Arc<[ObjectKey]>,
-    /// How often.
+    /// The request rate over time.
     pub curve: RateCurve,
-    /// From where.
-    pub origin: Origin,
-    /// Through which door of the Service.
+    pub origin: ClientOrigin,
+    /// The Service entry point to use.
     pub door: EntryPoint,
-    /// From how many addresses, one after the other; at least 1.
+    /// The number of source addresses, used in rotation. At least 1.
     pub sources: u32,
 }
 
-/// Where a client stands.
+/// Where a client runs.
 #[derive(Clone, Debug)]
-pub enum Origin {
+pub enum ClientOrigin {
     /// On this machine.
     Machine(Slot),
-    /// Outside, before a balancer that takes any of these machines.
+    /// External, behind a load balancer for these machines.
     Outside(Arc<[Slot]>),
 }
 
-/// The actor.
 #[derive(Clone, Debug)]
-pub struct Traffic {
+pub struct TrafficGenerator {
     config: Arc<Config>,
-    client: Client,
+    client: TrafficClient,
     /// When the present curve began.
     began: SimTime,
-    /// What is missing to the next request.
-    missing: u64,
-    looked: SimTime,
+    /// The remaining gap until the next request, in the units of `ONE_REQUEST`.
+    remaining: u64,
+    updated_at: SimTime,
     rate: u64,
     arrival: Timer,
     timeout: Timer,
     next: u64,
-    /// Requests without an end, oldest first; numbers run without gaps.
-    pending: VecDeque<Request>,
-    /// Where it stands outside.
-    balancer: Option<Balancer>,
+    /// Unfinished requests, oldest first and consecutively numbered.
+    pending: VecDeque<PendingRequest>,
+    /// The load balancer of an external client.
+    balancer: Option<NodeLoadBalancer>,
     stats: Stats,
 }
 
-/// A request.
 #[derive(Clone, Debug)]
-struct Request {
+struct PendingRequest {
     number: u64,
     sent: SimTime,
     machine: Slot,
     pod: Option<ObjectKey>,
-    /// The way that an ingress controller showed to it.
-    led: Option<Box<Led>>,
+    /// The route chosen by an ingress controller.
+    led: Option<Box<MatchedRoute>>,
     /// The network policy that dropped its packets.
-    barred: Option<Box<Barred>>,
-    /// The machine whose pod of DNS has not answered yet.
+    barred: Option<Box<PolicyDenial>>,
+    /// The machine of the DNS pod whose answer is pending.
     name_server: Option<Slot>,
     /// How many Services have answered.
     passed: usize,
-    over: bool,
+    finished: bool,
 }
 
-impl Traffic {
+impl TrafficGenerator {
     /// A client that begins to call at the start of the run.
     #[must_use]
-    pub fn new(config: Arc<Config>, client: Client) -> Self {
+    pub fn new(config: Arc<Config>, client: TrafficClient) -> Self {
         let balancer = match &client.origin {
-            Origin::Machine(_) => None,
-            Origin::Outside(machines) => Some(Balancer::new(machines)),
+            ClientOrigin::Machine(_) => None,
+            ClientOrigin::Outside(machines) => Some(NodeLoadBalancer::new(machines)),
         };
-        Traffic {
+        TrafficGenerator {
             config,
             client,
             began: SimTime::ZERO,
-            missing: 0,
-            looked: SimTime::ZERO,
+            remaining: 0,
+            updated_at: SimTime::ZERO,
             rate: 0,
             arrival: Timer::default(),
             timeout: Timer::default(),
@@ -131,11 +129,11 @@ impl Traffic {
         }
     }
 
-    /// Begins to call.
+    /// Starts sending requests.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
         self.began = cx.now();
-        self.missing = self.distance(cx);
-        self.look(cx);
+        self.remaining = self.draw_gap(cx);
+        self.schedule_arrival(cx);
         self.check_health(cx);
     }
 
@@ -143,97 +141,95 @@ impl Traffic {
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: TrafficIn) {
         match msg {
             TrafficIn::Routed { request, pod } => {
-                if let Some(known) = self.request(request) {
-                    known.pod = Some(*pod);
+                if let Some(pending) = self.request(request) {
+                    pending.pod = Some(*pod);
                 }
             }
             TrafficIn::Served { request } => {
-                if !self.goes_on(cx, from, request) {
-                    self.end(cx, request, None);
+                if !self.forward_to_next_service(cx, from, request) {
+                    self.finish_request(cx, request, None);
                 }
             }
-            TrafficIn::Refused { request, why, led } => {
-                if let Some(known) = self.request(request).filter(|_| led.is_some()) {
-                    known.led = led;
+            TrafficIn::Refused { request, why: reason, led } => {
+                if let Some(pending) = self.request(request).filter(|_| led.is_some()) {
+                    pending.led = led;
                 }
-                self.end(cx, request, Some(why));
+                self.finish_request(cx, request, Some(reason));
             }
-            TrafficIn::Led { request, way } => {
-                if let Some(known) = self.request(request) {
-                    known.led = Some(way);
+            TrafficIn::Led { request, way: route } => {
+                if let Some(pending) = self.request(request) {
+                    pending.led = Some(route);
                 }
             }
             TrafficIn::Barred { request, by } => {
-                if let Some(known) = self.request(request) {
-                    known.barred = Some(by);
+                if let Some(pending) = self.request(request) {
+                    pending.barred = Some(by);
                 }
             }
             TrafficIn::Resolving { request, server } => {
-                if let Some(known) = self.request(request) {
-                    known.name_server = server;
+                if let Some(pending) = self.request(request) {
+                    pending.name_server = server;
                 }
             }
             TrafficIn::Healthy { balanced } => {
                 if let Some(balancer) = &mut self.balancer {
-                    balancer.answered(from, balanced);
+                    balancer.on_health_response(from, balanced);
                 }
             }
             TrafficIn::Leaves { machine, leaves } => {
                 if let Some(balancer) = &mut self.balancer {
-                    balancer.leaves(machine, leaves);
+                    balancer.set_draining(machine, leaves);
                 }
             }
             TrafficIn::SetRate(curve) => {
                 self.client.curve = *curve;
-                self.pass(cx.now());
+                self.advance(cx.now());
                 self.began = cx.now();
-                self.look(cx);
+                self.schedule_arrival(cx);
             }
-            TrafficIn::Timer(TrafficTimer::Arrival(ticket)) => self.arrival_due(cx, ticket),
-            TrafficIn::Timer(TrafficTimer::Timeout(ticket)) => self.timeout_due(cx, ticket),
+            TrafficIn::Timer(TrafficTimer::Arrival(ticket)) => self.on_arrival_timer(cx, ticket),
+            TrafficIn::Timer(TrafficTimer::Timeout(ticket)) => self.on_timeout_timer(cx, ticket),
             TrafficIn::Timer(TrafficTimer::CheckHealth(ticket)) => {
-                if self.balancer.as_mut().is_some_and(|balancer| balancer.rings(ticket)) {
+                if self.balancer.as_mut().is_some_and(|balancer| balancer.timer_fires(ticket)) {
                     self.check_health(cx);
                 }
             }
         }
     }
 
-    /// The client dies; what it counted is known.
+    /// Stops the client, keeping its statistics.
     pub fn crash(&mut self) {
         self.pending.clear();
-        self.balancer.iter_mut().for_each(Balancer::crash);
+        self.balancer.iter_mut().for_each(NodeLoadBalancer::crash);
         (self.arrival, self.timeout) = (Timer::default(), Timer::default());
         self.rate = 0;
     }
 
-    /// What it counted so far.
+    /// The request statistics so far.
     #[must_use]
     pub const fn stats(&self) -> &Stats {
         &self.stats
     }
 
-    /// How often it calls at present [thousandths of a request per second].
+    /// The current rate [thousandths of a request per second].
     #[must_use]
     pub const fn rate(&self) -> u64 {
         self.rate
     }
 
-    /// The requests without an end: the machine whose rules were asked, the pod they named, and
-    /// when the request was sent.
+    /// The in-flight requests: routing machine, selected pod and send time.
     pub fn under_way(&self) -> impl Iterator<Item = (Slot, Option<&ObjectKey>, SimTime)> {
-        let open = self.pending.iter().filter(|request| !request.over);
+        let open = self.pending.iter().filter(|request| !request.finished);
         open.map(|request| (request.machine, request.pod.as_ref(), request.sent))
     }
 
-    /// Who it is and whom it calls.
     #[must_use]
-    pub const fn client(&self) -> &Client {
+    pub const fn client(&self) -> &TrafficClient {
         &self.client
     }
 
-    /// The distance to the next request.
-    fn distance(&self, cx: &mut Cx<'_>) -> u64 {
+    /// Draws the gap until the next request.
+    fn draw_gap(&self, cx: &mut Cx<'_>) -> u64 {
         if self.client.curve.even {
             return ONE_REQUEST;
         }
@@ -241,35 +237,35 @@ impl Traffic {
         Dist::Exponential { mean }.draw(cx.chance(ARRIVALS)).as_nanos().max(1)
     }
 
-    /// Takes off what passed at the present rate.
-    fn pass(&mut self, now: SimTime) {
-        let passed = u128::from(now.since(self.looked).as_nanos()) * u128::from(self.rate);
-        self.missing = self.missing.saturating_sub(u64::try_from(passed).unwrap_or(u64::MAX));
-        self.looked = now;
+    /// Subtracts the elapsed time at the current rate.
+    fn advance(&mut self, now: SimTime) {
+        let passed = u128::from(now.since(self.updated_at).as_nanos()) * u128::from(self.rate);
+        self.remaining = self.remaining.saturating_sub(u64::try_from(passed).unwrap_or(u64::MAX));
+        self.updated_at = now;
     }
 
-    /// Looks at the rate, and when the next request would come at it.
-    fn look(&mut self, cx: &mut Cx<'_>) {
+    /// Updates the rate and arms the arrival timer.
+    fn schedule_arrival(&mut self, cx: &mut Cx<'_>) {
         let now = cx.now();
-        self.looked = now;
+        self.updated_at = now;
         self.rate = self.client.curve.at(now.since(self.began));
         let wait = match self.rate {
-            0 => LOOK,
-            rate => Span::nanos(self.missing.div_ceil(rate)).min(LOOK),
+            0 => RATE_REFRESH,
+            rate => Span::nanos(self.remaining.div_ceil(rate)).min(RATE_REFRESH),
         };
         self.arrival.arm(cx, wait, |ticket| TrafficIn::Timer(TrafficTimer::Arrival(ticket)).into());
     }
 
-    fn arrival_due(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    fn on_arrival_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
         if !self.arrival.rings(ticket) {
             return;
         }
-        self.pass(cx.now());
-        if self.missing == 0 {
-            self.missing = self.distance(cx);
+        self.advance(cx.now());
+        if self.remaining == 0 {
+            self.remaining = self.draw_gap(cx);
             self.send(cx);
         }
-        self.look(cx);
+        self.schedule_arrival(cx);
     }
 
     fn send(&mut self, cx: &mut Cx<'_>) {
@@ -278,7 +274,7 @@ impl Traffic {
         self.stats.sent += 1;
         let found = self.machine(cx);
         let machine = found.unwrap_or(Slot::OUTSIDE);
-        self.pending.push_back(Request {
+        self.pending.push_back(PendingRequest {
             number,
             sent,
             machine,
@@ -287,15 +283,15 @@ impl Traffic {
             barred: None,
             name_server: None,
             passed: 0,
-            over: false,
+            finished: false,
         });
         if found.is_none() {
-            return self.end(cx, number, Some(RequestLost::NoEndpoint));
+            return self.finish_request(cx, number, Some(RequestLost::NoEndpoint));
         }
         if !self.timeout.armed() {
             self.arm_timeout(cx, self.config.request_timeout);
         }
-        let dial = Dial {
+        let dial = DialRequest {
             client: cx.me(),
             request: number,
             service: self.client.service.clone(),
@@ -308,17 +304,17 @@ impl Traffic {
         cx.send(machine, RuntimeIn::Dial(Box::new(dial)));
     }
 
-    /// The Service that has answered asks the next one on the way, if there is one.
+    /// Forwards a request to the next Service in the chain. Returns false at the end.
     ///
     /// Simplified: each Service has done its own work before it asks the next.
-    fn goes_on(&mut self, cx: &mut Cx<'_>, from: Slot, number: u64) -> bool {
+    fn forward_to_next_service(&mut self, cx: &mut Cx<'_>, from: Slot, number: u64) -> bool {
         let (through, url) = (self.client.through.clone(), self.client.url.clone());
-        let asked = self.client.service.clone();
-        let Some(request) = self.request(number).filter(|request| !request.over) else {
+        let entry = self.client.service.clone();
+        let Some(request) = self.request(number).filter(|request| !request.finished) else {
             return false;
         };
         let (service, url) = match url {
-            Some(url) if request.passed == 0 => (&asked, Some(url)),
+            Some(url) if request.passed == 0 => (&entry, Some(url)),
             url => match through.get(request.passed - usize::from(url.is_some())) {
                 Some(service) => (service, None),
                 None => return false,
@@ -326,17 +322,26 @@ impl Traffic {
         };
         (request.passed, request.machine) = (request.passed + 1, from);
         let (client, service, pod) = (cx.me(), service.clone(), request.pod.take());
-        let (port, door, source) = (0, EntryPoint::Inside, 0);
-        let dial = Dial { client, request: number, service, port, door, source, pod, url };
+        let (port, entry_point, source) = (0, EntryPoint::Inside, 0);
+        let dial = DialRequest {
+            client,
+            request: number,
+            service,
+            port,
+            door: entry_point,
+            source,
+            pod,
+            url,
+        };
         cx.send(from, RuntimeIn::Dial(Box::new(dial)));
         true
     }
 
-    /// The machine whose rules decide; none when there is none.
+    /// The machine that routes the next request, if any.
     fn machine(&self, cx: &mut Cx<'_>) -> Option<Slot> {
         match (&self.client.origin, &self.balancer) {
-            (Origin::Machine(machine), _) => Some(*machine),
-            (Origin::Outside(_), balancer) => balancer.as_ref()?.choose(cx, self.client.door),
+            (ClientOrigin::Machine(machine), _) => Some(*machine),
+            (ClientOrigin::Outside(_), balancer) => balancer.as_ref()?.choose(cx, self.client.door),
         }
     }
 
@@ -346,31 +351,33 @@ impl Traffic {
         }
     }
 
-    fn request(&mut self, number: u64) -> Option<&mut Request> {
+    fn request(&mut self, number: u64) -> Option<&mut PendingRequest> {
         let first = self.pending.front()?.number;
-        let place = usize::try_from(number.checked_sub(first)?).ok()?;
-        self.pending.get_mut(place)
+        let index = usize::try_from(number.checked_sub(first)?).ok()?;
+        self.pending.get_mut(index)
     }
 
-    /// A request has ended: served, or lost.
-    fn end(&mut self, cx: &mut Cx<'_>, number: u64, lost: Option<RequestLost>) {
+    /// Records a request as served or lost.
+    fn finish_request(&mut self, cx: &mut Cx<'_>, number: u64, lost: Option<RequestLost>) {
         let now = cx.now();
-        let Some(request) = self.request(number).filter(|request| !request.over) else { return };
-        request.over = true;
+        let Some(request) = self.request(number).filter(|request| !request.finished) else {
+            return;
+        };
+        request.finished = true;
         let took = now.since(request.sent);
-        let asked = Some(request.machine).filter(|machine| *machine != Slot::OUTSIDE);
+        let entry = Some(request.machine).filter(|machine| *machine != Slot::OUTSIDE);
         let (pod, passed) = (request.pod.take(), request.passed);
         let (led, barred) = (request.led.take(), request.barred.take());
         let name_server = request.name_server.filter(|_| lost == Some(RequestLost::TimedOut));
         let lost = if name_server.is_some() { Some(RequestLost::NoDns) } else { lost };
         match lost {
-            None => self.stats.serve(took),
-            Some(why) => self.stats.lose(why),
+            None => self.stats.record_success(took),
+            Some(reason) => self.stats.record_loss(reason),
         }
         let through = &self.client.through;
         let first = 1 + usize::from(self.client.url.is_some());
-        let silent = passed.checked_sub(first).filter(|_| lost.is_some());
-        let beyond = silent.and_then(|place| through.get(place));
+        let failed_hop = passed.checked_sub(first).filter(|_| lost.is_some());
+        let beyond = failed_hop.and_then(|index| through.get(index));
         cx.note(|| {
             Note::Request(Box::new(RequestNote {
                 client: self.client.name.clone(),
@@ -379,7 +386,7 @@ impl Traffic {
                 led,
                 beyond: beyond.cloned(),
                 pod,
-                asked,
+                asked: entry,
                 name_server,
                 took,
                 lost,
@@ -387,7 +394,7 @@ impl Traffic {
                 keeps: lost.is_none() && !through.is_empty(),
             }))
         });
-        while self.pending.front().is_some_and(|first| first.over) {
+        while self.pending.front().is_some_and(|first| first.finished) {
             self.pending.pop_front();
         }
     }
@@ -396,20 +403,20 @@ impl Traffic {
         self.timeout.arm(cx, wait, |ticket| TrafficIn::Timer(TrafficTimer::Timeout(ticket)).into());
     }
 
-    fn timeout_due(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    fn on_timeout_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
         if !self.timeout.rings(ticket) {
             return;
         }
         let now = cx.now();
-        let patience = self.config.request_timeout;
+        let timeout = self.config.request_timeout;
         while let Some(first) = self.pending.front() {
-            let deadline = first.sent + patience;
+            let deadline = first.sent + timeout;
             if deadline > now {
                 self.arm_timeout(cx, deadline.since(now));
                 return;
             }
             let number = first.number;
-            self.end(cx, number, Some(RequestLost::TimedOut));
+            self.finish_request(cx, number, Some(RequestLost::TimedOut));
         }
     }
 }

@@ -1,8 +1,7 @@
 //! The external load balancer in front of the nodes: health-checks every node and sends clients
 //! only to those that accept connections.
 //!
-//! Where clients come from outside and no cloud has put a balancer before the nodes, they know the
-//! nodes' addresses and choose one themselves, dead or alive.
+//! Without a cloud load balancer, external clients pick a node address themselves, regardless of its health.
 //!
 //! Source: kubernetes-sigs/cloud-provider-azure:pkg/consts/consts.go,
 //! `HealthProbeDefaultProbeInterval` and `HealthProbeDefaultNumOfProbe`; other clouds differ in the
@@ -16,64 +15,62 @@ use crate::wire::traffic_client_messages::{TrafficIn, TrafficTimer};
 
 use super::config::Config;
 
-/// Which node an outside balancer chooses.
+/// The random stream for choosing a node.
 const BALANCE: Purpose = Purpose::named("balance");
 
-/// Most machines behind one balancer; of more, it takes some that lie evenly among them.
+/// The maximum number of backends. Larger clusters are sampled evenly.
 /// Simplified: clouds have such limits too, from 25 machines (GKE) to some hundreds.
 const MACHINES_MAX: usize = 100;
 
-/// A balancer and what it knows of the machines behind it.
 #[derive(Clone, Debug)]
-pub(super) struct Balancer {
-    backends: Vec<Backend>,
-    /// How many of them are healthy.
+pub(super) struct NodeLoadBalancer {
+    backends: Vec<NodeBackend>,
+    /// The number of healthy backends.
     healthy: usize,
-    /// The Service has the address of a cloud's balancer, as the nodes say.
+    /// Whether the nodes report a cloud load balancer address for the Service.
     balanced: bool,
-    round: Timer,
+    check_timer: Timer,
 }
 
-/// A machine behind a balancer.
 #[derive(Clone, Copy, Debug)]
-struct Backend {
+struct NodeBackend {
     machine: Slot,
     healthy: bool,
     /// It answered the last check.
     answered: bool,
     /// Checks in a row without an answer.
     missed: u32,
-    /// It is on its way out, and gets nobody new until it has fallen silent.
-    leaves: bool,
+    /// The machine is being removed and gets no new connections. Cleared once it stops responding.
+    draining: bool,
 }
 
-impl Balancer {
+impl NodeLoadBalancer {
     pub(super) fn new(machines: &[Slot]) -> Self {
         let count = machines.len().min(MACHINES_MAX);
-        let evenly = (0..count).map(|place| machines[place * machines.len() / count]);
-        let fresh = |machine| Backend {
+        let evenly = (0..count).map(|index| machines[index * machines.len() / count]);
+        let fresh = |machine| NodeBackend {
             machine,
             healthy: false,
             answered: false,
             missed: 0,
-            leaves: false,
+            draining: false,
         };
         let backends = evenly.map(fresh).collect();
-        Balancer { backends, healthy: 0, balanced: false, round: Timer::default() }
+        NodeLoadBalancer { backends, healthy: 0, balanced: false, check_timer: Timer::default() }
     }
 
-    /// The process dies; it knows nothing of the machines when it is back.
+    /// Discards all health state.
     pub(super) fn crash(&mut self) {
-        let machines: Vec<Slot> = self.backends.iter().map(|own| own.machine).collect();
-        *self = Balancer::new(&machines);
+        let machines: Vec<Slot> = self.backends.iter().map(|backend| backend.machine).collect();
+        *self = NodeLoadBalancer::new(&machines);
     }
 
-    /// Looks who answered the last round of checks, and begins the next one.
+    /// Evaluates the last round of health checks and starts the next.
     pub(super) fn check(&mut self, cx: &mut Cx<'_>, service: &ObjectKey, config: &Config) {
         for backend in &mut self.backends {
             if !std::mem::take(&mut backend.answered) {
                 backend.missed += 1;
-                backend.leaves &= backend.missed < config.health_check_threshold;
+                backend.draining &= backend.missed < config.health_check_threshold;
                 if backend.healthy && backend.missed >= config.health_check_threshold {
                     backend.healthy = false;
                     self.healthy -= 1;
@@ -81,33 +78,33 @@ impl Balancer {
             }
             cx.send(backend.machine, RuntimeIn::CheckHealth(service.clone()));
         }
-        self.round.arm(cx, config.health_check_interval.max(Span::millis(1)), |ticket| {
+        self.check_timer.arm(cx, config.health_check_interval.max(Span::millis(1)), |ticket| {
             TrafficIn::Timer(TrafficTimer::CheckHealth(ticket)).into()
         });
     }
 
-    pub(super) fn rings(&mut self, ticket: Ticket) -> bool {
-        self.round.rings(ticket)
+    pub(super) fn timer_fires(&mut self, ticket: Ticket) -> bool {
+        self.check_timer.rings(ticket)
     }
 
-    /// A machine takes connections; it says whether the Service has a cloud's balancer.
-    pub(super) fn answered(&mut self, machine: Slot, balanced: bool) {
+    /// Records a passed health check.
+    pub(super) fn on_health_response(&mut self, machine: Slot, balanced: bool) {
         self.balanced = balanced;
-        if let Some(backend) = self.backends.iter_mut().find(|own| own.machine == machine) {
+        if let Some(backend) = self.backends.iter_mut().find(|backend| backend.machine == machine) {
             (backend.answered, backend.missed) = (true, 0);
-            let comes =
-                !backend.leaves && !std::mem::replace(&mut backend.healthy, !backend.leaves);
-            self.healthy += usize::from(comes);
+            let recovered =
+                !backend.draining && !std::mem::replace(&mut backend.healthy, !backend.draining);
+            self.healthy += usize::from(recovered);
         }
     }
 
-    /// A cloud takes its machine back soon, or lets it stay after all: then the next check finds it.
+    /// Marks a machine for removal, or cancels that; it then returns at the next check.
     ///
     /// Source: kubernetes/cloud-provider:controllers/service/controller.go `nodeUntaintedPredicate`.
-    pub(super) fn leaves(&mut self, machine: Slot, leaves: bool) {
-        if let Some(backend) = self.backends.iter_mut().find(|own| own.machine == machine) {
-            backend.leaves = leaves;
-            if leaves {
+    pub(super) fn set_draining(&mut self, machine: Slot, draining: bool) {
+        if let Some(backend) = self.backends.iter_mut().find(|backend| backend.machine == machine) {
+            backend.draining = draining;
+            if draining {
                 self.healthy -= usize::from(std::mem::take(&mut backend.healthy));
             }
         }
@@ -115,8 +112,8 @@ impl Balancer {
 
     /// A machine for a new connection; none when there is none at all. When no machine is healthy,
     /// all are tried, since the checks may be wrong.
-    pub(super) fn choose(&self, cx: &mut Cx<'_>, door: EntryPoint) -> Option<Slot> {
-        let unchecked = match door {
+    pub(super) fn choose(&self, cx: &mut Cx<'_>, entry: EntryPoint) -> Option<Slot> {
+        let unchecked = match entry {
             EntryPoint::Inside | EntryPoint::Any => false,
             EntryPoint::Outside => !self.balanced,
             EntryPoint::NodePort => true,
@@ -126,8 +123,12 @@ impl Balancer {
         if count == 0 {
             return None;
         }
-        let place = cx.chance(BALANCE).index(count);
-        self.backends.iter().filter(|own| all || own.healthy).nth(place).map(|own| own.machine)
+        let index = cx.chance(BALANCE).index(count);
+        self.backends
+            .iter()
+            .filter(|backend| all || backend.healthy)
+            .nth(index)
+            .map(|backend| backend.machine)
     }
 }
 
@@ -136,13 +137,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_machine_that_stays_after_all_is_found_again() {
+    fn undrained_machine_becomes_healthy_again() {
         let machine = Slot(1);
-        let mut balancer = Balancer::new(&[machine]);
-        for (leaves, healthy) in [(false, 1), (true, 0), (false, 1)] {
-            balancer.leaves(machine, leaves);
-            balancer.answered(machine, true);
-            assert_eq!(balancer.healthy, healthy, "leaves: {leaves}");
+        let mut balancer = NodeLoadBalancer::new(&[machine]);
+        for (draining, healthy) in [(false, 1), (true, 0), (false, 1)] {
+            balancer.set_draining(machine, draining);
+            balancer.on_health_response(machine, true);
+            assert_eq!(balancer.healthy, healthy, "leaves: {draining}");
         }
     }
 }

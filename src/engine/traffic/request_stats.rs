@@ -15,13 +15,13 @@ pub struct Stats {
     pub sent: u64,
     /// Requests served in time.
     pub served: u64,
-    /// Requests for which the rules named nobody.
+    /// Requests to a Service with no endpoints.
     pub no_endpoint: u64,
     /// Requests that were turned down.
     pub refused: u64,
     /// Requests without an answer in time.
     pub timed_out: u64,
-    /// Requests that found no door: none to the outside, or no such name.
+    /// Requests with no route, such as an unexposed Service or an unknown name.
     pub no_way: u64,
     latencies: Box<[u32]>,
 }
@@ -35,15 +35,13 @@ impl Default for Stats {
 }
 
 impl Stats {
-    /// A request was served after `took`.
-    pub(super) fn serve(&mut self, took: Span) {
+    pub(super) fn record_success(&mut self, took: Span) {
         self.served += 1;
         self.latencies[bucket(took)] += 1;
     }
 
-    /// A request was lost.
-    pub(super) fn lose(&mut self, why: RequestLost) {
-        match why {
+    pub(super) fn record_loss(&mut self, reason: RequestLost) {
+        match reason {
             RequestLost::NoEndpoint | RequestLost::Unavailable => self.no_endpoint += 1,
             RequestLost::Refused => self.refused += 1,
             RequestLost::TimedOut => self.timed_out += 1,
@@ -63,17 +61,17 @@ impl Stats {
         self.no_endpoint + self.refused + self.timed_out + self.no_way
     }
 
-    /// The time within which `permille` of a thousand served requests were answered, to an
-    /// eighth above; none when none was served.
+    /// The latency at the `permille` quantile, overestimated by at most an eighth. `None` if nothing was
+    /// served.
     #[must_use]
     pub fn latency(&self, permille: u64) -> Option<Span> {
-        let wanted = (self.served * permille.min(1000)).div_ceil(1000).max(1);
+        let rank = (self.served * permille.min(1000)).div_ceil(1000).max(1);
         let mut seen = 0;
-        let place = self.latencies.iter().position(|count| {
+        let index = self.latencies.iter().position(|count| {
             seen += u64::from(*count);
-            seen >= wanted
+            seen >= rank
         });
-        place.map(upper_bound)
+        index.map(upper_bound)
     }
 }
 
@@ -83,11 +81,11 @@ fn bucket(span: Span) -> usize {
     if micros < u64::from(PARTS) {
         return usize::try_from(micros).unwrap_or(0);
     }
-    // Above: the leading bit chooses the row, the next three bits the place in it.
+    // The leading bit selects the row, and the next three bits the column.
     let row = micros.ilog2() - 3;
     let part = (micros >> row) - u64::from(PARTS);
-    let place = u64::from((row + 1) * PARTS) + part;
-    usize::try_from(place).unwrap_or(BUCKETS).min(BUCKETS - 1)
+    let index = u64::from((row + 1) * PARTS) + part;
+    usize::try_from(index).unwrap_or(BUCKETS).min(BUCKETS - 1)
 }
 
 /// The longest duration in a bucket.
@@ -107,7 +105,7 @@ mod tests {
     fn a_quantile_is_at_most_an_eighth_too_high() {
         let mut stats = Stats::default();
         for millis in 1..=1000 {
-            stats.serve(Span::millis(millis));
+            stats.record_success(Span::millis(millis));
         }
         for (permille, millis) in [(500, 500), (990, 990), (1000, 1000)] {
             let got = stats.latency(permille).expect("requests were served");

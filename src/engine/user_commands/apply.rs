@@ -1,10 +1,9 @@
 //! `kubectl apply`: gets each object, then creates it or updates it by a three-way merge.
 //!
-//! kubectl writes what it applied into an annotation. When it applies again it compares three
-//! versions: what was applied last, what is applied now, and what is there. A field that was applied
-//! and no longer is goes; a field that was never applied (an autoscaler's `replicas`) stays as it is,
-//! unless the manifest sets it to `null`.
-//! An object that is refused does not stop the rest.
+//! kubectl records what it applied in an annotation, and later compares the last applied, the new and the
+//! live version. A field removed from the manifest is deleted. A field that was never applied, such as an
+//! HPA's `replicas`, is kept unless the manifest sets it to `null`. A rejected object does not stop the
+//! others.
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/apply/{apply,patcher}.go;
 //! kubernetes/apimachinery:pkg/util/{jsonmergepatch,strategicpatch}.
@@ -19,112 +18,117 @@ use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason};
 
-use super::three_way_merge::Strategy;
+use super::three_way_merge::MergeStrategy;
 
-/// How many times a change is tried again after a conflict.
+/// The maximum number of retries after a conflict.
 /// Source: kubernetes/kubectl:pkg/cmd/apply/patcher.go, `maxPatchRetry`.
-const RETRIES_MAX: u8 = 5;
+const MAX_RETRIES: u8 = 5;
 
-/// An apply under way.
+/// A `kubectl apply` in progress.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Apply {
-    /// Custom kinds that are looked up before anything is written: what one object of the file
-    /// defines, another one cannot use yet.
+pub(super) struct ApplyCommand {
+    /// The custom kinds to resolve before any write. A CRD and its resources therefore cannot be applied
+    /// together.
     /// Source: kubernetes/kubectl:pkg/cmd/apply/apply.go `GetObjects`; kubernetes/kubectl issue 1179.
     to_map: Vec<Kind>,
-    rest: VecDeque<Object>,
-    step: Step,
+    remaining: VecDeque<Object>,
+    step: ApplyStep,
     retries: u8,
     applied: usize,
     errors: Vec<Str>,
 }
 
-/// What was asked about the first object.
+/// The purpose of the in-flight call.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Step {
-    /// Whether a custom kind is defined.
+enum ApplyStep {
+    /// Fetching the CRD of a custom kind.
     Map(Kind),
-    /// Whether it is there.
+    /// Fetching the live object.
     #[default]
-    Look,
-    /// To make or change it.
+    Get,
+    /// Creating or patching the object.
     Write,
 }
 
-impl Apply {
+impl ApplyCommand {
     pub(super) fn new(objects: Vec<Object>) -> Self {
         let mut to_map = Vec::new();
         for kind in objects.iter().map(Object::kind) {
-            let is_new = || !to_map.iter().any(|own| is_same_version(*own, kind));
+            let is_new = || !to_map.iter().any(|other| is_same_version(*other, kind));
             if matches!(kind, Kind::Custom(_)) && is_new() {
                 to_map.push(kind);
             }
         }
-        Apply { to_map, rest: objects.into(), ..Apply::default() }
+        ApplyCommand { to_map, remaining: objects.into(), ..ApplyCommand::default() }
     }
 
-    /// The first call for the next object; none when all had their turn.
-    pub(super) fn next(&mut self) -> Option<ApiCall> {
+    /// The first call for the next object, or `None` when all are done.
+    pub(super) fn next_call(&mut self) -> Option<ApiCall> {
         if let Some(kind) = self.to_map.pop() {
-            self.step = Step::Map(kind);
+            self.step = ApplyStep::Map(kind);
             let facts = kind.facts();
             let key = ObjectKey::new("", format!("{}.{}", facts.plural, facts.group()));
             return Some(ApiCall::Get { kind: Kind::CustomResourceDefinition, key });
         }
-        self.rest.front()?;
-        Some(self.look())
+        self.remaining.front()?;
+        Some(self.get_current())
     }
 
-    fn look(&mut self) -> ApiCall {
-        self.step = Step::Look;
-        let object =
-            self.rest.front().map(namespaced).unwrap_or_else(|| Object::Pod(Default::default()));
+    fn get_current(&mut self) -> ApiCall {
+        self.step = ApplyStep::Get;
+        let object = self
+            .remaining
+            .front()
+            .map(with_default_namespace)
+            .unwrap_or_else(|| Object::Pod(Default::default()));
         ApiCall::Get { kind: object.kind(), key: object.key() }
     }
 
-    /// What follows from the answer to the last call.
-    pub(super) fn answered(&mut self, result: Result<ApiOk, Status>) -> Option<ApiCall> {
-        let object = self.rest.front().map(namespaced)?;
+    /// Handles a response and returns the next call.
+    pub(super) fn on_response(&mut self, result: Result<ApiOk, Status>) -> Option<ApiCall> {
+        let object = self.remaining.front().map(with_default_namespace)?;
         match (self.step, result) {
-            (Step::Map(kind), Ok(found)) => {
-                if !serves(&found, kind) {
-                    self.unmapped(kind, None);
+            (ApplyStep::Map(kind), Ok(response)) => {
+                if !crd_serves(&response, kind) {
+                    self.skip_unmapped_kind(kind, None);
                 }
-                self.next()
+                self.next_call()
             }
-            (Step::Map(kind), Err(status)) => {
+            (ApplyStep::Map(kind), Err(status)) => {
                 let is_missing = status.reason == StatusReason::NotFound;
-                self.unmapped(kind, Some(status.message).filter(|_| !is_missing));
-                self.next()
+                self.skip_unmapped_kind(kind, Some(status.message).filter(|_| !is_missing));
+                self.next_call()
             }
-            (Step::Look, Ok(ApiOk::Object(current))) => match change(&current, &object) {
-                Some(patch) => {
-                    self.step = Step::Write;
-                    let (kind, key) = (object.kind(), object.key());
-                    Some(ApiCall::Patch { kind, key, patch: Box::new(Patch::Merge(patch)) })
+            (ApplyStep::Get, Ok(ApiOk::Object(current))) => {
+                match three_way_patch(&current, &object) {
+                    Some(patch) => {
+                        self.step = ApplyStep::Write;
+                        let (kind, key) = (object.kind(), object.key());
+                        Some(ApiCall::Patch { kind, key, patch: Box::new(Patch::Merge(patch)) })
+                    }
+                    None => self.on_applied(),
                 }
-                None => self.done(),
-            },
-            (Step::Look, Err(status)) if status.reason == StatusReason::NotFound => {
-                self.step = Step::Write;
+            }
+            (ApplyStep::Get, Err(status)) if status.reason == StatusReason::NotFound => {
+                self.step = ApplyStep::Write;
                 Some(ApiCall::Create { object })
             }
-            (Step::Write, Ok(_)) | (Step::Look, Ok(_)) => self.done(),
-            // Somebody was first: look again.
-            (Step::Write, Err(status))
+            (ApplyStep::Write, Ok(_)) | (ApplyStep::Get, Ok(_)) => self.on_applied(),
+            // Another client wrote the object first, so fetch it again.
+            (ApplyStep::Write, Err(status))
                 if matches!(
                     status.reason,
                     StatusReason::AlreadyExists | StatusReason::Conflict
-                ) && self.retries < RETRIES_MAX =>
+                ) && self.retries < MAX_RETRIES =>
             {
                 self.retries += 1;
-                Some(self.look())
+                Some(self.get_current())
             }
-            (_, Err(status)) => self.failed(status.message),
+            (_, Err(status)) => self.on_failed(status.message),
         }
     }
 
-    /// What the terminal shows at the end.
+    /// The command's final output.
     pub(super) fn outcome(self) -> Result<Str, Str> {
         if self.errors.is_empty() {
             return Ok(format!("{} applied", self.applied).into());
@@ -132,49 +136,47 @@ impl Apply {
         Err(self.errors.join("\n").into())
     }
 
-    /// Nobody knows this kind in this version, or `why` it cannot be asked: its objects are left out, and
-    /// the others still come.
-    fn unmapped(&mut self, kind: Kind, why: Option<Str>) {
-        let (known, unknown): (Vec<Object>, Vec<Object>) = std::mem::take(&mut self.rest)
+    /// Records an error for each object of an unresolvable kind, and skips those objects.
+    fn skip_unmapped_kind(&mut self, kind: Kind, error: Option<Str>) {
+        let (mapped, unknown): (Vec<Object>, Vec<Object>) = std::mem::take(&mut self.remaining)
             .into_iter()
-            .partition(|it| !is_same_version(it.kind(), kind));
-        self.rest = known.into();
-        let (word, version) = (kind.name(), kind.api_version());
-        self.errors.extend(unknown.iter().map(|it| {
-            let name = &it.meta().name;
-            why.clone().unwrap_or_else(|| {
+            .partition(|object| !is_same_version(object.kind(), kind));
+        self.remaining = mapped.into();
+        let (kind_name, version) = (kind.name(), kind.api_version());
+        self.errors.extend(unknown.iter().map(|object| {
+            let name = &object.meta().name;
+            error.clone().unwrap_or_else(|| {
                 Str::from(format!(
-                    "resource mapping not found for name: \"{name}\": no matches for kind \"{word}\" in version \"{version}\"; ensure CRDs are installed first"
+                    "resource mapping not found for name: \"{name}\": no matches for kind \"{kind_name}\" in version \"{version}\"; ensure CRDs are installed first"
                 ))
             })
         }));
     }
 
-    fn done(&mut self) -> Option<ApiCall> {
+    fn on_applied(&mut self) -> Option<ApiCall> {
         self.applied += 1;
-        self.leave()
+        self.advance()
     }
 
-    fn failed(&mut self, why: impl Into<Str>) -> Option<ApiCall> {
-        self.errors.push(why.into());
-        self.leave()
+    fn on_failed(&mut self, error: impl Into<Str>) -> Option<ApiCall> {
+        self.errors.push(error.into());
+        self.advance()
     }
 
-    fn leave(&mut self) -> Option<ApiCall> {
+    fn advance(&mut self) -> Option<ApiCall> {
         self.retries = 0;
-        self.rest.pop_front();
-        self.next()
+        self.remaining.pop_front();
+        self.next_call()
     }
 }
 
-/// Whether a definition brings a kind in its version.
-fn serves(found: &ApiOk, kind: Kind) -> bool {
-    let ApiOk::Object(Object::Stored(stored)) = found else { return false };
-    stored.definition().is_some_and(|own| own.is_of(kind) && own.serves(kind.api_version()))
+/// Whether the CRD serves this kind and version.
+fn crd_serves(response: &ApiOk, kind: Kind) -> bool {
+    let ApiOk::Object(Object::Stored(stored)) = response else { return false };
+    stored.definition().is_some_and(|crd| crd.is_of(kind) && crd.serves(kind.api_version()))
 }
 
-/// The object with the namespace that kubectl would give it.
-fn namespaced(object: &Object) -> Object {
+fn with_default_namespace(object: &Object) -> Object {
     let mut object = object.clone();
     if object.kind().is_namespaced() && object.meta().namespace.is_empty() {
         object.meta_mut().namespace = crate::api::well_known_constants::NS_DEFAULT;
@@ -182,40 +184,40 @@ fn namespaced(object: &Object) -> Object {
     object
 }
 
-/// The merge patch that brings `current` to what `wanted` says; none when nothing differs.
-fn change(current: &Object, wanted: &Object) -> Option<Value> {
-    let last = applied(current).unwrap_or(Value::Null);
-    let mut present = current.to_json();
-    let mut next = match applied(wanted) {
-        Some(mut written) => {
-            let text = wanted.meta().annotations.get(&ANNOTATION_LAST_APPLIED).map(Str::as_str);
-            written["metadata"]["annotations"][ANNOTATION_LAST_APPLIED.as_str()] = text.into();
+/// The merge patch from `current` to `desired`, or `None` if nothing differs.
+fn three_way_patch(current: &Object, desired: &Object) -> Option<Value> {
+    let last = last_applied(current).unwrap_or(Value::Null);
+    let mut live = current.to_json();
+    let mut next = match last_applied(desired) {
+        Some(mut manifest) => {
+            let text = desired.meta().annotations.get(&ANNOTATION_LAST_APPLIED).map(Str::as_str);
+            manifest["metadata"]["annotations"][ANNOTATION_LAST_APPLIED.as_str()] = text.into();
             let is_custom =
-                matches!(wanted.kind(), Kind::Custom(_) | Kind::CustomResourceDefinition);
-            let strategy = if is_custom { Strategy::CUSTOM } else { Strategy::TYPED };
-            strategy.merged(&present, &last, &written)
+                matches!(desired.kind(), Kind::Custom(_) | Kind::CustomResourceDefinition);
+            let strategy = if is_custom { MergeStrategy::CUSTOM } else { MergeStrategy::TYPED };
+            strategy.merged(&live, &last, &manifest)
         }
-        // Not from a manifest: the object itself is all there is to go by.
+        // The object did not come from a manifest, so there is no last-applied configuration.
         None => {
-            let mut json = wanted.to_json();
+            let mut json = desired.to_json();
             json.as_object_mut()?.remove("status");
-            Strategy::without_past().merged(&present, &Value::Null, &json)
+            MergeStrategy::without_last_applied().merged(&live, &Value::Null, &json)
         }
     };
-    if !matches!(wanted.kind(), Kind::Custom(_)) {
+    if !matches!(desired.kind(), Kind::Custom(_)) {
         // A list that is replaced as a whole still has its `null` fields, which mean "not set".
-        [&mut present, &mut next].into_iter().for_each(remove_nulls);
+        [&mut live, &mut next].into_iter().for_each(remove_nulls);
     }
-    difference(&present, &next)
+    merge_patch(&live, &next)
 }
 
-/// What kubectl wrote about the object when it was last applied.
-fn applied(object: &Object) -> Option<Value> {
+/// Parses the object's last-applied-configuration annotation.
+fn last_applied(object: &Object) -> Option<Value> {
     serde_json::from_str(object.meta().annotations.get(&ANNOTATION_LAST_APPLIED)?).ok()
 }
 
 /// The merge patch (RFC 7386) from one value to another; none when they are equal.
-fn difference(from: &Value, to: &Value) -> Option<Value> {
+fn merge_patch(from: &Value, to: &Value) -> Option<Value> {
     if from == to {
         return None;
     }
@@ -227,7 +229,7 @@ fn difference(from: &Value, to: &Value) -> Option<Value> {
         .collect();
     for (name, value) in to {
         let change = match from.get(name) {
-            Some(before) => difference(before, value),
+            Some(before) => merge_patch(before, value),
             None => Some(value.clone()),
         };
         patch.extend(change.map(|change| (name.clone(), change)));
@@ -240,13 +242,13 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn check(present: Value, last: Value, now: Value, want: Option<Value>) {
-        let next = Strategy::TYPED.merged(&present, &last, &now);
-        assert_eq!(difference(&present, &next), want);
+    fn check(live: Value, last: Value, now: Value, want: Option<Value>) {
+        let next = MergeStrategy::TYPED.merged(&live, &last, &now);
+        assert_eq!(merge_patch(&live, &next), want);
     }
 
     #[test]
-    fn a_version_that_nobody_serves_is_not_mapped() {
+    fn unserved_crd_version_is_not_mapped() {
         let json = json!({"metadata": {"name": "shops.example.com"}, "spec": {"group": "example.com",
             "names": {"kind": "Shop", "plural": "shops"}, "scope": "Namespaced", "versions": [
                 {"name": "v1", "served": true}, {"name": "v1beta1", "served": false}]}});
@@ -255,34 +257,34 @@ mod tests {
             let kind = Kind::in_version(version, "Shop");
             Object::from_json(kind, json!({"metadata": {"name": name}})).expect("a shop")
         };
-        let all = vec![shop("example.com/v1", "a"), shop("example.com/v1beta1", "b")];
-        let mut apply = Apply::new(all);
-        let mut call = apply.next();
+        let objects = vec![shop("example.com/v1", "a"), shop("example.com/v1beta1", "b")];
+        let mut apply = ApplyCommand::new(objects);
+        let mut call = apply.next_call();
         while let Some(ApiCall::Get { kind: Kind::CustomResourceDefinition, .. }) = call {
-            call = apply.answered(Ok(ApiOk::Object(definition.clone())));
+            call = apply.on_response(Ok(ApiOk::Object(definition.clone())));
         }
         assert!(matches!(call, Some(ApiCall::Get { key, .. }) if key.name == "a"));
-        assert_eq!(apply.rest.len(), 1);
+        assert_eq!(apply.remaining.len(), 1);
         assert!(apply.errors[0].contains("kind \"Shop\" in version \"example.com/v1beta1\""));
     }
 
     #[test]
-    fn three_versions_decide_what_changes() {
-        // An autoscaler's number stays when the manifest has none.
+    fn three_way_merge_keeps_overrides_and_removes_fields() {
+        // Replicas set by an HPA are kept if the manifest omits them.
         check(
             json!({"replicas": 5, "a": 1}),
             json!({"a": 1}),
             json!({"a": 2}),
             Some(json!({"a": 2})),
         );
-        // A number that the manifest states wins.
+        // A value in the manifest takes precedence.
         check(
             json!({"replicas": 5}),
             json!({"replicas": 1}),
             json!({"replicas": 1}),
             Some(json!({"replicas": 1})),
         );
-        // What was applied and no longer is goes.
+        // A field removed from the manifest is deleted.
         check(
             json!({"a": 1, "b": 2}),
             json!({"a": 1, "b": 2}),
@@ -299,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn one_choice_leaves_nothing_of_another() {
+    fn retain_keys_clears_the_other_union_fields() {
         let rolling = json!({"type": "RollingUpdate", "rollingUpdate": {"maxSurge": "25%"}});
         check(
             json!({"strategy": rolling}),
@@ -322,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_server_adds_to_a_port_stays() {
+    fn server_defaulted_port_fields_are_kept() {
         let port = json!({"port": 80, "protocol": "TCP", "nodePort": 30080});
         let (last, now) = (json!({"ports": [{"port": 80}]}), json!({"ports": [{"port": 80}]}));
         check(json!({"ports": [port]}), last.clone(), now, None);

@@ -2,230 +2,264 @@
 
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::kernel::{SimTime, Span};
-use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Part, Patch, Scope, Status, StatusReason};
-use crate::wire::kubectl_messages::Command;
+use crate::wire::api::{
+    ApiCall, ApiOk, DeleteOptions, ObjectPart, Patch, Scope, Status, StatusReason,
+};
+use crate::wire::kubectl_messages::KubectlCommand;
 
-use super::apply::Apply;
-use super::drain::Drain;
-use super::edits::{self, Edit, Edited};
+use super::apply::ApplyCommand;
+use super::drain::DrainCommand;
+use super::edits::{self, EditOutcome, WorkloadEdit};
 
-/// What a job does next.
+/// The next action of a running command.
 #[derive(Clone, Debug)]
-pub(super) enum Next {
+pub(super) enum CommandAction {
     /// Make this call now.
     Call(ApiCall),
-    /// Make this call after a while.
+    /// Make this call after a delay.
     CallLater(ApiCall, Span),
-    /// Finished, with what the terminal shows.
+    /// The command finished with this output or error.
     Done(Result<Str, Str>),
 }
 
-/// A command under way.
 #[derive(Clone, Debug)]
-pub(super) struct Job {
+pub(super) struct CommandStateMachine {
     /// The command line.
     pub(super) text: Str,
-    stage: Stage,
+    stage: CommandStage,
 }
 
-/// Where a command stands.
 #[derive(Clone, Debug)]
-enum Stage {
-    /// One call, and done.
+enum CommandStage {
+    /// Waiting for the command's final call.
     Single,
-    /// An object is looked up before this call changes it: who may not read it gets no further.
+    /// Fetching the object before this call modifies it, which requires read permission.
     Find(Box<ApiCall>),
     /// Objects are applied one by one.
-    Applying(Apply),
-    /// A workload is read, to be changed and written back.
-    Read { of: (Kind, ObjectKey), edit: Edit },
-    /// It is written back; a conflict begins again.
-    Write { of: (Kind, ObjectKey), edit: Edit },
-    /// A CronJob is read, to make a Job of it.
+    Applying(ApplyCommand),
+    /// Reading a workload in order to edit it.
+    Read { target: (Kind, ObjectKey), edit: WorkloadEdit },
+    /// Writing the edited workload. A conflict restarts the edit.
+    Write { target: (Kind, ObjectKey), edit: WorkloadEdit },
+    /// Reading a CronJob in order to create a Job from it.
     FromCronJob,
-    /// An object is read, to be written back as it is.
+    /// Reading an object in order to write it back unchanged.
     Replace,
-    /// Undo: the ReplicaSets are read.
-    History { deployment: Object, edit: Edit },
+    /// Listing the ReplicaSets for a rollback.
+    History { deployment: Object, edit: WorkloadEdit },
     /// A node is drained.
-    Draining(Drain),
+    Draining(DrainCommand),
 }
 
-impl Job {
-    /// Begins a command.
-    pub(super) fn begin(command: Command, text: Str) -> (Job, Next) {
-        let (stage, next) = Stage::begin(command);
-        (Job { text, stage }, next)
+impl CommandStateMachine {
+    pub(super) fn begin(
+        command: KubectlCommand,
+        text: Str,
+    ) -> (CommandStateMachine, CommandAction) {
+        let (stage, next) = CommandStage::begin(command);
+        (CommandStateMachine { text, stage }, next)
     }
 
-    /// Goes on with the answer to the last call, or retries it when the answer allows.
-    pub(super) fn answered(&mut self, result: Result<ApiOk, Status>, now: SimTime) -> Next {
-        let stage = std::mem::replace(&mut self.stage, Stage::Single);
-        let (stage, next) = stage.answered(result, now);
+    /// Handles the response to the last call and returns the next action.
+    pub(super) fn on_response(
+        &mut self,
+        result: Result<ApiOk, Status>,
+        now: SimTime,
+    ) -> CommandAction {
+        let stage = std::mem::replace(&mut self.stage, CommandStage::Single);
+        let (stage, next) = stage.on_response(result, now);
         self.stage = stage;
         next
     }
 
-    /// Pods that a budget holds on the node that is drained, and why; each told once.
-    pub(super) fn take_refused(&mut self) -> Vec<(ObjectKey, Str)> {
-        if let Stage::Draining(drain) = &mut self.stage { drain.take_refused() } else { Vec::new() }
+    /// Takes the pods whose eviction a PodDisruptionBudget has newly blocked, with the reasons.
+    pub(super) fn take_blocked_evictions(&mut self) -> Vec<(ObjectKey, Str)> {
+        if let CommandStage::Draining(drain) = &mut self.stage {
+            drain.take_blocked_evictions()
+        } else {
+            Vec::new()
+        }
     }
 }
 
-impl Stage {
-    fn begin(command: Command) -> (Stage, Next) {
-        let edit = |key: ObjectKey, edit: Edit| read((Kind::Deployment, key), edit);
+impl CommandStage {
+    fn begin(command: KubectlCommand) -> (CommandStage, CommandAction) {
+        let edit =
+            |key: ObjectKey, edit: WorkloadEdit| read_workload((Kind::Deployment, key), edit);
         match command {
-            Command::Apply(objects) => {
-                let mut apply = Apply::new(objects);
-                let next = apply.next();
-                applying(apply, next)
+            KubectlCommand::Apply(objects) => {
+                let mut apply = ApplyCommand::new(objects);
+                let next = apply.next_call();
+                continue_apply(apply, next)
             }
-            Command::Delete { kind, key, grace_period_seconds } => {
+            KubectlCommand::Delete { kind, key, grace_period_seconds } => {
                 let options = DeleteOptions { grace_period_seconds, ..DeleteOptions::default() };
-                single(ApiCall::Delete { kind, key, options })
+                single_call(ApiCall::Delete { kind, key, options })
             }
-            Command::Scale { kind, key, replicas } => patch(kind, key, Patch::Scale(replicas)),
-            Command::Resize { pod, container, requests, limits, .. } => {
-                patch(Kind::Pod, pod, Patch::Resize { container, requests, limits })
+            KubectlCommand::Scale { kind, key, replicas } => {
+                get_then_patch(kind, key, Patch::Scale(replicas))
             }
-            Command::SetImage { of, container, image } => {
-                read(of, Edit::Image { container, image })
+            KubectlCommand::Resize { pod, container, requests, limits, .. } => {
+                get_then_patch(Kind::Pod, pod, Patch::Resize { container, requests, limits })
             }
-            Command::RolloutUndo { deployment, revision } => {
-                edit(deployment, Edit::Undo { revision })
+            KubectlCommand::SetImage { of: target, container, image } => {
+                read_workload(target, WorkloadEdit::Image { container, image })
             }
-            Command::RolloutPause { deployment, paused } => edit(deployment, Edit::Pause(paused)),
-            Command::RolloutRestart { of } => read(of, Edit::Restart),
-            Command::CreateJob { from } => {
-                (Stage::FromCronJob, Next::Call(ApiCall::Get { kind: Kind::CronJob, key: from }))
+            KubectlCommand::RolloutUndo { deployment, revision } => {
+                edit(deployment, WorkloadEdit::Undo { revision })
             }
-            Command::Cordon { node, unschedulable } => {
-                patch(Kind::Node, ObjectKey::new("", node), Patch::Unschedulable(unschedulable))
+            KubectlCommand::RolloutPause { deployment, paused } => {
+                edit(deployment, WorkloadEdit::Pause(paused))
             }
-            Command::Drain { node, flags } => {
-                let (drain, next) = Drain::begin(node, flags);
-                (Stage::Draining(drain), next)
+            KubectlCommand::RolloutRestart { of: target } => {
+                read_workload(target, WorkloadEdit::Restart)
             }
-            Command::Taint { node, taint, on } => {
+            KubectlCommand::CreateJob { from } => (
+                CommandStage::FromCronJob,
+                CommandAction::Call(ApiCall::Get { kind: Kind::CronJob, key: from }),
+            ),
+            KubectlCommand::Cordon { node, unschedulable } => get_then_patch(
+                Kind::Node,
+                ObjectKey::new("", node),
+                Patch::Unschedulable(unschedulable),
+            ),
+            KubectlCommand::Drain { node, flags } => {
+                let (drain, next) = DrainCommand::begin(node, flags);
+                (CommandStage::Draining(drain), next)
+            }
+            KubectlCommand::Taint { node, taint, on } => {
                 let (add, remove) = if on { (vec![taint], vec![]) } else { (vec![], vec![taint]) };
-                patch(Kind::Node, ObjectKey::new("", node), Patch::Taints { add, remove })
+                get_then_patch(Kind::Node, ObjectKey::new("", node), Patch::Taints { add, remove })
             }
-            Command::Label { kind, key, label, value } => {
-                patch(kind, key, Patch::Labels(vec![(label, value)]))
+            KubectlCommand::Label { kind, key, label, value } => {
+                get_then_patch(kind, key, Patch::Labels(vec![(label, value)]))
             }
-            Command::Replace { kind, key } => {
-                (Stage::Replace, Next::Call(ApiCall::Get { kind, key }))
+            KubectlCommand::Replace { kind, key } => {
+                (CommandStage::Replace, CommandAction::Call(ApiCall::Get { kind, key }))
             }
-            // Whose certificate is used is the client's matter: no call is made.
-            Command::UseContext { .. }
-            | Command::SignIn { .. }
-            | Command::Etcdctl { .. }
-            | Command::EtcdctlAt { .. }
-            | Command::Flood(_) => done(Ok("ok".into())),
-            Command::CreateToken { account, request } => {
-                single(ApiCall::Token { account, request: Box::new(request) })
+            // These commands make no API call.
+            KubectlCommand::UseContext { .. }
+            | KubectlCommand::SignIn { .. }
+            | KubectlCommand::Etcdctl { .. }
+            | KubectlCommand::EtcdctlAt { .. }
+            | KubectlCommand::Flood(_) => done(Ok("ok".into())),
+            KubectlCommand::CreateToken { account, request } => {
+                single_call(ApiCall::Token { account, request: Box::new(request) })
             }
         }
     }
 
-    fn answered(self, result: Result<ApiOk, Status>, now: SimTime) -> (Stage, Next) {
+    fn on_response(
+        self,
+        result: Result<ApiOk, Status>,
+        now: SimTime,
+    ) -> (CommandStage, CommandAction) {
         match self {
-            Stage::Single => done(result.map(|_| Str::from("ok"))),
-            Stage::Find(change) => match result {
-                Ok(found) => found_for(*change, &found),
+            CommandStage::Single => done(result.map(|_| Str::from("ok"))),
+            CommandStage::Find(change) => match result {
+                Ok(response) => patch_if_allowed(*change, &response),
                 Err(status) => done(Err(status)),
             },
-            Stage::Applying(mut apply) => {
-                let next = apply.answered(result);
-                applying(apply, next)
+            CommandStage::Applying(mut apply) => {
+                let next = apply.on_response(result);
+                continue_apply(apply, next)
             }
-            Stage::Read { of, edit } => match (result, &edit) {
-                (Ok(ApiOk::Object(deployment)), Edit::Undo { .. }) => {
-                    let scope = Scope { namespace: Some(of.1.namespace), ..Scope::default() };
-                    let next = Next::Call(ApiCall::List { kind: Kind::ReplicaSet, scope });
-                    (Stage::History { deployment, edit }, next)
+            CommandStage::Read { target, edit } => match (result, &edit) {
+                (Ok(ApiOk::Object(deployment)), WorkloadEdit::Undo { .. }) => {
+                    let scope = Scope { namespace: Some(target.1.namespace), ..Scope::default() };
+                    let next = CommandAction::Call(ApiCall::List { kind: Kind::ReplicaSet, scope });
+                    (CommandStage::History { deployment, edit }, next)
                 }
-                (Ok(ApiOk::Object(workload)), _) => write(&workload, edit, &[], now),
+                (Ok(ApiOk::Object(workload)), _) => write_workload(&workload, edit, &[], now),
                 (other, _) => done(other.map(|_| Str::new())),
             },
-            Stage::Write { of, edit } => match result {
-                Err(status) if status.reason == StatusReason::Conflict => read(of, edit),
+            CommandStage::Write { target, edit } => match result {
+                Err(status) if status.reason == StatusReason::Conflict => {
+                    read_workload(target, edit)
+                }
                 other => done(other.map(|_| Str::from("ok"))),
             },
-            Stage::FromCronJob => match result {
-                Ok(ApiOk::Object(cron_job)) => edits::job_of(&cron_job)
-                    .map_or_else(refused, |object| single(ApiCall::Create { object })),
+            CommandStage::FromCronJob => match result {
+                Ok(ApiOk::Object(cron_job)) => edits::job_from_cron_job(&cron_job)
+                    .map_or_else(client_error, |object| single_call(ApiCall::Create { object })),
                 other => done(other.map(|_| Str::new())),
             },
-            Stage::Replace => match result {
-                Ok(ApiOk::Object(object)) => single(ApiCall::Update { object, part: Part::Main }),
+            CommandStage::Replace => match result {
+                Ok(ApiOk::Object(object)) => {
+                    single_call(ApiCall::Update { object, part: ObjectPart::Main })
+                }
                 Ok(_) => done(Ok(Str::new())),
                 Err(status) => done(Err(status)),
             },
-            Stage::History { deployment, edit } => match result {
-                Ok(ApiOk::List { items, .. }) => write(&deployment, edit, &items, now),
+            CommandStage::History { deployment, edit } => match result {
+                Ok(ApiOk::List { items, .. }) => write_workload(&deployment, edit, &items, now),
                 other => done(other.map(|_| Str::new())),
             },
-            Stage::Draining(mut drain) => {
-                let next = drain.answered(result, now);
-                (Stage::Draining(drain), next)
+            CommandStage::Draining(mut drain) => {
+                let next = drain.on_response(result, now);
+                (CommandStage::Draining(drain), next)
             }
         }
     }
 }
 
-fn done(result: Result<Str, Status>) -> (Stage, Next) {
-    (Stage::Single, Next::Done(result.map_err(|status| status.message)))
+fn done(result: Result<Str, Status>) -> (CommandStage, CommandAction) {
+    (CommandStage::Single, CommandAction::Done(result.map_err(|status| status.message)))
 }
 
-/// kubectl itself refuses, without a further call.
-const fn refused(why: Str) -> (Stage, Next) {
-    (Stage::Single, Next::Done(Err(why)))
+/// Fails on the client side, without another call.
+const fn client_error(message: Str) -> (CommandStage, CommandAction) {
+    (CommandStage::Single, CommandAction::Done(Err(message)))
 }
 
-/// Sends a patch, unless the object that was read for it forbids that.
-fn found_for(change: ApiCall, found: &ApiOk) -> (Stage, Next) {
-    if let (ApiCall::Patch { patch, .. }, ApiOk::Object(object)) = (&change, found)
-        && let Some(why) = edits::refusal(object, patch)
+/// Sends the patch if it passes kubectl's checks against the fetched object.
+fn patch_if_allowed(change: ApiCall, response: &ApiOk) -> (CommandStage, CommandAction) {
+    if let (ApiCall::Patch { patch, .. }, ApiOk::Object(object)) = (&change, response)
+        && let Some(message) = edits::patch_error(object, patch)
     {
-        return refused(why);
+        return client_error(message);
     }
-    single(change)
+    single_call(change)
 }
 
-fn single(call: ApiCall) -> (Stage, Next) {
-    (Stage::Single, Next::Call(call))
+fn single_call(call: ApiCall) -> (CommandStage, CommandAction) {
+    (CommandStage::Single, CommandAction::Call(call))
 }
 
-/// Looks an object up and changes it.
-///
 /// Source: kubernetes/cli-runtime:pkg/resource/visitor.go `Info.Get`, which `scale`, `cordon`, `taint`,
 /// `label` and `patch` begin with.
-fn patch(kind: Kind, key: ObjectKey, patch: Patch) -> (Stage, Next) {
-    let next = Next::Call(ApiCall::Get { kind, key: key.clone() });
-    (Stage::Find(Box::new(ApiCall::Patch { kind, key, patch: Box::new(patch) })), next)
+fn get_then_patch(kind: Kind, key: ObjectKey, patch: Patch) -> (CommandStage, CommandAction) {
+    let next = CommandAction::Call(ApiCall::Get { kind, key: key.clone() });
+    (CommandStage::Find(Box::new(ApiCall::Patch { kind, key, patch: Box::new(patch) })), next)
 }
 
-fn applying(apply: Apply, next: Option<ApiCall>) -> (Stage, Next) {
+fn continue_apply(apply: ApplyCommand, next: Option<ApiCall>) -> (CommandStage, CommandAction) {
     match next {
-        Some(call) => (Stage::Applying(apply), Next::Call(call)),
-        None => (Stage::Single, Next::Done(apply.outcome())),
+        Some(call) => (CommandStage::Applying(apply), CommandAction::Call(call)),
+        None => (CommandStage::Single, CommandAction::Done(apply.outcome())),
     }
 }
 
-fn read((kind, key): (Kind, ObjectKey), edit: Edit) -> (Stage, Next) {
-    let next = Next::Call(ApiCall::Get { kind, key: key.clone() });
-    (Stage::Read { of: (kind, key), edit }, next)
+fn read_workload(
+    (kind, key): (Kind, ObjectKey),
+    edit: WorkloadEdit,
+) -> (CommandStage, CommandAction) {
+    let next = CommandAction::Call(ApiCall::Get { kind, key: key.clone() });
+    (CommandStage::Read { target: (kind, key), edit }, next)
 }
 
-fn write(workload: &Object, edit: Edit, replica_sets: &[Object], now: SimTime) -> (Stage, Next) {
+fn write_workload(
+    workload: &Object,
+    edit: WorkloadEdit,
+    replica_sets: &[Object],
+    now: SimTime,
+) -> (CommandStage, CommandAction) {
     match edit.apply(workload, replica_sets, now) {
-        Ok(Edited::Write(object)) => {
-            let stage = Stage::Write { of: (workload.kind(), workload.key()), edit };
-            (stage, Next::Call(ApiCall::Update { object, part: Part::Main }))
+        Ok(EditOutcome::Write(object)) => {
+            let stage = CommandStage::Write { target: (workload.kind(), workload.key()), edit };
+            (stage, CommandAction::Call(ApiCall::Update { object, part: ObjectPart::Main }))
         }
-        Ok(Edited::Skipped(text)) => done(Ok(text)),
-        Err(why) => refused(why),
+        Ok(EditOutcome::Skipped(text)) => done(Ok(text)),
+        Err(message) => client_error(message),
     }
 }

@@ -1,9 +1,9 @@
 //! `kubectl drain`: cordons the node, evicts every pod, retries while a PodDisruptionBudget blocks
 //! the eviction, and waits for the pods to terminate.
 //!
-//! All pods go at once: each has its own next moment, and the earliest is served first.
+//! All pods are evicted concurrently. Each has a time for its next call, and the earliest runs first.
 //!
-//! Simplified: the DaemonSet of a pod is taken to be there.
+//! Simplified: a pod's DaemonSet is assumed to exist.
 //! Source: kubernetes/kubectl:pkg/drain/drain.go, pkg/cmd/drain/drain.go.
 
 use prova_protocol::kubectl_rules::drain::{
@@ -17,144 +17,153 @@ use crate::wire::api::{
 };
 use crate::wire::kubectl_messages::DrainFlags;
 
-use super::command_state_machines::Next;
+use super::command_state_machines::CommandAction;
 
-const TRY_AGAIN_AFTER: Span = Span::secs(RETRY_SECONDS as u64);
-const LOOK_AGAIN_AFTER: Span = Span::secs(POLL_SECONDS as u64);
+const RETRY_INTERVAL: Span = Span::secs(RETRY_SECONDS as u64);
+const POLL_INTERVAL: Span = Span::secs(POLL_SECONDS as u64);
 
-/// A drain under way.
+/// A `kubectl drain` in progress.
 #[derive(Clone, Debug)]
-pub(super) struct Drain {
+pub(super) struct DrainCommand {
     node: Str,
     flags: DrainFlags,
-    step: Step,
-    leaving: Vec<Leaving>,
-    /// When it gives up.
-    until: Option<SimTime>,
-    /// What the terminal shows.
+    step: DrainStep,
+    pods: Vec<DrainingPod>,
+    deadline: Option<SimTime>,
+    /// The output lines.
     lines: Vec<String>,
     errors: Vec<String>,
-    /// Refusals that nobody was told of yet: the pod, and why.
-    refused: Vec<(ObjectKey, Str)>,
+    /// Blocked evictions not yet reported, with their reasons.
+    blocked: Vec<(ObjectKey, Str)>,
 }
 
-/// What the last call was about.
+/// The purpose of the in-flight call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Step {
-    Look,
+enum DrainStep {
+    GetNode,
     Cordon,
     List,
-    /// The pod at this place.
+    /// Evicting or polling the pod at this index.
     Pod(usize),
 }
 
-/// A pod that is to go.
 #[derive(Clone, Debug)]
-struct Leaving {
+struct DrainingPod {
     key: ObjectKey,
     uid: Uid,
-    /// Whether it was told to go, and is waited for.
-    goes: bool,
+    /// Whether the eviction was accepted and the pod is being polled.
+    evicted: bool,
     next: SimTime,
-    /// Why it was last refused.
-    why: Str,
+    /// The reason for the last rejected eviction.
+    reason: Str,
 }
 
-impl Drain {
-    pub(super) fn begin(node: Str, flags: DrainFlags) -> (Drain, Next) {
-        let next =
-            Next::Call(ApiCall::Get { kind: Kind::Node, key: ObjectKey::new("", node.clone()) });
-        let drain = Drain {
+impl DrainCommand {
+    pub(super) fn begin(node: Str, flags: DrainFlags) -> (DrainCommand, CommandAction) {
+        let next = CommandAction::Call(ApiCall::Get {
+            kind: Kind::Node,
+            key: ObjectKey::new("", node.clone()),
+        });
+        let drain = DrainCommand {
             node,
             flags,
-            step: Step::Look,
-            leaving: Vec::new(),
-            until: None,
+            step: DrainStep::GetNode,
+            pods: Vec::new(),
+            deadline: None,
             lines: Vec::new(),
             errors: Vec::new(),
-            refused: Vec::new(),
+            blocked: Vec::new(),
         };
         (drain, next)
     }
 
-    /// Refusals since the last time.
-    pub(super) fn take_refused(&mut self) -> Vec<(ObjectKey, Str)> {
-        std::mem::take(&mut self.refused)
+    pub(super) fn take_blocked_evictions(&mut self) -> Vec<(ObjectKey, Str)> {
+        std::mem::take(&mut self.blocked)
     }
 
-    /// What follows from the answer to the last call.
-    pub(super) fn answered(&mut self, result: Result<ApiOk, Status>, now: SimTime) -> Next {
+    pub(super) fn on_response(
+        &mut self,
+        result: Result<ApiOk, Status>,
+        now: SimTime,
+    ) -> CommandAction {
         match (self.step, result) {
-            (Step::Look, Ok(ApiOk::Object(object))) => {
+            (DrainStep::GetNode, Ok(ApiOk::Object(object))) => {
                 if Node::of(&object).is_some_and(|node| node.spec.unschedulable) {
                     self.lines.push(format!("node/{} already cordoned", self.node));
-                    return self.list();
+                    return self.list_pods();
                 }
-                self.step = Step::Cordon;
+                self.step = DrainStep::Cordon;
                 let key = ObjectKey::new("", self.node.clone());
                 let patch = Box::new(Patch::Unschedulable(true));
-                Next::Call(ApiCall::Patch { kind: Kind::Node, key, patch })
+                CommandAction::Call(ApiCall::Patch { kind: Kind::Node, key, patch })
             }
-            (Step::Cordon, Ok(_)) => {
+            (DrainStep::Cordon, Ok(_)) => {
                 self.lines.push(format!("node/{} cordoned", self.node));
-                self.list()
+                self.list_pods()
             }
-            (Step::List, Ok(ApiOk::List { items, .. })) => {
-                self.until = self.flags.timeout.map(|span| now + span);
-                self.choose(&items, now);
-                self.go_on(now)
+            (DrainStep::List, Ok(ApiOk::List { items, .. })) => {
+                self.deadline = self.flags.timeout.map(|span| now + span);
+                self.select_pods(&items, now);
+                self.next_action(now)
             }
-            (Step::Pod(place), result) => {
-                if self.leaving[place].goes {
-                    self.looked(place, result, now);
+            (DrainStep::Pod(index), result) => {
+                if self.pods[index].evicted {
+                    self.on_poll_response(index, result, now);
                 } else {
-                    self.asked(place, result, now);
+                    self.on_eviction_response(index, result, now);
                 }
-                self.go_on(now)
+                self.next_action(now)
             }
-            (Step::Look | Step::List, Ok(_)) => Next::Done(Ok(Str::new())),
-            (Step::Look | Step::Cordon | Step::List, Err(status)) => {
-                Next::Done(Err(status.message))
+            (DrainStep::GetNode | DrainStep::List, Ok(_)) => CommandAction::Done(Ok(Str::new())),
+            (DrainStep::GetNode | DrainStep::Cordon | DrainStep::List, Err(status)) => {
+                CommandAction::Done(Err(status.message))
             }
         }
     }
 
-    fn list(&mut self) -> Next {
-        self.step = Step::List;
+    fn list_pods(&mut self) -> CommandAction {
+        self.step = DrainStep::List;
         let field = Some(FieldSelector::NodeName(self.node.clone()));
-        Next::Call(ApiCall::List { kind: Kind::Pod, scope: Scope { field, ..Scope::default() } })
+        CommandAction::Call(ApiCall::List {
+            kind: Kind::Pod,
+            scope: Scope { field, ..Scope::default() },
+        })
     }
 
-    /// Sorts the pods of the node; one that may not go without a flag keeps all of them there.
-    fn choose(&mut self, items: &[Object], now: SimTime) {
+    /// Selects the pods to evict. If any pod needs a flag that is missing, none is evicted.
+    fn select_pods(&mut self, items: &[Object], now: SimTime) {
         let DrainFlags { ignore_daemonsets, delete_emptydir_data, force, .. } = self.flags;
         let mut filter = Filter::new(Flags { ignore_daemonsets, delete_emptydir_data, force });
         for pod in items {
             let json = pod.to_json();
             if filter.removes(&json, daemon_set_of(&json).map(|_| DaemonSet::Found)) {
                 let (key, uid) = (pod.key(), pod.meta().uid);
-                self.leaving.push(Leaving { key, uid, goes: false, next: now, why: Str::new() });
+                self.pods.push(DrainingPod {
+                    key,
+                    uid,
+                    evicted: false,
+                    next: now,
+                    reason: Str::new(),
+                });
             }
         }
         self.errors = filter.errors();
         if self.errors.is_empty() {
             self.lines.extend(filter.warning());
         } else {
-            self.leaving.clear();
+            self.pods.clear();
         }
     }
 
-    /// The next call, now or later; or the end.
-    fn go_on(&mut self, now: SimTime) -> Next {
-        if self.until.is_some_and(|until| until <= now) {
-            self.give_up();
+    fn next_action(&mut self, now: SimTime) -> CommandAction {
+        if self.deadline.is_some_and(|deadline| deadline <= now) {
+            self.fail_with_timeout();
         }
-        let earliest =
-            self.leaving.iter().enumerate().min_by_key(|(place, pod)| (pod.next, *place));
-        let Some((place, pod)) = earliest else { return Next::Done(self.outcome()) };
-        self.step = Step::Pod(place);
+        let earliest = self.pods.iter().enumerate().min_by_key(|(index, pod)| (pod.next, *index));
+        let Some((index, pod)) = earliest else { return CommandAction::Done(self.outcome()) };
+        self.step = DrainStep::Pod(index);
         let (key, next) = (pod.key.clone(), pod.next);
-        let call = if pod.goes {
+        let call = if pod.evicted {
             ApiCall::Get { kind: Kind::Pod, key }
         } else {
             if !self.flags.disable_eviction {
@@ -168,43 +177,45 @@ impl Drain {
                 ApiCall::Evict { pod: key, options }
             }
         };
-        if next <= now { Next::Call(call) } else { Next::CallLater(call, next.since(now)) }
+        if next <= now {
+            CommandAction::Call(call)
+        } else {
+            CommandAction::CallLater(call, next.since(now))
+        }
     }
 
-    /// The answer to a wish that a pod shall go.
-    fn asked(&mut self, place: usize, result: Result<ApiOk, Status>, now: SimTime) {
-        let pod = &mut self.leaving[place];
+    fn on_eviction_response(&mut self, index: usize, result: Result<ApiOk, Status>, now: SimTime) {
+        let pod = &mut self.pods[index];
         let name = format!("pods/{:?} -n {:?}", pod.key.name, pod.key.namespace);
         let Err(status) = result else {
-            (pod.goes, pod.next) = (true, now);
+            (pod.evicted, pod.next) = (true, now);
             return;
         };
         let closing = status.reason == StatusReason::Forbidden
             && status.message.ends_with("because it is being terminated");
         if status.reason == StatusReason::NotFound {
-            self.leaving.remove(place);
+            self.pods.remove(index);
         } else if status.reason == StatusReason::TooManyRequests || closing {
-            pod.next = now + TRY_AGAIN_AFTER;
-            let why = if status.cause.is_empty() { &status.message } else { &status.cause };
-            if pod.why != *why {
-                pod.why = why.clone();
-                self.refused.push((pod.key.clone(), why.clone()));
+            pod.next = now + RETRY_INTERVAL;
+            let reason = if status.cause.is_empty() { &status.message } else { &status.cause };
+            if pod.reason != *reason {
+                pod.reason = reason.clone();
+                self.blocked.push((pod.key.clone(), reason.clone()));
             }
-            let wait = TRY_AGAIN_AFTER.to_go_string();
+            let wait = RETRY_INTERVAL.to_go_string();
             let text = status.message;
             self.lines
                 .push(format!("error when evicting {name} (will retry after {wait}): {text}"));
         } else {
             self.errors.push(format!("error when evicting {name}: {}", status.message));
-            self.leaving.remove(place);
+            self.pods.remove(index);
         }
     }
 
-    /// The answer to the question whether a pod is still there.
-    fn looked(&mut self, place: usize, result: Result<ApiOk, Status>, now: SimTime) {
-        let pod = &mut self.leaving[place];
-        let is_there = match result {
-            Ok(ApiOk::Object(found)) => found.meta().uid == pod.uid,
+    fn on_poll_response(&mut self, index: usize, result: Result<ApiOk, Status>, now: SimTime) {
+        let pod = &mut self.pods[index];
+        let exists = match result {
+            Ok(ApiOk::Object(current)) => current.meta().uid == pod.uid,
             Ok(ApiOk::List { .. } | ApiOk::Token(_) | ApiOk::Done) => false,
             Err(status) if status.reason == StatusReason::NotFound => false,
             Err(status) => {
@@ -214,23 +225,23 @@ impl Drain {
                     status.message
                 );
                 self.errors.push(text);
-                self.leaving.remove(place);
+                self.pods.remove(index);
                 return;
             }
         };
-        if is_there {
-            pod.next = now + LOOK_AGAIN_AFTER;
+        if exists {
+            pod.next = now + POLL_INTERVAL;
         } else {
             let verb = if self.flags.disable_eviction { "deleted" } else { "evicted" };
             self.lines.push(format!("pod/{} {verb}", pod.key.name));
-            self.leaving.remove(place);
+            self.pods.remove(index);
         }
     }
 
-    fn give_up(&mut self) {
+    fn fail_with_timeout(&mut self) {
         let span = Span::secs(self.flags.timeout.unwrap_or_default().as_secs()).to_go_string();
-        for Leaving { key: ObjectKey { namespace, name }, goes, .. } in self.leaving.drain(..) {
-            self.errors.push(if goes {
+        for DrainingPod { key: ObjectKey { namespace, name }, evicted, .. } in self.pods.drain(..) {
+            self.errors.push(if evicted {
                 format!("error when waiting for pod {name:?} in namespace {namespace:?} to terminate: context deadline exceeded")
             } else {
                 format!("error when evicting pods/{name:?} -n {namespace:?}: global timeout reached: {span}")
@@ -244,7 +255,7 @@ impl Drain {
             return Ok(self.lines.join("\n").into());
         }
         let errors = match self.errors.as_slice() {
-            [one] => one.clone(),
+            [error] => error.clone(),
             many => format!("[{}]", many.join(", ")),
         };
         Err(format!("unable to drain node {:?} due to error: {errors}", self.node).into())

@@ -1,4 +1,4 @@
-//! The commands that read an object and change it, decided by the rules of the built-in kubectl.
+//! Read-modify-write commands, implemented with the built-in kubectl's logic.
 
 use prova_protocol::json_field_access::Json as _;
 use prova_protocol::kubectl_rules::{job, labels, pod_template, rollout, taints};
@@ -8,9 +8,9 @@ use crate::api::{Kind, Object, Str, Taint, Time};
 use crate::kernel::{SimTime, Span};
 use crate::wire::api::Patch;
 
-/// A change of a workload that has to be read first.
+/// A read-modify-write change to a workload.
 #[derive(Clone, Debug)]
-pub(super) enum Edit {
+pub(super) enum WorkloadEdit {
     /// An empty `container` means all.
     Image {
         container: Str,
@@ -23,82 +23,88 @@ pub(super) enum Edit {
     Restart,
 }
 
-/// What an edit comes to.
-pub(super) enum Edited {
+pub(super) enum EditOutcome {
     /// The workload to write.
     Write(Object),
-    /// Nothing is written; what the terminal shows.
+    /// Nothing to write. Holds the message to print.
     Skipped(Str),
 }
 
-impl Edit {
+impl WorkloadEdit {
     /// `replica_sets` are those of the workload's namespace; only an undo needs them.
     ///
-    /// Errors: kubectl's refusal.
+    /// Errors: kubectl's error message.
     pub(super) fn apply(
         &self,
         workload: &Object,
         replica_sets: &[Object],
         now: SimTime,
-    ) -> Result<Edited, Str> {
+    ) -> Result<EditOutcome, Str> {
         let mut json = workload.to_json();
         let resource = format!("{}.apps", workload.kind().plural());
         let changed = |json: &Value, change| rollout::changed(json, &resource, &change);
         match self {
-            Edit::Image { container, image } => {
+            WorkloadEdit::Image { container, image } => {
                 let pattern = if container.is_empty() { "*" } else { container };
                 pod_template::set_image(json.slot("spec.template.spec"), pattern, image)?;
             }
-            Edit::Undo { revision: wanted } => {
-                let all = rollout::revisions(&json, replica_sets.iter().map(Object::to_json));
-                let target = rollout::undo_target(&json, &all, *wanted).map_err(error)?;
-                if let Some(text) = rollout::skipped_undo(&json, target, *wanted).map_err(error)? {
-                    return Ok(Edited::Skipped(text.into()));
+            WorkloadEdit::Undo { revision } => {
+                let revisions = rollout::revisions(&json, replica_sets.iter().map(Object::to_json));
+                let target =
+                    rollout::undo_target(&json, &revisions, *revision).map_err(format_error)?;
+                if let Some(text) =
+                    rollout::skipped_undo(&json, target, *revision).map_err(format_error)?
+                {
+                    return Ok(EditOutcome::Skipped(text.into()));
                 }
                 let (template, annotations) = rollout::rolled_back(&json, target);
                 json.set("spec.template", template);
                 json.set("metadata.annotations", annotations);
             }
-            Edit::Pause(true) => json = changed(&json, rollout::Change::Pause).map_err(error)?,
-            Edit::Pause(false) => json = changed(&json, rollout::Change::Resume).map_err(error)?,
-            Edit::Restart => {
+            WorkloadEdit::Pause(true) => {
+                json = changed(&json, rollout::Change::Pause).map_err(format_error)?
+            }
+            WorkloadEdit::Pause(false) => {
+                json = changed(&json, rollout::Change::Resume).map_err(format_error)?
+            }
+            WorkloadEdit::Restart => {
                 let second = Time(SimTime::ZERO + Span::secs(now.as_secs())).rfc3339();
-                json = changed(&json, rollout::Change::Restart(second)).map_err(error)?;
+                json = changed(&json, rollout::Change::Restart(second)).map_err(format_error)?;
             }
         }
-        Object::from_json(workload.kind(), json).map(Edited::Write).map_err(error)
+        Object::from_json(workload.kind(), json).map(EditOutcome::Write).map_err(format_error)
     }
 }
 
 /// The Job `NAME-manual` of a CronJob.
 ///
-/// Errors: the object has no valid template of a Job.
-pub(super) fn job_of(cron_job: &Object) -> Result<Object, Str> {
+/// Errors: the object has no valid Job template.
+pub(super) fn job_from_cron_job(cron_job: &Object) -> Result<Object, Str> {
     let meta = cron_job.meta();
     let name = format!("{}-manual", meta.name);
     let mut json = json!({"metadata": {"name": name, "namespace": meta.namespace}});
     job::fill_from(&mut json, &cron_job.to_json());
-    Object::from_json(Kind::Job, json).map_err(error)
+    Object::from_json(Kind::Job, json).map_err(format_error)
 }
 
-/// Why `kubectl taint` or `kubectl label` does not send `patch` for this object; none when it does.
-pub(super) fn refusal(object: &Object, patch: &Patch) -> Option<Str> {
+/// The error with which `kubectl taint` or `kubectl label` rejects `patch`, if any.
+pub(super) fn patch_error(object: &Object, patch: &Patch) -> Option<Str> {
     if let Patch::Taints { add, remove } = patch {
-        let as_json = |all: &[Taint]| all.iter().map(|taint| json!(taint)).collect::<Vec<_>>();
+        let as_json = |list: &[Taint]| list.iter().map(|taint| json!(taint)).collect::<Vec<_>>();
         let errors = taints::update(&object.to_json(), (&as_json(add), &as_json(remove)), false);
-        return errors.err().map(|errors| error(errors.join(", ")));
+        return errors.err().map(|errors| format_error(errors.join(", ")));
     }
     let Patch::Labels(changes) = patch else { return None };
     let json = object.to_json();
-    changes.iter().find_map(|(key, wanted)| {
-        let old = labels::overwritten(json.at("metadata.labels"), key, wanted.as_deref())?;
-        Some(error(labels::refusal(key, old)))
+    changes.iter().find_map(|(key, value)| {
+        let old = labels::overwritten(json.at("metadata.labels"), key, value.as_deref())?;
+        Some(format_error(labels::refusal(key, old)))
     })
 }
 
 /// A message as kubectl prints it.
 /// Source: kubernetes/kubectl:pkg/cmd/util/helpers.go `checkErr`.
-fn error(message: impl ToString) -> Str {
+fn format_error(message: impl ToString) -> Str {
     let message = message.to_string();
     arcstr::format!("error: {}", message.strip_prefix("error: ").unwrap_or(&message))
 }

@@ -1,7 +1,7 @@
 //! A client load on etcd: concurrent clients on the workstation that bypass the API server.
 //!
-//! Operations arrive at their rate whether or not earlier ones are answered, so a member that is cut
-//! off is still asked. No request is sent twice, and every written value is unique.
+//! The load is open-loop: operations arrive at their rate regardless of responses, so a partitioned member
+//! still gets requests. No request is retried, and every written value is unique.
 //!
 //! Source: etcd-io/etcd:tests/robustness/traffic.
 
@@ -15,44 +15,44 @@ use crate::wire::etcd_load_messages::{ClientNote, KEY_PREFIX, Load, LoadIn};
 use crate::wire::kubectl_messages::KubectlIn;
 use crate::wire::{Cx, Note};
 
-use watchers::Watcher;
+use watchers::LoadWatcher;
 
 const CHOICES: Purpose = Purpose::named("etcd.load");
 
-/// Numbers of requests, leases and watches have the load's number plus one above this bit. Those of
-/// `etcdctl`, which shares the connections, stay below.
+/// Request, lease and watch IDs hold the load's index plus one above this bit. `etcdctl` shares the
+/// connections and uses lower IDs.
 const LOAD_SHIFT: u32 = 40;
 
 /// All loads of a run, in the order of their start.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Loads {
-    all: Vec<Running>,
-    /// The place of the next response on the watch stream from each member.
-    places: OrderedMap<Slot, u32>,
+pub(super) struct EtcdLoads {
+    loads: Vec<RunningLoad>,
+    /// The expected sequence number on each member's watch stream.
+    next_sequence: OrderedMap<Slot, u32>,
 }
 
 #[derive(Clone, Debug)]
-struct Running {
+struct RunningLoad {
     number: u32,
     load: Load,
-    ends: SimTime,
+    ends_at: SimTime,
     keys: Vec<Key>,
-    clients: Vec<Client>,
-    watchers: Vec<Watcher>,
+    clients: Vec<LoadClient>,
+    watchers: Vec<LoadWatcher>,
     last_id: u64,
-    /// By number, which is also the order of their deadlines.
-    waiting: OrderedMap<u64, Waiting>,
+    /// Keyed by request ID, which is also deadline order.
+    pending: OrderedMap<u64, PendingLoadRequest>,
 }
 
 #[derive(Clone, Debug)]
-struct Client {
+struct LoadClient {
     routing: Routing,
-    /// The place of the member that it stays with.
+    /// The index of the client's current member.
     member: usize,
-    /// The revision of its last answer.
+    /// The revision of the last response.
     revision: Revision,
-    /// The revision at which it last saw each key changed.
-    known: OrderedMap<usize, Revision>,
+    /// The last observed `mod_revision` of each key.
+    mod_revisions: OrderedMap<usize, Revision>,
     lease: Option<LeaseId>,
 }
 
@@ -68,16 +68,16 @@ enum Routing {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Waiting {
+struct PendingLoadRequest {
     client: usize,
     member: usize,
     deadline: SimTime,
-    purpose: Awaited,
+    purpose: ResponseAction,
 }
 
-/// What a client does with an answer.
+/// How a client processes a response.
 #[derive(Clone, Copy, Debug)]
-enum Awaited {
+enum ResponseAction {
     Nothing,
     /// Remembers the revision of the key with this number.
     Key(usize),
@@ -85,77 +85,81 @@ enum Awaited {
     Lock(LeaseId),
 }
 
-impl Loads {
+impl EtcdLoads {
     pub(super) fn handle(&mut self, cx: &mut Cx<'_>, message: LoadIn) {
         match message {
             LoadIn::Start(load) => {
-                let number = u32::try_from(self.all.len()).unwrap_or(u32::MAX);
-                self.all.push(Running::start(cx, number, *load));
+                let number = u32::try_from(self.loads.len()).unwrap_or(u32::MAX);
+                self.loads.push(RunningLoad::start(cx, number, *load));
             }
-            LoadIn::Arrival(load) => self.with(load, |it| it.arrive(cx)),
-            LoadIn::Renew(load, client) => self.with(load, |it| it.renew(cx, client as usize)),
-            LoadIn::Reconnect(load, watcher) => self.with(load, |it| it.reconnect(cx, watcher)),
+            LoadIn::Arrival(load) => self.with_load(load, |running| running.on_arrival(cx)),
+            LoadIn::Renew(load, client) => {
+                self.with_load(load, |running| running.renew(cx, client as usize))
+            }
+            LoadIn::Reconnect(load, watcher) => {
+                self.with_load(load, |running| running.reconnect(cx, watcher))
+            }
         }
     }
 
-    /// Takes a member's reply; whether it concerns nobody else.
-    pub(super) fn hear(&mut self, cx: &mut Cx<'_>, from: Slot, reply: &EtcdReply) -> bool {
+    /// Handles a member's reply and returns whether it was consumed.
+    pub(super) fn handle_reply(&mut self, cx: &mut Cx<'_>, from: Slot, reply: &EtcdReply) -> bool {
         if let EtcdReply::Response { id, result } = reply {
-            let Some(load) = load_of(*id) else { return false };
-            self.with(load, |it| it.answered(cx, *id, result));
+            let Some(load) = load_index(*id) else { return false };
+            self.with_load(load, |running| running.on_response(cx, *id, result));
             return true;
         }
         let EtcdReply::Watch(response) = reply else { return false };
-        let expected = self.places.insert(from, response.place.wrapping_add(1));
+        let expected = self.next_sequence.insert(from, response.place.wrapping_add(1));
         if expected != Some(response.place) {
-            self.all.iter_mut().for_each(|it| it.stream_broke(cx, from));
+            self.loads.iter_mut().for_each(|running| running.on_stream_broken(cx, from));
         }
-        if let Some(load) = u64::try_from(response.watch_id).ok().and_then(load_of) {
-            self.with(load, |it| it.watched(cx, from, response));
+        if let Some(load) = u64::try_from(response.watch_id).ok().and_then(load_index) {
+            self.with_load(load, |running| running.on_watch_response(cx, from, response));
         }
         // `etcdctl watch` counts the responses on the same stream.
         false
     }
 
-    fn with(&mut self, load: u32, act: impl FnOnce(&mut Running)) {
-        if let Some(running) = self.all.get_mut(load as usize) {
-            act(running);
+    fn with_load(&mut self, load: u32, action: impl FnOnce(&mut RunningLoad)) {
+        if let Some(running) = self.loads.get_mut(load as usize) {
+            action(running);
         }
     }
 }
 
-impl Running {
-    fn start(cx: &mut Cx<'_>, number: u32, load: Load) -> Running {
+impl RunningLoad {
+    fn start(cx: &mut Cx<'_>, number: u32, load: Load) -> RunningLoad {
         let routings = [Routing::Random, Routing::FailOver, Routing::Pinned].into_iter().cycle();
-        let clients = routings.take(load.clients as usize).map(|routing| Client {
+        let clients = routings.take(load.clients as usize).map(|routing| LoadClient {
             routing,
             member: cx.chance(CHOICES).index(load.members.len()),
             revision: 0,
-            known: OrderedMap::new(),
+            mod_revisions: OrderedMap::new(),
             lease: None,
         });
-        let mut running = Running {
+        let mut running = RunningLoad {
             number,
             clients: clients.collect(),
-            ends: cx.now() + load.duration,
+            ends_at: cx.now() + load.duration,
             keys: (0..load.keys).map(|key| arcstr::format!("{KEY_PREFIX}k{key}")).collect(),
             watchers: Vec::new(),
             last_id: (u64::from(number) + 1) << LOAD_SHIFT,
-            waiting: OrderedMap::new(),
+            pending: OrderedMap::new(),
             load,
         };
         running.start_watchers(cx);
-        running.arrive(cx);
+        running.on_arrival(cx);
         running
     }
 
-    fn arrive(&mut self, cx: &mut Cx<'_>) {
-        self.expire(cx);
-        let pause = if cx.now() < self.ends {
-            self.operate(cx);
+    fn on_arrival(&mut self, cx: &mut Cx<'_>) {
+        self.expire_requests(cx);
+        let pause = if cx.now() < self.ends_at {
+            self.start_random_operation(cx);
             let longest = self.load.interval.saturating_mul(2).as_nanos().max(2);
             Span::nanos(cx.chance(CHOICES).between(1, longest))
-        } else if self.waiting.is_empty() {
+        } else if self.pending.is_empty() {
             return;
         } else {
             self.load.timeout
@@ -168,57 +172,69 @@ impl Running {
         self.last_id
     }
 
-    fn send(&mut self, cx: &mut Cx<'_>, client: usize, request: EtcdRequest, purpose: Awaited) {
-        let Some(own) = self.clients.get(client) else { return };
-        let member = match own.routing {
+    fn send(
+        &mut self,
+        cx: &mut Cx<'_>,
+        client: usize,
+        request: EtcdRequest,
+        purpose: ResponseAction,
+    ) {
+        let Some(sender) = self.clients.get(client) else { return };
+        let member = match sender.routing {
             Routing::Random => cx.chance(CHOICES).index(self.load.members.len()),
-            Routing::FailOver | Routing::Pinned => own.member,
+            Routing::FailOver | Routing::Pinned => sender.member,
         };
         let Some(to) = self.load.members.get(member).copied() else { return };
         let (id, deadline) = (self.next_id(), cx.now() + self.load.timeout);
-        self.waiting.insert(id, Waiting { client, member, deadline, purpose });
+        self.pending.insert(id, PendingLoadRequest { client, member, deadline, purpose });
         note(cx, || ClientNote::Sent(id, to, request.clone()));
         cx.stream(to, EtcdIn::Client { id, request: Box::new(request) });
     }
 
-    /// Gives up overdue requests. It runs before every answer, so a deadline needs no timer.
-    fn expire(&mut self, cx: &mut Cx<'_>) {
-        while self.waiting.first_key_value().is_some_and(|(_, it)| it.deadline <= cx.now()) {
-            let Some((id, waiting)) = self.waiting.pop_first() else { return };
+    /// Times out overdue requests. It runs before every response, so deadlines need no timer.
+    fn expire_requests(&mut self, cx: &mut Cx<'_>) {
+        while self
+            .pending
+            .first_key_value()
+            .is_some_and(|(_, request)| request.deadline <= cx.now())
+        {
+            let Some((id, pending)) = self.pending.pop_first() else { return };
             note(cx, || ClientNote::Ended(id, None));
-            self.failed(waiting);
+            self.on_failure(pending);
         }
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_>, id: u64, result: &EtcdResult) {
-        self.expire(cx);
-        let Some(waiting) = self.waiting.remove(&id) else { return };
+    fn on_response(&mut self, cx: &mut Cx<'_>, id: u64, result: &EtcdResult) {
+        self.expire_requests(cx);
+        let Some(pending) = self.pending.remove(&id) else { return };
         note(cx, || ClientNote::Ended(id, Some(result.clone())));
-        let Ok(response) = result else { return self.failed(waiting) };
-        let Some(client) = self.clients.get_mut(waiting.client) else { return };
+        let Ok(response) = result else { return self.on_failure(pending) };
+        let Some(client) = self.clients.get_mut(pending.client) else { return };
         client.revision = response.header().revision;
-        match waiting.purpose {
-            Awaited::Nothing => {}
-            Awaited::Key(key) => {
-                client.known.insert(key, requests::mod_revision(response));
+        match pending.purpose {
+            ResponseAction::Nothing => {}
+            ResponseAction::Key(key) => {
+                client.mod_revisions.insert(key, requests::mod_revision(response));
             }
-            Awaited::Grant(lease) => self.acquire(cx, waiting.client, lease),
-            Awaited::Lock(lease) => self.acquired(cx, (waiting.client, lease), response),
+            ResponseAction::Grant(lease) => self.acquire(cx, pending.client, lease),
+            ResponseAction::Lock(lease) => {
+                self.on_acquire_response(cx, (pending.client, lease), response)
+            }
         }
     }
 
-    fn failed(&mut self, waiting: Waiting) {
-        let Some(client) = self.clients.get_mut(waiting.client) else { return };
-        if client.routing == Routing::FailOver && client.member == waiting.member {
+    fn on_failure(&mut self, pending: PendingLoadRequest) {
+        let Some(client) = self.clients.get_mut(pending.client) else { return };
+        if client.routing == Routing::FailOver && client.member == pending.member {
             client.member = (client.member + 1) % self.load.members.len();
         }
-        if matches!(waiting.purpose, Awaited::Grant(_) | Awaited::Lock(_)) {
+        if matches!(pending.purpose, ResponseAction::Grant(_) | ResponseAction::Lock(_)) {
             client.lease = None;
         }
     }
 }
 
-fn load_of(id: u64) -> Option<u32> {
+fn load_index(id: u64) -> Option<u32> {
     u32::try_from((id >> LOAD_SHIFT).checked_sub(1)?).ok()
 }
 

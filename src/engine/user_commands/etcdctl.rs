@@ -18,45 +18,44 @@ use crate::wire::etcd::{
     RequestOp,
 };
 use crate::wire::etcdctl_commands::{self, EtcdctlRequest, LAST_LEASE};
-use crate::wire::kubectl_messages::{Command, KubectlIn};
+use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 use crate::wire::{Cx, Note};
 
 use keep_alive::KeepAlive;
-use watch::Watches;
+use watch::WatchCommands;
 
-/// How long it waits for an answer.
 /// Source: etcd-io/etcd:etcdctl/ctlv3/ctl.go, `defaultCommandTimeOut`.
 const COMMAND_TIMEOUT: Span = Span::secs(5);
 
 /// Commands that wait for etcd, by their number.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Etcdctl {
-    waiting: OrderedMap<u64, Waiting>,
-    watches: Watches,
+    waiting: OrderedMap<u64, PendingCommand>,
+    watches: WatchCommands,
     keep_alives: OrderedMap<u64, KeepAlive>,
     /// The leases that commands were granted, oldest first.
     leases: Vec<LeaseId>,
 }
 
-/// A command that is one request.
+/// A command that consists of a single request.
 #[derive(Clone, Debug)]
-struct Waiting {
+struct PendingCommand {
     text: Str,
     request: EtcdRequest,
     endpoints: Vec<(Slot, Str)>,
-    /// Those that have answered a connection attempt and were not asked yet.
+    /// Connected endpoints that have not been sent the request yet.
     connected: Vec<Slot>,
-    /// Whether a member has the request.
     is_sent: bool,
 }
 
 impl Etcdctl {
-    pub(super) fn begin(&mut self, cx: &mut Cx<'_>, id: u64, command: Command) {
+    pub(super) fn begin(&mut self, cx: &mut Cx<'_>, id: u64, command: KubectlCommand) {
         let text: Str = command.to_string().into();
         print(cx, &text, None);
-        let (endpoints, mut request) = if let Command::Etcdctl { to, request, .. } = command {
+        let (endpoints, mut request) = if let KubectlCommand::Etcdctl { to, request, .. } = command
+        {
             (vec![(to, Str::new())], EtcdctlRequest::Plain(*request))
-        } else if let Command::EtcdctlAt { endpoints, request, .. } = command {
+        } else if let KubectlCommand::EtcdctlAt { endpoints, request, .. } = command {
             (endpoints, *request)
         } else {
             return;
@@ -66,7 +65,7 @@ impl Etcdctl {
         {
             return print(cx, &text, Some(Err(arcstr::format!("Error: {}", error))));
         }
-        if self.name_leases(&mut request).is_none() {
+        if self.resolve_lease_ids(&mut request).is_none() {
             let error =
                 "Error: bad lease ID arg (no such lease was granted yet), expecting ID in Hex";
             return print(cx, &text, Some(Err(error.into())));
@@ -75,13 +74,17 @@ impl Etcdctl {
         match request {
             EtcdctlRequest::Plain(request) => {
                 let connected = Vec::new();
-                self.ask(cx, id, Waiting { text, request, endpoints, connected, is_sent: false });
+                self.send_command(
+                    cx,
+                    id,
+                    PendingCommand { text, request, endpoints, connected, is_sent: false },
+                );
             }
-            EtcdctlRequest::Watch(wish, lasting) => {
-                self.watches.begin(cx, (id, text), (slots, wish), lasting);
+            EtcdctlRequest::Watch(watch, duration) => {
+                self.watches.begin(cx, (id, text), (slots, watch), duration);
             }
-            EtcdctlRequest::KeepAlive(lease, lasting) => {
-                let running = KeepAlive::begin(cx, (id, text), (slots, lease), lasting);
+            EtcdctlRequest::KeepAlive(lease, duration) => {
+                let running = KeepAlive::begin(cx, (id, text), (slots, lease), duration);
                 self.keep_alives.insert(id, running);
             }
             EtcdctlRequest::CompactAll => {
@@ -90,7 +93,7 @@ impl Etcdctl {
         }
     }
 
-    fn ask(&mut self, cx: &mut Cx<'_>, id: u64, mut command: Waiting) {
+    fn send_command(&mut self, cx: &mut Cx<'_>, id: u64, mut command: PendingCommand) {
         let seeks_leader = matches!(command.request, EtcdRequest::MoveLeader(_));
         command.is_sent = command.endpoints.len() == 1 && !seeks_leader;
         let first = if command.is_sent { &command.request } else { &EtcdRequest::Status };
@@ -99,8 +102,8 @@ impl Etcdctl {
         self.waiting.insert(id, command);
     }
 
-    /// Puts the ID in the place of each `$lease`; none if that lease was not granted.
-    fn name_leases(&self, request: &mut EtcdctlRequest) -> Option<()> {
+    /// Replaces each `$lease` with its ID. Returns `None` if that lease was not granted.
+    fn resolve_lease_ids(&self, request: &mut EtcdctlRequest) -> Option<()> {
         let mut ids: Vec<&mut LeaseId> = Vec::new();
         match request {
             EtcdctlRequest::KeepAlive(id, _)
@@ -109,7 +112,7 @@ impl Etcdctl {
             ) => {
                 ids.push(id);
             }
-            EtcdctlRequest::Plain(EtcdRequest::LeaseTimeToLive(asked)) => ids.push(&mut asked.id),
+            EtcdctlRequest::Plain(EtcdRequest::LeaseTimeToLive(query)) => ids.push(&mut query.id),
             EtcdctlRequest::Plain(EtcdRequest::Put(put)) => ids.push(&mut put.lease),
             EtcdctlRequest::Plain(EtcdRequest::Txn(txn)) => {
                 for compare in &mut txn.compare {
@@ -132,25 +135,29 @@ impl Etcdctl {
         Some(())
     }
 
-    /// An answer; one that comes too late is heard by nobody.
-    pub(super) fn hear(&mut self, cx: &mut Cx<'_>, from: Slot, reply: EtcdReply) {
+    /// Handles a reply from a member. Late replies are ignored.
+    pub(super) fn handle_reply(&mut self, cx: &mut Cx<'_>, from: Slot, reply: EtcdReply) {
         match reply {
             EtcdReply::Response { id, result } => {
-                if self.keep_alives.get_mut(&id).is_some_and(|it| !it.hear(cx, &result)) {
+                if self
+                    .keep_alives
+                    .get_mut(&id)
+                    .is_some_and(|keep_alive| !keep_alive.on_response(cx, &result))
+                {
                     self.keep_alives.remove(&id);
                 }
-                if let Some(outcome) = self.answered(cx, (from, id), &result) {
-                    self.end(cx, id, outcome);
+                if let Some(outcome) = self.on_response(cx, (from, id), &result) {
+                    self.finish(cx, id, outcome);
                 }
             }
-            EtcdReply::Watch(response) => self.watches.hear(cx, from, &response),
-            // Any other command that is refused tries again until its time is over.
-            EtcdReply::Refused => self.watches.lose_stream(from),
+            EtcdReply::Watch(response) => self.watches.on_response(cx, from, &response),
+            // Other commands retry a refused connection until they time out.
+            EtcdReply::Refused => self.watches.on_stream_broken(from),
         }
     }
 
-    /// Takes an answer, and gives the outcome if the command ends with it.
-    fn answered(
+    /// Returns the outcome if this response completes the command.
+    fn on_response(
         &mut self,
         cx: &mut Cx<'_>,
         (from, id): (Slot, u64),
@@ -161,9 +168,9 @@ impl Etcdctl {
         match result {
             Ok(EtcdResponse::Status(status)) if command.request != EtcdRequest::Status => {
                 command.connected.push(from);
-                let leads = status.header.member_id == status.leader;
-                if matches!(command.request, EtcdRequest::MoveLeader(_)) && !leads {
-                    return command.lacks_leader();
+                let is_leader = status.header.member_id == status.leader;
+                if matches!(command.request, EtcdRequest::MoveLeader(_)) && !is_leader {
+                    return command.no_leader_error();
                 }
             }
             Err(EtcdError::NotSupportedForLearner) if is_one_of_several => command.is_sent = false,
@@ -171,7 +178,7 @@ impl Etcdctl {
                 if let Ok(EtcdResponse::LeaseGrant(lease)) = result {
                     self.leases.push(lease.id);
                 }
-                return Some(output::answer(&command.request, result));
+                return Some(output::format_response(&command.request, result));
             }
         }
         if !command.is_sent {
@@ -181,33 +188,32 @@ impl Etcdctl {
         None
     }
 
-    /// The timer of a command rings.
-    pub(super) fn wake(&mut self, cx: &mut Cx<'_>, id: u64) {
-        self.watches.wake(cx, id);
-        if self.keep_alives.get_mut(&id).is_some_and(|running| !running.wake(cx)) {
+    pub(super) fn on_timer(&mut self, cx: &mut Cx<'_>, id: u64) {
+        self.watches.on_timer(cx, id);
+        if self.keep_alives.get_mut(&id).is_some_and(|running| !running.on_timer(cx)) {
             self.keep_alives.remove(&id);
         }
         if let Some(command) = self.waiting.get(&id) {
-            let error = output::failure(&command.request, EtcdError::DeadlineExceeded);
-            self.end(cx, id, Err(error));
+            let error = output::format_error(&command.request, EtcdError::DeadlineExceeded);
+            self.finish(cx, id, Err(error));
         }
     }
 
-    fn end(&mut self, cx: &mut Cx<'_>, id: u64, outcome: Result<Str, Str>) {
+    fn finish(&mut self, cx: &mut Cx<'_>, id: u64, outcome: Result<Str, Str>) {
         if let Some(command) = self.waiting.remove(&id) {
             print(cx, &command.text, Some(outcome));
         }
     }
 
-    /// How many commands wait for their one answer.
+    /// The number of single-request commands that await a response.
     pub(super) fn len(&self) -> usize {
         self.waiting.len()
     }
 }
 
-impl Waiting {
-    /// The error of `move-leader`, once every endpoint has said that it does not lead.
-    fn lacks_leader(&self) -> Option<Result<Str, Str>> {
+impl PendingCommand {
+    /// The error of `move-leader`, once all endpoints have reported that they are not the leader.
+    fn no_leader_error(&self) -> Option<Result<Str, Str>> {
         let names: Vec<&str> = self.endpoints.iter().map(|(_, name)| name.as_str()).collect();
         let error = arcstr::format!("Error: no leader endpoint given at [{}]", names.join(" "));
         (self.connected.len() == self.endpoints.len() && !self.is_sent).then_some(Err(error))
@@ -218,7 +224,7 @@ fn send(cx: &mut Cx<'_>, to: Slot, id: u64, request: EtcdRequest) {
     cx.stream(to, EtcdIn::Client { id, request: Box::new(request) });
 }
 
-/// Tells that a command was typed, or what it has printed.
+/// Records the start of a command, or its output.
 fn print(cx: &mut Cx<'_>, command: &Str, outcome: Option<Result<Str, Str>>) {
     cx.note(|| Note::Kubectl { command: command.clone(), outcome });
 }

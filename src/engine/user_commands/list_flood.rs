@@ -1,49 +1,48 @@
-//! A misbehaving client beside kubectl that lists everything in a tight loop.
+//! A misbehaving client on kubectl's machine that lists everything in a tight loop.
 //!
-//! Whoever is refused asks again, too: the program looks at no error.
+//! The client ignores errors, so it also repeats rejected requests.
 
 use crate::api::Str;
 use crate::kernel::SimTime;
 use crate::wire::api::{ApiCall, Scope};
-use crate::wire::kubectl_messages::Flood;
+use crate::wire::kubectl_messages::ListFlood;
 use crate::wire::{Cx, Note};
 
 use super::Kubectl;
 
-/// A program that runs.
 #[derive(Clone, Debug)]
-pub(super) struct Running {
-    flood: Flood,
+pub(super) struct RunningFlood {
+    flood: ListFlood,
     text: Str,
-    ends: SimTime,
-    /// How many lists it still waits for.
-    open: u32,
+    ends_at: SimTime,
+    /// The number of list requests in flight.
+    in_flight: u32,
 }
 
 impl Kubectl {
-    /// Starts one.
-    pub(super) fn flood(&mut self, cx: &mut Cx<'_>, flood: Flood, text: Str) {
-        let (id, open, ends) = (self.last, flood.at_once, cx.now() + flood.lasting);
-        self.floods.insert(id, Running { flood, text, ends, open });
-        (0..open).for_each(|_| self.list_all(cx, id));
+    pub(super) fn start_flood(&mut self, cx: &mut Cx<'_>, flood: ListFlood, text: Str) {
+        let (id, in_flight, ends_at) = (self.last_id, flood.at_once, cx.now() + flood.lasting);
+        self.floods.insert(id, RunningFlood { flood, text, ends_at, in_flight });
+        (0..in_flight).for_each(|_| self.list_all(cx, id));
     }
 
-    /// One of its lists is here, or was refused.
-    pub(super) fn flood_on(&mut self, cx: &mut Cx<'_>, id: u64) {
+    /// Called when a list request succeeds or fails.
+    pub(super) fn on_flood_response(&mut self, cx: &mut Cx<'_>, id: u64) {
         let Some(running) = self.floods.get_mut(&id) else { return };
-        if cx.now() < running.ends {
+        if cx.now() < running.ends_at {
             return self.list_all(cx, id);
         }
-        running.open -= 1;
-        if running.open == 0
-            && let Some(Running { text, .. }) = self.floods.remove(&id)
+        running.in_flight -= 1;
+        if running.in_flight == 0
+            && let Some(RunningFlood { text, .. }) = self.floods.remove(&id)
         {
             cx.note(|| Note::Kubectl { command: text, outcome: Some(Ok("ok".into())) });
         }
     }
 
     fn list_all(&mut self, cx: &mut Cx<'_>, id: u64) {
-        let Some(Running { flood: Flood { user, kind, .. }, .. }) = self.floods.get(&id) else {
+        let Some(RunningFlood { flood: ListFlood { user, kind, .. }, .. }) = self.floods.get(&id)
+        else {
             return;
         };
         let call = ApiCall::List { kind: *kind, scope: Scope::default() };

@@ -1,9 +1,8 @@
 //! The actor that runs a user's commands, with the requests that kubectl and etcdctl would send.
 //!
-//! It has no special powers: it connects through the balancer like everybody, waits
-//! for answers, and sees errors. A command is a small program (`Job`): each answer decides the
-//! next call.
-//! A command that fails is an error message and nothing more: nobody types it again.
+//! Like any other client, it connects through the load balancer, waits for responses and receives errors.
+//! Each command is a state machine (`CommandStateMachine`) in which a response determines the next request. A
+//! failed command prints an error and is not retried.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -44,65 +43,70 @@ use crate::wire::Note;
 use crate::wire::api::{ApiCall, ApiOk, Status, StatusReason};
 use crate::wire::credentials::{Credential, Login};
 use crate::wire::etcd::EtcdReply;
-use crate::wire::kubectl_messages::{Command, KubectlIn};
+use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 
-use command_state_machines::{Job, Next};
+use command_state_machines::{CommandAction, CommandStateMachine};
 use etcdctl::Etcdctl;
-use list_flood::Running;
+use list_flood::RunningFlood;
 
 /// kubectl's limit of calls per second.
 /// Source: kubernetes/kubectl:pkg/cmd/cmd.go (QPS 50, burst 300 since 1.24).
 const QPS: u32 = 50;
 
-/// Calls at once.
+/// kubectl's burst limit.
 const BURST: u32 = 300;
 
-/// kubectl, and the person who types.
+/// The actor that runs the user's kubectl commands.
 #[derive(Clone, Debug)]
 pub struct Kubectl {
     client: ApiClient<u64>,
-    jobs: OrderedMap<u64, Job>,
-    /// Calls that are made after a while, by job.
-    again: OrderedMap<u64, ApiCall>,
+    jobs: OrderedMap<u64, CommandStateMachine>,
+    /// Keyed by job ID.
+    delayed_calls: OrderedMap<u64, ApiCall>,
     etcdctl: Etcdctl,
-    floods: OrderedMap<u64, Running>,
-    loads: etcd_load::Loads,
-    last: u64,
+    floods: OrderedMap<u64, RunningFlood>,
+    loads: etcd_load::EtcdLoads,
+    last_id: u64,
 }
 
 impl Kubectl {
-    /// One that reaches the API servers through `balancer`.
+    /// Creates a kubectl that reaches the API servers through `balancer`.
     #[must_use]
     pub fn new(balancer: Slot) -> Self {
         let config = ClientConfig::new("kubernetes-admin").limited_to(QPS, BURST);
         Kubectl {
             client: ApiClient::new(config, balancer, |timer| KubectlIn::Client(timer).into()),
             jobs: OrderedMap::new(),
-            again: OrderedMap::new(),
+            delayed_calls: OrderedMap::new(),
             etcdctl: Etcdctl::default(),
             floods: OrderedMap::new(),
-            loads: etcd_load::Loads::default(),
-            last: 0,
+            loads: etcd_load::EtcdLoads::default(),
+            last_id: 0,
         }
     }
 
-    /// Sits down at the keyboard.
+    /// Starts the API client.
     pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
         self.client.start(cx);
     }
 
-    /// The person leaves; half-done commands stay half done.
+    /// Drops all running commands without undoing their effects.
     pub fn crash(&mut self) {
         self.client.crash();
         self.jobs.clear();
-        self.again.clear();
+        self.delayed_calls.clear();
         self.floods.clear();
         self.etcdctl = Etcdctl::default();
     }
 
-    /// Gives a member's reply to the loads; whether it concerns nobody else.
-    pub(crate) fn hear_for_load(&mut self, cx: &mut Cx<'_>, from: Slot, reply: &EtcdReply) -> bool {
-        self.loads.hear(cx, from, reply)
+    /// Passes a member's reply to the load generators. Returns whether they consumed it.
+    pub(crate) fn handle_load_reply(
+        &mut self,
+        cx: &mut Cx<'_>,
+        from: Slot,
+        reply: &EtcdReply,
+    ) -> bool {
+        self.loads.handle_reply(cx, from, reply)
     }
 
     /// How many commands are not finished yet.
@@ -121,60 +125,61 @@ impl Kubectl {
         match msg {
             KubectlIn::Api(reply) => self.client.handle(cx, from, reply),
             KubectlIn::Client(timer) => self.client.timer(cx, timer),
-            KubectlIn::Do(command) => self.begin(cx, *command),
+            KubectlIn::Do(command) => self.start_command(cx, *command),
             KubectlIn::EtcdLoad(message) => self.loads.handle(cx, message),
             KubectlIn::Retry(job) => self.retry(cx, job),
-            KubectlIn::GiveUp(command) => self.etcdctl.wake(cx, command),
+            KubectlIn::GiveUp(command) => self.etcdctl.on_timer(cx, command),
         }
         while let Some(incoming) = self.client.next() {
             if let Incoming::Answer { tag, result } = incoming {
-                self.answered(cx, tag, result);
+                self.on_response(cx, tag, result);
             }
         }
     }
 
-    /// A member of etcd answers a command that has one endpoint.
+    /// Handles an etcd reply to a command that has a single endpoint.
     pub fn hear_etcd(&mut self, cx: &mut Cx<'_>, reply: EtcdReply) {
-        self.hear_member(cx, Slot::OUTSIDE, reply);
+        self.handle_member_reply(cx, Slot::OUTSIDE, reply);
     }
 
-    /// The member of etcd at `from` answers.
-    pub(crate) fn hear_member(&mut self, cx: &mut Cx<'_>, from: Slot, reply: EtcdReply) {
-        self.etcdctl.hear(cx, from, reply);
+    pub(crate) fn handle_member_reply(&mut self, cx: &mut Cx<'_>, from: Slot, reply: EtcdReply) {
+        self.etcdctl.handle_reply(cx, from, reply);
     }
 
-    fn begin(&mut self, cx: &mut Cx<'_>, command: Command) {
-        if matches!(command, Command::Etcdctl { .. } | Command::EtcdctlAt { .. }) {
-            self.last += 1;
-            return self.etcdctl.begin(cx, self.last, command);
+    fn start_command(&mut self, cx: &mut Cx<'_>, command: KubectlCommand) {
+        if matches!(command, KubectlCommand::Etcdctl { .. } | KubectlCommand::EtcdctlAt { .. }) {
+            self.last_id += 1;
+            return self.etcdctl.begin(cx, self.last_id, command);
         }
-        // Every kubectl is a process of its own and makes a connection of its own.
+        // Each kubectl invocation is a separate process with a new connection.
         if self.jobs.is_empty() && self.floods.is_empty() {
             self.client.reconnect(cx);
         }
-        let login = if let Command::SignIn { login, .. } = &command { Some(login) } else { None };
-        if let Command::UseContext { user, groups } | Command::SignIn { user, groups, .. } =
-            &command
+        let login =
+            if let KubectlCommand::SignIn { login, .. } = &command { Some(login) } else { None };
+        if let KubectlCommand::UseContext { user, groups }
+        | KubectlCommand::SignIn { user, groups, .. } = &command
         {
             let groups: String = groups.iter().map(|group| format!("/O={group}")).collect();
-            // Simplified: commands that still run go on under the new name.
+            // Simplified: running commands continue as the new user.
             self.client.sign_as(arcstr::format!("{groups}/CN={user}"), login.cloned());
         }
-        self.last += 1;
-        let text = self.typed(&command);
+        self.last_id += 1;
+        let text = self.command_line(&command);
         cx.note(|| Note::Kubectl { command: text.clone(), outcome: None });
-        if let Command::Flood(flood) = command {
-            return self.flood(cx, flood, text);
+        if let KubectlCommand::Flood(flood) = command {
+            return self.start_flood(cx, flood, text);
         }
-        let (job, next) = Job::begin(command, text);
-        self.jobs.insert(self.last, job);
-        self.go_on(cx, self.last, next);
+        let (job, next) = CommandStateMachine::begin(command, text);
+        self.jobs.insert(self.last_id, job);
+        self.advance_job(cx, self.last_id, next);
     }
 
-    /// The command line, with `--as` while somebody acts as somebody else.
-    fn typed(&self, command: &Command) -> Str {
+    /// The command line, with `--as` when impersonating.
+    fn command_line(&self, command: &KubectlCommand) -> Str {
         let acts_as = self.client.login().and_then(|login| login.acts_as.as_ref());
-        let is_config = matches!(command, Command::UseContext { .. } | Command::SignIn { .. });
+        let is_config =
+            matches!(command, KubectlCommand::UseContext { .. } | KubectlCommand::SignIn { .. });
         match acts_as.filter(|_| !is_config) {
             Some(acts_as) => {
                 let line = command.to_string();
@@ -186,14 +191,14 @@ impl Kubectl {
     }
 
     fn retry(&mut self, cx: &mut Cx<'_>, job: u64) {
-        if let Some(call) = self.again.remove(&job) {
-            self.go_on(cx, job, Next::Call(call));
+        if let Some(call) = self.delayed_calls.remove(&job) {
+            self.advance_job(cx, job, CommandAction::Call(call));
         }
     }
 
-    fn answered(&mut self, cx: &mut Cx<'_>, id: u64, result: Result<ApiOk, Status>) {
+    fn on_response(&mut self, cx: &mut Cx<'_>, id: u64, result: Result<ApiOk, Status>) {
         if self.floods.contains_key(&id) {
-            return self.flood_on(cx, id);
+            return self.on_flood_response(cx, id);
         }
         let Some(job) = self.jobs.get_mut(&id) else { return };
         let result = match result {
@@ -203,24 +208,24 @@ impl Kubectl {
                 self.client.sign_as(user, Some(Arc::new(login)));
                 Ok(ApiOk::Done)
             }
-            Err(status) => Err(as_told(status)),
+            Err(status) => Err(with_standard_error_message(status)),
             other => other,
         };
-        let next = job.answered(result, cx.now());
-        for (pod, why) in job.take_refused() {
-            cx.note(|| Note::EvictionRefused { pod, why });
+        let next = job.on_response(result, cx.now());
+        for (pod, reason) in job.take_blocked_evictions() {
+            cx.note(|| Note::EvictionRefused { pod, why: reason });
         }
-        self.go_on(cx, id, next);
+        self.advance_job(cx, id, next);
     }
 
-    fn go_on(&mut self, cx: &mut Cx<'_>, id: u64, next: Next) {
+    fn advance_job(&mut self, cx: &mut Cx<'_>, id: u64, next: CommandAction) {
         match next {
-            Next::Call(call) => self.client.call(cx, id, call),
-            Next::CallLater(call, wait) => {
-                self.again.insert(id, call);
+            CommandAction::Call(call) => self.client.call(cx, id, call),
+            CommandAction::CallLater(call, wait) => {
+                self.delayed_calls.insert(id, call);
                 cx.after(wait, KubectlIn::Retry(id));
             }
-            Next::Done(outcome) => {
+            CommandAction::Done(outcome) => {
                 if let Some(job) = self.jobs.remove(&id) {
                     cx.note(|| Note::Kubectl { command: job.text, outcome: Some(outcome) });
                 }
@@ -229,9 +234,9 @@ impl Kubectl {
     }
 }
 
-/// A refusal as kubectl passes it on.
+/// Rewrites an API error the way kubectl prints it.
 /// Source: kubernetes/kubectl:pkg/cmd/util/helpers.go `StandardErrorMessage`.
-fn as_told(status: Status) -> Status {
+fn with_standard_error_message(status: Status) -> Status {
     if status.reason != StatusReason::Unauthorized {
         return status;
     }

@@ -1,30 +1,33 @@
 //! The three-way merge of `kubectl apply`: the live object, minus fields removed since the last
 //! applied configuration, plus the new configuration.
 //!
-//! Some lists are merged item by item, so that what somebody else has put there stays. kubectl writes
-//! the difference as a strategic merge patch with its directives (`$setElementOrder`, `$retainKeys`,
-//! `$deleteFromPrimitiveList`), and the API server follows them; here stands what comes out.
+//! Some lists are merged item by item, which preserves items added by other clients. The real kubectl sends a
+//! strategic merge patch with directives (`$setElementOrder`, `$retainKeys`, `$deleteFromPrimitiveList`) for
+//! the API server to apply. This module computes the result directly.
 //!
 //! Source: kubernetes/apimachinery:pkg/util/{strategicpatch,jsonmergepatch}/patch.go.
 
 use serde_json::{Map, Value};
 
-/// Which fields are not simply replaced, by their names.
+#[doc(hidden)]
+pub use crate::aliases::user_commands_three_way_merge::*;
+
+/// The names of the fields that are merged instead of replaced.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Strategy<'a> {
-    /// Lists whose items are merged, and the field that tells the items apart.
+pub struct MergeStrategy<'a> {
+    /// Lists that are merged by item, each with its merge key.
     pub keys: &'a [(&'a str, &'a str)],
-    /// Lists of single values, to which each side adds its own.
+    /// Lists of primitive values that are merged as sets.
     pub sets: &'a [&'a str],
-    /// What is one choice among several, so that nothing of another choice may stay beside it.
+    /// Union fields (`retainKeys`), in which keys that are not applied are cleared.
     pub retained: &'a [&'a str],
 }
 
 /// Source: the `patchMergeKey` tags in kubernetes/api:*/v1/types.go and
 /// kubernetes/apimachinery:pkg/apis/meta/v1/types.go.
 ///
-/// Simplified: a field is known by its name alone, whatever it belongs to.
-const KEYS: [(&str, &str); 17] = [
+/// Simplified: a field is matched by name only, regardless of its parent.
+const MERGE_KEYS: [(&str, &str); 17] = [
     ("ports", "containerPort"),
     ("ports", "port"),
     ("containers", "name"),
@@ -44,68 +47,71 @@ const KEYS: [(&str, &str); 17] = [
     ("webhooks", "name"),
 ];
 
-impl Strategy<'static> {
-    /// Kubernetes' own kinds.
-    pub const TYPED: Self = Strategy {
-        keys: &KEYS,
+impl MergeStrategy<'static> {
+    /// The strategy for built-in kinds.
+    pub const TYPED: Self = MergeStrategy {
+        keys: &MERGE_KEYS,
         sets: &["finalizers"],
         retained: &["strategy", "volumes", "resourceClaims"],
     };
 
-    /// Custom kinds: nobody knows their lists, so each is replaced as a whole.
-    pub const CUSTOM: Self = Strategy { keys: &[], sets: &[], retained: &[] };
+    /// The strategy for custom resources, whose lists have no known merge keys and are replaced.
+    pub const CUSTOM: Self = MergeStrategy { keys: &[], sets: &[], retained: &[] };
 
-    /// Kubernetes' own kinds, where nobody knows what was applied last: ports and finalizers that are
-    /// not wanted now could not be told from those of others, and go.
-    pub(super) fn without_past() -> Self {
-        Strategy { keys: &Strategy::TYPED.keys[2..], sets: &[], ..Strategy::TYPED }
+    /// The strategy for built-in kinds with no last applied configuration. Ports and finalizers are replaced,
+    /// because removed items cannot be distinguished from those of other clients.
+    pub(super) fn without_last_applied() -> Self {
+        MergeStrategy { keys: &MergeStrategy::TYPED.keys[2..], sets: &[], ..MergeStrategy::TYPED }
     }
 }
 
-/// What tells the items of a list apart.
+/// Identifies an item within a list.
 #[derive(Clone, Copy)]
-enum Identity<'a> {
+enum MergeKey<'a> {
     Field(&'a str),
     Itself,
 }
 
-impl Identity<'_> {
-    fn of(self, item: &Value) -> &Value {
+impl MergeKey<'_> {
+    fn value_of(self, item: &Value) -> &Value {
         match self {
-            Identity::Field(name) => item.get(name).unwrap_or(&Value::Null),
-            Identity::Itself => item,
+            MergeKey::Field(name) => item.get(name).unwrap_or(&Value::Null),
+            MergeKey::Itself => item,
         }
     }
 
-    fn has(self, list: &[Value], item: &Value) -> bool {
-        list.iter().any(|own| self.of(own) == self.of(item))
+    fn contains(self, list: &[Value], item: &Value) -> bool {
+        list.iter().any(|other| self.value_of(other) == self.value_of(item))
     }
 }
 
-impl Strategy<'_> {
-    /// `present`, without what was applied `last` and no longer is, with what is applied `now`. A
-    /// field that is wanted to be null goes.
+impl MergeStrategy<'_> {
+    /// Merges `desired` into `live` and removes the fields that are in `last` but not in `desired`. A null
+    /// value deletes its field.
     #[must_use]
-    pub fn merged(&self, present: &Value, last: &Value, now: &Value) -> Value {
-        let Value::Object(now) = now else { return now.clone() };
-        let mut next = present.as_object().cloned().unwrap_or_default();
+    pub fn merged(&self, live: &Value, last: &Value, desired: &Value) -> Value {
+        let Value::Object(desired) = desired else { return desired.clone() };
+        let mut next = live.as_object().cloned().unwrap_or_default();
         for name in last.as_object().into_iter().flat_map(Map::keys) {
-            if !now.contains_key(name) {
+            if !desired.contains_key(name) {
                 next.remove(name);
             }
         }
-        for (name, now) in now {
-            let present = next.remove(name).unwrap_or_default();
+        for (name, desired) in desired {
+            let live = next.remove(name).unwrap_or_default();
             let last = last.get(name).unwrap_or(&Value::Null);
-            let value = match now {
+            let value = match desired {
                 Value::Null => continue,
                 Value::Array(items) => {
-                    let lists = [list(&present), list(last), items.as_slice()];
-                    let identity = self.identity(name, lists);
-                    identity.map_or_else(|| now.clone(), |id| self.items(name, id, lists).into())
+                    let lists = [as_list(&live), as_list(last), items.as_slice()];
+                    let identity = self.merge_key(name, lists);
+                    identity.map_or_else(
+                        || desired.clone(),
+                        |id| self.merge_lists(name, id, lists).into(),
+                    )
                 }
                 Value::Bool(_) | Value::Number(_) | Value::String(_) | Value::Object(_) => {
-                    self.retained(name, self.merged(&present, last, now), now)
+                    self.retain_keys(name, self.merged(&live, last, desired), desired)
                 }
             };
             next.insert(name.clone(), value);
@@ -113,41 +119,42 @@ impl Strategy<'_> {
         Value::Object(next)
     }
 
-    /// How the items of a list are told apart; none when the list is replaced as a whole.
-    fn identity(&self, name: &str, [present, last, now]: [&[Value]; 3]) -> Option<Identity<'_>> {
+    /// Returns `None` if the list is replaced as a whole.
+    fn merge_key(&self, name: &str, [live, last, desired]: [&[Value]; 3]) -> Option<MergeKey<'_>> {
         if self.sets.contains(&name) {
-            return Some(Identity::Itself);
+            return Some(MergeKey::Itself);
         }
-        let sample = now.iter().chain(last).chain(present).next()?;
+        let sample = desired.iter().chain(last).chain(live).next()?;
         let keys = self.keys.iter().filter(|(list, _)| *list == name).map(|(_, key)| *key);
-        keys.map(Identity::Field).find(|key| !key.of(sample).is_null())
+        keys.map(MergeKey::Field).find(|key| !key.value_of(sample).is_null())
     }
 
-    /// Those applied now in their order, and between them, where they stood, those that somebody else
-    /// has put there.
-    fn items(&self, name: &str, id: Identity<'_>, lists: [&[Value]; 3]) -> Vec<Value> {
-        let [present, last, now] = lists;
-        let is_wanted_away =
-            |item: &&Value| item.get("$patch").is_some_and(|word| word == "delete");
+    /// Returns the applied items in order. Items added by other clients keep their relative positions.
+    fn merge_lists(&self, name: &str, id: MergeKey<'_>, lists: [&[Value]; 3]) -> Vec<Value> {
+        let [live, last, desired] = lists;
+        let is_deleted =
+            |item: &&Value| item.get("$patch").is_some_and(|directive| directive == "delete");
         let merged = |item: &Value| {
-            let [present, last] = [present, last].map(|list| {
-                let known = list.iter().find(|own| id.of(own) == id.of(item));
-                known.unwrap_or(&Value::Null)
+            let [live, last] = [live, last].map(|list| {
+                let existing = list.iter().find(|other| id.value_of(other) == id.value_of(item));
+                existing.unwrap_or(&Value::Null)
             });
-            self.retained(name, self.merged(present, last, item), item)
+            self.retain_keys(name, self.merged(live, last, item), item)
         };
-        let mut own: Vec<Value> =
-            now.iter().filter(|item| !is_wanted_away(item)).map(merged).collect();
-        // Items with the same key stand side by side.
-        own.sort_by_key(|item| now.iter().position(|other| id.of(other) == id.of(item)));
-        let is_foreign = |item: &&Value| !id.has(now, item) && !id.has(last, item);
-        let order = order(id, lists, &own);
-        let place = |item: &Value| order.iter().position(|other| other == id.of(item));
-        let mut foreign = present.iter().filter(is_foreign).peekable();
+        let mut applied: Vec<Value> =
+            desired.iter().filter(|item| !is_deleted(item)).map(merged).collect();
+        // Group items with the same key.
+        applied.sort_by_key(|item| {
+            desired.iter().position(|other| id.value_of(other) == id.value_of(item))
+        });
+        let is_foreign = |item: &&Value| !id.contains(desired, item) && !id.contains(last, item);
+        let order = live_order(id, lists, &applied);
+        let position = |item: &Value| order.iter().position(|other| other == id.value_of(item));
+        let mut foreign = live.iter().filter(is_foreign).peekable();
         let mut next = Vec::new();
-        for item in own {
-            let at = place(&item);
-            while let Some(other) = foreign.next_if(|other| at.is_some() && place(other) < at) {
+        for item in applied {
+            let at = position(&item);
+            while let Some(other) = foreign.next_if(|other| at.is_some() && position(other) < at) {
                 next.push(other.clone());
             }
             next.push(item);
@@ -156,33 +163,37 @@ impl Strategy<'_> {
         next
     }
 
-    /// A merged value; where it is one choice among several, without what belongs to others:
-    /// `strategy: {type: Recreate}` leaves no `rollingUpdate`.
-    fn retained(&self, name: &str, mut next: Value, now: &Value) -> Value {
+    /// Clears the keys of a union field that were not applied: `strategy: {type: Recreate}` removes
+    /// `rollingUpdate`.
+    fn retain_keys(&self, name: &str, mut next: Value, desired: &Value) -> Value {
         if self.retained.contains(&name)
-            && let (Value::Object(next), Value::Object(now)) = (&mut next, now)
+            && let (Value::Object(next), Value::Object(desired)) = (&mut next, desired)
         {
-            next.retain(|field, _| now.contains_key(field));
+            next.retain(|field, _| desired.contains_key(field));
         }
         next
     }
 }
 
-fn list(value: &Value) -> &[Value] {
+fn as_list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// The order by which items of others find their place: that of the list that is there. New items
-/// count as if they stood where items were taken out, since upstream's list uses those places again.
-fn order(id: Identity<'_>, [present, last, now]: [&[Value]; 3], own: &[Value]) -> Vec<Value> {
+/// The order of the live list, used to position other clients' items. New items take the slots of removed
+/// ones, because upstream's list reuses them.
+fn live_order(
+    id: MergeKey<'_>,
+    [live, last, desired]: [&[Value]; 3],
+    applied: &[Value],
+) -> Vec<Value> {
     let stays = |item: &&Value| match id {
-        Identity::Field(_) => id.has(now, item) || !id.has(last, item),
-        Identity::Itself => true,
+        MergeKey::Field(_) => id.contains(desired, item) || !id.contains(last, item),
+        MergeKey::Itself => true,
     };
     let mut order: Vec<Value> =
-        present.iter().filter(stays).map(|item| id.of(item).clone()).collect();
-    let freed = present.len() - order.len();
-    let new = own.iter().filter(|item| !id.has(present, item)).take(freed);
-    order.extend(new.map(|item| id.of(item).clone()));
+        live.iter().filter(stays).map(|item| id.value_of(item).clone()).collect();
+    let freed = live.len() - order.len();
+    let new = applied.iter().filter(|item| !id.contains(live, item)).take(freed);
+    order.extend(new.map(|item| id.value_of(item).clone()));
     order
 }

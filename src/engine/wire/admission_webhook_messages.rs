@@ -8,50 +8,51 @@ use crate::api::Str;
 use crate::kernel::{Digest, SimTime, Slot, Span};
 
 use super::cri::ContainerId;
-use super::node_machine_messages::Target;
+use super::node_machine_messages::TargetEndpoint;
 
-/// How long a webhook takes to answer, where nobody says it.
+#[doc(hidden)]
+pub use crate::aliases::wire_admission_webhook_messages::*;
+
+/// The default webhook latency.
 ///
 /// Simplified: a program in the same cluster that looks at one object.
 pub const LATENCY: Span = Span::millis(5);
 
-/// The answer of a webhook. Whatever is not said, it lets pass as it is.
+/// A webhook's configured response. By default it allows requests unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct WebhookSaid {
+pub struct WebhookResponseSpec {
     /// How long it takes. Default: [`LATENCY`].
     pub latency: Option<Span>,
     /// Which requests it denies or changes: an expression in CEL over `object`, `oldObject` and
     /// `request`. Default: all that it is asked about.
     pub when: Option<Str>,
-    /// Why it denies them. Default: it does not.
+    /// The denial message. Default: allow.
     pub deny: Option<Str>,
-    /// What it changes of them, as a JSON patch (RFC 6902); of mutating webhooks only.
+    /// The JSON patch (RFC 6902) of a mutating webhook.
     pub patch: Option<Arc<Value>>,
 }
 
-/// An API server calls a webhook at the address of a pod.
+/// A webhook call from an API server to a pod.
 #[derive(Clone, Debug)]
 pub struct Review {
-    /// Whom to answer.
+    /// The calling API server.
     pub server: Slot,
-    /// The address of its machine, which network policies see.
+    /// The source address that network policies see.
     pub from: Str,
     /// The server's number for the write.
     pub call: u64,
-    /// When it called the webhooks of that write.
+    /// When the server called the webhooks for this write.
     pub since: SimTime,
-    /// Which of them this is.
+    /// The index of this webhook among them.
     pub place: usize,
-    /// Where it was sent.
-    pub target: Target,
+    pub target: TargetEndpoint,
     /// How long the program needs.
     pub latency: Span,
-    /// What has come of it so far.
     pub state: ReviewState,
 }
 
 impl Review {
-    /// Folds what tells this call from another, and how far it is.
+    /// Adds this call and its state to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         digest.fold_content(&(self.call, self.place));
         digest.fold(match self.state {
@@ -64,16 +65,16 @@ impl Review {
     }
 }
 
-/// How far the call of a webhook is.
+/// The progress of a webhook call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReviewState {
-    /// It is on its way to the pod.
+    /// In transit to the pod.
     Sent,
-    /// The program of this container works on it.
+    /// Being processed by this container.
     Taken(ContainerId),
     /// The program has answered.
     Answered,
-    /// Nobody listens at the address.
+    /// The connection was refused.
     Refused,
     /// The program has ended before it answered.
     Broken,

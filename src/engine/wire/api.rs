@@ -6,9 +6,8 @@
 //! that a client notices a gap (a broken connection) and starts again from the last version it
 //! has seen.
 //!
-//! A connection is a fact of the server's memory, as a socket is: a server that was restarted
-//! knows none of its old ones and answers whatever comes on them with `Refused` (TCP's reset).
-//! A client that gets something on a connection it has given up answers `Close`.
+//! Connections exist only in the server's memory, so a restarted server answers messages on old ones with
+//! `Refused` (a TCP reset). A client answers messages on an abandoned connection with `Close`.
 
 use std::sync::Arc;
 
@@ -18,8 +17,13 @@ use crate::kernel::{Digest, Span, Ticket};
 
 use super::credentials::{Login, TokenRequest};
 
-pub use super::api_reply::{ApiOk, ApiReply, ApiResponse, Retry, Tally, WatchChange, WatchEvent};
+pub use super::api_reply::{
+    ApiOk, ApiReply, ApiResponse, ConnectionCounters, Retry, WatchChange, WatchEvent,
+};
 pub use super::status_errors::{Status, StatusReason};
+
+#[doc(hidden)]
+pub use crate::aliases::wire_api::*;
 
 /// A call's number, chosen by the client; unique per client.
 pub type CallId = u64;
@@ -30,97 +34,51 @@ pub type WatchId = u32;
 /// One call to the API server.
 #[derive(Clone, Debug)]
 pub struct ApiRequest {
-    /// The client's number for it.
     pub id: CallId,
-    /// Who calls: `system:kube-scheduler`, `system:node:n1`, `kubernetes-admin`, …
+    /// The caller: `system:kube-scheduler`, `system:node:n1`, `kubernetes-admin`, …
     pub user: Str,
-    /// What shows that he is who he says; none: a certificate of the cluster itself, which is believed.
+    /// The caller's credentials. `None` means a trusted cluster certificate.
     pub login: Option<Arc<Login>>,
-    /// What is called.
     pub call: ApiCall,
-    /// The verb and the subresource by which the real program makes the same change, where they are not
-    /// those of `call`: it reads an object and writes it whole, say. Roles and the audit trail go by them.
+    /// The verb and subresource that the real client uses, if they differ from `call`. RBAC and auditing use
+    /// these.
     pub spelled: Option<Spelling>,
 }
 
-/// A verb and a subresource, as roles spell them: `("update", "scale")`.
+/// An RBAC verb and subresource: `("update", "scale")`.
 pub type Spelling = (&'static str, &'static str);
 
-/// What can be called.
+/// An API operation.
 #[derive(Clone, Debug)]
 pub enum ApiCall {
     /// Read one object.
-    Get {
-        /// Of which kind.
-        kind: Kind,
-        /// Which one.
-        key: ObjectKey,
-    },
+    Get { kind: Kind, key: ObjectKey },
     /// Read many objects at one version.
-    List {
-        /// Of which kind.
-        kind: Kind,
-        /// Which of them.
-        scope: Scope,
-    },
-    /// Make an object. An empty name with a `generateName` gets five random characters.
-    Create {
-        /// The new object.
-        object: Object,
-    },
+    List { kind: Kind, scope: Scope },
+    /// Create an object. `generateName` gets a random five-character suffix.
+    Create { object: Object },
     /// Replace an object. A `resourceVersion` other than 0 must be the stored one, or 409.
-    Update {
-        /// The new object.
-        object: Object,
-        /// Which part of it counts.
-        part: Part,
-    },
+    Update { object: Object, part: ObjectPart },
     /// Change a part of an object, whatever its version.
-    Patch {
-        /// Of which kind.
-        kind: Kind,
-        /// Which one.
-        key: ObjectKey,
-        /// The change.
-        patch: Box<Patch>,
-    },
-    /// Remove an object, gracefully where its kind knows grace.
-    Delete {
-        /// Of which kind.
-        kind: Kind,
-        /// Which one.
-        key: ObjectKey,
-        /// How.
-        options: DeleteOptions,
-    },
-    /// Give a pod its node: the scheduler's `pods/binding`.
+    Patch { kind: Kind, key: ObjectKey, patch: Box<Patch> },
+    /// Delete an object, gracefully if its kind supports that.
+    Delete { kind: Kind, key: ObjectKey, options: DeleteOptions },
+    /// Bind a pod to a node: `pods/binding`.
     Bind {
-        /// The pod.
         pod: ObjectKey,
-        /// Its identity, so that a pod of the same name is not bound by mistake.
+        /// Prevents binding a different pod with the same name.
         uid: Uid,
-        /// The node.
         node: Str,
     },
     /// Delete a pod if its disruption budget allows it: `pods/eviction`.
-    Evict {
-        /// The pod.
-        pod: ObjectKey,
-        /// How it is deleted.
-        options: DeleteOptions,
-    },
-    /// A token by which a program can call as this service account: `serviceaccounts/token`.
-    Token {
-        /// The account.
-        account: ObjectKey,
-        /// Which token.
-        request: Box<TokenRequest>,
-    },
+    Evict { pod: ObjectKey, options: DeleteOptions },
+    /// Request a service account token: `serviceaccounts/token`.
+    Token { account: ObjectKey, request: Box<TokenRequest> },
 }
 
-/// Which part of an object a write is about.
+/// The main resource or subresource that a write targets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Part {
+pub enum ObjectPart {
     /// Everything but the status.
     Main,
     /// The `status` subresource: nothing but the status.
@@ -133,14 +91,14 @@ pub enum Part {
     Resize,
 }
 
-/// Which objects a list or a watch is about.
+/// Selects the objects of a list or watch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Scope {
     /// Only this namespace.
     pub namespace: Option<Str>,
-    /// Only objects with such labels.
+    /// A label selector.
     pub labels: Option<LabelSelector>,
-    /// Only objects with such a field.
+    /// A field selector.
     pub field: Option<FieldSelector>,
 }
 
@@ -155,7 +113,7 @@ pub enum FieldSelector {
 
 /// A change of a part of an object.
 ///
-/// Simplified: clients inside the play send typed changes; people send a JSON merge patch.
+/// Simplified: simulated components send typed patches; users send JSON merge patches.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Patch {
     /// A JSON merge patch (RFC 7386).
@@ -165,20 +123,15 @@ pub enum Patch {
     Status(Object),
     /// These pod or node conditions, merged by type.
     Conditions(Vec<Condition>),
-    /// What the scheduler says of a pod without a node, in one write.
+    /// The scheduler's status update for an unschedulable pod.
     Unscheduled {
         /// Its conditions, merged by type.
         conditions: Vec<Condition>,
-        /// Its nominated node, when that changes; empty: none any more.
+        /// The new nominated node, if it changes. Empty clears it.
         nominated: Option<Str>,
     },
     /// A node's taints: `remove` by key and effect, then `add`.
-    Taints {
-        /// Taints to put on.
-        add: Vec<Taint>,
-        /// Taints to take off.
-        remove: Vec<Taint>,
-    },
+    Taints { add: Vec<Taint>, remove: Vec<Taint> },
     /// The labels to set (`Some`) or remove (`None`).
     Labels(Vec<(Str, Option<Str>)>),
     /// The annotations to set (`Some`) or remove (`None`).
@@ -189,37 +142,26 @@ pub enum Patch {
     Unschedulable(bool),
     /// Owner references, for adoption (`true`) and release (`false`) of one owner.
     Owner {
-        /// The owner.
         owner: crate::api::OwnerReference,
         /// Whether it is added or removed.
         adopt: bool,
-        /// The identity the object must have, or 409.
+        /// A UID precondition; a mismatch returns 409.
         uid: Uid,
-        /// A finalizer that comes and goes with the owner.
+        /// A finalizer that is added and removed with the owner.
         finalizer: Option<Str>,
     },
-    /// Finalizers that are done.
+    /// The finalizers to remove.
     RemoveFinalizers(Vec<Str>),
-    /// Other resources for a container of a pod, through the `resize` subresource; what is not named
-    /// stays as it is.
-    Resize {
-        /// The container.
-        container: Str,
-        /// What it asks for.
-        requests: ResourceList,
-        /// What it may use.
-        limits: ResourceList,
-    },
+    /// Resizes a container through the `resize` subresource. Unlisted resources are unchanged.
+    Resize { container: Str, requests: ResourceList, limits: ResourceList },
 }
 
-/// How an object is deleted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct DeleteOptions {
     /// Grace \[s\]; unset means the object's own default, 0 means at once.
     pub grace_period_seconds: Option<i64>,
-    /// Only this very object, or 409.
+    /// A UID precondition; a mismatch returns 409.
     pub uid: Option<Uid>,
-    /// What happens to its dependents.
     pub propagation: Propagation,
 }
 
@@ -235,36 +177,30 @@ pub enum Propagation {
     Orphan,
 }
 
-/// A wish to be told of changes.
+/// A request to start a watch.
 #[derive(Clone, Debug)]
 pub struct WatchStart {
-    /// The client's number for it.
     pub watch: WatchId,
-    /// Who watches.
     pub user: Str,
     /// As in [`ApiRequest`].
     pub login: Option<Arc<Login>>,
-    /// Of which kind.
     pub kind: Kind,
-    /// Which objects.
     pub scope: Scope,
     /// Only changes after this version.
     pub from: u64,
-    /// How often the client wants to hear of changes at most; none means of each at once. It counts
-    /// for watches of all objects of a kind.
-    pub pace: Option<Pace>,
+    /// An optional rate limit on events. Applies only to watches of all objects of a kind.
+    pub pace: Option<WatchPace>,
 }
 
-/// How often a watcher wants to hear of changes at most; what happens meanwhile comes together.
+/// A rate limit for watch events. Changes in between are batched.
 ///
-/// Simplified: upstream's API server sends every change on its own, and kube-proxy waits with its
-/// rules until `minSyncPeriod` is over. Thousands of proxies that wait for the same moment need not
-/// hear of a thousand changes each: the server gathers for all of them at once.
+/// Simplified: upstream sends each change separately, and kube-proxy waits for `minSyncPeriod`. Here the
+/// server batches changes once for all proxies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Pace {
-    /// In the long run, one message in this time.
+pub struct WatchPace {
+    /// The average interval between messages.
     pub period: Span,
-    /// So many may follow each other at once after a rest.
+    /// The number of messages allowed in a burst.
     pub burst: u64,
 }
 
@@ -285,7 +221,7 @@ impl ApiCall {
         }
     }
 
-    /// The kind it is about.
+    /// The kind that the call targets.
     #[must_use]
     pub fn kind(&self) -> Kind {
         match self {
@@ -315,8 +251,7 @@ impl ApiCall {
         }
     }
 
-    /// Folds what it would change, but for objects and statuses: those are folded when they enter
-    /// etcd.
+    /// Adds the mutation to the run digest. Objects and statuses are added when they reach etcd.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             ApiCall::Patch { key, patch, .. } if !matches!(**patch, Patch::Status(_)) => {
@@ -348,24 +283,24 @@ impl ApiCall {
 pub enum ClientTimer {
     /// The token bucket has a token again, so a waiting call may go.
     Send(Ticket),
-    /// Look whether the connection lives and whether calls have waited long enough.
+    /// Check the connection and time out pending calls.
     Health(Ticket),
     /// Connect (again), or give up an attempt.
     Connect(Ticket),
     /// Start a list or a watch again after a failure; by the number of the informer.
     Relist(u16, Ticket),
-    /// Hand every object of an informer to its owner again.
+    /// Resync an informer.
     Resync(u16, Ticket),
     /// Try to get or to keep the leader's Lease.
     Leader(Ticket),
     /// Write a waiting Event.
     Events(Ticket),
-    /// Make a call again that was sent away.
+    /// Retry a throttled call.
     Again(Ticket),
 }
 
 impl ClientTimer {
-    /// Folds what tells this timer from another.
+    /// Adds this timer to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         let (ticket, kind) = match self {
             ClientTimer::Send(ticket) => (ticket, 1),

@@ -4,35 +4,32 @@ use crate::api::Object;
 use crate::kernel::{Digest, Slot, Span};
 
 use super::api::{ApiRequest, CallId, WatchId};
-use super::credentials::Claims;
+use super::credentials::TokenClaims;
 use super::status_errors::Status;
 
-/// What a client gets on its connection.
+/// A message to an API client.
 #[derive(Clone, Debug)]
 pub enum ApiReply {
     /// The answer to a call.
     Response(Box<ApiResponse>),
     /// A change on a watch.
     Watch(WatchEvent),
-    /// The answer to [`super::apiserver_messages::ApiServerIn::Open`]: the connection stands.
+    /// The response to [`super::apiserver_messages::ApiServerIn::Open`]: the connection is established.
     Opened,
-    /// The answer to [`super::apiserver_messages::ApiServerIn::Ping`]: the connection lives, and this is
-    /// what passed over it.
-    Pong(Tally),
-    /// From the balancer: this API server will serve you; none when none is healthy.
+    /// The response to [`super::apiserver_messages::ApiServerIn::Ping`], with the connection's counters.
+    Pong(ConnectionCounters),
+    /// The API server that the balancer selected, or `None` if none is healthy.
     Connected(Option<Slot>),
-    /// From the host's network: nobody listens there (the process is dead, its machine is not),
-    /// or a new process does, which knows nothing of this connection.
+    /// Connection refused or reset: the server process is down or has restarted.
     Refused(Slot),
 }
 
-/// What an API server counted on one connection since it was opened.
+/// The message counts of one connection.
 ///
-/// The client compares it with its own counts and so learns that a partition has swallowed
-/// something for good: a call, the start of a watch, or the last changes of one.
-/// Simplified: it stands for TCP's acknowledgements, which go with every segment.
+/// The client compares them with its own to detect messages lost in a partition.
+/// Simplified: this models TCP acknowledgements.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Tally {
+pub struct ConnectionCounters {
     /// Messages of the client: `Request`, `Watch` and `StopWatch`.
     pub received: u32,
     /// Messages to the client: `Response` and `Watch`.
@@ -42,76 +39,68 @@ pub struct Tally {
 /// The answer to a call.
 #[derive(Clone, Debug)]
 pub struct ApiResponse {
-    /// The number of the call.
     pub id: CallId,
-    /// What came of it.
     pub result: Result<ApiOk, Status>,
-    /// For a call that was sent away since too many came: when to come again.
+    /// Set if the call was throttled.
     pub retry: Option<Box<Retry>>,
 }
 
 /// The header `Retry-After`.
 ///
-/// The call comes back with it, so that no client keeps a copy of all that it asks for.
+/// Includes the request, so that clients need not keep a copy.
 #[derive(Clone, Debug)]
 pub struct Retry {
-    /// After how long.
     pub after: Span,
-    /// The call, to be made again as it was.
+    /// The request to resend.
     pub request: Box<ApiRequest>,
 }
 
 /// A successful answer.
 #[derive(Clone, Debug)]
 pub enum ApiOk {
-    /// The object as it now is (a deleted one: as it last was).
+    /// The current object, or the last state of a deleted one.
     Object(Object),
     /// All objects in scope at one version, sorted by key.
     List {
-        /// The objects.
         items: std::sync::Arc<[Object]>,
         /// The version of the list; a watch goes on from here.
         version: u64,
     },
-    /// What a new token of a service account says.
-    Token(Box<Claims>),
-    /// Done, and there is nothing to show.
+    /// The claims of a new service account token.
+    Token(Box<TokenClaims>),
+    /// Success with no body.
     Done,
 }
 
 /// One message of a watch.
 #[derive(Clone, Debug)]
 pub struct WatchEvent {
-    /// Which watch.
     pub watch: WatchId,
-    /// Its place in the stream, from 0; a gap means that the connection broke.
+    /// The sequence number, from 0. A gap means that the connection broke.
     pub place: u32,
-    /// What changed.
     pub change: WatchChange,
 }
 
-/// What changed. The object carries its version in `metadata.resourceVersion`; that of a deleted
-/// one is the version of the deletion.
+/// A watch event. A deleted object carries the `resourceVersion` of its deletion.
 #[derive(Clone, Debug)]
 pub enum WatchChange {
-    /// It is new, or came into scope.
+    /// The object was created or entered the scope.
     Added(Object),
-    /// It changed.
     Modified(Object),
-    /// It is gone, or left the scope.
+    /// The object was deleted or left the scope.
     Deleted(Object),
-    /// What was gathered for those who asked for a [`Pace`](super::api::Pace), oldest first; they share it.
+    /// A batch of changes, oldest first, shared by all rate-limited watchers.
     Several(std::sync::Arc<[WatchChange]>),
     /// Nothing new up to this version.
     Bookmark(u64),
-    /// The version asked for is forgotten (410 Gone): list again.
+    /// The requested version is too old (410 Gone), so the client must relist.
     Expired,
     /// The server ends the stream (time-out); watch again from the last version.
     Closed,
 }
 
 impl WatchChange {
-    /// The object it is about; of several, the one that changed last.
+    /// The changed object, or the last one of a batch.
     #[must_use]
     pub fn object(&self) -> Option<&Object> {
         match self {
@@ -123,7 +112,7 @@ impl WatchChange {
         }
     }
 
-    /// The version this message brings the client to; 0 where it brings none.
+    /// The resource version of this event, or 0 if it has none.
     #[must_use]
     pub fn version(&self) -> u64 {
         match self {
@@ -152,7 +141,7 @@ impl ApiReply {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             ApiReply::Response(response) => {

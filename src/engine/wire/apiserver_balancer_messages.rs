@@ -11,11 +11,11 @@ use crate::kernel::Slot;
 pub enum BalancerIn {
     /// A client wants a connection; the answer is `ApiReply::Connected`.
     Connect,
-    /// Time to look which API servers are healthy.
+    /// The health check timer.
     CheckHealth,
     /// An API server answers a health check.
     Healthy,
-    /// Nobody listens there.
+    /// The connection to this server was refused.
     Refused(Slot),
 }
 
@@ -31,7 +31,7 @@ impl BalancerIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         digest.fold(match self {
             BalancerIn::Connect => 1,

@@ -6,81 +6,79 @@ use super::admission_webhook_messages::Review;
 use super::api::{ApiRequest, WatchId, WatchStart};
 use super::etcd::EtcdReply;
 
+#[doc(hidden)]
+pub use crate::aliases::wire_apiserver_messages::*;
+
 /// The inbox of an API server.
 #[derive(Clone, Debug)]
 pub enum ApiServerIn {
-    /// A client opens a connection (an older one of the same client is over, with its watches);
-    /// the answer is `ApiReply::Opened`. Whatever else comes from a client without a connection
-    /// is answered with `ApiReply::Refused`.
+    /// Opens a connection, replacing the client's previous one and its watches. The reply is
+    /// `ApiReply::Opened`. Other messages without a connection get `ApiReply::Refused`.
     Open,
-    /// A client has given its connection up, or the client's process is dead: forget its watches.
+    /// Closes a client's connection and its watches.
     Close,
     /// A client's call; the answer is `ApiReply::Response`.
     Request(Box<ApiRequest>),
-    /// A client wants to be told of changes.
+    /// Starts a watch.
     Watch(Box<WatchStart>),
-    /// A client has heard enough.
+    /// Stops a watch.
     StopWatch(WatchId),
-    /// A client asks whether the connection lives; the answer is `ApiReply::Pong` with the
-    /// counts of this connection.
+    /// A keepalive. The reply is `ApiReply::Pong`.
     Ping,
     /// The balancer asks whether this server is healthy; the answer is `BalancerIn::Healthy`.
     Healthz,
-    /// From the host's network: nobody listens at this client any more (its process is dead, its
-    /// machine is not), so its calls and watches are over.
+    /// The client's process is down, so its calls and watches end.
     Refused(Slot),
-    /// etcd answers, or a change arrives on a watch at etcd.
+    /// An etcd response or watch event.
     Etcd(EtcdReply),
-    /// The call of an admission webhook has come to an end at its pod.
+    /// An admission webhook call has finished.
     Reviewed(Box<Review>),
     /// The service behind `authorization-mode: Webhook` answers.
     AccessReviewed {
-        /// The server's number for the question.
+        /// The review's ID.
         number: u64,
-        /// What it says; none: nobody listens there.
+        /// The decision, or `None` if the connection was refused.
         allowed: Option<bool>,
     },
-    /// From outside the play: something that the server depends on has changed.
-    Outside(Outside),
-    /// A timer of the server's own.
+    Outside(ExternalChange),
     Timer(ApiServerTimer),
     /// A write from a client outside the simulation.
     #[doc(hidden)]
     External(std::sync::Arc<super::external_writes::ExternalWrite>),
 }
 
-/// What an API server depends on and no component is.
+/// A change to a dependency that is not a simulated component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outside {
-    /// The certificates that were made with the cluster are new again.
+pub enum ExternalChange {
+    /// The cluster's initial certificates were renewed.
     ///
-    /// Simplified: a component states only its name, so that the server remembers their age.
+    /// Simplified: components send only their name, so the server tracks certificate age.
     CertificatesRenewed,
 }
 
-/// What an API server reminds itself of.
+/// The API server's timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ApiServerTimer {
-    /// A call has been worked on long enough to go on (its processing time is over).
+    /// A request's processing time has elapsed.
     Proceed(u64),
-    /// A call may have waited for its turn long enough.
+    /// The queueing timeout of a request.
     GiveUp(u64),
-    /// A call may have waited for one of its admission webhooks long enough.
+    /// The timeout of an admission webhook call.
     WebhookDeadline(u64),
-    /// A question to the webhook for authorization may have waited long enough.
+    /// The timeout of an authorization webhook call.
     AuthorizerDeadline(u64),
-    /// The oldest unanswered call to etcd may have waited long enough.
+    /// The timeout of the oldest pending etcd request.
     EtcdDeadline,
-    /// Send bookmarks, close old watches, ask etcd how far it is.
+    /// Send bookmarks, close old watches and request etcd progress.
     Housekeeping,
     /// Ask etcd again after a failure: list a kind (by [`crate::api::Kind::index`]), or make the
     /// objects that every cluster has.
     Retry(u8),
-    /// Ask etcd to forget old revisions.
+    /// Compact old etcd revisions.
     Compact,
-    /// Show the other servers that this one lives.
+    /// Renew this server's endpoint registration.
     RenewEndpoint,
-    /// Send what was gathered for watchers of a kind (by [`crate::api::Kind::index`]).
+    /// Flush the batched watch events of a kind (by [`crate::api::Kind::index`]).
     Gathered(u8),
 }
 
@@ -108,7 +106,7 @@ impl ApiServerIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             ApiServerIn::Open => digest.fold(0xf5),
@@ -127,7 +125,7 @@ impl ApiServerIn {
             ApiServerIn::Healthz => digest.fold(0xf4),
             ApiServerIn::Refused(slot) => digest.fold(u64::from(slot.0) << 8 | 0xf5),
             ApiServerIn::Etcd(reply) => reply.digest(digest),
-            ApiServerIn::Outside(Outside::CertificatesRenewed) => digest.fold(0xf7),
+            ApiServerIn::Outside(ExternalChange::CertificatesRenewed) => digest.fold(0xf7),
             ApiServerIn::Reviewed(review) => review.digest(digest),
             ApiServerIn::AccessReviewed { number, allowed } => {
                 digest.fold_content(&(number, allowed))
@@ -138,7 +136,7 @@ impl ApiServerIn {
                 ApiServerTimer::WebhookDeadline(call) => call << 8 | 0xe8,
                 ApiServerTimer::AuthorizerDeadline(number) => number << 8 | 0xe9,
                 ApiServerTimer::EtcdDeadline => 0xe2,
-                ApiServerTimer::Retry(what) => u64::from(*what) << 8 | 0xe5,
+                ApiServerTimer::Retry(target) => u64::from(*target) << 8 | 0xe5,
                 ApiServerTimer::Housekeeping => 0xe3,
                 ApiServerTimer::Compact => 0xe4,
                 ApiServerTimer::RenewEndpoint => 0xea,

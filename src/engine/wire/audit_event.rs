@@ -9,7 +9,7 @@ use crate::kernel::{EventId, SimTime, Slot};
 
 use super::api::{ApiCall, StatusReason};
 
-/// How much of a call is written down; each says all that the one before it says.
+/// How much of a request is logged. Each level includes the previous ones.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -17,62 +17,54 @@ pub enum AuditLevel {
     /// Nothing.
     #[default]
     None,
-    /// Who did what, when, and with which answer.
+    /// The user, action, time and response code.
     Metadata,
-    /// Also what he sent.
+    /// Adds the request body.
     Request,
-    /// Also what he got.
+    /// Adds the response body.
     RequestResponse,
 }
 
-/// How far a call is when an entry is written.
+/// The request stage at which an event is logged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum AuditStage {
-    /// It has just come.
     RequestReceived,
-    /// Its answer begins; only for watches.
+    /// Only logged for watches.
     ResponseStarted,
-    /// It is answered.
     ResponseComplete,
-    /// The server broke while it worked on it. Nothing here does.
+    /// The server panicked. Never occurs in the simulation.
     Panic,
 }
 
-/// One entry.
 #[derive(Clone, Debug)]
 pub struct AuditEvent {
     /// The server, and the event in which the call arrived: equal for all entries of one call.
     pub id: (Slot, EventId),
-    /// How much is written down.
     pub level: AuditLevel,
-    /// How far the call is.
     pub stage: AuditStage,
-    /// Who called; empty for somebody whom the server does not know.
+    /// Empty if the caller is not authenticated.
     pub user: Str,
-    /// His groups.
     pub groups: Vec<Str>,
-    /// Who he wanted to be (`--as`).
+    /// The impersonated user (`--as`).
     pub acts_as: Option<Str>,
     /// `get`, `list`, `watch`, `create`, …
     pub verb: &'static str,
-    /// With what kind.
     pub kind: Kind,
-    /// With which part of it: `scale`, `status`; empty for the whole.
+    /// The subresource, such as `scale` or `status`, or empty.
     pub part: &'static str,
-    /// With which object; the name is empty for many.
+    /// The name is empty for a collection.
     pub key: ObjectKey,
-    /// When the call came.
     pub received: SimTime,
     /// The HTTP code of the answer; 0 while there is none.
     pub code: u16,
-    /// Why the answer is no.
+    /// The reason and message of a failure.
     pub refused: Option<(StatusReason, Str)>,
-    /// Why he may do this: the binding that allows it; empty for the cluster's own components.
+    /// The binding that authorized the request; empty for cluster components.
     pub allowed_by: Str,
-    /// What admission plugins have noted, by key.
+    /// Audit annotations from admission plugins.
     pub annotations: Vec<(&'static str, Str)>,
-    /// What he sent, from the level `Request` on.
+    /// Set at level `Request` and above.
     pub request: Option<ApiCall>,
-    /// What he got, on the level `RequestResponse`.
+    /// Set at level `RequestResponse`.
     pub response: Option<Object>,
 }

@@ -10,30 +10,20 @@ use crate::kernel::{Digest, Slot, Span};
 pub enum AuthorizerIn {
     /// An API server asks; the answer is `ApiServerIn::AccessReviewed`.
     Review {
-        /// The server's number for the question.
+        /// The review's ID.
         number: u64,
-        /// The question.
         question: Box<AccessReview>,
     },
-    /// A timer of the service's own: an answer is ready.
-    Decided {
-        /// Who has asked.
-        server: Slot,
-        /// Its number for the question.
-        number: u64,
-        /// The answer.
-        allowed: bool,
-    },
-    /// From outside: it answers after so long from now on; none: it is down.
+    /// A timer: the decision is ready to send.
+    Decided { server: Slot, number: u64, allowed: bool },
+    /// Sets the response latency. `None` takes the service down.
     SetLatency(Option<Span>),
 }
 
-/// May somebody do something?
+/// The attributes of a SubjectAccessReview.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct AccessReview {
-    /// Who.
     pub user: Str,
-    /// His groups.
     pub groups: Vec<Str>,
     /// `get`, `create` …
     pub verb: Str,
@@ -43,9 +33,9 @@ pub struct AccessReview {
     pub resource: Str,
     /// `status`, `scale` …; empty for the object itself.
     pub subresource: Str,
-    /// In which namespace; empty for all.
+    /// Empty for all namespaces.
     pub namespace: Str,
-    /// Which object; empty for many.
+    /// Empty for a collection.
     pub name: Str,
 }
 
@@ -60,14 +50,14 @@ impl AuthorizerIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         digest.fold(match self {
             AuthorizerIn::Review { number, .. } => number << 8 | 1,
             AuthorizerIn::Decided { number, allowed, .. } => {
                 number << 8 | if *allowed { 2 } else { 5 }
             }
-            AuthorizerIn::SetLatency(latency) => latency.map_or(3, |own| own.as_nanos() << 8 | 4),
+            AuthorizerIn::SetLatency(latency) => latency.map_or(3, |span| span.as_nanos() << 8 | 4),
         });
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::kernel::{Digest, Ticket};
 
 use super::api::{ApiReply, ClientTimer};
-use super::cloud_provider_messages::GroupShown;
+use super::cloud_provider_messages::NodeGroupInfo;
 
 /// The inbox of the cluster autoscaler.
 #[derive(Clone, Debug)]
@@ -14,11 +14,11 @@ pub enum AutoscalerIn {
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
-    /// From the cloud: how its node groups are.
-    Groups(Arc<[GroupShown]>),
-    /// Time to look at the cluster again.
+    /// The state of the node groups, from the cloud provider.
+    Groups(Arc<[NodeGroupInfo]>),
+    /// The periodic scan timer.
     Scan(Ticket),
-    /// Time to go on with nodes that are being removed.
+    /// The timer that continues node removals.
     Removal(Ticket),
 }
 
@@ -35,7 +35,7 @@ impl AutoscalerIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             AutoscalerIn::Api(reply) => reply.digest(digest),

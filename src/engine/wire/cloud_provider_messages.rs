@@ -7,6 +7,9 @@ use crate::kernel::{Digest, SimTime, Ticket};
 
 use super::api::{ApiReply, ClientTimer};
 
+#[doc(hidden)]
+pub use crate::aliases::wire_cloud_provider_messages::*;
+
 /// The inbox of a cloud.
 #[derive(Clone, Debug)]
 pub enum CloudIn {
@@ -14,71 +17,67 @@ pub enum CloudIn {
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
-    /// How are the node groups? The answer is `AutoscalerIn::Groups`.
+    /// Requests the node groups. The reply is `AutoscalerIn::Groups`.
     Describe,
-    /// A group shall have more machines.
+    /// Increases a node group's size.
     Increase {
-        /// Its place among the groups.
+        /// The group's index.
         group: u32,
-        /// How many more.
+        /// The number of machines to add.
         by: u32,
-        /// One of the pods that want them, so that it can be told why they came.
+        /// A pod that triggered the scale-up, for tracing.
         pod: Arc<ObjectKey>,
     },
-    /// A machine shall go, and its group shall be smaller by one. Without a name: whatever the cloud
-    /// could not provision is no longer wanted.
+    /// Deletes a machine and shrinks its group by one. An empty name cancels the machines that failed to
+    /// provision.
     Delete {
-        /// The group's place.
+        /// The group's index.
         group: u32,
-        /// The machine.
         machine: Str,
     },
-    /// A timer of the cloud's own.
     Timer(CloudTimer),
 }
 
-/// What a cloud reminds itself of.
+/// The cloud provider's timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CloudTimer {
     /// A machine has booted.
     Booted {
-        /// Its group's place.
+        /// The group's index.
         group: u32,
-        /// Its place in the group.
+        /// The machine's index in the group.
         machine: u32,
-        /// Only the newest counts.
+        /// Identifies stale timers.
         ticket: Ticket,
     },
-    /// Time to look for nodes whose machines are gone.
+    /// Check for nodes whose machines no longer exist.
     Look(Ticket),
 }
 
-/// A node group as its cloud shows it.
+/// A node group as reported by the cloud provider.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct GroupShown {
-    /// How many machines it shall have, with those that the cloud could not provision.
+pub struct NodeGroupInfo {
+    /// The target size, including machines that failed to provision.
     pub target: u32,
     /// The machines that are provisioned.
-    pub machines: Vec<MachineShown>,
-    /// How many the cloud could not provision: it has no more of them.
+    pub machines: Vec<CloudInstanceInfo>,
+    /// The number of machines that failed to provision for lack of capacity.
     pub failed: u32,
 }
 
-/// A machine as its cloud shows it.
+/// A machine as reported by the cloud provider.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct MachineShown {
-    /// Its name, which its node has, too.
+pub struct CloudInstanceInfo {
+    /// Also the name of its node.
     pub name: Str,
-    /// Since when it is provisioned.
+    /// When the machine was provisioned.
     pub since: SimTime,
 }
 
-/// Something that a cloud did with a machine, for the observers.
+/// A machine lifecycle event, for observers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MachineNote {
-    /// What.
-    pub what: MachineDid,
-    /// The group.
+    pub what: MachineEventKind,
     pub group: Str,
     /// The machine; empty when there was none to provision.
     pub machine: Str,
@@ -86,14 +85,13 @@ pub struct MachineNote {
     pub pod: Option<ObjectKey>,
 }
 
-/// What became of a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MachineDid {
-    /// It was ordered, and boots.
+pub enum MachineEventKind {
+    /// The machine was requested and is booting.
     Ordered,
-    /// It has booted: its kubelet begins.
+    /// The machine has booted and its kubelet starts.
     Booted,
-    /// It was given back.
+    /// The machine was deleted.
     Returned,
     /// The cloud has no more machines of this sort.
     Exhausted,
@@ -114,7 +112,7 @@ impl CloudIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             CloudIn::Api(reply) => reply.digest(digest),

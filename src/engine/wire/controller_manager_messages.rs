@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::kernel::{Digest, Ticket};
 
 use super::api::{ApiReply, ClientTimer};
-use super::metrics_server_messages::Usage;
+use super::metrics_server_messages::MetricsResponse;
 
 /// The inbox of a controller manager.
 #[derive(Clone, Debug)]
@@ -14,32 +14,25 @@ pub enum ControllersIn {
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
-    /// From the metrics server: what pods use.
-    Metrics(Arc<Usage>),
-    /// A timer of the manager's own.
+    /// Pod usage from the metrics server.
+    Metrics(Arc<MetricsResponse>),
     Timer(ControllersTimer),
 }
 
-/// What a controller manager reminds itself of. Controllers are named by their place in the list.
+/// The controller manager's timers. Controllers are identified by index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ControllersTimer {
-    /// A worker has read its caches and thought long enough about one key.
-    Work {
-        /// The controller.
-        controller: u8,
-        /// Its worker.
-        worker: u16,
-    },
-    /// A periodic controller's turn.
+    /// A worker's processing time for one key has elapsed.
+    Work { controller: u8, worker: u16 },
+    /// A periodic controller is due.
     Tick {
-        /// The controller.
         controller: u8,
-        /// Only the newest counts.
+        /// Identifies stale timers.
         ticket: Ticket,
     },
     /// A delayed key is due, or a token of a controller's rate limit.
     Wake(Ticket),
-    /// The process that ended because it lost its leadership starts again.
+    /// Restarts the process after it lost leadership.
     Restart(Ticket),
 }
 
@@ -58,7 +51,7 @@ impl ControllersIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             ControllersIn::Api(reply) => reply.digest(digest),

@@ -1,46 +1,46 @@
 //! A caller's credentials and impersonation settings.
 //!
-//! A component shows nothing special: its calls carry the subject of a certificate that the cluster's
-//! own authority signed, or the name of its service account, and that is believed.
-//! People and programs from outside can show whatever they have,
-//! and the API server looks at it (`apiserver/authenticate`).
+//! Components send only the subject of a cluster-signed certificate or a service account name, which is
+//! trusted. External users and programs send credentials that the API server verifies.
 
 use std::fmt;
 
 use crate::api::{ObjectKey, Str, Uid};
 use crate::kernel::{SimTime, Span};
 
+#[doc(hidden)]
+pub use crate::aliases::wire_credentials::*;
+
 /// The authority that signs a cluster's own certificates, as kubeadm names it.
 pub const CLUSTER_CA: Str = arcstr::literal!("kubernetes");
 
-/// What comes with each call of one caller.
+/// The authentication data sent with each request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Login {
-    /// The proof.
     pub credential: Credential,
-    /// `--as` and `--as-group`: whom he wants to be; none: himself.
+    /// The impersonated identity (`--as`, `--as-group`), if any.
     pub acts_as: Option<ActsAs>,
 }
 
-/// A proof of who somebody is.
+/// An authentication credential.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Credential {
-    /// The certificate that the cluster has made for him, as for its components.
+    /// A certificate issued by the cluster, as for its components.
     Own,
     /// The token of a service account that the cluster itself hands to a controller, or to a pod.
     ///
-    /// Simplified: it is renewed in time, and does not die with its pod.
+    /// Simplified: always renewed in time, and not invalidated with its pod.
     Issued,
     /// A client certificate in the TLS handshake.
     Certificate(Certificate),
-    /// `Authorization: Bearer …` with a text that means nothing by itself.
+    /// An opaque bearer token.
     Token(Str),
     /// `Authorization: Bearer …` with a signed JSON Web Token: of a service account, or of OpenID
     /// Connect.
-    Signed(Claims),
+    Signed(TokenClaims),
     /// `Authorization: Basic …`: a user name with a password.
     Password(Str),
-    /// Nothing at all.
+    /// No credential.
     Nothing,
 }
 
@@ -51,34 +51,34 @@ pub struct Certificate {
     pub user: Str,
     /// The organisations (O): the groups.
     pub groups: Vec<Str>,
-    /// Who signed it.
+    /// The signing authority.
     pub issuer: Str,
-    /// Until when it holds.
+    /// The expiry time.
     pub not_after: SimTime,
 }
 
-/// What a signed token says.
+/// The claims of a signed token.
 ///
-/// Simplified: nobody can forge a signature here, so there is none.
+/// Simplified: signatures are omitted, since they cannot be forged here.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Claims {
-    /// `iss`: who made it.
+pub struct TokenClaims {
+    /// The `iss` claim.
     pub issuer: Str,
-    /// `sub`: whom it is about.
+    /// The `sub` claim.
     pub subject: Str,
-    /// `aud`: for whom it is meant.
+    /// The `aud` claim.
     pub audiences: Vec<Str>,
-    /// `exp`: until when it holds.
+    /// The `exp` claim.
     pub expires: SimTime,
-    /// The account that it belongs to, in a token of a service account.
+    /// The service account, if this is a service account token.
     pub account: Option<(ObjectKey, Uid)>,
-    /// The pod that it lives and dies with.
+    /// The pod that the token is bound to.
     pub pod: Option<(Str, Uid)>,
     /// Everything else: `email`, `groups`, ….
     pub others: Vec<(Str, Vec<Str>)>,
 }
 
-/// Whom somebody else wants to be.
+/// An impersonated identity.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ActsAs {
     /// `--as`
@@ -87,22 +87,22 @@ pub struct ActsAs {
     pub groups: Vec<Str>,
 }
 
-/// A wish for a token of a service account: the subresource `serviceaccounts/token`.
+/// A request to the `serviceaccounts/token` subresource.
 ///
 /// Source: kubernetes/api:authentication/v1/types.go `TokenRequestSpec`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct TokenRequest {
-    /// For whom it is meant; empty: for the API server.
+    /// Empty means the API server.
     pub audiences: Vec<Str>,
-    /// How long it holds. Range: at least 10 min. Default: 1 h.
+    /// At least 10 min. Default: 1 h.
     pub lifetime: Option<Span>,
-    /// The pod that it dies with.
+    /// The pod to bind the token to.
     pub pod: Option<Str>,
 }
 
 impl Credential {
-    /// The line of kubectl that puts it under `user` into the list of known users.
-    fn set(&self, f: &mut fmt::Formatter<'_>, user: &str) -> fmt::Result {
+    /// Writes the `kubectl config set-credentials` command for `user`.
+    fn write_set_credentials(&self, f: &mut fmt::Formatter<'_>, user: &str) -> fmt::Result {
         if matches!(self, Credential::Own | Credential::Issued) {
             return Ok(());
         }
@@ -122,15 +122,19 @@ impl Credential {
 }
 
 impl Login {
-    /// What comes with the calls of a controller or of a program in a pod.
+    /// The login of a controller or of a program in a pod.
     #[must_use]
     pub const fn issued() -> Login {
         Login { credential: Credential::Issued, acts_as: None }
     }
 
-    /// The lines of kubectl by which somebody begins to call with it.
-    pub(super) fn typed(&self, f: &mut fmt::Formatter<'_>, user: &str) -> fmt::Result {
-        self.credential.set(f, user)?;
+    /// Writes the kubectl commands that switch to this login.
+    pub(super) fn write_kubectl_command(
+        &self,
+        f: &mut fmt::Formatter<'_>,
+        user: &str,
+    ) -> fmt::Result {
+        self.credential.write_set_credentials(f, user)?;
         write!(f, "kubectl config use-context {user}")
     }
 }
@@ -144,8 +148,12 @@ impl fmt::Display for ActsAs {
 }
 
 impl TokenRequest {
-    /// The line of kubectl that asks for a token of `account`.
-    pub(super) fn typed(&self, f: &mut fmt::Formatter<'_>, account: &ObjectKey) -> fmt::Result {
+    /// Writes the `kubectl create token` command for `account`.
+    pub(super) fn write_kubectl_command(
+        &self,
+        f: &mut fmt::Formatter<'_>,
+        account: &ObjectKey,
+    ) -> fmt::Result {
         write!(f, "kubectl create token {}", account.name)?;
         if account.namespace != "default" {
             write!(f, " -n {}", account.namespace)?;

@@ -14,7 +14,7 @@ pub use crate::programs::container_index::ContainerIndex;
 pub use crate::programs::probe_outcome::ProbeOutcome;
 
 use super::metrics_server_messages::PodSample;
-use super::stats_summary::NodeUse;
+use super::stats_summary::NodeStats;
 
 /// A pod's sandbox on one node: the network namespace that its containers share.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -29,102 +29,67 @@ pub struct ContainerId(pub u32);
 /// Simplified: the configuration of sandbox and containers is the pod itself.
 #[derive(Clone, Debug)]
 pub enum CriCall {
-    /// Make the sandbox of a pod; the answer is [`RuntimeReply::Sandbox`].
+    /// Creates a pod's sandbox. The reply is [`RuntimeReply::Sandbox`].
     RunPodSandbox(Arc<Pod>),
-    /// End a sandbox and whatever still runs in it; the answer is [`RuntimeReply::SandboxStopped`].
+    /// Stops a sandbox and its containers. The reply is [`RuntimeReply::SandboxStopped`].
     StopPodSandbox(SandboxId),
-    /// Forget a sandbox and its containers; there is no answer.
+    /// Removes a sandbox and its containers. There is no reply.
     RemovePodSandbox(SandboxId),
-    /// Is the image of this container there? The answer is [`RuntimeReply::Image`].
-    ImageStatus {
-        /// The pod.
-        pod: Uid,
-        /// Its container.
-        index: ContainerIndex,
-        /// The image.
-        image: Str,
-    },
+    /// Checks whether an image is present. The reply is [`RuntimeReply::Image`].
+    ImageStatus { pod: Uid, index: ContainerIndex, image: Str },
     /// Fetch an image; the answer is [`RuntimeReply::Pulled`].
-    PullImage {
-        /// The pod.
-        pod: Uid,
-        /// Its container.
-        index: ContainerIndex,
-        /// The image.
-        image: Str,
-    },
-    /// Make a container; the answer is [`RuntimeReply::Created`].
+    PullImage { pod: Uid, index: ContainerIndex, image: Str },
+    /// Creates a container. The reply is [`RuntimeReply::Created`].
     CreateContainer {
-        /// Where.
         sandbox: SandboxId,
-        /// Which container of the pod.
         index: ContainerIndex,
         /// How often it was started before.
         attempt: u32,
-        /// The container with the values of its environment; none where its own spec has them.
+        /// The container with its environment resolved, if that differs from the spec.
         given: Option<Arc<Container>>,
     },
     /// Start its process; the answer is [`RuntimeReply::Started`].
     StartContainer(ContainerId),
-    /// SIGTERM, and SIGKILL after `timeout`. The end is told by [`RuntimeReply::Changed`].
+    /// Sends SIGTERM, then SIGKILL after `timeout`. [`RuntimeReply::Changed`] reports the exit.
     StopContainer {
-        /// Which.
         container: ContainerId,
-        /// The grace \[virtual\].
+        /// The grace period.
         timeout: Span,
     },
-    /// Forget an ended container; there is no answer.
+    /// Removes an exited container. There is no reply.
     RemoveContainer(ContainerId),
-    /// Let containers of a sandbox go on with the resources of this spec; the answer is
-    /// [`RuntimeReply::Resized`].
+    /// Applies new resources to a sandbox's containers. The reply is [`RuntimeReply::Resized`].
     UpdateContainerResources {
-        /// Where.
         sandbox: SandboxId,
-        /// The pod's spec as it is from now on.
+        /// The new pod spec.
         spec: Shared<PodSpec>,
-        /// Whose limits change while they run; the others have theirs from their next start on.
+        /// The containers to resize in place. The others change on restart.
         now: Box<[ContainerIndex]>,
     },
-    /// Ask the process how it is; the answer is [`RuntimeReply::Probed`].
+    /// Runs a probe. The reply is [`RuntimeReply::Probed`].
     /// Simplified: HTTP, TCP and gRPC probes go from the kubelet to the pod without the runtime.
-    Probe {
-        /// Which.
-        container: ContainerId,
-        /// What is asked.
-        probe: ProbeKind,
-        /// Longest answer.
-        timeout: Span,
-    },
+    Probe { container: ContainerId, probe: ProbeKind, timeout: Span },
     /// Run a lifecycle hook of a container; the answer is [`RuntimeReply::HookEnded`].
     /// Simplified: only `exec` needs the runtime; requests and `sleep` are the kubelet's own.
     RunHook {
-        /// Which.
         container: ContainerId,
-        /// Which of its hooks.
         hook: HookKind,
         /// How long the kubelet waits for it.
         timeout: Span,
     },
-    /// Everything there is, for a kubelet that just started; the answer is [`RuntimeReply::List`].
+    /// Lists all sandboxes and containers. The reply is [`RuntimeReply::List`].
     ListPodSandbox,
-    /// What the pods use; the answer is [`RuntimeReply::Stats`].
+    /// Requests pod usage. The reply is [`RuntimeReply::Stats`].
     ListPodSandboxStats,
-    /// What is left of memory and disk? With `clean`, images that nobody uses and what dead containers
-    /// wrote are removed before. The answer is [`RuntimeReply::NodeUse`].
-    NodeUse {
-        /// Whether to remove what nobody uses.
-        clean: bool,
-    },
+    /// Requests node usage. With `clean`, unused images and the data of exited containers are removed first.
+    /// The reply is [`RuntimeReply::NodeUse`].
+    NodeUse { clean: bool },
 }
 
-/// What a probe asks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ProbeKind {
-    /// Have you finished starting?
     Startup,
-    /// Can you take requests?
     Readiness,
-    /// Are you alive at all?
     Liveness,
 }
 
@@ -137,23 +102,19 @@ pub enum HookKind {
     PreStop,
 }
 
-/// Where a container is in its life, as the runtime knows it.
+/// A container's lifecycle state in the runtime.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RunState {
-    /// Made, not started.
+    /// Created but not started.
     Created,
     /// Its process runs.
-    Running {
-        /// Since when.
-        since: SimTime,
-    },
+    Running { since: SimTime },
     /// Its process has ended.
     Exited {
-        /// Since when it ran.
+        /// The start time.
         since: SimTime,
         /// When it ended.
         at: SimTime,
-        /// The exit code.
         code: i32,
         /// Whether it was killed for using too much memory.
         oom: bool,
@@ -163,26 +124,20 @@ pub enum RunState {
 /// A container, in the answer to [`CriCall::ListPodSandbox`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ContainerInfo {
-    /// Which run.
     pub id: ContainerId,
-    /// Of which container of the pod.
     pub index: ContainerIndex,
     /// How often it was started before.
     pub attempt: u32,
-    /// How it is.
     pub state: RunState,
 }
 
 /// A sandbox, in the answer to [`CriCall::ListPodSandbox`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SandboxInfo {
-    /// Which.
     pub id: SandboxId,
-    /// Of which pod.
     pub pod: Uid,
-    /// Its address.
     pub ip: Str,
-    /// Whether it stands (it has not been stopped).
+    /// False once the sandbox is stopped.
     pub ready: bool,
     /// Its containers, oldest first.
     pub containers: Vec<ContainerInfo>,
@@ -197,141 +152,87 @@ pub struct PulledImage {
     pub took: Span,
 }
 
-/// What the runtime tells its kubelet.
+/// A message from the runtime to the kubelet.
 #[derive(Clone, Debug)]
 pub enum RuntimeReply {
-    /// The sandbox stands.
+    /// The sandbox is running.
     Sandbox {
-        /// The pod.
         pod: Uid,
-        /// The sandbox.
         sandbox: SandboxId,
         /// The pod's address.
         ip: Str,
     },
-    /// The sandbox is gone.
-    SandboxStopped {
-        /// The pod.
-        pod: Uid,
-        /// The sandbox.
-        sandbox: SandboxId,
-    },
-    /// Whether an image is there: its size, or none.
+    /// The sandbox has stopped.
+    SandboxStopped { pod: Uid, sandbox: SandboxId },
+    /// The status of an image.
     Image {
-        /// The pod.
         pod: Uid,
-        /// Its container.
         index: ContainerIndex,
-        /// Bytes, when it is there.
+        /// The size in bytes, if the image is present.
         present: Option<u64>,
     },
-    /// An image was fetched, or could not be.
+    /// An image pull succeeded or failed.
     Pulled {
-        /// The pod.
         pod: Uid,
-        /// Its container.
         index: ContainerIndex,
-        /// What came of it; the error is the runtime's sentence.
+        /// The image, or the runtime's error message.
         result: Result<PulledImage, Str>,
     },
-    /// A container was made.
-    Created {
-        /// The pod.
-        pod: Uid,
-        /// Its container.
-        index: ContainerIndex,
-        /// The new run.
-        container: ContainerId,
-    },
+    /// A container was created.
+    Created { pod: Uid, index: ContainerIndex, container: ContainerId },
     /// A container's process was started.
     Started {
-        /// The pod.
         pod: Uid,
-        /// The run.
         container: ContainerId,
-        /// Why it did not start, in the runtime's words; empty when it did.
+        /// The runtime's error message, or empty on success.
         error: Str,
     },
-    /// A container is in another state. The kubelet looks at it at its next relist.
-    Changed {
-        /// The pod.
-        pod: Uid,
-        /// The run.
-        container: ContainerId,
-        /// How it is now.
-        state: RunState,
-    },
-    /// A process that is ending has left something in the file that the kubelet reads for it.
+    /// A container's state changed. The kubelet handles this at its next relist.
+    Changed { pod: Uid, container: ContainerId, state: RunState },
+    /// An exiting process wrote a termination message.
     LastWords {
-        /// The pod.
         pod: Uid,
-        /// The run.
         container: ContainerId,
-        /// Its exit code.
         code: i32,
-        /// What stands in the file.
+        /// The termination message.
         words: Str,
     },
-    /// Containers have other limits, or could not get them.
+    /// The result of a resource update.
     Resized {
-        /// The pod.
         pod: Uid,
-        /// Why not; empty when they have them.
+        /// Empty on success.
         error: Str,
     },
-    /// What a probe found.
-    Probed {
-        /// The pod.
-        pod: Uid,
-        /// The run.
-        container: ContainerId,
-        /// What was asked.
-        probe: ProbeKind,
-        /// What was found.
-        outcome: ProbeOutcome,
-    },
-    /// A hook has ended, or the wait for it.
-    HookEnded {
-        /// The pod.
-        pod: Uid,
-        /// The run.
-        container: ContainerId,
-        /// Which hook.
-        hook: HookKind,
-        /// What came of it.
-        outcome: ProbeOutcome,
-    },
-    /// Everything there is.
+    /// The result of a probe.
+    Probed { pod: Uid, container: ContainerId, probe: ProbeKind, outcome: ProbeOutcome },
+    /// A hook finished or timed out.
+    HookEnded { pod: Uid, container: ContainerId, hook: HookKind, outcome: ProbeOutcome },
+    /// All sandboxes and their containers.
     List(Box<[SandboxInfo]>),
-    /// What the pods use.
+    /// The resource usage of each pod.
     Stats(Arc<[PodSample]>),
-    /// Memory or disk runs short, or a pod has written something: time to look.
+    /// Asks the kubelet to check usage, because resources are low or a pod wrote data.
     ///
-    /// Simplified: upstream looks every ten seconds; here the looks that would find nothing are
-    /// left out.
+    /// Simplified: upstream checks every ten seconds; checks that would find nothing are skipped here.
     Scarce,
-    /// What there is, and what the pods use.
-    NodeUse(Arc<NodeUse>),
+    /// Node capacity and pod usage.
+    NodeUse(Arc<NodeStats>),
     /// The runtime's socket is closed: containerd is dead.
     Unavailable,
     /// The runtime answers again.
     Available,
-    /// A probe will succeed until [`RuntimeReply::ProbesMayFail`], so it need not be played.
+    /// A probe will succeed until [`RuntimeReply::ProbesMayFail`], so it need not be simulated.
     #[doc(hidden)]
     ProbeSteady {
-        /// The pod.
         pod: Uid,
-        /// The run.
         container: ContainerId,
-        /// Which probe.
         probe: ProbeKind,
         /// When this was sent.
         at: SimTime,
     },
-    /// Something has changed that the probes of a pod read.
+    /// State that a pod's probes depend on has changed.
     #[doc(hidden)]
     ProbesMayFail {
-        /// The pod.
         pod: Uid,
         /// Whether probes that arrive at this very instant see the change.
         before_calls: bool,

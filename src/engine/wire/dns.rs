@@ -1,7 +1,6 @@
 //! Cluster DNS: the records of a Service, and the queries and answers for its name.
 //!
-//! Simplified: there are no records for IPv6, none that lead from an address back to a name, and none of
-//! pods by their addresses.
+//! Simplified: there are no AAAA, PTR or per-address pod records.
 //! Source: kubernetes/dns:docs/specification.md; coredns/coredns:plugin/kubernetes/README.md.
 
 use std::sync::Arc;
@@ -10,12 +9,13 @@ use crate::api::service::ServiceType;
 use crate::api::{EndpointSlice, ObjectKey, Service, Str};
 use crate::kernel::{Slot, Span};
 
-use super::node_machine_messages::{Dial, ServiceRules, Target};
+use super::node_machine_messages::{DialRequest, ServiceRules, TargetEndpoint};
 
-/// One record.
+#[doc(hidden)]
+pub use crate::aliases::wire_dns::*;
+
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Record {
-    /// What is asked for.
+pub struct DnsRecord {
     pub name: String,
     /// `A`, `CNAME` or `SRV`.
     pub kind: &'static str,
@@ -23,48 +23,46 @@ pub struct Record {
     pub data: String,
 }
 
-/// What comes of asking for a Service's name.
+/// The result of resolving a Service name.
 #[derive(Clone, Debug)]
-pub enum Answer {
-    /// The Service as it was then, or the one that its aliases lead to.
+pub enum DnsAnswer {
+    /// The Service at query time, after following aliases.
     Found(Arc<ServiceRules>),
     /// There is no such name (NXDOMAIN).
     NoName,
-    /// There is nobody to ask.
+    /// No DNS server is available.
     NoServer,
-    /// The question is on its way, or lost.
+    /// The query is in flight or lost.
     Awaited,
 }
 
 /// An answer, and where it comes from.
 #[derive(Clone, Debug)]
 pub struct Lookup {
-    /// The answer.
-    pub answer: Answer,
-    /// How long it still holds.
+    pub answer: DnsAnswer,
+    /// The remaining time to live.
     pub ttl: Span,
-    /// Whether the resolver had it already.
+    /// Whether the answer came from the resolver's cache.
     pub is_cached: bool,
-    /// The pod that was asked, where questions travel.
+    /// The DNS pod that was queried, if a query was sent.
     pub server: Option<Str>,
 }
 
-/// A resolver asks a pod of the cluster's DNS.
+/// A query from a resolver to a cluster DNS pod.
 #[derive(Clone, Debug)]
-pub struct Query {
+pub struct DnsQuery {
     /// The connection that waits for the answer.
-    pub dial: Dial,
+    pub dial: DialRequest,
     /// The resolver's machine.
     pub asker: Slot,
-    /// The pod.
-    pub server: Target,
-    /// What it says; [`Answer::Awaited`] on the way there.
-    pub answer: Answer,
-    /// Whether a slow pod has had its time for it.
+    pub server: TargetEndpoint,
+    /// [`DnsAnswer::Awaited`] until the server responds.
+    pub answer: DnsAnswer,
+    /// Whether a slow server's delay has been applied.
     pub has_waited: bool,
 }
 
-/// The whole name of a Service.
+/// A Service's fully qualified domain name.
 #[must_use]
 pub fn name_of(service: &ObjectKey) -> String {
     format!("{}.{}.svc.cluster.local", service.name, service.namespace)
@@ -75,38 +73,38 @@ pub fn name_of(service: &ObjectKey) -> String {
 pub fn records<'s>(
     service: &Service,
     slices: impl IntoIterator<Item = &'s Arc<EndpointSlice>>,
-) -> Vec<Record> {
-    let (own, spec) = (name_of(&service.metadata.key()), &service.spec);
+) -> Vec<DnsRecord> {
+    let (fqdn, spec) = (name_of(&service.metadata.key()), &service.spec);
     let record =
-        |name: &str, kind, data: &str| Record { name: name.into(), kind, data: data.into() };
+        |name: &str, kind, data: &str| DnsRecord { name: name.into(), kind, data: data.into() };
     // Only a port with a name has a record.
-    let of_port = |(name, protocol, port): (&Str, &Str, i32), host: &str| {
+    let srv_record = |(name, protocol, port): (&Str, &Str, i32), host: &str| {
         let protocol = if protocol.is_empty() { "tcp".to_owned() } else { protocol.to_lowercase() };
-        let asked = format!("_{name}._{protocol}.{own}");
-        (!name.is_empty()).then(|| record(&asked, "SRV", &format!("{port} {host}")))
+        let srv_name = format!("_{name}._{protocol}.{fqdn}");
+        (!name.is_empty()).then(|| record(&srv_name, "SRV", &format!("{port} {host}")))
     };
     let mut all = Vec::new();
     if spec.kind == ServiceType::ExternalName {
-        all.push(record(&own, "CNAME", &spec.external_name));
+        all.push(record(&fqdn, "CNAME", &spec.external_name));
     } else if spec.is_headless() {
         for slice in slices {
-            for end in slice.endpoints.iter().filter(|end| end.conditions.ready) {
-                let Some(address) = end.addresses.first() else { continue };
-                let host = match end.hostname.as_str() {
-                    "" => format!("{}.{own}", address.replace('.', "-")),
-                    name => format!("{name}.{own}"),
+            for endpoint in slice.endpoints.iter().filter(|endpoint| endpoint.conditions.ready) {
+                let Some(address) = endpoint.addresses.first() else { continue };
+                let host = match endpoint.hostname.as_str() {
+                    "" => format!("{}.{fqdn}", address.replace('.', "-")),
+                    name => format!("{name}.{fqdn}"),
                 };
-                all.extend([record(&own, "A", address), record(&host, "A", address)]);
-                let ports = slice.ports.iter().map(|it| (&it.name, &it.protocol, it.port));
-                all.extend(ports.filter_map(|port| of_port(port, &host)));
+                all.extend([record(&fqdn, "A", address), record(&host, "A", address)]);
+                let ports = slice.ports.iter().map(|port| (&port.name, &port.protocol, port.port));
+                all.extend(ports.filter_map(|port| srv_record(port, &host)));
             }
         }
     } else {
-        all.push(record(&own, "A", &spec.cluster_ip));
-        let ports = spec.ports.iter().map(|it| (&it.name, &it.protocol, it.port));
-        all.extend(ports.filter_map(|port| of_port(port, &own)));
+        all.push(record(&fqdn, "A", &spec.cluster_ip));
+        let ports = spec.ports.iter().map(|port| (&port.name, &port.protocol, port.port));
+        all.extend(ports.filter_map(|port| srv_record(port, &fqdn)));
     }
-    all.sort_by_key(|it| (it.name != own, it.kind, it.clone()));
+    all.sort_by_key(|record| (record.name != fqdn, record.kind, record.clone()));
     all.dedup();
     all
 }
@@ -122,21 +120,21 @@ mod tests {
         let read = |kind, json| Object::from_json(kind, json).expect("an object");
         let meta = json!({"namespace": "shop", "name": "db"});
         let service = read(Kind::Service, json!({"metadata": meta, "spec": spec}));
-        let end = |address: &str, hostname: &str, ready: bool| json!({"addresses": [address], "hostname": hostname, "conditions": {"ready": ready}});
-        let ends = [end("10.1.0.2", "db-0", true), end("10.1.0.3", "db-1", false)];
-        let slice = json!({"endpoints": ends, "ports": [{"name": "sql", "port": 5432}]});
+        let endpoint = |address: &str, hostname: &str, ready: bool| json!({"addresses": [address], "hostname": hostname, "conditions": {"ready": ready}});
+        let endpoints = [endpoint("10.1.0.2", "db-0", true), endpoint("10.1.0.3", "db-1", false)];
+        let slice = json!({"endpoints": endpoints, "ports": [{"name": "sql", "port": 5432}]});
         let slice = read(Kind::EndpointSlice, slice);
         let service = service.as_kind::<Service>().expect("a Service");
-        let line = |it: &Record| format!("{} {} {}", it.name, it.kind, it.data);
+        let line = |record: &DnsRecord| format!("{} {} {}", record.name, record.kind, record.data);
         let all = records(service, slice.as_kind::<EndpointSlice>());
-        all.iter().map(|it| line(it).replace(".shop.svc.cluster.local", "")).collect()
+        all.iter().map(|record| line(record).replace(".shop.svc.cluster.local", "")).collect()
     }
 
     #[test]
-    fn a_name_stands_for_one_address_for_the_ready_pods_or_for_another_name() {
+    fn records_cover_cluster_ip_headless_and_external_name_services() {
         let ports = json!([{"name": "sql", "port": 80}]);
-        let usual = lines(json!({"clusterIP": "10.96.0.7", "ports": ports}));
-        assert_eq!(usual, ["db A 10.96.0.7", "_sql._tcp.db SRV 80 db"]);
+        let normal = lines(json!({"clusterIP": "10.96.0.7", "ports": ports}));
+        assert_eq!(normal, ["db A 10.96.0.7", "_sql._tcp.db SRV 80 db"]);
         let headless = lines(json!({"clusterIP": "None", "ports": ports}));
         assert_eq!(
             headless,

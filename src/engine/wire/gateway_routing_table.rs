@@ -10,7 +10,7 @@ use crate::api::gateway::{
 use crate::api::{Kind, Labels, Namespace, ObjectKey, PodSpec, Service, Str, Time, Unstructured};
 use crate::kernel::OrderedMap;
 
-use super::ingress_routing_table::{Led, Url};
+use super::ingress_routing_table::{MatchedRoute, Url};
 use crate::programs::reference::repository;
 
 /// The `spec.controllerName` of the classes on which Traefik acts.
@@ -119,7 +119,7 @@ pub struct GatewayTable {
 #[derive(Clone, Debug)]
 pub enum Course<'t> {
     /// To this backend of the route.
-    To(Led, &'t HttpBackendRef),
+    To(MatchedRoute, &'t HttpBackendRef),
     /// The answer is another address.
     Elsewhere,
     /// Its rule has no backend, or none that counts.
@@ -257,7 +257,7 @@ impl GatewayTable {
         let Some(backend) = rule.backend_at(place) else { return Some(Course::Nowhere) };
         let (by, service) = (route.key.clone(), backend.service(&route.key.namespace));
         let rule = format!("{}{}", url.host, rule.path()).into();
-        Some(Course::To(Led { kind: HTTP_ROUTE, by, rule, service }, backend))
+        Some(Course::To(MatchedRoute { kind: HTTP_ROUTE, by, rule, service }, backend))
     }
 
     /// The hosts for which a program serves a route, at all listeners that take it.

@@ -8,12 +8,15 @@ use crate::kernel::OrderedMap;
 
 use crate::programs::reference::repository;
 
-/// The annotation of the class that Ingresses without one belong to.
+#[doc(hidden)]
+pub use crate::aliases::wire_ingress_routing_table::*;
+
+/// The annotation that marks the default IngressClass.
 const DEFAULT_CLASS: &str = "ingressclass.kubernetes.io/is-default-class";
 
-/// Programs that act on Ingresses: their images, and the `spec.controller` of their classes.
+/// Known ingress controllers: the image repository and the `spec.controller` value.
 ///
-/// Simplified: nobody gives them another name with an option.
+/// Simplified: flags that override the controller name are ignored.
 /// Source: kubernetes/ingress-nginx:internal/ingress/controller/ingressclass/ingressclass.go
 /// `DefaultControllerName`; traefik/traefik:pkg/provider/kubernetes/ingress/kubernetes.go
 /// `traefikDefaultIngressClassController`; nginx/kubernetes-ingress:internal/k8s/controller.go
@@ -24,90 +27,88 @@ const CONTROLLERS: &[(&str, &str)] = &[
     ("nginx/nginx-ingress", "nginx.org/ingress-controller"),
 ];
 
-/// The name of the ingress controller whose program an image has; none when it has another one.
+/// The controller name for `image`, or `None` if it is not an ingress controller.
 #[must_use]
-pub fn controller_of(image: &str) -> Option<&'static str> {
-    let own = repository(image);
-    CONTROLLERS.iter().find(|(image, _)| *image == own).map(|(_, name)| *name)
+pub fn controller_for_image(image: &str) -> Option<&'static str> {
+    let repo = repository(image);
+    CONTROLLERS.iter().find(|(image, _)| *image == repo).map(|(_, name)| *name)
 }
 
-/// What a client asks a web server for: `shop.example/cart`.
+/// The URL of a client request, such as `shop.example/cart`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Url {
-    /// The host.
     pub host: Str,
     /// The path; it begins with a slash.
     pub path: Str,
-    /// What the client says of itself, by names in lower case: an Ingress does not look at it, a route
-    /// of the Gateway API may.
+    /// Request headers, with lowercase names. Only Gateway API routes match on them.
     pub headers: Vec<(Str, Str)>,
 }
 
 impl Url {
-    /// Reads an address, with or without `http://`, without a port and a question behind it.
+    /// Parses a URL. The scheme is optional; ports and query strings are rejected.
     ///
-    /// Simplified: nobody looks at certificates.
+    /// Simplified: TLS certificates are not checked.
     #[must_use]
     pub fn read(text: &str) -> Option<Url> {
         let text = text.strip_prefix("https://").or(text.strip_prefix("http://")).unwrap_or(text);
         let (host, path) = text.find('/').map_or((text, "/"), |at| text.split_at(at));
-        let is_part = |part: &str| {
-            let is_known = |own: char| own.is_ascii_alphanumeric() || own == '-';
-            !part.is_empty() && part.chars().all(is_known)
+        let is_label = |part: &str| {
+            let is_allowed = |ch: char| ch.is_ascii_alphanumeric() || ch == '-';
+            !part.is_empty() && part.chars().all(is_allowed)
         };
-        let fits = host.split('.').all(is_part) && !path.contains(['?', '#', ' ']);
+        let is_valid = host.split('.').all(is_label) && !path.contains(['?', '#', ' ']);
         let (host, headers) = (host.to_ascii_lowercase().into(), Vec::new());
-        fits.then(|| Url { host, path: path.into(), headers })
+        is_valid.then(|| Url { host, path: path.into(), headers })
     }
 }
 
-/// The way that a controller showed to a request.
+/// The routing rule that a controller matched for a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Led {
-    /// What has the rule: an Ingress, or a route of the Gateway API.
+pub struct MatchedRoute {
+    /// Ingress, or a Gateway API route kind.
     pub kind: Kind,
-    /// Its name.
+    /// The object that contains the rule.
     pub by: ObjectKey,
-    /// Host and path of its rule; empty where it was the default backend.
+    /// The rule's host and path; empty for the default backend.
     pub rule: Str,
-    /// The Service behind the rule.
     pub service: ObjectKey,
 }
 
-/// What ingress controllers know of Ingresses and classes.
+/// The ingress controllers' cache of Ingresses and IngressClasses.
 #[derive(Clone, Debug, Default)]
 pub struct IngressTable {
     /// The oldest first.
     ingresses: OrderedMap<(Option<Time>, ObjectKey), Arc<IngressRules>>,
-    classes: OrderedMap<Str, Class>,
+    classes: OrderedMap<Str, IngressClassInfo>,
 }
 
-/// An IngressClass.
 #[derive(Clone, Debug)]
-struct Class {
+struct IngressClassInfo {
     controller: Str,
     is_default: bool,
 }
 
 impl IngressTable {
-    /// An Ingress has these rules from now on, or is gone.
+    /// Inserts or updates an Ingress; `None` removes it.
     pub fn set_ingress(&mut self, key: &ObjectKey, ingress: Option<&Unstructured>) {
-        self.ingresses.retain(|(_, own), _| own != key);
-        let rules =
-            ingress.and_then(|own| Some((own.metadata.creation_timestamp, IngressRules::of(own)?)));
+        self.ingresses.retain(|(_, existing), _| existing != key);
+        let rules = ingress.and_then(|ingress| {
+            Some((ingress.metadata.creation_timestamp, IngressRules::of(ingress)?))
+        });
         if let Some((since, rules)) = rules {
             self.ingresses.insert((since, key.clone()), Arc::new(rules));
         }
     }
 
-    /// A class is so from now on, or gone.
+    /// Inserts or updates an IngressClass; `None` removes it.
     pub fn set_class(&mut self, name: &Str, class: Option<&Unstructured>) {
         self.classes.remove(name);
-        if let Some(own) = class {
-            let controller = own.at("/spec/controller").and_then(|it| it.as_str()).unwrap_or("");
-            let marked = own.metadata.annotations.get(DEFAULT_CLASS);
-            let is_default = marked.is_some_and(|own| own == "true");
-            let class = Class { controller: controller.into(), is_default };
+        if let Some(class) = class {
+            let controller =
+                class.at("/spec/controller").and_then(|value| value.as_str()).unwrap_or("");
+            let annotation = class.metadata.annotations.get(DEFAULT_CLASS);
+            let is_default = annotation.is_some_and(|value| value == "true");
+            let class = IngressClassInfo { controller: controller.into(), is_default };
             self.classes.insert(name.clone(), class);
         }
     }
@@ -119,27 +120,31 @@ impl IngressTable {
     #[must_use]
     pub fn belongs(&self, ingress: &IngressRules, controller: &str) -> bool {
         match &ingress.class {
-            Some(name) => self.classes.get(name).is_some_and(|own| own.controller == controller),
+            Some(name) => {
+                self.classes.get(name).is_some_and(|class| class.controller == controller)
+            }
             None => {
-                let mut all = self.classes.values();
-                all.any(|own| own.is_default && own.controller == controller)
+                let mut classes = self.classes.values();
+                classes.any(|class| class.is_default && class.controller == controller)
             }
         }
     }
 
-    /// Where a controller that `sees` some namespaces sends a request; none: 404.
+    /// Routes a request for a controller, considering only the namespaces that it watches. `None` means 404.
     #[must_use]
     pub fn lead(
         &self,
-        (controller, sees): (&str, &dyn Fn(&Str) -> bool),
+        (controller, watches): (&str, &dyn Fn(&Str) -> bool),
         url: &Url,
-    ) -> Option<(Led, &IngressBackend)> {
-        let own = self.ingresses.values().map(AsRef::as_ref);
-        let own = own.filter(|it| self.belongs(it, controller) && sees(&it.key.namespace));
-        let (ingress, rule, backend) = rule_for(own, (&url.host, &url.path))?;
-        let rule = rule.map(|own| format!("{}{}", own.host, own.path).into()).unwrap_or_default();
+    ) -> Option<(MatchedRoute, &IngressBackend)> {
+        let ingresses = self.ingresses.values().map(AsRef::as_ref);
+        let ingresses = ingresses
+            .filter(|ingress| self.belongs(ingress, controller) && watches(&ingress.key.namespace));
+        let (ingress, rule, backend) = rule_for(ingresses, (&url.host, &url.path))?;
+        let rule =
+            rule.map(|rule| format!("{}{}", rule.host, rule.path).into()).unwrap_or_default();
         let (by, service) = (ingress.key.clone(), backend.service.clone());
-        Some((Led { kind: Kind::Ingress, by, rule, service }, backend))
+        Some((MatchedRoute { kind: Kind::Ingress, by, rule, service }, backend))
     }
 }
 
@@ -150,20 +155,20 @@ mod tests {
     use serde_json::{Value, json};
 
     fn stored(kind: Kind, json: Value) -> Arc<Unstructured> {
-        let Ok(Object::Stored(own)) = Object::from_json(kind, json) else { panic!("{kind}") };
-        own
+        let Ok(Object::Stored(object)) = Object::from_json(kind, json) else { panic!("{kind}") };
+        object
     }
 
     #[test]
-    fn an_address_has_a_host_and_a_path() {
-        let of = |text: &str| Url::read(text).map(|own| format!("{} {}", own.host, own.path));
-        assert_eq!(of("http://Shop.example/a/b").as_deref(), Some("shop.example /a/b"));
-        assert_eq!(of("shop.example").as_deref(), Some("shop.example /"));
-        assert_eq!((of(""), of("shop example"), of("a..b/")), (None, None, None));
+    fn url_is_parsed_into_host_and_path() {
+        let parse = |text: &str| Url::read(text).map(|url| format!("{} {}", url.host, url.path));
+        assert_eq!(parse("http://Shop.example/a/b").as_deref(), Some("shop.example /a/b"));
+        assert_eq!(parse("shop.example").as_deref(), Some("shop.example /"));
+        assert_eq!((parse(""), parse("shop example"), parse("a..b/")), (None, None, None));
     }
 
     #[test]
-    fn a_controller_acts_on_its_own_classes() {
+    fn controller_routes_only_ingresses_of_its_class() {
         let mut table = IngressTable::default();
         let class = |controller: &str| {
             stored(
@@ -184,8 +189,8 @@ mod tests {
             "there is no such class"
         );
         table.set_class(&"c".into(), Some(&class("k8s.io/ingress-nginx")));
-        let (led, _) = table.lead(("k8s.io/ingress-nginx", &|_| true), &url).expect("a way");
-        assert_eq!(led.service, ObjectKey::new("shop", "web"));
+        let (route, _) = table.lead(("k8s.io/ingress-nginx", &|_| true), &url).expect("a way");
+        assert_eq!(route.service, ObjectKey::new("shop", "web"));
         assert!(table.lead(("traefik.io/ingress-controller", &|_| true), &url).is_none());
     }
 }

@@ -13,21 +13,18 @@ pub enum ProxyIn {
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
-    /// Write the rules that wait.
+    /// Sync the pending rule changes.
     Sync(Ticket),
-    /// From outside: network policies play a role from now on.
+    /// Injected by the simulation: start watching NetworkPolicies.
     Guard,
-    /// From outside: there are Ingresses from now on.
+    /// Injected by the simulation: start watching Ingresses.
     Lead,
-    /// From outside: somebody uses the Gateway API from now on.
+    /// Injected by the simulation: start watching Gateway API objects.
     Route,
-    /// A program in a pod of its node calls the API server; the answer is `RuntimeIn::Listed`.
+    /// Forward a local pod's API requests. The reply is `RuntimeIn::Listed`.
     Carry(Box<PodCalls>),
-    /// Its container has started, or ended.
-    Process {
-        /// Whether it runs now.
-        runs: bool,
-    },
+    /// The kube-proxy container started or exited.
+    Process { runs: bool },
 }
 
 impl ProxyIn {
@@ -47,13 +44,13 @@ impl ProxyIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             ProxyIn::Api(reply) => reply.digest(digest),
             ProxyIn::Client(timer) => timer.digest(digest),
             ProxyIn::Sync(_) => digest.fold(0xd1),
-            ProxyIn::Carry(own) => digest.fold(u64::from(own.container.0) << 8 | 0xd7),
+            ProxyIn::Carry(calls) => digest.fold(u64::from(calls.container.0) << 8 | 0xd7),
             ProxyIn::Guard => digest.fold(0xd2),
             ProxyIn::Lead => digest.fold(0xd3),
             ProxyIn::Route => digest.fold(0xd4),
@@ -62,33 +59,32 @@ impl ProxyIn {
     }
 }
 
-/// How a node's rules choose among the pods of a Service.
+/// The load-balancing configuration for Service endpoints.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Balancing {
-    /// Which part of the kernel has the rules.
     pub mode: ProxyMode,
-    /// How IPVS chooses, where that is IPVS.
+    /// Only used in IPVS mode.
     pub ipvs_scheduler: IpvsScheduler,
 }
 
-/// Which part of the kernel has the rules.
+/// The kube-proxy mode (`--proxy-mode`).
 ///
-/// Simplified: writing them takes the same time in each.
+/// Simplified: a rule sync takes the same time in every mode.
 /// Source: kubernetes.io/docs/reference/networking/virtual-ips, "Proxy modes".
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ProxyMode {
     /// Chooses at random.
     #[default]
     Iptables,
-    /// Its successor; chooses at random, too.
+    /// The successor of iptables. Also picks a random endpoint.
     Nftables,
-    /// The kernel's own balancer, with a scheduler.
+    /// The in-kernel load balancer, with a configurable scheduler.
     Ipvs,
 }
 
-/// How IPVS chooses.
+/// The IPVS scheduling algorithm.
 ///
-/// Simplified: those that count open connections are missing, since a connection is one request here.
+/// Simplified: least-connection schedulers are omitted, because each connection carries one request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum IpvsScheduler {
     /// `rr`: one after the other.
@@ -99,7 +95,7 @@ pub enum IpvsScheduler {
 }
 
 impl Balancing {
-    /// Who chooses; none: chance.
+    /// The IPVS scheduler, or `None` if endpoints are picked at random.
     #[must_use]
     pub fn scheduler(self) -> Option<IpvsScheduler> {
         (self.mode == ProxyMode::Ipvs).then_some(self.ipvs_scheduler)
@@ -110,7 +106,7 @@ impl SettingValue for ProxyMode {
     const EXPECTED: &'static str = "iptables, nftables or ipvs";
     fn read(text: &str) -> Option<Self> {
         let all = [ProxyMode::Iptables, ProxyMode::Nftables, ProxyMode::Ipvs];
-        all.into_iter().find(|own| own.write() == text)
+        all.into_iter().find(|mode| mode.write() == text)
     }
     fn write(&self) -> String {
         let name = match self {
@@ -126,7 +122,7 @@ impl SettingValue for IpvsScheduler {
     const EXPECTED: &'static str = "rr (round robin) or sh (source hashing)";
     fn read(text: &str) -> Option<Self> {
         let all = [IpvsScheduler::RoundRobin, IpvsScheduler::SourceHashing];
-        all.into_iter().find(|own| own.write() == text)
+        all.into_iter().find(|scheduler| scheduler.write() == text)
     }
     fn write(&self) -> String {
         let name = match self {

@@ -1,7 +1,6 @@
 //! Messages to kubectl: commands to run, and the API server's responses.
 //!
-//! kubectl has no special powers: every command becomes the calls
-//! that the real kubectl makes.
+//! kubectl is an ordinary API client: each command sends the same requests as the real kubectl.
 
 use std::fmt;
 use std::sync::Arc;
@@ -14,6 +13,9 @@ use super::credentials::{Login, TokenRequest};
 use super::etcd::EtcdRequest;
 use super::etcdctl_commands::EtcdctlRequest;
 
+#[doc(hidden)]
+pub use crate::aliases::wire_kubectl_messages::*;
+
 /// The inbox of kubectl.
 #[derive(Clone, Debug)]
 pub enum KubectlIn {
@@ -21,108 +23,79 @@ pub enum KubectlIn {
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
-    /// From outside: do this.
-    Do(Box<Command>),
-    /// For the loads on etcd, whose clients run on the same machine.
+    /// Run a command injected by the simulation.
+    Do(Box<KubectlCommand>),
+    /// For the etcd load generator, whose clients run on the same machine.
     #[doc(hidden)]
     EtcdLoad(super::etcd_load_messages::LoadIn),
-    /// A command that waits goes on (a drain).
+    /// Resume a waiting command (a drain).
     Retry(u64),
-    /// `etcdctl` has waited long enough.
+    /// An `etcdctl` command timed out.
     GiveUp(u64),
 }
 
-/// A command, as one would type it.
+/// A kubectl or etcdctl command.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Command {
+pub enum KubectlCommand {
     /// `kubectl apply -f`: create what is missing, change what differs.
     Apply(Vec<Object>),
     /// `kubectl delete`
     Delete {
-        /// Which kind.
         kind: Kind,
-        /// Which object.
         key: ObjectKey,
-        /// `--grace-period` \[s\]; unset means the object's own.
+        /// `--grace-period`; `None` uses the object's default.
         grace_period_seconds: Option<i64>,
     },
     /// `kubectl scale`
     Scale {
         /// Deployment or ReplicaSet.
         kind: Kind,
-        /// Which one.
         key: ObjectKey,
-        /// How many.
         replicas: i32,
     },
     /// `kubectl set image`
     SetImage {
-        /// Which Deployment, StatefulSet or DaemonSet.
+        /// The target Deployment, StatefulSet or DaemonSet.
         of: (Kind, ObjectKey),
-        /// Which container; empty means all.
+        /// The container name; empty means all containers.
         container: Str,
-        /// The new image.
         image: Str,
     },
     /// `kubectl rollout undo`
     RolloutUndo {
-        /// Which Deployment.
         deployment: ObjectKey,
-        /// `--to-revision`; 0 means the one before.
+        /// `--to-revision`; 0 means the previous revision.
         revision: i64,
     },
     /// `kubectl rollout pause` and `resume`
-    RolloutPause {
-        /// Which Deployment.
-        deployment: ObjectKey,
-        /// Pause or resume.
-        paused: bool,
-    },
+    RolloutPause { deployment: ObjectKey, paused: bool },
     /// `kubectl rollout restart`
     RolloutRestart {
-        /// Which Deployment, StatefulSet or DaemonSet.
+        /// The target Deployment, StatefulSet or DaemonSet.
         of: (Kind, ObjectKey),
     },
     /// `kubectl create job NAME-manual --from=cronjob/NAME`
-    CreateJob {
-        /// Which CronJob.
-        from: ObjectKey,
-    },
+    CreateJob { from: ObjectKey },
     /// `kubectl cordon` and `uncordon`
-    Cordon {
-        /// Which node.
-        node: Str,
-        /// Cordon or uncordon.
-        unschedulable: bool,
-    },
+    Cordon { node: Str, unschedulable: bool },
     /// `kubectl drain`: cordon, then evict every pod
-    Drain {
-        /// Which node.
-        node: Str,
-        /// What else was typed.
-        flags: DrainFlags,
-    },
+    Drain { node: Str, flags: DrainFlags },
     /// `kubectl taint`
     Taint {
-        /// Which node.
         node: Str,
-        /// The taint.
         taint: Taint,
-        /// Put on or take off.
+        /// Whether to add or remove the taint.
         on: bool,
     },
     /// `kubectl label`
     Label {
-        /// Which kind.
         kind: Kind,
-        /// Which object.
         key: ObjectKey,
-        /// Which label.
         label: Str,
         /// The value; none removes it.
         value: Option<Str>,
     },
-    /// `kubectl config use-context`: the next commands come from somebody else.
+    /// `kubectl config use-context`: runs later commands as another user.
     UseContext {
         /// The name in the certificate.
         user: Str,
@@ -131,90 +104,73 @@ pub enum Command {
     },
     /// `kubectl patch pod … --subresource resize`
     Resize {
-        /// Which pod.
         pod: ObjectKey,
-        /// Which container; empty for all together.
+        /// The container name; empty for pod-level resources.
         container: Str,
-        /// Whether that is a sidecar, which stands in `initContainers`.
+        /// Whether the container is a sidecar, listed in `initContainers`.
         is_sidecar: bool,
-        /// What it asks for; what is not named stays.
+        /// The new requests. Unlisted resources are unchanged.
         requests: ResourceList,
-        /// What it may use; what is not named stays.
+        /// The new limits. Unlisted resources are unchanged.
         limits: ResourceList,
     },
-    /// `kubectl config set-credentials` and `use-context`: the next commands show this.
+    /// `kubectl config set-credentials` and `use-context`: later commands use these credentials.
     SignIn {
-        /// The name in the list of known users.
+        /// The user name in the kubeconfig.
         user: Str,
-        /// The groups in his certificate.
+        /// The groups in the user's certificate.
         groups: Vec<Str>,
-        /// What is shown.
         login: Arc<Login>,
     },
-    /// `kubectl create token`: the next commands show a token of a service account, if whoever typed so
-    /// far may have one.
-    CreateToken {
-        /// The account.
-        account: ObjectKey,
-        /// Which token.
-        request: TokenRequest,
-    },
-    /// `kubectl get -o json | kubectl replace -f -`: written back as it was.
-    Replace {
-        /// Which kind.
-        kind: Kind,
-        /// Which object.
-        key: ObjectKey,
-    },
+    /// `kubectl create token`: later commands use a ServiceAccount token, if the current user may create one.
+    CreateToken { account: ObjectKey, request: TokenRequest },
+    /// `kubectl get -o json | kubectl replace -f -`: rewrites the object unchanged.
+    Replace { kind: Kind, key: ObjectKey },
     /// `etcdctl`: one command, to the first of these members that answers.
     EtcdctlAt {
-        /// The words behind `etcdctl`.
+        /// The `etcdctl` arguments.
         text: Str,
-        /// Where the members live, and their names.
+        /// The slot and name of each member.
         endpoints: Vec<(Slot, Str)>,
-        /// What is asked.
         request: Box<EtcdctlRequest>,
     },
     /// `etcdctl`: one request to one member.
     Etcdctl {
-        /// The words behind `etcdctl`.
+        /// The `etcdctl` arguments.
         text: Str,
-        /// Where the member lives.
+        /// The member's slot.
         to: Slot,
-        /// What it is asked.
         request: Box<EtcdRequest>,
     },
-    /// A program that lists all objects of a kind again and again.
-    Flood(Flood),
+    /// Repeatedly list all objects of a kind.
+    Flood(ListFlood),
 }
 
-/// A careless program: it lists everything, and as soon as it has it, again.
+/// A misbehaving client that sends LIST requests in a tight loop.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Flood {
-    /// As whom it calls.
+pub struct ListFlood {
     pub user: Str,
-    /// What it lists.
     pub kind: Kind,
-    /// So many lists are under way at one time.
+    /// The number of concurrent requests.
     pub at_once: u32,
-    /// For how long.
+    /// The duration of the flood.
     pub lasting: Span,
 }
 
 /// The flags of `kubectl drain`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct DrainFlags {
-    /// `--ignore-daemonsets`: the pods of DaemonSets stay, and are no reason to stop.
+    /// `--ignore-daemonsets`: skip DaemonSet pods instead of failing.
     pub ignore_daemonsets: bool,
-    /// `--force`: pods that nobody manages go, too, and do not come back.
+    /// `--force`: also evict pods without a controller. They are not recreated.
     pub force: bool,
-    /// `--delete-emptydir-data`: pods go with the data that lies only on this node.
+    /// `--delete-emptydir-data`: also evict pods with emptyDir volumes, losing their data.
     pub delete_emptydir_data: bool,
-    /// `--disable-eviction`: pods are deleted, and no budget is asked.
+    /// `--disable-eviction`: delete pods directly, bypassing PodDisruptionBudgets.
     pub disable_eviction: bool,
-    /// `--grace-period` \[s\]; unset means each pod's own.
+    /// `--grace-period`; `None` uses each pod's default.
     pub grace_period_seconds: Option<i64>,
-    /// `--timeout`; unset means for ever.
+    /// `--timeout`; `None` waits forever.
     pub timeout: Option<Span>,
 }
 
@@ -244,10 +200,10 @@ fn resize_patch(
         let pairs = list.iter().map(|(name, amount)| format!("\"{name}\":\"{amount}\""));
         pairs.collect::<Vec<_>>().join(",")
     };
-    let both = [("requests", requests), ("limits", limits)];
-    let stated = both.iter().filter(|(_, own)| !own.is_empty());
-    let both = stated.map(|(field, own)| format!("\"{field}\":{{{}}}", amounts(own)));
-    let resources = both.collect::<Vec<_>>().join(",");
+    let fields = [("requests", requests), ("limits", limits)];
+    let non_empty = fields.iter().filter(|(_, list)| !list.is_empty());
+    let fields = non_empty.map(|(field, list)| format!("\"{field}\":{{{}}}", amounts(list)));
+    let resources = fields.collect::<Vec<_>>().join(",");
     if container.is_empty() {
         return format!("{{\"spec\":{{\"resources\":{{{resources}}}}}}}");
     }
@@ -256,17 +212,17 @@ fn resize_patch(
     )
 }
 
-fn apply_line(f: &mut fmt::Formatter<'_>, objects: &[Object]) -> fmt::Result {
+fn write_apply_command(f: &mut fmt::Formatter<'_>, objects: &[Object]) -> fmt::Result {
     write!(f, "kubectl apply -f -")?;
     match objects {
-        [one] => {
-            write!(f, "  # {}/{}", one.kind().name().to_ascii_lowercase(), one.meta().name)
+        [object] => {
+            write!(f, "  # {}/{}", object.kind().name().to_ascii_lowercase(), object.meta().name)
         }
-        many => write!(f, "  # {} objects", many.len()),
+        objects => write!(f, "  # {} objects", objects.len()),
     }
 }
 
-fn grace_period_flags(f: &mut fmt::Formatter<'_>, seconds: Option<i64>) -> fmt::Result {
+fn write_grace_period_flags(f: &mut fmt::Formatter<'_>, seconds: Option<i64>) -> fmt::Result {
     match seconds {
         // Without `--force`, kubectl sends 1 in place of 0.
         // Source: kubernetes/kubectl:pkg/cmd/delete/delete.go `Complete`.
@@ -276,7 +232,7 @@ fn grace_period_flags(f: &mut fmt::Formatter<'_>, seconds: Option<i64>) -> fmt::
     }
 }
 
-impl fmt::Display for Command {
+impl fmt::Display for KubectlCommand {
     /// The command line of the real kubectl.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let lower = |kind: &Kind| kind.name().to_ascii_lowercase();
@@ -288,75 +244,81 @@ impl fmt::Display for Command {
             }
         };
         match self {
-            Command::Apply(objects) => apply_line(f, objects),
-            Command::Delete { kind, key, grace_period_seconds } => {
+            KubectlCommand::Apply(objects) => write_apply_command(f, objects),
+            KubectlCommand::Delete { kind, key, grace_period_seconds } => {
                 write!(f, "kubectl delete {} {}", lower(kind), name(key))?;
-                grace_period_flags(f, *grace_period_seconds)
+                write_grace_period_flags(f, *grace_period_seconds)
             }
-            Command::Scale { kind, key, replicas } => {
+            KubectlCommand::Scale { kind, key, replicas } => {
                 write!(f, "kubectl scale {} {} --replicas={replicas}", lower(kind), name(key))
             }
-            Command::SetImage { of: (kind, key), container, image } => {
+            KubectlCommand::SetImage { of: (kind, key), container, image } => {
                 let container = if container.is_empty() { "*" } else { container.as_str() };
                 write!(f, "kubectl set image {} {} {container}={image}", lower(kind), name(key))
             }
-            Command::Resize { pod, container, is_sidecar, requests, limits } => {
+            KubectlCommand::Resize { pod, container, is_sidecar, requests, limits } => {
                 let list = if *is_sidecar { "initContainers" } else { "containers" };
                 write!(f, "kubectl patch pod {} --subresource resize --patch '", name(pod))?;
                 write!(f, "{}'", resize_patch((list, container), requests, limits))
             }
-            Command::RolloutUndo { deployment, revision: 0 } => {
+            KubectlCommand::RolloutUndo { deployment, revision: 0 } => {
                 write!(f, "kubectl rollout undo deployment {}", name(deployment))
             }
-            Command::RolloutUndo { deployment, revision } => {
+            KubectlCommand::RolloutUndo { deployment, revision } => {
                 let name = name(deployment);
                 write!(f, "kubectl rollout undo deployment {name} --to-revision={revision}")
             }
-            Command::RolloutPause { deployment, paused } => {
+            KubectlCommand::RolloutPause { deployment, paused } => {
                 let verb = if *paused { "pause" } else { "resume" };
                 write!(f, "kubectl rollout {verb} deployment {}", name(deployment))
             }
-            Command::RolloutRestart { of: (kind, key) } => {
+            KubectlCommand::RolloutRestart { of: (kind, key) } => {
                 write!(f, "kubectl rollout restart {} {}", lower(kind), name(key))
             }
-            Command::CreateJob { from } => {
-                let own = ObjectKey::new(from.namespace.clone(), format!("{}-manual", from.name));
-                write!(f, "kubectl create job {} --from=cronjob/{}", name(&own), from.name)
+            KubectlCommand::CreateJob { from } => {
+                let job = ObjectKey::new(from.namespace.clone(), format!("{}-manual", from.name));
+                write!(f, "kubectl create job {} --from=cronjob/{}", name(&job), from.name)
             }
-            Command::Cordon { node, unschedulable } => {
+            KubectlCommand::Cordon { node, unschedulable } => {
                 write!(f, "kubectl {} {node}", if *unschedulable { "cordon" } else { "uncordon" })
             }
-            Command::Drain { node, flags } => write!(f, "kubectl drain {node}{flags}"),
-            Command::Taint { node, taint, on } => tainted(f, (node, taint), *on),
-            Command::Label { kind, key, label, value } => {
+            KubectlCommand::Drain { node, flags } => write!(f, "kubectl drain {node}{flags}"),
+            KubectlCommand::Taint { node, taint, on } => write_taint_command(f, (node, taint), *on),
+            KubectlCommand::Label { kind, key, label, value } => {
                 let value = value.as_ref().map_or("-".to_owned(), |value| format!("={value}"));
                 write!(f, "kubectl label {} {} {label}{value}", lower(kind), name(key))
             }
-            Command::Flood(flood) => flooded(f, flood),
-            Command::Etcdctl { text, .. } | Command::EtcdctlAt { text, .. } => {
+            KubectlCommand::Flood(flood) => write_flood_command(f, flood),
+            KubectlCommand::Etcdctl { text, .. } | KubectlCommand::EtcdctlAt { text, .. } => {
                 write!(f, "etcdctl {text}")
             }
-            Command::Replace { kind, key } => {
+            KubectlCommand::Replace { kind, key } => {
                 let (kind, name) = (lower(kind), name(key));
                 write!(f, "kubectl get {kind} {name} -o json | kubectl replace -f -")
             }
-            Command::UseContext { user, groups } => {
+            KubectlCommand::UseContext { user, groups } => {
                 write!(f, "kubectl config use-context {user}")?;
                 if groups.is_empty() { Ok(()) } else { write!(f, "  # {}", groups.join(", ")) }
             }
-            Command::SignIn { user, login, .. } => login.typed(f, user),
-            Command::CreateToken { account, request } => request.typed(f, account),
+            KubectlCommand::SignIn { user, login, .. } => login.write_kubectl_command(f, user),
+            KubectlCommand::CreateToken { account, request } => {
+                request.write_kubectl_command(f, account)
+            }
         }
     }
 }
 
-fn flooded(f: &mut fmt::Formatter<'_>, flood: &Flood) -> fmt::Result {
-    let Flood { user, kind, at_once, lasting } = flood;
-    let (kind, seconds) = (kind.plural(), lasting.as_secs());
+fn write_flood_command(f: &mut fmt::Formatter<'_>, flood: &ListFlood) -> fmt::Result {
+    let ListFlood { user, kind, at_once, lasting: duration } = flood;
+    let (kind, seconds) = (kind.plural(), duration.as_secs());
     write!(f, "timeout {seconds} watch -n 0 kubectl get {kind} -A --as={user}  # × {at_once}")
 }
 
-fn tainted(f: &mut fmt::Formatter<'_>, (node, taint): (&Str, &Taint), on: bool) -> fmt::Result {
+fn write_taint_command(
+    f: &mut fmt::Formatter<'_>,
+    (node, taint): (&Str, &Taint),
+    on: bool,
+) -> fmt::Result {
     let Taint { key, value, effect, .. } = taint;
     let (equals, minus) = (if value.is_empty() { "" } else { "=" }, if on { "" } else { "-" });
     write!(f, "kubectl taint node {node} {key}{equals}{value}:{}{minus}", effect.name())
@@ -376,7 +338,7 @@ impl KubectlIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             KubectlIn::Api(reply) => reply.digest(digest),
@@ -394,9 +356,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sidecar_is_resized_where_it_stands() {
+    fn sidecar_resize_patches_init_containers() {
         let line = |is_sidecar| {
-            let command = Command::Resize {
+            let command = KubectlCommand::Resize {
                 pod: ObjectKey::new("default", "a"),
                 container: "log".into(),
                 is_sidecar,

@@ -15,21 +15,18 @@ pub enum KubeletIn {
     Client(ClientTimer),
     /// From the container runtime of the same node.
     Runtime(RuntimeReply),
-    /// Somebody (the metrics server) wants to know what the pods use; the answer is
-    /// `MetricsIn::Samples`.
+    /// The metrics server requests pod resource usage. The reply is `MetricsIn::Samples`.
     Scrape,
-    /// The folder with the manifests of static pods has changed.
+    /// The static pod manifest directory changed.
     Manifests,
-    /// The machine's operating system wants to go off (`PrepareForShutdown` of systemd-logind).
+    /// The operating system is about to shut down (systemd-logind's `PrepareForShutdown`).
     ShutDown,
-    /// A timer of the kubelet's own.
     Timer(KubeletTimer),
-    /// The node of this number is being paused, so its probes must not sleep.
+    /// The node with this index is being paused, so its suspended probe timers must resume.
     #[doc(hidden)]
     WakeProbes(u32),
 }
 
-/// What a kubelet reminds itself of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KubeletTimer {
     /// Renew the node's Lease.
@@ -38,19 +35,19 @@ pub enum KubeletTimer {
     NodeStatus(Ticket),
     /// Register the node (again).
     Register(Ticket),
-    /// Look at the containers that changed.
+    /// Process container state changes (PLEG relist).
     Relist,
     /// A pod's back-off or deadline is over.
     Pod(Uid, Ticket),
     /// Probe a container.
     Probe(Uid, ContainerId, ProbeKind),
-    /// Write the statuses that could not be written.
+    /// Retry failed pod status updates.
     SyncStatuses(Ticket),
-    /// Look what is left of memory and disk.
+    /// Check the memory and disk eviction thresholds.
     Eviction(Ticket),
-    /// Go on with the shutdown of the node.
+    /// Continue the graceful node shutdown.
     ShutDown(Ticket),
-    /// Ask for a new client certificate, or look whether it is there.
+    /// Request a new client certificate, or check whether it has been issued.
     Certificate(Ticket),
 }
 
@@ -70,7 +67,7 @@ impl KubeletIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             KubeletIn::Api(reply) => reply.digest(digest),

@@ -5,118 +5,112 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::kernel::{Digest, OrderedMap, Span, Ticket};
 
-/// When a shop is set up, from the beginning of the run: manifests are applied, or containers started by
-/// hand. Whatever is typed later keeps it open.
+#[doc(hidden)]
+pub use crate::aliases::wire_manual_deployment_messages::*;
+
+/// The time at which the application is first deployed, by manifests or by hand. Later commands count as
+/// maintenance.
 pub const SET_UP_AT: Span = Span::secs(5);
 
-/// The inbox of a person who looks after machines, and of the Docker engine on each of them.
+/// The inbox of the administrator and of each machine's Docker engine.
 #[derive(Clone, Debug)]
 pub enum HostsIn {
-    /// To a machine: `docker start`, by the container's name, and what that counts as. Who finds it
-    /// running already types nothing.
-    Start(Str, Hand),
-    /// To a machine: the person's table of addresses, in place of the one that was there.
-    Table(Arc<Table>),
+    /// To a machine: `docker start` with the container name and the action to record. A no-op if the
+    /// container is running.
+    Start(Str, ManualAction),
+    /// To a machine: replace its address table.
+    Table(Arc<AddressTable>),
     /// To a machine: `docker ps -a`; the answer is [`HostsIn::Listed`].
     List,
-    /// To the person: the containers of a machine.
-    Listed(Box<[Listed]>),
-    /// A timer of one's own.
+    /// To the administrator: a machine's containers.
+    Listed(Box<[ContainerListEntry]>),
     Timer(HostsTimer),
 }
 
-/// Addresses of containers by the name of their service, as a spreadsheet has them: right on the day
-/// on which they were written down.
-pub type Table = OrderedMap<Str, Vec<Address>>;
+/// Container addresses by service name. The table is maintained by hand, so it can be stale.
+pub type AddressTable = OrderedMap<Str, Vec<Address>>;
 
-/// Where a container was when somebody last looked.
+/// The last known address of a container.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Address {
-    /// The container.
     pub container: Str,
-    /// Its machine.
     pub machine: Str,
-    /// Its address.
     pub address: Str,
 }
 
 /// One line of `docker ps -a`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Listed {
-    /// The container.
+pub struct ContainerListEntry {
     pub container: Str,
-    /// Its address while it runs; empty when it does not.
+    /// Empty unless the container is running.
     pub address: Str,
 }
 
-/// What a person or a Docker engine reminds itself of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HostsTimer {
-    /// The person has set everything up so far; what comes next?
+    /// Run the next stage of the initial setup.
     SetUp(u8),
-    /// The person looks at the machines again.
+    /// The administrator's next check of the machines.
     Look(Ticket),
-    /// Whoever has not answered the look until now is silent.
+    /// The check timed out; machines that have not replied count as unreachable.
     Missed,
-    /// The task in the person's hands is done.
+    /// The administrator finished the current task.
     Done(Ticket),
-    /// The person starts a container that was planned for now, by its number.
+    /// Start the scheduled container with this index.
     Planned(u32),
     /// The script on the machine runs again.
     Script(Ticket),
 }
 
-/// Something that a person, a script or a Docker engine did or found.
+/// An action or observation of the administrator, a script or a Docker engine.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct HandNote {
-    /// What.
-    pub what: Hand,
-    /// The machine; empty for what concerns none.
+pub struct ManualActionNote {
+    pub what: ManualAction,
+    /// Empty if no machine is involved.
     pub machine: Str,
-    /// The container, or the first of them; empty for what concerns none.
+    /// The first affected container; empty if there is none.
     pub container: Str,
-    /// How many containers it concerns.
+    /// The number of affected containers.
     pub count: usize,
 }
 
-/// What was done or found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Hand {
-    /// The person started a container before the shop opened.
+pub enum ManualAction {
+    /// The administrator started a container during the initial setup.
     SetUp,
-    /// The person wrote the addresses into a machine before the shop opened.
+    /// The administrator installed the address table during the initial setup.
     FirstTable,
-    /// The person started a container.
+    /// The administrator started a container.
     Started,
-    /// The person copied the table of addresses to a machine.
+    /// The administrator copied the address table to a machine.
     Copied,
-    /// The person saw that a container does not run.
+    /// The administrator found a stopped container.
     FoundDown,
-    /// The person saw that a machine does not answer.
+    /// The administrator found an unreachable machine.
     FoundSilent,
-    /// The person saw that a container has another address than the table says.
+    /// The administrator found a stale entry in the address table.
     FoundMoved,
-    /// The person went to bed.
+    /// The administrator went to sleep.
     Slept,
-    /// The person is up again.
+    /// The administrator woke up.
     Woke,
     /// The script on the machine started a container.
     Script,
-    /// The script found a container down that nobody had written into it.
+    /// The script found a stopped container that it is not configured to restart.
     Forgotten,
 }
 
-impl Hand {
-    /// Whether it is a command that a person typed to keep things running.
+impl ManualAction {
+    /// Whether this is a manual maintenance command.
     #[must_use]
     pub const fn is_human_action(self) -> bool {
-        matches!(self, Hand::Started | Hand::Copied)
+        matches!(self, ManualAction::Started | ManualAction::Copied)
     }
 
-    /// Whether it is a command that a person typed before the shop opened.
+    /// Whether this is a manual command of the initial setup.
     #[must_use]
     pub const fn is_set_up(self) -> bool {
-        matches!(self, Hand::SetUp | Hand::FirstTable)
+        matches!(self, ManualAction::SetUp | ManualAction::FirstTable)
     }
 }
 
@@ -133,14 +127,14 @@ impl HostsIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             HostsIn::Start(name, _) => digest.fold_content(name),
             HostsIn::Table(table) => digest.fold((table.len() as u64) << 8 | 2),
             HostsIn::List => digest.fold(3),
             HostsIn::Listed(list) => {
-                let up = list.iter().filter(|own| !own.address.is_empty()).count() as u64;
+                let up = list.iter().filter(|entry| !entry.address.is_empty()).count() as u64;
                 digest.fold(up << 32 | (list.len() as u64) << 8 | 4);
             }
             HostsIn::Timer(timer) => digest.fold(match timer {

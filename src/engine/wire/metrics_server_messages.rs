@@ -7,6 +7,9 @@ use crate::kernel::{Digest, OrderedMap, Span, Ticket};
 
 use super::api::{ApiReply, ClientTimer};
 
+#[doc(hidden)]
+pub use crate::aliases::wire_metrics_server_messages::*;
+
 /// The inbox of the metrics server.
 #[derive(Clone, Debug)]
 pub enum MetricsIn {
@@ -14,94 +17,75 @@ pub enum MetricsIn {
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
-    /// A kubelet tells what its pods use.
+    /// A kubelet reports its pods' resource usage.
     Samples {
-        /// The node.
         node: Str,
         /// One sample per pod that runs there.
         samples: Arc<[PodSample]>,
     },
-    /// Somebody (the HorizontalPodAutoscaler controller) wants to know what pods use; the answer
-    /// is `ControllersIn::Metrics`.
+    /// The HorizontalPodAutoscaler controller requests pod metrics. The reply is `ControllersIn::Metrics`.
     ///
-    /// Simplified: upstream asks the API server, which hands the request on to the metrics server
-    /// (aggregation layer), and the metrics server finds the pods by their labels itself.
+    /// Simplified: upstream sends the request through the API server's aggregation layer, and the metrics
+    /// server selects the pods by label.
     Query {
-        /// The asker's number for it; the answer carries it too.
+        /// The request ID, echoed in the reply.
         id: u64,
-        /// The pods, with the node of each.
-        pods: Arc<[PodPlace]>,
+        pods: Arc<[PodLocation]>,
     },
-    /// A metric of the world outside (the length of a queue) has this value from now on. Sent from outside.
+    /// Sets an external metric, such as a queue length. Injected by the simulation.
     Set {
-        /// Its name.
         name: Str,
-        /// Its value \[thousandths\].
+        /// The value in milli-units.
         milli: i64,
     },
-    /// A timer of the metrics server's own.
     Timer(MetricsTimer),
 }
 
-/// What the metrics server reminds itself of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MetricsTimer {
-    /// Ask all kubelets again.
     Scrape(Ticket),
 }
 
 /// A pod and the node on which it runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PodPlace {
-    /// The pod.
+pub struct PodLocation {
     pub pod: ObjectKey,
-    /// Its node.
     pub node: Str,
 }
 
-/// The answer to a query.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Usage {
-    /// The number of the query.
+pub struct MetricsResponse {
+    /// The ID of the query.
     pub id: u64,
     /// One measurement for each pod of the query that has one, in the order of the query.
-    pub samples: Arc<[Measured]>,
-    /// The custom and external metrics that are served, by their names \[thousandths\].
+    pub samples: Arc<[TimestampedSample]>,
+    /// Custom and external metrics by name, in milli-units.
     pub served: Arc<OrderedMap<Str, i64>>,
 }
 
-/// A sample, and when it was taken.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Measured {
-    /// When it arrived at the metrics server.
+pub struct TimestampedSample {
+    /// The time at which the metrics server received the sample.
     pub at: Time,
-    /// What was measured.
     pub sample: PodSample,
 }
 
-/// What one pod used over a short while, as its kubelet measured it.
+/// A pod's resource usage, as measured by its kubelet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PodSample {
-    /// The pod.
     pub pod: ObjectKey,
-    /// Processor time [thousandths of a CPU], averaged over `window`.
+    /// CPU usage in millicores, averaged over `window`.
     pub cpu_milli: u64,
-    /// Memory \[bytes\].
     pub memory_bytes: u64,
-    /// The time it was averaged over.
     pub window: Span,
-    /// The parts of its containers that run.
+    /// The usage of each running container.
     pub containers: Vec<ContainerSample>,
 }
 
-/// What one container used of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContainerSample {
-    /// Its name.
     pub name: Str,
-    /// Processor time \[thousandths of a CPU\].
     pub cpu_milli: u64,
-    /// Memory \[bytes\].
     pub memory_bytes: u64,
 }
 
@@ -119,7 +103,7 @@ impl MetricsIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             MetricsIn::Api(reply) => reply.digest(digest),

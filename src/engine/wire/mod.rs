@@ -1,9 +1,8 @@
 //! The closed set of messages that components exchange.
 //!
-//! One file per component; each gives that component's *inbox*: all it can ever be told. [`Msg`]
-//! is the sum of the inboxes. A message that its receiver does not understand does not compile.
-//! Timers that a component sets for itself stand in its own file too, since they travel through
-//! the same queue.
+//! Each component has one file that defines its *inbox*: the enum of all messages it can receive. [`Msg`]
+//! combines the inboxes, so sending an unsupported message is a compile error. A component's timers are
+//! defined in the same file, because they use the same queue.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -86,11 +85,13 @@ pub use crate::aliases::wire::*;
 pub use msg::Msg;
 pub use observer_notes::{FaultEffect, Note};
 
-/// The hands of a handler, over this vocabulary.
+/// The kernel's handler context, specialized to these message and note types.
 pub type Cx<'a> = crate::kernel::Cx<'a, Msg, Note>;
 
 /// The former name of [`kubectl_messages`].
 #[doc(hidden)]
 pub mod operator {
-    pub use super::kubectl_messages::{Command, KubectlIn as OperatorIn};
+    #[doc(hidden)]
+    pub use self::KubectlCommand as Command;
+    pub use super::kubectl_messages::{KubectlCommand, KubectlIn as OperatorIn};
 }

@@ -22,7 +22,7 @@ use super::traffic_client_messages::TrafficIn;
 
 macro_rules! inboxes {
     ($($(#[$doc:meta])* $name:ident($inbox:ty),)*) => {
-        /// Any message, by the component it is for.
+        /// Any message, tagged by the receiving component.
         #[derive(Clone, Debug)]
         pub enum Msg {
             $($(#[$doc])* $name($inbox),)*
@@ -53,41 +53,31 @@ macro_rules! inboxes {
 }
 
 inboxes! {
-    /// For a client of the API, whichever component it is: what an API server and the balancer
-    /// send. They know a client's address, not its kind; the cluster puts the reply into the
-    /// component's own inbox (`KubeletIn::Api`, `SchedulerIn::Api`, …).
+    /// A reply from an API server or the load balancer to any API client. The sender knows only the client's
+    /// address, so the cluster converts it to the component's inbox type (`KubeletIn::Api`,
+    /// `SchedulerIn::Api`, …).
     Api(ApiReply),
-    /// For an API server.
     ApiServer(ApiServerIn),
     /// For the service behind `authorization-mode: Webhook`.
     Authorizer(AuthorizerIn),
-    /// For the cluster autoscaler.
     Autoscaler(AutoscalerIn),
-    /// For the balancer before the API servers.
+    /// For the API servers' load balancer.
     Balancer(BalancerIn),
-    /// For the cloud that lets machines.
     Cloud(CloudIn),
-    /// For a controller manager.
     Controllers(ControllersIn),
-    /// For a member of etcd.
     Etcd(EtcdIn),
-    /// For a person, or the Docker engine of a plain machine: the world before Kubernetes.
+    /// For the administrator or a Docker engine in a deployment without Kubernetes.
     Hosts(HostsIn),
-    /// For a kubelet.
     Kubelet(KubeletIn),
-    /// For the metrics server.
     Metrics(MetricsIn),
-    /// For the person at the keyboard (kubectl).
     Kubectl(KubectlIn),
-    /// For a node's kube-proxy.
     Proxy(ProxyIn),
     /// For a node's container runtime.
     Runtime(RuntimeIn),
-    /// For a scheduler.
     Scheduler(SchedulerIn),
     /// For a client of Services.
     Traffic(TrafficIn),
 }
 
-/// The queue moves messages, so they stay small; whatever is larger is boxed.
+/// The queue moves messages by value, so large payloads must be boxed.
 const _: () = assert!(std::mem::size_of::<Msg>() <= 56);

@@ -7,14 +7,16 @@ use crate::api::pod::ContainerPort;
 use crate::api::{Container, Labels, Namespace, ObjectKey, Pod, PodSpec, Str};
 use crate::kernel::{SharedMap, SortedMap};
 
-use super::node_machine_messages::Target;
+use super::node_machine_messages::TargetEndpoint;
 
-/// The label of a namespace that says its name.
-const NAMESPACE_NAME: Str = arcstr::literal!("kubernetes.io/metadata.name");
+#[doc(hidden)]
+pub use crate::aliases::wire_network_policy_table::*;
 
-/// Whom the rules in a machine's kernel let through.
+const NAMESPACE_NAME_LABEL: Str = arcstr::literal!("kubernetes.io/metadata.name");
+
+/// The NetworkPolicy state that a node enforces.
 ///
-/// Every node has the same ones, apart from when it learned of a change, so the nodes share them.
+/// Nodes share it, because they differ only in when they see a change.
 #[derive(Clone, Debug)]
 pub struct Policies {
     rules: SortedMap<ObjectKey, Arc<PolicyRules>>,
@@ -23,26 +25,24 @@ pub struct Policies {
     dns: Arc<Pod>,
 }
 
-/// Who opens a connection, as the rules on its way see him.
+/// The source of a connection, for NetworkPolicy matching.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub enum Caller {
-    /// A pod of which nothing is said: it has no labels, and lives where it calls.
+pub enum ConnectionSource {
+    /// An unspecified pod without labels, in the target's namespace.
     #[default]
     Somebody,
-    /// A pod.
     Pod(ObjectKey),
-    /// Whoever has this address: a node, its own programs, a client outside.
+    /// A non-pod IP address: a node, a host process or an external client.
     Address(Str),
 }
 
-/// A policy that did not let a connection through.
+/// A NetworkPolicy that blocked a connection.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Barred {
-    /// The policy; where several speak of the pod, the first by name. None of them has a rule for it.
+pub struct PolicyDenial {
+    /// The first policy, by name, that selects the pod. No selecting policy allows the connection.
     pub policy: ObjectKey,
-    /// Whether it was to leave the pod, or to enter it.
     pub direction: PolicyDirection,
-    /// Whether it was the question for a name, to the cluster's DNS.
+    /// Whether the blocked connection was the DNS lookup.
     pub by_name: bool,
 }
 
@@ -52,16 +52,16 @@ impl Default for Policies {
             rules: SortedMap::default(),
             pods: SharedMap::default(),
             namespaces: SharedMap::default(),
-            dns: Arc::new(dns()),
+            dns: Arc::new(default_dns_pod()),
         }
     }
 }
 
-/// A pod of the cluster's DNS, as policies see it.
+/// A placeholder cluster DNS pod for policy matching.
 ///
-/// Simplified: it counts until a real one is known; of several, the one that changed last counts.
+/// Simplified: used until a real DNS pod is seen; then the most recently updated one is used.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go.
-fn dns() -> Pod {
+fn default_dns_pod() -> Pod {
     let port = |name: &'static str, protocol: &'static str| ContainerPort {
         name: name.into(),
         container_port: 53,
@@ -79,7 +79,7 @@ fn dns() -> Pod {
 }
 
 impl Policies {
-    /// A policy has these rules from now on, or is gone.
+    /// Sets a policy's rules; `None` removes the policy.
     pub fn set_rules(&mut self, key: &ObjectKey, rules: Option<PolicyRules>) {
         match rules {
             Some(rules) => drop(self.rules.insert(key.clone(), Arc::new(rules))),
@@ -87,13 +87,13 @@ impl Policies {
         }
     }
 
-    /// A pod is known, or gone.
+    /// Inserts or updates a pod; `None` removes it.
     pub fn set_pod(&mut self, key: &ObjectKey, pod: Option<&Arc<Pod>>) {
         match pod {
             Some(pod) => {
                 let app = pod.metadata.labels.get("k8s-app");
                 let is_dns =
-                    key.namespace == "kube-system" && app.is_some_and(|own| own == "kube-dns");
+                    key.namespace == "kube-system" && app.is_some_and(|app| app == "kube-dns");
                 if is_dns && !pod.status.pod_ip.is_empty() {
                     self.dns = pod.clone();
                 }
@@ -103,76 +103,95 @@ impl Policies {
         }
     }
 
-    /// A namespace has these labels, or is gone.
+    /// Updates a namespace's labels; `None` removes the namespace.
     pub fn set_namespace(&mut self, name: &Str, namespace: Option<&Arc<Namespace>>) {
-        let labels = namespace.map(|own| own.metadata.labels.with(NAMESPACE_NAME, name.clone()));
+        let labels =
+            namespace.map(|ns| ns.metadata.labels.with(NAMESPACE_NAME_LABEL, name.clone()));
         match labels {
             Some(labels) => drop(self.namespaces.insert(name.clone(), labels)),
             None => drop(self.namespaces.remove(name)),
         }
     }
 
-    /// A pod, as the agent knows it.
     #[must_use]
     pub fn pod(&self, key: &ObjectKey) -> Option<&Pod> {
         self.pods.get(key).map(AsRef::as_ref)
     }
 
-    /// The same pod with the labels that it has now; on its own node it is known from the first moment.
-    fn newest<'a>(&'a self, pod: &'a Pod) -> &'a Pod {
+    /// The cached version of `pod`, which has its current labels, or `pod` itself if it is not cached yet.
+    fn latest_pod<'a>(&'a self, pod: &'a Pod) -> &'a Pod {
         self.pod(&pod.metadata.key()).unwrap_or(pod)
     }
 
-    /// The policy that keeps a connection to `target` from leaving the pod `own`.
+    /// The policy that blocks egress from `pod` to `target`.
     #[must_use]
-    pub fn bars_leaving(&self, own: &Pod, target: &Target) -> Option<Barred> {
-        let own = self.newest(own);
-        if own.metadata.key() == target.pod {
+    pub fn bars_leaving(&self, pod: &Pod, target: &TargetEndpoint) -> Option<PolicyDenial> {
+        let pod = self.latest_pod(pod);
+        if pod.metadata.key() == target.pod {
             return None;
         }
-        let of = self.pod(&target.pod);
-        let port = DestinationPort { number: target.port, protocol: &target.protocol, of };
-        let to = of.map_or(ConnectionEnd::Address(&target.address), |pod| self.end(pod));
-        self.bars(PolicyDirection::Egress, own, (&to, &port))
+        let target_pod = self.pod(&target.pod);
+        let port =
+            DestinationPort { number: target.port, protocol: &target.protocol, of: target_pod };
+        let to = target_pod
+            .map_or(ConnectionEnd::Address(&target.address), |pod| self.peer_for_pod(pod));
+        self.blocking_policy(PolicyDirection::Egress, pod, (&to, &port))
     }
 
-    /// The policy that keeps a connection of `from` from entering the pod `own`.
+    /// The policy that blocks ingress into `pod` from `from`.
     #[must_use]
-    pub fn bars_entering(&self, own: &Pod, target: &Target, from: &Caller) -> Option<Barred> {
-        let own = self.newest(own);
-        let key = own.metadata.key();
+    pub fn bars_entering(
+        &self,
+        pod: &Pod,
+        target: &TargetEndpoint,
+        from: &ConnectionSource,
+    ) -> Option<PolicyDenial> {
+        let pod = self.latest_pod(pod);
+        let key = pod.metadata.key();
         let port =
-            DestinationPort { number: target.port, protocol: &target.protocol, of: Some(own) };
-        let mut somebody = Pod::default();
+            DestinationPort { number: target.port, protocol: &target.protocol, of: Some(pod) };
+        let mut anonymous = Pod::default();
         let from = match from {
-            Caller::Pod(from) if *from == key => return None,
-            Caller::Pod(from) => {
-                // Whoever is not known yet has an address that no rule names.
-                self.pod(from).map_or(ConnectionEnd::Address(""), |pod| self.end(pod))
+            ConnectionSource::Pod(from) if *from == key => return None,
+            ConnectionSource::Pod(from) => {
+                // A pod that is not cached yet gets an address that matches no rule.
+                self.pod(from).map_or(ConnectionEnd::Address(""), |pod| self.peer_for_pod(pod))
             }
-            Caller::Address(address) => ConnectionEnd::Address(address),
-            Caller::Somebody => {
-                somebody.metadata.namespace = key.namespace.clone();
-                self.end(&somebody)
+            ConnectionSource::Address(address) => ConnectionEnd::Address(address),
+            ConnectionSource::Somebody => {
+                anonymous.metadata.namespace = key.namespace.clone();
+                self.peer_for_pod(&anonymous)
             }
         };
-        self.bars(PolicyDirection::Ingress, own, (&from, &port))
+        self.blocking_policy(PolicyDirection::Ingress, pod, (&from, &port))
     }
 
-    /// The policy that keeps a pod from asking the cluster's DNS for a name.
+    /// The policy that blocks a pod's DNS lookups.
     ///
-    /// Simplified: only over UDP, as it is asked first.
+    /// Simplified: only UDP is checked, since resolvers try it first.
     #[must_use]
-    pub fn bars_names(&self, own: &Pod) -> Option<Barred> {
-        let own = self.newest(own);
+    pub fn bars_names(&self, pod: &Pod) -> Option<PolicyDenial> {
+        let pod = self.latest_pod(pod);
         let port = DestinationPort { number: 53, protocol: "UDP", of: Some(&self.dns) };
-        let leaves = || self.bars(PolicyDirection::Egress, own, (&self.end(&self.dns), &port));
-        let enters = || self.bars(PolicyDirection::Ingress, &self.dns, (&self.end(own), &port));
-        leaves().or_else(enters).map(|barred| Barred { by_name: true, ..barred })
+        let egress = || {
+            self.blocking_policy(
+                PolicyDirection::Egress,
+                pod,
+                (&self.peer_for_pod(&self.dns), &port),
+            )
+        };
+        let ingress = || {
+            self.blocking_policy(
+                PolicyDirection::Ingress,
+                &self.dns,
+                (&self.peer_for_pod(pod), &port),
+            )
+        };
+        egress().or_else(ingress).map(|denial| PolicyDenial { by_name: true, ..denial })
     }
 
-    /// A pod on its node's network has no address of its own: it counts as the node.
-    fn end<'a>(&'a self, pod: &'a Pod) -> ConnectionEnd<'a> {
+    /// A `hostNetwork` pod is matched by its node's address.
+    fn peer_for_pod<'a>(&'a self, pod: &'a Pod) -> ConnectionEnd<'a> {
         const UNKNOWN: &Labels = &Labels::EMPTY;
         if pod.spec.host_network {
             return ConnectionEnd::Address(&pod.status.host_ip);
@@ -180,28 +199,28 @@ impl Policies {
         ConnectionEnd::Pod(pod, self.namespaces.get(&pod.metadata.namespace).unwrap_or(UNKNOWN))
     }
 
-    /// The first policy that isolates `own` in a direction, where none lets it talk to `other`.
-    fn bars(
+    /// The first policy that isolates `pod` in `direction`, unless some policy allows traffic with `other`.
+    fn blocking_policy(
         &self,
         direction: PolicyDirection,
-        own: &Pod,
+        pod: &Pod,
         (other, port): (&ConnectionEnd<'_>, &DestinationPort<'_>),
-    ) -> Option<Barred> {
-        let home = &own.metadata.namespace;
-        if own.spec.host_network {
+    ) -> Option<PolicyDenial> {
+        let namespace = &pod.metadata.namespace;
+        if pod.spec.host_network {
             return None;
         }
-        let all = self.rules.from(&ObjectKey::new(home.clone(), ""));
-        let near = all.take_while(|(key, _)| key.namespace == *home);
+        let all = self.rules.from(&ObjectKey::new(namespace.clone(), ""));
+        let in_namespace = all.take_while(|(key, _)| key.namespace == *namespace);
         let mut isolating = None;
         for (key, rules) in
-            near.filter(|(_, own_rules)| own_rules.isolates(direction, &own.metadata.labels))
+            in_namespace.filter(|(_, rules)| rules.isolates(direction, &pod.metadata.labels))
         {
             if rules.lets(direction, other, port) {
                 return None;
             }
             isolating = isolating.or(Some(key));
         }
-        Some(Barred { policy: isolating?.clone(), direction, by_name: false })
+        Some(PolicyDenial { policy: isolating?.clone(), direction, by_name: false })
     }
 }

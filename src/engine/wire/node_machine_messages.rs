@@ -1,13 +1,12 @@
 //! Messages to a node's machine: CRI calls from its kubelet, rules from its proxy, client requests,
 //! faults.
 //!
-//! The runtime's actor stands for everything on a node that lives below the two Kubernetes
-//! processes: containerd, the containers and their processes, and the packet rules in the
-//! machine's own kernel. So a dead kube-proxy leaves the last rules working, and a dead
-//! containerd ([`RuntimeFault::Daemon`]) leaves the containers running, as on a real node; only a
-//! crash of this actor is a crash of the machine.
+//! The runtime actor models everything on a node below the kubelet and kube-proxy: containerd, the containers
+//! and their processes, and the kernel's packet rules. As on a real node, the last rules keep working if
+//! kube-proxy dies, and containers keep running if containerd dies ([`RuntimeFault::Daemon`]). A crash of
+//! this actor is a crash of the machine.
 //!
-//! The CRI calls themselves stand in [`super::cri`].
+//! The CRI calls are defined in [`super::cri`].
 
 mod app_model;
 
@@ -18,13 +17,13 @@ use crate::kernel::{Digest, SharedMap, Slot, Span, Ticket};
 
 use super::admission_webhook_messages::Review;
 use super::cri::{ContainerId, CriCall};
-use super::dns::Query;
+use super::dns::DnsQuery;
 use super::gateway_routing_table::GatewayTable;
 use super::ingress_routing_table::{IngressTable, Url};
-use super::network_policy_table::{Caller, Policies};
-use super::pod_api_calls::{Duty, Listing};
+use super::network_policy_table::{ConnectionSource, Policies};
+use super::pod_api_calls::{InformerGroup, ListOutcome};
 
-pub use app_model::{AppModel, AppSaid};
+pub use app_model::{AppModel, AppModelOverrides};
 
 #[doc(hidden)]
 pub use crate::aliases::wire_runtime::*;
@@ -35,61 +34,57 @@ pub enum RuntimeIn {
     /// A CRI call of the node's kubelet; the answers are `cri::RuntimeReply`.
     Cri(CriCall),
     /// The node's proxy writes packet rules.
-    Rules(Arc<Rules>),
-    /// A client on (or before) this node opens a connection to a Service: the rules decide where
-    /// it goes.
-    Dial(Box<Dial>),
-    /// Another machine's resolver asks a pod of DNS on this node.
-    Query(Box<Query>),
-    /// The answer to that.
-    Resolved(Box<Query>),
-    /// An API server calls a webhook in a pod on this node, or the program has had its time for that.
+    Rules(Arc<ProxyRules>),
+    /// A client connects to a Service through this node's packet rules.
+    Dial(Box<DialRequest>),
+    /// A DNS query from another machine to a DNS pod on this node.
+    Query(Box<DnsQuery>),
+    /// The response to a DNS query.
+    Resolved(Box<DnsQuery>),
+    /// An API server calls a webhook pod on this node, or the webhook's processing time has elapsed.
     Review(Box<Review>),
     /// A request arrives at the address of a pod on this node.
-    Serve(Box<Serve>),
-    /// A balancer outside asks whether this node takes connections to a Service; the answer is
-    /// `TrafficIn::Healthy`, or none.
+    Serve(Box<ServeRequest>),
+    /// An external load balancer's health check for a Service. The reply, if any, is `TrafficIn::Healthy`.
     CheckHealth(ObjectKey),
-    /// What came of the calls of a container's program.
-    Listed(ContainerId, Duty, Listing),
-    /// Something goes wrong, or well again.
+    /// The result of a container's API requests.
+    Listed(ContainerId, InformerGroup, ListOutcome),
+    /// Injects or clears a fault.
     Fault(Box<RuntimeFault>),
-    /// A timer of the machine's own.
     Timer(RuntimeTimer),
 }
 
-/// The rules of all Services, as a run of `iptables-restore` leaves them in the machine's kernel.
+/// The packet rules of all Services, as written by `iptables-restore`.
 ///
-/// Every node has the same ones, apart from when it learned of a change, so the nodes share them.
+/// Nodes share them, because they differ only in when they see a change.
 #[derive(Clone, Debug, Default)]
-pub struct Rules {
+pub struct ProxyRules {
     services: SharedMap<ObjectKey, Arc<ServiceRules>>,
-    /// How many endpoints they name, ready or not.
+    /// The total number of endpoints, ready or not.
     endpoints: usize,
-    /// Another number for other objects behind the rules.
-    mark: u64,
-    /// Whom network policies let through; none where none plays a role.
+    /// Changes whenever the underlying objects change.
+    fingerprint: u64,
+    /// `None` if no NetworkPolicy is in use.
     policies: Option<Arc<Policies>>,
-    /// What ingress controllers on the node know; none where there is no Ingress.
+    /// `None` if there is no Ingress.
     ingress_rules: Option<Arc<IngressTable>>,
-    /// What controllers of the Gateway API on the node know; none where nobody uses it.
+    /// `None` if the Gateway API is not in use.
     gateways: Option<Arc<GatewayTable>>,
 }
 
-impl Rules {
-    /// The rules of a Service.
+impl ProxyRules {
     #[must_use]
     pub fn get(&self, service: &ObjectKey) -> Option<&ServiceRules> {
         self.services.get(service).map(AsRef::as_ref)
     }
 
-    /// The same, to be kept.
+    /// Like `get`, but returns the `Arc`.
     #[must_use]
     pub fn shared(&self, service: &ObjectKey) -> Option<&Arc<ServiceRules>> {
         self.services.get(service)
     }
 
-    /// Writes the rules of a Service; none takes them away.
+    /// Sets a Service's rules; `None` removes them.
     pub fn set(&mut self, service: &ObjectKey, rules: Option<ServiceRules>) {
         let endpoints = rules.as_ref().map_or(0, |rules| rules.endpoints);
         let before = match rules {
@@ -100,75 +95,67 @@ impl Rules {
         self.endpoints -= before.map_or(0, |before| before.endpoints);
     }
 
-    /// Whom network policies let through; none where none plays a role, or nobody enforces them.
+    /// The NetworkPolicy table, or `None` if policies are unused or not enforced.
     #[must_use]
     pub fn policies(&self) -> Option<&Policies> {
         self.policies.as_deref()
     }
 
-    /// Writes whom network policies let through.
     pub fn set_policies(&mut self, policies: Arc<Policies>) {
         self.policies = Some(policies);
     }
 
-    /// What the ingress controllers on this node know; none where there is no Ingress.
     #[must_use]
     pub fn ingress_rules(&self) -> Option<&IngressTable> {
         self.ingress_rules.as_deref()
     }
 
-    /// Writes what the ingress controllers on this node know.
     pub fn set_ingress_rules(&mut self, ingress_rules: Arc<IngressTable>) {
         self.ingress_rules = Some(ingress_rules);
     }
 
-    /// What controllers of the Gateway API on this node know; none where nobody uses it.
     #[must_use]
     pub fn gateways(&self) -> Option<&GatewayTable> {
         self.gateways.as_deref()
     }
 
-    /// Writes what controllers of the Gateway API on this node know.
     pub fn set_gateways(&mut self, gateways: Arc<GatewayTable>) {
         self.gateways = Some(gateways);
     }
 
-    /// How many endpoints they name, ready or not.
+    /// The total number of endpoints, ready or not.
     #[must_use]
     pub const fn endpoints(&self) -> usize {
         self.endpoints
     }
 
-    /// What the digest of a run sees of them.
+    /// The fingerprint of the rules, for the run digest.
     #[must_use]
     pub const fn mark(&self) -> u64 {
-        self.mark
+        self.fingerprint
     }
 
-    /// Says what the digest sees of them.
+    /// Sets the fingerprint used in the run digest.
     pub fn set_mark(&mut self, mark: u64) {
-        self.mark = mark;
+        self.fingerprint = mark;
     }
 }
 
-/// Where connections to one Service go: what the proxy made rules of.
+/// kube-proxy's rules for one Service.
 ///
-/// The rules point at the slices instead of copying their endpoints; which endpoints are meant is
-/// worked out when a connection comes.
+/// The rules reference the EndpointSlices instead of copying them. Endpoints are selected per connection.
 #[derive(Clone, Debug)]
 pub struct ServiceRules {
     /// The Service, for its ports.
     pub service: Arc<Service>,
-    /// Its slices.
     pub slices: Vec<Arc<EndpointSlice>>,
-    /// How many endpoints the slices name.
+    /// The number of endpoints in the slices.
     pub endpoints: usize,
-    /// How many of those are ready.
+    /// The number of ready endpoints.
     pub ready: usize,
 }
 
 impl ServiceRules {
-    /// Rules that lead to these slices.
     #[must_use]
     pub fn new(service: Arc<Service>, slices: Vec<Arc<EndpointSlice>>) -> Self {
         let all = || slices.iter().flat_map(|slice| &slice.endpoints);
@@ -178,162 +165,133 @@ impl ServiceRules {
     }
 }
 
-/// Where a connection goes.
+/// The destination of a connection.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Target {
-    /// The pod's address.
+pub struct TargetEndpoint {
     pub address: Str,
-    /// The pod's port.
     pub port: i32,
     /// `TCP`, `UDP` or `SCTP`.
     pub protocol: Str,
-    /// The pod.
     pub pod: ObjectKey,
 }
 
 /// A client opens a connection to a Service.
 #[derive(Clone, Debug)]
-pub struct Dial {
-    /// Whom to answer.
+pub struct DialRequest {
     pub client: Slot,
-    /// The client's number for the request.
+    /// The client's request ID.
     pub request: u64,
-    /// The Service.
     pub service: ObjectKey,
-    /// Which port of it; 0 means the first.
+    /// The Service port; 0 means the first.
     pub port: i32,
-    /// Through which door it comes.
+    /// How the connection reaches the Service.
     pub door: EntryPoint,
-    /// Which of the client's addresses it comes from, for Services that keep clients with their pods.
+    /// The index of the client's source address, for session affinity.
     pub source: u32,
-    /// The pod on this node that calls; none for everybody else.
+    /// The calling pod, if the caller is a pod on this node.
     pub pod: Option<ObjectKey>,
-    /// What the client asks for: the pod that calls is the one that was asked, and if it is an ingress
-    /// controller, `service` is whatever its rules name.
+    /// The requested URL. If the calling pod is an ingress controller, its rules determine `service` from
+    /// this URL.
     pub url: Option<Arc<Url>>,
 }
 
-/// Through which door a connection to a Service comes.
+/// How a connection reaches a Service.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum EntryPoint {
     /// From a pod or a node, by the Service's name.
     Inside,
-    /// From outside where the Service has a door there, else from a pod inside.
+    /// From outside if the Service is exposed, otherwise from a pod.
     #[default]
     Any,
-    /// From outside: through the address that a cloud gave it, or a port of any node.
+    /// From outside, through the load balancer address or any node's NodePort.
     Outside,
-    /// From outside to the port of this very node.
+    /// From outside, through this node's NodePort.
     NodePort,
 }
 
-/// A request at the address of a pod.
+/// A request that arrives at a pod's address.
 #[derive(Clone, Debug)]
-pub struct Serve {
-    /// Whom to answer.
+pub struct ServeRequest {
     pub client: Slot,
-    /// The client's number for the request.
+    /// The client's request ID.
     pub request: u64,
-    /// Where it was sent.
-    pub target: Target,
-    /// Who sent it, where network policies play a role.
-    pub from: Caller,
+    pub target: TargetEndpoint,
+    /// The source, for NetworkPolicy checks.
+    pub from: ConnectionSource,
 }
 
-/// Something goes wrong on a machine, or well again. Sent from outside.
+/// A fault to inject into a machine, or to clear.
 #[derive(Clone, Debug)]
 pub enum RuntimeFault {
-    /// Containers end at once.
+    /// Containers exit immediately.
     CrashContainer {
-        /// Whose.
         pod: ObjectKey,
-        /// Which of them; none means all that are no init containers.
+        /// `None` means all containers except init containers.
         container: Option<Str>,
-        /// The exit code.
         code: i32,
         /// Whether they are killed for using too much memory.
         oom: bool,
     },
-    /// Images cannot be fetched (`true`), or can again.
+    /// Image pulls start or stop failing.
     PullFails {
-        /// Which image; none means every one.
+        /// `None` means all images.
         image: Option<Str>,
-        /// Whether it fails from now on.
         fails: bool,
     },
-    /// The processes of a pod behave in another way.
-    Behave {
-        /// Whose.
-        pod: ObjectKey,
-        /// How.
-        change: Behaviour,
-    },
-    /// A program writes into its own layer, or into an emptyDir.
+    /// Changes the behavior of a pod's processes.
+    Behave { pod: ObjectKey, change: BehaviorChange },
+    /// A program writes data to its writable layer or an emptyDir.
     Fill {
-        /// Whose.
         pod: ObjectKey,
-        /// Which emptyDir; none means the layer of its first container.
+        /// The emptyDir; `None` means the first container's writable layer.
         volume: Option<Str>,
-        /// How much more \[bytes\].
+        /// The number of bytes to add.
         bytes: u64,
     },
-    /// Everything started from this image behaves so from its next start on.
-    SetModel {
-        /// The image.
-        image: Str,
-        /// The behaviour.
-        model: Arc<AppModel>,
-    },
+    /// Sets the behavior of containers that start from this image from now on.
+    SetModel { image: Str, model: Arc<AppModel> },
     /// A program writes a file.
     Write {
-        /// Whose.
         pod: ObjectKey,
-        /// Which container; none means the first.
+        /// `None` means the first container.
         container: Option<Str>,
-        /// The file, as the program sees it.
+        /// The path inside the container.
         path: Str,
-        /// What is in it then.
         text: Str,
     },
-    /// containerd dies (`false`) or is back (`true`); containers are not touched.
-    Daemon {
-        /// Whether it answers.
-        up: bool,
-    },
+    /// containerd stops or restarts. Containers keep running.
+    Daemon { up: bool },
 }
 
-/// How the processes of a pod change their behaviour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Behaviour {
-    /// Every answer takes longer by so much; zero ends it. Lasts over restarts of containers.
+pub enum BehaviorChange {
+    /// Adds latency to every response; zero clears it. Survives container restarts.
     Slow(Span),
-    /// The readiness probe gets a bad answer. Lasts over restarts of containers.
+    /// The readiness probe fails. Survives container restarts.
     NotReady(bool),
-    /// The process answers nothing, not even probes; a restart cures it.
+    /// The process stops responding, even to probes, until it restarts.
     Hang(bool),
-    /// The process burns so many thousandths of a CPU besides its work; a restart cures it.
+    /// Extra CPU usage in millicores, until the process restarts.
     CpuLoad(u64),
-    /// The process holds so much memory \[bytes\]; a restart cures it.
+    /// Sets the memory usage in bytes, until the process restarts.
     Memory(u64),
-    /// The process holds so much more memory than now \[bytes\]; a restart cures it.
+    /// Increases the memory usage by this many bytes, until the process restarts.
     MoreMemory(u64),
-    /// The process makes so many empty files in its own layer.
+    /// Creates this many empty files in the writable layer.
     MoreFiles(u64),
-    /// The process starts so many others; a restart cures it.
+    /// Spawns this many child processes, which last until a restart.
     MoreProcesses(u64),
 }
 
-/// What the machine reminds itself of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RuntimeTimer {
     /// The process of a container ends, if the ticket is still valid.
     Exit(ContainerId, Ticket),
     /// Requests in a container are done.
     Done(ContainerId, Ticket),
-    /// An image has been fetched.
     Pulled(u32),
-    /// The watches of a container's program have ended, or it tries its lists again.
-    Relist(ContainerId, Duty, Ticket),
+    /// A program relists, because its watches ended or a list failed.
+    Relist(ContainerId, InformerGroup, Ticket),
 }
 
 impl RuntimeIn {
@@ -355,7 +313,7 @@ impl RuntimeIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         if let RuntimeIn::Fault(fault) = self
             && let RuntimeFault::Write { pod, container, path, text } = fault.as_ref()
@@ -364,7 +322,7 @@ impl RuntimeIn {
         }
         match self {
             RuntimeIn::Cri(call) => call.digest(digest),
-            RuntimeIn::Rules(rules) => digest.fold(rules.mark << 8 | 0xa1),
+            RuntimeIn::Rules(rules) => digest.fold(rules.fingerprint << 8 | 0xa1),
             RuntimeIn::Dial(dial) => digest.fold(dial.request << 8 | 0xa2),
             RuntimeIn::Serve(serve) => digest.fold(serve.request << 8 | 0xa3),
             RuntimeIn::Query(query) => digest.fold(query.dial.request << 8 | 0xa5),

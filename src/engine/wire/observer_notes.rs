@@ -11,21 +11,24 @@ use super::audit_event::AuditEvent;
 use super::cloud_provider_messages::MachineNote;
 use super::etcd::{Key, Revision, Value};
 use super::etcd_restore_losses::Restored;
-use super::ingress_routing_table::Led;
-use super::manual_deployment_messages::HandNote;
-use super::network_policy_table::Barred;
+use super::ingress_routing_table::MatchedRoute;
+use super::manual_deployment_messages::ManualActionNote;
+use super::network_policy_table::PolicyDenial;
 use super::request_hop::Hop;
 
-/// One fact.
+#[doc(hidden)]
+pub use crate::aliases::wire_observer_notes::*;
+
+/// A fact that a component reports to the observers.
 #[derive(Clone, Debug)]
 pub enum Note {
-    /// From the engine: lost messages, deaths, pauses.
+    /// From the kernel: lost messages, crashes and pauses.
     Kernel(KernelNote),
     /// From etcd's Raft.
     Raft(RaftNote),
-    /// An etcd member applied a revision. Every member says so for itself; the first one counts.
+    /// An etcd member applied a revision. Every member reports it; only the first report counts.
     Applied(Arc<AppliedRevision>),
-    /// A client of a load on etcd sent or received something.
+    /// An etcd load client sent a request or received a response.
     #[doc(hidden)]
     EtcdClient(Box<super::etcd_load_messages::ClientNote>),
     /// An API server answered a call.
@@ -36,120 +39,101 @@ pub enum Note {
     Leading {
         /// The Lease: `kube-scheduler`, `kube-controller-manager`.
         lease: Str,
-        /// Who.
         identity: Str,
-        /// Won or lost.
         leads: bool,
     },
     /// A node's rules for a Service were written.
     Rules {
-        /// The node.
         node: Str,
-        /// The Service.
         service: ObjectKey,
         /// Ready endpoints in the rules now.
         endpoints: usize,
     },
-    /// The files of a running pod's volume were written anew, since their source has changed.
+    /// A running pod's volume was refreshed because its source changed.
     Files {
-        /// The pod.
         pod: ObjectKey,
-        /// The volume.
         volume: Str,
         /// The ConfigMap or Secret.
         source: (Kind, ObjectKey),
     },
     /// A program wrote a file.
     Wrote {
-        /// The pod.
         pod: ObjectKey,
-        /// The container.
         container: Str,
-        /// The file, as the program sees it.
+        /// The path inside the container.
         path: Str,
-        /// What is in it now.
         text: Str,
     },
-    /// A container asks for a Service in vain.
+    /// A container cannot reach a Service that it needs.
     Waits {
-        /// The pod.
         pod: ObjectKey,
-        /// The container.
         container: Str,
-        /// The Service.
         service: ObjectKey,
-        /// The network policy that keeps it from there, if one does.
-        barred: Option<Box<Barred>>,
+        /// The NetworkPolicy that blocks the connection, if any.
+        barred: Option<Box<PolicyDenial>>,
     },
-    /// A machine decided where a client's connection goes.
+    /// A machine routed a client's connection.
     Hop(Arc<Hop>),
     /// A client's request to a Service ended.
     Request(Box<RequestNote>),
-    /// A person's command was given or answered (`kubectl …`).
+    /// A kubectl command started or finished.
     Kubectl {
-        /// The command, as one would type it.
+        /// The command line.
         command: Str,
-        /// The outcome, when it has one already.
+        /// `None` until the command finishes.
         outcome: Option<Result<Str, Str>>,
     },
-    /// An API server turned somebody away: 401 or 403. Told once of a component, which asks again and
-    /// again.
+    /// An API server rejected a request with 401 or 403. Reported only once for a component that retries.
     Denied(Arc<Denial>),
-    /// An API server answered a person's write with a warning, which kubectl shows.
+    /// An API server returned a warning for a user's write, which kubectl prints.
     Warned(Str),
-    /// An API server wrote a call into its audit trail.
+    /// An API server recorded an audit event.
     Audited(Arc<AuditEvent>),
-    /// On machines without Kubernetes something was done or found by hand.
-    Hand(Box<HandNote>),
-    /// A cloud let a machine, or took it back.
+    /// A manual action in a deployment without Kubernetes.
+    Hand(Box<ManualActionNote>),
+    /// The cloud provider provisioned or removed a machine.
     Machine(Box<MachineNote>),
-    /// A disruption budget holds a pod on a node that is drained; told once for each reason.
+    /// A PodDisruptionBudget blocked an eviction during a drain. Reported once per reason.
     EvictionRefused {
-        /// The pod.
         pod: ObjectKey,
-        /// What the API server says of the budget.
+        /// The API server's message about the budget.
         why: Str,
     },
-    /// The plan did something to the stage: a fault, a healing.
+    /// The scenario injected or cleared a fault.
     Fault {
-        /// Its name in the scenario language: `crash`, `partition`, …
+        /// The step name in the scenario language: `crash`, `partition`, …
         name: &'static str,
-        /// What it does to whom it touches.
         effect: FaultEffect,
-        /// On whom or what.
         target: Str,
-        /// The actors it touches.
         actors: Arc<[Slot]>,
-        /// The machines it touches, by name.
         machines: Arc<[Str]>,
-        /// The pods whose programs it touches.
         pods: Arc<[ObjectKey]>,
     },
-    /// Everything that is stored is as it was at an earlier moment.
+    /// etcd was restored to an earlier state.
     Restored(Arc<Restored>),
-    /// A moment with a name.
+    /// A named point in time.
     Bookmark(Str),
-    /// What its actor does in this event it does because of an earlier one: work that waited, in
-    /// a queue or for a delay, is no consequence of whatever rang the timer.
+    /// Attributes the current event to an earlier one, so that queued or delayed work is traced to its real
+    /// cause instead of the timer.
     Because(EventId),
 }
 
-/// What something from outside does to whom it touches: who explains what follows needs no more.
+/// The effect of an injected fault on its targets, used to explain its consequences.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultEffect {
-    /// They answer nobody any more, or not as they should: dead, frozen, hanging, not ready.
+    /// The targets stop responding properly: crashed, paused, hanging or not ready.
     Silences,
-    /// The network between them and others is cut.
+    /// The targets are partitioned from the network.
     Cuts,
-    /// They suffer in another way.
+    /// The targets are degraded in some other way.
     Harms,
-    /// They are as before.
+    /// The targets recover.
     Mends,
-    /// The network is as before.
+    /// The network recovers.
     Heals,
-    /// Something changes that is no fault.
+    /// A change that is not a fault.
     Changes,
-    /// A command has not done what it was given for.
+    /// A command failed.
     Fails,
 }
 
@@ -159,86 +143,48 @@ impl From<KernelNote> for Note {
     }
 }
 
-/// What happens inside Raft; enough to check its safety from outside.
+/// A Raft event. These are enough to check Raft's safety properties externally.
 #[derive(Clone, Debug)]
 pub enum RaftNote {
-    /// A member has another role or term.
+    /// A member's role or term changed.
     Role {
         /// The member's Raft id.
         member: u64,
-        /// Its term.
         term: u64,
-        /// Its role.
         role: RaftRole,
-        /// Whom it takes for the leader; 0 for nobody.
+        /// The leader known to the member; 0 if there is none.
         leader: u64,
     },
     /// A member voted.
-    Voted {
-        /// The member.
-        member: u64,
-        /// In this term.
-        term: u64,
-        /// For this one.
-        candidate: u64,
-    },
+    Voted { member: u64, term: u64, candidate: u64 },
     /// Entries were written into a member's log.
     Appended {
-        /// The member.
         member: u64,
         /// `(index, term)` of the entries.
         entries: Arc<[(u64, u64)]>,
-        /// Everything from this index on was cut off before, when it was there.
+        /// The index from which existing entries were truncated first, if any.
         truncated_from: Option<u64>,
     },
-    /// A member's disk has everything up to here.
-    Persisted {
-        /// The member.
-        member: u64,
-        /// The index.
-        index: u64,
-        /// The term of the entry.
-        term: u64,
-    },
-    /// A member knows that everything up to here is decided.
-    Committed {
-        /// The member.
-        member: u64,
-        /// The index.
-        index: u64,
-        /// The term of the entry.
-        term: u64,
-    },
+    /// A member persisted its log up to `index`.
+    Persisted { member: u64, index: u64, term: u64 },
+    /// A member's commit index advanced.
+    Committed { member: u64, index: u64, term: u64 },
     /// A member applied an entry.
-    AppliedEntry {
-        /// The member.
-        member: u64,
-        /// The index.
-        index: u64,
-        /// The term of the entry.
-        term: u64,
-    },
-    /// A member took over a snapshot.
+    AppliedEntry { member: u64, index: u64, term: u64 },
+    /// A member installed a snapshot.
     Restored {
-        /// The member.
         member: u64,
-        /// The last index in it.
+        /// The last index included in the snapshot.
         index: u64,
-        /// Its term.
         term: u64,
     },
 }
 
-/// The roles of Raft.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum RaftRole {
-    /// Listens.
     Follower,
-    /// Asks whether a vote would be worth while.
     PreCandidate,
-    /// Asks for votes.
     Candidate,
-    /// Decides the order.
     Leader,
 }
 
@@ -247,7 +193,6 @@ pub enum RaftRole {
 pub struct AppliedRevision {
     /// The member's Raft id.
     pub member: u64,
-    /// The revision.
     pub revision: Revision,
     /// The keys that changed; no value means deleted.
     pub changes: Vec<(Key, Option<Value>)>,
@@ -256,131 +201,117 @@ pub struct AppliedRevision {
 /// One call, seen from the API server.
 #[derive(Clone, Debug)]
 pub struct CallNote {
-    /// Who called.
     pub user: Str,
     /// `get`, `list`, `create`, …
     pub verb: &'static str,
-    /// What kind.
     pub kind: Kind,
-    /// Which part of the object: `eviction`, `status`; empty for the object itself.
+    /// The subresource, such as `eviction` or `status`; empty for the object itself.
     pub part: &'static str,
-    /// Which object.
     pub key: ObjectKey,
     /// The event in which the call arrived.
     pub request: EventId,
-    /// The version that it made; 0 when it made none.
+    /// The resulting resource version; 0 if nothing was written.
     pub version: u64,
-    /// How long it took inside the server.
+    /// The processing time in the server.
     pub took: Span,
-    /// The stages it went through, with the verdict of each: `authenticate`, `authorize`, …
+    /// The stages that the request passed, with their timings: `authenticate`, `authorize`, …
     pub stages: Vec<(&'static str, Span)>,
-    /// What admission plugins did with it, in their order; those that only looked are left out.
+    /// The actions of the admission plugins, in order. Plugins that did nothing are omitted.
     pub admitted: Vec<PluginNote>,
-    /// The object before and after: as it was sent, or as it was stored before a change, and as it is
-    /// stored now. None where nothing was written.
+    /// The submitted or previously stored object, and the newly stored one. `None` if nothing was written.
     pub change: Option<Arc<(Object, Object)>>,
-    /// Why it was refused, and what was said.
+    /// The reason and message, if the request was rejected.
     pub refused: Option<(StatusReason, Str)>,
-    /// What the server knows of a 401 or a 403 besides, and does not tell the caller.
+    /// Details of a 401 or 403 that are not returned to the caller.
     pub denial: Option<Arc<Denial>>,
 }
 
-/// Why somebody was not let in, or may not do something.
+/// The details of an authentication or authorization failure.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Denial {
-    /// Who called, as far as that is known.
+    /// The user, if known.
     pub user: Str,
     /// 401 or 403.
     pub reason: StatusReason,
-    /// Which object he wanted.
     pub object: (Kind, ObjectKey),
-    /// What the server writes into its log.
+    /// The server's log message.
     pub log: Str,
-    /// Whether he showed a user name with a password. No API server looks at that since Kubernetes 1.19, so
-    /// that he is nobody. Source: kubernetes/kubernetes:CHANGELOG/CHANGELOG-1.19.md (89069).
+    /// Whether the caller used basic auth, which the API server ignores since Kubernetes 1.19. Source:
+    /// kubernetes/kubernetes:CHANGELOG/CHANGELOG-1.19.md (89069).
     pub by_password: bool,
-    /// For a 403: who was asked, in turn, and what he said.
+    /// For a 403: each authorizer consulted, with its decision.
     pub asked: Vec<(&'static str, &'static str)>,
-    /// For a 403: the rules that he has there, each behind the binding that gives it.
+    /// For a 403: the user's applicable rules, as (binding, rule) pairs.
     pub rules: Vec<(Str, Str)>,
-    /// For a 403: the smallest role that would be enough, as one would make it.
+    /// For a 403: the command that creates the smallest sufficient role.
     pub enough: Str,
 }
 
-/// What one admission plugin did with a write.
+/// The effect of one admission plugin on a write.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PluginNote {
-    /// Its name: `LimitRanger`.
     pub plugin: &'static str,
-    /// The fields that it has set, with what they hold now, and what it has to say.
+    /// The fields that the plugin set, with their new values, and its messages.
     pub did: Vec<Str>,
-    /// What of that goes to the caller, or into the audit trail.
-    pub notices: Vec<Notice>,
-    /// Whether it refused the write.
+    /// The warnings and audit annotations.
+    pub notices: Vec<AdmissionNotice>,
     pub refused: bool,
 }
 
-/// What an admission plugin has against a write that it lets pass.
+/// A warning or audit annotation for an admitted write.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Notice {
-    /// The caller is warned.
+pub enum AdmissionNotice {
     Warning(Str),
-    /// The audit trail gets an annotation with this key.
+    /// An audit annotation's key and value.
     Audit(&'static str, Str),
 }
 
 /// One decision of the scheduler.
 #[derive(Clone, Debug)]
 pub struct DecisionNote {
-    /// The pod.
     pub pod: ObjectKey,
     /// The node, when one was found.
     pub node: Option<Str>,
     /// Nodes that were ruled out, with the plugin and its reason.
     pub filtered: Vec<(Str, &'static str, Str)>,
-    /// Nodes that were weighed: plugin scores (already weighted) and their sum.
+    /// The scored nodes, with weighted plugin scores and totals.
     pub scored: Vec<NodeScore>,
     /// The message of FailedScheduling, when there is one.
     pub message: Str,
 }
 
-/// What one node was worth.
 #[derive(Clone, Debug)]
 pub struct NodeScore {
-    /// The node.
     pub node: Str,
-    /// What each plugin gave, already weighted.
+    /// The weighted score from each plugin.
     pub plugins: Vec<(&'static str, i64)>,
-    /// The sum.
     pub total: i64,
 }
 
 /// One request of a client to a Service.
 #[derive(Clone, Debug)]
 pub struct RequestNote {
-    /// The client.
     pub client: Str,
-    /// His number for it.
+    /// The client's request ID.
     pub number: u64,
-    /// The Service.
     pub service: ObjectKey,
-    /// The further Service on its way that let it down; none when that was `service`.
+    /// The downstream Service that failed; `None` if `service` itself failed.
     pub beyond: Option<ObjectKey>,
-    /// The pod that should have served it, when the rules named one.
+    /// The pod that the rules selected, if any.
     pub pod: Option<ObjectKey>,
-    /// The machine whose rules were asked; none when there was no machine to ask.
+    /// The machine that routed the request, if any.
     pub asked: Option<Slot>,
-    /// The machine whose pod of DNS was asked for the name and did not answer.
+    /// The machine whose DNS pod did not answer the lookup.
     pub name_server: Option<Slot>,
     /// How long the client waited.
     pub took: Span,
-    /// Why it was lost; none when it was served.
+    /// The failure reason; `None` on success.
     pub lost: Option<RequestLost>,
-    /// The way that an ingress controller showed to it.
-    pub led: Option<Box<Led>>,
+    /// The route that an ingress controller matched.
+    pub led: Option<Box<MatchedRoute>>,
     /// The network policy that dropped its packets.
-    pub barred: Option<Box<Barred>>,
-    /// Whether `pod` keeps what the request brought: the last one of an order's way does.
+    pub barred: Option<Box<PolicyDenial>>,
+    /// Whether `pod` stores the request's data, as the last pod in an order's call chain does.
     pub keeps: bool,
 }
 
@@ -397,24 +328,24 @@ impl RequestNote {
 pub enum RequestLost {
     /// The node's rules have no endpoint for the Service (or do not know it).
     NoEndpoint,
-    /// Nobody listens at the address: the pod is gone, its node is up.
+    /// Connection refused: the pod is gone but its node is up.
     Refused,
     /// No answer in time: the node is down, cut off, or the pod too slow.
     TimedOut,
-    /// The client stands outside, and the Service has no door there.
+    /// The client is external and the Service is not exposed.
     Closed,
-    /// No cloud has given the Service an address outside yet.
+    /// The Service has no external address yet.
     Pending,
     /// There is no such name in the cluster's DNS (NXDOMAIN).
     NoName,
-    /// The name leads out of the cluster, where nobody is simulated.
+    /// The name resolves to a host outside the cluster, which is not simulated.
     Leaves,
     /// An ingress controller has no rule for the host and the path (404).
     NoRule,
-    /// An ingress controller has a rule, and nobody is ready behind it (503).
+    /// An ingress rule matched, but its backend has no ready endpoints (503).
     Unavailable,
-    /// A rule of the Gateway API leads to something that is not there, or that it may not lead to (500).
+    /// A Gateway API rule references a backend that is missing or not permitted (500).
     BadBackend,
-    /// The name was not resolved: no pod of the cluster's DNS is ready, or the one that was asked is silent.
+    /// DNS resolution failed: no DNS pod is ready, or the queried one did not respond.
     NoDns,
 }

@@ -1,45 +1,43 @@
 //! The API requests that programs in pods need before they can work, each made with its pod's
 //! ServiceAccount.
 //!
-//! Simplified: such a program has a connection of its own. Here the node's kube-proxy carries its calls.
+//! Simplified: a real program has its own connection. Here the node's kube-proxy forwards its requests.
 
 use crate::api::Str;
 
 use super::api::ApiCall;
 use super::cri::ContainerId;
 
-/// As whom the cluster's own CoreDNS calls.
+#[doc(hidden)]
+pub use crate::aliases::wire_pod_api_calls::*;
+
+/// The user name of the cluster's CoreDNS.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go.
 pub const COREDNS_USER: &str = "system:serviceaccount:kube-system:coredns";
 
-/// A part of a program's work that has informers of its own; Traefik calls it a provider.
+/// A feature of a program that has its own informers. Traefik calls it a provider.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Duty {
-    /// The names of Services.
+pub enum InformerGroup {
+    /// DNS records for Services.
     Names,
-    /// The rules of Ingresses.
     Ingresses,
-    /// The routes of the Gateway API.
     Gateways,
 }
 
-/// Calls that are made one after the other, up to the first that fails.
+/// API requests that are sent in sequence until one fails.
 #[derive(Clone, Debug)]
 pub struct PodCalls {
-    /// Whose.
     pub container: ContainerId,
-    /// For which part of its work.
-    pub duty: Duty,
-    /// As whom.
+    pub duty: InformerGroup,
     pub user: Str,
-    /// Those that are still to be made, the next one last.
+    /// The remaining requests, in reverse order.
     pub calls: Vec<ApiCall>,
 }
 
-/// What came of [`PodCalls`].
+/// The result of [`PodCalls`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Listing {
-    /// All were answered.
+pub enum ListOutcome {
+    /// All requests succeeded.
     Whole,
     /// A list failed.
     Failed,

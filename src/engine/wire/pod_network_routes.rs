@@ -3,14 +3,14 @@
 use crate::api::Str;
 use crate::kernel::{FixedMap, Slot};
 
-/// Which machine a node's name means: the routes of the pod network, the same for all machines.
+/// Maps node names to machines. All machines share these pod network routes.
 #[derive(Clone, Debug, Default)]
 pub struct Routes {
     machines: FixedMap<Str, Slot>,
 }
 
 impl Routes {
-    /// Routes to these machines, by the names of their nodes.
+    /// Builds the routes from (node name, machine) pairs.
     pub fn to(machines: impl IntoIterator<Item = (Str, Slot)>) -> Self {
         let mut routes = Routes::default();
         for (node, machine) in machines {
@@ -19,7 +19,6 @@ impl Routes {
         routes
     }
 
-    /// The machine of a node.
     #[must_use]
     pub fn machine_of(&self, node: &str) -> Option<Slot> {
         self.machines.get(node).copied()

@@ -7,50 +7,47 @@ use crate::kernel::Slot;
 
 use super::dns::Lookup;
 use super::kube_proxy_messages::Balancing;
-use super::node_machine_messages::{EntryPoint, Target};
+use super::node_machine_messages::{EntryPoint, TargetEndpoint};
 
-/// What one machine did with a connection.
+#[doc(hidden)]
+pub use crate::aliases::wire_request_hop::*;
+
+/// One machine's routing decision for a connection.
 #[derive(Clone, Debug)]
 pub struct Hop {
-    /// Whose request it is, and his number for it.
+    /// The client and its request ID.
     pub request: (Slot, u64),
-    /// The machine.
     pub node: Str,
     /// The Service that was called.
     pub called: ObjectKey,
-    /// Which port of it; 0 means the first.
+    /// The Service port; 0 means the first.
     pub port: i32,
-    /// Through which door.
+    /// How the connection reached the Service.
     pub door: EntryPoint,
-    /// What DNS said; none for whoever calls an address.
+    /// The DNS lookup; `None` if the client used an IP address.
     pub lookup: Option<Lookup>,
-    /// The Service as the machine's rules have it; none where they have none at that address.
+    /// The Service in the machine's rules, if they have one for that address.
     pub service: Option<Arc<Service>>,
-    /// The pod; none where there is none to choose.
-    pub choice: Option<Choice>,
+    /// The selected endpoint, if any was available.
+    pub choice: Option<EndpointChoice>,
 }
 
-/// Which pod a connection goes to, and why.
 #[derive(Clone, Debug)]
-pub struct Choice {
-    /// Who chose.
-    pub by: Chooser,
-    /// Of how many.
+pub struct EndpointChoice {
+    pub by: SelectionMethod,
+    /// The number of candidate endpoints.
     pub among: usize,
-    /// Which ones these are.
-    pub reach: Nearness,
-    /// The pod.
-    pub target: Target,
-    /// Its node.
+    /// The scope of the candidates.
+    pub reach: EndpointScope,
+    pub target: TargetEndpoint,
     pub node: Str,
 }
 
-/// Who chooses a pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Chooser {
+pub enum SelectionMethod {
     /// The rules in the machine's kernel.
     Rules(Balancing),
-    /// The same, as for this client before (`sessionAffinity`).
+    /// The same endpoint as for the client's previous request (`sessionAffinity`).
     Affinity,
     /// The client, among the addresses of a headless Service.
     Client,
@@ -58,15 +55,14 @@ pub enum Chooser {
     Controller,
 }
 
-/// Among which endpoints one is chosen.
+/// The set of endpoints that are candidates for a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Nearness {
-    /// All.
+pub enum EndpointScope {
     Everywhere,
-    /// Those of this node: a traffic policy `Local`.
+    /// Endpoints on this node (traffic policy `Local`).
     Local,
-    /// Those that are meant for this node.
+    /// Endpoints hinted for this node.
     Node,
-    /// Those that are meant for this zone.
+    /// Endpoints hinted for this zone.
     Zone,
 }

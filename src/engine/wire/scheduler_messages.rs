@@ -11,9 +11,9 @@ pub enum SchedulerIn {
     Api(ApiReply),
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
-    /// The decision on a pod is made.
+    /// A scheduling cycle completes.
     Cycle(Ticket),
-    /// Time to look at the pods that back off or have been unschedulable for long.
+    /// Requeue pods whose backoff expired or that have been unschedulable for too long.
     Flush(Ticket),
 }
 
@@ -29,7 +29,7 @@ impl SchedulerIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         match self {
             SchedulerIn::Api(reply) => reply.digest(digest),

@@ -1,19 +1,19 @@
 //! Named settings that override configuration defaults.
 //!
-//! Every constant of Kubernetes stands once, in the configuration of the component that uses it,
-//! with the name of the real flag. A room lists its settings beside that configuration; the
-//! cluster joins the lists, and a scenario changes any of them.
+//! Each Kubernetes constant is defined once, in the configuration of the component that uses it, under the
+//! real flag's name. Each module lists its settings next to that configuration. The cluster merges the lists,
+//! and a scenario can override any setting.
 
 use crate::kernel::Span;
 
-/// One changeable default of a configuration `C`.
+/// An overridable default of the configuration `C`.
 #[derive(Clone, Copy, Debug)]
 pub struct Setting<C: 'static> {
     /// The real flag or field: `node-monitor-grace-period`.
     pub name: &'static str,
-    /// Where upstream says so.
+    /// The upstream source of the default.
     pub source: &'static str,
-    /// Reads a text into the configuration; the error says what was expected.
+    /// Parses a value into the configuration. The error describes the expected format.
     pub set: fn(&mut C, &str) -> Result<(), &'static str>,
     /// The present value, as text.
     pub get: fn(&C) -> String,
@@ -21,13 +21,11 @@ pub struct Setting<C: 'static> {
 
 /// A value that can be read from a setting's text.
 pub trait SettingValue: Sized {
-    /// What is expected, for the error.
+    /// The expected format, for error messages.
     const EXPECTED: &'static str;
-    /// Whether it is a quantity: then its setting says from where on it makes sense.
+    /// Whether the type is numeric, in which case the setting must declare a minimum.
     const IS_QUANTITY: bool = false;
-    /// Reads it.
     fn read(text: &str) -> Option<Self>;
-    /// Writes it.
     fn write(&self) -> String;
 }
 
@@ -57,8 +55,8 @@ plain_values! {
 ///
 /// `setting!(Config, node_monitor_period, "node-monitor-period", "kubernetes/kubernetes:…", "100ms")`
 ///
-/// A quantity says last from which value on it makes sense: an interval of a nanosecond would fill the
-/// memory with timers. `"1s" | "0s"` allows one smaller value, which means that it is off.
+/// A numeric setting takes its minimum as the last argument, since a nanosecond interval would fill the
+/// memory with timers. `"1s" | "0s"` also allows one smaller value that means disabled.
 #[macro_export]
 macro_rules! setting {
     ($config:ty, $($field:ident).+, $name:literal, $source:expr $(,)?) => {
@@ -86,25 +84,25 @@ macro_rules! setting {
     };
 }
 
-/// How the error for a value that is too small begins; the least value follows.
+/// The prefix of the error for a value below the minimum.
 pub const AT_LEAST: &str = "at least ";
 
-/// Reads a value that is no quantity, or says what was expected.
+/// Parses a non-numeric value. The error describes the expected format.
 pub fn read<V: SettingValue>(text: &str) -> Result<V, &'static str> {
     const { assert!(!V::IS_QUANTITY, "a quantity needs its least value") };
     V::read(text).ok_or(V::EXPECTED)
 }
 
-/// Reads a quantity, or says what was expected; `least` is [`AT_LEAST`] with the least value. One of `off`
-/// may be less.
+/// Parses a numeric value. `min` is [`AT_LEAST`] followed by the minimum; the values in `off` are exempt from
+/// it.
 pub fn read_from<V: SettingValue + PartialOrd>(
     text: &str,
-    least: &'static str,
+    min: &'static str,
     off: &[&str],
 ) -> Result<V, &'static str> {
     let value = V::read(text).ok_or(V::EXPECTED)?;
-    let bound = least.strip_prefix(AT_LEAST).and_then(V::read);
+    let bound = min.strip_prefix(AT_LEAST).and_then(V::read);
     let bound = bound.expect("the least value is one of its type");
     let is_off = off.iter().any(|off| V::read(off).is_some_and(|off| off == value));
-    if value >= bound || is_off { Ok(value) } else { Err(least) }
+    if value >= bound || is_off { Ok(value) } else { Err(min) }
 }

@@ -7,75 +7,67 @@ use crate::api::{Str, Uid};
 
 use super::cri::ContainerIndex;
 
-/// What a machine has, and what its pods use.
+#[doc(hidden)]
+pub use crate::aliases::wire_stats_summary::*;
+
+/// A node's capacity and resource usage.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct NodeUse {
+pub struct NodeStats {
     /// Memory \[bytes\].
-    pub memory: Share,
+    pub memory: ResourceStats,
     /// Disk for images, layers, logs and emptyDir \[bytes\].
-    pub disk: Share,
+    pub disk: ResourceStats,
     /// The inodes of that disk.
-    pub inodes: Share,
-    /// Process numbers.
-    pub processes: Share,
+    pub inodes: ResourceStats,
+    /// Process IDs.
+    pub processes: ResourceStats,
     /// One entry per pod that has not ended.
-    pub pods: Vec<PodUse>,
+    pub pods: Vec<PodStats>,
 }
 
-/// How much there is of something, and how much of that is taken.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Share {
-    /// All there is.
+pub struct ResourceStats {
     pub capacity: u64,
-    /// What is taken.
     pub used: u64,
 }
 
-impl Share {
-    /// What is left.
+impl ResourceStats {
     #[must_use]
     pub const fn available(self) -> u64 {
         self.capacity.saturating_sub(self.used)
     }
 }
 
-/// What one pod uses.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct PodUse {
-    /// The pod.
+pub struct PodStats {
     pub pod: Uid,
-    /// Its containers.
-    pub containers: Vec<ContainerUse>,
-    /// What its emptyDir volumes hold on the disk \[bytes\], by name.
+    pub containers: Vec<ContainerStats>,
+    /// The disk usage of each emptyDir volume, in bytes.
     pub volumes: Vec<(Str, u64)>,
 }
 
-/// What one container uses.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct ContainerUse {
-    /// Which container of the pod.
+pub struct ContainerStats {
     pub index: ContainerIndex,
     /// Memory \[bytes\].
     pub memory: u64,
-    /// What it has written beside its volumes \[bytes\].
+    /// The size of the writable layer, in bytes.
     pub disk: u64,
-    /// How many files that is.
     pub inodes: u64,
-    /// How many processes run in it.
     pub processes: u64,
 }
 
-impl PodUse {
+impl PodStats {
     /// Memory of all containers \[bytes\].
     #[must_use]
     pub fn memory(&self) -> u64 {
-        self.containers.iter().map(|own| own.memory).sum()
+        self.containers.iter().map(|container| container.memory).sum()
     }
 
-    /// What containers and volumes hold on the disk \[bytes\].
+    /// The disk usage of containers and volumes, in bytes.
     #[must_use]
     pub fn disk(&self) -> u64 {
         let volumes: u64 = self.volumes.iter().map(|(_, bytes)| bytes).sum();
-        self.containers.iter().map(|own| own.disk).sum::<u64>() + volumes
+        self.containers.iter().map(|container| container.disk).sum::<u64>() + volumes
     }
 }

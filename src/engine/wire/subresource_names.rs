@@ -2,35 +2,37 @@
 
 use crate::api::Kind;
 
-use super::api::{ApiCall, Part, Patch};
+use super::api::{ApiCall, ObjectPart, Patch};
 
 impl Patch {
-    /// Which part of the object it changes.
+    /// The subresource that the patch modifies.
     #[must_use]
-    pub const fn part(&self) -> Part {
+    pub const fn part(&self) -> ObjectPart {
         match self {
-            Patch::Status(_) | Patch::Conditions(_) | Patch::Unscheduled { .. } => Part::Status,
-            Patch::Scale(_) => Part::Scale,
-            Patch::RemoveFinalizers(_) => Part::Finalize,
-            Patch::Resize { .. } => Part::Resize,
+            Patch::Status(_) | Patch::Conditions(_) | Patch::Unscheduled { .. } => {
+                ObjectPart::Status
+            }
+            Patch::Scale(_) => ObjectPart::Scale,
+            Patch::RemoveFinalizers(_) => ObjectPart::Finalize,
+            Patch::Resize { .. } => ObjectPart::Resize,
             Patch::Merge(_)
             | Patch::Taints { .. }
             | Patch::Labels(_)
             | Patch::Annotations(_)
             | Patch::Unschedulable(_)
-            | Patch::Owner { .. } => Part::Main,
+            | Patch::Owner { .. } => ObjectPart::Main,
         }
     }
 }
 
 impl ApiCall {
-    /// Whether the answer shows the object; a subresource that is made answers only that it is done.
+    /// Whether the response contains the object. Creating a subresource returns only a status.
     #[must_use]
     pub const fn shows_object(&self) -> bool {
         !matches!(self, ApiCall::Bind { .. } | ApiCall::Evict { .. } | ApiCall::Token { .. })
     }
 
-    /// The subresource it is about; empty for the object itself.
+    /// The target subresource; empty for the object itself.
     #[must_use]
     pub fn subresource(&self) -> &'static str {
         let part = match self {
@@ -42,26 +44,26 @@ impl ApiCall {
             ApiCall::Get { .. }
             | ApiCall::List { .. }
             | ApiCall::Create { .. }
-            | ApiCall::Delete { .. } => Part::Main,
+            | ApiCall::Delete { .. } => ObjectPart::Main,
         };
         match part {
-            Part::Main => "",
-            Part::Status => "status",
-            Part::Scale => "scale",
-            Part::Finalize
+            ObjectPart::Main => "",
+            ObjectPart::Status => "status",
+            ObjectPart::Scale => "scale",
+            ObjectPart::Finalize
                 if self.kind() == Kind::Namespace && matches!(self, ApiCall::Update { .. }) =>
             {
                 "finalize"
             }
             // The finalizers in the metadata are fields like any other.
-            Part::Finalize => "",
-            Part::Resize => "resize",
+            ObjectPart::Finalize => "",
+            ObjectPart::Resize => "resize",
         }
     }
 }
 
 impl super::api::ApiRequest {
-    /// Its verb and its subresource, as the authorizers see them.
+    /// The verb and subresource used for authorization.
     #[must_use]
     pub fn spelling(&self) -> super::api::Spelling {
         self.spelled.unwrap_or_else(|| (self.call.verb(), self.call.subresource()))

@@ -3,112 +3,95 @@
 use crate::api::ObjectKey;
 use crate::kernel::{Digest, Slot, Span, Ticket};
 
-use super::ingress_routing_table::Led;
-use super::network_policy_table::Barred;
+use super::ingress_routing_table::MatchedRoute;
+use super::network_policy_table::PolicyDenial;
 use super::observer_notes::RequestLost;
 
 /// The inbox of a client of Services.
 #[derive(Clone, Debug)]
 pub enum TrafficIn {
-    /// The rules of the node named this pod for a request; it is on its way there.
+    /// The node's rules routed a request to this pod.
     Routed {
-        /// The client's number for the request.
         request: u64,
-        /// The pod.
         pod: Box<ObjectKey>,
     },
     /// A request was served.
     Served {
-        /// The client's number for the request.
         request: u64,
     },
-    /// A request was turned down at once.
+    /// A request was rejected immediately.
     Refused {
-        /// The client's number for the request.
         request: u64,
-        /// Why.
         why: RequestLost,
-        /// The rule of an Ingress that led there.
-        led: Option<Box<Led>>,
+        /// The matched Ingress rule, if any.
+        led: Option<Box<MatchedRoute>>,
     },
-    /// A network policy dropped the packets of a request. The client is not told in reality, and does
-    /// nothing but wait here, too; it remembers the reason for the observers.
+    /// A NetworkPolicy dropped the request's packets. Like a real client, this one just waits; it records the
+    /// reason only for the observers.
     Barred {
-        /// The client's number for the request.
         request: u64,
-        /// The policy.
-        by: Box<Barred>,
+        by: Box<PolicyDenial>,
     },
-    /// The resolver waits for the cluster's DNS, or does so no longer. A request whose time is over
-    /// meanwhile counts as lost for want of DNS.
+    /// A DNS lookup started or finished. A timeout during the lookup counts as a DNS failure.
     Resolving {
-        /// The client's number for the request.
         request: u64,
-        /// The machine of the pod that was asked; none when the answer is there.
+        /// The machine of the queried DNS pod; `None` once it has responded.
         server: Option<Slot>,
     },
     /// An ingress controller has found a rule for a request.
     Led {
-        /// The client's number for the request.
         request: u64,
-        /// The rule.
-        way: Box<Led>,
+        way: Box<MatchedRoute>,
     },
-    /// A node takes connections.
+    /// A node passed the health check.
     Healthy {
-        /// The Service has the address of a cloud's balancer.
+        /// Whether the Service has a cloud load balancer address.
         balanced: bool,
     },
-    /// A cloud takes a node's machine back soon: its balancer sends nobody there any more. Or it stays
-    /// after all.
+    /// The cloud load balancer deregisters a node that is about to be removed, or registers it again.
     Leaves {
-        /// The machine.
         machine: Slot,
-        /// Whether it goes.
         leaves: bool,
     },
-    /// From outside: call this often from now on.
+    /// Sets the request rate. Injected by the simulation.
     SetRate(Box<RateCurve>),
-    /// A timer of the client's own.
     Timer(TrafficTimer),
 }
 
-/// What a client of Services reminds itself of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TrafficTimer {
     /// The next request is due.
     Arrival(Ticket),
-    /// The oldest requests have waited long enough.
+    /// The oldest requests time out.
     Timeout(Ticket),
-    /// The balancer before the nodes asks how they are.
+    /// The external load balancer checks the nodes' health.
     CheckHealth(Ticket),
 }
 
-/// How often a Service is called, over time; straight lines between points.
+/// A piecewise linear request rate over time.
 ///
-/// Before the first point its rate holds, after the last one the last rate.
+/// The rate is constant before the first point and after the last.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RateCurve {
     /// `(time since the curve began, rate)`, sorted by time; rates in thousandths of a request
     /// per second.
     pub points: Vec<(Span, u64)>,
-    /// The curve begins again after so long (a day).
+    /// The period of a repeating curve, such as a day.
     pub repeats_every: Option<Span>,
-    /// Whether requests come at even distances; otherwise they come independently of each other
-    /// (exponential distances), as requests of many people do.
+    /// Whether requests are evenly spaced. Otherwise arrivals are a Poisson process.
     pub even: bool,
 }
 
 impl RateCurve {
-    /// The same rate for ever [thousandths of a request per second].
+    /// A constant rate, in thousandths of a request per second.
     #[must_use]
     pub fn constant(milli_per_second: u64) -> Self {
         RateCurve { points: vec![(Span::ZERO, milli_per_second)], ..Default::default() }
     }
 
-    /// The same, silent before `start` and from `until` on.
+    /// Shifts the curve to begin at `start`, with a zero rate before it and from `until` on.
     ///
-    /// Simplified: a curve that repeats itself has no end.
+    /// Simplified: a repeating curve ignores `until`.
     #[must_use]
     pub fn between(&self, start: Span, until: Option<Span>) -> Self {
         let mut points = Vec::with_capacity(self.points.len() + 3);
@@ -116,8 +99,8 @@ impl RateCurve {
             points.extend([(Span::ZERO, 0), (start.saturating_sub(Span::nanos(1)), 0)]);
         }
         let end = until.filter(|_| self.repeats_every.is_none());
-        let moved = self.points.iter().map(|(at, rate)| (start + *at, *rate));
-        points.extend(moved.filter(|(at, _)| end.is_none_or(|end| *at < end)));
+        let shifted = self.points.iter().map(|(at, rate)| (start + *at, *rate));
+        points.extend(shifted.filter(|(at, _)| end.is_none_or(|end| *at < end)));
         if let Some(end) = end {
             let last = end.saturating_sub(Span::nanos(1));
             points.push((last, self.at(last.saturating_sub(start))));
@@ -126,7 +109,7 @@ impl RateCurve {
         RateCurve { points, ..self.clone() }
     }
 
-    /// The rate `since` the beginning [thousandths of a request per second].
+    /// The rate at time `since`, in thousandths of a request per second.
     #[must_use]
     pub fn at(&self, since: Span) -> u64 {
         let since = match self.repeats_every {
@@ -135,11 +118,11 @@ impl RateCurve {
         };
         let next = self.points.partition_point(|(at, _)| *at <= since);
         let (before, after) = (next.checked_sub(1), self.points.get(next));
-        match (before.and_then(|place| self.points.get(place)), after) {
+        match (before.and_then(|index| self.points.get(index)), after) {
             (Some(&(from, low)), Some(&(to, high))) => {
-                let (passed, whole) =
+                let (elapsed, total) =
                     (since.as_nanos() - from.as_nanos(), to.as_nanos() - from.as_nanos());
-                interpolate(low, high, passed, whole)
+                interpolate(low, high, elapsed, total)
             }
             (Some(&(_, rate)), None) | (None, Some(&(_, rate))) => rate,
             (None, None) => 0,
@@ -147,9 +130,8 @@ impl RateCurve {
     }
 }
 
-/// The value at `passed` of `whole` on the line from `low` to `high`.
-fn interpolate(low: u64, high: u64, passed: u64, whole: u64) -> u64 {
-    let part = u128::from(low.abs_diff(high)) * u128::from(passed) / u128::from(whole.max(1));
+fn interpolate(low: u64, high: u64, elapsed: u64, total: u64) -> u64 {
+    let part = u128::from(low.abs_diff(high)) * u128::from(elapsed) / u128::from(total.max(1));
     let part = u64::try_from(part).unwrap_or(u64::MAX);
     if high >= low { low.saturating_add(part) } else { low.saturating_sub(part) }
 }
@@ -173,12 +155,12 @@ impl TrafficIn {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         digest.fold(match self {
             TrafficIn::Routed { request, .. } => request << 4 | 1,
             TrafficIn::Served { request } => request << 4 | 2,
-            TrafficIn::Refused { request, why, .. } => request << 8 | number(*why) << 4 | 3,
+            TrafficIn::Refused { request, why, .. } => request << 8 | digest_code(*why) << 4 | 3,
             TrafficIn::SetRate(curve) => curve.at(Span::ZERO) << 4 | 4,
             TrafficIn::Healthy { balanced } => u64::from(*balanced) << 4 | 5,
             TrafficIn::Timer(TrafficTimer::Arrival(_)) => 6,
@@ -194,10 +176,9 @@ impl TrafficIn {
     }
 }
 
-/// What the digest sees of a reason. Whether a name is missing or has nobody behind it follows from
-/// the node's rules, which the digest has seen.
-const fn number(why: RequestLost) -> u64 {
-    match why {
+/// Reasons that follow from the node's rules share one code, because the digest already covers the rules.
+const fn digest_code(reason: RequestLost) -> u64 {
+    match reason {
         RequestLost::NoEndpoint
         | RequestLost::NoName
         | RequestLost::Leaves
@@ -217,7 +198,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_curve_runs_straight_between_its_points_and_begins_again() {
+    fn rate_curve_interpolates_linearly_and_repeats() {
         let points = vec![(Span::ZERO, 0), (Span::secs(10), 1000), (Span::secs(20), 500)];
         let curve = RateCurve { points, repeats_every: Some(Span::secs(40)), even: false };
         for (secs, rate) in

@@ -9,9 +9,9 @@ use std::sync::Arc;
 
 use crate::api::resource_claims::DriverDevices;
 use crate::api::{Object, ObjectMeta, Service, Taint};
-use crate::cluster::Version;
-use crate::cluster::{DEFAULT_ZONE, NodeSpec, Snapshot};
-use crate::hosts::ByHand;
+use crate::cluster::KubernetesVersion;
+use crate::cluster::{DEFAULT_ZONE, InitialSnapshot, NodeSpec};
+use crate::hosts::ManualDeployment;
 use crate::kernel::{OrderedMap, SimTime, Span as TimeSpan};
 use crate::scenario::caveats::{Caveat, Turn};
 use crate::scenario::check::{machine_names, spare_names, split_service};
@@ -48,7 +48,7 @@ pub struct Plan {
     /// The cluster before anything happens.
     pub cluster: ClusterPlan,
     /// What a person runs by hand in place of Kubernetes.
-    pub by_hand: Option<ByHand>,
+    pub by_hand: Option<ManualDeployment>,
     /// The objects to apply at the beginning, in the order of the manifests.
     pub objects: Vec<Object>,
     /// The places in `objects` at which a further `kubectl apply` begins, since it uses kinds that an
@@ -73,7 +73,7 @@ pub struct Plan {
 #[derive(Clone, Debug)]
 pub struct ClusterPlan {
     /// The version of Kubernetes whose defaults hold.
-    pub kubernetes: Version,
+    pub kubernetes: KubernetesVersion,
     /// How many control plane machines.
     pub control_planes: u32,
     /// How many etcd members.
@@ -83,7 +83,7 @@ pub struct ClusterPlan {
     /// The control plane machines, where they are not the usual ones.
     pub control_plane: Vec<NodeSpec>,
     /// What was there before the run.
-    pub snapshot: Option<Arc<Snapshot>>,
+    pub snapshot: Option<Arc<InitialSnapshot>>,
     /// The names of the texts that told of it.
     pub dumps: Vec<String>,
     /// The zones of the control plane machines, one after the other; empty: the nodes' zones.
@@ -322,7 +322,7 @@ impl ClusterPlan {
         }
         let mut changed = settings::values(&cluster.settings);
         // The checks have refused versions that are not known.
-        let kubernetes: Version = cluster.kubernetes.value.parse().unwrap_or_default();
+        let kubernetes: KubernetesVersion = cluster.kubernetes.value.parse().unwrap_or_default();
         for (name, value) in kubernetes.older_defaults() {
             changed.entry(name.to_owned()).or_insert_with(|| value.to_owned());
         }

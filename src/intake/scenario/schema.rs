@@ -303,7 +303,7 @@ impl Bookmark {
 /// The values that hold when nothing is written.
 mod defaults {
     use super::{Addon, Cluster, Cpu, Duration, NodeGroup, RuntimeName, Size, Spanned};
-    use crate::cluster::Version;
+    use crate::cluster::KubernetesVersion;
     use crate::kernel::Span as TimeSpan;
 
     pub(super) fn version() -> Spanned<u32> {
@@ -362,7 +362,7 @@ mod defaults {
             };
             Cluster {
                 from: None,
-                kubernetes: Spanned::bare(Version::default().to_string()),
+                kubernetes: Spanned::bare(KubernetesVersion::default().to_string()),
                 control_planes: Spanned::bare(1),
                 etcd: Spanned::bare(1),
                 external_etcd: false,

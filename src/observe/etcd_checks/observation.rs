@@ -1,6 +1,6 @@
 //! Feeds the checks with the events and notes of a run.
 
-use crate::cluster::{Cluster, Directory, Role};
+use crate::cluster::{ActorRole, Cluster, Directory};
 use crate::etcd::Member;
 use crate::kernel::{Event, EventId, KernelNote, LostWhy, Noted, Slot};
 use crate::raft::{Body, Position, VoteKind};
@@ -199,6 +199,6 @@ impl EtcdChecks {
 }
 
 fn place_of(slot: Slot, directory: &Directory) -> Option<usize> {
-    let Role::Etcd(place) = directory.role(slot)? else { return None };
+    let ActorRole::Etcd(place) = directory.role(slot)? else { return None };
     usize::try_from(place).ok()
 }

@@ -5,7 +5,7 @@ use crate::cluster::Directory;
 use crate::kernel::KernelNote;
 use crate::wire::Note;
 use crate::wire::etcd::member_number;
-use crate::wire::manual_deployment_messages::Hand;
+use crate::wire::manual_deployment_messages::ManualAction;
 use crate::wire::observer_notes::{Denial, RaftNote, RaftRole, RequestLost, RequestNote};
 
 use super::{FactFields, cloud_machines, etcd_restore_losses, network_rules};
@@ -114,19 +114,19 @@ fn denied(denial: &Denial) -> FactFields {
 }
 
 /// What was done or found by hand, in a word.
-fn hand_name(what: Hand) -> &'static str {
+fn hand_name(what: ManualAction) -> &'static str {
     match what {
-        Hand::SetUp => "hand.set-up",
-        Hand::FirstTable => "hand.first-table",
-        Hand::Started => "hand.started",
-        Hand::Copied => "hand.copied",
-        Hand::FoundDown => "hand.found-down",
-        Hand::FoundSilent => "hand.found-silent",
-        Hand::FoundMoved => "hand.found-moved",
-        Hand::Slept => "hand.slept",
-        Hand::Woke => "hand.woke",
-        Hand::Script => "hand.script",
-        Hand::Forgotten => "hand.forgotten",
+        ManualAction::SetUp => "hand.set-up",
+        ManualAction::FirstTable => "hand.first-table",
+        ManualAction::Started => "hand.started",
+        ManualAction::Copied => "hand.copied",
+        ManualAction::FoundDown => "hand.found-down",
+        ManualAction::FoundSilent => "hand.found-silent",
+        ManualAction::FoundMoved => "hand.found-moved",
+        ManualAction::Slept => "hand.slept",
+        ManualAction::Woke => "hand.woke",
+        ManualAction::Script => "hand.script",
+        ManualAction::Forgotten => "hand.forgotten",
     }
 }
 

@@ -2,13 +2,13 @@
 
 use crate::api::Kind;
 use crate::api::network_policy::PolicyDirection;
-use crate::wire::ingress_routing_table::Led;
-use crate::wire::network_policy_table::Barred;
+use crate::wire::ingress_routing_table::MatchedRoute;
+use crate::wire::network_policy_table::PolicyDenial;
 
 use super::FactFields;
 
 /// Which rule of an Ingress or of a route a request followed, if one.
-pub(super) fn led_by(told: FactFields, led: Option<&Led>) -> FactFields {
+pub(super) fn led_by(told: FactFields, led: Option<&MatchedRoute>) -> FactFields {
     match led {
         Some(led) => {
             let by = if led.kind == Kind::Ingress { "ingress" } else { "route" };
@@ -19,8 +19,8 @@ pub(super) fn led_by(told: FactFields, led: Option<&Led>) -> FactFields {
 }
 
 /// Which network policy was in the way, if one was.
-pub(super) fn barred_by(told: FactFields, barred: Option<&Barred>) -> FactFields {
-    let Some(Barred { policy, direction, by_name }) = barred else { return told };
+pub(super) fn barred_by(told: FactFields, barred: Option<&PolicyDenial>) -> FactFields {
+    let Some(PolicyDenial { policy, direction, by_name }) = barred else { return told };
     let direction = match direction {
         PolicyDirection::Ingress => "Ingress",
         PolicyDirection::Egress => "Egress",

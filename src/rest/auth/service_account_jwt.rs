@@ -7,7 +7,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use prova_engine::api::meta::EPOCH_UNIX_SECS;
 use prova_engine::api::{ObjectKey, Str, Uid};
 use prova_engine::kernel::SimTime;
-use prova_engine::wire::credentials::Claims;
+use prova_engine::wire::credentials::TokenClaims;
 use serde_json::{Value, json};
 
 /// The private claim with the expiry on the virtual clock, in nanoseconds. `exp` is for clients,
@@ -20,7 +20,7 @@ pub(crate) fn unix_seconds(at: SimTime, time_offset: i64) -> i64 {
 }
 
 /// `header.claims.`, with an empty signature.
-pub(crate) fn encode(claims: &Claims, issued: SimTime, time_offset: i64) -> String {
+pub(crate) fn encode(claims: &TokenClaims, issued: SimTime, time_offset: i64) -> String {
     let mut private = json!({});
     if let Some((account, uid)) = &claims.account {
         private["namespace"] = account.namespace.as_str().into();
@@ -40,7 +40,7 @@ pub(crate) fn encode(claims: &Claims, issued: SimTime, time_offset: i64) -> Stri
 }
 
 /// The claims of a token that [`encode`] wrote.
-pub(crate) fn decode(token: &str) -> Option<Claims> {
+pub(crate) fn decode(token: &str) -> Option<TokenClaims> {
     let payload = URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok()?;
     let payload: Value = serde_json::from_slice(&payload).ok()?;
     let text = |value: &Value| value.as_str().map(Str::from);
@@ -50,7 +50,7 @@ pub(crate) fn decode(token: &str) -> Option<Claims> {
     };
     let private = &payload["kubernetes.io"];
     let (name, uid) = named(&private["serviceaccount"])?;
-    Some(Claims {
+    Some(TokenClaims {
         issuer: text(&payload["iss"])?,
         subject: text(&payload["sub"])?,
         audiences: payload["aud"].as_array()?.iter().filter_map(text).collect(),

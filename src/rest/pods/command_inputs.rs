@@ -79,7 +79,7 @@ impl<'a> Inputs<'a> {
                 (RunState::Exited { code, .. }, Some(shell::End::Exits(_, own))) if own == code
             );
         let until = if has_ended_early { age + Span::mins(5) } else { age };
-        let sees = |need: &Need, age: Span| self.run.saw(need, age);
+        let sees = |need: &Need, age: Span| self.run.service_was_reachable(need, age);
         let date = |age: Span| date(unix_seconds(env, self.started + age));
         let mut transcript = shell::transcript(self.subject(), until, &sees, &date);
         for (at, _) in &mut transcript.effects {

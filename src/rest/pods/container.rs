@@ -1,7 +1,7 @@
 //! Finds the container that a request names, and connects to the kubelet of its node.
 
 use prova_engine::api::{Kind, ObjectKey, Pod};
-use prova_engine::cluster::Role;
+use prova_engine::cluster::ActorRole;
 use prova_engine::kernel::ActorState;
 use prova_engine::runtime::{ContainerRun, Runtime};
 use prova_engine::wire::cri::ContainerIndex;
@@ -57,10 +57,10 @@ pub(super) fn connect<'a>(env: Env<'a>, pod: &Pod) -> Result<&'a Runtime, Unreac
     let (cluster, node) = (env.sim.world(), pod.spec.node_name.as_str());
     let machine = cluster.runtime_of(node).filter(|own| env.sim.state(*own) != ActorState::Crashed);
     let role = machine.and_then(|slot| cluster.directory().role(slot));
-    let (Some(Role::Runtime(number)), Some(runtime)) = (role, cluster.runtime(node)) else {
+    let (Some(ActorRole::Runtime(number)), Some(runtime)) = (role, cluster.runtime(node)) else {
         return Err(Unreachable::MachineDown);
     };
-    let kubelet = cluster.directory().slot(Role::Kubelet(number));
+    let kubelet = cluster.directory().slot(ActorRole::Kubelet(number));
     if env.sim.state(kubelet) == ActorState::Crashed {
         Err(Unreachable::KubeletDown)
     } else if api_server_reachability::is_reached_by_server(env, kubelet) {

@@ -6,8 +6,8 @@
 use prova_engine::api::service::dns_service;
 use prova_engine::api::{Kind, ObjectKey, Service};
 use prova_engine::programs::shell::Finished;
-use prova_engine::wire::dns::{self, Record};
-use prova_engine::wire::node_machine_messages::Rules;
+use prova_engine::wire::dns::{self, DnsRecord};
+use prova_engine::wire::node_machine_messages::ProxyRules;
 
 use super::exec::Context;
 use super::network;
@@ -23,7 +23,7 @@ const ALIASES_MAX: usize = 8;
 /// What comes of a query.
 pub(super) enum Resolution {
     /// CNAME records, then A records unless the last alias leads out of the cluster.
-    Records(Vec<Record>),
+    Records(Vec<DnsRecord>),
     /// NXDOMAIN.
     NoName,
     /// No DNS pod answers.
@@ -54,7 +54,7 @@ pub(super) fn resolv_conf(context: &Context<'_>) -> Option<String> {
 }
 
 /// The Services that the DNS pod knows which answers this container.
-fn view<'a>(context: &Context<'a>) -> Option<&'a Rules> {
+fn view<'a>(context: &Context<'a>) -> Option<&'a ProxyRules> {
     let (runtime, env) = (context.runtime, context.env);
     let rules = runtime.packet_rules();
     if rules.policies().is_some_and(|policies| policies.bars_names(context.pod).is_some()) {
@@ -71,7 +71,7 @@ fn view<'a>(context: &Context<'a>) -> Option<&'a Rules> {
 }
 
 /// The A and CNAME records of a fully qualified name.
-fn records(rules: &Rules, name: &str) -> Option<Vec<Record>> {
+fn records(rules: &ProxyRules, name: &str) -> Option<Vec<DnsRecord>> {
     let mut labels = name.strip_suffix(ZONE)?.rsplit('.');
     let (namespace, service) = (labels.next()?, labels.next()?);
     let own = rules.get(&ObjectKey::new(namespace, service))?;
@@ -112,7 +112,7 @@ pub(super) fn resolve(context: &Context<'_>, name: &str) -> Result<Resolution, S
 }
 
 /// Whether a name could only be that of a Service or of one of its pods.
-fn is_internal(context: &Context<'_>, rules: &Rules, name: &str) -> bool {
+fn is_internal(context: &Context<'_>, rules: &ProxyRules, name: &str) -> bool {
     let Some((_, last)) = name.rsplit_once('.') else { return name != "localhost" };
     let namespace = context.pod.metadata.namespace.as_str();
     name.ends_with(ZONE)
@@ -129,7 +129,7 @@ pub(super) fn nslookup(context: &Context<'_>, arguments: &[&str]) -> Result<Fini
     };
     let server = server(context);
     let head = format!("Server:\t\t{server}\nAddress:\t{server}:53\n\n");
-    let entry = |record: &Record| match record.kind {
+    let entry = |record: &DnsRecord| match record.kind {
         "CNAME" => format!("{}\tcanonical name = {}\n", record.name, record.data),
         _ => format!("Name:\t{}\nAddress: {}\n", record.name, record.data),
     };

@@ -4,7 +4,7 @@
 //! Source: busybox.net/downloads/BusyBox.html, `wget`; curl(1), "Exit codes".
 
 use prova_engine::programs::shell::Finished;
-use prova_engine::wire::node_machine_messages::Target;
+use prova_engine::wire::node_machine_messages::TargetEndpoint;
 
 use super::exec::Context;
 use super::network::{self, Outcome};
@@ -102,7 +102,7 @@ fn authority(url: &str) -> Option<(&str, i32)> {
     (!host.is_empty() && !host.contains('@')).then_some((host, i32::from(port)))
 }
 
-fn answered(by: &Target) -> Finished {
+fn answered(by: &TargetEndpoint) -> Finished {
     let (namespace, name, address, port) = (&by.pod.namespace, &by.pod.name, &by.address, by.port);
     let stderr = format!(
         "[prova] answered by pod {namespace}/{name} at {address}:{port}; the response is not simulated\n"

@@ -5,9 +5,9 @@
 
 use prova_engine::api::{Kind, Pod, Str};
 use prova_engine::kernel::fnv;
-use prova_engine::runtime::Arrival;
-use prova_engine::wire::network_policy_table::Caller;
-use prova_engine::wire::node_machine_messages::{ServiceRules, Target};
+use prova_engine::runtime::ConnectionOutcome;
+use prova_engine::wire::network_policy_table::ConnectionSource;
+use prova_engine::wire::node_machine_messages::{ServiceRules, TargetEndpoint};
 
 use super::command_inputs;
 use super::dns::{self, Resolution};
@@ -17,7 +17,7 @@ use crate::api_server_reachability;
 /// What becomes of a connection.
 pub(super) enum Outcome {
     /// This pod answers.
-    Answered(Target),
+    Answered(TargetEndpoint),
     /// The name is not resolved.
     NoAddress,
     /// The connection to this address is refused.
@@ -46,8 +46,13 @@ pub(super) fn connect(context: &Context<'_>, host: &str, port: i32) -> Result<Ou
     to_address(context, &record.data, port)
 }
 
-fn target(pod: &Pod, address: &str, port: i32) -> Target {
-    Target { address: address.into(), port, protocol: "TCP".into(), pod: pod.metadata.key() }
+fn target(pod: &Pod, address: &str, port: i32) -> TargetEndpoint {
+    TargetEndpoint {
+        address: address.into(),
+        port,
+        protocol: "TCP".into(),
+        pod: pod.metadata.key(),
+    }
 }
 
 /// One of several; always the same one for a client that `stays`.
@@ -91,7 +96,7 @@ fn through_rules(
     {
         return Ok(Outcome::TimedOut);
     }
-    let Some(endpoints) = context.runtime.endpoints_from_here(rules, port) else {
+    let Some(endpoints) = context.runtime.reachable_endpoints(rules, port) else {
         return Ok(Outcome::TimedOut);
     };
     match choose(context, endpoints, rules.service.affinity().is_some()) {
@@ -104,7 +109,7 @@ fn through_rules(
 fn deliver(
     context: &Context<'_>,
     called: &str,
-    (target, node): (Target, Str),
+    (target, node): (TargetEndpoint, Str),
 ) -> Result<Outcome, String> {
     let (pod, sim) = (context.pod, context.env.sim);
     let host = sim.world().runtime(&node).ok_or("a connection out of the cluster")?;
@@ -115,14 +120,14 @@ fn deliver(
         return Ok(Outcome::TimedOut);
     }
     let from = if pod.spec.host_network {
-        Caller::Address(context.inputs.run.address.clone())
+        ConnectionSource::Address(context.inputs.run.address.clone())
     } else {
-        Caller::Pod(pod.metadata.key())
+        ConnectionSource::Pod(pod.metadata.key())
     };
     Ok(match host.arrival(sim.now(), &target, &from) {
-        Arrival::Answered => Outcome::Answered(target),
-        Arrival::Refused => Outcome::Refused(called.to_owned()),
-        Arrival::Unanswered => Outcome::TimedOut,
+        ConnectionOutcome::Answered => Outcome::Answered(target),
+        ConnectionOutcome::Refused => Outcome::Refused(called.to_owned()),
+        ConnectionOutcome::Unanswered => Outcome::TimedOut,
     })
 }
 

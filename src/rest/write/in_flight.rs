@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use prova_engine::api::{Kind, Object, Str};
-use prova_engine::cluster::{Cluster, Role};
+use prova_engine::cluster::{ActorRole, Cluster};
 use prova_engine::kernel::{ActorState, Digest, EventId, Sim, SimTime, Slot, Span};
 use prova_engine::wire::api::{ApiCall, ApiOk, ApiRequest, Status, StatusReason};
 use prova_engine::wire::apiserver_messages::ApiServerIn;
@@ -95,7 +95,7 @@ impl Prepared {
 impl InFlight {
     fn send(&mut self, sim: &mut Sim<Cluster>) {
         let Some(Call { call, spelled, updated }) = self.calls.front().cloned() else { return };
-        let client = sim.world().directory().slot(Role::Kubectl);
+        let client = sim.world().directory().slot(ActorRole::Kubectl);
         let servers = sim.world().api_servers_by_health().into_iter().map(|(slot, _)| slot);
         let alive: Vec<Slot> = servers.filter(|slot| is_alive(sim, *slot)).collect();
         let reachable = alive.iter().copied().find(|slot| !sim.links().severs(client, *slot));

@@ -6,7 +6,7 @@ use prova_engine::api::{Kind, Object};
 use prova_engine::cluster::Cluster;
 use prova_engine::kernel::SimTime;
 use prova_engine::wire::api::{ApiCall, ApiOk, Status, StatusReason};
-use prova_engine::wire::credentials::Claims;
+use prova_engine::wire::credentials::TokenClaims;
 use prova_protocol::message::Response;
 use prova_protocol::time;
 use serde_json::{Value, json};
@@ -45,7 +45,7 @@ pub(super) enum Outcome {
     Updated(Object),
     Deleted(Object),
     Collection(Vec<Object>),
-    Token(Box<Claims>),
+    Token(Box<TokenClaims>),
     /// An eviction or a binding succeeded.
     Accepted,
     Failure(Status),
@@ -211,7 +211,7 @@ fn render(route: &Route, outcome: &Outcome, at: SimTime, time_offset: i64) -> Re
     }
 }
 
-fn token_request(route: &Route, claims: &Claims, at: SimTime, time_offset: i64) -> Value {
+fn token_request(route: &Route, claims: &TokenClaims, at: SimTime, time_offset: i64) -> Value {
     let timestamp = |at| time::format(service_account_jwt::unix_seconds(at, time_offset), None);
     let seconds = claims.expires.as_secs().saturating_sub(at.as_secs());
     json!({

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use prova_engine::api::{Kind, Object};
 use prova_engine::kernel::SimTime;
-use prova_engine::wire::api::{ApiCall, Part, Status, StatusReason};
+use prova_engine::wire::api::{ApiCall, ObjectPart, Status, StatusReason};
 use prova_engine::wire::external_writes::UpdatedObject;
 use prova_protocol::managed_fields::{self, ApplyError};
 use prova_protocol::message::{JSON, Request, Response};
@@ -121,15 +121,15 @@ fn revisions(env: Env<'_>, workload: &Object) -> Vec<Object> {
 }
 
 /// The subresource's name, and the part of the object that it writes.
-fn part(route: &Route) -> Result<(&'static str, Part), Response> {
+fn part(route: &Route) -> Result<(&'static str, ObjectPart), Response> {
     Ok(match route.subresource.as_str() {
-        "" => ("", Part::Main),
-        "status" => ("status", Part::Status),
-        "approval" => ("approval", Part::Status),
-        "scale" if matches!(route.resource.kind, Kind::Custom(_)) => ("scale", Part::Main),
-        "scale" => ("scale", Part::Scale),
-        "finalize" => ("finalize", Part::Finalize),
-        "resize" => ("resize", Part::Resize),
+        "" => ("", ObjectPart::Main),
+        "status" => ("status", ObjectPart::Status),
+        "approval" => ("approval", ObjectPart::Status),
+        "scale" if matches!(route.resource.kind, Kind::Custom(_)) => ("scale", ObjectPart::Main),
+        "scale" => ("scale", ObjectPart::Scale),
+        "finalize" => ("finalize", ObjectPart::Finalize),
+        "resize" => ("resize", ObjectPart::Resize),
         "ephemeralcontainers" => {
             let message = "ephemeral containers are not simulated";
             return Err(bad_request(message));

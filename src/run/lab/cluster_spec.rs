@@ -17,15 +17,15 @@ use crate::cluster::OUTSIDE_ZONE;
 use crate::cluster::ZONE_LINK;
 use crate::cluster::ZoneLink;
 use crate::cluster::{CONTAINERD, CRI_O};
-use crate::cluster::{ClientPlace, TrafficSpec};
+use crate::cluster::{ClientLocation, TrafficSpec};
 use crate::kernel::SimTime;
 use crate::scenario::plan::{GroupPlan, NodePlan, Plan};
 use crate::scenario::schema::{Addon, Image, Link, RuntimeName, Traffic, Webhook};
 use crate::scenario::steps::Action;
 use crate::scenario::target::Target;
-use crate::wire::admission_webhook_messages::WebhookSaid;
+use crate::wire::admission_webhook_messages::WebhookResponseSpec;
 use crate::wire::ingress_routing_table::Url;
-use crate::wire::node_machine_messages::AppSaid;
+use crate::wire::node_machine_messages::AppModelOverrides;
 
 /// The cluster that a plan wants.
 #[must_use]
@@ -129,10 +129,10 @@ pub(super) fn has(plan: &Plan, is_it: fn(&Object) -> bool) -> bool {
     plan.objects.iter().chain(comes).chain(stands).any(is_it)
 }
 
-fn webhook(said: &Webhook) -> WebhookSaid {
+fn webhook(said: &Webhook) -> WebhookResponseSpec {
     // The checks have refused what is no JSON.
     let patch = said.patch.as_ref().and_then(|own| serde_json::from_str(&own.value).ok());
-    WebhookSaid {
+    WebhookResponseSpec {
         latency: said.latency.map(|span| span.0),
         when: said.when.as_ref().map(|own| own.value.as_str().into()),
         deny: said.deny.as_deref().map(Str::from),
@@ -186,7 +186,7 @@ fn image(said: &Image) -> ImageSpec {
     ImageSpec {
         size: said.size.map(|size| signed(size.0)),
         pull: said.pull.map(|span| span.0),
-        app: AppSaid {
+        app: AppModelOverrides {
             listens_after: said.start.map(|span| span.0),
             ready_after: said.ready.map(|span| span.0),
             stops_after: said.stop.map(|span| span.0),
@@ -214,10 +214,10 @@ fn traffic(plan: &Plan, said: &Traffic) -> TrafficSpec {
     };
     let url = url.map(|url| Url { headers: headers(said), ..url });
     let from = match (&said.via, said.from.as_ref().map(|from| &from.value)) {
-        (Some(node), _) => ClientPlace::OutsideAt(node.value.as_str().into()),
-        (None, Some(Target::Node(name))) => ClientPlace::Node(name.value.as_str().into()),
-        (None, Some(_)) => ClientPlace::Outside,
-        (None, None) => ClientPlace::Anywhere,
+        (Some(node), _) => ClientLocation::OutsideAt(node.value.as_str().into()),
+        (None, Some(Target::Node(name))) => ClientLocation::Node(name.value.as_str().into()),
+        (None, Some(_)) => ClientLocation::Outside,
+        (None, None) => ClientLocation::Anywhere,
     };
     TrafficSpec {
         name: said.name.value.as_str().into(),

@@ -21,7 +21,7 @@ use crate::api::{
 use crate::controllers::hpa::desired_replicas::{
     ABLE_TO_SCALE, AMBIGUOUS_SELECTOR, SCALING_ACTIVE,
 };
-use crate::controllers::prometheus_operator::{operator_in, set_of, stateful_set};
+use crate::controllers::prometheus_operator::{operator_container, set_of, stateful_set};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::Model;
 use crate::programs::Catalog;
@@ -328,7 +328,7 @@ fn whole<'m>(
 
 /// A Prometheus or an Alertmanager whose operator is installed, and has not made a StatefulSet of that size.
 fn unmade(object: &Object, index: &Index<'_>) -> Option<Why> {
-    let (model, operator) = (index.model, operator_in(index.operator?)?);
+    let (model, operator) = (index.model, operator_container(index.operator?)?);
     let wanted = stateful_set(object, operator)?.spec.replicas;
     let set = model.get(Kind::StatefulSet, &set_of(object));
     let made = set.and_then(Object::replicas).unwrap_or(0);

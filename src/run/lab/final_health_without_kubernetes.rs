@@ -5,7 +5,7 @@
 
 use crate::api::Str;
 use crate::kernel::{ActorState, OrderedSet, SimTime};
-use crate::runtime::Life;
+use crate::runtime::PodActivity;
 
 use super::run::Run;
 
@@ -78,7 +78,7 @@ pub fn aboard(run: &Run, machine: &str) -> HostContainers {
     let slot = sim.world().runtime_of(machine);
     let is_off = slot.is_some_and(|slot| sim.state(slot) != ActorState::Running);
     let living = sim.world().aboard(machine, now).into_iter();
-    let living = living.filter(|(_, life)| !is_off && *life != Life::Rests);
+    let living = living.filter(|(_, life)| !is_off && *life != PodActivity::Rests);
     let living: OrderedSet<Str> = living.map(|(pod, _)| pod.metadata.name.clone()).collect();
     let down = planned.iter().filter(|name| !living.contains(**name));
     HostContainers {

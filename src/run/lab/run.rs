@@ -15,9 +15,9 @@ mod steering;
 use std::sync::{Arc, OnceLock};
 
 use crate::api::Object;
+use crate::cluster::ActorRole;
 use crate::cluster::BuildError;
 use crate::cluster::Cluster;
-use crate::cluster::Role;
 use crate::cluster::build;
 use crate::kernel::Digest;
 use crate::kernel::Observer;
@@ -424,7 +424,7 @@ impl Run {
         for (is_it, tell) in roles {
             if objects.iter().any(is_it) && !has(&self.plan, is_it) {
                 let counts = self.sim.world().directory().counts();
-                let proxies = (0..counts.nodes).map(|n| counts.slot(Role::Proxy(n)));
+                let proxies = (0..counts.nodes).map(|n| counts.slot(ActorRole::Proxy(n)));
                 for proxy in proxies {
                     self.sim.inject(proxy, tell.clone());
                 }

@@ -4,11 +4,11 @@ use crate::kernel::Span;
 use crate::observe::{ClientWays, Observation, Way, lost_name};
 use crate::texts::network::WayWords as W;
 use crate::texts::{Key as _, Lang};
-use crate::wire::dns::{self, Answer, Lookup, Record};
+use crate::wire::dns::{self, DnsAnswer, DnsRecord, Lookup};
 use crate::wire::kube_proxy_messages::IpvsScheduler;
 use crate::wire::node_machine_messages::EntryPoint;
 use crate::wire::observer_notes::RequestLost;
-use crate::wire::request_hop::{Choice, Chooser, Hop, Nearness};
+use crate::wire::request_hop::{EndpointChoice, EndpointScope, Hop, SelectionMethod};
 use crate::wire::setting_definition::SettingValue as _;
 
 use super::{fact_sentence, number_format};
@@ -40,7 +40,7 @@ pub fn sections(own: &ClientWays, seen: &Observation, (lang, ascii): (Lang, bool
 
 /// A record as `dig` shows it, without its name.
 #[must_use]
-pub fn record(record: &Record, ttl: Span) -> String {
+pub fn record(record: &DnsRecord, ttl: Span) -> String {
     format!("{} IN {} {}", ttl.as_secs(), record.kind, record.data)
 }
 
@@ -66,7 +66,7 @@ fn lines(way: &Way, seen: &Observation, lang: Lang) -> Vec<(String, String)> {
     let end = &way.end;
     let mut lines: Vec<(W, String)> = Vec::new();
     for hop in &way.hops {
-        let is_led = hop.choice.as_ref().is_some_and(|own| own.by == Chooser::Controller);
+        let is_led = hop.choice.as_ref().is_some_and(|own| own.by == SelectionMethod::Controller);
         match &hop.lookup {
             Some(lookup) => lines.push((W::Name, name(hop, lookup, lang))),
             None if hop.door != EntryPoint::Inside => lines.push((W::Door, door(hop, lang))),
@@ -103,14 +103,16 @@ fn name(hop: &Hop, lookup: &Lookup, lang: Lang) -> String {
     let name = dns::name_of(&hop.called);
     let server = lookup.server.as_deref().unwrap_or_default();
     let answer = match &lookup.answer {
-        Answer::NoServer => return W::NoServer.fill(lang, &[("name", name)]),
-        Answer::Awaited => return W::Awaited.fill(lang, &[("name", &*name), ("server", server)]),
-        Answer::NoName => format!("{name} → NXDOMAIN"),
+        DnsAnswer::NoServer => return W::NoServer.fill(lang, &[("name", name)]),
+        DnsAnswer::Awaited => {
+            return W::Awaited.fill(lang, &[("name", &*name), ("server", server)]);
+        }
+        DnsAnswer::NoName => format!("{name} → NXDOMAIN"),
         // Without Kubernetes a name is one of Docker's, or a line in somebody's table.
-        Answer::Found(found) if found.service.metadata.resource_version == 0 => {
+        DnsAnswer::Found(found) if found.service.metadata.resource_version == 0 => {
             return hop.called.name.to_string();
         }
-        Answer::Found(found) => {
+        DnsAnswer::Found(found) => {
             let own = dns::name_of(&found.service.metadata.key());
             let records = dns::records(&found.service, &found.slices).into_iter();
             let data: Vec<String> = records.filter(|it| it.name == own).map(|it| it.data).collect();
@@ -148,18 +150,18 @@ fn door(hop: &Hop, lang: Lang) -> String {
 }
 
 /// Who chose the pod, how, and among which.
-fn rule(hop: &Hop, choice: &Choice, lang: Lang) -> String {
+fn rule(hop: &Hop, choice: &EndpointChoice, lang: Lang) -> String {
     let ends = match choice.reach {
-        Nearness::Everywhere => W::Everywhere,
-        Nearness::Local => W::Local,
-        Nearness::Node => W::ForNode,
-        Nearness::Zone => W::ForZone,
+        EndpointScope::Everywhere => W::Everywhere,
+        EndpointScope::Local => W::Local,
+        EndpointScope::Node => W::ForNode,
+        EndpointScope::Zone => W::ForZone,
     };
     let ends = ends.fill(lang, &[("count", choice.among.to_string())]);
     let is_by_hand = hop.service.as_ref().is_some_and(|own| own.metadata.resource_version == 0);
     let (words, mode) = match choice.by {
-        Chooser::Rules(_) if is_by_hand => (W::ByHand, String::new()),
-        Chooser::Rules(balancing) => {
+        SelectionMethod::Rules(_) if is_by_hand => (W::ByHand, String::new()),
+        SelectionMethod::Rules(balancing) => {
             let words = match balancing.scheduler() {
                 None => W::Random,
                 Some(IpvsScheduler::RoundRobin) => W::InTurn,
@@ -167,9 +169,9 @@ fn rule(hop: &Hop, choice: &Choice, lang: Lang) -> String {
             };
             (words, balancing.mode.write())
         }
-        Chooser::Affinity => (W::AsBefore, String::new()),
-        Chooser::Client => (W::ByClient, String::new()),
-        Chooser::Controller => (W::ByController, String::new()),
+        SelectionMethod::Affinity => (W::AsBefore, String::new()),
+        SelectionMethod::Client => (W::ByClient, String::new()),
+        SelectionMethod::Controller => (W::ByController, String::new()),
     };
     let (node, service) = (hop.node.as_str(), hop.called.name.as_str());
     words.fill(lang, &[("node", node), ("mode", &mode), ("ends", &ends), ("service", service)])
@@ -178,8 +180,8 @@ fn rule(hop: &Hop, choice: &Choice, lang: Lang) -> String {
 /// Why the rules named no pod; none where the request did not come as far as them.
 fn no_pod(hop: &Hop, lost: Option<RequestLost>, lang: Lang) -> Option<String> {
     let has_address = hop.lookup.as_ref().is_none_or(|own| match &own.answer {
-        Answer::Found(found) => !found.service.spec.is_headless(),
-        Answer::NoName | Answer::NoServer | Answer::Awaited => false,
+        DnsAnswer::Found(found) => !found.service.spec.is_headless(),
+        DnsAnswer::NoName | DnsAnswer::NoServer | DnsAnswer::Awaited => false,
     });
     let is_shut =
         matches!(lost, Some(RequestLost::Closed | RequestLost::Pending | RequestLost::Leaves));

@@ -8,9 +8,9 @@ use prova::api::{Kind, Object, Quantity, ServiceAccount, Str, well_known_constan
 use prova::kernel::Digest;
 use prova::scenario::source::{ReadError, Sources};
 use prova::scenario::{Overrides, load};
-use prova::wire::api::{ApiCall, ApiOk, DeleteOptions, Part, Patch};
+use prova::wire::api::{ApiCall, ApiOk, DeleteOptions, ObjectPart, Patch};
 use prova::wire::apiserver_messages::ApiServerIn;
-use prova::wire::kubectl_messages::{Command, DrainFlags, KubectlIn};
+use prova::wire::kubectl_messages::{DrainFlags, KubectlCommand, KubectlIn};
 use serde_json::{Value, json};
 
 use super::harness::Stage;
@@ -146,7 +146,7 @@ fn a_running_pod_comes_back_as_it_was() {
     // The status is a part of its own.
     let mut reported = object.clone();
     reported.meta_mut().uid = made.meta().uid;
-    put(&mut stage, ApiCall::Update { object: reported, part: Part::Status });
+    put(&mut stage, ApiCall::Update { object: reported, part: ObjectPart::Status });
     let found = without_server_fields(stored(&mut stage, &object));
     let written = without_server_fields(written);
     let mut differences = Vec::new();
@@ -210,7 +210,7 @@ fn changed(object: &Object, which: Index, at: Index, how: u8) -> Option<(String,
         .then_some((format!("{place} = {written}"), other))
 }
 
-fn of_command(command: Command) -> Digest {
+fn of_command(command: KubectlCommand) -> Digest {
     let mut digest = Digest::default();
     KubectlIn::Do(Box::new(command)).digest(&mut digest);
     digest
@@ -229,28 +229,30 @@ fn word() -> impl Strategy<Value = Str> {
     "[ab\0]{0,9}".prop_map(Str::from)
 }
 
-fn command() -> impl Strategy<Value = Command> {
+fn command() -> impl Strategy<Value = KubectlCommand> {
     let key = || (word(), word()).prop_map(|(space, name)| prova::api::ObjectKey::new(space, name));
     let kind = || prop::sample::select(vec![Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet]);
     prop_oneof![
         (kind(), key(), prop::option::of(0i64..3)).prop_map(|(kind, key, grace)| {
-            Command::Delete { kind, key, grace_period_seconds: grace }
+            KubectlCommand::Delete { kind, key, grace_period_seconds: grace }
         }),
-        (kind(), key(), 0..3).prop_map(|(kind, key, replicas)| Command::Scale {
+        (kind(), key(), 0..3).prop_map(|(kind, key, replicas)| KubectlCommand::Scale {
             kind,
             key,
             replicas
         }),
         (kind(), key(), word(), word()).prop_map(|(kind, key, container, image)| {
-            Command::SetImage { of: (kind, key), container, image }
+            KubectlCommand::SetImage { of: (kind, key), container, image }
         }),
-        (key(), 0i64..3)
-            .prop_map(|(deployment, revision)| Command::RolloutUndo { deployment, revision }),
+        (key(), 0i64..3).prop_map(|(deployment, revision)| KubectlCommand::RolloutUndo {
+            deployment,
+            revision
+        }),
         (key(), any::<bool>())
-            .prop_map(|(deployment, paused)| Command::RolloutPause { deployment, paused }),
-        (kind(), key()).prop_map(|of| Command::RolloutRestart { of }),
+            .prop_map(|(deployment, paused)| KubectlCommand::RolloutPause { deployment, paused }),
+        (kind(), key()).prop_map(|of| KubectlCommand::RolloutRestart { of }),
         (word(), any::<bool>())
-            .prop_map(|(node, unschedulable)| Command::Cordon { node, unschedulable }),
+            .prop_map(|(node, unschedulable)| KubectlCommand::Cordon { node, unschedulable }),
         (word(), any::<(bool, bool)>(), prop::option::of(0i64..3)).prop_map(
             |(node, (force, disable_eviction), grace_period_seconds)| {
                 let flags = DrainFlags {
@@ -259,11 +261,12 @@ fn command() -> impl Strategy<Value = Command> {
                     grace_period_seconds,
                     ..DrainFlags::default()
                 };
-                Command::Drain { node, flags }
+                KubectlCommand::Drain { node, flags }
             }
         ),
-        (kind(), key(), word(), prop::option::of(word()))
-            .prop_map(|(kind, key, label, value)| Command::Label { kind, key, label, value }),
+        (kind(), key(), word(), prop::option::of(word())).prop_map(|(kind, key, label, value)| {
+            KubectlCommand::Label { kind, key, label, value }
+        }),
     ]
 }
 
@@ -333,10 +336,10 @@ proptest! {
         let mut objects: Vec<Object> = applied().into_iter().map(|(object, _)| object).collect();
         objects.push(Object::from_json(Kind::Pod, running_pod()).expect("a pod"));
         let object = which.get(&objects);
-        let own = of_command(Command::Apply(vec![object.clone()]));
+        let own = of_command(KubectlCommand::Apply(vec![object.clone()]));
         for (field, at, how) in changes {
             if let Some((place, other)) = changed(object, field, at, how) {
-                let other = of_command(Command::Apply(vec![other]));
+                let other = of_command(KubectlCommand::Apply(vec![other]));
                 prop_assert_ne!(own, other, "{} {}: {}", object.kind(), object.key(), place);
             }
         }

@@ -12,9 +12,9 @@ use super::harness::{Stage, describe};
 use prova::api::{Kind, LabelSelector, Object, ObjectKey, Uid};
 use prova::apiserver::Config;
 use prova::kernel::Span;
-use prova::wire::admission_webhook_messages::WebhookSaid;
+use prova::wire::admission_webhook_messages::WebhookResponseSpec;
 use prova::wire::api::{
-    ApiCall, ApiOk, DeleteOptions, FieldSelector, Part, Patch, Propagation, Scope, Status,
+    ApiCall, ApiOk, DeleteOptions, FieldSelector, ObjectPart, Patch, Propagation, Scope, Status,
 };
 use serde_json::{Value, json};
 
@@ -75,8 +75,9 @@ fn dialogues_with_an_api_server() {
 fn refusals_of_an_api_server() {
     let begin = || {
         let deny = Some("no image may be called latest".into());
-        let denies = WebhookSaid { deny, ..WebhookSaid::default() };
-        let slow = WebhookSaid { latency: Some(Span::secs(3)), ..WebhookSaid::default() };
+        let denies = WebhookResponseSpec { deny, ..WebhookResponseSpec::default() };
+        let slow =
+            WebhookResponseSpec { latency: Some(Span::secs(3)), ..WebhookResponseSpec::default() };
         let said = [("deny.shop.example".into(), denies), ("slow.shop.example".into(), slow)];
         let mut access = Config::default().access;
         access.anonymous = false;
@@ -217,10 +218,10 @@ fn updated(partner: &Partner, words: &Words<'_>, place: (Kind, ObjectKey)) -> Ap
     let mut json = partner.seen[&place].to_json();
     merge(&mut json, &words.json);
     let part = match words.named.get("part").copied() {
-        Some("status") => Part::Status,
-        Some("scale") => Part::Scale,
-        Some("finalize") => Part::Finalize,
-        _ => Part::Main,
+        Some("status") => ObjectPart::Status,
+        Some("scale") => ObjectPart::Scale,
+        Some("finalize") => ObjectPart::Finalize,
+        _ => ObjectPart::Main,
     };
     ApiCall::Update { object: Object::from_json(place.0, json).expect("an object"), part }
 }

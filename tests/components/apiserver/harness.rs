@@ -4,13 +4,14 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use prova::api::Object;
-use prova::apiserver::{ApiServer, Balancer, BalancerConfig, Config};
+use prova::apiserver::{ApiLoadBalancer, ApiServer, BalancerConfig, Config};
 use prova::etcd::{EtcdConfig, Member};
 use prova::kernel::{
     Cx, Dist, Event, LinkSpec, Links, Noted, Observer, Sim, SiteId, Slot, Span, Start, World,
 };
 use prova::wire::api::{
-    ApiCall, ApiOk, ApiReply, ApiRequest, Pace, Scope, Status, WatchChange, WatchEvent, WatchStart,
+    ApiCall, ApiOk, ApiReply, ApiRequest, Scope, Status, WatchChange, WatchEvent, WatchPace,
+    WatchStart,
 };
 use prova::wire::apiserver_balancer_messages::BalancerIn;
 use prova::wire::apiserver_messages::ApiServerIn;
@@ -25,7 +26,7 @@ const CLIENTS: usize = 3;
 pub(crate) struct Theatre {
     pub(crate) members: Vec<Member>,
     pub(crate) servers: Vec<ApiServer>,
-    pub(crate) balancer: Balancer,
+    pub(crate) balancer: ApiLoadBalancer,
     /// The actor that each client talks to next.
     targets: Vec<Slot>,
     /// What each client has got, with the sender.
@@ -140,7 +141,7 @@ pub(crate) struct Stage {
     pub(crate) sites: Vec<SiteId>,
     next_call: u64,
     /// How often new watches want to hear of changes at most.
-    pub(crate) pace: Option<Pace>,
+    pub(crate) pace: Option<WatchPace>,
 }
 
 impl Stage {
@@ -160,7 +161,7 @@ impl Stage {
             servers: (0..servers)
                 .map(|place| ApiServer::new(config.clone(), order(place)))
                 .collect(),
-            balancer: Balancer::new(BalancerConfig::default(), &server_slots),
+            balancer: ApiLoadBalancer::new(BalancerConfig::default(), &server_slots),
             targets: vec![Slot::OUTSIDE; CLIENTS],
             mail: vec![VecDeque::new(); CLIENTS],
         };

@@ -18,8 +18,8 @@ use prova::apiserver::Config;
 use prova::kernel::{Slot, Span};
 use prova::wire::Note;
 use prova::wire::api::{
-    ApiCall, ApiOk, ApiReply, DeleteOptions, FieldSelector, Pace, Patch, Scope, StatusReason,
-    WatchChange,
+    ApiCall, ApiOk, ApiReply, DeleteOptions, FieldSelector, Patch, Scope, StatusReason,
+    WatchChange, WatchPace,
 };
 use prova::wire::apiserver_balancer_messages::BalancerIn;
 use prova::wire::apiserver_messages::ApiServerIn;
@@ -279,7 +279,7 @@ fn a_change_of_a_pod_reaches_the_kubelet_of_its_node_alone() {
 fn who_asks_for_a_pace_hears_of_many_changes_at_once_and_misses_none() {
     let mut stage = begin(1, 1);
     let (_, version) = list(&mut stage, 0, Kind::ConfigMap);
-    stage.pace = Some(Pace { period: Span::secs(1), burst: 2 });
+    stage.pace = Some(WatchPace { period: Span::secs(1), burst: 2 });
     stage.watch((0, 0), ADMIN, (1, Kind::ConfigMap, version), Scope::default());
     for name in ["a", "b", "c", "d"] {
         stage.call((0, 0), ADMIN, create(name));
@@ -478,7 +478,7 @@ proptest! {
         let mut followers = [Follower::default(), Follower::default()];
         for (server, follower) in followers.iter_mut().enumerate() {
             // The second one hears of changes as kube-proxy does.
-            stage.pace = (server == 1).then_some(Pace { period: Span::secs(1), burst: 2 });
+            stage.pace = (server == 1).then_some(WatchPace { period: Span::secs(1), burst: 2 });
             follower.list_and_watch(&mut stage, server);
         }
         for (turn, deed) in deeds.iter().enumerate() {

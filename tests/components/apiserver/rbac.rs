@@ -3,7 +3,7 @@
 use prova::api::{Kind, Object, ObjectKey, rbac};
 use prova::apiserver::Config;
 use prova::kernel::Span;
-use prova::wire::api::{ApiCall, ApiOk, Part, Patch, Scope};
+use prova::wire::api::{ApiCall, ApiOk, ObjectPart, Patch, Scope};
 use serde_json::{Value, json};
 
 use super::harness::Stage;
@@ -47,7 +47,7 @@ fn nobody_gives_himself_more_by_changing_a_role() {
     assert_eq!(ask(AYSE, ApiCall::Create { object: own(rules("nodes", "get")) }), 403);
     assert_eq!(ask(AYSE, ApiCall::Create { object: own(rules("pods", "get")) }), 200);
     assert_eq!(ask(AYSE, change(rules("nodes", "get"))), 403);
-    let whole = ApiCall::Update { object: own(rules("nodes", "get")), part: Part::Main };
+    let whole = ApiCall::Update { object: own(rules("nodes", "get")), part: ObjectPart::Main };
     assert_eq!(ask(AYSE, whole), 403);
     assert_eq!(ask(AYSE, change(rules("pods", "list"))), 200);
     assert_eq!(ask(ADMIN, change(rules("nodes", "get"))), 200);

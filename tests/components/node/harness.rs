@@ -10,12 +10,12 @@ use prova::api::{
 };
 use prova::kernel::{Event, LinkSpec, Links, Sim, SimTime, Slot, Span, Start, World};
 use prova::kubelet::{Config as KubeletConfig, Kubelet, NodeFacts};
-use prova::proxy::{Config as ProxyConfig, Learned, Proxy};
-use prova::runtime::{Config as RuntimeConfig, Machine, Routes, Runtime};
-use prova::traffic::{Client, Config as TrafficConfig, Origin, Traffic};
+use prova::proxy::{CacheUpdateMemo, Config as ProxyConfig, Proxy};
+use prova::runtime::{Config as RuntimeConfig, MachineSpec, Routes, Runtime};
+use prova::traffic::{ClientOrigin, Config as TrafficConfig, TrafficClient, TrafficGenerator};
 use prova::wire::api::{
-    ApiCall, ApiOk, ApiReply, ApiRequest, ApiResponse, DeleteOptions, FieldSelector, Patch, Scope,
-    Status, StatusReason, Tally, WatchChange, WatchEvent,
+    ApiCall, ApiOk, ApiReply, ApiRequest, ApiResponse, ConnectionCounters, DeleteOptions,
+    FieldSelector, Patch, Scope, Status, StatusReason, WatchChange, WatchEvent,
 };
 use prova::wire::apiserver_messages::ApiServerIn;
 use prova::wire::cri::RuntimeReply;
@@ -38,8 +38,8 @@ pub(crate) struct Stage {
     pub(crate) kubelet: Kubelet,
     pub(crate) machine: Runtime,
     pub(crate) proxy: Proxy,
-    pub(crate) learned: Learned,
-    pub(crate) traffic: Traffic,
+    pub(crate) learned: CacheUpdateMemo,
+    pub(crate) traffic: TrafficGenerator,
 }
 
 /// An API server with a store, watches, and nothing else.
@@ -48,7 +48,7 @@ pub(crate) struct FakeApi {
     pub(crate) objects: BTreeMap<(Kind, ObjectKey), Object>,
     version: u64,
     watches: Vec<Watch>,
-    tallies: BTreeMap<Slot, Tally>,
+    tallies: BTreeMap<Slot, ConnectionCounters>,
     /// What happened, one line each.
     pub(crate) log: Vec<String>,
     /// How many writes of pod statuses came.
@@ -86,7 +86,7 @@ impl FakeApi {
         let tally = self.tallies.entry(from).or_default();
         match msg {
             ApiServerIn::Open => {
-                *tally = Tally::default();
+                *tally = ConnectionCounters::default();
                 self.watches.retain(|watch| watch.client != from);
                 cx.stream(from, wrap(from, ApiReply::Opened));
             }
@@ -368,7 +368,7 @@ impl Play {
         let mut runtime = RuntimeConfig { create_container, ..RuntimeConfig::default() };
         runtime.images.size_min = 80_000_000;
         runtime.images.size_max = 80_000_000;
-        let machine = Machine {
+        let machine = MachineSpec {
             node: "n1".into(),
             zone: "a".into(),
             kubelet: KUBELET,
@@ -380,14 +380,14 @@ impl Play {
             stock: prova::runtime::NodeUsage::default(),
             routes: Arc::new(Routes::to([("n1".into(), MACHINE)])),
         };
-        let client = Client {
+        let client = TrafficClient {
             name: "shopper".into(),
             service: ObjectKey::new("default", "web"),
             url: None,
             port: 0,
             through: Arc::new([]),
             curve: RateCurve { even: true, ..RateCurve::constant(rate * 1000) },
-            origin: Origin::Machine(MACHINE),
+            origin: ClientOrigin::Machine(MACHINE),
             door: EntryPoint::Inside,
             sources: 1,
         };
@@ -397,8 +397,8 @@ impl Play {
             kubelet: Kubelet::new(config, Arc::new(facts), API),
             machine: Runtime::new(Arc::new(runtime), machine),
             proxy: Proxy::new(Arc::new(proxy), "n1".into(), (MACHINE, API)),
-            learned: Learned::default(),
-            traffic: Traffic::new(Arc::new(TrafficConfig::default()), client),
+            learned: CacheUpdateMemo::default(),
+            traffic: TrafficGenerator::new(Arc::new(TrafficConfig::default()), client),
         };
         let mut links = Links::default();
         let here = links.add_site(None);

@@ -16,8 +16,8 @@ use prova::api::{
     ConditionStatus, Container, Kind, Node, Object, Pod, PodPhase, Quantity, well_known_constants,
 };
 use prova::kernel::Span;
-use prova::wire::api::{ApiCall, Part, Patch};
-use prova::wire::node_machine_messages::{AppModel, Behaviour, RuntimeFault};
+use prova::wire::api::{ApiCall, ObjectPart, Patch};
+use prova::wire::node_machine_messages::{AppModel, BehaviorChange, RuntimeFault};
 
 /// The moments [ms] at which lines of the log with `word` were told.
 fn moments(play: &mut Play, word: &str) -> Vec<u64> {
@@ -81,7 +81,7 @@ fn readiness_comes_and_goes_after_enough_answers() {
     play.run_until(10);
     assert!(play.pod("web").unwrap().is_ready());
     play.told(&[]);
-    let change = Behaviour::NotReady(true);
+    let change = BehaviorChange::NotReady(true);
     play.fault(RuntimeFault::Behave { pod: key("web"), change });
     play.run_until(20);
     let words = "Readiness probe failed: HTTP probe failed with statuscode: 503";
@@ -91,7 +91,7 @@ fn readiness_comes_and_goes_after_enough_answers() {
         .iter()
         .find(|line| line.contains("is Running [PodReadyToStartContainers Initialized]"));
     assert!(not_ready.is_some_and(|line| line.starts_with(" 12.")), "{unhealthy:?}");
-    play.fault(RuntimeFault::Behave { pod: key("web"), change: Behaviour::NotReady(false) });
+    play.fault(RuntimeFault::Behave { pod: key("web"), change: BehaviorChange::NotReady(false) });
     play.run_until(22);
     assert!(play.pod("web").unwrap().is_ready());
 }
@@ -105,7 +105,7 @@ fn a_process_that_hangs_is_killed_and_started_again() {
     }));
     play.run_until(10);
     play.told(&[]);
-    play.fault(RuntimeFault::Behave { pod: key("web"), change: Behaviour::Hang(true) });
+    play.fault(RuntimeFault::Behave { pod: key("web"), change: BehaviorChange::Hang(true) });
     play.run_until(40);
     let lines = play.told(&["Killing", "restarts=1", "Started"]);
     let words = without_times(&lines);
@@ -445,7 +445,7 @@ fn rules_outlive_their_proxy_and_grow_stale() {
     assert_eq!(play.sim.world().traffic.stats().lost(), 0);
     play.delete("web", None);
     let (_, empty) = web(&[]);
-    play.call(ApiCall::Update { object: empty.into(), part: Part::Main });
+    play.call(ApiCall::Update { object: empty.into(), part: ObjectPart::Main });
     play.run_until(25);
     let stats = play.sim.world().traffic.stats().clone();
     assert!(stats.refused > 40 && stats.no_endpoint == 0, "{stats:?}");
@@ -497,7 +497,7 @@ fn a_killed_container_shows_its_reason() {
         app.resources.limits.insert(well_known_constants::MEMORY, "64Mi".parse().unwrap());
     }));
     play.run_until(10);
-    let change = Behaviour::Memory(100 << 20);
+    let change = BehaviorChange::Memory(100 << 20);
     play.fault(RuntimeFault::Behave { pod: key("web"), change });
     play.run_until(15);
     let end = |pod: &Pod| pod.status.container_statuses[0].last_state.terminated.clone().unwrap();

@@ -88,7 +88,10 @@ fn a_pod_waits_for_its_volumes_with_growing_patience() {
     let missing = format!("oven {words}configmap references non-existent config key: salt");
     assert_eq!(without_times(&log), [missing]);
     let object = map("recipe", "salt").into();
-    play.call(prova::wire::api::ApiCall::Update { object, part: prova::wire::api::Part::Main });
+    play.call(prova::wire::api::ApiCall::Update {
+        object,
+        part: prova::wire::api::ObjectPart::Main,
+    });
     play.run_until(75);
     assert!(play.pod("oven").unwrap().is_ready());
 }
@@ -183,7 +186,10 @@ fn files_follow_their_configmap_within_a_minute_and_a_half() {
     play.create(with("oven", mounts, json!([{"name": "conf", "configMap": {"name": "recipe"}}])));
     play.run_until(20);
     let object = map("recipe", "pepper").into();
-    play.call(prova::wire::api::ApiCall::Update { object, part: prova::wire::api::Part::Main });
+    play.call(prova::wire::api::ApiCall::Update {
+        object,
+        part: prova::wire::api::ObjectPart::Main,
+    });
     let mut renewals = Renewals::default();
     play.sim.observe(Detail::Full);
     play.sim.run_until(SimTime::from_secs(300), &mut renewals);

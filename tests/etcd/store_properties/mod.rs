@@ -6,7 +6,7 @@ use std::sync::Arc;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use prova::etcd::request_validation::RequestLimits;
-use prova::etcd::store::{Store, StoreConfig};
+use prova::etcd::store::{MvccStore, StoreConfig};
 use prova::etcd::watch::WatchHub;
 use prova::kernel::SimTime;
 use prova::wire::etcd::{
@@ -137,8 +137,8 @@ fn mutation(step: &Step, now: Revision) -> Mutation {
 }
 
 /// Runs a history on both, checking what each step says and does. Watches everything meanwhile.
-fn play(steps: &[Step]) -> Result<(Store, Model, Vec<Event>), TestCaseError> {
-    let mut store = Store::new(StoreConfig::default());
+fn play(steps: &[Step]) -> Result<(MvccStore, Model, Vec<Event>), TestCaseError> {
+    let mut store = MvccStore::new(StoreConfig::default());
     let mut model = Model::new();
     let mut hub = WatchHub::default();
     hub.create(&store, 0_u8, WatchCreate { prev_kv: true, ..WatchCreate::new(KeyRange::all()) });
@@ -282,7 +282,7 @@ proptest! {
         let together = |tail: &[Step]| play(&[&steps, tail].concat());
         prop_assert_eq!(original.hash_kv(0)?, together(&mine)?.0.hash_kv(0)?);
         prop_assert_eq!(clone.hash_kv(0)?, together(&others)?.0.hash_kv(0)?);
-        let events = |store: &Store| {
+        let events = |store: &MvccStore| {
             let floor = store.compacted().max(1);
             store.events_since(floor, &KeyRange::all()).collect::<Vec<_>>()
         };

@@ -1,7 +1,7 @@
 //! `k8s/daemonset`: which nodes suit, and which changes of a node matter.
 
 use prova::api::{Kind, Node, Object, PodSpec};
-use prova::controllers::daemonset::node_eligibility::Eligibility;
+use prova::controllers::daemonset::node_eligibility::NodeEligibility;
 use serde_json::{Value, json};
 
 use super::case::{Case, same};
@@ -19,12 +19,12 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
                 node.spec.taints.extend(fixtures::taints(&taint)?);
             }
             node.spec.taints.extend(fixtures::taints(&input["taints"])?);
-            let verdict = Eligibility::of(&spec(&input["template"])?).verdict(&node);
+            let verdict = NodeEligibility::of(&spec(&input["template"])?).verdict(&node);
             same("run", &Some(verdict.run), &expect["run"].as_bool())?;
             same("keep", &Some(verdict.keep), &expect["keep"].as_bool())
         }
         "node_update" => {
-            let eligibility = Eligibility::of(&spec(input)?);
+            let eligibility = NodeEligibility::of(&spec(input)?);
             let (old, new) = (node(&input["old"])?, node(&input["new"])?);
             let affected = eligibility.is_affected(&old, &new);
             same("enqueued", &Some(affected), &expect["enqueued"].as_bool())

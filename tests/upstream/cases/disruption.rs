@@ -33,8 +33,8 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         let replicas = replicas.and_then(Value::as_i64).and_then(|it| i32::try_from(it).ok());
         replicas.map(|replicas| (owner.uid, replicas)).ok_or_else(|| "no owner".to_owned())
     };
-    let expected = status::expected(budget, &pods, scale_of)?;
-    let (status, _) = status::status(budget, &pods, &expected, Time::default());
+    let expected = status::expected_pod_counts(budget, &pods, scale_of)?;
+    let (status, _) = status::compute_status(budget, &pods, &expected, Time::default());
     for (name, number) in [
         ("allowed", status.disruptions_allowed),
         ("healthy", status.current_healthy),

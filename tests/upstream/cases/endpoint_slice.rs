@@ -7,9 +7,9 @@ use prova::api::service::{Endpoint, EndpointPort};
 use prova::api::service_traffic::{HintTarget, Hints};
 use prova::api::well_known_constants::LABEL_ZONE;
 use prova::api::{EndpointSlice, Kind, Labels, Node, Object, Pod, Resource, Service, Str};
-use prova::controllers::endpoint_slice::changes_since_sync::Extent;
-use prova::controllers::endpoint_slice::reconciler::{self, Changes};
-use prova::controllers::endpoint_slice::topology_hints::{self, Zones};
+use prova::controllers::endpoint_slice::changes_since_sync::SyncScope;
+use prova::controllers::endpoint_slice::reconciler::{self, SliceChanges};
+use prova::controllers::endpoint_slice::topology_hints::{self, ZoneAmounts};
 use prova::controllers::endpoint_slice::{pods_to_endpoints, reconciler::same_labels};
 use serde_json::{Value, json};
 
@@ -26,14 +26,17 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             let zone = text(&input["zone"]);
             let labels = Labels::default().with(LABEL_ZONE, zone.clone());
             let node = (!zone.is_empty()).then(|| fixtures::node("node-1", labels));
-            let endpoint =
-                pods_to_endpoints::endpoint(service()?.as_ref(), pod()?.as_ref(), node.as_ref());
+            let endpoint = pods_to_endpoints::pod_to_endpoint(
+                service()?.as_ref(),
+                pod()?.as_ref(),
+                node.as_ref(),
+            );
             let got = serde_json::to_value(&endpoint).map_err(|why| why.to_string())?;
             let parts = ["addresses", "conditions", "hostname", "nodeName", "zone"];
             parts.iter().try_for_each(|part| same(part, &got[*part], &expect[*part]))
         }
         "ports" => {
-            let ports = pods_to_endpoints::ports(service()?.as_ref(), pod()?.as_ref());
+            let ports = pods_to_endpoints::endpoint_ports(service()?.as_ref(), pod()?.as_ref());
             let got = ports.iter().map(|own| {
                 json!([
                     own.name.as_str(),
@@ -47,14 +50,15 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             same("ports", &got.collect::<Vec<_>>(), &wanted)
         }
         "labels" => {
-            let (own, known) = (reconciler::labels(service()?.as_ref()), &input["slice_labels"]);
+            let (own, known) =
+                (reconciler::slice_labels(service()?.as_ref()), &input["slice_labels"]);
             same("labels", &own, &fixtures::labels(&expect["labels"]))?;
             let updated = !same_labels(&own, &fixtures::labels(known));
             same("updated", &updated, &expect["updated"].as_bool().unwrap_or(updated))
         }
         "belongs" => same(
             "belongs",
-            &Some(pods_to_endpoints::belongs(pod()?.as_ref())),
+            &Some(pods_to_endpoints::should_be_endpoint(pod()?.as_ref())),
             &expect["belongs"].as_bool(),
         ),
         "packing" => pack(input, expect),
@@ -72,12 +76,12 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
                 list(&input["nodes"]).map(|node| read(Kind::Node, node)).collect();
             let got = topology_hints::cpu_by_zone(nodes?.iter());
             let milli = |(zone, cpu): (Str, i128)| (zone, cpu / 1_000_000);
-            let got = got.map(|zones| zones.into_iter().map(milli).collect::<Zones>());
+            let got = got.map(|zones| zones.into_iter().map(milli).collect::<ZoneAmounts>());
             same("cpu", &got, &expect["cpu_m"].is_object().then(|| zones(&expect["cpu_m"])))
         }
         "exchange" => {
             let (wanted, has) = (zones(&input["wanted_tenths"]), zones(&input["has"]));
-            let got = topology_hints::exchange(&wanted, &has, 10);
+            let got = topology_hints::giving_and_receiving_zones(&wanted, &has, 10);
             same("given and got", &got, &(zones(&expect["gives"]), zones(&expect["gets"])))
         }
         "share_out" => share_out(input, expect),
@@ -111,7 +115,7 @@ fn shown(hints: &Hints) -> Value {
     if hints.is_empty() { Value::Null } else { json!([names(hints.zones()), names(hints.nodes())]) }
 }
 
-fn zones(value: &Value) -> Zones {
+fn zones(value: &Value) -> ZoneAmounts {
     pairs(value)
         .map(|(zone, own)| (zone.as_str().into(), own.as_i64().unwrap_or(0).into()))
         .collect()
@@ -158,7 +162,7 @@ fn pack(input: &Value, expect: &Value) -> Result<(), String> {
         let of = |port| EndpointPort { port, protocol: "TCP".into(), ..EndpointPort::default() };
         slice.ports = port.map(of).into_iter().collect();
         for number in numbers(&given["pods"]) {
-            slice.endpoints.push(pods_to_endpoints::endpoint(
+            slice.endpoints.push(pods_to_endpoints::pod_to_endpoint(
                 &service,
                 pod(input, number, false)?.as_ref(),
                 None,
@@ -173,10 +177,12 @@ fn pack(input: &Value, expect: &Value) -> Result<(), String> {
         .map(|name| (text(name), Arc::new(fixtures::node(&text(name), Labels::default()))))
         .collect();
     let pods = pods?;
-    let wanted = pods_to_endpoints::wanted(&service, pods.iter(), |name| nodes.get(name));
+    let wanted =
+        pods_to_endpoints::desired_endpoints(&service, pods.iter(), |name| nodes.get(name));
     let misses = wanted.misses_node;
     let max = input["max"].as_u64().and_then(|max| usize::try_from(max).ok()).unwrap_or(100);
-    let changes = reconciler::changes(&service, &existing, (wanted, &Extent::All), max);
+    let changes =
+        reconciler::plan_slice_changes(&service, &existing, (wanted, &SyncScope::All), max);
     let written = [changes.create.len(), changes.update.len(), changes.delete.len()];
     same("created, updated, deleted", &json!(written), &expect["writes"])?;
     let touched = |slice: &Arc<EndpointSlice>| {
@@ -203,11 +209,14 @@ fn share_out(input: &Value, expect: &Value) -> Result<(), String> {
         };
         list(&input[field]).enumerate().map(of).collect()
     };
-    let mut changes =
-        Changes { create: slices("create"), update: slices("update"), ..Changes::default() };
+    let mut changes = SliceChanges {
+        create: slices("create"),
+        update: slices("update"),
+        ..SliceChanges::default()
+    };
     let existing: Vec<Arc<EndpointSlice>> = slices("unchanged").into_iter().map(Arc::new).collect();
     let cpu = input["cpu"].is_object().then(|| zones(&input["cpu"]));
-    let outcome = topology_hints::share_out(&mut changes, &existing, cpu.as_ref());
+    let outcome = topology_hints::add_hints(&mut changes, &existing, cpu.as_ref());
     let why = outcome.err().unwrap_or_default();
     let wanted = text_or(expect, "refused", "");
     if !why.starts_with(wanted) || why.is_empty() != wanted.is_empty() {

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use prova::api::{Kind, Object, Quantity, Uid};
 use prova::kernel::{SimTime, Span};
 use prova::kubelet::Config;
-use prova::kubelet::eviction_policy::{Contender, Pressure, Resource, rank};
-use prova::wire::stats_summary::{ContainerUse, NodeUse, PodUse, Share};
+use prova::kubelet::eviction_policy::{EvictionCandidate, EvictionResource, Pressure, rank};
+use prova::wire::stats_summary::{ContainerStats, NodeStats, PodStats, ResourceStats};
 use serde_json::{Value, json};
 
 use super::case::{Case, same, text_or};
@@ -29,7 +29,7 @@ fn bytes(value: &Value) -> Result<u64, String> {
 
 fn order(input: &Value, expect: &Value) -> Result<(), String> {
     let disk = text_or(input, "resource", "memory") == "ephemeral-storage";
-    let resource = if disk { Resource::Disk } else { Resource::Memory };
+    let resource = if disk { EvictionResource::Disk } else { EvictionResource::Memory };
     let mut names = BTreeMap::new();
     let mut contenders = Vec::new();
     // From the end to the beginning, so that an order that was there already proves nothing.
@@ -41,13 +41,13 @@ fn order(input: &Value, expect: &Value) -> Result<(), String> {
         let spec = object.pod_spec().ok_or("not a pod")?;
         let used = pod.get("used").map(bytes).transpose()?.map(|used| {
             let (memory, disk) = if disk { (0, used) } else { (used, 0) };
-            let containers = vec![ContainerUse { memory, disk, ..ContainerUse::default() }];
-            PodUse { containers, ..PodUse::default() }
+            let containers = vec![ContainerStats { memory, disk, ..ContainerStats::default() }];
+            PodStats { containers, ..PodStats::default() }
         });
         let priority = pod["priority"].as_i64().and_then(|own| i32::try_from(own).ok());
         let of = (Uid::new(number), priority.unwrap_or(0));
         names.insert(of.0, text_or(pod, "name", ""));
-        contenders.push(Contender::of(resource, of, spec, used.as_ref()));
+        contenders.push(EvictionCandidate::of(resource, of, spec, used.as_ref()));
     }
     rank(&mut contenders);
     let got: Vec<&str> = contenders.iter().map(|own| names[&own.pod]).collect();
@@ -66,25 +66,25 @@ fn thresholds(input: &Value, expect: &Value) -> Result<(), String> {
         eviction_hard_imagefs: 0,
         ..Config::default()
     };
-    let share = |left: &Value, capacity: &Value| -> Result<Share, String> {
+    let share = |left: &Value, capacity: &Value| -> Result<ResourceStats, String> {
         let capacity = bytes(capacity)?;
         let left = if left.is_null() { capacity } else { bytes(left)? };
-        Ok(Share { capacity, used: capacity.saturating_sub(left) })
+        Ok(ResourceStats { capacity, used: capacity.saturating_sub(left) })
     };
-    let found = NodeUse {
+    let found = NodeStats {
         memory: share(&input["memory_left"], &input["memory"])?,
         disk: share(&input["disk_left"], &input["disk"])?,
-        ..NodeUse::default()
+        ..NodeStats::default()
     };
     let mut pressure = Pressure::default();
     let mut short = None;
     for at in list(&input["looks_s"]).filter_map(Value::as_u64) {
         let demand = pressure.observe(&config, &found, SimTime::from_secs(at));
         short = demand.map(|demand| match demand.resource {
-            Resource::Memory => "memory",
-            Resource::Disk => "ephemeral-storage",
-            Resource::Inodes => "inodes",
-            Resource::Pids => "pids",
+            EvictionResource::Memory => "memory",
+            EvictionResource::Disk => "ephemeral-storage",
+            EvictionResource::Inodes => "inodes",
+            EvictionResource::Pids => "pids",
         });
     }
     same("short", &short, &expect["short"].as_str())

@@ -8,13 +8,14 @@ use prova::api::well_known_constants::{CPU, READY};
 use prova::api::{Container, ObjectMeta, Pod, Quantity, Str, Time};
 use prova::controllers::hpa::Config;
 use prova::controllers::hpa::replica_calculator::{
-    Metrics, PodMetric, Proposal, Scene, Tolerances, average, resource, whole, whole_per_pod,
+    CalculatorContext, PodMetric, PodMetricMap, ReplicaProposal, Tolerances,
+    average_value_replicas, per_pod_value_replicas, resource_replicas, total_value_replicas,
 };
 use prova::controllers::hpa::scaling_behavior::{
-    Amount, Directions, Policy, Range, Rules, ScaleEvent, ScaleEvents, Select, changed_within,
-    limit,
+    BehaviorRules, DirectionRules, PolicyAmount, RatePolicy, ReplicaRange, ScaleEvent, ScaleEvents,
+    SelectPolicy, apply_limits, replica_change_in_period,
 };
-use prova::controllers::hpa::stabilization::{Recommendation, Windows, stabilize};
+use prova::controllers::hpa::stabilization::{Recommendation, StabilizationWindows, stabilize};
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
 
@@ -96,7 +97,7 @@ fn metric(value: i64) -> PodMetric {
 }
 
 /// Samples of the first pods; `factor` containers of each.
-fn samples(values: &Value, factor: i64) -> Metrics {
+fn samples(values: &Value, factor: i64) -> PodMetricMap {
     let values = list(values).iter().filter_map(Value::as_i64);
     let sample = |(place, value)| (Str::from(format!("pod-{place}")), metric(value * factor));
     values.enumerate().map(sample).collect()
@@ -114,7 +115,8 @@ fn replica_calc(input: &Value, expect: &Value) -> Result<(), String> {
     let config = config();
     let current = int(&input["current"]);
     let tolerances = tolerances(input, &config);
-    let scene = Scene { now: Time(NOW), config: &config, pods: &pods, current, tolerances };
+    let scene =
+        CalculatorContext { now: Time(NOW), config: &config, pods: &pods, current, tolerances };
     let wanted = &input["metric"];
     let target = wanted["target_m"].as_i64().unwrap_or_default();
     let total = list(&wanted["values_m"]).iter().filter_map(Value::as_i64);
@@ -127,17 +129,19 @@ fn replica_calc(input: &Value, expect: &Value) -> Result<(), String> {
                 metrics.insert(name.as_str().into(), metric(value * 2));
             }
             let name = Str::from(text_or(wanted, "resource", "cpu"));
-            resource(&scene, &name, int(&wanted["target_utilization"]), metrics)
+            resource_replicas(&scene, &name, int(&wanted["target_utilization"]), metrics)
         }
-        "pods" => average(&scene, None, target, samples(&wanted["values_m"], 1)),
-        "object" | "external" => whole(&scene, target, total),
-        "object_per_pod" | "external_per_pod" => Ok(whole_per_pod(&scene, current, target, total)),
+        "pods" => average_value_replicas(&scene, None, target, samples(&wanted["values_m"], 1)),
+        "object" | "external" => total_value_replicas(&scene, target, total),
+        "object_per_pod" | "external_per_pod" => {
+            Ok(per_pod_value_replicas(&scene, current, target, total))
+        }
         other => return Err(format!("unknown type of metric: {other}")),
     };
     judge(result, expect)
 }
 
-fn judge(result: Result<Proposal, Str>, expect: &Value) -> Result<(), String> {
+fn judge(result: Result<ReplicaProposal, Str>, expect: &Value) -> Result<(), String> {
     match (result, expect["error"].as_str()) {
         (Err(why), Some(wanted)) => {
             // A case paraphrases the error: its words come in their order, articles aside.
@@ -163,24 +167,25 @@ fn judge(result: Result<Proposal, Str>, expect: &Value) -> Result<(), String> {
 }
 
 /// The rules of one direction, or the defaults.
-fn rules(raw: &Value, mut defaults: Rules) -> Rules {
+fn rules(raw: &Value, mut defaults: DirectionRules) -> DirectionRules {
     if raw.is_null() {
         return defaults;
     }
-    let policy = |name: &str, amount: fn(i32) -> Amount| {
+    let policy = |name: &str, amount: fn(i32) -> PolicyAmount| {
         let pair = list(&raw[name]);
         let [value, period] = pair else { return None };
-        Some(Policy { amount: amount(int(value)), period: secs(period) })
+        Some(RatePolicy { amount: amount(int(value)), period: secs(period) })
     };
     defaults.select = match text_or(raw, "select", "Max") {
-        "Min" => Select::Min,
-        "Disabled" => Select::Disabled,
-        _ => Select::Max,
+        "Min" => SelectPolicy::Min,
+        "Disabled" => SelectPolicy::Disabled,
+        _ => SelectPolicy::Max,
     };
-    defaults.policies = [policy("pods", Amount::Pods), policy("percent", Amount::Percent)]
-        .into_iter()
-        .flatten()
-        .collect();
+    defaults.policies =
+        [policy("pods", PolicyAmount::Pods), policy("percent", PolicyAmount::Percent)]
+            .into_iter()
+            .flatten()
+            .collect();
     defaults
 }
 
@@ -200,15 +205,15 @@ fn spread(raw: &Value) -> Vec<ScaleEvent> {
 }
 
 fn behavior_rate(input: &Value, expect: &Value) -> Result<(), String> {
-    let directions = Directions {
-        up: rules(&input["up"], Rules::default_up()),
-        down: rules(&input["down"], Rules::default_down()),
+    let directions = BehaviorRules {
+        up: rules(&input["up"], DirectionRules::default_up()),
+        down: rules(&input["down"], DirectionRules::default_down()),
     };
     let events =
         ScaleEvents { up: spread(&input["up_events"]), down: spread(&input["down_events"]) };
-    let range = Range { min: int(&input["min"]), max: int(&input["max"]) };
+    let range = ReplicaRange { min: int(&input["min"]), max: int(&input["max"]) };
     let numbers = (int(&input["current"]), int(&input["desired"]));
-    let limited = limit(numbers, range, (&directions, &events), Time(NOW));
+    let limited = apply_limits(numbers, range, (&directions, &events), Time(NOW));
     same("replicas", &limited.replicas, &int(&expect["replicas"]))?;
     same("condition", &limited.reason.as_str(), &text_or(expect, "condition", ""))
 }
@@ -218,7 +223,10 @@ fn stabilized(input: &Value, expect: &Value) -> Result<(), String> {
         .iter()
         .map(|pair| Recommendation { replicas: int(&pair[0]), at: before(secs(&pair[1])) })
         .collect();
-    let windows = Windows { up: secs(&input["up_window_s"]), down: secs(&input["down_window_s"]) };
+    let windows = StabilizationWindows {
+        up: secs(&input["up_window_s"]),
+        down: secs(&input["down_window_s"]),
+    };
     let numbers = (int(&input["current"]), int(&input["desired"]));
     let (replicas, reason, _) = stabilize(&mut past, numbers, windows, Time(NOW));
     same("replicas", &replicas, &int(&expect["replicas"]))?;
@@ -241,13 +249,13 @@ fn scale_events(input: &Value, expect: &Value) -> Result<(), String> {
     };
     let up: Vec<ScaleEvent> = list(&input["events"]).iter().map(event).collect();
     let mut events = ScaleEvents { up, down: Vec::new() };
-    let changed = changed_within(&events.up, Span::mins(1), Time(NOW));
+    let changed = replica_change_in_period(&events.up, Span::mins(1), Time(NOW));
     same("change in the last minute", &changed, &int(&expect["change_in_last_60s"]))?;
     let directions = input["policies_periods_s"].as_array().map(|periods| {
-        let policy = |period| Policy { amount: Amount::Pods(7), period: secs(period) };
-        let mut up = Rules::default_up();
+        let policy = |period| RatePolicy { amount: PolicyAmount::Pods(7), period: secs(period) };
+        let mut up = DirectionRules::default_up();
         up.policies = periods.iter().map(policy).collect();
-        Directions { up, down: Rules::default_down() }
+        BehaviorRules { up, down: DirectionRules::default_down() }
     });
     events.store(directions.as_ref(), (0, int(&input["store_change"])), Time(NOW));
     let kept: Vec<(i32, bool)> =

@@ -7,7 +7,7 @@ use prova::api::pod::{Affinity, PodSpec};
 use prova::api::pod_affinity::{PodAffinity, PodAffinityTerm, WeightedPodAffinityTerm};
 use prova::api::{LabelRequirement, LabelSelector, Pod};
 use prova::scheduler::cluster_snapshot::Snapshot;
-use prova::scheduler::fit_error::Rejection;
+use prova::scheduler::fit_error::FilterRejection;
 use prova::scheduler::framework::{FilterPlugin, PreFiltered, ScorePlugin};
 use prova::scheduler::plugins::inter_pod_affinity::InterPodAffinity;
 use serde_json::Value;
@@ -57,7 +57,7 @@ fn filter<S>(
     expect: &Value,
     snapshot: &Snapshot,
     filtered: &PreFiltered<S>,
-    judge: impl Fn(&S, prova::scheduler::node_info::NodeId) -> Result<(), Rejection>,
+    judge: impl Fn(&S, prova::scheduler::node_info::NodeId) -> Result<(), FilterRejection>,
 ) -> Result<(), String> {
     let state = match filtered {
         PreFiltered::Skip => None,
@@ -81,7 +81,7 @@ fn filter<S>(
 }
 
 /// The case's word for a refusal; it says the code, too.
-fn word_of(rejection: &Rejection) -> Result<&'static str, String> {
+fn word_of(rejection: &FilterRejection) -> Result<&'static str, String> {
     let texts = rejection.reason.texts().join(", ");
     let (word, code) = match texts.as_str() {
         "node(s) didn't match pod affinity rules" => ("affinity", "UnschedulableAndUnresolvable"),

@@ -10,10 +10,10 @@ use prova::api::pod::{ContainerState, ContainerStateTerminated, ContainerStatus,
 use prova::api::well_known_constants::READY;
 use prova::api::{Condition, Container, Job, Pod, PodPhase, Str, Time, Uid};
 use prova::controllers::job::backoff_per_index;
-use prova::controllers::job::completion_indexes::{self, COMPLETION_INDEX, Indexes};
-use prova::controllers::job::pod_failure_backoff::{self, Failures};
+use prova::controllers::job::completion_indexes::{self, COMPLETION_INDEX, IndexIntervals};
+use prova::controllers::job::pod_failure_backoff::{self, BackoffRecord};
 use prova::controllers::job::sync_plan::{self, FINALIZER};
-use prova::controllers::replicaset::deletion_order::Ranking;
+use prova::controllers::replicaset::deletion_order::DeletionOrder;
 use prova::kernel::{SimTime, Span};
 use serde_json::{Value, json};
 
@@ -35,7 +35,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         "succeeded_indexes" => succeeded(input, expect),
         "has_index" => {
             let all = list(&input["intervals"]).flat_map(|it| int(&it[0])..=int(&it[1]));
-            let has = Indexes::default().with(all).has(int(&input["index"]));
+            let has = IndexIntervals::default().with(all).has(int(&input["index"]));
             same("has", &Some(has), &expect["has"].as_bool())
         }
         "first_pending" => first_pending(input, expect),
@@ -99,7 +99,7 @@ fn record(input: &Value, expect: &Value) -> Result<(), String> {
         all.map(|ms| at(ms, Span::millis(1))).collect()
     };
     let count = |value: &Value| u32::try_from(int(value)).unwrap_or(0);
-    let before = Failures { count: count(&input["stored_failures"]), last: None };
+    let before = BackoffRecord { count: count(&input["stored_failures"]), last: None };
     let after = before.after_times(&times("succeeded_ms"), &times("failed_ms"));
     same("failures", &after.count, &count(&expect["failures_after_last_success"]))?;
     let last = expect["last_failure_ms"].as_i64().map(|ms| at(ms, Span::millis(1)));
@@ -111,7 +111,7 @@ fn remaining(input: &Value, expect: &Value) -> Result<(), String> {
     let count = u32::try_from(int(&input["failures"])).unwrap_or(0);
     let last = Time(NOW.0.saturating_sub(secs(&input["seconds_since_last_failure"])));
     let delays = (secs(&input["base_s"]), secs(&input["max_s"]));
-    let left = Failures { count, last: Some(last) }.remaining(delays, NOW);
+    let left = BackoffRecord { count, last: Some(last) }.remaining(delays, NOW);
     same("remaining", &left, &secs(&expect["remaining_s"]))
 }
 
@@ -133,7 +133,7 @@ fn remaining_per_index(input: &Value, expect: &Value) -> Result<(), String> {
         Arc::new(pod)
     });
     let delays = (secs(&input["base_s"]), secs(&input["max_s"]));
-    let left = backoff_per_index::remaining(failed.as_ref(), delays, NOW);
+    let left = backoff_per_index::remaining_backoff(failed.as_ref(), delays, NOW);
     same("remaining", &left, &secs(&expect["remaining_s"]))
 }
 
@@ -172,7 +172,7 @@ fn finish_time(input: &Value, expect: &Value) -> Result<(), String> {
     meta.deletion_grace_period_seconds = input["grace_s"].as_i64();
     meta.creation_timestamp = input["created_s"].as_i64().map(|it| at(it, second));
     let wanted = at(expect["finished_s"].as_i64().unwrap_or(0), second);
-    same("finished", &pod_failure_backoff::finished(&pod), &wanted)
+    same("finished", &pod_failure_backoff::pod_finish_time(&pod), &wanted)
 }
 
 fn intervals(value: &Value) -> Vec<(i32, i32)> {
@@ -184,7 +184,7 @@ fn succeeded(input: &Value, expect: &Value) -> Result<(), String> {
     job.spec.completion_mode = CompletionMode::Indexed;
     job.spec.completions = optional(&input["completions"]);
     job.status.completed_indexes = text_or(input, "completedIndexes", "").into();
-    let (before, all) = sync_plan::done(&job, &pods(&input["pods"]));
+    let (before, all) = sync_plan::succeeded_indexes(&job, &pods(&input["pods"]));
     same("from the status", &before.intervals().to_vec(), &intervals(&expect["from_status"]))?;
     same("all", &all.intervals().to_vec(), &intervals(&expect["all"]))
 }
@@ -198,21 +198,25 @@ fn first_pending(input: &Value, expect: &Value) -> Result<(), String> {
         let ended = pods(&input[field]);
         let ended =
             ended.iter().filter_map(|pod| completion_indexes::valid_index(pod, completions));
-        Indexes::default().with(ended.chain(intervals))
+        IndexIntervals::default().with(ended.chain(intervals))
     };
     let (succeeded, failed) = (done("succeeded"), done("failed"));
     let count = usize::try_from(int(&input["count"])).unwrap_or(0);
     let active = pods(&input["active"]);
-    let got =
-        completion_indexes::first_pending(count, completions, &active, &[&succeeded, &failed]);
+    let got = completion_indexes::first_pending_indexes(
+        count,
+        completions,
+        &active,
+        &[&succeeded, &failed],
+    );
     same("indexes", &got, &list(&expect["indexes"]).map(int).collect())
 }
 
 fn duplicates(input: &Value, expect: &Value) -> Result<(), String> {
-    let ranking = Ranking { now: NOW, deletion_cost: false, logarithmic: false };
+    let ranking = DeletionOrder { now: NOW, deletion_cost: false, logarithmic: false };
     let given = pods(&input["pods"]);
     let (remove, keep) =
-        completion_indexes::duplicates(&given, int(&input["completions"]), ranking);
+        completion_indexes::split_duplicate_pods(&given, int(&input["completions"]), ranking);
     let shown = |pods: &[Arc<Pod>]| -> Vec<Value> {
         let one = |pod: &Arc<Pod>| {
             let index = pod.metadata.annotations.get(&COMPLETION_INDEX);

@@ -10,12 +10,15 @@ use prova::api::{
 use prova::controllers::controller_trait::PendingEvent;
 use prova::controllers::node_lifecycle::Config;
 use prova::controllers::node_lifecycle::heartbeat_monitor::{
-    Health, not_ready, unknown_conditions,
+    NodeHealthData, pod_not_ready_condition, unknown_conditions,
 };
 use prova::controllers::node_lifecycle::zone_eviction_rates::{
-    Count, LABEL_EXCLUDE_DISRUPTION, Zone, ZoneState, Zones,
+    LABEL_EXCLUDE_DISRUPTION, NodeZone, ReadyCounts, ZoneState, ZoneTracker,
 };
-use prova::controllers::taint_eviction::{Decision, Notice, Stay, Timer, shortest, stay};
+use prova::controllers::taint_eviction::{
+    EvictionEvent, EvictionTimer, TimerDecision, TolerationTime, min_toleration_time,
+    toleration_time,
+};
 use prova::kernel::OrderedMap;
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
@@ -78,16 +81,16 @@ fn zone_node(raw: &Value) -> Node {
 fn zone_state(input: &Value, expect: &Value) -> Result<(), String> {
     let nodes: Vec<Node> = list(&input["nodes"]).iter().map(zone_node).collect();
     let config = config();
-    let mut zones = Zones::default();
+    let mut zones = ZoneTracker::default();
     for (pass, (field, wanted)) in
         [("ready_before", "initial"), ("ready_after", "following")].into_iter().enumerate()
     {
-        let mut counts: OrderedMap<Zone, Count> = OrderedMap::new();
+        let mut counts: OrderedMap<NodeZone, ReadyCounts> = OrderedMap::new();
         for (node, ready) in nodes.iter().zip(list(&input[field])) {
-            zones.ensure(&Zone::of(node), &config);
+            zones.ensure(&NodeZone::of(node), &config);
             if node.metadata.labels.get(&LABEL_EXCLUDE_DISRUPTION).is_none() {
                 let ready = ready.as_str().map(status_of);
-                counts.entry(Zone::of(node)).or_default().add(ready);
+                counts.entry(NodeZone::of(node)).or_default().add(ready);
             }
         }
         let now = SimTime::from_secs(T0 + 5 * pass as u64);
@@ -154,7 +157,7 @@ fn looks(input: &Value) -> Option<(Conditions, bool, u64)> {
         let mut lease = Lease::default();
         lease.spec.renew_time = latest(&input["lease_renewed"], now).map(at);
         let lease = lease.spec.renew_time.is_some().then_some(lease);
-        let seen = Health::look(health, &node, lease.as_ref(), at(now));
+        let seen = NodeHealthData::look(health, &node, lease.as_ref(), at(now));
         if seen.is_silent(&config, at(now))
             && let Some(conditions) = unknown_conditions(&node, at(now))
         {
@@ -209,9 +212,10 @@ fn pods_not_ready(input: &Value, expect: &Value) -> Result<(), String> {
         let Some((_, true, now)) = looks(input) else { continue };
         for _ in 0..pods_per_node {
             let mut pod = ready_pod();
-            let marked = not_ready(&pod, at(now)).ok_or("a ready pod is not marked")?;
+            let marked =
+                pod_not_ready_condition(&pod, at(now)).ok_or("a ready pod is not marked")?;
             pod.status.conditions.set(marked, at(now));
-            same("marked again", &not_ready(&pod, at(now)), &None)?;
+            same("marked again", &pod_not_ready_condition(&pod, at(now)), &None)?;
             updates += 1;
         }
     }
@@ -247,23 +251,23 @@ fn tolerations(pairs: &Value) -> Vec<Toleration> {
 }
 
 /// How long a pod may stay where it is; one without a node does so for ever.
-fn stays(pod_node: &str, taints: &[Taint], tolerations: &[Toleration]) -> Stay {
+fn stays(pod_node: &str, taints: &[Taint], tolerations: &[Toleration]) -> TolerationTime {
     if pod_node.is_empty() || taints.is_empty() {
-        return Stay::Forever;
+        return TolerationTime::Forever;
     }
-    stay(taints, tolerations)
+    toleration_time(taints, tolerations)
 }
 
 /// When the pod goes, if it may stay so long, one state after the other, a moment apart.
-fn goes(states: &[Stay]) -> Option<Time> {
+fn goes(states: &[TolerationTime]) -> Option<Time> {
     let mut timer = None;
     for (now, stay) in (0u64..).zip(states) {
         let now = Time(SimTime::from_secs(T0) + Span::millis(10 * now));
-        timer = match Timer::decide(timer, *stay, now) {
-            Decision::Keep => timer,
-            Decision::Stay => None,
-            Decision::Go => return Some(now),
-            Decision::Start(timer) => Some(timer),
+        timer = match EvictionTimer::decide(timer, *stay, now) {
+            TimerDecision::Keep => timer,
+            TimerDecision::Stay => None,
+            TimerDecision::Go => return Some(now),
+            TimerDecision::Start(timer) => Some(timer),
         };
     }
     timer.map(|timer| timer.due)
@@ -306,12 +310,14 @@ fn evict_steps(input: &Value, expect: &Value) -> Result<(), String> {
     let (mut timer, mut runs) = (None, Vec::new());
     for (now, numbers) in (0u64..).zip(list(either(input, &["taint_steps", "taints"]))) {
         let now = Time(SimTime::from_secs(T0) + Span::millis(10 * now));
-        timer = match Timer::decide(timer, stays("node1", &taints(numbers), &tolerations), now) {
-            Decision::Keep => timer,
-            Decision::Stay => None,
-            Decision::Go => return Err("it goes at once".to_owned()),
-            Decision::Start(timer) => Some(timer),
-        };
+        timer =
+            match EvictionTimer::decide(timer, stays("node1", &taints(numbers), &tolerations), now)
+            {
+                TimerDecision::Keep => timer,
+                TimerDecision::Stay => None,
+                TimerDecision::Go => return Err("it goes at once".to_owned()),
+                TimerDecision::Start(timer) => Some(timer),
+            };
         runs.push(timer.is_some());
     }
     let queued = list(either(expect, &["queued", "queued_for_deletion"]));
@@ -341,7 +347,7 @@ fn event(case: &Case) -> Result<(), String> {
     let mut about = vec![("test", text_or(case.raw(), "test", "")), ("kind", case.kind())];
     leaves(input, "input", &mut about);
     let cancels = about.iter().any(|(_, text)| text.to_ascii_lowercase().contains("cancel"));
-    let notice = if cancels { Notice::Cancelled } else { Notice::Marked };
+    let notice = if cancels { EvictionEvent::Cancelled } else { EvictionEvent::Marked };
     let pod = text_or(input, "pod", "test/test");
     let (namespace, name) = pod.split_once('/').unwrap_or((pod, pod));
     let PendingEvent { about, kind, reason, message } =
@@ -384,8 +390,8 @@ fn delay(input: &Value, expect: &Value) -> Result<(), String> {
     let times: Vec<Option<i64>> =
         list(&input["tolerationSeconds"]).iter().map(Value::as_i64).collect();
     let wanted = match expect["delay_s"].as_u64() {
-        Some(secs) => Stay::For(Span::secs(secs)),
-        None => Stay::Forever,
+        Some(secs) => TolerationTime::For(Span::secs(secs)),
+        None => TolerationTime::Forever,
     };
-    same("delay", &shortest(&times), &wanted)
+    same("delay", &min_toleration_time(&times), &wanted)
 }

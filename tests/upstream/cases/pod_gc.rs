@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use prova::api::{Kind, Object, ObjectKey};
 use prova::controllers::controller_trait::Controller;
-use prova::controllers::pod_gc::{PodGarbageCollector, QUARANTINE_TIME, Sweep};
+use prova::controllers::pod_gc::{PodGarbageCollector, PodGcKey, QUARANTINE_TIME};
 use prova::kernel::{SimTime, Span};
 use serde_json::{Value, json};
 
@@ -32,7 +32,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
         world.unseen.insert((Kind::Node, node.key()), node);
     }
     let mut collector = PodGarbageCollector::new(&world.config);
-    world.look(&mut collector, &Sweep);
+    world.look(&mut collector, &PodGcKey);
     if let Some(halves) = input["after_half_quarantines"].as_u64() {
         same("deleted at once", &world.writes, &Vec::new())?;
         world.now += Span::nanos(QUARANTINE_TIME.as_nanos() / 2 * halves);
@@ -47,7 +47,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             let node = read(Kind::Node, node, 0)?;
             world.unseen.insert((Kind::Node, node.key()), node);
         }
-        world.look(&mut collector, &Sweep);
+        world.look(&mut collector, &PodGcKey);
     }
     let done = |verb: &str| -> BTreeSet<String> {
         let of = |(own, name): &(&str, String)| (*own == verb).then(|| name.clone());

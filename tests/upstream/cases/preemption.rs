@@ -10,7 +10,7 @@ use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::Profile;
 use prova::scheduler::node_info::{NodeId, PodInfo};
 use prova::scheduler::preemption::{
-    Candidate, Rules, best, by_importance, candidates, candidates_to_find,
+    Candidate, VictimPolicy, best, by_importance, candidates, candidates_to_find,
 };
 use serde_json::{Value, json};
 
@@ -164,7 +164,7 @@ fn find(input: &Value, snapshot: &mut Snapshot) -> Result<Vec<Candidate>, String
     let start = usize::try_from(start).unwrap_or(0) % nodes.len().max(1);
     let rule = text_or(input, "rule", "");
     let may_go = |other: &PodInfo| is_eligible(rule, &preemptor.pod, &other.pod);
-    let rules = Rules { may_go, order: order(text_or(input, "more_important", rule)) };
+    let rules = VictimPolicy { may_go, order: order(text_or(input, "more_important", rule)) };
     let profile = Profile::default();
     let all = (&nodes[..], start, enough);
     Ok(candidates((&profile, &preemptor), snapshot, all, &budgets, &rules))

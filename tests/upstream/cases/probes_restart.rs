@@ -8,7 +8,8 @@ use prova::api::{Container, PodPhase, PodSpec, PodStatus};
 use prova::client::{BackOff, requeue_delay};
 use prova::kernel::{Few, SimTime, Span};
 use prova::kubelet::{
-    About, Known, LastRun, Thresholds, container_status, has_started, pod_phase, should_restart,
+    LastRun, ObservedContainer, PodStatusContext, Thresholds, container_status, has_started,
+    pod_phase, should_restart,
 };
 use prova::wire::cri::{ProbeKind, RunState};
 use serde_json::{Value, json};
@@ -157,11 +158,16 @@ fn container_lost(input: &Value, expect: &Value) -> Result<(), String> {
         Some(word) => run_named(word)?,
         None => LastRun::Never,
     };
-    let known = Known { newest, ..Default::default() };
+    let known = ObservedContainer { newest, ..Default::default() };
     let deleting = input["pod_deleting"].as_bool().unwrap_or(false);
     let has_init = input["has_init_containers"].as_bool().unwrap_or(false);
     let container = Container { name: name.into(), ..Default::default() };
-    let got = container_status(&container, previous.as_ref(), &known, About { deleting, has_init });
+    let got = container_status(
+        &container,
+        previous.as_ref(),
+        &known,
+        PodStatusContext { deleting, has_init },
+    );
     let ContainerState { waiting, running, terminated } = &got.state;
     let (state, reason) = match (waiting, running, terminated) {
         (Some(waiting), ..) => ("waiting", waiting.reason.as_str()),

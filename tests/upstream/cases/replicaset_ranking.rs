@@ -7,7 +7,7 @@ use prova::api::pod::ContainerStatus;
 use prova::api::well_known_constants::READY;
 use prova::api::{Condition, Labels, Pod, PodPhase, Str, Time};
 use prova::controllers::replicaset::deletion_order::{
-    ANNOTATION_DELETION_COST, Ranked, Ranking, pods_to_delete,
+    ANNOTATION_DELETION_COST, DeletionOrder, RankedPod, pods_to_delete,
 };
 use prova::kernel::{SimTime, Span};
 use serde_json::Value;
@@ -21,7 +21,7 @@ const NOW: Time = Time(SimTime::from_secs(4_000_000_000));
 pub(crate) fn run(case: &Case) -> Result<(), String> {
     let (input, expect) = (case.input(), case.expect());
     let gate = |name: &str| input[name].as_bool().unwrap_or(true);
-    let ranking = Ranking {
+    let ranking = DeletionOrder {
         now: NOW,
         deletion_cost: gate("deletion_cost_feature"),
         logarithmic: gate("logarithmic_scale_down_feature"),
@@ -40,12 +40,12 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             same("equal", &Some(got), &expect["equal"].as_bool())
         }
         // Upstream sorts these without buckets of ages, which only makes the order finer.
-        "order" => order(input, expect, Ranking { logarithmic: false, ..ranking }),
+        "order" => order(input, expect, DeletionOrder { logarithmic: false, ..ranking }),
         _ => case.unknown_kind(),
     }
 }
 
-fn ranked(value: &Value, rank: &Value) -> Ranked {
+fn ranked(value: &Value, rank: &Value) -> RankedPod {
     (Arc::new(pod(value)), rank.as_u64().and_then(|rank| usize::try_from(rank).ok()).unwrap_or(0))
 }
 
@@ -83,7 +83,7 @@ fn pod(value: &Value) -> Pod {
 }
 
 /// The pods in the order in which they would be deleted; `input` has them in another one.
-fn order(input: &Value, expect: &Value, ranking: Ranking) -> Result<(), String> {
+fn order(input: &Value, expect: &Value, ranking: DeletionOrder) -> Result<(), String> {
     let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
     let given = [&input["pods"], &input["order"], input]
         .into_iter()

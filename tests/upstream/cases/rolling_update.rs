@@ -8,7 +8,7 @@ use prova::api::{
     Condition, ConditionStatus, Deployment, IntOrString, Labels, PodTemplateSpec, ReplicaSet, Str,
     Time, Uid,
 };
-use prova::controllers::deployment::proportional_scaling::Resize;
+use prova::controllers::deployment::proportional_scaling::ScaleOperation;
 use prova::controllers::deployment::{
     proportional_scaling, replica_counts, revision_history, rolling_update, status, template_hash,
 };
@@ -220,7 +220,7 @@ fn cleanup(case: &Case) -> Result<(), String> {
         Arc::new(rs)
     };
     let old: Vec<Arc<ReplicaSet>> = items.iter().zip(1..).map(set).collect();
-    let got = revision_history::superfluous(&deployment, &old).len();
+    let got = revision_history::replica_sets_to_prune(&deployment, &old).len();
     same("deletions", &Some(got as u64), &expect["deletions"].as_u64())
 }
 
@@ -242,7 +242,11 @@ fn fraction(input: &Value, expect: &Value) -> Result<(), String> {
         let max = int(&input["max_replicas_annotation"]);
         replica_counts::set_replicas_annotations(&mut rs, 0, max);
     }
-    same("fraction", &proportional_scaling::fraction(&deployment, &rs), &int(&expect["fraction"]))
+    same(
+        "fraction",
+        &proportional_scaling::replica_set_fraction(&deployment, &rs),
+        &int(&expect["fraction"]),
+    )
 }
 
 fn annotations(input: &Value, expect: &Value) -> Result<(), String> {
@@ -304,7 +308,7 @@ fn find_new(input: &Value, expect: &Value) -> Result<(), String> {
 }
 
 /// Whether anything was to be scaled, and to what.
-fn resized(steps: &[Resize], to: i32, expect: &Value, size: &str) -> Result<(), String> {
+fn resized(steps: &[ScaleOperation], to: i32, expect: &Value, size: &str) -> Result<(), String> {
     same("scaled", &Some(!steps.is_empty()), &expect["scaled"].as_bool())?;
     if expect[size].is_null() { Ok(()) } else { same(size, &to, &int(&expect[size])) }
 }
@@ -313,7 +317,7 @@ fn reconcile_new(input: &Value, expect: &Value) -> Result<(), String> {
     let deployment = deployment(input, "deployment_replicas");
     let new = Arc::new(replica_set("new", int(&input["new_replicas"]), 0));
     let old = Arc::new(replica_set("old", int(&input["old_replicas"]), 1));
-    let steps: Vec<Resize> =
+    let steps: Vec<ScaleOperation> =
         rolling_update::reconcile_new(&deployment, &[old, new.clone()], &new).into_iter().collect();
     let to = steps.first().map_or(new.spec.replicas, |step| step.to);
     resized(&steps, to, expect, "new_replicas")

@@ -3,7 +3,7 @@
 
 use prova::api::pod::PodSpec;
 use prova::api::{Labels, RawFields, Str};
-use prova::scheduler::fit_error::{FitError, Reason};
+use prova::scheduler::fit_error::{FilterReason, FitError};
 use prova::scheduler::framework::FilterPlugin;
 use prova::scheduler::plugins::node_resources_fit::NodeResourcesFit;
 use prova::scheduler::queue::backoff_duration;
@@ -92,7 +92,7 @@ fn message(case: &Case) -> Result<(), String> {
         ..FitError::default()
     };
     for reason in fixtures::list(&input["node_reasons"]) {
-        error.count(&Reason::Text(fixtures::text(reason)), 1);
+        error.count(&FilterReason::Text(fixtures::text(reason)), 1);
     }
     same("message", &error.to_string().as_str(), &text_or(case.expect(), "message", ""))
 }

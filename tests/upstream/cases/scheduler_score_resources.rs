@@ -6,7 +6,9 @@ use prova::scheduler::cluster_snapshot::Snapshot;
 use prova::scheduler::framework::ScorePlugin;
 use prova::scheduler::node_info::{NodeId, PodInfo};
 use prova::scheduler::plugins::node_resources_balanced_allocation::NodeResourcesBalancedAllocation;
-use prova::scheduler::plugins::node_resources_fit::{NodeResourcesFit, Strategy, broken_linear};
+use prova::scheduler::plugins::node_resources_fit::{
+    NodeResourcesFit, ScoringStrategy, broken_linear,
+};
 use prova::scheduler::plugins::resource_scoring_inputs::{ConfigError, WeightedResource};
 use serde_json::Value;
 
@@ -52,10 +54,10 @@ impl Scorer {
             fixtures::list(&input["resources"]).map(one).collect();
         let resources = resources?;
         let strategy = match text_or(input, "strategy", "") {
-            "LeastAllocated" => Strategy::LeastAllocated,
-            "MostAllocated" => Strategy::MostAllocated,
+            "LeastAllocated" => ScoringStrategy::LeastAllocated,
+            "MostAllocated" => ScoringStrategy::MostAllocated,
             "RequestedToCapacityRatio" => {
-                Strategy::RequestedToCapacityRatio(pairs_of_numbers(&input["shape"])?)
+                ScoringStrategy::RequestedToCapacityRatio(pairs_of_numbers(&input["shape"])?)
             }
             "BalancedAllocation" => {
                 return Ok(Scorer::Balanced(NodeResourcesBalancedAllocation { resources }));

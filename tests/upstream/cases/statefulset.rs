@@ -13,12 +13,14 @@ use prova::api::{
     Condition, Container, ControllerRevision, IntOrString, Kind, ObjectMeta, OwnerReference,
     PersistentVolumeClaim, Pod, PodPhase, StatefulSet, Str, Time, Uid,
 };
-use prova::controllers::controller_revisions::{self, Found, Seeking, Wanted};
-use prova::controllers::statefulset::plan_pod_changes::{
-    Act, Phases, Situation, max_unavailable, next,
+use prova::controllers::controller_revisions::{
+    self, DesiredRevision, PendingRevisionCall, RevisionLookup,
 };
-use prova::controllers::statefulset::pod_identity::{self, Version, revision_of};
-use prova::controllers::statefulset::{status, superfluous};
+use prova::controllers::statefulset::plan_pod_changes::{
+    OperationPhases, PodOperationKind, StatefulSetSnapshot, max_unavailable, plan_operations,
+};
+use prova::controllers::statefulset::pod_identity::{self, TemplateRevision, revision_of};
+use prova::controllers::statefulset::{status, truncate_history};
 use prova::kernel::SimTime;
 use prova::wire::api::{ApiCall, ApiOk};
 use serde_json::{Value, json};
@@ -62,8 +64,12 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
             if let Some(ready) = input["Ready"].as_str() {
                 set_ready(&mut pod, ready == "True");
             }
-            let counted =
-                status::calculate(&set, &[Arc::new(pod)], (&"a".into(), &"a".into(), 0), NOW);
+            let counted = status::calculate_status(
+                &set,
+                &[Arc::new(pod)],
+                (&"a".into(), &"a".into(), 0),
+                NOW,
+            );
             same("ready", &(counted.ready_replicas == 1), &wanted)
         }
         "owner" => owner(input, expect),
@@ -164,7 +170,7 @@ fn complete(input: &Value, expect: &Value) -> Result<(), String> {
         update_revision: "new".into(),
         ..StatefulSetStatus::default()
     };
-    status::complete(&set, &mut status);
+    status::complete_update(&set, &mut status);
     same("promoted", &Some(status.current_revision == "new"), &expect["promoted"].as_bool())
 }
 
@@ -181,7 +187,7 @@ fn owner(input: &Value, expect: &Value) -> Result<(), String> {
 }
 
 /// What no look may break.
-type Rule = fn(&StatefulSet, &[Arc<Pod>], &Phases) -> Result<(), String>;
+type Rule = fn(&StatefulSet, &[Arc<Pod>], &OperationPhases) -> Result<(), String>;
 
 /// A set with its pods and its history.
 struct Stage {
@@ -215,16 +221,16 @@ impl Stage {
 
     /// The revision of the template, made or renumbered as the controller does it.
     fn revision(&mut self) -> Result<(Arc<ControllerRevision>, i32), String> {
-        controller_revisions::sort(&mut self.revisions);
+        controller_revisions::sort_revisions(&mut self.revisions);
         let collisions = self.set.status.collision_count;
         let owner = (Kind::StatefulSet, &self.set.metadata);
         let mut found =
-            Wanted::new(owner, &self.set.spec.template, collisions).find(&self.revisions);
+            DesiredRevision::new(owner, &self.set.spec.template, collisions).find(&self.revisions);
         loop {
-            let (call, seeking): (ApiCall, Box<Seeking>) = match found {
-                Found::There(revision, collisions) => return Ok((revision, collisions)),
-                Found::Failed => return Err("no revision".to_owned()),
-                Found::Asks(call, seeking) => (call, seeking),
+            let (call, seeking): (ApiCall, Box<PendingRevisionCall>) = match found {
+                RevisionLookup::There(revision, collisions) => return Ok((revision, collisions)),
+                RevisionLookup::Failed => return Err("no revision".to_owned()),
+                RevisionLookup::Asks(call, seeking) => (call, seeking),
             };
             let (ApiCall::Create { object } | ApiCall::Update { object, .. }) = call else {
                 return Err("an unexpected call".to_owned());
@@ -241,13 +247,13 @@ impl Stage {
         let (update, collisions) = self.revision()?;
         let name = &self.set.status.current_revision;
         let current = self.revisions.iter().find(|it| it.metadata.name == *name).unwrap_or(&update);
-        let version = |of: &ControllerRevision| Version {
+        let version = |of: &ControllerRevision| TemplateRevision {
             revision: of.metadata.name.clone(),
             template: of.kept_template().unwrap_or_default(),
         };
         let (current, update) = (version(current), version(&update));
         let nothing = |_: &str| None::<Arc<PersistentVolumeClaim>>;
-        let phases = next(&Situation {
+        let phases = plan_operations(&StatefulSetSnapshot {
             set: &self.set,
             versions: (&current, &update),
             pods: &self.pods,
@@ -257,11 +263,11 @@ impl Stage {
         });
         (self.rule)(&self.set, &self.pods, &phases)?;
         let names = (&current.revision, &update.revision, collisions);
-        let mut counted = status::calculate(&self.set, &self.pods, names, NOW);
+        let mut counted = status::calculate_status(&self.set, &self.pods, names, NOW);
         let mut acted = false;
         for deed in phases.into_iter().flatten() {
             match deed.act {
-                Act::Create => {
+                PodOperationKind::Create => {
                     let mut pod = Pod::clone(&deed.pod);
                     self.uids += 1;
                     pod.metadata.uid = Uid::new(self.uids);
@@ -270,19 +276,19 @@ impl Stage {
                     self.pods.push(Arc::new(pod));
                     acted = true;
                 }
-                Act::Delete(update) => {
+                PodOperationKind::Delete(update) => {
                     counted.current_replicas -= i32::from(update);
                     self.pods.retain(|pod| !Arc::ptr_eq(pod, &deed.pod));
                     acted = true;
                 }
-                Act::Nothing | Act::Update(_) => {}
+                PodOperationKind::Nothing | PodOperationKind::Update(_) => {}
             }
         }
-        status::complete(&self.set, &mut counted);
+        status::complete_update(&self.set, &mut counted);
         acted |= counted != self.set.status;
         self.set.status = counted;
         let live = [current.revision.as_str(), update.revision.as_str()];
-        let old = superfluous(&self.set, &self.revisions, &self.pods, live);
+        let old = truncate_history(&self.set, &self.revisions, &self.pods, live);
         for call in old {
             let ApiCall::Delete { key, .. } = call else { continue };
             self.revisions.retain(|known| known.metadata.name != key.name);
@@ -403,14 +409,20 @@ fn invariant(input: &Value) -> Result<(), String> {
 }
 
 /// A pod is made when all before it are there, and deleted when none behind it is.
-fn ordered_rule(_: &StatefulSet, pods: &[Arc<Pod>], phases: &Phases) -> Result<(), String> {
+fn ordered_rule(
+    _: &StatefulSet,
+    pods: &[Arc<Pod>],
+    phases: &OperationPhases,
+) -> Result<(), String> {
     let there: Vec<i32> = pods.iter().map(|pod| pod_identity::ordinal(pod)).collect();
     for deed in phases.iter().flatten() {
         let own = pod_identity::ordinal(&deed.pod);
         let good = match deed.act {
-            Act::Create => (0..own).all(|before| there.contains(&before)),
-            Act::Delete(false) => !there.iter().any(|other| *other > own),
-            Act::Nothing | Act::Delete(true) | Act::Update(_) => true,
+            PodOperationKind::Create => (0..own).all(|before| there.contains(&before)),
+            PodOperationKind::Delete(false) => !there.iter().any(|other| *other > own),
+            PodOperationKind::Nothing
+            | PodOperationKind::Delete(true)
+            | PodOperationKind::Update(_) => true,
         };
         same("order", &good, &true)?;
     }

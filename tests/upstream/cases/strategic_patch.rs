@@ -1,11 +1,11 @@
 //! `k8s/strategic_patch`: what `kubectl apply` makes of three versions of an object.
 
-use prova::kubectl::three_way_merge::Strategy;
+use prova::kubectl::three_way_merge::MergeStrategy;
 
 use super::case::{Case, same, text_or};
 
 /// The type of upstream's tests: it has a field for every way to merge.
-const MERGE_ITEM: Strategy<'static> = Strategy {
+const MERGE_ITEM: MergeStrategy<'static> = MergeStrategy {
     keys: &[("mergingList", "name"), ("mergeItemPtr", "name"), ("retainKeysMergingList", "name")],
     sets: &["mergingIntList"],
     retained: &["retainKeysMap", "retainKeysMergingList"],
@@ -19,7 +19,7 @@ pub(crate) fn run(case: &Case) -> Result<(), String> {
     }
     let strategy = match text_or(input, "type", "") {
         "MergeItem" => MERGE_ITEM,
-        "custom" => Strategy::CUSTOM,
+        "custom" => MergeStrategy::CUSTOM,
         other => return Err(format!("unknown type {other:?}")),
     };
     let got = strategy.merged(&input["present"], &input["last"], &input["now"]);

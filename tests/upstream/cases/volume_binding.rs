@@ -7,10 +7,10 @@ use prova::api::persistent_volume::best_match;
 use prova::api::{
     Kind, Object, ObjectKey, PersistentVolume, PersistentVolumeClaim, Resource, StorageClass, Str,
 };
-use prova::controllers::volume_binder::{Key, VolumeBinderController};
+use prova::controllers::volume_binder::{VolumeBinderController, VolumeBinderKey};
 use prova::scheduler::framework::{FilterPlugin, PreFiltered};
 use prova::scheduler::plugins::volume_binding::VolumeBinding;
-use prova::scheduler::volume_binder::Choice;
+use prova::scheduler::volume_binder::VolumeChoice;
 use serde_json::{Value, json};
 
 use super::case::{Case, same, text_or};
@@ -174,9 +174,9 @@ fn place(input: &Value, volumes: Vec<Arc<PersistentVolume>>, expect: &Value) -> 
     let info = snapshot.node(id);
     let labels = info.labels().cloned().unwrap_or_default();
     let choices = state.choose(&info.name, &labels).unwrap_or_default();
-    let name = |choice: Choice| match choice {
-        Choice::Volume(own) => own.metadata.name.clone(),
-        Choice::Provision => Str::from("new"),
+    let name = |choice: VolumeChoice| match choice {
+        VolumeChoice::Volume(own) => own.metadata.name.clone(),
+        VolumeChoice::Provision => Str::from("new"),
     };
     let claims = state.waiting.iter().map(|own| own.claim.metadata.name.to_string());
     let got: BTreeMap<String, String> =
@@ -192,11 +192,11 @@ fn sync(input: &Value, volumes: Vec<Arc<PersistentVolume>>, expect: &Value) -> R
     for own in list(&input["classes"]) {
         world.put(Object::StorageClass(read(Kind::StorageClass, class(own))?));
     }
-    let mut looked_at = Key::Volume(ObjectKey::new("", first));
+    let mut looked_at = VolumeBinderKey::Volume(ObjectKey::new("", first));
     for own in list(&input["claims"]) {
         let own = read::<PersistentVolumeClaim>(Kind::PersistentVolumeClaim, claim(own))?;
         if text_or(input, "look_at", "claim") == "claim" {
-            looked_at = Key::Claim(own.metadata.key());
+            looked_at = VolumeBinderKey::Claim(own.metadata.key());
         }
         world.put(Object::PersistentVolumeClaim(own));
     }

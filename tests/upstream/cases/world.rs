@@ -3,9 +3,11 @@
 use std::collections::BTreeMap;
 
 use prova::api::{Kind, Object, ObjectKey, PodPhase, Time};
-use prova::client::{Feed, InformerId};
+use prova::client::{InformerId, InformerUpdate};
 use prova::controllers::Config;
-use prova::controllers::controller_trait::{Answer, Controller, Next, PendingEvent, View};
+use prova::controllers::controller_trait::{
+    CallResult, Controller, ControllerView, NextStep, PendingEvent,
+};
 use prova::controllers::informers::Caches;
 use prova::kernel::SimTime;
 use prova::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason, WatchChange};
@@ -41,7 +43,7 @@ impl World {
 
     fn show(&mut self, kind: Kind, change: WatchChange) {
         let id = InformerId(u16::try_from(kind.index()).unwrap_or(u16::MAX));
-        self.caches.apply(id, Feed::Change(change), &mut |_, _| {});
+        self.caches.apply(id, InformerUpdate::Change(change), &mut |_, _| {});
     }
 
     /// An object comes or changes.
@@ -61,15 +63,16 @@ impl World {
         let mut before = None;
         for _ in 0..STEPS_MAX {
             let now = Time(self.now);
-            let view = View { now, event: None, caches: &self.caches, config: &self.config };
+            let view =
+                ControllerView { now, event: None, caches: &self.caches, config: &self.config };
             let plan = match before.take() {
                 None => controller.reconcile(&view, key),
                 Some((progress, answers)) => controller.resume(&view, key, progress, answers),
             };
             self.said.extend(plan.events);
-            let answers: Vec<Answer> =
+            let answers: Vec<CallResult> =
                 plan.calls.into_iter().map(|call| self.answer(call)).collect();
-            let Next::Resume(progress) = plan.next else { return };
+            let NextStep::Resume(progress) = plan.next else { return };
             before = Some((progress, answers));
         }
         panic!("not done after {STEPS_MAX} steps");
@@ -81,7 +84,7 @@ impl World {
         unseen.or_else(|| self.caches.object(kind, key)).ok_or_else(missing)
     }
 
-    fn answer(&mut self, call: ApiCall) -> Answer {
+    fn answer(&mut self, call: ApiCall) -> CallResult {
         let refused = || Err(Status::new(StatusReason::BadRequest, "nobody asks for this here"));
         match call {
             ApiCall::Get { kind, key } => self.find(kind, &key).map(ApiOk::Object),

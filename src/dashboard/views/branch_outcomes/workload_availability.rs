@@ -8,7 +8,7 @@ use crate::api::Object;
 use crate::api::ObjectKey;
 use crate::api::Str;
 use crate::api::well_known_constants;
-use crate::cluster::Role as Seat;
+use crate::cluster::ActorRole as Seat;
 use crate::dashboard::picture::AvailabilityGap;
 use crate::kernel::{KernelNote, OrderedMap, OrderedSet, SimTime, Slot};
 use crate::observe::{Change, Observation, What};

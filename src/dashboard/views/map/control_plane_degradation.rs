@@ -2,7 +2,7 @@
 //! and rejected requests.
 
 use crate::api::Kind;
-use crate::cluster::Role as Seat;
+use crate::cluster::ActorRole as Seat;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{Degradation, EtcdMemberView};
 use crate::dashboard::view_context::ViewContext;

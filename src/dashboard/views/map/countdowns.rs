@@ -9,8 +9,8 @@ use crate::api::{
     Kind, Node as NodeObject, Object, ObjectKey, PersistentVolume, Pod, Resource as _,
     VolumeAttachment, well_known_constants,
 };
-use crate::controllers::attach_detach::{MAX_WAIT_FOR_UNMOUNT, needs_disks};
-use crate::controllers::taint_eviction::{Stay, no_execute, stay};
+use crate::controllers::attach_detach::{MAX_WAIT_FOR_UNMOUNT, needs_volumes};
+use crate::controllers::taint_eviction::{TolerationTime, no_execute_taints, toleration_time};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
     ClusterPicture, Countdown, NodeView, PodDisplayState, ReportedStatus, TimeoutKind,
@@ -63,7 +63,7 @@ fn countdown(
 
 /// The first eviction from a node with `NoExecute` taints.
 fn next_eviction(cx: &ViewContext<'_>, node: &NodeObject) -> Option<TimeoutWindow> {
-    let taints = no_execute(&node.spec.taints);
+    let taints = no_execute_taints(&node.spec.taints);
     let first = taints.first()?;
     let has_taint = |object: &Option<Object>| matches!(object, Some(Object::Node(node)) if node.spec.taints.contains(first));
     let added = |(_, change): &(SimTime, &Change)| {
@@ -76,7 +76,9 @@ fn next_eviction(cx: &ViewContext<'_>, node: &NodeObject) -> Option<TimeoutWindo
     let pods = pods
         .filter(|pod| !is_of_system(pod) && !pod.metadata.is_terminating() && !pod.is_terminal());
     let wait = |pod: &Pod| {
-        let Stay::For(span) = stay(&taints, &pod.spec.tolerations) else { return None };
+        let TolerationTime::For(span) = toleration_time(&taints, &pod.spec.tolerations) else {
+            return None;
+        };
         let created = pod.metadata.creation_timestamp.map_or(since, |time| time.0);
         Some((since.max(created) + span, span))
     };
@@ -97,7 +99,7 @@ fn next_forced_detach(cx: &ViewContext<'_>, node: &NodeObject) -> Option<Timeout
         let needs = |pod: &Pod| {
             pod.spec.node_name == *name
                 && pod.metadata.namespace == claim.namespace
-                && needs_disks(pod)
+                && needs_volumes(pod)
                 && pod.claim_names().any(|claim_name| claim_name == claim.name)
         };
         if model.pods_on(name).any(needs) {

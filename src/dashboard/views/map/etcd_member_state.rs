@@ -1,6 +1,6 @@
 //! Collects the state of etcd's members, and whether writes are possible.
 
-use crate::cluster::{Group, Role as Seat};
+use crate::cluster::{ActorRole as Seat, ElectionGroup};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{EtcdMemberState, EtcdMemberView, WriteOutage};
 use crate::dashboard::view_context::ViewContext;
@@ -30,7 +30,7 @@ pub(super) fn members(cx: &ViewContext<'_>) -> Vec<EtcdMemberView> {
 
 /// The live leader with the highest term.
 pub(in crate::dashboard::views) fn leader(cx: &ViewContext<'_>) -> Option<Slot> {
-    cx.run.sim().world().leader(Group::Etcd, |slot| is_alive(cx, slot))
+    cx.run.sim().world().leader(ElectionGroup::Etcd, |slot| is_alive(cx, slot))
 }
 
 /// Whether a running member is partitioned from the majority.

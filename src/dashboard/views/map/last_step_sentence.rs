@@ -1,6 +1,6 @@
 //! Describes the last simulation step in one sentence: sender, action and receiver.
 
-use crate::cluster::Role as Seat;
+use crate::cluster::ActorRole as Seat;
 use crate::dashboard::notable_facts::is_notable;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Slot;

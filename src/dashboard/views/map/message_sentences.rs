@@ -1,7 +1,7 @@
 //! Selects the sentence that describes a message or a timer, by its name in the message log.
 
 use crate::api::Kind;
-use crate::cluster::{Directory, Role as Seat};
+use crate::cluster::{ActorRole as Seat, Directory};
 use crate::kernel::Slot;
 use crate::observe::Delivery;
 use crate::texts::dashboard::views::last_step_sentences::Step as W;

@@ -39,7 +39,7 @@ mod workload_state;
 use crate::api::Kind;
 use crate::api::ObjectKey;
 use crate::api::well_known_constants;
-use crate::cluster::Group;
+use crate::cluster::ElectionGroup;
 use crate::dashboard::page_model::{Block, Page, Target, Text};
 use crate::dashboard::picture::{
     ClientSummary, ClusterPicture, ElectedComponent, LayerKind, MAX_NODE_CARDS, Picture,
@@ -155,10 +155,11 @@ fn idle_components(cx: &ViewContext<'_>) -> Vec<ElectedComponent> {
         let key = ObjectKey::new(well_known_constants::NS_KUBE_SYSTEM, lease);
         world.find(Kind::Lease, &key).is_some()
     };
-    let has_leader = |group: Group| world.leader(group, |slot| is_alive(cx, slot)).is_some();
+    let has_leader =
+        |group: ElectionGroup| world.leader(group, |slot| is_alive(cx, slot)).is_some();
     let components = [
-        (ElectedComponent::Scheduler, Group::Scheduler, "kube-scheduler"),
-        (ElectedComponent::Controllers, Group::Controllers, "kube-controller-manager"),
+        (ElectedComponent::Scheduler, ElectionGroup::Scheduler, "kube-scheduler"),
+        (ElectedComponent::Controllers, ElectionGroup::Controllers, "kube-controller-manager"),
     ];
     let idle =
         components.into_iter().filter(|(_, group, lease)| !has_leader(*group) && has_lease(lease));
@@ -168,7 +169,7 @@ fn idle_components(cx: &ViewContext<'_>) -> Vec<ElectedComponent> {
 fn client_totals(cx: &ViewContext<'_>) -> Option<ClientSummary> {
     let clients = cx.run.sim().world().clients();
     let (served, lost) = cx.seen.metrics.all_requests();
-    let rate: u64 = clients.iter().map(crate::traffic::Traffic::rate).sum();
+    let rate: u64 = clients.iter().map(crate::traffic::TrafficGenerator::rate).sum();
     let customers = ClientSummary { rate, late: cx.seen.flow.sum_of_late(cx.run.now()), lost };
     (!clients.is_empty() && (rate > 0 || served + lost > 0)).then_some(customers)
 }

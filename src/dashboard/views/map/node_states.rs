@@ -9,7 +9,7 @@ use crate::api::Resource as _;
 use crate::api::Str;
 use crate::api::Taint;
 use crate::api::well_known_constants;
-use crate::cluster::{Machine, Role as Seat};
+use crate::cluster::{ActorRole as Seat, ClusterMachine};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
     MAX_NODE_CARDS, MachineFault, NodeView, PodDisplayState, ReportedStatus, ZoneView,
@@ -73,7 +73,7 @@ fn workers_by_zone<'s>(
         let name = plan.name.as_str();
         zones.entry(zone_of(plan)).or_default().push((name, get_node(name)));
     }
-    let runs_control_plane = |host: &&Machine| {
+    let runs_control_plane = |host: &&ClusterMachine| {
         host.slots.iter().filter_map(|slot| directory.role(*slot)).any(is_control_plane)
     };
     let planes = directory
@@ -129,7 +129,7 @@ fn scan_context(cx: &ViewContext<'_>, is_large: bool) -> NodeScanContext {
 pub(super) fn count_pending_as_lost(cx: &ViewContext<'_>, answers: &mut OrderedMap<Str, Answers>) {
     let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     for (machine, pod, _) in
-        sim.world().clients().iter().flat_map(crate::traffic::Traffic::under_way)
+        sim.world().clients().iter().flat_map(crate::traffic::TrafficGenerator::under_way)
     {
         let pod = pod.and_then(|key| cx.seen.model.get(Kind::Pod, key));
         let pod = pod.and_then(crate::api::Pod::of).map(|pod| pod.spec.node_name.clone());

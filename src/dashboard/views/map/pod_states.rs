@@ -15,7 +15,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::narration::fact_sentence::workload_of;
 use crate::observe::{Asked, Health, PodState, is_of_system};
-use crate::runtime::Life;
+use crate::runtime::PodActivity;
 
 use super::node_states::pod_state_for_fault;
 
@@ -57,7 +57,8 @@ pub(super) fn pods_on_node(
         cx.seen.model.pods_on(node).filter(|pod| !running_uids.contains(&pod.metadata.uid));
     let is_active = |pod: &&Told| !pod.is_terminal();
     for object in not_started.filter(is_active) {
-        let display = pod_state_for_fault(fault).or_else(|| display_state(object, Life::Rests));
+        let display =
+            pod_state_for_fault(fault).or_else(|| display_state(object, PodActivity::Rests));
         pods.extend(display.map(|display| (object, display)));
     }
     pods.retain(|(pod, _)| pod.metadata.namespace != well_known_constants::NS_KUBE_SYSTEM);
@@ -66,7 +67,7 @@ pub(super) fn pods_on_node(
     let to_tile = |(object, display): (&Told, PodDisplayState)| {
         let mut tile = build_pod(cx, object, display, versions);
         tile.lags = running.iter().any(|(pod, activity)| {
-            *activity == Life::Lags && pod.metadata.uid == object.metadata.uid
+            *activity == PodActivity::Lags && pod.metadata.uid == object.metadata.uid
         });
         if let Some(reason) =
             (display == PodDisplayState::Starts(0)).then(|| stuck_reason(cx, object)).flatten()
@@ -94,24 +95,26 @@ fn stuck_reason(cx: &ViewContext<'_>, object: &Told) -> Option<String> {
 }
 
 /// Returns `None` for a pod that has finished.
-fn display_state(object: &Told, activity: Life) -> Option<PodDisplayState> {
+fn display_state(object: &Told, activity: PodActivity) -> Option<PodDisplayState> {
     let state = PodState::of(object);
     Some(match activity {
-        Life::Fetches(progress) => PodDisplayState::Starts(progress / 2),
-        Life::Starts(progress) => PodDisplayState::Starts(500 + progress / 2),
+        PodActivity::Fetches(progress) => PodDisplayState::Starts(progress / 2),
+        PodActivity::Starts(progress) => PodDisplayState::Starts(500 + progress / 2),
         // One container is running and another is failing.
-        Life::Works(_) if state.health == Health::Bad && object.spec.containers.len() > 1 => {
+        PodActivity::Works(_)
+            if state.health == Health::Bad && object.spec.containers.len() > 1 =>
+        {
             PodDisplayState::Broken
         }
-        Life::Works(wait) if wait > OVERLOAD_LATENCY => PodDisplayState::Full,
-        Life::Works(_) => PodDisplayState::Works,
-        Life::Lags => PodDisplayState::Full,
-        Life::Hangs => PodDisplayState::Broken,
-        Life::Ends => PodDisplayState::Ends,
-        Life::Rests if state.ended => return None,
-        Life::Rests if state.health == Health::Bad => PodDisplayState::Broken,
-        Life::Rests if object.metadata.is_terminating() => PodDisplayState::Ends,
-        Life::Rests => PodDisplayState::Starts(0),
+        PodActivity::Works(wait) if wait > OVERLOAD_LATENCY => PodDisplayState::Full,
+        PodActivity::Works(_) => PodDisplayState::Works,
+        PodActivity::Lags => PodDisplayState::Full,
+        PodActivity::Hangs => PodDisplayState::Broken,
+        PodActivity::Ends => PodDisplayState::Ends,
+        PodActivity::Rests if state.ended => return None,
+        PodActivity::Rests if state.health == Health::Bad => PodDisplayState::Broken,
+        PodActivity::Rests if object.metadata.is_terminating() => PodDisplayState::Ends,
+        PodActivity::Rests => PodDisplayState::Starts(0),
     })
 }
 

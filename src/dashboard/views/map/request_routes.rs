@@ -6,7 +6,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::{OrderedSet, Span};
 use crate::narration::client_names::client_name;
-use crate::traffic::Traffic;
+use crate::traffic::TrafficGenerator;
 
 const RECENT_LOSS_WINDOW: Span = Span::secs(3);
 
@@ -49,7 +49,11 @@ fn merge_routes(per_client: Vec<ClientRoute>) -> Vec<ClientRoute> {
     routes
 }
 
-fn client_route(cx: &ViewContext<'_>, traffic: &Traffic, down: &OrderedSet<&Str>) -> ClientRoute {
+fn client_route(
+    cx: &ViewContext<'_>,
+    traffic: &TrafficGenerator,
+    down: &OrderedSet<&Str>,
+) -> ClientRoute {
     let client = traffic.client();
     let services: Vec<&ObjectKey> =
         std::iter::once(&client.service).chain(client.through.iter()).collect();
@@ -68,7 +72,7 @@ fn client_route(cx: &ViewContext<'_>, traffic: &Traffic, down: &OrderedSet<&Str>
     let last =
         || services.iter().position(|key| last.is_some_and(|path| path.end.told_of() == *key));
     let breaks_at = hops.iter().position(|(_, is_up)| !is_up).or_else(last).unwrap_or(0);
-    let orders_here = |other: &Traffic| {
+    let orders_here = |other: &TrafficGenerator| {
         other.client().service == client.service && !other.client().through.is_empty()
     };
     ClientRoute {
@@ -84,7 +88,7 @@ fn client_route(cx: &ViewContext<'_>, traffic: &Traffic, down: &OrderedSet<&Str>
 }
 
 /// The current health of a client's requests.
-pub(super) fn client_state(cx: &ViewContext<'_>, traffic: &Traffic) -> ElementState {
+pub(super) fn client_state(cx: &ViewContext<'_>, traffic: &TrafficGenerator) -> ElementState {
     let (name, now) = (&traffic.client().name, cx.run.now());
     let Some(counts) = cx.seen.metrics.clients.get(name) else { return ElementState::Idle };
     let (lost, total) = counts.lately();

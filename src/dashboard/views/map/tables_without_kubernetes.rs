@@ -7,7 +7,7 @@ use crate::dashboard::page_model::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::{column, fact_summary, status_line};
-use crate::hosts::{ByHand, Line};
+use crate::hosts::{AddressTableRow, ManualDeployment};
 use crate::lab::{HostContainers, aboard};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactId, What};
@@ -16,14 +16,18 @@ use crate::texts::dashboard::views::cluster_map::HandWords;
 use crate::texts::dashboard::views::cluster_picture::ByHand as Person;
 use crate::texts::dashboard::views::flow_diagrams::Sheet as W;
 use crate::wire::Note;
-use crate::wire::manual_deployment_messages::Hand;
+use crate::wire::manual_deployment_messages::ManualAction;
 
 const DOWN_NAMES_MAX: usize = 4;
 /// The maximum number of events in a machine's history.
 const HISTORY_MAX: usize = 12;
 
 /// Opens the table of all machines, or the page of one machine.
-pub(super) fn detail_page(cx: &ViewContext<'_>, plan: &ByHand, target: &Target) -> Option<Page> {
+pub(super) fn detail_page(
+    cx: &ViewContext<'_>,
+    plan: &ManualDeployment,
+    target: &Target,
+) -> Option<Page> {
     match target {
         Target::Named(name) => (name == "machines").then(|| page(cx)),
         Target::Object(Kind::Node, key) => Some(machine_page(cx, plan, &key.name)),
@@ -86,14 +90,14 @@ fn status_text(cx: &ViewContext<'_>, host: &HostContainers) -> Text {
     Text::state(role, format!("{up}/{}", host.planned), cx.ascii)
 }
 
-pub(super) fn address_table(cx: &ViewContext<'_>, machine: &str) -> Vec<Line> {
+pub(super) fn address_table(cx: &ViewContext<'_>, machine: &str) -> Vec<AddressTableRow> {
     let index = cx.run.plan().cluster.nodes.iter().position(|node| node.name == machine);
     let hosts = cx.run.sim().world().hosts();
     hosts.zip(index).map(|(hosts, index)| hosts.table(index)).unwrap_or_default()
 }
 
 /// Shows a machine's containers and its manually maintained address table.
-fn machine_page(cx: &ViewContext<'_>, plan: &ByHand, machine: &str) -> Page {
+fn machine_page(cx: &ViewContext<'_>, plan: &ManualDeployment, machine: &str) -> Page {
     let text = |key: HandWords| key.text(cx.lang);
     let host = aboard(cx.run, machine);
     let containers = plan.containers.iter().filter(|container| container.machine == machine);
@@ -128,7 +132,7 @@ fn machine_page(cx: &ViewContext<'_>, plan: &ByHand, machine: &str) -> Page {
     Page { title, blocks }
 }
 
-fn address_block(cx: &ViewContext<'_>, lines: &[Line]) -> Block {
+fn address_block(cx: &ViewContext<'_>, lines: &[AddressTableRow]) -> Block {
     let text = |key: HandWords| key.text(cx.lang);
     let columns = vec![
         column(text(HandWords::Service), SizeTier::Small, 12, 0),
@@ -155,7 +159,7 @@ fn lookup_diagram(
     cx: &ViewContext<'_>,
     machine: &str,
     host: &HostContainers,
-    lines: &[Line],
+    lines: &[AddressTableRow],
 ) -> Diagram {
     let lang = cx.lang;
     let target = Some(Target::Object(Kind::Node, ObjectKey::new("", machine)));
@@ -252,7 +256,7 @@ pub(in crate::dashboard::views) fn explanation_page(
     let is_relevant = |(_, fact): &(FactId, &Fact)| match &fact.what {
         What::Noted(Note::Hand(action)) => {
             let is_all = action.container.is_empty() || action.count > 1;
-            matches!(action.what, Hand::Slept | Hand::Woke)
+            matches!(action.what, ManualAction::Slept | ManualAction::Woke)
                 || action.machine == *machine && (is_all || is_selected(&action.container))
         }
         What::Noted(Note::Fault { machines, pods, .. }) if pods.is_empty() => {

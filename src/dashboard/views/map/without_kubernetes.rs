@@ -8,12 +8,12 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::natural_sort_key;
-use crate::hosts::{ByHand, Container, Doing, Watch};
+use crate::hosts::{AdminActivity, CurrentAdminTask, ManualContainer, ManualDeployment};
 use crate::kernel::{ActorState, OrderedMap, SimTime, Span};
 use crate::lab::aboard;
 use crate::narration::number_format;
 use crate::observe::Answers;
-use crate::runtime::Life;
+use crate::runtime::PodActivity;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::{ByHand as W, Headline as Say};
 use crate::texts::dashboard::views::objects::ObjectWords;
@@ -25,7 +25,7 @@ use super::{
 /// A container whose requests wait longer than this is shown as overloaded.
 const OVERLOAD_LATENCY: Span = Span::millis(250);
 
-pub(super) fn build_picture(cx: &ViewContext<'_>, plan: &ByHand) -> ClusterPicture {
+pub(super) fn build_picture(cx: &ViewContext<'_>, plan: &ManualDeployment) -> ClusterPicture {
     let mut answers = cx.seen.flow.of_late(cx.run.now());
     node_states::count_pending_as_lost(cx, &mut answers);
     let zones = build_zones(cx, plan, &answers);
@@ -57,7 +57,7 @@ pub(super) fn build_picture(cx: &ViewContext<'_>, plan: &ByHand) -> ClusterPictu
 
 fn build_zones(
     cx: &ViewContext<'_>,
-    plan: &ByHand,
+    plan: &ManualDeployment,
     answers: &OrderedMap<Str, Answers>,
 ) -> Vec<ZoneView> {
     let mut zones: OrderedMap<&str, Vec<&str>> = OrderedMap::new();
@@ -77,7 +77,7 @@ fn build_zones(
 
 fn build_machine(
     cx: &ViewContext<'_>,
-    plan: &ByHand,
+    plan: &ManualDeployment,
     (index, name): (usize, &str),
     answers: &OrderedMap<Str, Answers>,
 ) -> NodeView {
@@ -89,7 +89,7 @@ fn build_machine(
         Some(ActorState::Running) | None => None,
     };
     let running = sim.world().aboard(name, cx.run.now());
-    let activities: OrderedMap<&Str, Life> =
+    let activities: OrderedMap<&Str, PodActivity> =
         running.iter().map(|(pod, activity)| (&pod.metadata.name, *activity)).collect();
     let since = cx.run.now().since(SimTime::ZERO);
     let specs = plan.containers.iter().filter(|spec| spec.machine == name);
@@ -116,20 +116,20 @@ fn build_machine(
 
 fn build_container(
     cx: &ViewContext<'_>,
-    spec: &Container,
+    spec: &ManualContainer,
     fault: Option<MachineFault>,
-    activity: Option<&Life>,
+    activity: Option<&PodActivity>,
 ) -> PodView {
     let display = match activity {
         _ if fault.is_some() => PodDisplayState::Gone,
-        None | Some(Life::Rests) => PodDisplayState::Broken,
-        Some(Life::Fetches(progress)) => PodDisplayState::Starts(progress / 2),
-        Some(Life::Starts(progress)) => PodDisplayState::Starts(500 + progress / 2),
-        Some(Life::Works(wait)) if *wait > OVERLOAD_LATENCY => PodDisplayState::Full,
-        Some(Life::Works(_)) => PodDisplayState::Works,
-        Some(Life::Lags) => PodDisplayState::Full,
-        Some(Life::Hangs) => PodDisplayState::Broken,
-        Some(Life::Ends) => PodDisplayState::Ends,
+        None | Some(PodActivity::Rests) => PodDisplayState::Broken,
+        Some(PodActivity::Fetches(progress)) => PodDisplayState::Starts(progress / 2),
+        Some(PodActivity::Starts(progress)) => PodDisplayState::Starts(500 + progress / 2),
+        Some(PodActivity::Works(wait)) if *wait > OVERLOAD_LATENCY => PodDisplayState::Full,
+        Some(PodActivity::Works(_)) => PodDisplayState::Works,
+        Some(PodActivity::Lags) => PodDisplayState::Full,
+        Some(PodActivity::Hangs) => PodDisplayState::Broken,
+        Some(PodActivity::Ends) => PodDisplayState::Ends,
     };
     let orders = cx.seen.disks.orders_by_hand(&spec.name);
     PodView {
@@ -141,7 +141,7 @@ fn build_container(
         look: display,
         word: W::Down.text(cx.lang).to_owned(),
         cpu: 0,
-        lags: activity == Some(&Life::Lags),
+        lags: activity == Some(&PodActivity::Lags),
         replaced: false,
     }
 }
@@ -157,7 +157,7 @@ fn count_stale_addresses(cx: &ViewContext<'_>, machine: &str) -> usize {
 fn admin_knowledge(
     cx: &ViewContext<'_>,
     node: &NodeView,
-    watch: &Watch,
+    watch: &AdminActivity,
     stale: usize,
 ) -> MachineKnowledge {
     let lang = cx.lang;
@@ -194,7 +194,11 @@ fn admin_knowledge(
     }
 }
 
-fn describe_admin_activity(cx: &ViewContext<'_>, plan: &ByHand, watch: &Watch) -> String {
+fn describe_admin_activity(
+    cx: &ViewContext<'_>,
+    plan: &ManualDeployment,
+    watch: &AdminActivity,
+) -> String {
     let lang = cx.lang;
     let rough = |span: Span| [("span", number_format::rough(lang, span))];
     if let Some(until) = watch.asleep_until {
@@ -205,8 +209,8 @@ fn describe_admin_activity(cx: &ViewContext<'_>, plan: &ByHand, watch: &Watch) -
     }
     let text = match &watch.doing {
         None => return W::Rests.fill(lang, &rough(plan.looks_every)),
-        Some(Doing::Starts(name)) => W::Starts.fill(lang, &[("name", name.as_str())]),
-        Some(Doing::Copies(name)) => W::Copies.fill(lang, &[("name", name.as_str())]),
+        Some(CurrentAdminTask::Starts(name)) => W::Starts.fill(lang, &[("name", name.as_str())]),
+        Some(CurrentAdminTask::Copies(name)) => W::Copies.fill(lang, &[("name", name.as_str())]),
     };
     let queue = W::Queue.fill(lang, &[("count", watch.waiting.to_string())]);
     if watch.waiting == 0 { text } else { format!("{text}; {queue}") }
@@ -228,7 +232,7 @@ fn format_container_totals(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> St
 /// Describes the most important condition and its consequence.
 fn headline(
     cx: &ViewContext<'_>,
-    (cluster, watch): (&ClusterPicture, &Watch),
+    (cluster, watch): (&ClusterPicture, &AdminActivity),
     stale: usize,
 ) -> Headline {
     let lang = cx.lang;

@@ -1,6 +1,6 @@
 //! The `MutatingAdmissionWebhook` and `ValidatingAdmissionWebhook` plugins: call external webhooks.
 //!
-//! Those that may change an object are asked one after the other, the others all at one time.
+//! Mutating webhooks are called in sequence and validating webhooks in parallel.
 //!
 //! Source: kubernetes/apiserver:pkg/admission/plugin/webhook/{mutating,validating}/dispatcher.go,
 //! pkg/admission/plugin/webhook/errors/statuserror.go.
@@ -8,87 +8,89 @@
 use crate::api::{Object, Str};
 use crate::kernel::Span;
 use crate::wire::api::StatusReason;
-use crate::wire::node_machine_messages::Target;
+use crate::wire::node_machine_messages::TargetEndpoint;
 
-use super::super::status_errors::refuse;
-use super::apply_mutations::patched;
-use super::registrations::{Answer, Webhook, is_exempt};
-use super::{Attributes, Plugin, Stop};
+use super::super::status_errors::error_status;
+use super::apply_mutations::apply_json_patch;
+use super::registrations::{RegisteredWebhook, WebhookResponse, is_exempt};
+use super::{AdmissionStop, Attributes, Plugin};
 
-/// The plugin that changes objects.
 pub(super) struct MutatingAdmissionWebhook;
 
-/// The plugin that only looks at them.
 pub(super) struct ValidatingAdmissionWebhook;
 
-/// A webhook is called, or nobody is there.
+/// One attempt to call a webhook, and its result.
 #[derive(Clone, Debug)]
-pub(in super::super) struct Asked {
-    /// Its configuration and its name.
+pub(in super::super) struct WebhookCall {
+    /// The names of the configuration and the webhook.
     webhook: Str,
-    /// Whether it is the second time.
-    is_again: bool,
-    /// What stands before the reason of a failure.
-    failure: Str,
-    /// The pods of which one is called, each with its node.
-    pub(in super::super) ends: Vec<(Target, Str)>,
-    /// How long its program needs.
+    is_reinvocation: bool,
+    error_prefix: Str,
+    /// The candidate pods, each with its node.
+    pub(in super::super) endpoints: Vec<(TargetEndpoint, Str)>,
+    /// The webhook's processing time.
     pub(in super::super) latency: Span,
-    /// How long the call takes; its time limit as long as nothing was heard.
-    pub(in super::super) took: Span,
-    /// Why there is no answer.
-    pub(in super::super) why: Option<String>,
+    /// The duration of the call. Equals the timeout until a response arrives.
+    pub(in super::super) duration: Span,
+    /// Why the call got no response.
+    pub(in super::super) error: Option<String>,
 }
 
 impl Plugin for MutatingAdmissionWebhook {
-    /// Errors: a webhook has to be asked first; it denies the write; it does not answer and may not be
-    /// left out.
-    fn admit(&self, call: &Attributes<'_>, mut object: Option<&mut Object>) -> Result<(), Stop> {
-        let webhooks = &call.known.registrations.mutating_webhooks;
+    /// Errors: a webhook must be called first, denies the write, or fails under `failurePolicy: Fail`.
+    fn admit(
+        &self,
+        call: &Attributes<'_>,
+        mut object: Option<&mut Object>,
+    ) -> Result<(), AdmissionStop> {
+        let webhooks = &call.context.registrations.mutating_webhooks;
         if webhooks.is_empty() || is_exempt(call.kind) {
             return Ok(());
         }
         for webhook in webhooks {
             let name = (webhook.id.as_str(), "");
-            let now = object.as_deref();
-            if !call.is_turn_of(name, now) || !webhook.is_asked(call, now)? {
+            let current = object.as_deref();
+            if !call.should_invoke(name, current) || !webhook.matches_write(call, current)? {
                 continue;
             }
             mutate(call, webhook, object.as_deref_mut())?;
             if webhook.is_reinvoked {
-                call.may_ask_again(name, object.as_deref());
+                call.register_reinvocation(name, object.as_deref());
             }
         }
         Ok(())
     }
 
-    fn is_from_outside(&self) -> bool {
+    fn is_dynamic_mutator(&self) -> bool {
         true
     }
 
     fn remarks(&self, call: &Attributes<'_>, _object: Option<&Object>) -> Vec<String> {
-        told(call, &call.known.registrations.mutating_webhooks)
+        describe_calls(call, &call.context.registrations.mutating_webhooks)
     }
 }
 
-/// Lets one webhook change an object.
+/// Applies one mutating webhook to an object.
 fn mutate(
     call: &Attributes<'_>,
-    webhook: &Webhook,
+    webhook: &RegisteredWebhook,
     object: Option<&mut Object>,
-) -> Result<(), Stop> {
-    let Some(asked) = found(call, webhook) else {
-        return Err(Stop::Outside(vec![asking(call, webhook)]));
+) -> Result<(), AdmissionStop> {
+    let Some(result) = find_result(call, webhook) else {
+        return Err(AdmissionStop::NeedsWebhooks(vec![prepare_call(call, webhook)]));
     };
-    if !answers(webhook, asked)? {
+    if !check_responded(webhook, result)? {
         return Ok(());
     }
-    match (webhook.answer(call, object.as_deref())?, object) {
-        (Answer::Allowed, _) | (Answer::Patched(_), None) => {}
-        (Answer::Denied(why), _) => return Err(denied(webhook, why)),
-        (Answer::Patched(patch), Some(object)) => {
-            *object = patched(object, patch).map_err(|why| {
-                refuse(StatusReason::InternalError, format!("Internal error occurred: {why}"))
+    match (webhook.response(call, object.as_deref())?, object) {
+        (WebhookResponse::Allowed, _) | (WebhookResponse::Patched(_), None) => {}
+        (WebhookResponse::Denied(reason), _) => return Err(denial_error(webhook, reason)),
+        (WebhookResponse::Patched(patch), Some(object)) => {
+            *object = apply_json_patch(object, patch).map_err(|error| {
+                error_status(
+                    StatusReason::InternalError,
+                    format!("Internal error occurred: {error}"),
+                )
             })?;
         }
     }
@@ -96,98 +98,110 @@ fn mutate(
 }
 
 impl Plugin for ValidatingAdmissionWebhook {
-    /// Errors: as above.
-    fn validate(&self, call: &Attributes<'_>, object: Option<&Object>) -> Result<(), Stop> {
-        let webhooks = &call.known.registrations.validating_webhooks;
+    /// Errors: a webhook must be called first, denies the write, or fails under `failurePolicy: Fail`.
+    fn validate(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&Object>,
+    ) -> Result<(), AdmissionStop> {
+        let webhooks = &call.context.registrations.validating_webhooks;
         if webhooks.is_empty() || is_exempt(call.kind) {
             return Ok(());
         }
-        let mut meant = Vec::new();
+        let mut matching = Vec::new();
         for webhook in webhooks {
-            if webhook.is_asked(call, object)? {
-                meant.push(webhook);
+            if webhook.matches_write(call, object)? {
+                matching.push(webhook);
             }
         }
-        let unasked = meant.iter().filter(|own| found(call, own).is_none());
-        let unasked: Vec<Asked> = unasked.map(|own| asking(call, own)).collect();
-        if !unasked.is_empty() {
-            return Err(Stop::Outside(unasked));
+        let pending = matching.iter().filter(|webhook| find_result(call, webhook).is_none());
+        let pending: Vec<WebhookCall> =
+            pending.map(|webhook| prepare_call(call, webhook)).collect();
+        if !pending.is_empty() {
+            return Err(AdmissionStop::NeedsWebhooks(pending));
         }
-        for webhook in meant {
-            let Some(asked) = found(call, webhook) else { continue };
-            if answers(webhook, asked)?
-                && let Answer::Denied(why) = webhook.answer(call, object)?
+        for webhook in matching {
+            let Some(result) = find_result(call, webhook) else { continue };
+            if check_responded(webhook, result)?
+                && let WebhookResponse::Denied(reason) = webhook.response(call, object)?
             {
-                return Err(denied(webhook, why));
+                return Err(denial_error(webhook, reason));
             }
         }
         Ok(())
     }
 
     fn remarks(&self, call: &Attributes<'_>, _object: Option<&Object>) -> Vec<String> {
-        told(call, &call.known.registrations.validating_webhooks)
+        describe_calls(call, &call.context.registrations.validating_webhooks)
     }
 }
 
-impl Asked {
-    /// Why there is no answer, as the caller is told.
-    fn failure(&self) -> Option<String> {
-        self.why.as_ref().map(|why| format!("{}: {why}", self.failure))
+impl WebhookCall {
+    /// The error message for the client if the call failed.
+    fn failure_message(&self) -> Option<String> {
+        self.error.as_ref().map(|error| format!("{}: {error}", self.error_prefix))
     }
 }
 
-/// What came of calling a webhook for this write.
-fn found<'a>(call: &Attributes<'a>, webhook: &Webhook) -> Option<&'a Asked> {
-    let mut asked = call.known.beside.asked.iter();
-    asked.find(|own| own.webhook == webhook.id && own.is_again == call.is_again)
+/// The result of this write's call to `webhook`, if it has been called.
+fn find_result<'a>(call: &Attributes<'a>, webhook: &RegisteredWebhook) -> Option<&'a WebhookCall> {
+    let mut calls = call.context.side_effects.webhook_calls.iter();
+    calls.find(|result| {
+        result.webhook == webhook.id && result.is_reinvocation == call.is_reinvocation
+    })
 }
 
-fn asking(call: &Attributes<'_>, webhook: &Webhook) -> Asked {
-    let (ends, took, why) = match webhook.endpoints(call) {
-        Ok(ends) => (ends, webhook.timeout, "context deadline exceeded".to_owned()),
-        Err(why) => (Vec::new(), Span::ZERO, why),
+fn prepare_call(call: &Attributes<'_>, webhook: &RegisteredWebhook) -> WebhookCall {
+    let (endpoints, duration, error) = match webhook.endpoints(call) {
+        Ok(endpoints) => (endpoints, webhook.timeout, "context deadline exceeded".to_owned()),
+        Err(error) => (Vec::new(), Span::ZERO, error),
     };
-    Asked {
+    WebhookCall {
         webhook: webhook.id.clone(),
-        is_again: call.is_again,
-        failure: webhook.failure(),
-        ends,
+        is_reinvocation: call.is_reinvocation,
+        error_prefix: webhook.error_prefix(),
+        endpoints,
         latency: webhook.latency(),
-        took,
-        why: Some(why),
+        duration,
+        error: Some(error),
     }
 }
 
-/// Whether a webhook has answered; one that has not may be left out, or not.
+/// Returns whether the webhook responded.
 ///
-/// Errors: `InternalError`.
-fn answers(webhook: &Webhook, asked: &Asked) -> Result<bool, Stop> {
-    match asked.failure() {
+/// Errors: `InternalError` if the call failed and the failure policy is not `Ignore`.
+fn check_responded(
+    webhook: &RegisteredWebhook,
+    result: &WebhookCall,
+) -> Result<bool, AdmissionStop> {
+    match result.failure_message() {
         None => Ok(true),
         Some(_) if webhook.ignores_failures => Ok(false),
-        Some(why) => {
-            let said = format!("Internal error occurred: {why}");
-            Err(refuse(StatusReason::InternalError, said).into())
+        Some(error) => {
+            let message = format!("Internal error occurred: {error}");
+            Err(error_status(StatusReason::InternalError, message).into())
         }
     }
 }
 
-fn denied(webhook: &Webhook, why: &str) -> Stop {
+fn denial_error(webhook: &RegisteredWebhook, reason: &str) -> AdmissionStop {
     let name = webhook.name.as_str();
-    let said = format!("admission webhook {name:?} denied the request: {why}");
-    refuse(StatusReason::Forbidden, said).into()
+    let message = format!("admission webhook {name:?} denied the request: {reason}");
+    error_status(StatusReason::Forbidden, message).into()
 }
 
-/// Who was asked, and who did not answer.
-fn told(call: &Attributes<'_>, webhooks: &[Webhook]) -> Vec<String> {
-    let asked = call.known.beside.asked.iter();
-    let now = asked.filter(|own| own.is_again == call.is_again);
-    let mine = now.filter(|own| webhooks.iter().any(|it| it.id == own.webhook));
-    mine.map(|own| match own.failure() {
-        Some(why) => why,
-        None => format!("{} · {}", own.webhook, own.took),
-    })
-    .collect()
+/// Describes each webhook call by its duration or error.
+fn describe_calls(call: &Attributes<'_>, webhooks: &[RegisteredWebhook]) -> Vec<String> {
+    let calls = call.context.side_effects.webhook_calls.iter();
+    let current = calls.filter(|result| result.is_reinvocation == call.is_reinvocation);
+    let matching =
+        current.filter(|result| webhooks.iter().any(|webhook| webhook.id == result.webhook));
+    matching
+        .map(|result| match result.failure_message() {
+            Some(error) => error,
+            None => format!("{} · {}", result.webhook, result.duration),
+        })
+        .collect()
 }
 
 #[cfg(test)]
@@ -197,30 +211,35 @@ mod tests {
     use crate::api::Kind;
 
     use super::super::registrations::Registrations;
-    use super::super::tests::creating;
-    use super::super::{Beside, Known};
+    use super::super::tests::with_create_attributes;
+    use super::super::{AdmissionContext, AdmissionSideEffects};
     use super::*;
 
     #[test]
-    fn nobody_behind_a_service_means_no_answer() {
-        let said = |policy: &str| {
+    fn missing_webhook_service_follows_the_failure_policy() {
+        let outcome = |policy: &str| {
             let configuration = json!({"metadata": {"name": "guard"}, "webhooks": [{
                 "name": "pods.guard.example", "failurePolicy": policy, "timeoutSeconds": 5,
                 "clientConfig": {"service": {"name": "guard", "namespace": "safe", "path": "/pods"}},
                 "rules": [{"operations": ["*"], "apiGroups": ["*"], "apiVersions": ["*"], "resources": ["*"]}]}]});
             let kind = Kind::ValidatingWebhookConfiguration;
             let configuration = Object::from_json(kind, configuration).expect("a configuration");
-            let registrations = Registrations::of_objects(&[configuration]);
-            let mut beside = Beside::default();
+            let registrations = Registrations::from_objects(&[configuration]);
+            let mut side_effects = AdmissionSideEffects::default();
             for _ in 0..2 {
-                let verdict = creating(Kind::Pod, |call| {
-                    let known =
-                        Known { registrations: &registrations, beside: &beside, ..call.known };
-                    ValidatingAdmissionWebhook.validate(&Attributes { known, ..call }, None)
+                let verdict = with_create_attributes(Kind::Pod, |call| {
+                    let context = AdmissionContext {
+                        registrations: &registrations,
+                        side_effects: &side_effects,
+                        ..call.context
+                    };
+                    ValidatingAdmissionWebhook.validate(&Attributes { context, ..call }, None)
                 });
                 match verdict {
-                    Err(Stop::Outside(asked)) => beside.has_asked(asked, Span::ZERO),
-                    Err(Stop::Refused(status)) => return status.message.to_string(),
+                    Err(AdmissionStop::NeedsWebhooks(calls)) => {
+                        side_effects.record_webhook_calls(calls, Span::ZERO)
+                    }
+                    Err(AdmissionStop::Denied(status)) => return status.message.to_string(),
                     Ok(()) => return "passed".to_owned(),
                     Err(other) => panic!("{other:?}"),
                 }
@@ -228,10 +247,10 @@ mod tests {
             "asked for ever".to_owned()
         };
         assert_eq!(
-            said("Fail"),
+            outcome("Fail"),
             "Internal error occurred: failed calling webhook \"pods.guard.example\": failed to call \
              webhook: Post \"https://guard.safe.svc:443/pods?timeout=5s\": service \"guard\" not found"
         );
-        assert_eq!(said("Ignore"), "passed");
+        assert_eq!(outcome("Ignore"), "passed");
     }
 }

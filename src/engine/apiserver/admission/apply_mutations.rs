@@ -9,10 +9,10 @@ use serde_json::Value;
 
 use crate::api::Object;
 
-/// By which fields the items of a list are known; the items of all others are replaced together.
+/// The merge keys of list fields. All other lists are replaced atomically.
 ///
-/// Source: the marks `+listMapKey` in kubernetes/api:core/v1/types.go.
-const KEYS: &[(&str, &[&str])] = &[
+/// Source: the `+listMapKey` markers in kubernetes/api:core/v1/types.go.
+const LIST_MAP_KEYS: &[(&str, &[&str])] = &[
     ("conditions", &["type"]),
     ("containers", &["name"]),
     ("env", &["name"]),
@@ -29,147 +29,152 @@ const KEYS: &[(&str, &[&str])] = &[
     ("volumes", &["name"]),
 ];
 
-/// The object with the fields of `wanted`.
+/// Merges `desired` into a copy of the object.
 ///
-/// Errors: it is no object of its kind then.
-pub(super) fn applied(object: &Object, wanted: &Value) -> Result<Object, String> {
+/// Errors: the result is not a valid object of its kind.
+pub(super) fn apply_configuration(object: &Object, desired: &Value) -> Result<Object, String> {
     let mut json = object.to_json();
-    merge(&mut json, wanted, "");
-    read(object, json)
+    merge(&mut json, desired, "");
+    parse_mutated(object, json)
 }
 
 /// Why a JSON patch was not applied.
 #[derive(Debug)]
-pub(super) struct Unpatched {
-    /// It has a `test` that failed: a policy leaves the object alone then.
+pub(super) struct JsonPatchFailure {
+    /// Whether a `test` operation failed, in which case a policy leaves the object unchanged.
     pub(super) is_test: bool,
-    why: String,
+    message: String,
 }
 
-impl fmt::Display for Unpatched {
+impl fmt::Display for JsonPatchFailure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.why)
+        f.write_str(&self.message)
     }
 }
 
-/// The object after a JSON patch.
+/// Applies a JSON patch to a copy of the object.
 ///
-/// Errors: an operation does not fit, or it is no object of its kind then.
+/// Errors: an operation does not apply, or the result is not a valid object of its kind.
 /// Source: evanphx/json-patch:patch.go.
-pub(super) fn patched(object: &Object, patch: &Value) -> Result<Object, Unpatched> {
-    let failed = |is_test: bool, why: String| Unpatched { is_test, why };
+pub(super) fn apply_json_patch(object: &Object, patch: &Value) -> Result<Object, JsonPatchFailure> {
+    let failed = |is_test: bool, message: String| JsonPatchFailure { is_test, message };
     let mut json = object.to_json();
     let patch: json_patch::Patch = serde_json::from_value(patch.clone())
-        .map_err(|why| failed(false, format!("invalid JSON patch: {why}")))?;
+        .map_err(|error| failed(false, format!("invalid JSON patch: {error}")))?;
     for operation in patch.0 {
         let path = operation.path().to_string();
-        // A place that cannot be is no failed test but a broken patch.
+        // A path whose parent is missing makes the patch invalid. It is not a failed test.
         let is_test = matches!(operation, PatchOperation::Test(_))
-            && (json.pointer(&path).is_some() || is_in_object(&json, &path));
-        let operation = with_new(&json, operation);
+            && (json.pointer(&path).is_some() || has_object_parent(&json, &path));
+        let operation = add_if_missing(&json, operation);
         let replaces = matches!(operation, PatchOperation::Replace(_));
-        json_patch::patch(&mut json, &[operation]).map_err(|why| {
-            let why = if replaces {
-                let what = "replace operation does not apply: doc is missing key";
-                format!("{what}: {path}: missing value")
+        json_patch::patch(&mut json, &[operation]).map_err(|error| {
+            let message = if replaces {
+                let prefix = "replace operation does not apply: doc is missing key";
+                format!("{prefix}: {path}: missing value")
             } else {
-                format!("{path}: {}", why.kind)
+                format!("{path}: {}", error.kind)
             };
-            failed(is_test, format!("JSON Patch: {why}"))
+            failed(is_test, format!("JSON Patch: {message}"))
         })?;
     }
-    read(object, json).map_err(|why| failed(false, why))
+    parse_mutated(object, json).map_err(|error| failed(false, error))
 }
 
-/// Go's library adds a field that is to be replaced and is not there.
-fn with_new(json: &Value, operation: PatchOperation) -> PatchOperation {
-    let PatchOperation::Replace(own) = operation else { return operation };
-    let path = own.path.to_string();
-    if json.pointer(&path).is_none() && is_in_object(json, &path) {
-        PatchOperation::Add(AddOperation { path: own.path, value: own.value })
+/// Converts a `replace` of a missing field to an `add`, as the Go library does.
+fn add_if_missing(json: &Value, operation: PatchOperation) -> PatchOperation {
+    let PatchOperation::Replace(replace) = operation else { return operation };
+    let path = replace.path.to_string();
+    if json.pointer(&path).is_none() && has_object_parent(json, &path) {
+        PatchOperation::Add(AddOperation { path: replace.path, value: replace.value })
     } else {
-        PatchOperation::Replace(own)
+        PatchOperation::Replace(replace)
     }
 }
 
-/// Whether there is an object that has the field or could have it.
-fn is_in_object(json: &Value, path: &str) -> bool {
+fn has_object_parent(json: &Value, path: &str) -> bool {
     let parent = path.rsplit_once('/').and_then(|(parent, _)| json.pointer(parent));
     parent.is_some_and(Value::is_object)
 }
 
-fn read(before: &Object, json: Value) -> Result<Object, String> {
+fn parse_mutated(before: &Object, json: Value) -> Result<Object, String> {
     if json == before.to_json() {
         return Ok(before.clone());
     }
-    let mut next = Object::from_json(before.kind(), json).map_err(|why| why.to_string())?;
+    let mut next = Object::from_json(before.kind(), json).map_err(|error| error.to_string())?;
     next.complete();
     Ok(next)
 }
 
-fn merge(target: &mut Value, wanted: &Value, field: &str) {
-    match (target, wanted) {
-        (Value::Object(own), Value::Object(wanted)) => {
-            for (name, value) in wanted {
-                if let Some(own) = own.get_mut(name) {
-                    merge(own, value, name);
+fn merge(target: &mut Value, desired: &Value, field: &str) {
+    match (target, desired) {
+        (Value::Object(fields), Value::Object(desired)) => {
+            for (name, value) in desired {
+                if let Some(existing) = fields.get_mut(name) {
+                    merge(existing, value, name);
                 } else {
-                    own.insert(name.clone(), value.clone());
+                    fields.insert(name.clone(), value.clone());
                 }
             }
         }
-        (Value::Array(own), Value::Array(wanted)) => {
-            let Some((_, keys)) = KEYS.iter().find(|(name, _)| *name == field) else {
-                own.clone_from(wanted);
+        (Value::Array(items), Value::Array(desired)) => {
+            let Some((_, keys)) = LIST_MAP_KEYS.iter().find(|(name, _)| *name == field) else {
+                items.clone_from(desired);
                 return;
             };
-            for value in wanted {
-                let is_same = |it: &&mut Value| keys.iter().all(|key| same_key(it, value, key));
-                match own.iter_mut().find(is_same) {
-                    Some(it) => merge(it, value, ""),
-                    None => own.push(value.clone()),
+            for value in desired {
+                let is_same =
+                    |entry: &&mut Value| keys.iter().all(|key| same_key(entry, value, key));
+                match items.iter_mut().find(is_same) {
+                    Some(entry) => merge(entry, value, ""),
+                    None => items.push(value.clone()),
                 }
             }
         }
-        (target, wanted) => target.clone_from(wanted),
+        (target, desired) => target.clone_from(desired),
     }
 }
 
-/// The fields in which an object differs, each with what it holds now: `spec.priority: 1000`.
-pub(super) fn differences(before: &Object, now: &Object) -> Vec<String> {
-    let mut found = Vec::new();
-    differ(&before.to_json(), &now.to_json(), "", &mut found);
-    found
+/// Lists the changed fields with their new values, such as `spec.priority: 1000`.
+pub(super) fn changed_fields(before: &Object, after: &Object) -> Vec<String> {
+    let mut changes = Vec::new();
+    collect_changes(&before.to_json(), &after.to_json(), "", &mut changes);
+    changes
 }
 
-fn differ(before: &Value, now: &Value, path: &str, found: &mut Vec<String>) {
-    if before == now {
+fn collect_changes(before: &Value, after: &Value, path: &str, changes: &mut Vec<String>) {
+    if before == after {
         return;
     }
-    let at = |name: &str| {
+    let child_path = |name: &str| {
         if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
     };
-    match (before, now) {
-        (Value::Object(before), Value::Object(now)) => {
-            for (name, value) in now {
-                differ(before.get(name).unwrap_or(&Value::Null), value, &at(name), found);
+    match (before, after) {
+        (Value::Object(before), Value::Object(after)) => {
+            for (name, value) in after {
+                collect_changes(
+                    before.get(name).unwrap_or(&Value::Null),
+                    value,
+                    &child_path(name),
+                    changes,
+                );
             }
-            let gone = before.keys().filter(|name| !now.contains_key(*name));
-            found.extend(gone.map(|name| format!("{}: –", at(name))));
+            let removed = before.keys().filter(|name| !after.contains_key(*name));
+            changes.extend(removed.map(|name| format!("{}: –", child_path(name))));
         }
-        (Value::Array(before), Value::Array(now)) if before.len() == now.len() => {
-            for (place, (before, now)) in before.iter().zip(now).enumerate() {
-                differ(before, now, &format!("{path}[{place}]"), found);
+        (Value::Array(before), Value::Array(after)) if before.len() == after.len() => {
+            for (index, (before, after)) in before.iter().zip(after).enumerate() {
+                collect_changes(before, after, &format!("{path}[{index}]"), changes);
             }
         }
-        (_, now) => found.push(format!("{path}: {now}")),
+        (_, after) => changes.push(format!("{path}: {after}")),
     }
 }
 
-/// A port without a protocol is one of TCP.
-fn same_key(one: &Value, two: &Value, key: &str) -> bool {
-    let of = |it: &Value| it.get(key).cloned().filter(|own| *own != "TCP");
-    of(one) == of(two)
+/// Compares one merge key. A missing port protocol equals `TCP`.
+fn same_key(left: &Value, right: &Value, key: &str) -> bool {
+    let key_value = |entry: &Value| entry.get(key).cloned().filter(|value| *value != "TCP");
+    key_value(left) == key_value(right)
 }
 
 #[cfg(test)]
@@ -187,12 +192,12 @@ mod tests {
     }
 
     #[test]
-    fn items_are_known_by_their_keys() {
-        let wanted = json!({"metadata": {"labels": {"team": "shop"}}, "spec": {"containers": [
+    fn list_items_are_merged_by_key() {
+        let desired = json!({"metadata": {"labels": {"team": "shop"}}, "spec": {"containers": [
             {"name": "a", "env": [{"name": "Y", "value": "2"}]}, {"name": "c", "image": "c:1"}]}});
-        let json = applied(&pod(), &wanted).expect("a pod").to_json();
+        let json = apply_configuration(&pod(), &desired).expect("a pod").to_json();
         let names: Vec<&str> =
-            (0..3).filter_map(|place| json["spec"]["containers"][place]["name"].as_str()).collect();
+            (0..3).filter_map(|index| json["spec"]["containers"][index]["name"].as_str()).collect();
         assert_eq!(names, ["a", "b", "c"]);
         assert_eq!(json["spec"]["containers"][0]["image"], "a:1");
         assert_eq!(json["spec"]["containers"][0]["env"].as_array().map(Vec::len), Some(2));
@@ -200,20 +205,21 @@ mod tests {
     }
 
     #[test]
-    fn a_patch_changes_single_places() {
+    fn json_patch_applies_and_distinguishes_failed_tests() {
         let patch = json!([{"op": "replace", "path": "/spec/containers/1/image", "value": "b:2"}]);
-        let json = patched(&pod(), &patch).expect("a pod").to_json();
+        let json = apply_json_patch(&pod(), &patch).expect("a pod").to_json();
         assert_eq!(json["spec"]["containers"][1]["image"], "b:2");
         let patch = json!([{"op": "replace", "path": "/metadata/labels", "value": {"a": "1"}}]);
-        let json = patched(&pod(), &patch).expect("a pod").to_json();
+        let json = apply_json_patch(&pod(), &patch).expect("a pod").to_json();
         assert_eq!(json["metadata"]["labels"]["a"], "1");
-        let is_test = |patch: Value| patched(&pod(), &patch).map_err(|why| why.is_test).err();
+        let is_test =
+            |patch: Value| apply_json_patch(&pod(), &patch).map_err(|error| error.is_test).err();
         assert_eq!(is_test(json!([{"op": "remove", "path": "/spec/nothing"}])), Some(false));
         let end = json!([{"op": "replace", "path": "/spec/containers/-", "value": {}}]);
         assert_eq!(is_test(end), Some(false));
         let test = json!([{"op": "test", "path": "/spec/nodeName", "value": "n1"}]);
         assert_eq!(is_test(test), Some(true));
-        let nowhere = json!([{"op": "test", "path": "/spec/nothing/x", "value": 1}]);
-        assert_eq!(is_test(nowhere), Some(false));
+        let bad_path = json!([{"op": "test", "path": "/spec/nothing/x", "value": 1}]);
+        assert_eq!(is_test(bad_path), Some(false));
     }
 }

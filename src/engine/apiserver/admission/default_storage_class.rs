@@ -7,21 +7,24 @@ use std::sync::Arc;
 use crate::api::storage_class::default_class;
 use crate::api::{Kind, Object, StorageClass};
 
-use super::{Attributes, Plugin, Stop};
+use super::{AdmissionStop, Attributes, Plugin};
 
-/// The plugin.
 pub(super) struct DefaultStorageClass;
 
 impl Plugin for DefaultStorageClass {
-    fn minds(&self, kind: Kind) -> bool {
+    fn handles_kind(&self, kind: Kind) -> bool {
         kind == Kind::PersistentVolumeClaim
     }
 
-    fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
+    fn admit(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&mut Object>,
+    ) -> Result<(), AdmissionStop> {
         if let Some(Object::PersistentVolumeClaim(claim)) = object
-            && call.makes_object()
+            && call.creates_object()
             && !claim.names_class()
-            && let Some(class) = default_class(call.all::<StorageClass>())
+            && let Some(class) = default_class(call.list_cached::<StorageClass>())
         {
             Arc::make_mut(claim).spec.storage_class_name = Some(class.metadata.name.clone());
         }

@@ -10,9 +10,9 @@ use crate::api::well_known_constants::{TAINT_NOT_READY, TAINT_UNREACHABLE};
 use crate::api::{Kind, Object, Pod, Str, TaintEffect, Toleration};
 
 use super::super::config::Config;
-use super::{Attributes, Operation, Plugin, Stop};
+use super::{AdmissionStop, Attributes, Operation, Plugin};
 
-/// The two tolerations, in one list that pods without any of their own share.
+/// The two default tolerations, shared by all pods that specify none.
 #[derive(Clone, Debug)]
 pub(crate) struct Tolerations(Arc<[Toleration]>);
 
@@ -32,42 +32,45 @@ impl Tolerations {
     }
 }
 
-/// The plugin.
 pub(super) struct DefaultTolerationSeconds;
 
 impl Plugin for DefaultTolerationSeconds {
-    fn minds(&self, kind: Kind) -> bool {
+    fn handles_kind(&self, kind: Kind) -> bool {
         kind == Kind::Pod
     }
 
-    fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
-        // Upstream looks at updates, too, and finds there what it has added itself.
+    fn admit(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&mut Object>,
+    ) -> Result<(), AdmissionStop> {
+        // Upstream also handles updates, but by then the tolerations are already present.
         if let Some(Object::Pod(pod)) = object
             && call.operation == Operation::Create
         {
-            complete(pod, call.known.tolerations);
+            add_default_tolerations(pod, call.context.tolerations);
         }
         Ok(())
     }
 }
 
-/// Adds what the pod does not say itself.
-fn complete(pod: &mut Arc<Pod>, Tolerations(defaults): &Tolerations) {
-    let own = &pod.spec.tolerations;
-    if own.is_empty() {
+fn add_default_tolerations(pod: &mut Arc<Pod>, Tolerations(defaults): &Tolerations) {
+    let existing = &pod.spec.tolerations;
+    if existing.is_empty() {
         Arc::make_mut(pod).spec.tolerations = defaults.clone();
         return;
     }
-    let missing = |wanted: &&Toleration| {
-        !own.iter().any(|known| {
-            (known.key == wanted.key || known.key.is_empty())
-                && (known.effect.is_none() || known.effect == Some(TaintEffect::NoExecute))
+    let is_missing = |default: &&Toleration| {
+        !existing.iter().any(|toleration| {
+            (toleration.key == default.key || toleration.key.is_empty())
+                && (toleration.effect.is_none()
+                    || toleration.effect == Some(TaintEffect::NoExecute))
         })
     };
-    let added: Vec<Toleration> = defaults.iter().filter(missing).cloned().collect();
+    let added: Vec<Toleration> = defaults.iter().filter(is_missing).cloned().collect();
     if !added.is_empty() {
-        let all = own.iter().cloned().chain(added).collect();
-        Arc::make_mut(pod).spec.tolerations = all;
+        let merged = existing.iter().cloned().chain(added).collect();
+        Arc::make_mut(pod).spec.tolerations = merged;
     }
 }
 
@@ -75,24 +78,31 @@ fn complete(pod: &mut Arc<Pod>, Tolerations(defaults): &Tolerations) {
 mod tests {
     use super::*;
 
-    fn admitted(own: Vec<Toleration>) -> Vec<(Str, Option<i64>)> {
+    fn tolerations_after_admission(existing: Vec<Toleration>) -> Vec<(Str, Option<i64>)> {
         let mut pod = Arc::new(Pod::default());
-        Arc::make_mut(&mut pod).spec.tolerations = own.into();
-        complete(&mut pod, &Tolerations::new(&Config::default()));
-        pod.spec.tolerations.iter().map(|it| (it.key.clone(), it.toleration_seconds)).collect()
+        Arc::make_mut(&mut pod).spec.tolerations = existing.into();
+        add_default_tolerations(&mut pod, &Tolerations::new(&Config::default()));
+        pod.spec
+            .tolerations
+            .iter()
+            .map(|toleration| (toleration.key.clone(), toleration.toleration_seconds))
+            .collect()
     }
 
     #[test]
-    fn a_pod_gets_what_it_does_not_say_itself() {
+    fn only_missing_default_tolerations_are_added() {
         let both = [(TAINT_NOT_READY, Some(300)), (TAINT_UNREACHABLE, Some(300))];
-        assert_eq!(admitted(vec![]), both);
-        let own = |key: Str, seconds| Toleration {
+        assert_eq!(tolerations_after_admission(vec![]), both);
+        let toleration = |key: Str, seconds| Toleration {
             key,
             toleration_seconds: seconds,
             ..Toleration::default()
         };
-        let some = admitted(vec![own(TAINT_UNREACHABLE, Some(5))]);
-        assert_eq!(some, [(TAINT_UNREACHABLE, Some(5)), (TAINT_NOT_READY, Some(300))]);
-        assert_eq!(admitted(vec![own(Str::new(), None)]), [(Str::new(), None)]);
+        let merged = tolerations_after_admission(vec![toleration(TAINT_UNREACHABLE, Some(5))]);
+        assert_eq!(merged, [(TAINT_UNREACHABLE, Some(5)), (TAINT_NOT_READY, Some(300))]);
+        assert_eq!(
+            tolerations_after_admission(vec![toleration(Str::new(), None)]),
+            [(Str::new(), None)]
+        );
     }
 }

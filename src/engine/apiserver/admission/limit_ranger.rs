@@ -1,35 +1,42 @@
 //! `LimitRanger`: applies the namespace's default requests and limits to containers, and rejects
 //! values outside its LimitRanges.
 //!
-//! Simplified: the objects' own cache answers at once, where upstream looks into etcd, too, when a
-//! namespace seems to have no LimitRange.
+//! Simplified: only the cache is consulted. Upstream also reads etcd when a namespace appears to have no
+//! LimitRange.
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/limitranger/admission.go.
 
 use crate::api::{Kind, LimitRange, Object};
 
 use super::super::status_errors::forbidden;
-use super::{Attributes, Operation, Plugin, Stop};
+use super::{AdmissionStop, Attributes, Operation, Plugin};
 
-/// The plugin.
 pub(super) struct LimitRanger;
 
 impl Plugin for LimitRanger {
-    fn minds(&self, kind: Kind) -> bool {
+    fn handles_kind(&self, kind: Kind) -> bool {
         matches!(kind, Kind::Pod | Kind::PersistentVolumeClaim)
     }
 
-    fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
+    fn admit(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&mut Object>,
+    ) -> Result<(), AdmissionStop> {
         if let Some(Object::Pod(pod)) = object
-            && call.makes_object()
+            && call.creates_object()
         {
             call.in_namespace::<LimitRange>().for_each(|range| range.complete_pod(pod));
         }
         Ok(())
     }
 
-    /// Errors: `Forbidden` for what lies outside the bounds.
-    fn validate(&self, call: &Attributes<'_>, object: Option<&Object>) -> Result<(), Stop> {
-        // The resources of a pod change only by its subresource; those of a claim can grow.
+    /// Errors: `Forbidden` if a value is outside the limits.
+    fn validate(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&Object>,
+    ) -> Result<(), AdmissionStop> {
+        // A pod's resources change only through the `resize` subresource. A claim's can grow in any update.
         let resizes = call.subresource == "resize";
         let grows = call.kind == Kind::PersistentVolumeClaim && call.operation == Operation::Update;
         let Some(object) = object.filter(|_| {
@@ -41,7 +48,7 @@ impl Plugin for LimitRanger {
             return Ok(());
         }
         match call.in_namespace::<LimitRange>().find_map(|range| range.refusal(object)) {
-            Some(why) => Err(forbidden(call.kind, &call.key.name, &why).into()),
+            Some(reason) => Err(forbidden(call.kind, &call.key.name, &reason).into()),
             None => Ok(()),
         }
     }

@@ -1,11 +1,11 @@
 //! Step 3, admission control: plugins mutate or reject every write.
 //!
-//! A plugin is one file and one line in [`PLUGINS`], which has Kubernetes' own order. It hears of a
-//! write twice: first to complete it ([`Plugin::admit`]), and again when every plugin has had its say
-//! and the object is valid ([`Plugin::validate`]).
+//! Each plugin has one file and one entry in [`PLUGINS`], in upstream order. It is called twice per write:
+//! first to mutate the object ([`Plugin::admit`]), and again after all mutations and object validation
+//! ([`Plugin::validate`]).
 //!
-//! Simplified: an update is checked before the plugins complete it, and again if they change it.
-//! Somebody outside may change an object, too; then every plugin hears of it a second time.
+//! Simplified: an update is validated before the plugins mutate it, and again if they change it. If a webhook
+//! or policy changes the object, all plugins are reinvoked.
 //! Source: kubernetes/kubernetes:pkg/kubeapiserver/options/plugins.go, `AllOrderedPlugins`;
 //! kubernetes/apiserver:pkg/admission/interfaces.go.
 
@@ -35,18 +35,18 @@ use std::sync::{Arc, LazyLock};
 use crate::api::{Kind, Object, ObjectKey, Resource, Str, Time};
 use crate::kernel::Span;
 use crate::wire::api::{ApiCall, Status};
-use crate::wire::observer_notes::{Notice, PluginNote};
+use crate::wire::observer_notes::{AdmissionNotice, PluginNote};
 
-use super::authenticate::Identity;
-use super::authorize::Rights;
+use super::authenticate::UserIdentity;
+use super::authorize::AuthzContext;
 use super::flag_types::PluginNames;
 use super::watchcache::KindCache;
 
-pub(super) use admission_webhooks::Asked;
+pub(super) use admission_webhooks::WebhookCall;
 pub(super) use default_toleration_seconds::Tolerations;
 pub(super) use registrations::{KINDS as REGISTRATIONS, Registrations};
 
-/// What is done to an object. Making a subresource (`binding`, `eviction`) is a create, too.
+/// The admission operation. Posting a subresource (`binding`, `eviction`) is also a create.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Operation {
     Create,
@@ -54,7 +54,7 @@ pub(super) enum Operation {
     Delete,
 }
 
-/// What a plugin is told of a write, and what it may look at.
+/// The description of a write, and the state available to plugins.
 ///
 /// Source: kubernetes/apiserver:pkg/admission/interfaces.go, `Attributes`.
 #[derive(Clone, Copy)]
@@ -65,113 +65,116 @@ pub(super) struct Attributes<'a> {
     pub(super) kind: Kind,
     /// Namespace and name of the object.
     pub(super) key: &'a ObjectKey,
-    /// Who asks; none for the server itself.
-    pub(super) who: Option<&'a Identity>,
-    /// The object as it is stored; none when it is made.
+    /// The requesting user, or `None` for the server itself.
+    pub(super) user: Option<&'a UserIdentity>,
+    /// The stored object, or `None` on creation.
     pub(super) old: Option<&'a Object>,
     pub(super) now: Time,
-    /// Whether somebody outside has changed the object, and everybody looks at it a second time.
-    pub(super) is_again: bool,
-    /// Who wants to be asked that second time; none while nobody may change the object.
-    pub(super) answered: Option<&'a reinvocation::Answered>,
-    pub(super) known: Known<'a>,
+    /// Whether this is the second pass, after a webhook or policy changed the object.
+    pub(super) is_reinvocation: bool,
+    /// The webhooks and policies registered for reinvocation. `None` outside the mutating phase.
+    pub(super) reinvocations: Option<&'a reinvocation::ReinvocationTracker>,
+    pub(super) context: AdmissionContext<'a>,
 }
 
-/// What the server knows.
+/// The server state that plugins can read.
 #[derive(Clone, Copy)]
-pub(super) struct Known<'a> {
-    /// The tolerations that every pod gets, made once.
+pub(super) struct AdmissionContext<'a> {
+    /// The precomputed default pod tolerations.
     pub(super) tolerations: &'a Tolerations,
-    /// What the caches hold, by [`Kind::index`].
+    /// The watch caches, indexed by [`Kind::index`].
     pub(super) caches: &'a [KindCache],
-    /// What this call has to do with other objects.
-    pub(super) beside: &'a Beside,
+    pub(super) side_effects: &'a AdmissionSideEffects,
     /// The newest version of the Pod Security Standards.
-    pub(super) standards: u32,
-    /// Whether no pod may be made larger than its node.
-    pub(super) bounds_resizes: bool,
-    /// Whether observers want to know which fields each plugin has set.
+    pub(super) pod_security_version: u32,
+    /// Whether to reject a resize that exceeds the size of the pod's node.
+    pub(super) validates_resize_fit: bool,
+    /// Whether to report to observers which fields each plugin set.
     pub(super) lists_changes: bool,
-    /// Who else is asked.
+    /// The registered webhooks and policies.
     pub(super) registrations: &'a Registrations,
-    /// Plugins that are switched off.
     pub(super) disabled: &'a PluginNames,
-    /// By what the authorizers judge, for expressions that ask them.
-    pub(super) rights: Option<Rights<'a>>,
+    /// The authorization state, for CEL expressions that use `authorizer`.
+    pub(super) authorizer: Option<AuthzContext<'a>>,
 }
 
-/// What one call has read and written of other objects before its own.
+/// The reads, writes and webhook calls that admission has performed for one request.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Beside {
-    /// Objects that were read from etcd, since the caches did not have them, or not as they are;
-    /// none: there is no such object.
+pub(super) struct AdmissionSideEffects {
+    /// Objects read from etcd because the cache lacked them or was stale. `None` means that the object does
+    /// not exist.
     read: Vec<(Kind, ObjectKey, Option<Object>)>,
-    /// What had to be written first, and is.
+    /// The prerequisite writes that have completed.
     written: Vec<(Kind, ObjectKey)>,
-    /// Webhooks that were called.
-    asked: Vec<Asked>,
-    /// How long the call has waited for them.
-    pub(super) waited: Span,
+    webhook_calls: Vec<WebhookCall>,
+    /// The total time spent waiting for webhooks.
+    pub(super) webhook_wait: Span,
 }
 
-/// Why a plugin does not let a write go on.
+/// The reason why a plugin rejects or suspends a write.
 #[derive(Debug)]
-pub(super) enum Stop {
-    /// It is refused.
-    Refused(Status),
-    /// The plugin must know first what etcd has under this key; it is asked again then.
-    Ask(Kind, ObjectKey),
-    /// This must be written first, over the version that it carries; the plugin is asked again then.
-    First(Object),
-    /// These webhooks must be called first, all at one time; the plugin is asked again then.
-    Outside(Vec<Asked>),
+pub(super) enum AdmissionStop {
+    Denied(Status),
+    /// Read this key from etcd, then run the plugin again.
+    NeedsRead(Kind, ObjectKey),
+    /// Write this object, conditional on its resource version, then run the plugin again.
+    NeedsWrite(Object),
+    /// Call these webhooks in parallel, then run the plugin again.
+    NeedsWebhooks(Vec<WebhookCall>),
 }
 
-impl From<Status> for Stop {
+impl From<Status> for AdmissionStop {
     fn from(status: Status) -> Self {
-        Stop::Refused(status)
+        AdmissionStop::Denied(status)
     }
 }
 
-/// One admission plugin. `object` is what shall be stored; none for a deletion and for subresources
-/// that are no part of the object.
+/// An admission plugin. `object` is the object to store, or `None` for deletions and for subresources that
+/// are not part of the object.
 trait Plugin: Sync {
-    /// Whether it has anything to say about objects of a kind; of others it does not hear.
-    fn minds(&self, _kind: Kind) -> bool {
+    /// Whether the plugin is called for objects of this kind.
+    fn handles_kind(&self, _kind: Kind) -> bool {
         true
     }
 
-    /// Completes the object, or stops the write.
-    fn admit(&self, _call: &Attributes<'_>, _object: Option<&mut Object>) -> Result<(), Stop> {
+    /// Mutates the object or stops the write.
+    fn admit(
+        &self,
+        _call: &Attributes<'_>,
+        _object: Option<&mut Object>,
+    ) -> Result<(), AdmissionStop> {
         Ok(())
     }
 
-    /// Looks at what came of it, and may stop the write.
-    fn validate(&self, _call: &Attributes<'_>, _object: Option<&Object>) -> Result<(), Stop> {
+    /// Validates the mutated object.
+    fn validate(
+        &self,
+        _call: &Attributes<'_>,
+        _object: Option<&Object>,
+    ) -> Result<(), AdmissionStop> {
         Ok(())
     }
 
-    /// Whether it lets others change the object, whom the server does not know.
-    fn is_from_outside(&self) -> bool {
+    /// Whether the plugin runs user-registered webhooks or policies that can mutate the object.
+    fn is_dynamic_mutator(&self) -> bool {
         false
     }
 
-    /// What observers are told beside the verdict. It decides nothing.
+    /// Extra information for observers. It does not affect the result.
     fn remarks(&self, _call: &Attributes<'_>, _object: Option<&Object>) -> Vec<String> {
         Vec::new()
     }
 
-    /// Which of its remarks go to the caller, or into the audit trail.
-    fn notices(&self, _call: &Attributes<'_>, _object: Option<&Object>) -> Vec<Notice> {
+    /// The client warnings and audit annotations for this write.
+    fn notices(&self, _call: &Attributes<'_>, _object: Option<&Object>) -> Vec<AdmissionNotice> {
         Vec::new()
     }
 }
 
-/// A plugin with its name.
-type Named = (&'static str, &'static dyn Plugin);
+type NamedPlugin = (&'static str, &'static dyn Plugin);
 
 /// The plugins by upstream's names, in upstream's order.
-const PLUGINS: &[Named] = &[
+const PLUGINS: &[NamedPlugin] = &[
     ("NamespaceLifecycle", &namespace_lifecycle::NamespaceLifecycle),
     ("LimitRanger", &limit_ranger::LimitRanger),
     ("ServiceAccount", &service_account::ServiceAccountPlugin),
@@ -195,108 +198,108 @@ const PLUGINS: &[Named] = &[
     ("ResourceQuota", &resource_quota::ResourceQuotaPlugin),
 ];
 
-/// By the number of a kind, the plugins that mind it; for custom kinds, which come last, all.
-static MINDING: LazyLock<Vec<Vec<&Named>>> = LazyLock::new(|| {
-    let minding = |kind: Kind| PLUGINS.iter().filter(|(_, plugin)| plugin.minds(kind)).collect();
-    Kind::ALL.into_iter().map(minding).chain([PLUGINS.iter().collect()]).collect()
+/// The applicable plugins, by kind index. The last entry is for custom kinds and has all plugins.
+static PLUGINS_BY_KIND: LazyLock<Vec<Vec<&NamedPlugin>>> = LazyLock::new(|| {
+    let for_kind =
+        |kind: Kind| PLUGINS.iter().filter(|(_, plugin)| plugin.handles_kind(kind)).collect();
+    Kind::ALL.into_iter().map(for_kind).chain([PLUGINS.iter().collect()]).collect()
 });
 
-/// The names of all plugins.
-pub(super) fn names() -> impl Iterator<Item = &'static str> {
+pub(super) fn plugin_names() -> impl Iterator<Item = &'static str> {
     PLUGINS.iter().map(|(name, _)| *name)
 }
 
-/// The plugins that look at a write.
-fn plugins(call: &Attributes<'_>) -> impl Iterator<Item = &'static Named> {
-    let disabled = call.known.disabled;
-    let minding = &MINDING[call.kind.index()];
-    minding.iter().copied().filter(move |(name, _)| !disabled.contains(name))
+/// The enabled plugins that handle the kind of this write.
+fn enabled_plugins(call: &Attributes<'_>) -> impl Iterator<Item = &'static NamedPlugin> {
+    let disabled = call.context.disabled;
+    let for_kind = &PLUGINS_BY_KIND[call.kind.index()];
+    for_kind.iter().copied().filter(move |(name, _)| !disabled.contains(name))
 }
 
-/// What observers are told of the plugins; none when nobody wants to know.
-pub(super) type Told = Option<Vec<PluginNote>>;
+/// Plugin notes for observers, or `None` if the request is not traced.
+pub(super) type PluginTrace = Option<Vec<PluginNote>>;
 
-/// Lets the plugins complete a write.
+/// Runs the mutating phase of admission.
 ///
-/// Errors: the first plugin that stops it.
+/// Errors: the first plugin error.
 /// Source: kubernetes/apiserver:pkg/admission/reinvocation.go.
 pub(super) fn admit(
     call: &Attributes<'_>,
     mut object: Option<&mut Object>,
-    told: &mut Told,
-) -> Result<(), Stop> {
-    let answered = reinvocation::Answered::default();
-    let call = &Attributes { answered: Some(&answered), ..*call };
-    if admit_once(call, object.as_deref_mut(), told)? {
-        admit_once(&Attributes { is_again: true, ..*call }, object, told)?;
+    trace: &mut PluginTrace,
+) -> Result<(), AdmissionStop> {
+    let reinvocations = reinvocation::ReinvocationTracker::default();
+    let call = &Attributes { reinvocations: Some(&reinvocations), ..*call };
+    if admit_once(call, object.as_deref_mut(), trace)? {
+        admit_once(&Attributes { is_reinvocation: true, ..*call }, object, trace)?;
     }
     Ok(())
 }
 
-/// Asks every plugin once; whether somebody outside has changed the object.
+/// Runs each plugin once. Returns whether a webhook or policy changed the object.
 fn admit_once(
     call: &Attributes<'_>,
     mut object: Option<&mut Object>,
-    told: &mut Told,
-) -> Result<bool, Stop> {
+    trace: &mut PluginTrace,
+) -> Result<bool, AdmissionStop> {
     let mut is_changed = false;
-    let lists_changes = told.is_some() && call.known.lists_changes;
-    for (name, plugin) in plugins(call) {
-        let is_outside = plugin.is_from_outside() && call.known.registrations.may_change();
-        let before = object.as_deref().filter(|_| is_outside || lists_changes).cloned();
+    let lists_changes = trace.is_some() && call.context.lists_changes;
+    for (name, plugin) in enabled_plugins(call) {
+        let is_dynamic = plugin.is_dynamic_mutator() && call.context.registrations.has_mutators();
+        let before = object.as_deref().filter(|_| is_dynamic || lists_changes).cloned();
         let verdict = plugin.admit(call, object.as_deref_mut());
-        let now = object.as_deref();
-        let change = before.as_ref().zip(now).filter(|(before, now)| !now.same(before));
-        is_changed |= is_outside && change.is_some();
-        if let Some(told) = told.as_mut().filter(|_| lists_changes) {
-            let remarks = if is_outside { plugin.remarks(call, now) } else { Vec::new() };
-            let changes = change.map(|(before, now)| apply_mutations::differences(before, now));
-            told.extend(note(name, &verdict, (changes.unwrap_or_default(), remarks)));
+        let current = object.as_deref();
+        let change = before.as_ref().zip(current).filter(|(before, current)| !current.same(before));
+        is_changed |= is_dynamic && change.is_some();
+        if let Some(trace) = trace.as_mut().filter(|_| lists_changes) {
+            let remarks = if is_dynamic { plugin.remarks(call, current) } else { Vec::new() };
+            let changes =
+                change.map(|(before, current)| apply_mutations::changed_fields(before, current));
+            trace.extend(plugin_note(name, &verdict, (changes.unwrap_or_default(), remarks)));
         }
         verdict?;
     }
     Ok(is_changed)
 }
 
-/// Lets the plugins look at what shall be stored.
+/// Runs the validating phase of admission.
 ///
-/// Errors: the first plugin that stops it.
+/// Errors: the first plugin error.
 pub(super) fn validate(
     call: &Attributes<'_>,
     object: Option<&Object>,
-    told: &mut Told,
-) -> Result<(), Stop> {
-    plugins(call).try_for_each(|(name, plugin)| {
+    trace: &mut PluginTrace,
+) -> Result<(), AdmissionStop> {
+    enabled_plugins(call).try_for_each(|(name, plugin)| {
         let verdict = plugin.validate(call, object);
-        if let Some(told) = told {
-            let is_outside = plugin.is_from_outside();
-            let remarks = if is_outside { Vec::new() } else { plugin.remarks(call, object) };
-            let note = note(name, &verdict, (Vec::new(), remarks));
-            told.extend(
-                note.map(|own| PluginNote { notices: plugin.notices(call, object), ..own }),
+        if let Some(trace) = trace {
+            let is_dynamic = plugin.is_dynamic_mutator();
+            let remarks = if is_dynamic { Vec::new() } else { plugin.remarks(call, object) };
+            let note = plugin_note(name, &verdict, (Vec::new(), remarks));
+            trace.extend(
+                note.map(|note| PluginNote { notices: plugin.notices(call, object), ..note }),
             );
         }
         verdict
     })
 }
 
-/// What a plugin did; none when it only looked.
-fn note(
+/// Records a plugin's actions, or returns `None` if there were none.
+fn plugin_note(
     plugin: &'static str,
-    verdict: &Result<(), Stop>,
+    verdict: &Result<(), AdmissionStop>,
     (changes, remarks): (Vec<String>, Vec<String>),
 ) -> Option<PluginNote> {
-    let refused = matches!(verdict, Err(Stop::Refused(_)));
+    let refused = matches!(verdict, Err(AdmissionStop::Denied(_)));
     if !refused && changes.is_empty() && remarks.is_empty() {
         return None;
     }
-    let did = changes.into_iter().chain(remarks).map(Str::from).collect();
-    Some(PluginNote { plugin, did, notices: Vec::new(), refused })
+    let actions = changes.into_iter().chain(remarks).map(Str::from).collect();
+    Some(PluginNote { plugin, did: actions, notices: Vec::new(), refused })
 }
 
 impl Operation {
-    /// What a call does.
-    pub(super) const fn of(call: &ApiCall) -> Operation {
+    pub(super) const fn from_call(call: &ApiCall) -> Operation {
         match call {
             ApiCall::Create { .. }
             | ApiCall::Bind { .. }
@@ -312,64 +315,76 @@ impl Operation {
 }
 
 impl Attributes<'_> {
-    /// Whether an object is made, and not one of its subresources.
-    fn makes_object(&self) -> bool {
+    /// Whether the request creates an object, as opposed to a subresource.
+    fn creates_object(&self) -> bool {
         self.operation == Operation::Create && self.subresource.is_empty()
     }
 
-    /// Whether somebody outside has its turn in this round.
-    fn is_turn_of(&self, name: (&str, &str), object: Option<&Object>) -> bool {
-        let is_due = || self.answered.zip(object).is_some_and(|(all, now)| all.is_due(name, now));
-        !self.is_again || is_due()
+    /// Whether to invoke a webhook or policy in this pass.
+    fn should_invoke(&self, name: (&str, &str), object: Option<&Object>) -> bool {
+        let is_due = || {
+            self.reinvocations
+                .zip(object)
+                .is_some_and(|(tracker, current)| tracker.is_due(name, current))
+        };
+        !self.is_reinvocation || is_due()
     }
 
-    /// Somebody outside has answered, and wants to be asked again if the object changes.
-    fn may_ask_again(&self, name: (&str, &str), object: Option<&Object>) {
-        if let Some((all, object)) = self.answered.zip(object).filter(|_| !self.is_again) {
-            all.keep(name, object);
+    /// Marks a webhook or policy for reinvocation if the object changes later.
+    fn register_reinvocation(&self, name: (&str, &str), object: Option<&Object>) {
+        if let Some((tracker, object)) =
+            self.reinvocations.zip(object).filter(|_| !self.is_reinvocation)
+        {
+            tracker.record(name, object);
         }
     }
 
-    /// One object, as the cache has it.
-    fn cached<R: Resource>(&self, key: &ObjectKey) -> Option<&Arc<R>> {
-        self.known.caches[R::KIND.index()].get(key).and_then(|entry| R::of(&entry.object))
+    fn get_cached<R: Resource>(&self, key: &ObjectKey) -> Option<&Arc<R>> {
+        self.context.caches[R::KIND.index()].get(key).and_then(|entry| R::of(&entry.object))
     }
 
-    /// One object, or none if there is none. The caches may be a little behind, so what they lack
-    /// is looked up in etcd.
+    /// Gets an object from the cache. Falls back to etcd on a miss, because the cache may lag.
     ///
-    /// Errors: it has to be looked up first.
-    fn find<R: Resource>(&self, key: ObjectKey) -> Result<Option<Arc<R>>, Stop> {
-        if let Some(found) = self.cached::<R>(&key) {
+    /// Errors: the object must be read from etcd first.
+    fn find<R: Resource>(&self, key: ObjectKey) -> Result<Option<Arc<R>>, AdmissionStop> {
+        if let Some(found) = self.get_cached::<R>(&key) {
             return Ok(Some(found.clone()));
         }
-        match self.known.beside.read_of(R::KIND, &key) {
+        match self.context.side_effects.previous_read(R::KIND, &key) {
             Some(found) => Ok(found.as_ref().and_then(R::of).cloned()),
-            None => Err(Stop::Ask(R::KIND, key)),
+            None => Err(AdmissionStop::NeedsRead(R::KIND, key)),
         }
     }
 
-    /// The same for a kind that is known only now.
+    /// Like `find`, for a kind known only at run time.
     ///
-    /// Errors: it has to be looked up first.
-    pub(super) fn find_object(&self, kind: Kind, key: ObjectKey) -> Result<Option<Object>, Stop> {
-        if let Some(entry) = self.known.caches[kind.index()].get(&key) {
+    /// Errors: the object must be read from etcd first.
+    pub(super) fn find_object(
+        &self,
+        kind: Kind,
+        key: ObjectKey,
+    ) -> Result<Option<Object>, AdmissionStop> {
+        if let Some(entry) = self.context.caches[kind.index()].get(&key) {
             return Ok(Some(entry.object.clone()));
         }
-        self.known.beside.read_of(kind, &key).cloned().ok_or(Stop::Ask(kind, key))
+        self.context
+            .side_effects
+            .previous_read(kind, &key)
+            .cloned()
+            .ok_or(AdmissionStop::NeedsRead(kind, key))
     }
 
-    /// All objects of a kind that the cache holds.
-    fn all<R: Resource>(&self) -> impl Iterator<Item = &Arc<R>> {
-        self.known.caches[R::KIND.index()].all().filter_map(R::of)
+    fn list_cached<R: Resource>(&self) -> impl Iterator<Item = &Arc<R>> {
+        self.context.caches[R::KIND.index()].all().filter_map(R::of)
     }
 
-    /// The objects of a kind in the namespace of this call, each as new as this call has seen it.
+    /// The cached objects of a kind in the request's namespace, replaced by newer versions that the request
+    /// has read.
     pub(super) fn in_namespace<R: Resource>(&self) -> impl Iterator<Item = &Arc<R>> {
-        let inside = self.known.caches[R::KIND.index()].in_namespace(&self.key.namespace);
-        inside.filter_map(R::of).filter_map(|object| {
+        let objects = self.context.caches[R::KIND.index()].in_namespace(&self.key.namespace);
+        objects.filter_map(R::of).filter_map(|object| {
             let version = |object: &R| object.meta().resource_version;
-            match self.known.beside.read_of(R::KIND, &object.key()) {
+            match self.context.side_effects.previous_read(R::KIND, &object.key()) {
                 Some(None) => None,
                 Some(Some(read)) => Some(
                     R::of(read).filter(|read| version(read) > version(object)).unwrap_or(object),
@@ -379,33 +394,31 @@ impl Attributes<'_> {
         })
     }
 
-    /// Whether an object that had to be written first is written.
+    /// Whether a prerequisite write has completed.
     pub(super) fn is_written(&self, kind: Kind, name: &Str) -> bool {
-        let mut written = self.known.beside.written.iter();
-        written.any(|(of, key)| *of == kind && key.name == *name)
+        let mut written = self.context.side_effects.written.iter();
+        written.any(|(written_kind, key)| *written_kind == kind && key.name == *name)
     }
 }
 
-impl Beside {
-    fn read_of(&self, kind: Kind, key: &ObjectKey) -> Option<&Option<Object>> {
+impl AdmissionSideEffects {
+    fn previous_read(&self, kind: Kind, key: &ObjectKey) -> Option<&Option<Object>> {
         let mut read = self.read.iter();
-        read.find(|(of, known, _)| *of == kind && known == key).map(|(_, _, found)| found)
+        read.find(|(read_kind, read_key, _)| *read_kind == kind && read_key == key)
+            .map(|(_, _, found)| found)
     }
 
-    /// Takes in what etcd has under a key.
-    pub(super) fn has_read(&mut self, kind: Kind, key: ObjectKey, found: Option<Object>) {
-        self.read.retain(|(of, known, _)| *of != kind || *known != key);
+    pub(super) fn record_read(&mut self, kind: Kind, key: ObjectKey, found: Option<Object>) {
+        self.read.retain(|(read_kind, read_key, _)| *read_kind != kind || *read_key != key);
         self.read.push((kind, key, found));
     }
 
-    /// Takes in that webhooks were called.
-    pub(super) fn has_asked(&mut self, asked: Vec<Asked>, waited: Span) {
-        self.asked.extend(asked);
-        self.waited += waited;
+    pub(super) fn record_webhook_calls(&mut self, calls: Vec<WebhookCall>, waited: Span) {
+        self.webhook_calls.extend(calls);
+        self.webhook_wait += waited;
     }
 
-    /// Takes in that something is written that had to be.
-    pub(super) fn has_written(&mut self, kind: Kind, key: ObjectKey) {
+    pub(super) fn record_write(&mut self, kind: Kind, key: ObjectKey) {
         self.written.push((kind, key));
     }
 }
@@ -415,36 +428,40 @@ mod tests {
     use super::*;
 
     /// Calls `test` with the attributes of a create, with empty caches.
-    pub(super) fn creating<T>(kind: Kind, test: impl FnOnce(Attributes<'_>) -> T) -> T {
+    pub(super) fn with_create_attributes<T>(
+        kind: Kind,
+        test: impl FnOnce(Attributes<'_>) -> T,
+    ) -> T {
         let tolerations = Tolerations::new(&super::super::config::Config::default());
         let caches: Vec<KindCache> = Kind::ALL.into_iter().map(KindCache::new).collect();
-        let (beside, registrations) = (Beside::default(), Registrations::default());
+        let (side_effects, registrations) =
+            (AdmissionSideEffects::default(), Registrations::default());
         test(Attributes {
             operation: Operation::Create,
             subresource: "",
             kind,
             key: &ObjectKey::new("shop", "web"),
-            who: None,
+            user: None,
             old: None,
             now: Time::default(),
-            is_again: false,
-            answered: None,
-            known: Known {
+            is_reinvocation: false,
+            reinvocations: None,
+            context: AdmissionContext {
                 tolerations: &tolerations,
                 caches: &caches,
-                beside: &beside,
-                standards: 37,
-                bounds_resizes: true,
+                side_effects: &side_effects,
+                pod_security_version: 37,
+                validates_resize_fit: true,
                 lists_changes: true,
                 registrations: &registrations,
                 disabled: &PluginNames::default(),
-                rights: None,
+                authorizer: None,
             },
         })
     }
 
     #[test]
-    fn plugins_have_names_of_their_own() {
+    fn plugin_names_are_unique() {
         let mut names: Vec<_> = PLUGINS.iter().map(|(name, _)| name).collect();
         names.sort_unstable();
         names.dedup();

@@ -7,31 +7,41 @@ use serde_json::Value as Json;
 use crate::api::Object;
 use crate::wire::api::StatusReason;
 
-use super::super::status_errors::refuse;
-use super::apply_mutations::{applied, patched};
-use super::registrations::{Binding, Budget, Input, Mutation, Policy, is_exempt};
-use super::{Attributes, Plugin, Stop};
+use super::super::status_errors::error_status;
+use super::apply_mutations::{apply_configuration, apply_json_patch};
+use super::registrations::{
+    AdmissionCelInput, AdmissionPolicy, AdmissionPolicyBinding, Budget, PolicyMutation, is_exempt,
+};
+use super::{AdmissionStop, Attributes, Plugin};
 
-/// The plugin.
 pub(super) struct MutatingAdmissionPolicy;
 
 impl Plugin for MutatingAdmissionPolicy {
-    /// Errors: `Invalid` when a mutation cannot be worked out, unless the policy ignores that.
-    fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
-        let policies = &call.known.registrations.mutating_policies;
+    /// Errors: `Invalid` if a mutation fails to evaluate, unless the policy ignores failures.
+    fn admit(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&mut Object>,
+    ) -> Result<(), AdmissionStop> {
+        let policies = &call.context.registrations.mutating_policies;
         let Some(object) = object.filter(|_| !policies.is_empty() && !is_exempt(call.kind)) else {
             return Ok(());
         };
-        for policy in policies.iter().filter(|own| !own.bindings.is_empty() && !own.is_beyond()) {
-            if !policy.constraints.match_write(call, Some(object))? {
+        for policy in policies
+            .iter()
+            .filter(|policy| !policy.bindings.is_empty() && !policy.uses_unsupported_cel())
+        {
+            if !policy.constraints.matches_write(call, Some(object))? {
                 continue;
             }
             for binding in &policy.bindings {
                 let name = (policy.name.as_str(), binding.name.as_str());
-                if call.is_turn_of(name, Some(object)) && binding.match_write(call, Some(object))? {
-                    change(call, (policy, binding), object)?;
+                if call.should_invoke(name, Some(object))
+                    && binding.matches_write(call, Some(object))?
+                {
+                    apply_policy(call, (policy, binding), object)?;
                     if policy.is_reinvoked {
-                        call.may_ask_again(name, Some(object));
+                        call.register_reinvocation(name, Some(object));
                     }
                 }
             }
@@ -39,63 +49,67 @@ impl Plugin for MutatingAdmissionPolicy {
         Ok(())
     }
 
-    fn is_from_outside(&self) -> bool {
+    fn is_dynamic_mutator(&self) -> bool {
         true
     }
 }
 
-/// Lets a policy change an object.
-fn change(
+fn apply_policy(
     call: &Attributes<'_>,
-    (policy, binding): (&Policy, &Binding),
+    (policy, binding): (&AdmissionPolicy, &AdmissionPolicyBinding),
     object: &mut Object,
-) -> Result<(), Stop> {
-    let failed = |why: String| {
+) -> Result<(), AdmissionStop> {
+    let failed = |error: String| {
         if policy.ignores_failures {
             return Ok(());
         }
         let (policy, binding) = (&policy.name, &binding.name);
-        let said = format!("policy '{policy}' with binding '{binding}' denied request: {why}");
-        Err(Stop::Refused(refuse(StatusReason::Invalid, said)))
+        let message = format!("policy '{policy}' with binding '{binding}' denied request: {error}");
+        Err(AdmissionStop::Denied(error_status(StatusReason::Invalid, message)))
     };
-    let params = match policy.params(call, binding)? {
+    let params = match policy.resolve_params(call, binding)? {
         Ok(params) => params,
-        Err(why) => return failed(format!("failed to configure binding: {why}")),
+        Err(error) => return failed(format!("failed to configure binding: {error}")),
     };
     for params in &params {
-        let input = Input::of(call, Some(object))?;
-        match policy.holds_for(&input.with(params, &policy.variables)) {
+        let input = AdmissionCelInput::new(call, Some(object))?;
+        match policy.matches_conditions(&input.bind(params, &policy.variables)) {
             Ok(true) => {}
             Ok(false) => continue,
-            Err(why) => {
-                failed(why)?;
+            Err(error) => {
+                failed(error)?;
                 continue;
             }
         }
         for mutation in &policy.mutations {
-            let input = Input::of(call, Some(object))?;
-            let (Mutation::Apply(expression) | Mutation::Patch(expression)) = mutation;
+            let input = AdmissionCelInput::new(call, Some(object))?;
+            let (PolicyMutation::Apply(expression) | PolicyMutation::Patch(expression)) = mutation;
             if !expression.lacks().is_empty() {
                 continue;
             }
-            let seen = input.with(params, &policy.variables);
-            let wanted = Budget::new().evaluate(expression, &seen);
-            let next = wanted.and_then(|own| changed(object, mutation, &own.to_json()));
+            let activation = input.bind(params, &policy.variables);
+            let evaluated = Budget::new().evaluate(expression, &activation);
+            let next =
+                evaluated.and_then(|value| apply_mutation(object, mutation, &value.to_json()));
             match next {
                 Ok(next) => *object = next,
-                Err(why) => failed(why)?,
+                Err(error) => failed(error)?,
             }
         }
     }
     Ok(())
 }
 
-fn changed(object: &Object, mutation: &Mutation, wanted: &Json) -> Result<Object, String> {
+fn apply_mutation(
+    object: &Object,
+    mutation: &PolicyMutation,
+    patch: &Json,
+) -> Result<Object, String> {
     match mutation {
-        Mutation::Apply(_) => applied(object, wanted),
-        Mutation::Patch(_) => match patched(object, wanted) {
-            Err(why) if why.is_test => Ok(object.clone()),
-            found => found.map_err(|why| why.to_string()),
+        PolicyMutation::Apply(_) => apply_configuration(object, patch),
+        PolicyMutation::Patch(_) => match apply_json_patch(object, patch) {
+            Err(error) if error.is_test => Ok(object.clone()),
+            result => result.map_err(|error| error.to_string()),
         },
     }
 }

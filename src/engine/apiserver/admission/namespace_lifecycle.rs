@@ -8,48 +8,51 @@ use crate::api::{Kind, Namespace, Object, ObjectKey};
 use crate::wire::api::Status;
 
 use super::super::status_errors::{forbidden, not_found};
-use super::{Attributes, Operation, Plugin, Stop};
+use super::{AdmissionStop, Attributes, Operation, Plugin};
 
 /// Namespaces that cannot be deleted.
-const IMMORTAL: [&str; 3] = ["default", "kube-system", "kube-public"];
+const IMMORTAL_NAMESPACES: [&str; 3] = ["default", "kube-system", "kube-public"];
 
-/// The plugin.
 pub(super) struct NamespaceLifecycle;
 
 impl Plugin for NamespaceLifecycle {
-    /// Errors: `NotFound` when there is no such namespace, `Forbidden` when it is being emptied, and
-    /// for the deletion of those that every cluster has.
-    fn admit(&self, call: &Attributes<'_>, _object: Option<&mut Object>) -> Result<(), Stop> {
+    /// Errors: `NotFound` if the namespace does not exist. `Forbidden` if it is terminating, or when deleting
+    /// a system namespace.
+    fn admit(
+        &self,
+        call: &Attributes<'_>,
+        _object: Option<&mut Object>,
+    ) -> Result<(), AdmissionStop> {
         let ObjectKey { namespace, name } = call.key;
         match call.operation {
             Operation::Create if call.kind.is_namespaced() && !namespace.is_empty() => {
                 let found = call.find::<Namespace>(ObjectKey::new("", namespace.clone()))?;
-                Ok(may_create_in(call.kind, call.key, found.as_deref())?)
+                Ok(check_create(call.kind, call.key, found.as_deref())?)
             }
-            Operation::Delete if call.kind == Kind::Namespace => Ok(may_delete(name)?),
+            Operation::Delete if call.kind == Kind::Namespace => Ok(check_delete(name)?),
             Operation::Create | Operation::Update | Operation::Delete => Ok(()),
         }
     }
 }
 
-fn may_create_in(kind: Kind, key: &ObjectKey, found: Option<&Namespace>) -> Result<(), Status> {
+fn check_create(kind: Kind, key: &ObjectKey, found: Option<&Namespace>) -> Result<(), Status> {
     let Some(namespace) = found else {
         return Err(not_found(Kind::Namespace, &key.namespace));
     };
     if namespace.status.phase == NamespacePhase::Active {
         return Ok(());
     }
-    let why = format!(
+    let reason = format!(
         "unable to create new content in namespace {} because it is being terminated",
         key.namespace
     );
-    Err(forbidden(kind, &key.name, &why))
+    Err(forbidden(kind, &key.name, &reason))
 }
 
-fn may_delete(namespace: &str) -> Result<(), Status> {
-    if IMMORTAL.contains(&namespace) {
-        let why = "this namespace may not be deleted";
-        return Err(forbidden(Kind::Namespace, namespace, why));
+fn check_delete(namespace: &str) -> Result<(), Status> {
+    if IMMORTAL_NAMESPACES.contains(&namespace) {
+        let reason = "this namespace may not be deleted";
+        return Err(forbidden(Kind::Namespace, namespace, reason));
     }
     Ok(())
 }
@@ -59,30 +62,33 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_an_active_namespace_takes_new_objects() {
+    fn creation_requires_an_active_namespace() {
         let key = ObjectKey::new("shop", "web");
         let mut namespace = Namespace::default();
-        let said = |namespace: Option<&Namespace>| {
-            may_create_in(Kind::Pod, &key, namespace).map_err(|it| it.message.to_string())
+        let check = |namespace: Option<&Namespace>| {
+            check_create(Kind::Pod, &key, namespace).map_err(|status| status.message.to_string())
         };
-        assert_eq!(said(Some(&namespace)), Ok(()));
-        assert_eq!(said(None), Err("namespaces \"shop\" not found".into()));
+        assert_eq!(check(Some(&namespace)), Ok(()));
+        assert_eq!(check(None), Err("namespaces \"shop\" not found".into()));
         namespace.status.phase = NamespacePhase::Terminating;
-        let why = "pods \"web\" is forbidden: unable to create new content in namespace shop because it is being terminated";
-        assert_eq!(said(Some(&namespace)), Err(why.into()));
+        let reason = "pods \"web\" is forbidden: unable to create new content in namespace shop because it is being terminated";
+        assert_eq!(check(Some(&namespace)), Err(reason.into()));
     }
 
     #[test]
-    fn what_the_caches_lack_is_looked_up() {
-        let asked =
-            super::super::tests::creating(Kind::Pod, |call| NamespaceLifecycle.admit(&call, None));
-        assert!(matches!(asked, Err(Stop::Ask(Kind::Namespace, key)) if key.name == "shop"));
+    fn uncached_namespace_is_read_from_etcd() {
+        let result = super::super::tests::with_create_attributes(Kind::Pod, |call| {
+            NamespaceLifecycle.admit(&call, None)
+        });
+        assert!(
+            matches!(result, Err(AdmissionStop::NeedsRead(Kind::Namespace, key)) if key.name == "shop")
+        );
     }
 
     #[test]
-    fn the_systems_own_namespaces_stay() {
+    fn system_namespaces_cannot_be_deleted() {
         let check = |kind: Kind, name: &str| {
-            super::super::tests::creating(kind, |call| {
+            super::super::tests::with_create_attributes(kind, |call| {
                 let key = ObjectKey::new("", name);
                 let call = Attributes { operation: Operation::Delete, key: &key, ..call };
                 NamespaceLifecycle.admit(&call, None).is_ok()

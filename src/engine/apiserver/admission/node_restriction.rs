@@ -1,20 +1,19 @@
 //! `NodeRestriction`: limits a kubelet to its own Node and the pods bound to it, and keeps it from
 //! changing its Node to attract other pods.
 //!
-//! The authorizer judges by names; this plugin judges by the objects.
+//! The authorizer checks object names, while this plugin checks object contents.
 //!
-//! Simplified: a kubelet of the cluster registers with all labels that its machine was given, where
-//! upstream an administrator adds those that it may not set; and it may show a static pod before it knows
-//! its Node. Whoever else has a node's certificate is held to all rules.
+//! Simplified: a simulated kubelet registers with all of its machine's labels, whereas upstream an
+//! administrator adds the restricted ones. It may also create a mirror pod before it knows its Node. Other
+//! holders of a node certificate are subject to all rules.
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/noderestriction/admission.go.
 
 use crate::api::{Kind, Labels, Node, Object, Pod, Resource as _};
 
 use super::super::status_errors::forbidden;
-use super::{Attributes, Operation, Plugin, Stop};
+use super::{AdmissionStop, Attributes, Operation, Plugin};
 
-/// The annotation of a mirror of a static pod.
-const MIRROR: &str = "kubernetes.io/config.mirror";
+const MIRROR_ANNOTATION: &str = "kubernetes.io/config.mirror";
 
 /// The labels of Kubernetes' own domains that a kubelet may set.
 /// Source: kubernetes/kubelet:pkg/apis/well_known_labels.go.
@@ -31,44 +30,52 @@ const KUBELET_LABELS: [&str; 11] = [
     "failure-domain.beta.kubernetes.io/zone",
     "failure-domain.beta.kubernetes.io/region",
 ];
-/// The domains in which it may set any. Source: the same.
+/// The domains in which a kubelet may set any label. Source: the same file.
 const KUBELET_DOMAINS: [&str; 2] = ["kubelet.kubernetes.io", "node.kubernetes.io"];
 
-/// The plugin.
 pub(super) struct NodeRestriction;
 
 impl Plugin for NodeRestriction {
-    /// Errors: `Forbidden` for a kubelet that reaches beyond its node.
-    fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
-        let Some((who, node)) = call.who.and_then(|who| Some((who, who.node()?))) else {
+    /// Errors: `Forbidden` if a kubelet modifies objects that do not belong to its node.
+    fn admit(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&mut Object>,
+    ) -> Result<(), AdmissionStop> {
+        let Some((identity, node)) =
+            call.user.and_then(|identity| Some((identity, identity.node()?)))
+        else {
             return Ok(());
         };
         let (name, object) = (&call.key.name, object.as_deref());
-        let why = match call.old.or(object) {
-            Some(Object::Pod(pod)) if call.makes_object() => mirror(node, pod, who.is_kubelet),
-            Some(Object::Pod(pod)) => of_pod(node, call, pod),
+        let reason = match call.old.or(object) {
+            Some(Object::Pod(pod)) if call.creates_object() => {
+                check_mirror_pod(node, pod, identity.is_kubelet)
+            }
+            Some(Object::Pod(pod)) => check_pod_write(node, call, pod),
             Some(Object::Node(_)) if name != node => {
                 Some(format!("node \"{node}\" is not allowed to modify node \"{name}\""))
             }
-            Some(Object::Node(_)) if !who.is_kubelet => {
+            Some(Object::Node(_)) if !identity.is_kubelet => {
                 let old = call.old.and_then(Node::of).map(AsRef::as_ref);
-                object.and_then(Node::of).and_then(|new| of_node(node, old, new))
+                object.and_then(Node::of).and_then(|new| check_node_write(node, old, new))
             }
             Some(_) if call.kind == Kind::Lease && name != node => Some(
                 "can only access node lease with the same name as the requesting node".to_owned(),
             ),
             Some(_) | None => None,
         };
-        why.map_or(Ok(()), |why| Err(forbidden(call.kind, name, &why).into()))
+        reason.map_or(Ok(()), |reason| Err(forbidden(call.kind, name, &reason).into()))
     }
 }
 
-/// Why a node may not make this pod: it only shows what it runs from a file.
-fn mirror(node: &str, pod: &Pod, is_kubelet: bool) -> Option<String> {
-    let only = |what: &str| Some(format!("node \"{node}\" can only create pods with {what}"));
-    if pod.metadata.annotations.get(MIRROR).is_none() {
+/// Returns the reason to deny a pod creation. A node may create only mirror pods.
+fn check_mirror_pod(node: &str, pod: &Pod, is_kubelet: bool) -> Option<String> {
+    let only =
+        |condition: &str| Some(format!("node \"{node}\" can only create pods with {condition}"));
+    if pod.metadata.annotations.get(MIRROR_ANNOTATION).is_none() {
         return Some(format!(
-            "pod does not have \"{MIRROR}\" annotation, node \"{node}\" can only create mirror pods"
+            "pod does not have \"{MIRROR_ANNOTATION}\" annotation, node \"{node}\" can only create mirror pods"
         ));
     }
     if pod.spec.node_name != node {
@@ -84,13 +91,13 @@ fn mirror(node: &str, pod: &Pod, is_kubelet: bool) -> Option<String> {
         }
         [] | [_] => return only("an owner reference set to itself"),
     }
-    let needs = pod.api_reference()?;
-    Some(format!("node \"{node}\" can not create pods that reference {needs}"))
+    let reference = pod.api_reference()?;
+    Some(format!("node \"{node}\" can not create pods that reference {reference}"))
 }
 
-/// Why a node may not do this with a pod that is there.
-fn of_pod(node: &str, call: &Attributes<'_>, pod: &Pod) -> Option<String> {
-    let what = match (call.subresource, call.operation) {
+/// Returns the reason to deny a node's operation on an existing pod.
+fn check_pod_write(node: &str, call: &Attributes<'_>, pod: &Pod) -> Option<String> {
+    let action = match (call.subresource, call.operation) {
         ("status", _) => "update pod status for pods",
         ("eviction", _) => "evict pods",
         ("", Operation::Delete) => "delete pods",
@@ -108,15 +115,19 @@ fn of_pod(node: &str, call: &Attributes<'_>, pod: &Pod) -> Option<String> {
     (pod.spec.node_name != node).then(|| {
         // Upstream quotes the name everywhere but here.
         let quote = if call.subresource == "eviction" { "" } else { "\"" };
-        format!("node {quote}{node}{quote} can only {what} with spec.nodeName set to itself")
+        format!("node {quote}{node}{quote} can only {action} with spec.nodeName set to itself")
     })
 }
 
-/// Why a node may not write this of itself: with taints and labels it could draw pods, and their Secrets.
-fn of_node(node: &str, old: Option<&Node>, new: &Node) -> Option<String> {
-    let none = Labels::default();
-    let labels = guarded(old.map_or(&none, |old| &old.metadata.labels), &new.metadata.labels);
-    let not_allowed = |what: &str| Some(format!("node \"{node}\" is not allowed to {what}"));
+/// Returns the reason to deny a write to the kubelet's Node. Changing taints or labels could attract pods and
+/// expose their Secrets.
+fn check_node_write(node: &str, old: Option<&Node>, new: &Node) -> Option<String> {
+    let empty = Labels::default();
+    let labels = changed_restricted_labels(
+        old.map_or(&empty, |old| &old.metadata.labels),
+        &new.metadata.labels,
+    );
+    let not_allowed = |action: &str| Some(format!("node \"{node}\" is not allowed to {action}"));
     match old {
         Some(old) if old.spec.taints != new.spec.taints => not_allowed("modify taints"),
         Some(old) if old.metadata.owner_references != new.metadata.owner_references => {
@@ -128,20 +139,20 @@ fn of_node(node: &str, old: Option<&Node>, new: &Node) -> Option<String> {
     }
 }
 
-/// The labels that differ and are not a kubelet's to set, with commas between them.
-fn guarded(old: &Labels, new: &Labels) -> String {
-    let is_guarded = |key: &&str| {
+/// A comma-separated list of the changed labels that a kubelet may not set.
+fn changed_restricted_labels(old: &Labels, new: &Labels) -> String {
+    let is_restricted = |key: &&str| {
         let domain = key.split_once('/').map_or("", |(domain, _)| domain);
-        let is_below = |top: &str| {
-            domain.strip_suffix(top).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
+        let is_in_domain = |parent: &str| {
+            domain.strip_suffix(parent).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
         };
-        (is_below("kubernetes.io") || is_below("k8s.io"))
+        (is_in_domain("kubernetes.io") || is_in_domain("k8s.io"))
             && !KUBELET_LABELS.contains(key)
-            && !KUBELET_DOMAINS.into_iter().any(is_below)
+            && !KUBELET_DOMAINS.into_iter().any(is_in_domain)
     };
     let keys = old.iter().chain(new.iter()).map(|(key, _)| key.as_str());
     let mut keys: Vec<&str> =
-        keys.filter(|key| old.get(key) != new.get(key)).filter(is_guarded).collect();
+        keys.filter(|key| old.get(key) != new.get(key)).filter(is_restricted).collect();
     keys.sort_unstable();
     keys.dedup();
     keys.join(", ")
@@ -154,19 +165,19 @@ mod tests {
     use crate::api::Pod;
 
     #[test]
-    fn a_kubelet_reaches_only_its_own_pods() {
+    fn kubelet_can_delete_only_pods_on_its_node() {
         let mut pod = Pod::default();
         pod.spec.node_name = "n1".into();
         let pod = pod.into();
-        let may = |user: &'static str| {
-            let who = authenticate(&user.into()).expect("a name");
-            super::super::tests::creating(Kind::Pod, |call| {
+        let can_delete = |user: &'static str| {
+            let identity = authenticate(&user.into()).expect("a name");
+            super::super::tests::with_create_attributes(Kind::Pod, |call| {
                 let operation = Operation::Delete;
-                let call = Attributes { operation, who: Some(&who), old: Some(&pod), ..call };
+                let call = Attributes { operation, user: Some(&identity), old: Some(&pod), ..call };
                 NodeRestriction.admit(&call, None).is_ok()
             })
         };
-        assert!(may("system:node:n1") && !may("system:node:n2"));
-        assert!(may("system:kube-scheduler"));
+        assert!(can_delete("system:node:n1") && !can_delete("system:node:n2"));
+        assert!(can_delete("system:kube-scheduler"));
     }
 }

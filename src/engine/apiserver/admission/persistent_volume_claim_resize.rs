@@ -5,22 +5,25 @@
 use crate::api::{Kind, Object, ObjectKey, PersistentVolumeClaim, Resource as _, StorageClass};
 
 use super::super::status_errors::forbidden;
-use super::{Attributes, Operation, Plugin, Stop};
+use super::{AdmissionStop, Attributes, Operation, Plugin};
 
-/// The plugin.
 pub(super) struct PersistentVolumeClaimResize;
 
 impl Plugin for PersistentVolumeClaimResize {
-    fn minds(&self, kind: Kind) -> bool {
+    fn handles_kind(&self, kind: Kind) -> bool {
         kind == Kind::PersistentVolumeClaim
     }
 
-    /// Errors: `Forbidden` for a claim whose class does not let volumes grow.
-    fn validate(&self, call: &Attributes<'_>, object: Option<&Object>) -> Result<(), Stop> {
+    /// Errors: `Forbidden` if the claim's class does not allow volume expansion.
+    fn validate(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&Object>,
+    ) -> Result<(), AdmissionStop> {
         let new = object.and_then(PersistentVolumeClaim::of);
         let old = call.old.and_then(PersistentVolumeClaim::of);
         let Some((new, old)) = new.zip(old) else { return Ok(()) };
-        let size = |own: &PersistentVolumeClaim| own.spec.resources.requests.clone();
+        let size = |claim: &PersistentVolumeClaim| claim.spec.resources.requests.clone();
         if call.operation != Operation::Update || size(new) == size(old) {
             return Ok(());
         }
@@ -28,8 +31,8 @@ impl Plugin for PersistentVolumeClaimResize {
         if class.is_some_and(|class| class.allow_volume_expansion) {
             return Ok(());
         }
-        let why = "only dynamically provisioned pvc can be resized and the storageclass that \
+        let reason = "only dynamically provisioned pvc can be resized and the storageclass that \
                    provisions the pvc must support resize";
-        Err(forbidden(Kind::PersistentVolumeClaim, &old.metadata.name, why).into())
+        Err(forbidden(Kind::PersistentVolumeClaim, &old.metadata.name, reason).into())
     }
 }

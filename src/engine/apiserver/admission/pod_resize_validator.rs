@@ -6,40 +6,45 @@
 use crate::api::{Kind, Node, Object, ObjectKey, Pod, Quantity, Resource as _};
 
 use super::super::status_errors::forbidden;
-use super::{Attributes, Plugin, Stop};
+use super::{AdmissionStop, Attributes, Plugin};
 
-/// The plugin.
 pub(super) struct PodResizeValidator;
 
 impl Plugin for PodResizeValidator {
-    fn minds(&self, kind: Kind) -> bool {
+    fn handles_kind(&self, kind: Kind) -> bool {
         kind == Kind::Pod
     }
 
-    /// Errors: `Forbidden` for a pod that asks for more than its node has for pods.
-    fn validate(&self, call: &Attributes<'_>, object: Option<&Object>) -> Result<(), Stop> {
+    /// Errors: `Forbidden` if the pod requests more than its node's allocatable resources.
+    fn validate(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&Object>,
+    ) -> Result<(), AdmissionStop> {
         let pod = object.and_then(Pod::of).filter(|_| call.subresource == "resize");
-        let Some(pod) = pod.filter(|own| !own.spec.node_name.is_empty()) else { return Ok(()) };
-        if !call.known.bounds_resizes {
+        let Some(pod) = pod.filter(|pod| !pod.spec.node_name.is_empty()) else { return Ok(()) };
+        if !call.context.validates_resize_fit {
             return Ok(());
         }
         let name = &pod.metadata.name;
         let Some(node) = call.find::<Node>(ObjectKey::new("", pod.spec.node_name.clone()))? else {
-            let why = format!("node {:?} not found", pod.spec.node_name);
-            return Err(forbidden(Kind::Pod, name, &why).into());
+            let reason = format!("node {:?} not found", pod.spec.node_name);
+            return Err(forbidden(Kind::Pod, name, &reason).into());
         };
         let requests = pod.spec.requests();
-        let short = |resource: &str, count: fn(&Quantity) -> i64| {
-            let asked = requests.get(resource).map_or(0, count);
-            let has = node.status.allocatable.get(resource).map_or(0, count);
-            (asked > has).then(|| format!("{resource}, requested: {asked}, allocatable: {has}"))
+        let check = |resource: &str, count: fn(&Quantity) -> i64| {
+            let requested = requests.get(resource).map_or(0, count);
+            let allocatable = node.status.allocatable.get(resource).map_or(0, count);
+            (requested > allocatable)
+                .then(|| format!("{resource}, requested: {requested}, allocatable: {allocatable}"))
         };
-        let short = [short("cpu", Quantity::milli_value), short("memory", Quantity::value)];
-        let short: Vec<String> = short.into_iter().flatten().collect();
-        if short.is_empty() {
+        let shortfalls = [check("cpu", Quantity::milli_value), check("memory", Quantity::value)];
+        let shortfalls: Vec<String> = shortfalls.into_iter().flatten().collect();
+        if shortfalls.is_empty() {
             return Ok(());
         }
-        let why = format!("node didn't have enough allocatable resources: {}", short.join("; "));
-        Err(forbidden(Kind::Pod, name, &why).into())
+        let reason =
+            format!("node didn't have enough allocatable resources: {}", shortfalls.join("; "));
+        Err(forbidden(Kind::Pod, name, &reason).into())
     }
 }

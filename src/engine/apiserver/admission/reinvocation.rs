@@ -8,27 +8,27 @@ use std::cell::Cell;
 
 use crate::api::{Object, Str};
 
-/// A webhook by its configuration and its name, or a policy and its binding.
-type Name<'a> = (&'a str, &'a str);
+/// Identifies a webhook, or a policy and its binding.
+type MutatorName<'a> = (&'a str, &'a str);
 
-/// Those who want to be asked again, each with the object as it left it.
+/// The mutators that want reinvocation, each with the object as it was after that mutator ran.
 #[derive(Default)]
-pub(in super::super) struct Answered(Cell<Vec<((Str, Str), Object)>>);
+pub(in super::super) struct ReinvocationTracker(Cell<Vec<((Str, Str), Object)>>);
 
-impl Answered {
-    /// Somebody who wants to be asked again has answered.
-    pub(super) fn keep(&self, (one, two): Name<'_>, object: &Object) {
-        let mut all = self.0.take();
-        all.push(((one.into(), two.into()), object.clone()));
-        self.0.set(all);
+impl ReinvocationTracker {
+    pub(super) fn record(&self, (first, second): MutatorName<'_>, object: &Object) {
+        let mut entries = self.0.take();
+        entries.push(((first.into(), second.into()), object.clone()));
+        self.0.set(entries);
     }
 
-    /// Whether somebody has answered about another object than this is now.
-    pub(super) fn is_due(&self, name: Name<'_>, object: &Object) -> bool {
-        let all = self.0.take();
-        let mut own = all.iter().filter(|((one, two), _)| (one.as_str(), two.as_str()) == name);
-        let is_due = own.any(|(_, left)| left != object);
-        self.0.set(all);
+    /// Whether the object has changed since this mutator ran.
+    pub(super) fn is_due(&self, name: MutatorName<'_>, object: &Object) -> bool {
+        let entries = self.0.take();
+        let mut matching =
+            entries.iter().filter(|((first, second), _)| (first.as_str(), second.as_str()) == name);
+        let is_due = matching.any(|(_, previous)| previous != object);
+        self.0.set(entries);
         is_due
     }
 }

@@ -10,85 +10,96 @@ use serde::de::DeserializeOwned;
 use crate::api::{Kind, Labels, Object, ObjectKey, Pod, ResourceList, Toleration, toleration};
 
 use super::super::status_errors::forbidden;
-use super::{Attributes, Plugin, Stop};
+use super::{AdmissionStop, Attributes, Plugin};
 
-const OTHER_OVERHEAD: &str =
+const OVERHEAD_MISMATCH: &str =
     "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
 const NO_OVERHEAD: &str =
     "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
 
-/// The plugin.
 pub(super) struct RuntimeClass;
 
 impl Plugin for RuntimeClass {
-    fn minds(&self, kind: Kind) -> bool {
+    fn handles_kind(&self, kind: Kind) -> bool {
         kind == Kind::Pod
     }
 
-    /// Errors: `Forbidden` for a class that is not there, and for a pod that contradicts its class.
-    fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
-        let Some(Object::Pod(pod)) = object.filter(|_| call.makes_object()) else { return Ok(()) };
-        let Some(class) = class_of(call, pod)? else { return Ok(()) };
-        let overhead: ResourceList = field(&class, "/overhead/podFixed");
-        let selector: Labels = field(&class, "/scheduling/nodeSelector");
-        let tolerations: Vec<Toleration> = field(&class, "/scheduling/tolerations");
+    /// Errors: `Forbidden` if the class does not exist or the pod conflicts with it.
+    fn admit(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&mut Object>,
+    ) -> Result<(), AdmissionStop> {
+        let Some(Object::Pod(pod)) = object.filter(|_| call.creates_object()) else {
+            return Ok(());
+        };
+        let Some(class) = find_class(call, pod)? else { return Ok(()) };
+        let overhead: ResourceList = field_or_default(&class, "/overhead/podFixed");
+        let selector: Labels = field_or_default(&class, "/scheduling/nodeSelector");
+        let tolerations: Vec<Toleration> = field_or_default(&class, "/scheduling/tolerations");
         if !overhead.is_empty() && pod.spec.overhead != overhead {
             if !pod.spec.overhead.is_empty() {
-                return Err(refused(pod, OTHER_OVERHEAD));
+                return Err(forbid_pod(pod, OVERHEAD_MISMATCH));
             }
             Arc::make_mut(pod).spec.overhead = overhead;
         }
         for (key, value) in selector.iter() {
             match pod.spec.node_selector.get(key) {
-                Some(own) if own == value => {}
-                Some(own) => {
-                    let why = format!(
+                Some(existing) if existing == value => {}
+                Some(existing) => {
+                    let reason = format!(
                         "conflict: runtimeClass.scheduling.nodeSelector[{key}] = {value}; \
-                         pod.spec.nodeSelector[{key}] = {own}"
+                         pod.spec.nodeSelector[{key}] = {existing}"
                     );
-                    return Err(refused(pod, &why));
+                    return Err(forbid_pod(pod, &reason));
                 }
                 None => {
-                    let wider = pod.spec.node_selector.with(key, value);
-                    Arc::make_mut(pod).spec.node_selector = wider;
+                    let merged = pod.spec.node_selector.with(key, value);
+                    Arc::make_mut(pod).spec.node_selector = merged;
                 }
             }
         }
         if !tolerations.is_empty() {
-            let all = toleration::merge_tolerations(&pod.spec.tolerations, &tolerations);
-            Arc::make_mut(pod).spec.tolerations = all.into();
+            let merged = toleration::merge_tolerations(&pod.spec.tolerations, &tolerations);
+            Arc::make_mut(pod).spec.tolerations = merged.into();
         }
         Ok(())
     }
 
-    /// Errors: `Forbidden` for an overhead that is not that of the class.
-    fn validate(&self, call: &Attributes<'_>, object: Option<&Object>) -> Result<(), Stop> {
-        let Some(Object::Pod(pod)) = object.filter(|_| call.makes_object()) else { return Ok(()) };
-        let class = class_of(call, pod)?;
+    /// Errors: `Forbidden` if the pod's overhead differs from the class's.
+    fn validate(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&Object>,
+    ) -> Result<(), AdmissionStop> {
+        let Some(Object::Pod(pod)) = object.filter(|_| call.creates_object()) else {
+            return Ok(());
+        };
+        let class = find_class(call, pod)?;
         let overhead: ResourceList =
-            class.map(|own| field(&own, "/overhead/podFixed")).unwrap_or_default();
+            class.map(|class| field_or_default(&class, "/overhead/podFixed")).unwrap_or_default();
         if pod.spec.overhead == overhead {
             return Ok(());
         }
-        Err(refused(pod, if overhead.is_empty() { NO_OVERHEAD } else { OTHER_OVERHEAD }))
+        Err(forbid_pod(pod, if overhead.is_empty() { NO_OVERHEAD } else { OVERHEAD_MISMATCH }))
     }
 }
 
-/// The class that a pod names; none if it names none.
-fn class_of(call: &Attributes<'_>, pod: &Pod) -> Result<Option<Object>, Stop> {
+/// Looks up the pod's RuntimeClass, if it specifies one.
+fn find_class(call: &Attributes<'_>, pod: &Pod) -> Result<Option<Object>, AdmissionStop> {
     let name = pod.spec.rest.get("runtimeClassName").and_then(|name| name.as_str());
     let Some(name) = name.filter(|name| !name.is_empty()) else { return Ok(None) };
     let class = call.find_object(Kind::RuntimeClass, ObjectKey::new("", name))?;
-    let missing = || refused(pod, &format!("pod rejected: RuntimeClass {name:?} not found"));
+    let missing = || forbid_pod(pod, &format!("pod rejected: RuntimeClass {name:?} not found"));
     class.ok_or_else(missing).map(Some)
 }
 
-/// What stands at a place in a class; nothing if it is missing.
-fn field<T: DeserializeOwned + Default>(class: &Object, pointer: &str) -> T {
+/// Deserializes the field at a JSON pointer, or returns the default.
+fn field_or_default<T: DeserializeOwned + Default>(class: &Object, pointer: &str) -> T {
     let found = class.meta().rest.at(pointer);
-    found.and_then(|own| T::deserialize(own).ok()).unwrap_or_default()
+    found.and_then(|json| T::deserialize(json).ok()).unwrap_or_default()
 }
 
-fn refused(pod: &Pod, why: &str) -> Stop {
-    forbidden(Kind::Pod, &pod.metadata.name, why).into()
+fn forbid_pod(pod: &Pod, reason: &str) -> AdmissionStop {
+    forbidden(Kind::Pod, &pod.metadata.name, reason).into()
 }

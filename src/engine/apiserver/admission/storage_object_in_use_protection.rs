@@ -1,26 +1,29 @@
 //! `StorageObjectInUseProtection`: adds the finalizers that keep a claim while a pod uses it, and a
 //! volume while it is bound.
 //!
-//! The protection controllers take the finalizers off again.
+//! The protection controllers remove the finalizers.
 //!
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/storage/storageobjectinuseprotection/admission.go.
 
 use crate::api::well_known_constants::{FINALIZER_PV_PROTECTION, FINALIZER_PVC_PROTECTION};
 use crate::api::{Kind, Object};
 
-use super::{Attributes, Plugin, Stop};
+use super::{AdmissionStop, Attributes, Plugin};
 
-/// The plugin.
 pub(super) struct StorageObjectInUseProtection;
 
 impl Plugin for StorageObjectInUseProtection {
-    fn minds(&self, kind: Kind) -> bool {
+    fn handles_kind(&self, kind: Kind) -> bool {
         matches!(kind, Kind::PersistentVolumeClaim | Kind::PersistentVolume)
     }
 
     /// Adds a finalizer to a new claim and to a new volume.
-    fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
-        if let Some(object) = object.filter(|_| call.makes_object()) {
+    fn admit(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&mut Object>,
+    ) -> Result<(), AdmissionStop> {
+        if let Some(object) = object.filter(|_| call.creates_object()) {
             if object.kind() == Kind::PersistentVolumeClaim {
                 object.meta_mut().set_finalizer(&FINALIZER_PVC_PROTECTION, true);
             } else if object.kind() == Kind::PersistentVolume {

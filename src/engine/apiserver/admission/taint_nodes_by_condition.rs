@@ -8,32 +8,35 @@ use std::sync::Arc;
 use crate::api::well_known_constants::TAINT_NOT_READY;
 use crate::api::{Kind, Node, Object, Taint, TaintEffect};
 
-use super::{Attributes, Plugin, Stop};
+use super::{AdmissionStop, Attributes, Plugin};
 
-/// The plugin.
 pub(super) struct TaintNodesByCondition;
 
 impl Plugin for TaintNodesByCondition {
-    fn minds(&self, kind: Kind) -> bool {
+    fn handles_kind(&self, kind: Kind) -> bool {
         kind == Kind::Node
     }
 
-    fn admit(&self, call: &Attributes<'_>, object: Option<&mut Object>) -> Result<(), Stop> {
+    fn admit(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&mut Object>,
+    ) -> Result<(), AdmissionStop> {
         if let Some(Object::Node(node)) = object
-            && call.makes_object()
+            && call.creates_object()
         {
-            taint(node);
+            add_not_ready_taint(node);
         }
         Ok(())
     }
 }
 
 /// Adds the taint `node.kubernetes.io/not-ready:NoSchedule` to a new node.
-fn taint(node: &mut Arc<Node>) {
+fn add_not_ready_taint(node: &mut Arc<Node>) {
     let taints = &mut Arc::make_mut(node).spec.taints;
-    let is_known =
+    let is_not_ready =
         |taint: &Taint| taint.key == TAINT_NOT_READY && taint.effect == TaintEffect::NoSchedule;
-    if !taints.iter().any(is_known) {
+    if !taints.iter().any(is_not_ready) {
         let effect = TaintEffect::NoSchedule;
         taints.push(Taint { key: TAINT_NOT_READY, effect, ..Taint::default() });
     }

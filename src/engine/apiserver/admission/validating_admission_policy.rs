@@ -1,93 +1,97 @@
 //! `ValidatingAdmissionPolicy`: validates objects with CEL expressions.
 //!
-//! Simplified: a policy's own `auditAnnotations` are not worked out.
+//! Simplified: a policy's `auditAnnotations` are not evaluated.
 //! Source: kubernetes/apiserver:pkg/admission/plugin/policy/validating/dispatcher.go.
 
 use serde_json::json;
 
 use crate::api::Object;
 use crate::wire::api::{Status, StatusReason};
-use crate::wire::observer_notes::Notice;
+use crate::wire::observer_notes::AdmissionNotice;
 
 use super::super::status_errors::forbidden;
-use super::registrations::{Binding, Input, Policy, is_exempt};
-use super::{Attributes, Plugin, Stop};
+use super::registrations::{AdmissionCelInput, AdmissionPolicy, AdmissionPolicyBinding, is_exempt};
+use super::{AdmissionStop, Attributes, Plugin};
 
-/// The annotation in the audit trail that lists what is not true, for bindings with `Audit`.
+/// The audit annotation that lists failed validations for bindings with the `Audit` action.
 const VALIDATION_FAILURE: &str = "validation.policy.admission.k8s.io/validation_failure";
 
-/// The plugin.
 pub(super) struct ValidatingAdmissionPolicy;
 
-/// Something that is not true of a write.
-struct Objection<'a> {
-    policy: &'a Policy,
-    binding: &'a Binding,
-    /// Which of the policy's validations it is.
-    place: usize,
+struct PolicyViolation<'a> {
+    policy: &'a AdmissionPolicy,
+    binding: &'a AdmissionPolicyBinding,
+    /// The index of the failed validation in the policy.
+    index: usize,
     reason: StatusReason,
-    why: String,
-    /// The binding does not work: whatever follows from an objection, this one refuses.
-    is_broken: bool,
+    message: String,
+    /// A misconfigured binding denies the write regardless of its validation actions.
+    is_misconfigured: bool,
 }
 
 impl Plugin for ValidatingAdmissionPolicy {
-    /// Errors: `Invalid`, or what the policy says, for the first thing that is not true.
-    fn validate(&self, call: &Attributes<'_>, object: Option<&Object>) -> Result<(), Stop> {
-        let mut refusal = None;
-        each_objection(call, object, &mut |own| {
-            if refusal.is_none() && (own.is_broken || own.binding.does("Deny")) {
-                refusal = Some(own.refusal(call));
+    /// Errors: the first denying violation, with the policy's reason (`Invalid` by default).
+    fn validate(
+        &self,
+        call: &Attributes<'_>,
+        object: Option<&Object>,
+    ) -> Result<(), AdmissionStop> {
+        let mut denial = None;
+        for_each_violation(call, object, &mut |violation| {
+            if denial.is_none()
+                && (violation.is_misconfigured || violation.binding.has_action("Deny"))
+            {
+                denial = Some(violation.to_status(call));
             }
         })?;
-        refusal.map_or(Ok(()), |status| Err(status.into()))
+        denial.map_or(Ok(()), |status| Err(status.into()))
     }
 
     fn remarks(&self, call: &Attributes<'_>, object: Option<&Object>) -> Vec<String> {
         let mut remarks = Vec::new();
-        let told = each_objection(call, object, &mut |own| {
-            if own.binding.does("Warn") || own.binding.does("Audit") {
-                remarks.push(own.warning());
+        let result = for_each_violation(call, object, &mut |violation| {
+            if violation.binding.has_action("Warn") || violation.binding.has_action("Audit") {
+                remarks.push(violation.warning());
             }
         });
-        if told.is_ok() { remarks } else { Vec::new() }
+        if result.is_ok() { remarks } else { Vec::new() }
     }
 
-    fn notices(&self, call: &Attributes<'_>, object: Option<&Object>) -> Vec<Notice> {
+    fn notices(&self, call: &Attributes<'_>, object: Option<&Object>) -> Vec<AdmissionNotice> {
         let (mut notices, mut failures) = (Vec::new(), Vec::new());
-        let told = each_objection(call, object, &mut |own| {
-            if own.binding.does("Warn") {
-                notices.push(Notice::Warning(own.warning().into()));
+        let result = for_each_violation(call, object, &mut |violation| {
+            if violation.binding.has_action("Warn") {
+                notices.push(AdmissionNotice::Warning(violation.warning().into()));
             }
-            if own.binding.does("Audit") && !own.is_broken {
-                failures.push(own.failure());
+            if violation.binding.has_action("Audit") && !violation.is_misconfigured {
+                failures.push(violation.audit_entry());
             }
         });
         if !failures.is_empty() {
-            let all = arcstr::format!("[{}]", failures.join(","));
-            notices.push(Notice::Audit(VALIDATION_FAILURE, all));
+            let annotation = arcstr::format!("[{}]", failures.join(","));
+            notices.push(AdmissionNotice::Audit(VALIDATION_FAILURE, annotation));
         }
-        if told.is_ok() { notices } else { Vec::new() }
+        if result.is_ok() { notices } else { Vec::new() }
     }
 }
 
-impl Objection<'_> {
-    fn refusal(&self, call: &Attributes<'_>) -> Status {
-        let why = format!(
+impl PolicyViolation<'_> {
+    fn to_status(&self, call: &Attributes<'_>) -> Status {
+        let message = format!(
             "ValidatingAdmissionPolicy '{}' with binding '{}' denied request: {}",
-            self.policy.name, self.binding.name, self.why
+            self.policy.name, self.binding.name, self.message
         );
-        Status { reason: self.reason, ..forbidden(call.kind, &call.key.name, &why) }
+        Status { reason: self.reason, ..forbidden(call.kind, &call.key.name, &message) }
     }
 
-    /// Its part of the annotation, with the fields in upstream's order.
-    fn failure(&self) -> String {
+    /// Formats an entry of the audit annotation, with fields in upstream order.
+    fn audit_entry(&self) -> String {
         format!(
             r#"{{"message":{},"policy":{},"binding":{},"expressionIndex":{},"validationActions":{}}}"#,
-            json!(self.why),
+            json!(self.message),
             json!(self.policy.name),
             json!(self.binding.name),
-            self.place,
+            self.index,
             json!(self.binding.actions),
         )
     }
@@ -95,58 +99,61 @@ impl Objection<'_> {
     fn warning(&self) -> String {
         format!(
             "Validation failed for ValidatingAdmissionPolicy '{}' with binding '{}': {}",
-            self.policy.name, self.binding.name, self.why
+            self.policy.name, self.binding.name, self.message
         )
     }
 }
 
-/// Calls `hear` with everything that is not true of a write, policy by policy.
+/// Calls `report` for each violation, in policy order.
 ///
-/// Errors: an object has to be looked up first.
-fn each_objection(
+/// Errors: an object must be read from etcd first.
+fn for_each_violation(
     call: &Attributes<'_>,
     object: Option<&Object>,
-    hear: &mut impl FnMut(Objection<'_>),
-) -> Result<(), Stop> {
-    let policies = &call.known.registrations.validating_policies;
+    report: &mut impl FnMut(PolicyViolation<'_>),
+) -> Result<(), AdmissionStop> {
+    let policies = &call.context.registrations.validating_policies;
     if policies.is_empty() || is_exempt(call.kind) {
         return Ok(());
     }
     let mut input = None;
-    for policy in policies.iter().filter(|own| !own.bindings.is_empty() && !own.is_beyond()) {
-        if !policy.constraints.match_write(call, object)? {
+    for policy in policies
+        .iter()
+        .filter(|policy| !policy.bindings.is_empty() && !policy.uses_unsupported_cel())
+    {
+        if !policy.constraints.matches_write(call, object)? {
             continue;
         }
         for binding in &policy.bindings {
-            if !binding.match_write(call, object)? {
+            if !binding.matches_write(call, object)? {
                 continue;
             }
-            let objection = |(place, reason, why), is_broken| Objection {
+            let violation = |(index, reason, message), is_misconfigured| PolicyViolation {
                 policy,
                 binding,
-                place,
+                index,
                 reason,
-                why,
-                is_broken,
+                message,
+                is_misconfigured,
             };
-            let params = match policy.params(call, binding)? {
+            let params = match policy.resolve_params(call, binding)? {
                 Ok(params) => params,
                 Err(_) if policy.ignores_failures => continue,
-                Err(why) => {
-                    let why = format!("failed to configure binding: {why}");
-                    hear(objection((0, StatusReason::Invalid, why), true));
+                Err(error) => {
+                    let message = format!("failed to configure binding: {error}");
+                    report(violation((0, StatusReason::Invalid, message), true));
                     continue;
                 }
             };
-            let known = match input.take() {
-                Some(known) => known,
-                None => Input::of(call, object)?,
+            let cached = match input.take() {
+                Some(cached) => cached,
+                None => AdmissionCelInput::new(call, object)?,
             };
             for params in &params {
-                let found = policy.objections(&known.with(params, &policy.variables));
-                found.into_iter().for_each(|own| hear(objection(own, false)));
+                let failures = policy.violations(&cached.bind(params, &policy.variables));
+                failures.into_iter().for_each(|failure| report(violation(failure, false)));
             }
-            input = Some(known);
+            input = Some(cached);
         }
     }
     Ok(())
@@ -159,17 +166,17 @@ mod tests {
     use crate::api::{Kind, ObjectKey};
 
     use super::super::registrations::Registrations;
-    use super::super::tests::creating;
-    use super::super::{Beside, Known};
+    use super::super::tests::with_create_attributes;
+    use super::super::{AdmissionContext, AdmissionSideEffects};
     use super::*;
 
-    /// What a policy with one binding says of a Deployment with seven replicas.
-    fn said(spec: Value, actions: &[&str]) -> (u16, String, Vec<String>) {
+    /// Evaluates a policy with one binding against a Deployment with seven replicas.
+    fn evaluate(spec: Value, actions: &[&str]) -> (u16, String, Vec<String>) {
         let read = |kind: Kind, json: Value| Object::from_json(kind, json).expect("an object");
         let policy = json!({"metadata": {"name": "limit"}, "spec": spec});
         let binding = json!({"metadata": {"name": "here"},
             "spec": {"policyName": "limit", "validationActions": actions}});
-        let registrations = Registrations::of_objects(&[
+        let registrations = Registrations::from_objects(&[
             read(Kind::ValidatingAdmissionPolicy, policy),
             read(Kind::ValidatingAdmissionPolicyBinding, binding),
         ]);
@@ -177,16 +184,20 @@ mod tests {
             json!({"metadata": {"name": "web", "namespace": "shop"}, "spec": {"replicas": 7}});
         let web = read(Kind::Deployment, web);
         let shop = json!({"metadata": {"name": "shop", "labels": {"env": "test"}}});
-        let mut beside = Beside::default();
+        let mut side_effects = AdmissionSideEffects::default();
         let shop = read(Kind::Namespace, shop);
-        beside.has_read(Kind::Namespace, ObjectKey::new("", "shop"), Some(shop));
-        creating(Kind::Deployment, |call| {
-            let known = Known { registrations: &registrations, beside: &beside, ..call.known };
-            let call = Attributes { known, ..call };
+        side_effects.record_read(Kind::Namespace, ObjectKey::new("", "shop"), Some(shop));
+        with_create_attributes(Kind::Deployment, |call| {
+            let context = AdmissionContext {
+                registrations: &registrations,
+                side_effects: &side_effects,
+                ..call.context
+            };
+            let call = Attributes { context, ..call };
             let remarks = ValidatingAdmissionPolicy.remarks(&call, Some(&web));
             match ValidatingAdmissionPolicy.validate(&call, Some(&web)) {
                 Ok(()) => (201, String::new(), remarks),
-                Err(Stop::Refused(status)) => {
+                Err(AdmissionStop::Denied(status)) => {
                     (status.reason.code(), status.message.to_string(), remarks)
                 }
                 Err(other) => panic!("{other:?}"),
@@ -200,31 +211,31 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_true_is_refused_in_upstreams_words() {
+    fn failed_validation_is_denied_with_upstream_message() {
         let rule = json!({"expression": "object.spec.replicas <= 5"});
-        let (code, why, _) = said(spec(rule.clone()), &["Deny"]);
+        let (code, message, _) = evaluate(spec(rule.clone()), &["Deny"]);
         assert_eq!(code, 422);
         assert_eq!(
-            why,
+            message,
             "deployments.apps \"web\" is forbidden: ValidatingAdmissionPolicy 'limit' with binding 'here' \
              denied request: failed expression: object.spec.replicas <= 5"
         );
         let rule = json!({"expression": "object.spec.replicas <= 5", "reason": "Forbidden",
             "messageExpression": "string(object.spec.replicas) + ' are too many'"});
-        let (code, why, _) = said(spec(rule), &["Deny"]);
-        assert!(code == 403 && why.ends_with("denied request: 7 are too many"), "{why}");
+        let (code, message, _) = evaluate(spec(rule), &["Deny"]);
+        assert!(code == 403 && message.ends_with("denied request: 7 are too many"), "{message}");
         let rule = json!({"expression": "object.spec.size <= 5"});
-        let (code, why, _) = said(spec(rule), &["Deny"]);
-        let wanted = "expression 'object.spec.size <= 5' resulted in error: no such key: size";
-        assert!(code == 422 && why.ends_with(wanted), "{why}");
+        let (code, message, _) = evaluate(spec(rule), &["Deny"]);
+        let expected = "expression 'object.spec.size <= 5' resulted in error: no such key: size";
+        assert!(code == 422 && message.ends_with(expected), "{message}");
     }
 
     #[test]
-    fn only_who_is_meant_is_judged() {
+    fn policy_denies_only_matching_requests() {
         let rule = || spec(json!({"expression": "false", "message": "never"}));
-        let (code, _, remarks) = said(rule(), &["Warn"]);
+        let (code, _, remarks) = evaluate(rule(), &["Warn"]);
         assert_eq!((code, remarks.len()), (201, 1));
-        for (field, value, wanted) in [
+        for (field, value, expected) in [
             (
                 "matchConditions",
                 json!([{"name": "a", "expression": "request.operation != 'CREATE'"}]),
@@ -237,33 +248,33 @@ mod tests {
             ),
             ("variables", json!([{"name": "a", "expression": r"'a'.matches('^\\pL$')"}]), 201),
         ] {
-            let mut own = rule();
-            own[field] = value;
-            assert_eq!(said(own, &["Deny"]).0, wanted, "{field}");
+            let mut policy = rule();
+            policy[field] = value;
+            assert_eq!(evaluate(policy, &["Deny"]).0, expected, "{field}");
         }
-        let mut own = rule();
-        own["matchConstraints"]["namespaceSelector"] = json!({"matchLabels": {"env": "live"}});
-        assert_eq!(said(own, &["Deny"]).0, 201);
+        let mut policy = rule();
+        policy["matchConstraints"]["namespaceSelector"] = json!({"matchLabels": {"env": "live"}});
+        assert_eq!(evaluate(policy, &["Deny"]).0, 201);
     }
 
     #[test]
-    fn expressions_have_a_limit_each_and_together() {
-        let dear = json!({"expression": "lists.range(720).distinct().size() > 0"});
-        let (code, why, _) = said(spec(dear.clone()), &["Deny"]);
-        let wanted = "resulted in error: operation cancelled: actual cost limit exceeded";
-        assert!(code == 422 && why.ends_with(wanted), "{why}");
-        let mut own = spec(dear.clone());
-        own["validations"] = vec![dear.clone(); 10].into();
-        let (_, why, _) = said(own, &["Deny"]);
-        let wanted = "denied request: validation failed due to running out of cost budget, no further \
+    fn cost_limits_apply_per_expression_and_per_policy() {
+        let expensive = json!({"expression": "lists.range(720).distinct().size() > 0"});
+        let (code, message, _) = evaluate(spec(expensive.clone()), &["Deny"]);
+        let expected = "resulted in error: operation cancelled: actual cost limit exceeded";
+        assert!(code == 422 && message.ends_with(expected), "{message}");
+        let mut policy = spec(expensive.clone());
+        policy["validations"] = vec![expensive.clone(); 10].into();
+        let (_, message, _) = evaluate(policy, &["Deny"]);
+        let expected = "denied request: validation failed due to running out of cost budget, no further \
                       validation rules will be run";
-        assert!(why.ends_with(wanted), "{why}");
-        // A variable that nobody names costs nothing.
-        let mut own = spec(json!({"expression": "variables.b && !variables.c"}));
-        own["variables"] = json!([
-            {"name": "a", "expression": dear["expression"]},
+        assert!(message.ends_with(expected), "{message}");
+        // An unused variable costs nothing.
+        let mut policy = spec(json!({"expression": "variables.b && !variables.c"}));
+        policy["variables"] = json!([
+            {"name": "a", "expression": expensive["expression"]},
             {"name": "b", "expression": "true"},
             {"name": "c", "expression": "!variables.b"}]);
-        assert_eq!(said(own, &["Deny"]).0, 201);
+        assert_eq!(evaluate(policy, &["Deny"]).0, 201);
     }
 }

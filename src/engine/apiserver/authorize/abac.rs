@@ -8,26 +8,28 @@ use serde::{Deserialize, Serialize};
 use crate::api::Str;
 use crate::wire::setting_definition::SettingValue;
 
-use super::super::authenticate::Identity;
-use super::{Attributes, Decision, Rights};
+use super::super::authenticate::UserIdentity;
+use super::{AuthzAttributes, AuthzContext, Decision};
 
-/// The file: what its lines allow is allowed, nothing is forbidden by them.
+/// An ABAC policy file. Its rules can only allow, never deny.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct PolicyFile(Vec<Line>);
+pub struct AbacPolicyFile(Vec<AbacPolicy>);
 
 /// A line of the file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Line {
+#[serde(rename = "Line")]
+struct AbacPolicy {
     api_version: Str,
     kind: Str,
-    spec: Spec,
+    spec: AbacPolicySpec,
 }
 
-/// Whom a line means, and what it allows; `*` means everything, an empty field nothing.
+/// The subject and permissions of a rule. `*` is a wildcard, and an empty field is not.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default, deny_unknown_fields)]
-struct Spec {
+#[serde(rename = "Spec")]
+struct AbacPolicySpec {
     user: Str,
     group: Str,
     readonly: bool,
@@ -35,22 +37,22 @@ struct Spec {
     api_group: Str,
     resource: Str,
     namespace: Str,
-    /// Paths that are no objects: nothing here asks for one.
+    /// A non-resource URL. No simulated request has one.
     non_resource_path: Str,
 }
 
-impl SettingValue for PolicyFile {
+impl SettingValue for AbacPolicyFile {
     const EXPECTED: &'static str = "lines of JSON, each an ABAC Policy";
 
     fn read(text: &str) -> Option<Self> {
         let lines = text.lines().map(str::trim);
         let lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
-        let lines = lines.map(|line| serde_json::from_str::<Line>(line).ok());
-        let lines: Vec<Line> = lines.collect::<Option<_>>()?;
-        let is_policy = |line: &Line| {
+        let lines = lines.map(|line| serde_json::from_str::<AbacPolicy>(line).ok());
+        let lines: Vec<AbacPolicy> = lines.collect::<Option<_>>()?;
+        let is_policy = |line: &AbacPolicy| {
             line.kind == "Policy" && line.api_version == "abac.authorization.kubernetes.io/v1beta1"
         };
-        lines.iter().all(is_policy).then_some(PolicyFile(lines))
+        lines.iter().all(is_policy).then_some(AbacPolicyFile(lines))
     }
 
     fn write(&self) -> String {
@@ -59,17 +61,16 @@ impl SettingValue for PolicyFile {
     }
 }
 
-impl PolicyFile {
-    /// Whether a line allows it.
-    pub(super) fn allows(&self, who: &Identity, what: &Attributes<'_>) -> bool {
+impl AbacPolicyFile {
+    pub(super) fn allows(&self, identity: &UserIdentity, attrs: &AuthzAttributes<'_>) -> bool {
         let mut lines = self.0.iter().map(|line| &line.spec);
-        lines.any(|spec| spec.means(who) && spec.allows(what))
+        lines.any(|spec| spec.matches_subject(identity) && spec.allows(attrs))
     }
 }
 
-impl Spec {
-    fn means(&self, who: &Identity) -> bool {
-        let caller = who.caller();
+impl AbacPolicySpec {
+    fn matches_subject(&self, identity: &UserIdentity) -> bool {
+        let caller = identity.caller();
         let user = self.user == "*" || self.user == caller.name;
         let group = self.group == "*" || caller.groups.contains(&self.group);
         (!self.user.is_empty() || !self.group.is_empty())
@@ -77,17 +78,21 @@ impl Spec {
             && (self.group.is_empty() || group)
     }
 
-    fn allows(&self, what: &Attributes<'_>) -> bool {
-        let fits = |own: &Str, wanted: &str| own == "*" || own == wanted;
-        (!self.readonly || matches!(what.verb, "get" | "list" | "watch"))
-            && fits(&self.namespace, what.namespace)
-            && fits(&self.resource, what.resource.plural)
-            && fits(&self.api_group, what.resource.group)
+    fn allows(&self, attrs: &AuthzAttributes<'_>) -> bool {
+        let matches = |pattern: &Str, value: &str| pattern == "*" || pattern == value;
+        (!self.readonly || matches!(attrs.verb, "get" | "list" | "watch"))
+            && matches(&self.namespace, attrs.namespace)
+            && matches(&self.resource, attrs.resource.plural)
+            && matches(&self.api_group, attrs.resource.group)
     }
 }
 
-pub(super) fn abac(who: &Identity, what: &Attributes<'_>, rights: &Rights<'_>) -> Decision {
-    let allows = rights.access.policy_file.allows(who, what);
+pub(super) fn authorize_abac(
+    identity: &UserIdentity,
+    attrs: &AuthzAttributes<'_>,
+    authz: &AuthzContext<'_>,
+) -> Decision {
+    let allows = authz.access.policy_file.allows(identity, attrs);
     if allows { Decision::Allow } else { Decision::NoOpinion }
 }
 
@@ -97,31 +102,35 @@ mod tests {
     use crate::api::Kind;
 
     #[test]
-    fn a_line_allows_what_it_says_and_nothing_else() {
+    fn abac_policy_allows_only_matching_requests() {
         let line = |spec: &str| {
             let head =
                 r#""apiVersion": "abac.authorization.kubernetes.io/v1beta1", "kind": "Policy""#;
-            PolicyFile::read(&format!("# a note\n{{{head}, \"spec\": {spec}}}")).expect("a policy")
+            AbacPolicyFile::read(&format!("# a note\n{{{head}, \"spec\": {spec}}}"))
+                .expect("a policy")
         };
-        let who = Identity::known("ayse".into(), vec!["dev".into()]);
-        let may = |spec: &str, verb: &'static str, kind: Kind, namespace: &str| {
+        let identity = UserIdentity::authenticated("ayse".into(), vec!["dev".into()]);
+        let is_allowed = |spec: &str, verb: &'static str, kind: Kind, namespace: &str| {
             let (subresource, name, scope) = ("", "", None);
             let resource = kind.into();
-            let what = Attributes { verb, resource, subresource, namespace, name, scope };
-            line(spec).allows(&who, &what)
+            let attrs = AuthzAttributes { verb, resource, subresource, namespace, name, scope };
+            line(spec).allows(&identity, &attrs)
         };
         let reads = r#"{"group": "dev", "readonly": true, "namespace": "shop", "resource": "pods", "apiGroup": ""}"#;
-        assert!(may(reads, "list", Kind::Pod, "shop"));
-        assert!(!may(reads, "delete", Kind::Pod, "shop") && !may(reads, "list", Kind::Pod, "bank"));
-        assert!(!may(reads, "list", Kind::Secret, "shop"));
+        assert!(is_allowed(reads, "list", Kind::Pod, "shop"));
+        assert!(
+            !is_allowed(reads, "delete", Kind::Pod, "shop")
+                && !is_allowed(reads, "list", Kind::Pod, "bank")
+        );
+        assert!(!is_allowed(reads, "list", Kind::Secret, "shop"));
         let all = r#"{"user": "*", "namespace": "*", "resource": "*", "apiGroup": "*"}"#;
-        assert!(may(all, "delete", Kind::Node, ""));
-        assert!(!may(
+        assert!(is_allowed(all, "delete", Kind::Node, ""));
+        assert!(!is_allowed(
             r#"{"user": "mehmet", "namespace": "*", "resource": "*", "apiGroup": "*"}"#,
             "get",
             Kind::Pod,
             "shop"
         ));
-        assert_eq!(PolicyFile::read("{\"user\": \"ayse\"}"), None);
+        assert_eq!(AbacPolicyFile::read("{\"user\": \"ayse\"}"), None);
     }
 }

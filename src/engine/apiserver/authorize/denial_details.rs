@@ -3,46 +3,50 @@
 use crate::api::Str;
 use crate::wire::observer_notes::Denial;
 
-use super::super::authenticate::{Class, Identity};
-use super::{Attributes, Rights};
+use super::super::authenticate::{UserClass, UserIdentity};
+use super::{AuthzAttributes, AuthzContext};
 
-/// Verbs for which the name of an object says nothing, since the call has none.
-const OF_MANY: [&str; 4] = ["list", "watch", "create", "deletecollection"];
+/// Verbs whose requests carry no object name.
+const COLLECTION_VERBS: [&str; 4] = ["list", "watch", "create", "deletecollection"];
 
-/// Adds to a denial who was asked, the rules that the caller has, and the smallest role that would do.
-pub(in super::super) fn evidence(
+/// Adds each authorizer's decision, the caller's rules and the minimal sufficient role to a denial.
+pub(in super::super) fn add_denial_details(
     denial: &mut Denial,
-    who: &Identity,
-    what: &Attributes<'_>,
-    rights: &Rights<'_>,
+    identity: &UserIdentity,
+    attrs: &AuthzAttributes<'_>,
+    authz: &AuthzContext<'_>,
 ) {
-    denial.asked = rights.ask(who, what).map(|(name, said)| (name, said.word())).collect();
-    if let Some(policy) = rights.policy {
-        let rules = policy.rules(who.caller(), what.namespace);
-        let rules = rules.map(|(by, rule)| (by.to_string().into(), rule.to_string().into()));
+    denial.asked = authz
+        .run_chain(identity, attrs)
+        .map(|(name, decision)| (name, decision.as_str()))
+        .collect();
+    if let Some(policy) = authz.policy {
+        let rules = policy.rules(identity.caller(), attrs.namespace);
+        let rules =
+            rules.map(|(binding, rule)| (binding.to_string().into(), rule.to_string().into()));
         denial.rules = rules.collect();
     }
-    if who.class != Class::Node {
-        denial.enough = enough(what);
+    if identity.class != UserClass::Node {
+        denial.enough = minimal_role_command(attrs);
     }
 }
 
-/// The smallest role, as kubectl makes it: `kubectl create role … --verb=patch
+/// The command that creates the minimal role, such as `kubectl create role … --verb=patch
 /// --resource=deployments.apps/scale --resource-name=web -n shop`.
-fn enough(what: &Attributes<'_>) -> Str {
-    let Attributes { verb, resource, subresource, namespace, name, .. } = *what;
-    let (kind, place) = if namespace.is_empty() {
+fn minimal_role_command(attrs: &AuthzAttributes<'_>) -> Str {
+    let AuthzAttributes { verb, resource, subresource, namespace, name, .. } = *attrs;
+    let (kind, scope) = if namespace.is_empty() {
         ("clusterrole", String::new())
     } else {
         ("role", format!(" -n {namespace}"))
     };
-    let group = if resource.group.is_empty() { "" } else { "." };
-    let part = if subresource.is_empty() { "" } else { "/" };
-    let resource = format!("{}{group}{}{part}{subresource}", resource.plural, resource.group);
-    let name = if name.is_empty() || OF_MANY.contains(&verb) && subresource.is_empty() {
+    let dot = if resource.group.is_empty() { "" } else { "." };
+    let slash = if subresource.is_empty() { "" } else { "/" };
+    let resource = format!("{}{dot}{}{slash}{subresource}", resource.plural, resource.group);
+    let name = if name.is_empty() || COLLECTION_VERBS.contains(&verb) && subresource.is_empty() {
         String::new()
     } else {
         format!(" --resource-name={name}")
     };
-    arcstr::format!("kubectl create {kind} NAME --verb={verb} --resource={resource}{name}{place}")
+    arcstr::format!("kubectl create {kind} NAME --verb={verb} --resource={resource}{name}{scope}")
 }

@@ -1,12 +1,11 @@
 //! The Node authorizer: allows a kubelet its own operations, and reads of only the objects that the
 //! pods on its node need.
 //!
-//! So whoever steals a machine's certificate gets the Secrets of that machine, and not those of the
-//! cluster. What a write may hold is for the admission plugin `NodeRestriction` to say. This authorizer
-//! never says no: a role can give a node more.
+//! A stolen node certificate therefore exposes only that node's Secrets. The `NodeRestriction` admission
+//! plugin checks the contents of writes. This authorizer never denies, so a role can grant a node more.
 //!
-//! Simplified: upstream keeps a graph from nodes over pods to what they use; here the cache is searched,
-//! and only for somebody who is not the kubelet itself, which asks for nothing else.
+//! Simplified: upstream keeps a graph of nodes, pods and their dependencies. Here the cache is searched, and
+//! only for callers other than the kubelet, which never requests unrelated objects.
 //! Source: kubernetes/kubernetes:plugin/pkg/auth/authorizer/node/node_authorizer.go,
 //! plugin/pkg/auth/authorizer/rbac/bootstrappolicy/policy.go `NodeRules`.
 
@@ -14,13 +13,13 @@ use crate::api::well_known_constants::NS_KUBE_NODE_LEASE;
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
 use crate::wire::api::FieldSelector;
 
-use super::super::authenticate::Identity;
-use super::{Attributes, Decision, Rights};
+use super::super::authenticate::UserIdentity;
+use super::{AuthzAttributes, AuthzContext, Decision};
 
-/// What every node may read of the whole cluster.
+/// The kinds that every node may read cluster-wide.
 const READ_BY_ALL: [Kind; 3] = [Kind::Service, Kind::CSIDriver, Kind::RuntimeClass];
 
-/// What a node may read where one of its pods uses it.
+/// The kinds that a node may read if one of its pods uses the object.
 const USED_BY_PODS: [Kind; 7] = [
     Kind::Secret,
     Kind::ConfigMap,
@@ -31,127 +30,170 @@ const USED_BY_PODS: [Kind; 7] = [
     Kind::ResourceClaim,
 ];
 
-/// Allowed, or why not; that may be empty.
-type Verdict = Result<(), String>;
+/// The error is the denial reason, which may be empty.
+type NodeAuthzResult = Result<(), String>;
 
-pub(super) fn node(who: &Identity, what: &Attributes<'_>, rights: &Rights<'_>) -> Decision {
-    match who.node().map(|node| judge((who, node), what, rights)) {
+pub(super) fn authorize_node(
+    identity: &UserIdentity,
+    attrs: &AuthzAttributes<'_>,
+    authz: &AuthzContext<'_>,
+) -> Decision {
+    match identity.node().map(|node| check_request((identity, node), attrs, authz)) {
         Some(Ok(())) => Decision::Allow,
         Some(Err(_)) | None => Decision::NoOpinion,
     }
 }
 
-/// What a node is told beside its 403.
-pub(super) fn reason(who: &Identity, what: &Attributes<'_>, rights: &Rights<'_>) -> Option<String> {
-    judge((who, who.node()?), what, rights).err().filter(|why| !why.is_empty())
+/// The reason to include in a node's 403 response.
+pub(super) fn denial_reason(
+    identity: &UserIdentity,
+    attrs: &AuthzAttributes<'_>,
+    authz: &AuthzContext<'_>,
+) -> Option<String> {
+    check_request((identity, identity.node()?), attrs, authz)
+        .err()
+        .filter(|reason| !reason.is_empty())
 }
 
-fn judge((who, node): (&Identity, &str), what: &Attributes<'_>, rights: &Rights<'_>) -> Verdict {
-    let Some(kind) = what.resource.kind else { return Err(String::new()) };
-    let reads = matches!(what.verb, "get" | "list" | "watch");
-    let writes = matches!(what.verb, "create" | "update" | "patch");
+fn check_request(
+    (identity, node): (&UserIdentity, &str),
+    attrs: &AuthzAttributes<'_>,
+    authz: &AuthzContext<'_>,
+) -> NodeAuthzResult {
+    let Some(kind) = attrs.resource.kind else { return Err(String::new()) };
+    let reads = matches!(attrs.verb, "get" | "list" | "watch");
+    let writes = matches!(attrs.verb, "create" | "update" | "patch");
     if kind == Kind::Pod {
-        pod(node, what, rights)
+        check_pod_access(node, attrs, authz)
     } else if kind == Kind::Lease {
-        lease(node, what)
+        check_lease_access(node, attrs)
     } else if kind == Kind::Node {
-        own_node(node, what, (reads, writes))
+        check_node_access(node, attrs, (reads, writes))
     } else if USED_BY_PODS.contains(&kind) {
-        if who.is_kubelet && reads { Ok(()) } else { used(node, kind, what, rights) }
+        if identity.is_kubelet && reads {
+            Ok(())
+        } else {
+            check_pod_dependency(node, kind, attrs, authz)
+        }
     } else if kind == Kind::CSINode {
-        let why = "can only access CSINode with the same name as the requesting node";
-        need(what.verb == "create" || what.name == node, why)
+        let reason = "can only access CSINode with the same name as the requesting node";
+        require(attrs.verb == "create" || attrs.name == node, reason)
     } else if kind == Kind::CertificateSigningRequest {
-        need(what.subresource.is_empty() && (reads || what.verb == "create"), "")
+        require(attrs.subresource.is_empty() && (reads || attrs.verb == "create"), "")
     } else if kind == Kind::ResourceSlice {
-        if what.verb == "create" { Ok(()) } else { related(node, kind, what, rights) }
+        if attrs.verb == "create" { Ok(()) } else { check_related(node, kind, attrs, authz) }
     } else {
-        need(kind == Kind::Event && writes || reads && READ_BY_ALL.contains(&kind), "")
+        require(kind == Kind::Event && writes || reads && READ_BY_ALL.contains(&kind), "")
     }
 }
 
-fn need(holds: bool, why: &str) -> Verdict {
-    if holds { Ok(()) } else { Err(why.to_owned()) }
+fn require(condition: bool, reason: &str) -> NodeAuthzResult {
+    if condition { Ok(()) } else { Err(reason.to_owned()) }
 }
 
-fn pod(node: &str, what: &Attributes<'_>, rights: &Rights<'_>) -> Verdict {
-    match (what.subresource, what.verb) {
+fn check_pod_access(
+    node: &str,
+    attrs: &AuthzAttributes<'_>,
+    authz: &AuthzContext<'_>,
+) -> NodeAuthzResult {
+    match (attrs.subresource, attrs.verb) {
         ("status", "update" | "patch") | ("", "create" | "delete") | ("eviction", "create") => {
             Ok(())
         }
-        ("", "get") => related(node, Kind::Pod, what, rights),
-        ("", "list" | "watch") if !what.name.is_empty() => related(node, Kind::Pod, what, rights),
+        ("", "get") => check_related(node, Kind::Pod, attrs, authz),
+        ("", "list" | "watch") if !attrs.name.is_empty() => {
+            check_related(node, Kind::Pod, attrs, authz)
+        }
         ("", "list" | "watch") => {
-            let field = what.scope.and_then(|scope| scope.field.as_ref());
-            let is_own = matches!(field, Some(FieldSelector::NodeName(own)) if own == node);
-            need(is_own, "can only list/watch pods with spec.nodeName field selector")
+            let field = attrs.scope.and_then(|scope| scope.field.as_ref());
+            let selects_node = matches!(field, Some(FieldSelector::NodeName(name)) if name == node);
+            require(selects_node, "can only list/watch pods with spec.nodeName field selector")
         }
         _ => Err(String::new()),
     }
 }
 
-fn lease(node: &str, what: &Attributes<'_>) -> Verdict {
+fn check_lease_access(node: &str, attrs: &AuthzAttributes<'_>) -> NodeAuthzResult {
     let verbs = ["get", "create", "update", "patch", "delete"];
-    need(
-        verbs.contains(&what.verb),
+    require(
+        verbs.contains(&attrs.verb),
         "can only get, create, update, patch, or delete a node lease",
     )?;
-    need(
-        what.namespace == NS_KUBE_NODE_LEASE,
+    require(
+        attrs.namespace == NS_KUBE_NODE_LEASE,
         "can only access leases in the \"kube-node-lease\" system namespace",
     )?;
-    let why = "can only access node lease with the same name as the requesting node";
-    need(what.verb == "create" || what.name == node, why)
+    let reason = "can only access node lease with the same name as the requesting node";
+    require(attrs.verb == "create" || attrs.name == node, reason)
 }
 
-fn own_node(node: &str, what: &Attributes<'_>, (reads, writes): (bool, bool)) -> Verdict {
-    match what.name {
-        _ if !reads => need(writes, ""),
+fn check_node_access(
+    node: &str,
+    attrs: &AuthzAttributes<'_>,
+    (reads, writes): (bool, bool),
+) -> NodeAuthzResult {
+    match attrs.name {
+        _ if !reads => require(writes, ""),
         name if name == node => Ok(()),
         "" => Err(format!("node '{node}' cannot read all nodes, only its own Node object")),
         name => Err(format!("node '{node}' cannot read '{name}', only its own Node object")),
     }
 }
 
-/// One of the objects that pods use.
-fn used(node: &str, kind: Kind, what: &Attributes<'_>, rights: &Rights<'_>) -> Verdict {
-    match (kind, what.subresource, what.verb) {
+/// Checks access to a kind in `USED_BY_PODS`.
+fn check_pod_dependency(
+    node: &str,
+    kind: Kind,
+    attrs: &AuthzAttributes<'_>,
+    authz: &AuthzContext<'_>,
+) -> NodeAuthzResult {
+    match (kind, attrs.subresource, attrs.verb) {
         (Kind::ServiceAccount, "token", "create")
         | (Kind::PersistentVolumeClaim, "status", "update" | "patch") => {}
         (Kind::Secret | Kind::ConfigMap, _, verb) => {
             let reads = matches!(verb, "get" | "list" | "watch");
-            need(reads, "can only read resources of this type")?;
-            need(!what.namespace.is_empty(), "can only read namespaced object of this type")?;
+            require(reads, "can only read resources of this type")?;
+            require(!attrs.namespace.is_empty(), "can only read namespaced object of this type")?;
         }
-        (_, _, verb) => need(verb == "get", "can only get individual resources of this type")?,
+        (_, _, verb) => require(verb == "get", "can only get individual resources of this type")?,
     }
-    related(node, kind, what, rights)
+    check_related(node, kind, attrs, authz)
 }
 
-/// Whether a way leads from the node to the object.
-fn related(node: &str, kind: Kind, what: &Attributes<'_>, rights: &Rights<'_>) -> Verdict {
-    need(!what.name.is_empty(), "No Object name found")?;
-    let key = ObjectKey::new(what.namespace, what.name);
-    if leads_to(node, (kind, &key), rights) {
+/// Requires the object to be related to the node.
+fn check_related(
+    node: &str,
+    kind: Kind,
+    attrs: &AuthzAttributes<'_>,
+    authz: &AuthzContext<'_>,
+) -> NodeAuthzResult {
+    require(!attrs.name.is_empty(), "No Object name found")?;
+    let key = ObjectKey::new(attrs.namespace, attrs.name);
+    if has_path_from_node(node, (kind, &key), authz) {
         return Ok(());
     }
     Err(format!("no relationship found between node '{node}' and this object"))
 }
 
-fn leads_to(node: &str, (kind, key): (Kind, &ObjectKey), rights: &Rights<'_>) -> bool {
-    let stored = || Some(rights.caches.get(kind.index())?.get(key)?.object.to_json());
+fn has_path_from_node(
+    node: &str,
+    (kind, key): (Kind, &ObjectKey),
+    authz: &AuthzContext<'_>,
+) -> bool {
+    let stored = || Some(authz.caches.get(kind.index())?.get(key)?.object.to_json());
     if matches!(kind, Kind::Pod | Kind::VolumeAttachment | Kind::ResourceSlice) {
-        return stored().is_some_and(|own| own["spec"]["nodeName"] == node);
+        return stored().is_some_and(|json| json["spec"]["nodeName"] == node);
     }
     if kind == Kind::PersistentVolume {
-        return stored().is_some_and(|own| {
-            let part = |name: &str| own["spec"]["claimRef"][name].as_str().unwrap_or_default();
-            let claim = ObjectKey::new(part("namespace"), part("name"));
-            leads_to(node, (Kind::PersistentVolumeClaim, &claim), rights)
+        return stored().is_some_and(|json| {
+            let claim_ref =
+                |name: &str| json["spec"]["claimRef"][name].as_str().unwrap_or_default();
+            let claim = ObjectKey::new(claim_ref("namespace"), claim_ref("name"));
+            has_path_from_node(node, (Kind::PersistentVolumeClaim, &claim), authz)
         });
     }
     let pods =
-        rights.caches.get(Kind::Pod.index()).into_iter().flat_map(|cache| cache.on_node(node));
+        authz.caches.get(Kind::Pod.index()).into_iter().flat_map(|cache| cache.on_node(node));
     pods.filter_map(Pod::of).any(|pod| {
         pod.spec.node_name == node
             && pod.metadata.namespace == key.namespace

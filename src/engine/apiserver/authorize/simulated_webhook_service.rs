@@ -1,8 +1,8 @@
 //! The external service behind `authorization-mode: Webhook`, a separate actor outside the cluster.
 //! It has latency and can be down.
 //!
-//! Simplified: what it allows is written as lines of ABAC; it never denies, so that the next authorizer is
-//! always asked.
+//! Simplified: its policy is in ABAC format. It never returns an explicit denial, so the next authorizer is
+//! still consulted.
 //! Source: kubernetes.io/docs/reference/access-authn-authz/webhook.
 
 use crate::kernel::{Slot, Span};
@@ -10,28 +10,28 @@ use crate::wire::Cx;
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::authorization_webhook_messages::{AccessReview, AuthorizerIn};
 
-use super::super::authenticate::Identity;
+use super::super::authenticate::UserIdentity;
 use super::super::config::Config;
-use super::{Attributes, PolicyFile, Resource, WEBHOOK};
+use super::{AbacPolicyFile, AuthzAttributes, AuthzResource, WEBHOOK};
 
-/// How long it needs for an answer until a scenario says otherwise.
-const LATENCY: Span = Span::millis(10);
+const DEFAULT_LATENCY: Span = Span::millis(10);
 
-/// The actor.
+/// The simulated authorization webhook.
 #[derive(Clone, Debug)]
 pub struct WebhookService {
-    policy: PolicyFile,
-    /// None while it is down.
+    policy: AbacPolicyFile,
+    /// `None` while the service is down.
     latency: Option<Span>,
 }
 
 impl WebhookService {
-    /// The service that servers with these settings ask; none when they ask nobody.
+    /// Creates the service, or returns `None` if the configuration has no `Webhook` authorizer.
     #[must_use]
     pub fn of(config: &Config) -> Option<Self> {
         let access = &config.access;
-        let is_asked = access.authorization_mode.0.iter().any(|mode| mode == WEBHOOK);
-        is_asked.then(|| Self { policy: access.webhook_policy.clone(), latency: Some(LATENCY) })
+        let is_enabled = access.authorization_mode.0.iter().any(|mode| mode == WEBHOOK);
+        is_enabled
+            .then(|| Self { policy: access.webhook_policy.clone(), latency: Some(DEFAULT_LATENCY) })
     }
 
     /// Handles one message.
@@ -52,15 +52,18 @@ impl WebhookService {
         }
     }
 
-    fn allows(&self, asked: &AccessReview) -> bool {
-        let what = Attributes {
-            verb: &asked.verb,
-            resource: Resource { kind: None, group: &asked.group, plural: &asked.resource },
-            subresource: &asked.subresource,
-            namespace: &asked.namespace,
-            name: &asked.name,
+    fn allows(&self, review: &AccessReview) -> bool {
+        let attrs = AuthzAttributes {
+            verb: &review.verb,
+            resource: AuthzResource { kind: None, group: &review.group, plural: &review.resource },
+            subresource: &review.subresource,
+            namespace: &review.namespace,
+            name: &review.name,
             scope: None,
         };
-        self.policy.allows(&Identity::known(asked.user.clone(), asked.groups.clone()), &what)
+        self.policy.allows(
+            &UserIdentity::authenticated(review.user.clone(), review.groups.clone()),
+            &attrs,
+        )
     }
 }

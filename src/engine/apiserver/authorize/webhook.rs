@@ -1,71 +1,81 @@
 //! The Webhook authorizer: queries a service outside the cluster and caches its decisions for a
 //! time.
 //!
-//! Simplified: an expression of an admission policy that asks the authorizer does not wait: it gets what
-//! the service would say.
+//! Simplified: an admission policy expression that uses the authorizer gets the webhook's decision without
+//! waiting.
 //! Source: kubernetes/apiserver:plugin/pkg/authorizer/webhook/webhook.go.
 
 use crate::kernel::{OrderedMap, SimTime};
 use crate::wire::authorization_webhook_messages::AccessReview;
 
-use super::super::auth_flags::Access;
-use super::super::authenticate::Identity;
-use super::{Attributes, Decision, Rights};
+use super::super::auth_flags::AuthFlags;
+use super::super::authenticate::UserIdentity;
+use super::{AuthzAttributes, AuthzContext, Decision};
 
-/// Whether the service allows something, or why it has not said.
-pub(in super::super) type Said = Result<bool, &'static str>;
+/// Whether the webhook allowed the request, or why the call failed.
+pub(in super::super) type AccessReviewResult = Result<bool, &'static str>;
 
-/// What the service has said.
 #[derive(Clone, Debug, Default)]
-pub(in super::super) struct Remembered {
-    /// Answers that still count: until when, and whether it allowed.
-    kept: OrderedMap<AccessReview, (SimTime, bool)>,
-    /// What came of the questions for the call that is at the door just now.
-    pub(in super::super) heard: Vec<(AccessReview, Said)>,
+pub(in super::super) struct AuthzWebhookCache {
+    /// Cached decisions: the expiry time and whether the request was allowed.
+    decisions: OrderedMap<AccessReview, (SimTime, bool)>,
+    /// The review results for the request being authorized.
+    pub(in super::super) current: Vec<(AccessReview, AccessReviewResult)>,
 }
 
-/// The question, as the server writes it to the service.
-pub(super) fn question(who: &Identity, what: &Attributes<'_>) -> AccessReview {
+/// Builds the SubjectAccessReview for a request.
+pub(super) fn access_review(identity: &UserIdentity, attrs: &AuthzAttributes<'_>) -> AccessReview {
     AccessReview {
-        user: who.user.clone(),
-        groups: who.caller().groups.to_vec(),
-        verb: what.verb.into(),
-        group: what.resource.group.into(),
-        resource: what.resource.plural.into(),
-        subresource: what.subresource.into(),
-        namespace: what.namespace.into(),
-        name: what.name.into(),
+        user: identity.user.clone(),
+        groups: identity.caller().groups.to_vec(),
+        verb: attrs.verb.into(),
+        group: attrs.resource.group.into(),
+        resource: attrs.resource.plural.into(),
+        subresource: attrs.subresource.into(),
+        namespace: attrs.namespace.into(),
+        name: attrs.name.into(),
     }
 }
 
-/// No answer is no opinion: then the next authorizer decides, or nobody allows it.
-pub(super) fn webhook(who: &Identity, what: &Attributes<'_>, rights: &Rights<'_>) -> Decision {
-    let said = rights.remembered.said(rights.now, &question(who, what));
-    let allows =
-        said.map_or_else(|| rights.access.webhook_policy.allows(who, what), |own| own == Ok(true));
+/// A failed call counts as no opinion, so the next authorizer decides.
+pub(super) fn authorize_webhook(
+    identity: &UserIdentity,
+    attrs: &AuthzAttributes<'_>,
+    authz: &AuthzContext<'_>,
+) -> Decision {
+    let result = authz.webhook_cache.get(authz.now, &access_review(identity, attrs));
+    let allows = result.map_or_else(
+        || authz.access.webhook_policy.allows(identity, attrs),
+        |result| result == Ok(true),
+    );
     if allows { Decision::Allow } else { Decision::NoOpinion }
 }
 
-impl Remembered {
-    /// What came of a question; none when it has to be asked.
-    pub(in super::super) fn said(&self, now: SimTime, question: &AccessReview) -> Option<Said> {
-        let heard = self.heard.iter().find(|(own, _)| own == question).map(|(_, said)| *said);
-        let kept = self.kept.get(question).filter(|(until, _)| now < *until);
-        heard.or(kept.map(|(_, allowed)| Ok(*allowed)))
+impl AuthzWebhookCache {
+    /// The result of a review, or `None` if the webhook must be called.
+    pub(in super::super) fn get(
+        &self,
+        now: SimTime,
+        review: &AccessReview,
+    ) -> Option<AccessReviewResult> {
+        let current =
+            self.current.iter().find(|(sent, _)| sent == review).map(|(_, result)| *result);
+        let cached = self.decisions.get(review).filter(|(expiry, _)| now < *expiry);
+        current.or(cached.map(|(_, allowed)| Ok(*allowed)))
     }
 
-    /// Takes in what came of a question. A failure counts for its own call alone.
-    pub(in super::super) fn hear(
+    /// Records a review result. Failures apply only to the current request and are not cached.
+    pub(in super::super) fn record(
         &mut self,
         now: SimTime,
-        (question, said): (AccessReview, Said),
-        access: &Access,
+        (review, result): (AccessReview, AccessReviewResult),
+        access: &AuthFlags,
     ) {
-        self.kept.retain(|_, (until, _)| now < *until);
-        if let Ok(allowed) = said {
+        self.decisions.retain(|_, (expiry, _)| now < *expiry);
+        if let Ok(allowed) = result {
             let ttl = if allowed { access.webhook_allowed_ttl } else { access.webhook_denied_ttl };
-            self.kept.insert(question.clone(), (now + ttl, allowed));
+            self.decisions.insert(review.clone(), (now + ttl, allowed));
         }
-        self.heard.push((question, said));
+        self.current.push((review, result));
     }
 }

@@ -1,18 +1,18 @@
 //! The default priority levels and FlowSchemas, which reserve seats for system components.
 //!
-//! Two of each are mandatory (`exempt`, `catch-all`) and count also when somebody deletes them.
+//! Two of each are mandatory (`exempt`, `catch-all`) and apply even if deleted.
 //!
-//! Simplified: the schema `probes` has no line, since a health check here is no call; whoever deletes
-//! one of the others deletes it, where upstream makes it again within a minute.
+//! Simplified: the `probes` schema is omitted, because health checks are not API requests here. Other deleted
+//! defaults stay deleted, whereas upstream recreates them within a minute.
 //! Source: kubernetes/apiserver:pkg/apis/flowcontrol/bootstrap/default.go.
 
 use serde_json::{Value, json};
 
 use crate::api::{Kind, Object};
 
-use super::super::authorize::MASTERS;
+use super::super::authorize::MASTERS_GROUP;
 
-/// Name, shares, percent of them that can be lent, queues, queues for each flow.
+/// Name, concurrency shares, lendable percent, queue count and hand size.
 type LevelRow = (&'static str, u32, u32, u32, u32);
 
 const LEVELS: [LevelRow; 6] = [
@@ -24,98 +24,100 @@ const LEVELS: [LevelRow; 6] = [
     ("global-default", 20, 50, 128, 6),
 ];
 
-/// The longest queue.
-const QUEUE_LENGTH: u32 = 50;
+const QUEUE_LENGTH_LIMIT: u32 = 50;
 
-/// Whether a list says "all".
-const ALL: &str = "*";
+const WILDCARD: &str = "*";
 
-/// The levels and schemas that are always there.
-pub(super) fn mandatory() -> Vec<Object> {
+pub(super) fn mandatory_objects() -> Vec<Object> {
     let exempt =
         json!({"type": "Exempt", "exempt": {"nominalConcurrencyShares": 0, "lendablePercent": 0}});
-    let last = json!({"type": "Limited", "limited": {
+    let catch_all = json!({"type": "Limited", "limited": {
         "nominalConcurrencyShares": 5, "lendablePercent": 0, "limitResponse": {"type": "Reject"},
     }});
     vec![
         level("exempt", &exempt),
-        level("catch-all", &last),
-        schema(("exempt", "exempt", 1), None, &[group(MASTERS)], &anything()),
-        schema(("catch-all", "catch-all", 10_000), Some("ByUser"), &everybody(), &anything()),
+        level("catch-all", &catch_all),
+        schema(("exempt", "exempt", 1), None, &[group_subject(MASTERS_GROUP)], &all_resources()),
+        schema(("catch-all", "catch-all", 10_000), Some("ByUser"), &all_users(), &all_resources()),
     ]
 }
 
-/// All of them, as the server makes them.
-pub(in super::super) fn objects() -> Vec<Object> {
-    let mut objects = mandatory();
-    objects.extend(LEVELS.iter().map(|(name, shares, lendable, queues, hand)| {
-        let queuing = json!({"queues": queues, "handSize": hand, "queueLengthLimit": QUEUE_LENGTH});
+/// The mandatory and suggested priority levels and FlowSchemas.
+pub(in super::super) fn default_objects() -> Vec<Object> {
+    let mut objects = mandatory_objects();
+    objects.extend(LEVELS.iter().map(|(name, shares, lendable, queues, hand_size)| {
+        let queuing = json!({"queues": queues, "handSize": hand_size, "queueLengthLimit": QUEUE_LENGTH_LIMIT});
         let spec = json!({"type": "Limited", "limited": {
             "nominalConcurrencyShares": shares, "lendablePercent": lendable,
             "limitResponse": {"type": "Queue", "queuing": queuing},
         }});
         level(name, &spec)
     }));
-    objects.extend(schemas());
+    objects.extend(suggested_schemas());
     objects
 }
 
-fn schemas() -> [Object; 8] {
+fn suggested_schemas() -> [Object; 8] {
     let (user, namespace) = (Some("ByUser"), Some("ByNamespace"));
-    let nodes = [group("system:nodes")];
-    let manager = [named("User", "user", "system:kube-controller-manager")];
-    let scheduler = [named("User", "user", "system:kube-scheduler")];
+    let nodes = [group_subject("system:nodes")];
+    let manager = [subject("User", "user", "system:kube-controller-manager")];
+    let scheduler = [subject("User", "user", "system:kube-scheduler")];
     let system = [json!({"kind": "ServiceAccount",
-        "serviceAccount": {"name": ALL, "namespace": "kube-system"}})];
-    let accounts = [group("system:serviceaccounts")];
+        "serviceAccount": {"name": WILDCARD, "namespace": "kube-system"}})];
+    let accounts = [group_subject("system:serviceaccounts")];
     let leaders = [manager.clone(), scheduler.clone(), system.clone()].concat();
-    let leases = |verbs: &[&str]| rule((verbs, "coordination.k8s.io", &["leases"]), false);
-    let heartbeats = [rule((&[ALL], "", &["nodes", "nodes/status"]), true), leases(&[ALL])];
+    let leases = |verbs: &[&str]| resource_rule((verbs, "coordination.k8s.io", &["leases"]), false);
+    let heartbeats =
+        [resource_rule((&[WILDCARD], "", &["nodes", "nodes/status"]), true), leases(&[WILDCARD])];
     let elections = [leases(&["get", "create", "update"])];
     [
         schema(("system-leader-election", "leader-election", 100), user, &leaders, &elections),
         schema(("system-node-high", "node-high", 400), user, &nodes, &heartbeats),
-        schema(("system-nodes", "system", 500), user, &nodes, &anything()),
-        schema(("kube-controller-manager", "workload-high", 800), namespace, &manager, &anything()),
-        schema(("kube-scheduler", "workload-high", 800), namespace, &scheduler, &anything()),
+        schema(("system-nodes", "system", 500), user, &nodes, &all_resources()),
+        schema(
+            ("kube-controller-manager", "workload-high", 800),
+            namespace,
+            &manager,
+            &all_resources(),
+        ),
+        schema(("kube-scheduler", "workload-high", 800), namespace, &scheduler, &all_resources()),
         schema(
             ("kube-system-service-accounts", "workload-high", 900),
             namespace,
             &system,
-            &anything(),
+            &all_resources(),
         ),
-        schema(("service-accounts", "workload-low", 9000), user, &accounts, &anything()),
-        schema(("global-default", "global-default", 9900), user, &everybody(), &anything()),
+        schema(("service-accounts", "workload-low", 9000), user, &accounts, &all_resources()),
+        schema(("global-default", "global-default", 9900), user, &all_users(), &all_resources()),
     ]
 }
 
-fn named(kind: &str, field: &str, name: &str) -> Value {
+fn subject(kind: &str, field: &str, name: &str) -> Value {
     json!({"kind": kind, field: {"name": name}})
 }
 
-fn group(name: &str) -> Value {
-    named("Group", "group", name)
+fn group_subject(name: &str) -> Value {
+    subject("Group", "group", name)
 }
 
-fn everybody() -> [Value; 2] {
-    [group("system:unauthenticated"), group("system:authenticated")]
+fn all_users() -> [Value; 2] {
+    [group_subject("system:unauthenticated"), group_subject("system:authenticated")]
 }
 
-fn rule((verbs, api, resources): (&[&str], &str, &[&str]), cluster_scope: bool) -> Value {
+fn resource_rule((verbs, api, resources): (&[&str], &str, &[&str]), cluster_scope: bool) -> Value {
     json!({
-        "verbs": verbs, "apiGroups": [api], "resources": resources, "namespaces": [ALL],
+        "verbs": verbs, "apiGroups": [api], "resources": resources, "namespaces": [WILDCARD],
         "clusterScope": cluster_scope,
     })
 }
 
-fn anything() -> [Value; 1] {
-    [rule((&[ALL], ALL, &[ALL]), true)]
+fn all_resources() -> [Value; 1] {
+    [resource_rule((&[WILDCARD], WILDCARD, &[WILDCARD]), true)]
 }
 
-/// `of` is the name, the level and the precedence.
 fn schema(
     (name, level, precedence): (&str, &str, u32),
-    by: Option<&str>,
+    distinguisher: Option<&str>,
     subjects: &[Value],
     resources: &[Value],
 ) -> Object {
@@ -124,8 +126,8 @@ fn schema(
         "matchingPrecedence": precedence,
         "rules": [{"subjects": subjects, "resourceRules": resources}],
     });
-    if let Some(by) = by {
-        spec["distinguisherMethod"] = json!({"type": by});
+    if let Some(distinguisher) = distinguisher {
+        spec["distinguisherMethod"] = json!({"type": distinguisher});
     }
     object(Kind::FlowSchema, name, &spec)
 }

@@ -10,14 +10,14 @@ use crate::api::json_deserializer;
 use crate::api::{Kind, Object, Str};
 use crate::kernel::Digest;
 
-use super::super::authenticate::Identity;
-use super::super::authorize::MASTERS;
+use super::super::authenticate::UserIdentity;
+use super::super::authorize::MASTERS_GROUP;
 
-/// What a call is, as far as schemas look at it.
+/// The request attributes that FlowSchemas match on.
 #[derive(Clone, Copy, Debug)]
-pub(in super::super) struct Asked<'a> {
-    /// Who asks; none for the server itself.
-    pub(in super::super) who: Option<&'a Identity>,
+pub(in super::super) struct RequestDigest<'a> {
+    /// The caller, or `None` for the server itself.
+    pub(in super::super) identity: Option<&'a UserIdentity>,
     pub(in super::super) verb: &'static str,
     pub(in super::super) kind: Kind,
     pub(in super::super) subresource: &'static str,
@@ -25,22 +25,21 @@ pub(in super::super) struct Asked<'a> {
     pub(in super::super) namespace: &'a str,
 }
 
-/// A FlowSchema.
 #[derive(Clone, Debug)]
 pub(super) struct FlowSchema {
     pub(super) name: Str,
     pub(super) precedence: i32,
-    /// The place of its level.
+    /// The index of the schema's priority level.
     pub(super) level: u16,
-    by: By,
-    rules: Vec<Rule>,
+    distinguisher: FlowDistinguisher,
+    rules: Vec<PolicyRulesWithSubjects>,
 }
 
-/// What makes two calls of one schema different flows.
+/// How a schema's requests are divided into flows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum By {
+enum FlowDistinguisher {
     #[default]
-    Nothing,
+    None,
     User,
     Namespace,
 }
@@ -48,38 +47,42 @@ enum By {
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 struct SchemaSpec {
-    priority_level_configuration: Name,
+    priority_level_configuration: FlowNameRef,
     matching_precedence: Option<i32>,
-    distinguisher_method: Option<Method>,
-    rules: Vec<Rule>,
+    distinguisher_method: Option<DistinguisherMethod>,
+    rules: Vec<PolicyRulesWithSubjects>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-struct Method {
+#[serde(rename = "Method")]
+struct DistinguisherMethod {
     #[serde(rename = "type")]
     kind: Str,
 }
 
-/// These people, when they do one of these things.
+/// Matches requests by any of the subjects that satisfy any of the resource rules.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-struct Rule {
-    subjects: Vec<Subject>,
+#[serde(rename = "Rule")]
+struct PolicyRulesWithSubjects {
+    subjects: Vec<FlowSubject>,
     resource_rules: Vec<ResourceRule>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-struct Subject {
-    user: Option<Name>,
-    group: Option<Name>,
-    service_account: Option<Name>,
+#[serde(rename = "Subject")]
+struct FlowSubject {
+    user: Option<FlowNameRef>,
+    group: Option<FlowNameRef>,
+    service_account: Option<FlowNameRef>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-struct Name {
+#[serde(rename = "Name")]
+struct FlowNameRef {
     name: Str,
     namespace: Str,
 }
@@ -94,13 +97,11 @@ struct ResourceRule {
     namespaces: Vec<Str>,
 }
 
-/// Everything of a sort.
-const ALL: &str = "*";
+const WILDCARD: &str = "*";
 
-/// The precedence of a schema that names none.
-const PRECEDENCE: i32 = 1000;
+const DEFAULT_PRECEDENCE: i32 = 1000;
 
-fn spec<T: DeserializeOwned + Default>(object: &Object) -> T {
+fn parse_spec<T: DeserializeOwned + Default>(object: &Object) -> T {
     object
         .meta()
         .rest
@@ -110,108 +111,114 @@ fn spec<T: DeserializeOwned + Default>(object: &Object) -> T {
 }
 
 impl FlowSchema {
-    /// The schema that an object is; none for others, and for one whose level is not there.
-    pub(super) fn of(object: &Object, place: impl Fn(&Str) -> Option<u16>) -> Option<FlowSchema> {
+    /// Parses a FlowSchema. Returns `None` for other kinds or if its priority level does not exist.
+    pub(super) fn from_object(
+        object: &Object,
+        level_index: impl Fn(&Str) -> Option<u16>,
+    ) -> Option<FlowSchema> {
         if object.kind() != Kind::FlowSchema {
             return None;
         }
-        let spec: SchemaSpec = spec(object);
-        let by = match spec.distinguisher_method.as_ref().map(|method| method.kind.as_str()) {
-            Some("ByUser") => By::User,
-            Some("ByNamespace") => By::Namespace,
-            _ => By::Nothing,
-        };
+        let spec: SchemaSpec = parse_spec(object);
+        let distinguisher =
+            match spec.distinguisher_method.as_ref().map(|method| method.kind.as_str()) {
+                Some("ByUser") => FlowDistinguisher::User,
+                Some("ByNamespace") => FlowDistinguisher::Namespace,
+                _ => FlowDistinguisher::None,
+            };
         Some(FlowSchema {
             name: object.meta().name.clone(),
-            precedence: spec.matching_precedence.unwrap_or(PRECEDENCE),
-            level: place(&spec.priority_level_configuration.name)?,
-            by,
+            precedence: spec.matching_precedence.unwrap_or(DEFAULT_PRECEDENCE),
+            level: level_index(&spec.priority_level_configuration.name)?,
+            distinguisher,
             rules: spec.rules,
         })
     }
 
-    pub(super) fn means(&self, asked: &Asked<'_>) -> bool {
+    pub(super) fn matches(&self, request: &RequestDigest<'_>) -> bool {
         self.rules.iter().any(|rule| {
-            rule.subjects.iter().any(|subject| subject.means(asked.who))
-                && rule.resource_rules.iter().any(|own| own.means(asked))
+            rule.subjects.iter().any(|subject| subject.matches(request.identity))
+                && rule.resource_rules.iter().any(|rule| rule.matches(request))
         })
     }
 
     /// The hash of the flow that a call belongs to.
-    pub(super) fn flow(&self, asked: &Asked<'_>) -> u64 {
+    pub(super) fn flow_hash(&self, request: &RequestDigest<'_>) -> u64 {
         let mut hash = Digest::default();
         hash.fold_str(&self.name);
-        hash.fold_str(match self.by {
-            By::Nothing => "",
-            By::User => asked.who.map_or("", |who| who.user.as_str()),
-            By::Namespace => asked.namespace,
+        hash.fold_str(match self.distinguisher {
+            FlowDistinguisher::None => "",
+            FlowDistinguisher::User => {
+                request.identity.map_or("", |identity| identity.user.as_str())
+            }
+            FlowDistinguisher::Namespace => request.namespace,
         });
         hash.value()
     }
 }
 
-impl Subject {
-    fn means(&self, who: Option<&Identity>) -> bool {
+impl FlowSubject {
+    fn matches(&self, identity: Option<&UserIdentity>) -> bool {
         if let Some(group) = &self.group {
-            return match who {
-                Some(who) => group.name == ALL || who.is_in(&group.name),
-                // The server itself calls with the group that may do everything.
-                None => group.name == MASTERS,
+            return match identity {
+                Some(identity) => group.name == WILDCARD || identity.is_in_group(&group.name),
+                // The server's internal requests belong to `system:masters`.
+                None => group.name == MASTERS_GROUP,
             };
         }
-        let Some(who) = who else { return false };
+        let Some(identity) = identity else { return false };
         if let Some(user) = &self.user {
-            return user.name == ALL || user.name == who.user;
+            return user.name == WILDCARD || user.name == identity.user;
         }
         let Some(account) = &self.service_account else { return false };
-        let Some((namespace, name)) = who.account() else { return false };
-        account.namespace == namespace && (account.name == ALL || account.name == name)
+        let Some((namespace, name)) = identity.account() else { return false };
+        account.namespace == namespace && (account.name == WILDCARD || account.name == name)
     }
 }
 
-/// Whether a list has a word, or the star, which stands alone.
-fn has(list: &[Str], word: &str) -> bool {
-    matches!(list, [all] if all == ALL) || list.iter().any(|own| own == word)
+/// Whether the list contains `value` or is exactly `["*"]`.
+fn contains_or_wildcard(list: &[Str], value: &str) -> bool {
+    matches!(list, [only] if only == WILDCARD) || list.iter().any(|entry| entry == value)
 }
 
 impl ResourceRule {
-    fn means(&self, asked: &Asked<'_>) -> bool {
-        let in_place = if asked.namespace.is_empty() {
+    fn matches(&self, request: &RequestDigest<'_>) -> bool {
+        let in_scope = if request.namespace.is_empty() {
             self.cluster_scope
         } else {
-            has(&self.namespaces, asked.namespace)
+            contains_or_wildcard(&self.namespaces, request.namespace)
         };
-        in_place
-            && has(&self.verbs, asked.verb)
-            && has(&self.api_groups, asked.kind.group())
-            && self.names(asked.kind.plural(), asked.subresource)
+        in_scope
+            && contains_or_wildcard(&self.verbs, request.verb)
+            && contains_or_wildcard(&self.api_groups, request.kind.group())
+            && self.matches_resource(request.kind.plural(), request.subresource)
     }
 
-    /// Whether it names `pods`, or `pods/status` for a part of them.
-    fn names(&self, plural: &str, subresource: &str) -> bool {
-        matches!(&*self.resources, [all] if all == ALL)
-            || self.resources.iter().any(|own| match own.strip_prefix(plural) {
+    /// Matches a resource such as `pods` or a subresource such as `pods/status`.
+    fn matches_resource(&self, plural: &str, subresource: &str) -> bool {
+        matches!(&*self.resources, [only] if only == WILDCARD)
+            || self.resources.iter().any(|entry| match entry.strip_prefix(plural) {
                 Some("") => subresource.is_empty(),
-                Some(part) => part.strip_prefix('/') == Some(subresource),
+                Some(suffix) => suffix.strip_prefix('/') == Some(subresource),
                 None => false,
             })
     }
 }
 
-/// What a PriorityLevelConfiguration says.
+/// The parsed spec of a PriorityLevelConfiguration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in super::super) struct LevelSpec {
-    /// Its calls never wait.
+    /// Exempt requests are never queued.
     pub(super) is_exempt: bool,
     pub(super) shares: u32,
     pub(super) lendable_percent: u32,
-    /// None: as much as there is.
+    /// `None` means unlimited borrowing.
     pub(super) borrowing_percent: Option<u32>,
-    /// None: who finds no seat is sent away.
+    /// `None` means that requests without a free seat are rejected.
     pub(super) queuing: Option<Queuing>,
 }
 
-/// The queues of a level.
+/// The queuing parameters of a priority level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub(in super::super) struct Queuing {
@@ -231,13 +238,14 @@ impl Default for Queuing {
 struct LevelFields {
     #[serde(rename = "type")]
     kind: Str,
-    limited: Limited,
-    exempt: Limited,
+    limited: LevelLimits,
+    exempt: LevelLimits,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-struct Limited {
+#[serde(rename = "Limited")]
+struct LevelLimits {
     nominal_concurrency_shares: Option<u32>,
     lendable_percent: Option<u32>,
     borrowing_limit_percent: Option<u32>,
@@ -253,21 +261,22 @@ struct LimitResponse {
 }
 
 impl LevelSpec {
-    /// The name and the rules of a level; none for other objects.
-    pub(super) fn of(object: &Object) -> Option<(Str, LevelSpec)> {
+    /// Parses a priority level's name and spec. Returns `None` for other kinds.
+    pub(super) fn from_object(object: &Object) -> Option<(Str, LevelSpec)> {
         if object.kind() != Kind::PriorityLevelConfiguration {
             return None;
         }
-        let fields: LevelFields = spec(object);
+        let fields: LevelFields = parse_spec(object);
         let is_exempt = fields.kind == "Exempt";
-        let (own, usual) = if is_exempt { (fields.exempt, 0) } else { (fields.limited, 30) };
-        let queues = own.limit_response.kind == "Queue";
+        let (limits, default_shares) =
+            if is_exempt { (fields.exempt, 0) } else { (fields.limited, 30) };
+        let queues = limits.limit_response.kind == "Queue";
         let spec = LevelSpec {
             is_exempt,
-            shares: own.nominal_concurrency_shares.unwrap_or(usual),
-            lendable_percent: own.lendable_percent.unwrap_or(0).min(100),
-            borrowing_percent: own.borrowing_limit_percent,
-            queuing: queues.then(|| own.limit_response.queuing.unwrap_or_default()),
+            shares: limits.nominal_concurrency_shares.unwrap_or(default_shares),
+            lendable_percent: limits.lendable_percent.unwrap_or(0).min(100),
+            borrowing_percent: limits.borrowing_limit_percent,
+            queuing: queues.then(|| limits.limit_response.queuing.unwrap_or_default()),
         };
         Some((object.meta().name.clone(), spec))
     }

@@ -1,11 +1,10 @@
 //! API Priority and Fairness: every request belongs to a priority level with its own seats, so that
 //! a client that floods the server cannot starve the others.
 //!
-//! A FlowSchema says to which level a call belongs and to which flow in it; a
-//! PriorityLevelConfiguration says how many of the server's seats a level has. A call that finds no
-//! seat waits in one of its level's queues. Each flow has a few queues, dealt by a hash of its name
-//! (shuffle sharding), so that two flows rarely share all of theirs. Where nobody waits, all this is a
-//! look at a short table.
+//! A FlowSchema assigns a request to a priority level and a flow. A PriorityLevelConfiguration sets the
+//! level's share of the server's seats. A request without a free seat waits in one of the level's queues.
+//! Each flow is hashed to a few queues (shuffle sharding), so two flows rarely share all of them. Without
+//! contention, this costs only a short table lookup.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -15,8 +14,8 @@
 //! | `seat_borrowing` | seat borrowing between levels |
 //! | `retry_after_tracker` | `Retry-After` for rejected requests |
 //!
-//! Simplified: calls that are not allowed are refused before they need a seat; a watch needs none; a
-//! write gives its seat back when it is answered, however many watchers must hear of it.
+//! Simplified: unauthorized requests are rejected before they take a seat. Watches take no seat. A write
+//! releases its seat on response, regardless of how many watchers must be notified.
 //! Source: kubernetes/apiserver:pkg/util/flowcontrol, pkg/server/filters/priority-and-fairness.go;
 //! kubernetes.io/docs/concepts/cluster-administration/flow-control.
 
@@ -31,142 +30,149 @@ use std::sync::Arc;
 use crate::api::{Kind, Object, Str};
 use crate::kernel::{SimTime, Span};
 
-use super::in_flight_requests::Admitted;
+use super::in_flight_requests::FlowDecision;
 use super::watchcache::KindCache;
 
 use flow_schemas::{FlowSchema, LevelSpec};
-use priority_level::Level;
+use priority_level::PriorityLevel;
 
-pub(super) use default_objects::objects;
-pub(super) use flow_schemas::Asked;
+pub(super) use default_objects::default_objects;
+pub(super) use flow_schemas::RequestDigest;
 
-/// The kinds that say whose turn it is. The server keeps them in caches of its own from the moment that
-/// somebody writes one; until then the usual ones count.
+/// The flow control configuration kinds. The server caches them once one is written. Until then the defaults
+/// apply.
 pub(super) const KINDS: [Kind; 2] = [Kind::FlowSchema, Kind::PriorityLevelConfiguration];
 
-/// Levels lend each other seats this often.
+/// The interval between seat borrowing adjustments.
 /// Source: kubernetes/apiserver:pkg/util/flowcontrol/apf_controller.go `borrowingAdjustmentPeriod`.
-const LENDING_PERIOD: Span = Span::secs(10);
+const BORROWING_PERIOD: Span = Span::secs(10);
 
-/// One seat serves a list of so many objects.
+/// A list takes one seat per this many objects.
 /// Source: kubernetes/apiserver:pkg/util/flowcontrol/request/config.go `objectsPerSeat`.
 const OBJECTS_PER_SEAT: usize = 100;
 
-/// The seat that a call has, or for which it waits.
+/// The seats that a request holds or waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Seat {
+pub(super) struct SeatAssignment {
     level: u16,
     queue: u16,
     width: u32,
 }
 
-/// The levels of one server, and who has their seats.
+/// The FlowSchemas and priority levels of one server.
 #[derive(Clone, Debug)]
-pub(super) struct Fairness {
+pub(super) struct FlowController {
     schemas: Arc<[FlowSchema]>,
-    levels: Vec<Level>,
-    /// When seats are lent again.
+    levels: Vec<PriorityLevel>,
+    /// The time of the next borrowing adjustment.
     ///
-    /// Simplified: at the first call after that moment; upstream has a timer.
-    lends_at: SimTime,
+    /// Simplified: it runs on the first request after this time. Upstream uses a timer.
+    next_adjustment: SimTime,
 }
 
-impl Fairness {
-    /// The usual levels and schemas, with so many seats.
-    pub(super) fn usual(seats: usize) -> Self {
-        let objects = default_objects::objects();
-        let mut fairness =
-            Fairness { schemas: Arc::default(), levels: Vec::new(), lends_at: SimTime::ZERO };
+impl FlowController {
+    /// Creates the default levels and schemas, sharing `seats` in total.
+    pub(super) fn with_defaults(seats: usize) -> Self {
+        let objects = default_objects::default_objects();
+        let mut fairness = FlowController {
+            schemas: Arc::default(),
+            levels: Vec::new(),
+            next_adjustment: SimTime::ZERO,
+        };
         fairness.configure(&objects.iter().collect::<Vec<_>>(), seats);
         fairness
     }
 
-    /// Takes over what the objects say. Calls that have a seat keep it, also on a level that is gone.
-    pub(super) fn read(&mut self, caches: &[KindCache], seats: usize) {
-        let written: Vec<&Object> =
+    /// Reloads the configuration. Running requests keep their seats, even on a deleted level.
+    pub(super) fn reload(&mut self, caches: &[KindCache], seats: usize) {
+        let objects: Vec<&Object> =
             KINDS.into_iter().flat_map(|kind| caches[kind.index()].all()).collect();
-        self.configure(&written, seats);
+        self.configure(&objects, seats);
     }
 
     fn configure(&mut self, objects: &[&Object], seats: usize) {
-        let mandatory = default_objects::mandatory();
-        let missing = mandatory.iter().filter(|own| {
-            let is_it = |it: &&Object| it.kind() == own.kind() && it.meta().name == own.meta().name;
-            !objects.iter().any(is_it)
+        let mandatory = default_objects::mandatory_objects();
+        let missing = mandatory.iter().filter(|object| {
+            let is_same = |other: &&Object| {
+                other.kind() == object.kind() && other.meta().name == object.meta().name
+            };
+            !objects.iter().any(is_same)
         });
         let all: Vec<&Object> = objects.iter().copied().chain(missing).collect();
         let specs: Vec<(Str, LevelSpec)> =
-            all.iter().filter_map(|own| LevelSpec::of(own)).collect();
+            all.iter().filter_map(|object| LevelSpec::from_object(object)).collect();
         for level in &mut self.levels {
-            level.is_wanted = specs.iter().any(|(name, _)| *name == level.name);
-            // A level that is gone gives its part back; calls that have a seat keep it.
-            if !level.is_wanted {
+            level.is_configured = specs.iter().any(|(name, _)| *name == level.name);
+            // A deleted level gives up its shares. Running requests keep their seats.
+            if !level.is_configured {
                 level.spec.shares = 0;
             }
         }
         for (name, spec) in specs {
             match self.levels.iter_mut().find(|level| level.name == name) {
                 Some(level) => level.spec = spec,
-                None => self.levels.push(Level::new(name, spec)),
+                None => self.levels.push(PriorityLevel::new(name, spec)),
             }
         }
-        seat_borrowing::share(&mut self.levels, seats);
-        let place = |name: &Str| {
-            let found = self.levels.iter().position(|level| level.is_wanted && level.name == *name);
-            found.and_then(|place| u16::try_from(place).ok())
+        seat_borrowing::assign_nominal_seats(&mut self.levels, seats);
+        let level_index = |name: &Str| {
+            let found =
+                self.levels.iter().position(|level| level.is_configured && level.name == *name);
+            found.and_then(|index| u16::try_from(index).ok())
         };
         let mut schemas: Vec<FlowSchema> =
-            all.iter().filter_map(|own| FlowSchema::of(own, place)).collect();
+            all.iter().filter_map(|object| FlowSchema::from_object(object, level_index)).collect();
         schemas.sort_by(|a, b| (a.precedence, &a.name).cmp(&(b.precedence, &b.name)));
         self.schemas = schemas.into();
     }
 
-    /// A call comes. `objects` tells how many it will read; `call` is its number.
-    pub(super) fn enter(
+    /// Classifies and admits the request with ID `call`. `objects` is the number of objects that it will
+    /// read.
+    pub(super) fn admit(
         &mut self,
         now: SimTime,
         call: u64,
-        asked: &Asked<'_>,
+        request: &RequestDigest<'_>,
         objects: usize,
-    ) -> (Seat, Admitted) {
-        let schema = self.schemas.iter().find(|schema| schema.means(asked));
-        // Everybody belongs to the last schema, unless its rules were taken from it.
+    ) -> (SeatAssignment, FlowDecision) {
+        let schema = self.schemas.iter().find(|schema| schema.matches(request));
+        // The last schema normally matches everything, but its rules may have been edited.
         let Some(schema) = schema.or(self.schemas.last()) else {
-            return (Seat { level: 0, queue: 0, width: 1 }, Admitted::No);
+            return (SeatAssignment { level: 0, queue: 0, width: 1 }, FlowDecision::Reject);
         };
         let level = &mut self.levels[usize::from(schema.level)];
         let width = u32::try_from(objects.div_ceil(OBJECTS_PER_SEAT)).unwrap_or(u32::MAX);
-        let width = width.clamp(1, level.widest);
-        let (queue, admitted) = level.enter(now, (call, width), || schema.flow(asked));
-        (Seat { level: schema.level, queue, width }, admitted)
+        let width = width.clamp(1, level.max_width);
+        let (queue, admitted) = level.admit(now, (call, width), || schema.flow_hash(request));
+        (SeatAssignment { level: schema.level, queue, width }, admitted)
     }
 
-    /// Lends seats if it is time for it; gives the calls whose turn has come.
-    pub(super) fn lend(&mut self, now: SimTime) -> Vec<u64> {
-        let mut next = Vec::new();
-        if now >= self.lends_at {
-            self.lends_at = now + LENDING_PERIOD;
-            seat_borrowing::lend(now, &mut self.levels);
-            self.levels.iter_mut().for_each(|level| level.call_up(now, &mut next));
+    /// Adjusts borrowing if it is due. Returns the requests that can now run.
+    pub(super) fn adjust_borrowing(&mut self, now: SimTime) -> Vec<u64> {
+        let mut dispatched = Vec::new();
+        if now >= self.next_adjustment {
+            self.next_adjustment = now + BORROWING_PERIOD;
+            seat_borrowing::update_borrowing(now, &mut self.levels);
+            self.levels.iter_mut().for_each(|level| level.dispatch_queued(now, &mut dispatched));
         }
-        next
+        dispatched
     }
 
-    /// A call is answered and leaves its seat; gives the calls whose turn has come.
-    pub(super) fn leave(&mut self, now: SimTime, seat: Seat) -> Vec<u64> {
-        let mut next = Vec::new();
-        self.levels[usize::from(seat.level)].leave(now, seat.width, &mut next);
-        next
+    /// Releases a finished request's seats. Returns the requests that can now run.
+    pub(super) fn release(&mut self, now: SimTime, seat: SeatAssignment) -> Vec<u64> {
+        let mut dispatched = Vec::new();
+        self.levels[usize::from(seat.level)].release(now, seat.width, &mut dispatched);
+        dispatched
     }
 
-    /// A call has waited for too long and leaves its queue.
-    pub(super) fn give_up(&mut self, now: SimTime, seat: Seat, call: u64) {
-        self.levels[usize::from(seat.level)].give_up(now, (seat.queue, call));
+    /// Removes a timed-out request from its queue.
+    pub(super) fn cancel_queued(&mut self, now: SimTime, seat: SeatAssignment, call: u64) {
+        self.levels[usize::from(seat.level)].cancel_queued(now, (seat.queue, call));
     }
 
-    /// Somebody is sent away: after how many seconds he may come again.
-    pub(super) fn drop_one(&mut self, now: SimTime, seat: Seat) -> u64 {
-        self.levels[usize::from(seat.level)].dropped.count(now)
+    /// Records a rejection and returns `Retry-After` in seconds.
+    pub(super) fn record_rejection(&mut self, now: SimTime, seat: SeatAssignment) -> u64 {
+        self.levels[usize::from(seat.level)].dropped.record_rejection(now)
     }
 }
 

@@ -5,194 +5,191 @@ use std::collections::VecDeque;
 use crate::api::Str;
 use crate::kernel::SimTime;
 
-use super::super::in_flight_requests::Admitted;
+use super::super::in_flight_requests::FlowDecision;
 use super::flow_schemas::{LevelSpec, Queuing};
-use super::retry_after_tracker::Dropped;
-use super::seat_borrowing::Demand;
+use super::retry_after_tracker::RetryAfterTracker;
+use super::seat_borrowing::SeatDemand;
 
-/// Most seats that one call can take.
+/// The maximum number of seats for one request.
 /// Source: kubernetes/apiserver:pkg/util/flowcontrol/request/config.go `MaximumListSeatsLimit`.
-const WIDEST: u32 = 10;
+const MAX_REQUEST_SEATS: u32 = 10;
 
-/// A priority level.
 #[derive(Clone, Debug)]
-pub(super) struct Level {
+pub(super) struct PriorityLevel {
     pub(super) name: Str,
     pub(super) spec: LevelSpec,
-    /// Its own part of the server's seats.
+    /// The level's nominal share of the server's seats.
     pub(super) nominal: u32,
-    /// How many of them it lends.
-    pub(super) lends: u32,
-    /// How many it can borrow.
-    pub(super) borrows: u32,
-    /// How many it has at the moment.
+    pub(super) lendable: u32,
+    pub(super) borrowable: u32,
+    /// The current concurrency limit, including borrowed seats.
     pub(super) limit: u32,
-    /// Most seats for one call.
-    pub(super) widest: u32,
-    /// Whether its object is still there; if not, no new call comes.
-    pub(super) is_wanted: bool,
-    /// Whether it has had its first seats.
-    pub(super) has_begun: bool,
-    pub(super) demand: Demand,
-    pub(super) dropped: Dropped,
-    taken: u32,
+    /// The maximum number of seats for one request at this level.
+    pub(super) max_width: u32,
+    /// Whether the level's object still exists. If not, it receives no new requests.
+    pub(super) is_configured: bool,
+    /// Whether the initial limit has been set.
+    pub(super) is_initialized: bool,
+    pub(super) demand: SeatDemand,
+    pub(super) dropped: RetryAfterTracker,
+    in_use: u32,
     waiting: u32,
-    /// Made when somebody waits for the first time.
-    queues: Vec<Queue>,
-    /// How many have waited so far: where the search for a queue begins.
-    queued: usize,
-    /// How far the queue is that had its turn last.
-    turn: u64,
+    /// Allocated when the first request is queued.
+    queues: Vec<FairQueue>,
+    /// Rotates the starting point of the queue search.
+    enqueue_count: usize,
+    /// The `dispatched` count of the last queue that was served.
+    virtual_time: u64,
 }
 
-/// Calls that wait, with the seats that each needs.
+/// A queue of request IDs, each with the number of seats it needs.
 #[derive(Clone, Debug, Default)]
-struct Queue {
+struct FairQueue {
     calls: VecDeque<(u64, u32)>,
     seats: u32,
-    /// How many seats it has had: the queue that had the fewest is next.
+    /// The total seats dispatched from this queue. The queue with the fewest is served next.
     ///
     /// Simplified: upstream counts seats times seconds.
-    had: u64,
+    dispatched: u64,
 }
 
-impl Level {
+impl PriorityLevel {
     pub(super) fn new(name: Str, spec: LevelSpec) -> Self {
-        Level {
+        PriorityLevel {
             name,
             spec,
             nominal: 0,
-            lends: 0,
-            borrows: 0,
+            lendable: 0,
+            borrowable: 0,
             limit: 0,
-            widest: 1,
-            is_wanted: true,
-            has_begun: false,
-            demand: Demand::default(),
-            dropped: Dropped::default(),
-            taken: 0,
+            max_width: 1,
+            is_configured: true,
+            is_initialized: false,
+            demand: SeatDemand::default(),
+            dropped: RetryAfterTracker::default(),
+            in_use: 0,
             waiting: 0,
             queues: Vec::new(),
-            queued: 0,
-            turn: 0,
+            enqueue_count: 0,
+            virtual_time: 0,
         }
     }
 
     /// Source: kubernetes/apiserver:pkg/util/flowcontrol/apf_controller.go
     /// (`priorityLevelMaxSeatsPercent`).
-    pub(super) fn set_widest(&mut self) {
-        self.widest = self.spec.queuing.map_or(WIDEST, |queuing| {
-            let most =
+    pub(super) fn update_max_width(&mut self) {
+        self.max_width = self.spec.queuing.map_or(MAX_REQUEST_SEATS, |queuing| {
+            let max =
                 (self.nominal * 15).div_ceil(100).min(self.nominal / queuing.hand_size.max(1));
-            most.clamp(1, WIDEST)
+            max.clamp(1, MAX_REQUEST_SEATS)
         });
     }
 
-    /// A call comes, which needs `width` seats; gives its queue, if it must wait. `flow` is the hash of
-    /// its flow.
-    pub(super) fn enter(
+    /// Runs, queues or rejects a request that needs `width` seats. Returns its queue index and the decision.
+    /// `flow` computes its flow hash.
+    pub(super) fn admit(
         &mut self,
         now: SimTime,
         (call, width): (u64, u32),
         flow: impl FnOnce() -> u64,
-    ) -> (u16, Admitted) {
-        if self.spec.is_exempt || self.waiting == 0 && self.has_room(width) {
-            self.take(now, width);
-            return (0, Admitted::Now);
+    ) -> (u16, FlowDecision) {
+        if self.spec.is_exempt || self.waiting == 0 && self.has_free_seats(width) {
+            self.occupy_seats(now, width);
+            return (0, FlowDecision::Execute);
         }
-        let Some(queuing) = self.spec.queuing else { return (0, Admitted::No) };
-        let place = self.choose(queuing, flow());
-        let queue = &mut self.queues[place];
+        let Some(queuing) = self.spec.queuing else { return (0, FlowDecision::Reject) };
+        let index = self.choose_queue(queuing, flow());
+        let queue = &mut self.queues[index];
         let is_full = queue.calls.len() >= queuing.queue_length_limit as usize;
-        let number = u16::try_from(place).unwrap_or(u16::MAX);
-        if is_full && self.taken >= self.limit {
-            return (number, Admitted::No);
+        let number = u16::try_from(index).unwrap_or(u16::MAX);
+        if is_full && self.in_use >= self.limit {
+            return (number, FlowDecision::Reject);
         }
         if queue.calls.is_empty() {
-            queue.had = queue.had.max(self.turn);
+            queue.dispatched = queue.dispatched.max(self.virtual_time);
         }
         queue.calls.push_back((call, width));
         queue.seats += width;
         self.waiting += width;
-        self.demand.set(now, self.taken + self.waiting);
-        (number, Admitted::Later)
+        self.demand.set(now, self.in_use + self.waiting);
+        (number, FlowDecision::Queue)
     }
 
-    /// A call is answered. Adds those whose turn has come.
-    pub(super) fn leave(&mut self, now: SimTime, width: u32, next: &mut Vec<u64>) {
-        self.taken -= width;
-        self.demand.set(now, self.taken + self.waiting);
-        self.call_up(now, next);
+    /// Releases seats and appends the requests that can now run to `next`.
+    pub(super) fn release(&mut self, now: SimTime, width: u32, next: &mut Vec<u64>) {
+        self.in_use -= width;
+        self.demand.set(now, self.in_use + self.waiting);
+        self.dispatch_queued(now, next);
     }
 
-    /// Gives free seats to those who wait.
-    pub(super) fn call_up(&mut self, now: SimTime, next: &mut Vec<u64>) {
+    /// Assigns free seats to queued requests.
+    pub(super) fn dispatch_queued(&mut self, now: SimTime, next: &mut Vec<u64>) {
         while self.waiting > 0 {
             let queues = self.queues.iter_mut().filter(|queue| !queue.calls.is_empty());
-            let Some(queue) = queues.min_by_key(|queue| queue.had) else { return };
+            let Some(queue) = queues.min_by_key(|queue| queue.dispatched) else { return };
             let Some((call, width)) = queue.calls.front().copied() else { return };
-            let fits = self.taken + width <= self.limit || self.taken == 0 && self.limit > 0;
+            let fits = self.in_use + width <= self.limit || self.in_use == 0 && self.limit > 0;
             if !fits {
                 return;
             }
             queue.calls.pop_front();
             queue.seats -= width;
-            self.turn = queue.had;
-            queue.had += u64::from(width);
+            self.virtual_time = queue.dispatched;
+            queue.dispatched += u64::from(width);
             self.waiting -= width;
-            self.take(now, width);
+            self.occupy_seats(now, width);
             next.push(call);
         }
     }
 
-    /// A call has waited for too long.
-    pub(super) fn give_up(&mut self, now: SimTime, (place, call): (u16, u64)) {
-        let Some(queue) = self.queues.get_mut(usize::from(place)) else { return };
-        let Some(at) = queue.calls.iter().position(|(own, _)| *own == call) else { return };
-        if let Some((_, width)) = queue.calls.remove(at) {
+    /// Removes a timed-out request from its queue.
+    pub(super) fn cancel_queued(&mut self, now: SimTime, (index, call): (u16, u64)) {
+        let Some(queue) = self.queues.get_mut(usize::from(index)) else { return };
+        let Some(position) = queue.calls.iter().position(|(id, _)| *id == call) else { return };
+        if let Some((_, width)) = queue.calls.remove(position) {
             queue.seats -= width;
             self.waiting -= width;
-            self.demand.set(now, self.taken + self.waiting);
+            self.demand.set(now, self.in_use + self.waiting);
         }
     }
 
-    /// A call that is wider than the whole level gets its turn when nobody else is there.
-    fn has_room(&self, width: u32) -> bool {
-        self.taken + width <= self.limit || self.taken == 0 && self.limit > 0
+    /// A request wider than the level's limit can run when the level is idle.
+    fn has_free_seats(&self, width: u32) -> bool {
+        self.in_use + width <= self.limit || self.in_use == 0 && self.limit > 0
     }
 
-    fn take(&mut self, now: SimTime, width: u32) {
-        self.taken += width;
-        self.demand.set(now, self.taken + self.waiting);
+    fn occupy_seats(&mut self, now: SimTime, width: u32) {
+        self.in_use += width;
+        self.demand.set(now, self.in_use + self.waiting);
     }
 
-    /// The emptiest of the queues that a flow may use.
-    fn choose(&mut self, queuing: Queuing, flow: u64) -> usize {
+    /// Picks the shortest queue in a flow's hand.
+    fn choose_queue(&mut self, queuing: Queuing, flow: u64) -> usize {
         let count = queuing.queues.max(1) as usize;
         if self.queues.len() < count {
-            self.queues.resize_with(count, Queue::default);
+            self.queues.resize_with(count, FairQueue::default);
         }
-        let hand = deal(flow, count, queuing.hand_size as usize);
-        let first = self.queued % hand.len();
-        self.queued += 1;
-        let turned = hand[first..].iter().chain(&hand[..first]).copied();
-        turned.min_by_key(|place| self.queues[*place].seats).unwrap_or(0)
+        let hand = deal_hand(flow, count, queuing.hand_size as usize);
+        let first = self.enqueue_count % hand.len();
+        self.enqueue_count += 1;
+        let rotated = hand[first..].iter().chain(&hand[..first]).copied();
+        rotated.min_by_key(|index| self.queues[*index].seats).unwrap_or(0)
     }
 }
 
-/// Deals `size` different numbers below `deck` by a hash: the same hand for the same hash.
+/// Deterministically picks `size` distinct numbers below `deck` from a hash.
 ///
 /// Source: kubernetes/apiserver:pkg/util/shufflesharding/shufflesharding.go.
-fn deal(mut hash: u64, deck: usize, size: usize) -> Vec<usize> {
-    let mut rests: Vec<usize> = Vec::with_capacity(size);
+fn deal_hand(mut hash: u64, deck: usize, size: usize) -> Vec<usize> {
+    let mut remainders: Vec<usize> = Vec::with_capacity(size);
     for cards in (1..=deck as u64).rev().take(size.max(1)) {
-        rests.push(usize::try_from(hash % cards).unwrap_or_default());
+        remainders.push(usize::try_from(hash % cards).unwrap_or_default());
         hash /= cards;
     }
-    // Each is a place among the cards that are left: those dealt before it move it on.
-    let card = |at: usize| {
-        let earlier = rests[..at].iter().rev();
-        earlier.fold(rests[at], |card, rest| card + usize::from(card >= *rest))
+    // Each remainder indexes the remaining cards, so skip over those dealt earlier.
+    let card = |position: usize| {
+        let earlier = remainders[..position].iter().rev();
+        earlier.fold(remainders[position], |card, remainder| card + usize::from(card >= *remainder))
     };
-    (0..rests.len()).map(card).collect()
+    (0..remainders.len()).map(card).collect()
 }

@@ -6,51 +6,50 @@ use std::collections::VecDeque;
 
 use crate::kernel::SimTime;
 
-/// The longest time \[s\].
+/// The maximum `Retry-After`, in seconds.
 const RETRY_AFTER_MAX: u64 = 32;
 
-/// How many were sent away, and what they are told.
 #[derive(Clone, Debug)]
-pub(super) struct Dropped {
-    /// Seconds with somebody who was sent away, and how many, oldest first.
+pub(super) struct RetryAfterTracker {
+    /// The number of rejections in each second that had any, oldest first.
     seconds: VecDeque<(u64, u64)>,
-    /// What they are told \[s\].
+    /// The current `Retry-After`, in seconds.
     retry_after: u64,
-    /// The second in which that last grew.
-    grown: u64,
+    /// The second in which `retry_after` last increased.
+    last_increase: u64,
 }
 
-impl Default for Dropped {
+impl Default for RetryAfterTracker {
     fn default() -> Self {
-        Dropped { seconds: VecDeque::new(), retry_after: 1, grown: 0 }
+        RetryAfterTracker { seconds: VecDeque::new(), retry_after: 1, last_increase: 0 }
     }
 }
 
-impl Dropped {
-    /// One more; gives the header `Retry-After` \[s\].
-    pub(super) fn count(&mut self, now: SimTime) -> u64 {
+impl RetryAfterTracker {
+    /// Records a rejection and returns `Retry-After` in seconds.
+    pub(super) fn record_rejection(&mut self, now: SimTime) -> u64 {
         let second = now.as_secs();
         match self.seconds.back_mut() {
             Some((last, count)) if *last == second => *count += 1,
             _ => {
-                self.judge(second);
+                self.update_retry_after(second);
                 self.seconds.push_back((second, 1));
             }
         }
         self.retry_after
     }
 
-    /// A new second begins: what the last ones were like.
-    fn judge(&mut self, second: u64) {
+    /// Adjusts `retry_after` to the recent rejection count, at the start of a new second.
+    fn update_retry_after(&mut self, second: u64) {
         let since = |from: u64| second.saturating_sub(from);
         while self.seconds.front().is_some_and(|(from, _)| since(*from) > RETRY_AFTER_MAX) {
             self.seconds.pop_front();
         }
         let recent = self.seconds.iter().filter(|(from, _)| since(*from) <= self.retry_after);
         let count: u64 = recent.map(|(_, count)| count).sum();
-        if count >= 3 * self.retry_after && since(self.grown) >= self.retry_after {
+        if count >= 3 * self.retry_after && since(self.last_increase) >= self.retry_after {
             self.retry_after = (self.retry_after * 2).min(RETRY_AFTER_MAX);
-            self.grown = second;
+            self.last_increase = second;
         } else if count < self.retry_after && self.retry_after > 1 {
             self.retry_after -= 1;
         }

@@ -1,143 +1,141 @@
 //! Seat borrowing: priority levels lend each other unused seats.
 //!
-//! Every ten seconds the seats are dealt again, by what each level needed: nobody gets less than the
-//! part that it does not lend, and what is left is shared by need.
+//! Seats are reallocated every ten seconds. Each level keeps at least its non-lendable seats, and the rest
+//! are shared by demand.
 //!
-//! Simplified: the need of calls that are exempt takes nothing from the others.
+//! Simplified: the demand of exempt requests does not reduce the other levels' seats.
 //! Source: kubernetes/apiserver:pkg/util/flowcontrol/apf_controller.go `updateBorrowingLocked`,
 //! conc_alloc.go; kubernetes/enhancements: KEP-1040.
 
 use crate::kernel::SimTime;
 
-use super::priority_level::Level;
+use super::priority_level::PriorityLevel;
 
-/// How much of the last need counts on: half of it after five minutes.
+/// The smoothing coefficient for seat demand, with a half-life of five minutes.
 /// Source: kubernetes/apiserver:pkg/util/flowcontrol/apf_controller.go `seatDemandSmoothingCoefficient`.
-const MEMORY: f64 = 0.977;
+const SMOOTHING: f64 = 0.977;
 
-/// A need that is not even this is as good as none.
-const NEED_MIN: f64 = 0.001;
+/// The lower bound on a level's target, effectively zero.
+const MIN_TARGET: f64 = 0.001;
 
-/// How many seats a level needed since seats were last lent: those that were taken and those for which
-/// somebody waited.
+/// A level's demand (occupied plus queued seats) since the last adjustment.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Demand {
-    now: u32,
-    highest: u32,
-    began: SimTime,
+pub(super) struct SeatDemand {
+    current: u32,
+    peak: u32,
+    period_start: SimTime,
     changed: SimTime,
-    /// The sum of the need over time \[seats × s\], and of its square.
-    area: (f64, f64),
+    /// The time integrals of the demand, in seat-seconds, and of its square.
+    integrals: (f64, f64),
     smoothed: f64,
 }
 
-impl Demand {
-    /// From now on this many are needed.
+impl SeatDemand {
+    /// Updates the current demand.
     pub(super) fn set(&mut self, now: SimTime, seats: u32) {
-        self.go_on(now);
-        self.now = seats;
-        self.highest = self.highest.max(seats);
+        self.integrate(now);
+        self.current = seats;
+        self.peak = self.peak.max(seats);
     }
 
-    fn go_on(&mut self, now: SimTime) {
-        let (seconds, seats) = (now.since(self.changed).as_secs_f64(), f64::from(self.now));
-        self.area.0 += seats * seconds;
-        self.area.1 += seats * seats * seconds;
+    fn integrate(&mut self, now: SimTime) {
+        let (seconds, seats) = (now.since(self.changed).as_secs_f64(), f64::from(self.current));
+        self.integrals.0 += seats * seconds;
+        self.integrals.1 += seats * seats * seconds;
         self.changed = now;
     }
 
-    /// A new period begins; gives the highest need of the last one, and the smoothed one.
+    /// Starts a new period. Returns the previous period's peak demand and the smoothed demand.
     fn next_period(&mut self, now: SimTime) -> (u32, f64) {
-        self.go_on(now);
-        let seconds = now.since(self.began).as_secs_f64();
+        self.integrate(now);
+        let seconds = now.since(self.period_start).as_secs_f64();
         let (mean, squares) = if seconds > 0.0 {
-            (self.area.0 / seconds, self.area.1 / seconds)
+            (self.integrals.0 / seconds, self.integrals.1 / seconds)
         } else {
-            (f64::from(self.now), f64::from(self.now) * f64::from(self.now))
+            (f64::from(self.current), f64::from(self.current) * f64::from(self.current))
         };
         let envelope = mean + (squares - mean * mean).max(0.0).sqrt();
-        self.smoothed = envelope.max(MEMORY * self.smoothed + (1.0 - MEMORY) * envelope);
-        let highest = std::mem::replace(&mut self.highest, self.now);
-        (self.began, self.area) = (now, (0.0, 0.0));
-        (highest, self.smoothed)
+        self.smoothed = envelope.max(SMOOTHING * self.smoothed + (1.0 - SMOOTHING) * envelope);
+        let peak = std::mem::replace(&mut self.peak, self.current);
+        (self.period_start, self.integrals) = (now, (0.0, 0.0));
+        (peak, self.smoothed)
     }
 }
 
 /// Gives each level its share of the server's seats.
-pub(super) fn share(levels: &mut [Level], seats: usize) {
+pub(super) fn assign_nominal_seats(levels: &mut [PriorityLevel], seats: usize) {
     let shares: u64 = levels.iter().map(|level| u64::from(level.spec.shares)).sum();
     for level in levels.iter_mut() {
-        let own = (seats as u64 * u64::from(level.spec.shares)).div_ceil(shares.max(1));
-        let own = u32::try_from(own).unwrap_or(u32::MAX);
-        level.nominal = own;
+        let nominal = (seats as u64 * u64::from(level.spec.shares)).div_ceil(shares.max(1));
+        let nominal = u32::try_from(nominal).unwrap_or(u32::MAX);
+        level.nominal = nominal;
         // Rounded to the nearest.
-        level.lends = (own * level.spec.lendable_percent + 50) / 100;
+        level.lendable = (nominal * level.spec.lendable_percent + 50) / 100;
         let borrows = level.spec.borrowing_percent.map(|percent| {
-            let part = (u64::from(own) * u64::from(percent) + 50) / 100;
-            u32::try_from(part.min(seats as u64)).unwrap_or(u32::MAX)
+            let limit = (u64::from(nominal) * u64::from(percent) + 50) / 100;
+            u32::try_from(limit.min(seats as u64)).unwrap_or(u32::MAX)
         });
-        level.borrows = borrows.unwrap_or_else(|| u32::try_from(seats).unwrap_or(u32::MAX));
-        level.set_widest();
-        if !level.has_begun {
-            level.has_begun = true;
-            level.limit = own - level.lends / 2;
+        level.borrowable = borrows.unwrap_or_else(|| u32::try_from(seats).unwrap_or(u32::MAX));
+        level.update_max_width();
+        if !level.is_initialized {
+            level.is_initialized = true;
+            level.limit = nominal - level.lendable / 2;
         }
     }
 }
 
-/// Deals the seats again, by what each level needed.
-pub(super) fn lend(now: SimTime, levels: &mut [Level]) {
+/// Reallocates the seats according to each level's demand.
+pub(super) fn update_borrowing(now: SimTime, levels: &mut [PriorityLevel]) {
     let total: u32 = levels.iter().map(|level| level.nominal).sum();
-    let claims: Vec<Claim> = levels
+    let claims: Vec<SeatClaim> = levels
         .iter_mut()
         .map(|level| {
-            let (highest, smoothed) = level.demand.next_period(now);
+            let (peak, smoothed) = level.demand.next_period(now);
             if level.spec.is_exempt {
-                return Claim { least: 0.0, most: 0.0, need: NEED_MIN };
+                return SeatClaim { min: 0.0, max: 0.0, target: MIN_TARGET };
             }
-            let kept = level.nominal - level.lends;
-            let least = f64::from(kept.max(level.nominal.min(highest)));
-            let most = f64::from(level.nominal + level.borrows);
-            Claim { least, most, need: least.max(smoothed).max(NEED_MIN) }
+            let reserved = level.nominal - level.lendable;
+            let min = f64::from(reserved.max(level.nominal.min(peak)));
+            let max = f64::from(level.nominal + level.borrowable);
+            SeatClaim { min, max, target: min.max(smoothed).max(MIN_TARGET) }
         })
         .collect();
-    let fair = fair_part(f64::from(total), &claims);
+    let fair = fair_proportion(f64::from(total), &claims);
     for (level, claim) in levels.iter_mut().zip(&claims) {
         // Simplified: upstream can leave a level without any seat for ten seconds.
-        level.limit = whole(claim.at(fair)).max(1);
+        level.limit = round_seats(claim.allocation(fair)).max(1);
     }
 }
 
-/// The nearest whole number of seats.
 #[expect(clippy::cast_possible_truncation, reason = "there are fewer seats than 2^32")]
 #[expect(clippy::cast_sign_loss, reason = "no level gets less than nothing")]
-fn whole(seats: f64) -> u32 {
+fn round_seats(seats: f64) -> u32 {
     seats.round() as u32
 }
 
-/// What a level may get at least and at most, and what it needs.
+/// A level's lower bound, upper bound and target for seats.
 #[derive(Clone, Copy, Debug)]
-struct Claim {
-    least: f64,
-    most: f64,
-    need: f64,
+struct SeatClaim {
+    min: f64,
+    max: f64,
+    target: f64,
 }
 
-impl Claim {
-    fn at(&self, part: f64) -> f64 {
-        (self.need * part).clamp(self.least, self.most)
+impl SeatClaim {
+    fn allocation(&self, proportion: f64) -> f64 {
+        (self.target * proportion).clamp(self.min, self.max)
     }
 }
 
-/// The part of its need that every level gets, so that together they get `total`.
+/// Finds the proportion of each level's target that makes the allocations sum to `total`.
 ///
-/// The sum grows with the part, so that halving finds it.
-fn fair_part(total: f64, claims: &[Claim]) -> f64 {
-    let largest = claims.iter().map(|claim| claim.most / claim.need).fold(0.0, f64::max);
+/// The sum is monotonic in the proportion, so bisection works.
+fn fair_proportion(total: f64, claims: &[SeatClaim]) -> f64 {
+    let largest = claims.iter().map(|claim| claim.max / claim.target).fold(0.0, f64::max);
     let (mut low, mut high) = (0.0, largest);
     for _ in 0..50 {
         let middle = (low + high) / 2.0;
-        let sum: f64 = claims.iter().map(|claim| claim.at(middle)).sum();
+        let sum: f64 = claims.iter().map(|claim| claim.allocation(middle)).sum();
         if sum < total { low = middle } else { high = middle }
     }
     high

@@ -1,8 +1,7 @@
 //! The effect of each verb on an object: pure functions from the stored object to the one to store.
 //!
-//! None of them sends anything. The server reads the present object (from the watch cache or from
-//! etcd), asks one of these functions what to do, and writes the outcome guarded by the revision
-//! it read; when somebody was faster, it reads again and asks again. That loop is upstream's
+//! The server reads the current object from the watch cache or etcd, calls one of these functions, and writes
+//! the result conditional on the revision it read. On a conflict it retries. That loop is upstream's
 //! `GuaranteedUpdate`.
 //!
 //! | file | what lives there |
@@ -34,46 +33,45 @@ use super::status_errors::not_found;
 pub(super) use create::create;
 pub(super) use update::update_external;
 
-/// What the functions of the registry may use.
-pub(super) struct Env<'a> {
-    /// The moment.
+/// The clock and random stream for registry functions.
+pub(super) struct RegistryEnv<'a> {
     pub(super) now: SimTime,
-    /// Random numbers for uids and generated names.
-    pub(super) chance: &'a mut Stream,
+    /// Generates UIDs and name suffixes.
+    pub(super) rng: &'a mut Stream,
 }
 
-impl Env<'_> {
-    /// The moment as metadata holds it: whole seconds.
-    pub(super) fn time(&self) -> Time {
-        seconds(self.now)
+impl RegistryEnv<'_> {
+    /// The current time, truncated to whole seconds.
+    pub(super) fn timestamp(&self) -> Time {
+        truncate_to_seconds(self.now)
     }
 }
 
 /// Timestamps in metadata have no fractions of a second.
-fn seconds(at: SimTime) -> Time {
+fn truncate_to_seconds(at: SimTime) -> Time {
     Time(SimTime::from_secs(at.as_secs()))
 }
 
-/// What a write comes to.
+/// The storage operation that a write results in.
 #[derive(Clone, Debug)]
-pub(super) enum Outcome {
-    /// Store this.
+pub(super) enum WriteOutcome {
+    /// Store this object.
     Put(Object),
-    /// Remove the object; the answer shows it like this.
+    /// Delete the object and return this final state.
     Delete(Object),
-    /// Nothing changes, so nothing is written; the answer shows it as it is.
+    /// Write nothing and return the current object.
     Unchanged,
 }
 
-/// What a call that changes an existing object does to the present one.
+/// Applies a request to an existing object.
 ///
-/// Errors: as Kubernetes words them; the caller must make sure that `current` is not stale before
-/// it believes a refusal.
-pub(super) fn change(
-    env: &mut Env<'_>,
+/// Errors: with upstream's messages. The caller must confirm that `current` is not stale before returning an
+/// error.
+pub(super) fn apply_change(
+    env: &mut RegistryEnv<'_>,
     call: &ApiCall,
     current: Option<&Object>,
-) -> Result<Outcome, Status> {
+) -> Result<WriteOutcome, Status> {
     let ObjectKey { name, .. } = call.key();
     let current = current.ok_or_else(|| not_found(call.kind(), &name))?;
     match call {
@@ -85,6 +83,6 @@ pub(super) fn change(
         ApiCall::Get { .. }
         | ApiCall::List { .. }
         | ApiCall::Create { .. }
-        | ApiCall::Token { .. } => Ok(Outcome::Unchanged),
+        | ApiCall::Token { .. } => Ok(WriteOutcome::Unchanged),
     }
 }

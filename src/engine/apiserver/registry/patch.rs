@@ -10,31 +10,31 @@ use serde_json::Value;
 use crate::api::conditions::Conditions;
 use crate::api::pod_resize::is_resize_condition;
 use crate::api::{Condition, Labels, Node, Object, OwnerReference, Str, Taint, Uid};
-use crate::wire::api::{Part, Patch, Status};
+use crate::wire::api::{ObjectPart, Patch, Status};
 
-use super::super::status_errors::{bad_request, no_such_resource, wrong_uid};
-use super::Outcome;
-use super::resize::resized;
-use super::update::{complete, update};
+use super::super::status_errors::{bad_request, no_such_resource, uid_conflict};
+use super::WriteOutcome;
+use super::resize::resize_pod;
+use super::update::{finish_update, update};
 
-/// What a patch comes to.
+/// Computes the result of a patch request.
 ///
-/// Errors: `Conflict` when an identity is given and is not the stored one; `Invalid`.
-pub(super) fn patch(current: &Object, patch: &Patch) -> Result<Outcome, Status> {
+/// Errors: `Conflict` if the UID precondition fails, or `Invalid`.
+pub(super) fn patch(current: &Object, patch: &Patch) -> Result<WriteOutcome, Status> {
     let mut next = current.clone();
     let part = match patch {
         Patch::Merge(json) => return merge_patch(current, json),
-        Patch::Status(wanted) => {
-            check_uid(current, wanted.meta().uid)?;
-            if wanted.kind() != current.kind() {
+        Patch::Status(desired) => {
+            check_uid(current, desired.meta().uid)?;
+            if desired.kind() != current.kind() {
                 return Err(bad_request("the object provided is unrecognized"));
             }
-            take_status(&mut next, current, wanted);
-            Part::Status
+            merge_status(&mut next, current, desired);
+            ObjectPart::Status
         }
         Patch::Conditions(conditions) => {
             merge_conditions(&mut next, conditions).ok_or_else(no_such_resource)?;
-            Part::Status
+            ObjectPart::Status
         }
         Patch::Unscheduled { conditions, nominated } => {
             merge_conditions(&mut next, conditions).ok_or_else(no_such_resource)?;
@@ -42,50 +42,50 @@ pub(super) fn patch(current: &Object, patch: &Patch) -> Result<Outcome, Status> 
             if let Some(node) = nominated {
                 Arc::make_mut(pod).status.nominated_node_name = node.clone();
             }
-            Part::Status
+            ObjectPart::Status
         }
         Patch::Taints { add, remove } => {
-            taint(node_mut(&mut next)?, add, remove);
-            Part::Main
+            patch_taints(node_mut(&mut next)?, add, remove);
+            ObjectPart::Main
         }
         Patch::Unschedulable(unschedulable) => {
             node_mut(&mut next)?.spec.unschedulable = *unschedulable;
-            Part::Main
+            ObjectPart::Main
         }
         Patch::Labels(changes) => {
             let meta = next.meta_mut();
-            meta.labels = relabel(&meta.labels, changes);
-            Part::Main
+            meta.labels = apply_label_changes(&meta.labels, changes);
+            ObjectPart::Main
         }
         Patch::Annotations(changes) => {
             let meta = next.meta_mut();
-            meta.annotations = relabel(&meta.annotations, changes);
-            Part::Main
+            meta.annotations = apply_label_changes(&meta.annotations, changes);
+            ObjectPart::Main
         }
         Patch::Scale(replicas) => {
             if !next.set_replicas(*replicas) {
                 return Err(no_such_resource());
             }
-            Part::Scale
+            ObjectPart::Scale
         }
         Patch::Resize { container, requests, limits } => {
-            next = resized(current, container, (requests, limits))?;
-            Part::Resize
+            next = resize_pod(current, container, (requests, limits))?;
+            ObjectPart::Resize
         }
         Patch::Owner { owner, adopt, uid, finalizer } => {
             check_uid(current, *uid)?;
-            own(&mut next, owner, *adopt);
+            set_owner(&mut next, owner, *adopt);
             if let Some(finalizer) = finalizer {
                 next.meta_mut().set_finalizer(finalizer, *adopt);
             }
-            Part::Main
+            ObjectPart::Main
         }
-        Patch::RemoveFinalizers(done) => {
-            remove_finalizers(&mut next, done);
-            Part::Finalize
+        Patch::RemoveFinalizers(finalizers) => {
+            remove_finalizers(&mut next, finalizers);
+            ObjectPart::Finalize
         }
     };
-    complete(current, next, part)
+    finish_update(current, next, part)
 }
 
 fn check_uid(current: &Object, uid: Uid) -> Result<(), Status> {
@@ -93,95 +93,100 @@ fn check_uid(current: &Object, uid: Uid) -> Result<(), Status> {
     if uid.is_unset() || uid == meta.uid {
         return Ok(());
     }
-    Err(wrong_uid(current.kind(), &meta.name, (uid, meta.uid)))
+    Err(uid_conflict(current.kind(), &meta.name, (uid, meta.uid)))
 }
 
 fn node_mut(object: &mut Object) -> Result<&mut Node, Status> {
     if let Object::Node(node) = object { Ok(Arc::make_mut(node)) } else { Err(no_such_resource()) }
 }
 
-/// Takes over the status of `wanted`; conditions that it does not name stay.
-fn take_status(next: &mut Object, current: &Object, wanted: &Object) {
-    next.take_status(wanted);
-    let Some(known) = current.conditions() else { return };
-    // Nearly always all that were there are said again, in their order: then the list is shared.
-    let repeats = |newer: &Conditions| {
-        let is_first = |(place, kind): (usize, &Str)| kinds(newer).take(place).all(|it| it != kind);
-        kinds(newer).take(known.0.len()).eq(kinds(known)) && kinds(newer).enumerate().all(is_first)
+/// Copies the status from `desired`, keeping the conditions that it omits.
+fn merge_status(next: &mut Object, current: &Object, desired: &Object) {
+    next.take_status(desired);
+    let Some(existing) = current.conditions() else { return };
+    // Fast path: the patch usually repeats all existing conditions in order, so its list can be shared.
+    let covers_existing = |newer: &Conditions| {
+        let is_first = |(index, kind): (usize, &Str)| {
+            condition_types(newer).take(index).all(|other| other != kind)
+        };
+        condition_types(newer).take(existing.0.len()).eq(condition_types(existing))
+            && condition_types(newer).enumerate().all(is_first)
     };
-    if next.conditions().is_some_and(repeats) {
+    if next.conditions().is_some_and(covers_existing) {
         return;
     }
     if let Some(conditions) = next.conditions_mut() {
-        let newer = std::mem::replace(&mut conditions.0, known.0.clone());
-        merge_into(&mut conditions.0, &newer);
-        // A kubelet takes back what it said of a change of resources.
-        if matches!(wanted, Object::Pod(_)) {
-            let said = |kind: &Str| newer.iter().any(|own| own.kind == *kind);
-            conditions.0.retain(|own| !is_resize_condition(&own.kind) || said(&own.kind));
+        let newer = std::mem::replace(&mut conditions.0, existing.0.clone());
+        upsert_conditions(&mut conditions.0, &newer);
+        // The kubelet clears resize conditions by omitting them.
+        if matches!(desired, Object::Pod(_)) {
+            let is_reported = |kind: &Str| newer.iter().any(|condition| condition.kind == *kind);
+            conditions.0.retain(|condition| {
+                !is_resize_condition(&condition.kind) || is_reported(&condition.kind)
+            });
         }
     }
 }
 
-fn kinds(conditions: &Conditions) -> impl Iterator<Item = &Str> {
-    conditions.0.iter().map(|own| &own.kind)
+fn condition_types(conditions: &Conditions) -> impl Iterator<Item = &Str> {
+    conditions.0.iter().map(|condition| &condition.kind)
 }
 
 fn merge_conditions(next: &mut Object, newer: &[Condition]) -> Option<()> {
-    merge_into(&mut next.conditions_mut()?.0, newer);
+    upsert_conditions(&mut next.conditions_mut()?.0, newer);
     Some(())
 }
 
-fn merge_into(conditions: &mut Vec<Condition>, newer: &[Condition]) {
+fn upsert_conditions(conditions: &mut Vec<Condition>, newer: &[Condition]) {
     for condition in newer {
-        match conditions.iter_mut().find(|known| known.kind == condition.kind) {
-            Some(known) => known.clone_from(condition),
+        match conditions.iter_mut().find(|existing| existing.kind == condition.kind) {
+            Some(existing) => existing.clone_from(condition),
             None => conditions.push(condition.clone()),
         }
     }
 }
 
-fn taint(node: &mut Node, add: &[Taint], remove: &[Taint]) {
-    let same = |one: &Taint, two: &Taint| one.key == two.key && one.effect == two.effect;
+fn patch_taints(node: &mut Node, add: &[Taint], remove: &[Taint]) {
+    let same = |left: &Taint, right: &Taint| left.key == right.key && left.effect == right.effect;
     let taints = &mut node.spec.taints;
-    taints.retain(|known| !remove.iter().any(|gone| same(known, gone)));
+    taints.retain(|existing| !remove.iter().any(|removed| same(existing, removed)));
     for new in add {
-        match taints.iter_mut().find(|known| same(known, new)) {
-            Some(known) => known.clone_from(new),
+        match taints.iter_mut().find(|existing| same(existing, new)) {
+            Some(existing) => existing.clone_from(new),
             None => taints.push(new.clone()),
         }
     }
 }
 
-fn relabel(labels: &Labels, changes: &[(Str, Option<Str>)]) -> Labels {
+fn apply_label_changes(labels: &Labels, changes: &[(Str, Option<Str>)]) -> Labels {
     changes.iter().fold(labels.clone(), |labels, (key, value)| match value {
         Some(value) => labels.with(key.clone(), value.clone()),
         None => labels.without(key),
     })
 }
 
-fn own(object: &mut Object, owner: &OwnerReference, adopt: bool) {
+fn set_owner(object: &mut Object, owner: &OwnerReference, adopt: bool) {
     let owners = &mut object.meta_mut().owner_references;
-    owners.retain(|known| known.uid != owner.uid);
+    owners.retain(|existing| existing.uid != owner.uid);
     if adopt {
         owners.push(owner.clone());
     }
 }
 
-fn remove_finalizers(object: &mut Object, done: &[Str]) {
-    object.meta_mut().finalizers.retain(|known| !done.contains(known));
+fn remove_finalizers(object: &mut Object, finalizers: &[Str]) {
+    object.meta_mut().finalizers.retain(|existing| !finalizers.contains(existing));
     if let Object::Namespace(namespace) = object {
-        Arc::make_mut(namespace).spec.finalizers.retain(|known| !done.contains(known));
+        Arc::make_mut(namespace).spec.finalizers.retain(|existing| !finalizers.contains(existing));
     }
 }
 
-/// RFC 7386, then as an update that states what the patch states.
-fn merge_patch(current: &Object, patch: &Value) -> Result<Outcome, Status> {
+/// Applies an RFC 7386 merge patch and processes the result as an update.
+fn merge_patch(current: &Object, patch: &Value) -> Result<WriteOutcome, Status> {
     let mut json = current.to_json();
     merge(&mut json, patch);
     let next = Object::from_json(current.kind(), json)
         .map_err(|error| bad_request(format!("the patch does not fit: {error}")))?;
-    update(current, &next, Part::Main)
+    update(current, &next, ObjectPart::Main)
 }
 
 /// Objects are merged key by key, a null removes, anything else replaces.
@@ -209,23 +214,23 @@ mod tests {
     use crate::api::{ConfigMap, ObjectMeta, TaintEffect};
     use serde_json::json;
 
-    fn patched(object: &Object, change: &Patch) -> Result<Outcome, Status> {
+    fn patched(object: &Object, change: &Patch) -> Result<WriteOutcome, Status> {
         patch(object, change)
     }
 
-    fn put(outcome: Result<Outcome, Status>) -> Object {
+    fn expect_put(outcome: Result<WriteOutcome, Status>) -> Object {
         match outcome {
-            Ok(Outcome::Put(object)) => object,
+            Ok(WriteOutcome::Put(object)) => object,
             other => panic!("no write: {other:?}"),
         }
     }
 
     #[test]
-    fn a_merge_patch_follows_its_rfc() {
+    fn merge_patch_follows_rfc_7386() {
         // The table of RFC 7386, appendix A, as far as the root is an object.
-        let check = |mut target: Value, patch: Value, want: Value| {
+        let check = |mut target: Value, patch: Value, expected: Value| {
             merge(&mut target, &patch);
-            assert_eq!(target, want);
+            assert_eq!(target, expected);
         };
         check(json!({"a": "b"}), json!({"a": "c"}), json!({"a": "c"}));
         check(json!({"a": "b"}), json!({"b": "c"}), json!({"a": "b", "b": "c"}));
@@ -241,29 +246,30 @@ mod tests {
     }
 
     #[test]
-    fn a_person_changes_one_field() {
+    fn merge_patch_sets_a_field_and_is_idempotent() {
         let metadata = ObjectMeta::named("default", "settings");
         let map: Object = ConfigMap { metadata, ..ConfigMap::default() }.into();
-        let next = put(patched(&map, &Patch::Merge(json!({"data": {"colour": "red"}}))));
+        let next = expect_put(patched(&map, &Patch::Merge(json!({"data": {"colour": "red"}}))));
         assert_eq!(next.to_json()["data"], json!({"colour": "red"}));
         let same = patched(&next, &Patch::Merge(json!({"data": {"colour": "red"}})));
-        assert!(matches!(same, Ok(Outcome::Unchanged)));
+        assert!(matches!(same, Ok(WriteOutcome::Unchanged)));
     }
 
     #[test]
-    fn taints_are_known_by_key_and_effect() {
+    fn taints_are_matched_by_key_and_effect() {
         let metadata = ObjectMeta::named("", "n1");
         let node: Object = Node { metadata, ..Node::default() }.into();
         let taint = Taint { key: "k".into(), effect: TaintEffect::NoExecute, ..Taint::default() };
         let add = Patch::Taints { add: vec![taint.clone()], remove: vec![] };
-        let tainted = put(patched(&node, &add));
-        assert!(matches!(patched(&tainted, &add), Ok(Outcome::Unchanged)));
-        let clean = put(patched(&tainted, &Patch::Taints { add: vec![], remove: vec![taint] }));
+        let tainted = expect_put(patched(&node, &add));
+        assert!(matches!(patched(&tainted, &add), Ok(WriteOutcome::Unchanged)));
+        let clean =
+            expect_put(patched(&tainted, &Patch::Taints { add: vec![], remove: vec![taint] }));
         assert!(matches!(clean, Object::Node(node) if node.spec.taints.is_empty()));
     }
 
     #[test]
-    fn a_finalizer_comes_and_goes_with_the_owner() {
+    fn owner_patch_adds_and_removes_the_finalizer() {
         let metadata = ObjectMeta::named("default", "settings");
         let map: Object = ConfigMap { metadata, ..ConfigMap::default() }.into();
         let owner = OwnerReference {
@@ -274,27 +280,28 @@ mod tests {
             block_owner_deletion: true,
         };
         let finalizer = Some(Str::from("example.com/a"));
-        let own = |adopt| Patch::Owner {
+        let owner_patch = |adopt| Patch::Owner {
             owner: owner.clone(),
             adopt,
             uid: Uid::default(),
             finalizer: finalizer.clone(),
         };
-        let owned = put(patched(&map, &own(true)));
+        let owned = expect_put(patched(&map, &owner_patch(true)));
         assert_eq!((owned.meta().finalizers.len(), owned.meta().owner_references.len()), (1, 1));
-        assert!(matches!(patched(&owned, &own(true)), Ok(Outcome::Unchanged)));
-        assert_eq!(put(patched(&owned, &own(false))), map);
+        assert!(matches!(patched(&owned, &owner_patch(true)), Ok(WriteOutcome::Unchanged)));
+        assert_eq!(expect_put(patched(&owned, &owner_patch(false))), map);
     }
 
     #[test]
-    fn the_last_finalizer_takes_a_deleted_object_along() {
+    fn removing_the_last_finalizer_deletes_a_terminating_object() {
         let mut metadata = ObjectMeta::named("default", "settings");
         metadata.finalizers = vec!["example.com/a".into(), "example.com/b".into()].into();
         metadata.deletion_timestamp = Some(Default::default());
         metadata.deletion_grace_period_seconds = Some(0);
         let map: Object = ConfigMap { metadata, ..ConfigMap::default() }.into();
-        let one = put(patched(&map, &Patch::RemoveFinalizers(vec!["example.com/a".into()])));
-        let last = patched(&one, &Patch::RemoveFinalizers(vec!["example.com/b".into()]));
-        assert!(matches!(last, Ok(Outcome::Delete(_))));
+        let first =
+            expect_put(patched(&map, &Patch::RemoveFinalizers(vec!["example.com/a".into()])));
+        let last = patched(&first, &Patch::RemoveFinalizers(vec!["example.com/b".into()]));
+        assert!(matches!(last, Ok(WriteOutcome::Delete(_))));
     }
 }

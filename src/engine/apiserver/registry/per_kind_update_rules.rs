@@ -5,7 +5,7 @@
 use crate::api::{Kind, Object};
 
 /// Whether changes of the spec are counted in `metadata.generation`.
-pub(super) const fn counts_generations(kind: Kind) -> bool {
+pub(super) const fn tracks_generation(kind: Kind) -> bool {
     kind.facts().counts_generations
 }
 
@@ -14,12 +14,12 @@ pub(super) const fn counts_generations(kind: Kind) -> bool {
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/apps/deployment/strategy.go `PrepareForUpdate`.
 pub(super) fn is_new_generation(next: &Object, current: &Object) -> bool {
-    let is_annotated =
+    let annotations_changed =
         current.kind() == Kind::Deployment && next.meta().annotations != current.meta().annotations;
-    counts_generations(current.kind()) && (is_annotated || !next.same_spec(current))
+    tracks_generation(current.kind()) && (annotations_changed || !next.same_spec(current))
 }
 
-/// Whether an update may leave the version out and win over everybody.
+/// Whether an update may omit the resource version and overwrite unconditionally.
 pub(super) const fn allows_unconditional_update(kind: Kind) -> bool {
     !matches!(kind, Kind::Lease)
 }

@@ -13,11 +13,10 @@ use crate::wire::api::Status;
 
 use super::super::status_errors::{invalid, no_such_resource};
 
-/// The pod with other amounts for the container called `name` (empty: for the pod as a whole); what is
-/// not named stays.
+/// Updates the given resources of container `name`, or the pod-level resources if `name` is empty.
 ///
-/// Errors: the object is no pod, or has no such container.
-pub(super) fn resized(
+/// Errors: the object is not a pod or has no such container.
+pub(super) fn resize_pod(
     current: &Object,
     name: &Str,
     (requests, limits): (&ResourceList, &ResourceList),
@@ -25,25 +24,31 @@ pub(super) fn resized(
     let Object::Pod(pod) = current else { return Err(no_such_resource()) };
     let spec = &pod.spec;
     if name.is_empty() {
-        return Ok(Object::Pod(Arc::new(resized_whole(pod, (requests, limits)))));
+        return Ok(Object::Pod(Arc::new(resize_pod_level(pod, (requests, limits)))));
     }
-    if !spec.containers.iter().chain(&*spec.init_containers).any(|own| own.name == *name) {
-        let why = "containers may not be added or removed on resize";
-        let error = FieldError::forbidden("spec.containers", why);
+    if !spec
+        .containers
+        .iter()
+        .chain(&*spec.init_containers)
+        .any(|container| container.name == *name)
+    {
+        let message = "containers may not be added or removed on resize";
+        let error = FieldError::forbidden("spec.containers", message);
         return Err(invalid(current.kind(), &pod.metadata.name, &[error]));
     }
-    let change = |known: &ResourceList, new: &ResourceList| {
-        let mut list = known.clone();
+    let merge = |current: &ResourceList, new: &ResourceList| {
+        let mut list = current.clone();
         list.extend(new.iter().map(|(name, amount)| (name.clone(), *amount)));
         list
     };
-    let spec = spec.with_resources(|_, own| {
-        let ResourceRequirements { requests: asked, limits: bound } = &own.resources;
+    let spec = spec.with_resources(|_, container| {
+        let ResourceRequirements { requests: old_requests, limits: old_limits } =
+            &container.resources;
         let resources = || ResourceRequirements {
-            requests: change(asked, requests),
-            limits: change(bound, limits),
+            requests: merge(old_requests, requests),
+            limits: merge(old_limits, limits),
         };
-        (own.name == *name).then(resources)
+        (container.name == *name).then(resources)
     });
     let mut next = Pod::clone(pod);
     next.tell_resources();
@@ -51,41 +56,41 @@ pub(super) fn resized(
     Ok(Object::Pod(Arc::new(next)))
 }
 
-/// The pod with other amounts for all its containers together (`spec.resources`).
+/// Updates the pod-level resources (`spec.resources`).
 ///
 /// Source: kubernetes/enhancements:keps/sig-node/5419-pod-level-resources-in-place-resize.
-fn resized_whole(pod: &Pod, (requests, limits): (&ResourceList, &ResourceList)) -> Pod {
-    let mut stated = pod.spec.rest.get("resources").cloned().unwrap_or_else(|| json!({}));
+fn resize_pod_level(pod: &Pod, (requests, limits): (&ResourceList, &ResourceList)) -> Pod {
+    let mut resources = pod.spec.rest.get("resources").cloned().unwrap_or_else(|| json!({}));
     for (list, new) in [("requests", requests), ("limits", limits)] {
         for (name, amount) in new {
-            stated[list][name.as_str()] = amount.to_string().into();
+            resources[list][name.as_str()] = amount.to_string().into();
         }
     }
     let mut next = pod.clone();
     next.tell_resources();
     let mut spec = PodSpec::clone(&next.spec);
-    spec.rest.set("resources", Some(stated));
+    spec.rest.set("resources", Some(resources));
     next.spec = spec.into();
     next
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Outcome, patch};
+    use super::super::{WriteOutcome, patch};
     use super::*;
     use crate::api::Kind;
     use crate::wire::api::Patch;
     use serde_json::json;
 
     fn pod() -> Object {
-        let own =
+        let resources =
             json!({"requests": {"cpu": "100m", "memory": "1Gi"}, "limits": {"memory": "1Gi"}});
-        let always = json!({"name": "proxy", "image": "p:1", "restartPolicy": "Always"});
+        let sidecar = json!({"name": "proxy", "image": "p:1", "restartPolicy": "Always"});
         let first =
             json!({"name": "first", "image": "f:1", "resources": {"requests": {"cpu": "1"}}});
         let json = json!({"metadata": {"name": "web", "namespace": "default"}, "spec": {
-            "initContainers": [always, first],
-            "containers": [{"name": "web", "image": "w:1", "resources": own}]}});
+            "initContainers": [sidecar, first],
+            "containers": [{"name": "web", "image": "w:1", "resources": resources}]}});
         Object::from_json(Kind::Pod, json).expect("a pod")
     }
 
@@ -106,14 +111,14 @@ mod tests {
             limits: list(limits),
         };
         match patch::patch(&pod(), &change) {
-            Ok(Outcome::Put(object)) => Ok(object),
+            Ok(WriteOutcome::Put(object)) => Ok(object),
             Ok(other) => panic!("no write: {other:?}"),
             Err(status) => Err(status.message.to_string()),
         }
     }
 
     #[test]
-    fn what_is_not_named_stays_and_the_change_is_counted() {
+    fn resize_keeps_other_resources_and_bumps_the_generation() {
         let object = resize("web", &[("cpu", "2")], &[]).expect("it may");
         let json = object.to_json();
         let resources = &json["spec"]["containers"][0]["resources"];
@@ -122,8 +127,8 @@ mod tests {
     }
 
     #[test]
-    fn what_may_not_change_is_refused_in_kubernetes_words() {
-        for (container, requests, limits, why) in [
+    fn invalid_resize_is_rejected_with_the_upstream_message() {
+        for (container, requests, limits, message) in [
             ("db", ("cpu", "1"), ("cpu", "1"), "containers may not be added or removed on resize"),
             ("first", ("cpu", "2"), ("cpu", "2"), "non-sidecar init containers are immutable"),
             (
@@ -134,8 +139,8 @@ mod tests {
             ),
             ("web", ("ephemeral-storage", "1Gi"), ("cpu", "1"), "only cpu and memory resources"),
         ] {
-            let said = resize(container, &[requests], &[limits]).expect_err(why);
-            assert!(said.contains(why), "{said}");
+            let error = resize(container, &[requests], &[limits]).expect_err(message);
+            assert!(error.contains(message), "{error}");
         }
         assert!(resize("proxy", &[("cpu", "1")], &[]).is_ok());
     }

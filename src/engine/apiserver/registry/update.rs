@@ -6,48 +6,54 @@ use std::sync::Arc;
 
 use crate::api::validation::{self, FieldError};
 use crate::api::{Kind, Object, ObjectMeta, Pod, Str};
-use crate::wire::api::{Part, Status};
+use crate::wire::api::{ObjectPart, Status};
 
 use super::super::status_errors::{
-    bad_request, invalid, invalid_resource, no_such_resource, stale, wrong_uid,
+    bad_request, invalid, invalid_resource, no_such_resource, uid_conflict, version_conflict,
 };
-use super::{Outcome, per_kind_update_rules};
+use super::{WriteOutcome, per_kind_update_rules};
 
-/// What an update comes to.
+/// Computes the result of an update request.
 ///
-/// Errors: `Conflict` when version or identity are not the stored ones; `Invalid`.
-pub(super) fn update(current: &Object, wanted: &Object, part: Part) -> Result<Outcome, Status> {
-    check_preconditions(current, wanted)?;
+/// Errors: `Conflict` if the resource version or UID differs, or `Invalid`.
+pub(super) fn update(
+    current: &Object,
+    desired: &Object,
+    part: ObjectPart,
+) -> Result<WriteOutcome, Status> {
+    check_preconditions(current, desired)?;
     let next = match part {
-        Part::Main => wanted.clone(),
-        Part::Status => {
+        ObjectPart::Main => desired.clone(),
+        ObjectPart::Status => {
             let mut next = current.clone();
-            next.take_status(wanted);
-            keep_annotations(&mut next, wanted);
+            next.take_status(desired);
+            copy_deployment_annotations(&mut next, desired);
             next
         }
-        Part::Scale => {
+        ObjectPart::Scale => {
             let mut next = current.clone();
-            if !next.set_replicas(wanted.replicas().unwrap_or(0)) {
+            if !next.set_replicas(desired.replicas().unwrap_or(0)) {
                 return Err(no_such_resource());
             }
             next
         }
-        Part::Finalize => finalized(current, wanted).ok_or_else(no_such_resource)?,
-        // Whoever changes resources says which, by a patch.
-        Part::Resize => return Err(no_such_resource()),
+        ObjectPart::Finalize => {
+            with_namespace_finalizers(current, desired).ok_or_else(no_such_resource)?
+        }
+        // A resize must be sent as a patch.
+        ObjectPart::Resize => return Err(no_such_resource()),
     };
-    complete(current, next, part)
+    finish_update(current, next, part)
 }
 
-fn check_preconditions(current: &Object, wanted: &Object) -> Result<(), Status> {
+fn check_preconditions(current: &Object, desired: &Object) -> Result<(), Status> {
     let kind = current.kind();
-    let (meta, stored) = (wanted.meta(), current.meta());
-    if wanted.kind() != kind {
+    let (meta, stored) = (desired.meta(), current.meta());
+    if desired.kind() != kind {
         return Err(bad_request("the object provided is unrecognized"));
     }
     if !meta.uid.is_unset() && meta.uid != stored.uid {
-        return Err(wrong_uid(kind, &stored.name, (meta.uid, stored.uid)));
+        return Err(uid_conflict(kind, &stored.name, (meta.uid, stored.uid)));
     }
     if meta.resource_version == 0 && !per_kind_update_rules::allows_unconditional_update(kind) {
         let missing =
@@ -55,7 +61,7 @@ fn check_preconditions(current: &Object, wanted: &Object) -> Result<(), Status> 
         return Err(invalid_resource(kind, &stored.name, &missing));
     }
     if meta.resource_version != 0 && meta.resource_version != stored.resource_version {
-        return Err(stale(kind, &stored.name));
+        return Err(version_conflict(kind, &stored.name));
     }
     Ok(())
 }
@@ -66,65 +72,70 @@ fn check_preconditions(current: &Object, wanted: &Object) -> Result<(), Status> 
 /// Errors: as [`update`].
 pub(crate) fn update_external(
     current: &Object,
-    wanted: &Object,
-    part: Part,
+    desired: &Object,
+    part: ObjectPart,
     includes_status: bool,
-) -> Result<Outcome, Status> {
+) -> Result<WriteOutcome, Status> {
     let mut base = current.clone();
-    let mut take = |field| base.meta_mut().rest.set(field, wanted.meta().rest.get(field).cloned());
-    take("metadata");
-    if part == Part::Status || includes_status {
-        take("status");
+    let mut copy_field =
+        |field| base.meta_mut().rest.set(field, desired.meta().rest.get(field).cloned());
+    copy_field("metadata");
+    if part == ObjectPart::Status || includes_status {
+        copy_field("status");
     }
-    let outcome = match (part, &base, wanted) {
-        (Part::Resize, Object::Pod(pod), Object::Pod(resized)) => {
-            check_preconditions(current, wanted)?;
+    let outcome = match (part, &base, desired) {
+        (ObjectPart::Resize, Object::Pod(pod), Object::Pod(resized)) => {
+            check_preconditions(current, desired)?;
             let mut next = Pod::clone(pod);
             if next.spec != resized.spec {
                 next.tell_resources();
                 next.spec = resized.spec.clone();
             }
-            complete(&base, next.into(), part)?
+            finish_update(&base, next.into(), part)?
         }
-        _ => update(&base, wanted, part)?,
+        _ => update(&base, desired, part)?,
     };
-    let is_unchanged = matches!(outcome, Outcome::Unchanged);
-    Ok(if is_unchanged && base != *current { Outcome::Put(base) } else { outcome })
+    let is_unchanged = matches!(outcome, WriteOutcome::Unchanged);
+    Ok(if is_unchanged && base != *current { WriteOutcome::Put(base) } else { outcome })
 }
 
-/// A Deployment's revision travels with its status: a status write keeps spec and labels as they
-/// are, and takes the annotations.
+/// A Deployment's status update also writes its annotations, which hold the revision. Spec and labels are
+/// unchanged.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/apps/deployment/strategy.go
 /// (`deploymentStatusStrategy.PrepareForUpdate`).
-fn keep_annotations(next: &mut Object, wanted: &Object) {
-    if let (Object::Deployment(next), Object::Deployment(wanted)) = (next, wanted) {
-        Arc::make_mut(next).metadata.annotations = wanted.metadata.annotations.clone();
+fn copy_deployment_annotations(next: &mut Object, desired: &Object) {
+    if let (Object::Deployment(next), Object::Deployment(desired)) = (next, desired) {
+        Arc::make_mut(next).metadata.annotations = desired.metadata.annotations.clone();
     }
 }
 
-fn finalized(current: &Object, wanted: &Object) -> Option<Object> {
-    let (Object::Namespace(namespace), Object::Namespace(wanted)) = (current, wanted) else {
+fn with_namespace_finalizers(current: &Object, desired: &Object) -> Option<Object> {
+    let (Object::Namespace(namespace), Object::Namespace(desired)) = (current, desired) else {
         return None;
     };
     let mut next = namespace.clone();
-    Arc::make_mut(&mut next).spec.finalizers = wanted.spec.finalizers.clone();
+    Arc::make_mut(&mut next).spec.finalizers = desired.spec.finalizers.clone();
     Some(Object::Namespace(next))
 }
 
-/// The common end of updates and patches: what the server owns is kept, changes are counted and
-/// checked, and an object that only waited for its last finalizer goes.
-pub(super) fn complete(current: &Object, mut next: Object, part: Part) -> Result<Outcome, Status> {
+/// The last step of updates and patches: restores server-owned fields, validates, bumps the generation, and
+/// deletes a terminating object that has no finalizers left.
+pub(super) fn finish_update(
+    current: &Object,
+    mut next: Object,
+    part: ObjectPart,
+) -> Result<WriteOutcome, Status> {
     keep_system_fields(next.meta_mut(), current.meta());
-    if part == Part::Main {
+    if part == ObjectPart::Main {
         next.prepare_for_update(current);
         next.complete();
     }
     if next == *current {
-        return Ok(Outcome::Unchanged);
+        return Ok(WriteOutcome::Unchanged);
     }
-    if part != Part::Status {
-        let resizes = part == Part::Resize;
+    if part != ObjectPart::Status {
+        let resizes = part == ObjectPart::Resize;
         let check = if resizes { validation::resize } else { validation::validate_update };
         let errors = check(&next, current);
         if !errors.is_empty() {
@@ -134,10 +145,10 @@ pub(super) fn complete(current: &Object, mut next: Object, part: Part) -> Result
             next.meta_mut().generation += 1;
         }
     }
-    if is_finished(&next) { Ok(Outcome::Delete(next)) } else { Ok(Outcome::Put(next)) }
+    if should_delete(&next) { Ok(WriteOutcome::Delete(next)) } else { Ok(WriteOutcome::Put(next)) }
 }
 
-/// What nobody but the server writes.
+/// Restores the metadata fields that only the server may set.
 fn keep_system_fields(meta: &mut ObjectMeta, stored: &ObjectMeta) {
     meta.name = stored.name.clone();
     meta.namespace = stored.namespace.clone();
@@ -154,7 +165,7 @@ fn keep_system_fields(meta: &mut ObjectMeta, stored: &ObjectMeta) {
 ///
 /// Source: kubernetes/apiserver:pkg/registry/generic/registry/store.go,
 /// `ShouldDeleteDuringUpdate`; kubernetes/kubernetes:pkg/registry/core/namespace/storage.
-pub(crate) fn is_finished(object: &Object) -> bool {
+pub(crate) fn should_delete(object: &Object) -> bool {
     let meta = object.meta();
     meta.is_terminating()
         && meta.finalizers.is_empty()

@@ -1,67 +1,67 @@
 //! Batches changes for watchers that asked not to receive each one immediately.
 //!
-//! All who asked for the same pace hear at the same moments, and of the same changes, so these are
-//! put together once and lent to everybody: what a change costs does not depend on their number.
+//! Watchers with the same pace receive the same changes at the same times. Each batch is built once and
+//! shared, so its cost is independent of the number of watchers.
 
 use std::sync::Arc;
 
 use crate::kernel::{OrderedSet, SimTime, Span};
-use crate::wire::api::{Pace, WatchChange};
+use crate::wire::api::{WatchChange, WatchPace};
 
-use super::history::Change;
+use super::history::CacheEvent;
 
-/// The watchers of one pace.
+/// The pending batch for all watchers with the same pace.
 #[derive(Clone, Debug)]
-pub(crate) struct Gathering {
-    pub(super) pace: Pace,
-    pub(super) followers: OrderedSet<u32>,
-    /// What they have not heard yet, oldest first.
-    waiting: Vec<Change>,
-    /// When the next message would be due if they came evenly.
-    even: SimTime,
+pub(crate) struct WatchBatch {
+    pub(super) pace: WatchPace,
+    pub(super) watchers: OrderedSet<u32>,
+    /// The undelivered changes, oldest first.
+    pending: Vec<CacheEvent>,
+    /// When the next batch would be due without bursting.
+    next_due: SimTime,
 }
 
-impl Gathering {
-    pub(super) fn new(pace: Pace) -> Self {
-        let (followers, waiting) = (OrderedSet::new(), Vec::new());
-        Gathering { pace, followers, waiting, even: SimTime::ZERO }
+impl WatchBatch {
+    pub(super) fn new(pace: WatchPace) -> Self {
+        let (watchers, pending) = (OrderedSet::new(), Vec::new());
+        WatchBatch { pace, watchers, pending, next_due: SimTime::ZERO }
     }
 
-    /// Adds a change; returns how long it has to wait if that is the first one, for an alarm.
-    pub(super) fn push(&mut self, change: &Change, now: SimTime) -> Option<Span> {
-        if self.followers.is_empty() {
+    /// Adds a change. If it is the first of a batch, returns the delay for the flush timer.
+    pub(super) fn push(&mut self, change: &CacheEvent, now: SimTime) -> Option<Span> {
+        if self.watchers.is_empty() {
             return None;
         }
-        self.waiting.push(change.clone());
-        (self.waiting.len() == 1).then(|| self.wait(now))
+        self.pending.push(change.clone());
+        (self.pending.len() == 1).then(|| self.send_delay(now))
     }
 
-    /// Whether something waits.
-    pub(super) fn is_filled(&self) -> bool {
-        !self.waiting.is_empty()
+    pub(super) fn has_pending(&self) -> bool {
+        !self.pending.is_empty()
     }
 
-    /// How long the pace forbids a message.
+    /// The time until the rate limit allows the next batch.
     ///
-    /// The same sums as those of kube-proxy (see `proxy`), so that its own pace finds nothing to do.
-    pub(super) fn wait(&self, now: SimTime) -> Span {
+    /// Uses the same formula as kube-proxy (see `proxy`), so the proxy's rate limiter adds no further delay.
+    pub(super) fn send_delay(&self, now: SimTime) -> Span {
         let slack = self.pace.period.saturating_mul(self.pace.burst.saturating_sub(1));
-        self.even.since(now).saturating_sub(slack)
+        self.next_due.since(now).saturating_sub(slack)
     }
 
-    /// Takes what has gathered, for a message now.
-    pub(super) fn take(&mut self, now: SimTime) -> Vec<Change> {
-        self.even = self.even.max(now) + self.pace.period;
-        std::mem::take(&mut self.waiting)
+    /// Removes the pending changes for sending and updates the rate limiter.
+    pub(super) fn take_pending(&mut self, now: SimTime) -> Vec<CacheEvent> {
+        self.next_due = self.next_due.max(now) + self.pace.period;
+        std::mem::take(&mut self.pending)
     }
 }
 
-/// Changes as those see them who watch everything, in one message.
-pub(super) fn together(changes: &[Change]) -> Option<WatchChange> {
-    let all: Arc<[WatchChange]> = changes.iter().filter_map(Change::told).collect();
-    match &*all {
+/// Combines changes into one message for unfiltered watchers.
+pub(super) fn combine_changes(changes: &[CacheEvent]) -> Option<WatchChange> {
+    let events: Arc<[WatchChange]> =
+        changes.iter().filter_map(CacheEvent::to_watch_event).collect();
+    match &*events {
         [] => None,
-        [one] => Some(one.clone()),
-        [..] => Some(WatchChange::Several(all)),
+        [event] => Some(event.clone()),
+        [..] => Some(WatchChange::Several(events)),
     }
 }

@@ -1,7 +1,7 @@
 //! The watch cache: the current state of one kind, its recent changes, and its watchers.
 //!
-//! One watch at etcd feeds it; thousands of clients are served from it. Lists come from the
-//! present state, a watch from an old version is first served from history, then live.
+//! One etcd watch feeds the cache, which serves thousands of clients. Lists use the current state. A watch
+//! from an old version replays the history before going live.
 //!
 //! Source: kubernetes/apiserver:pkg/storage/cacher/{cacher,watch_cache}.go.
 
@@ -19,32 +19,31 @@ use crate::wire::Cx;
 use crate::wire::api::{FieldSelector, Scope, WatchChange, WatchId};
 use crate::wire::etcd::{Key, KeyValue};
 
-use super::client_connections::Connections;
+use super::client_connections::ClientConnections;
 use super::etcd_keys;
-use super::write_txn::{decode, version};
+use super::write_txn::{decode_object, resource_version};
 
-pub(super) use history::{Change, History};
-pub(super) use selector_matching::{is_everything, matches, stamped};
-pub(super) use watchers::{Watcher, Watchers};
+pub(super) use history::{CacheEvent, EventHistory};
+pub(super) use selector_matching::{is_unfiltered, matches_scope, with_resource_version};
+pub(super) use watchers::{CacheWatcher, Watchers};
 
-/// Where the cache stands with etcd.
+/// The cache's synchronization state with etcd.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Sync {
-    /// It waits to ask for a list.
+pub(super) enum CacheSyncState {
+    /// Waiting to send a list request.
     #[default]
     Idle,
-    /// It has asked for a list.
+    /// A list request is in flight.
     Listing,
-    /// It has a list and watches from there on.
+    /// Watching from the revision of the list.
     Watching,
 }
 
-/// One stored object.
 #[derive(Clone, Debug)]
-pub(super) struct Entry {
-    /// Its key in etcd, so that a write need not spell it again.
+pub(super) struct WatchCacheEntry {
+    /// The etcd key, cached so that writes need not format it again.
     pub(super) key: Key,
-    /// The object, with its version inside.
+    /// The object, with its resource version set.
     pub(super) object: Object,
 }
 
@@ -52,23 +51,23 @@ pub(super) struct Entry {
 #[derive(Clone, Debug)]
 pub(super) struct KindCache {
     pub(super) kind: Kind,
-    pub(super) sync: Sync,
-    /// The number of the watch at etcd that feeds it.
+    pub(super) sync: CacheSyncState,
+    /// The ID of the etcd watch that feeds the cache.
     pub(super) etcd_watch: i64,
     /// Whether etcd has confirmed that watch.
-    pub(super) is_fed: bool,
-    /// Everything up to here is in it.
+    pub(super) is_confirmed: bool,
+    /// The cache reflects all changes up to this revision.
     pub(super) revision: u64,
     pub(super) watchers: Watchers,
     ready: bool,
-    entries: SharedMap<ObjectKey, Entry>,
+    entries: SharedMap<ObjectKey, WatchCacheEntry>,
     order: SortedMap<ObjectKey, ()>,
-    /// Pods by node, so that 5,000 kubelets can list theirs without looking at all.
+    /// Pod keys by node, so that a kubelet's list does not scan all pods.
     by_node: SharedMap<Str, Shared<OrderedSet<ObjectKey>>>,
-    history: History,
-    /// The last complete list, shared between those who ask at one version.
-    memo: Option<(u64, Arc<[Object]>)>,
-    /// Reads that need a later revision, with that revision.
+    history: EventHistory,
+    /// The last unfiltered list, shared by all requests at the same revision.
+    last_list: Option<(u64, Arc<[Object]>)>,
+    /// The (required revision, request ID) of each read that waits for the cache.
     waiting: Vec<(u64, u64)>,
 }
 
@@ -76,32 +75,31 @@ impl KindCache {
     pub(super) fn new(kind: Kind) -> Self {
         KindCache {
             kind,
-            sync: Sync::Idle,
+            sync: CacheSyncState::Idle,
             etcd_watch: 0,
-            is_fed: false,
+            is_confirmed: false,
             revision: 0,
             watchers: Watchers::default(),
             ready: false,
             entries: SharedMap::default(),
             order: SortedMap::default(),
             by_node: SharedMap::default(),
-            history: History::default(),
-            memo: None,
+            history: EventHistory::default(),
+            last_list: None,
             waiting: Vec::new(),
         }
     }
 
-    /// How many objects it holds.
     pub(super) fn count(&self) -> usize {
         self.entries.len()
     }
 
-    /// Whether it has had its first list.
+    /// Whether the initial list has completed.
     pub(super) const fn is_ready(&self) -> bool {
         self.ready
     }
 
-    pub(super) fn get(&self, key: &ObjectKey) -> Option<&Entry> {
+    pub(super) fn get(&self, key: &ObjectKey) -> Option<&WatchCacheEntry> {
         self.entries.get(key)
     }
 
@@ -113,8 +111,8 @@ impl KindCache {
     /// The objects of a namespace, sorted by name.
     pub(super) fn in_namespace<'c>(&'c self, name: &'c Str) -> impl Iterator<Item = &'c Object> {
         let keys = self.order.from(&ObjectKey::new(name.clone(), Str::new())).map(|(key, ())| key);
-        let inside = keys.take_while(move |key| key.namespace == *name);
-        inside.filter_map(|key| self.entries.get(key)).map(|entry| &entry.object)
+        let in_scope = keys.take_while(move |key| key.namespace == *name);
+        in_scope.filter_map(|key| self.entries.get(key)).map(|entry| &entry.object)
     }
 
     /// The pods of a node, sorted by key.
@@ -123,59 +121,76 @@ impl KindCache {
         keys.filter_map(|key| self.entries.get(key)).map(|entry| &entry.object)
     }
 
-    /// Starts over from a list; history and watchers of before are gone.
+    /// Replaces the contents with a new list and clears the history.
     pub(super) fn replace(&mut self, pairs: &[Arc<KeyValue>], revision: u64) {
         self.entries.clear();
         self.order = SortedMap::default();
         self.by_node.clear();
-        self.memo = None;
-        self.history.restart(revision);
+        self.last_list = None;
+        self.history.reset(revision);
         self.revision = revision;
         self.ready = true;
         for pair in pairs {
-            if let Some(object) = decode(pair) {
-                self.store(Entry { key: pair.key.clone(), object });
+            if let Some(object) = decode_object(pair) {
+                self.store(WatchCacheEntry { key: pair.key.clone(), object });
             }
         }
     }
 
-    /// Takes over one change from etcd and tells those who are interested.
-    pub(super) fn apply(&mut self, cx: &mut Cx<'_>, to: &mut Connections, pair: &KeyValue) {
-        let at = version(pair.mod_revision);
+    /// Applies a change from etcd and notifies the matching watchers.
+    pub(super) fn apply(
+        &mut self,
+        cx: &mut Cx<'_>,
+        conns: &mut ClientConnections,
+        pair: &KeyValue,
+    ) {
+        let revision = resource_version(pair.mod_revision);
         // Kubernetes changes one object at a time; `etcdctl del --prefix` changes many.
-        let again = at == self.revision;
-        self.revision = at;
-        let change = if pair.is_tombstone() { self.remove(pair, at) } else { self.put(pair, at) };
+        let same_revision = revision == self.revision;
+        self.revision = revision;
+        let change = if pair.is_tombstone() {
+            self.remove(pair, revision)
+        } else {
+            self.put(pair, revision)
+        };
         if let Some(change) = change {
-            self.watchers.tell(cx, to, (&change, again));
+            self.watchers.dispatch(cx, conns, (&change, same_revision));
             self.history.push(change, cx.now());
         }
     }
 
-    fn put(&mut self, pair: &KeyValue, at: u64) -> Option<Change> {
-        let object = decode(pair)?;
-        let old = self.store(Entry { key: pair.key.clone(), object: object.clone() });
-        Some(Change { version: at, old: old.map(|entry| entry.object), new: Some(object) })
+    fn put(&mut self, pair: &KeyValue, revision: u64) -> Option<CacheEvent> {
+        let object = decode_object(pair)?;
+        let old = self.store(WatchCacheEntry { key: pair.key.clone(), object: object.clone() });
+        Some(CacheEvent {
+            version: revision,
+            old: old.map(|entry| entry.object),
+            new: Some(object),
+        })
     }
 
-    fn remove(&mut self, pair: &KeyValue, at: u64) -> Option<Change> {
-        let key = etcd_keys::object(self.kind, &pair.key)?;
+    fn remove(&mut self, pair: &KeyValue, revision: u64) -> Option<CacheEvent> {
+        let key = etcd_keys::parse_key(self.kind, &pair.key)?;
         let old = self.entries.remove(&key)?.object;
         self.index_node(&key, node_name(&old), None);
         self.order.remove(&key);
-        Some(Change { version: at, old: Some(stamped(&old, at)), new: None })
+        Some(CacheEvent {
+            version: revision,
+            old: Some(with_resource_version(&old, revision)),
+            new: None,
+        })
     }
 
-    fn store(&mut self, entry: Entry) -> Option<Entry> {
-        let Some(known) = self.entries.get_mut(&KeyRef::from(entry.object.meta())) else {
+    fn store(&mut self, entry: WatchCacheEntry) -> Option<WatchCacheEntry> {
+        let Some(cached) = self.entries.get_mut(&KeyRef::from(entry.object.meta())) else {
             let key = entry.object.key();
             self.index_node(&key, None, node_name(&entry.object).cloned());
             self.entries.insert(key.clone(), entry);
             self.order.add(key, ());
             return None;
         };
-        let old = std::mem::replace(known, entry);
-        let (before, after) = (node_name(&old.object), node_name(&known.object));
+        let old = std::mem::replace(cached, entry);
+        let (before, after) = (node_name(&old.object), node_name(&cached.object));
         if before != after {
             let after = after.cloned();
             self.index_node(&old.object.key(), before, after);
@@ -201,39 +216,40 @@ impl KindCache {
         }
     }
 
-    /// What this server wrote at `revision`, as it is stored: etcd tells it before it answers.
-    pub(super) fn written(&self, object: &Object, revision: u64) -> Object {
-        let known = self.entries.get(&KeyRef::from(object.meta())).map(|entry| &entry.object);
-        let known = known.filter(|known| known.meta().resource_version == revision);
-        known.cloned().unwrap_or_else(|| stamped(object, revision))
+    /// Returns the stored form of an object written at `revision`. It is usually cached already, because etcd
+    /// sends the watch event before the response.
+    pub(super) fn object_written_at(&self, object: &Object, revision: u64) -> Object {
+        let cached = self.entries.get(&KeyRef::from(object.meta())).map(|entry| &entry.object);
+        let cached = cached.filter(|cached| cached.meta().resource_version == revision);
+        cached.cloned().unwrap_or_else(|| with_resource_version(object, revision))
     }
 
-    /// Etcd says that nothing is on its way up to here.
-    pub(super) fn progress(&mut self, revision: u64) {
+    /// Advances the revision after a progress notification from etcd.
+    pub(super) fn advance_to(&mut self, revision: u64) {
         self.revision = self.revision.max(revision);
     }
 
     /// All objects in scope, sorted by key.
     pub(super) fn list(&mut self, scope: &Scope) -> Arc<[Object]> {
-        if is_everything(scope) {
-            if let Some((at, items)) = &self.memo
-                && *at == self.revision
+        if is_unfiltered(scope) {
+            if let Some((revision, items)) = &self.last_list
+                && *revision == self.revision
             {
                 return items.clone();
             }
-            let items: Arc<[Object]> = self.objects(self.order.keys()).collect();
-            self.memo = Some((self.revision, items.clone()));
+            let items: Arc<[Object]> = self.objects_for(self.order.keys()).collect();
+            self.last_list = Some((self.revision, items.clone()));
             return items;
         }
-        let chosen = |object: &Object| matches(scope, object);
+        let in_scope = |object: &Object| matches_scope(scope, object);
         match (&scope.field, &scope.namespace) {
             (Some(FieldSelector::NodeName(node)), _) => {
                 let keys = self.by_node.get(node).into_iter().flat_map(|keys| keys.iter());
-                self.objects(keys).filter(chosen).collect()
+                self.objects_for(keys).filter(in_scope).collect()
             }
-            (Some(FieldSelector::Name(name)), Some(_)) => self.one(scope, name),
+            (Some(FieldSelector::Name(name)), Some(_)) => self.list_by_name(scope, name),
             (Some(FieldSelector::Name(name)), None) if !self.kind.is_namespaced() => {
-                self.one(scope, name)
+                self.list_by_name(scope, name)
             }
             (_, Some(namespace)) => {
                 let first = ObjectKey::new(namespace.clone(), "");
@@ -242,49 +258,48 @@ impl KindCache {
                     .from(&first)
                     .map(|(key, ())| key)
                     .take_while(|key| key.namespace == *namespace);
-                self.objects(keys).filter(chosen).collect()
+                self.objects_for(keys).filter(in_scope).collect()
             }
-            (_, None) => self.objects(self.order.keys()).filter(chosen).collect(),
+            (_, None) => self.objects_for(self.order.keys()).filter(in_scope).collect(),
         }
     }
 
-    fn one(&self, scope: &Scope, name: &Str) -> Arc<[Object]> {
+    fn list_by_name(&self, scope: &Scope, name: &Str) -> Arc<[Object]> {
         let key = ObjectKey::new(scope.namespace.clone().unwrap_or_default(), name.clone());
         let found = self.get(&key).map(|entry| entry.object.clone());
-        found.into_iter().filter(|object| matches(scope, object)).collect()
+        found.into_iter().filter(|object| matches_scope(scope, object)).collect()
     }
 
-    fn objects<'a>(
+    fn objects_for<'a>(
         &'a self,
         keys: impl Iterator<Item = &'a ObjectKey>,
     ) -> impl Iterator<Item = Object> {
         keys.filter_map(|key| self.entries.get(key)).map(|entry| entry.object.clone())
     }
 
-    /// A read waits until the cache has `revision`.
-    pub(super) fn wait(&mut self, revision: u64, call: u64) {
+    /// Suspends a read until the cache reaches `revision`.
+    pub(super) fn wait_for_revision(&mut self, revision: u64, call: u64) {
         self.waiting.push((revision, call));
     }
 
-    /// Whether anybody waits for a later revision.
-    pub(super) fn is_awaited(&self) -> bool {
+    pub(super) fn has_waiting_reads(&self) -> bool {
         !self.waiting.is_empty()
     }
 
-    /// The reads whose revision has come.
-    pub(super) fn served(&mut self) -> Vec<u64> {
+    /// Removes and returns the reads whose revision has been reached.
+    pub(super) fn take_ready_reads(&mut self) -> Vec<u64> {
         if self.waiting.is_empty() {
             return Vec::new();
         }
         let revision = self.revision;
         let (ready, rest): (Vec<_>, Vec<_>) =
-            self.waiting.drain(..).partition(|(wanted, _)| *wanted <= revision);
+            self.waiting.drain(..).partition(|(required, _)| *required <= revision);
         self.waiting = rest;
         ready.into_iter().map(|(_, call)| call).collect()
     }
 
-    /// Takes the reads out that have waited too long.
-    pub(super) fn take_waiting(&mut self, mut is_late: impl FnMut(u64) -> bool) -> Vec<u64> {
+    /// Removes and returns the reads that have timed out.
+    pub(super) fn take_expired_reads(&mut self, mut is_late: impl FnMut(u64) -> bool) -> Vec<u64> {
         if self.waiting.is_empty() {
             return Vec::new();
         }
@@ -294,54 +309,54 @@ impl KindCache {
         late.into_iter().map(|(_, call)| call).collect()
     }
 
-    /// A client watches from `from` on; 0 means: begin with all that is there.
+    /// Starts a watch from the watcher's version. Version 0 first sends all existing objects.
     ///
-    /// `Expired` is sent when that version is forgotten. Returns the watcher's place.
-    pub(super) fn watch(
+    /// Returns the watcher's ID, or sends `Expired` if the version is no longer in the history.
+    pub(super) fn add_watcher(
         &mut self,
         cx: &mut Cx<'_>,
-        to: &mut Connections,
-        mut watcher: Watcher,
+        conns: &mut ClientConnections,
+        mut watcher: CacheWatcher,
     ) -> Option<u32> {
         let from = watcher.version;
         if from == 0 {
             for object in self.list(&watcher.scope).iter() {
-                watcher.send(cx, to, WatchChange::Added(object.clone()));
+                watcher.send(cx, conns, WatchChange::Added(object.clone()));
             }
             watcher.version = self.revision;
-        } else if from < self.history.floor() {
-            watcher.send(cx, to, WatchChange::Expired);
+        } else if from < self.history.oldest_version() {
+            watcher.send(cx, conns, WatchChange::Expired);
             return None;
         } else {
-            for change in self.history.after(from) {
-                watcher.tell(cx, to, change);
+            for change in self.history.changes_after(from) {
+                watcher.send_if_newer(cx, conns, change);
             }
         }
         Some(self.watchers.add(watcher))
     }
 
-    /// Sends what was gathered, as far as it is due.
-    pub(super) fn hand_out(&mut self, cx: &mut Cx<'_>, to: &mut Connections) {
-        self.watchers.hand_out(cx, to);
+    /// Sends the batches that are due.
+    pub(super) fn flush_batches(&mut self, cx: &mut Cx<'_>, conns: &mut ClientConnections) {
+        self.watchers.flush_batches(cx, conns);
     }
 
-    /// Ends every watch: after a new list nobody can go on without a gap.
+    /// Closes all watches, because they would miss events across a relist.
     pub(super) fn close_all(
         &mut self,
         cx: &mut Cx<'_>,
-        to: &mut Connections,
+        conns: &mut ClientConnections,
     ) -> Vec<(Slot, WatchId)> {
-        self.watchers.close_all(cx, to)
+        self.watchers.close_all(cx, conns)
     }
 
-    /// Bookmarks for idle watchers, ends for old ones; each watcher's turn comes once a minute.
-    pub(super) fn look_after(
+    /// Sends bookmarks to idle watchers and closes expired ones. Each watcher is visited once a minute.
+    pub(super) fn maintain_watchers(
         &mut self,
         cx: &mut Cx<'_>,
-        to: &mut Connections,
-        (turn, asks_again): (usize, bool),
+        conns: &mut ClientConnections,
+        (round, force_renewal): (usize, bool),
     ) -> Vec<(Slot, WatchId)> {
-        self.watchers.look_after(cx, to, (turn, self.revision, asks_again))
+        self.watchers.maintain(cx, conns, (round, self.revision, force_renewal))
     }
 }
 
@@ -381,11 +396,11 @@ mod tests {
         assert_eq!(all[1].meta().resource_version, 4);
         assert!(Arc::ptr_eq(&all, &cache.list(&Scope::default())));
         let count = |cache: &mut KindCache, scope: &Scope| cache.list(scope).len();
-        let on = |node: &'static str| Scope {
+        let on_node = |node: &'static str| Scope {
             field: Some(FieldSelector::NodeName(node.into())),
             ..Scope::default()
         };
-        assert_eq!((count(&mut cache, &on("n1")), count(&mut cache, &on("n3"))), (1, 0));
+        assert_eq!((count(&mut cache, &on_node("n1")), count(&mut cache, &on_node("n3"))), (1, 0));
         let elsewhere = Scope { namespace: Some("other".into()), ..Scope::default() };
         assert_eq!(count(&mut cache, &elsewhere), 0);
     }
@@ -400,15 +415,15 @@ mod tests {
     }
 
     #[test]
-    fn readers_wait_until_their_revision_has_come() {
+    fn reads_wait_until_the_cache_reaches_their_revision() {
         let mut cache = KindCache::new(Kind::Pod);
         cache.replace(&[], 5);
-        cache.wait(6, 1);
-        cache.wait(9, 2);
-        assert!(cache.served().is_empty());
-        cache.progress(8);
-        assert_eq!(cache.served(), [1]);
-        assert_eq!(cache.take_waiting(|call| call == 2), [2]);
-        assert!(!cache.is_awaited());
+        cache.wait_for_revision(6, 1);
+        cache.wait_for_revision(9, 2);
+        assert!(cache.take_ready_reads().is_empty());
+        cache.advance_to(8);
+        assert_eq!(cache.take_ready_reads(), [1]);
+        assert_eq!(cache.take_expired_reads(|call| call == 2), [2]);
+        assert!(!cache.has_waiting_reads());
     }
 }

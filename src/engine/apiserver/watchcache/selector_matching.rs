@@ -3,8 +3,7 @@
 use crate::api::Object;
 use crate::wire::api::{FieldSelector, Scope};
 
-/// Whether `object` is in `scope`.
-pub(crate) fn matches(scope: &Scope, object: &Object) -> bool {
+pub(crate) fn matches_scope(scope: &Scope, object: &Object) -> bool {
     let meta = object.meta();
     in_namespace(scope, object)
         && scope.labels.as_ref().is_none_or(|selector| selector.matches(&meta.labels))
@@ -17,23 +16,20 @@ pub(crate) fn matches(scope: &Scope, object: &Object) -> bool {
         }
 }
 
-/// Whether `object` lies in the namespace of `scope`.
 pub(crate) fn in_namespace(scope: &Scope, object: &Object) -> bool {
     scope.namespace.as_ref().is_none_or(|namespace| *namespace == object.meta().namespace)
 }
 
-/// Whether `scope` asks for more than a namespace.
-pub(crate) const fn is_picky(scope: &Scope) -> bool {
+pub(crate) const fn has_selectors(scope: &Scope) -> bool {
     scope.labels.is_some() || scope.field.is_some()
 }
 
 /// Whether every object is in `scope`.
-pub(crate) const fn is_everything(scope: &Scope) -> bool {
+pub(crate) const fn is_unfiltered(scope: &Scope) -> bool {
     scope.namespace.is_none() && scope.labels.is_none() && scope.field.is_none()
 }
 
-/// A copy of `object` with this version.
-pub(crate) fn stamped(object: &Object, version: u64) -> Object {
+pub(crate) fn with_resource_version(object: &Object, version: u64) -> Object {
     let mut object = object.clone();
     object.meta_mut().resource_version = version;
     object

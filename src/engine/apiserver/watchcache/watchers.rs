@@ -1,61 +1,63 @@
 //! The watchers of one kind, indexed so that a change costs in proportion to the watchers it
 //! concerns.
 //!
-//! Five thousand kubelets each watch the pods of their own node: a pod's change must reach one
-//! of them, not ask all of them. So every watcher stands in exactly one list: that of a node, of
-//! a name, of a namespace, or the list of those who want (nearly) everything.
+//! With 5,000 kubelets each watching their node's pods, a change must reach one watcher without checking the
+//! rest. So each watcher is in exactly one index: by node, by name, by namespace, or (nearly) unfiltered.
 
 use crate::api::{Object, Str};
 use crate::kernel::{FixedMap, OrderedSet, SimTime, Slot, Span};
 use crate::wire::Cx;
-use crate::wire::api::{ApiReply, FieldSelector, Pace, Scope, WatchChange, WatchEvent, WatchId};
+use crate::wire::api::{
+    ApiReply, FieldSelector, Scope, WatchChange, WatchEvent, WatchId, WatchPace,
+};
 use crate::wire::apiserver_messages::ApiServerTimer;
 
 use super::super::actor::timer;
-use super::super::client_connections::Connections;
-use super::batching::{Gathering, together};
-use super::history::Change;
-use super::selector_matching::{in_namespace, is_everything, is_picky, matches, stamped};
+use super::super::client_connections::ClientConnections;
+use super::batching::{WatchBatch, combine_changes};
+use super::history::CacheEvent;
+use super::selector_matching::{
+    has_selectors, in_namespace, is_unfiltered, matches_scope, with_resource_version,
+};
 
-/// The shortest and the longest life that an informer asks for its watch: a sixth of the server's own.
+/// The range of watch timeouts that informers request, a sixth of the server's range.
 ///
-/// Simplified: the new watch is spared as long as everybody would be let in again.
+/// Simplified: the renewal is skipped as long as all clients would be authorized again.
 /// Source: kubernetes/client-go:tools/cache/reflector.go `defaultMinWatchTimeout`.
-const RENEWALS: (Span, Span) = (Span::mins(5), Span::mins(10));
+const INFORMER_TIMEOUT_RANGE: (Span, Span) = (Span::mins(5), Span::mins(10));
 
-/// Idle watchers hear how far things are about this often.
+/// The approximate interval between bookmarks for idle watchers.
 /// Source: kubernetes/apiserver:pkg/storage/cacher/cacher.go, `defaultBookmarkFrequency`.
 const BOOKMARK_PERIOD: Span = Span::secs(60);
-/// Housekeeping comes every second; a watcher's turn is once in this many rounds.
-pub(crate) const TURNS: usize = 60;
+/// Housekeeping runs every second and visits each watcher once in this many rounds.
+pub(crate) const MAINTENANCE_ROUNDS: usize = 60;
 
-/// One client's interest.
+/// One client's watch.
 #[derive(Clone, Debug)]
-pub(crate) struct Watcher {
+pub(crate) struct CacheWatcher {
     pub(crate) client: Slot,
     pub(crate) watch: WatchId,
     pub(crate) scope: Scope,
-    /// How often it wants to hear of changes at most; only for those who want everything.
-    pace: Option<Pace>,
-    /// Everything up to here was sent (or is none of its business).
+    /// The rate limit for batched delivery. Applies only to unfiltered watches.
+    pace: Option<WatchPace>,
+    /// All changes up to this version were sent or filtered out.
     pub(crate) version: u64,
     /// When the server ends the stream.
     pub(crate) closes_at: SimTime,
-    /// How long an informer lets its watch last, and when it next asks for a new one.
+    /// The informer's watch timeout, and the time of its next renewal.
     renewal: (Span, SimTime),
-    /// When something was last sent.
-    told_at: SimTime,
-    place: u32,
+    last_sent: SimTime,
+    sequence: u32,
 }
 
 /// All watchers of one kind.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Watchers {
-    all: Vec<Option<Watcher>>,
+    slots: Vec<Option<CacheWatcher>>,
     free: Vec<u32>,
-    everything: OrderedSet<u32>,
-    /// Those who want everything, but not each change at once.
-    gathered: Vec<Gathering>,
+    unfiltered: OrderedSet<u32>,
+    /// The unfiltered watchers that receive changes in batches.
+    batches: Vec<WatchBatch>,
     by_namespace: FixedMap<Str, OrderedSet<u32>>,
     by_name: FixedMap<Str, OrderedSet<u32>>,
     by_node: FixedMap<Str, OrderedSet<u32>>,
@@ -63,16 +65,17 @@ pub(crate) struct Watchers {
     scratch: Vec<u32>,
 }
 
-impl Watcher {
+impl CacheWatcher {
     pub(crate) fn new(
         (client, watch): (Slot, WatchId),
         scope: Scope,
         version: u64,
         (now, closes_at): (SimTime, SimTime),
     ) -> Self {
-        let lasts = Span::nanos(closes_at.since(now).as_nanos() / 6).clamp(RENEWALS.0, RENEWALS.1);
-        let renewal = (lasts, now + lasts);
-        Watcher {
+        let timeout = Span::nanos(closes_at.since(now).as_nanos() / 6)
+            .clamp(INFORMER_TIMEOUT_RANGE.0, INFORMER_TIMEOUT_RANGE.1);
+        let renewal = (timeout, now + timeout);
+        CacheWatcher {
             client,
             watch,
             scope,
@@ -80,85 +83,99 @@ impl Watcher {
             version,
             closes_at,
             renewal,
-            told_at: now,
-            place: 0,
+            last_sent: now,
+            sequence: 0,
         }
     }
 
-    /// The same watcher with another pace.
-    pub(crate) fn at(self, pace: Option<Pace>) -> Self {
-        let pace = pace.filter(|_| is_everything(&self.scope));
-        Watcher { pace, ..self }
+    pub(crate) fn with_pace(self, pace: Option<WatchPace>) -> Self {
+        let pace = pace.filter(|_| is_unfiltered(&self.scope));
+        CacheWatcher { pace, ..self }
     }
 
-    pub(crate) fn send(&mut self, cx: &mut Cx<'_>, to: &mut Connections, change: WatchChange) {
-        self.told_at = cx.now();
-        let event = WatchEvent { watch: self.watch, place: self.place, change };
-        to.send(cx, self.client, ApiReply::Watch(event));
-        self.place = self.place.wrapping_add(1);
+    pub(crate) fn send(
+        &mut self,
+        cx: &mut Cx<'_>,
+        conns: &mut ClientConnections,
+        change: WatchChange,
+    ) {
+        self.last_sent = cx.now();
+        let event = WatchEvent { watch: self.watch, place: self.sequence, change };
+        conns.send(cx, self.client, ApiReply::Watch(event));
+        self.sequence = self.sequence.wrapping_add(1);
     }
 
-    /// Sends what the change is from inside the scope: an object that leaves it is gone for
-    /// this watcher, one that comes in is new.
-    pub(crate) fn tell(&mut self, cx: &mut Cx<'_>, to: &mut Connections, change: &Change) {
+    /// Sends a change relative to the watcher's scope: an object that leaves the scope is `Deleted`, and one
+    /// that enters it is `Added`.
+    pub(crate) fn send_if_newer(
+        &mut self,
+        cx: &mut Cx<'_>,
+        conns: &mut ClientConnections,
+        change: &CacheEvent,
+    ) {
         if change.version > self.version {
             self.version = change.version;
-            self.tell_one(cx, to, change);
+            self.send_change(cx, conns, change);
         }
     }
 
-    /// As [`Watcher::tell`], for one of several changes of one revision.
-    pub(crate) fn tell_one(&mut self, cx: &mut Cx<'_>, to: &mut Connections, change: &Change) {
-        // An object never changes its namespace, so one look at it is enough.
+    /// Like [`CacheWatcher::send_if_newer`] without the version check, for revisions with several changes.
+    pub(crate) fn send_change(
+        &mut self,
+        cx: &mut Cx<'_>,
+        conns: &mut ClientConnections,
+        change: &CacheEvent,
+    ) {
+        // An object's namespace never changes, so checking one version is enough.
         let Some(object) = change.new.as_ref().or(change.old.as_ref()) else { return };
         if !in_namespace(&self.scope, object) {
             return;
         }
-        let picky = is_picky(&self.scope);
-        let seen = |object: &Object| !picky || matches(&self.scope, object);
-        let before = change.old.as_ref().filter(|object| seen(object));
-        let after = change.new.as_ref().filter(|object| seen(object));
+        let filtered = has_selectors(&self.scope);
+        let in_scope = |object: &Object| !filtered || matches_scope(&self.scope, object);
+        let before = change.old.as_ref().filter(|object| in_scope(object));
+        let after = change.new.as_ref().filter(|object| in_scope(object));
         let event = match (before, after) {
             (None, Some(new)) => WatchChange::Added(new.clone()),
             (Some(_), Some(new)) => WatchChange::Modified(new.clone()),
             (Some(old), None) if change.new.is_none() => WatchChange::Deleted(old.clone()),
-            (Some(old), None) => WatchChange::Deleted(stamped(old, change.version)),
+            (Some(old), None) => WatchChange::Deleted(with_resource_version(old, change.version)),
             (None, None) => return,
         };
-        self.send(cx, to, event);
+        self.send(cx, conns, event);
     }
 }
 
 impl Watchers {
-    pub(crate) fn add(&mut self, watcher: Watcher) -> u32 {
+    pub(crate) fn add(&mut self, watcher: CacheWatcher) -> u32 {
         let id = self.free.pop().unwrap_or_else(|| {
-            self.all.push(None);
-            u32::try_from(self.all.len() - 1).expect("fewer than 2^32 watchers")
+            self.slots.push(None);
+            u32::try_from(self.slots.len() - 1).expect("fewer than 2^32 watchers")
         });
-        self.list_of(&watcher).insert(id);
-        self.all[id as usize] = Some(watcher);
+        self.index_for(&watcher).insert(id);
+        self.slots[id as usize] = Some(watcher);
         id
     }
 
     pub(crate) fn remove(&mut self, id: u32) {
-        let Some(watcher) = self.all.get_mut(id as usize).and_then(Option::take) else { return };
-        self.list_of(&watcher).remove(&id);
+        let Some(watcher) = self.slots.get_mut(id as usize).and_then(Option::take) else { return };
+        self.index_for(&watcher).remove(&id);
         self.free.push(id);
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.all.len() == self.free.len()
+        self.slots.len() == self.free.len()
     }
 
-    /// The one list in which a watcher stands.
-    fn list_of(&mut self, watcher: &Watcher) -> &mut OrderedSet<u32> {
+    /// The index set that holds this watcher.
+    fn index_for(&mut self, watcher: &CacheWatcher) -> &mut OrderedSet<u32> {
         if let Some(pace) = watcher.pace {
-            let known = self.gathered.iter().position(|group| group.pace == pace);
-            let place = known.unwrap_or_else(|| {
-                self.gathered.push(Gathering::new(pace));
-                self.gathered.len() - 1
+            let existing = self.batches.iter().position(|group| group.pace == pace);
+            let index = existing.unwrap_or_else(|| {
+                self.batches.push(WatchBatch::new(pace));
+                self.batches.len() - 1
             });
-            return &mut self.gathered[place].followers;
+            return &mut self.batches[index].watchers;
         }
         match (&watcher.scope.field, &watcher.scope.namespace) {
             (Some(FieldSelector::NodeName(node)), _) => {
@@ -170,17 +187,17 @@ impl Watchers {
             (None, Some(namespace)) => {
                 self.by_namespace.entry_or_insert_with(namespace.clone(), OrderedSet::new)
             }
-            (None, None) => &mut self.everything,
+            (None, None) => &mut self.unfiltered,
         }
     }
 
-    /// Tells a change to everybody whom it may interest; `again` is one of the revision that was told
-    /// last.
-    pub(crate) fn tell(
+    /// Sends a change to all matching watchers. `same_revision` is true if the previous change had the same
+    /// revision.
+    pub(crate) fn dispatch(
         &mut self,
         cx: &mut Cx<'_>,
-        to: &mut Connections,
-        (change, again): (&Change, bool),
+        conns: &mut ClientConnections,
+        (change, same_revision): (&CacheEvent, bool),
     ) {
         if self.is_empty() {
             return;
@@ -188,7 +205,7 @@ impl Watchers {
         let Some(object) = change.new.as_ref().or(change.old.as_ref()) else { return };
         let mut interested = std::mem::take(&mut self.scratch);
         interested.clear();
-        interested.extend(&self.everything);
+        interested.extend(&self.unfiltered);
         let meta = object.meta();
         interested.extend(self.by_namespace.get(&meta.namespace).into_iter().flatten());
         interested.extend(self.by_name.get(&meta.name).into_iter().flatten());
@@ -201,23 +218,28 @@ impl Watchers {
             interested.extend(self.by_node.get(&after).into_iter().flatten());
         }
         for id in &interested {
-            if let Some(watcher) = &mut self.all[*id as usize] {
-                if again && watcher.version == change.version {
-                    watcher.tell_one(cx, to, change);
+            if let Some(watcher) = &mut self.slots[*id as usize] {
+                if same_revision && watcher.version == change.version {
+                    watcher.send_change(cx, conns, change);
                 } else {
-                    watcher.tell(cx, to, change);
+                    watcher.send_if_newer(cx, conns, change);
                 }
             }
         }
         self.scratch = interested;
-        self.gather(cx, to, change);
+        self.add_to_batches(cx, conns, change);
     }
 
-    /// Keeps a change for those who want to hear of it later, or tells them if it may be now.
-    fn gather(&mut self, cx: &mut Cx<'_>, to: &mut Connections, change: &Change) {
+    /// Adds a change to each batch, and flushes now or sets a timer.
+    fn add_to_batches(
+        &mut self,
+        cx: &mut Cx<'_>,
+        conns: &mut ClientConnections,
+        change: &CacheEvent,
+    ) {
         let now = cx.now();
         let mut due = false;
-        for wait in self.gathered.iter_mut().filter_map(|group| group.push(change, now)) {
+        for wait in self.batches.iter_mut().filter_map(|group| group.push(change, now)) {
             due |= wait.is_zero();
             let object = change.new.as_ref().or(change.old.as_ref());
             let kind = object.and_then(|object| u8::try_from(object.kind().index()).ok());
@@ -226,78 +248,78 @@ impl Watchers {
             }
         }
         if due {
-            self.hand_out(cx, to);
+            self.flush_batches(cx, conns);
         }
     }
 
-    /// Sends what was gathered, to everybody whose pace allows it now.
-    pub(crate) fn hand_out(&mut self, cx: &mut Cx<'_>, to: &mut Connections) {
+    /// Sends the batches whose rate limit allows it.
+    pub(crate) fn flush_batches(&mut self, cx: &mut Cx<'_>, conns: &mut ClientConnections) {
         let now = cx.now();
-        for group in &mut self.gathered {
-            if !group.is_filled() || !group.wait(now).is_zero() {
+        for group in &mut self.batches {
+            if !group.has_pending() || !group.send_delay(now).is_zero() {
                 continue;
             }
-            let changes = group.take(now);
+            let changes = group.take_pending(now);
             let (Some(first), Some(last)) = (changes.first(), changes.last()) else { continue };
-            let Some(news) = together(&changes) else { continue };
-            for id in &group.followers {
-                let Some(watcher) = &mut self.all[*id as usize] else { continue };
+            let Some(batch) = combine_changes(&changes) else { continue };
+            for id in &group.watchers {
+                let Some(watcher) = &mut self.slots[*id as usize] else { continue };
                 if watcher.version < first.version {
                     watcher.version = last.version;
-                    watcher.send(cx, to, news.clone());
+                    watcher.send(cx, conns, batch.clone());
                 } else {
-                    // It began to watch meanwhile, and was told a part of them then.
-                    changes.iter().for_each(|change| watcher.tell(cx, to, change));
+                    // This watcher joined mid-batch and has already received some of the changes.
+                    changes.iter().for_each(|change| watcher.send_if_newer(cx, conns, change));
                 }
             }
         }
     }
 
-    /// Ends every watch.
     pub(crate) fn close_all(
         &mut self,
         cx: &mut Cx<'_>,
-        to: &mut Connections,
+        conns: &mut ClientConnections,
     ) -> Vec<(Slot, WatchId)> {
         let mut closed = Vec::new();
-        for mut watcher in std::mem::take(self).all.into_iter().flatten() {
-            watcher.send(cx, to, WatchChange::Closed);
+        for mut watcher in std::mem::take(self).slots.into_iter().flatten() {
+            watcher.send(cx, conns, WatchChange::Closed);
             closed.push((watcher.client, watcher.watch));
         }
         closed
     }
 
-    /// Looks at one watcher in [`TURNS`]: ends old streams, tells idle ones how far things are.
-    /// With `asks_again` streams end when their informers would renew them. Returns the watches that are over.
-    pub(crate) fn look_after(
+    /// Visits one in [`MAINTENANCE_ROUNDS`] watchers, closing expired watches and sending bookmarks to idle
+    /// ones. With `force_renewal`, watches also close at their informer's timeout. Returns the closed
+    /// watches.
+    pub(crate) fn maintain(
         &mut self,
         cx: &mut Cx<'_>,
-        to: &mut Connections,
-        (turn, revision, asks_again): (usize, u64, bool),
+        conns: &mut ClientConnections,
+        (round, revision, force_renewal): (usize, u64, bool),
     ) -> Vec<(Slot, WatchId)> {
         let mut ended = Vec::new();
-        let mut places = Vec::new();
-        let owes = self.gathered.iter().any(Gathering::is_filled);
-        for place in (turn % TURNS..self.all.len()).step_by(TURNS) {
-            let Some(watcher) = &mut self.all[place] else { continue };
+        let mut expired = Vec::new();
+        let has_pending = self.batches.iter().any(WatchBatch::has_pending);
+        for index in (round % MAINTENANCE_ROUNDS..self.slots.len()).step_by(MAINTENANCE_ROUNDS) {
+            let Some(watcher) = &mut self.slots[index] else { continue };
             let now = cx.now();
             let is_renewed = watcher.renewal.1 <= now;
             if is_renewed {
                 watcher.renewal.1 = now + watcher.renewal.0;
             }
-            if watcher.closes_at <= now || is_renewed && asks_again {
-                watcher.send(cx, to, WatchChange::Closed);
+            if watcher.closes_at <= now || is_renewed && force_renewal {
+                watcher.send(cx, conns, WatchChange::Closed);
                 ended.push((watcher.client, watcher.watch));
-                places.extend(u32::try_from(place));
-            } else if now.since(watcher.told_at) >= BOOKMARK_PERIOD
+                expired.extend(u32::try_from(index));
+            } else if now.since(watcher.last_sent) >= BOOKMARK_PERIOD
                 && watcher.version < revision
-                && !(watcher.pace.is_some() && owes)
+                && !(watcher.pace.is_some() && has_pending)
             {
                 watcher.version = revision;
-                watcher.send(cx, to, WatchChange::Bookmark(revision));
+                watcher.send(cx, conns, WatchChange::Bookmark(revision));
             }
         }
-        places.into_iter().for_each(|place| self.remove(place));
+        expired.into_iter().for_each(|index| self.remove(index));
         ended
     }
 }

@@ -5,28 +5,28 @@ use crate::wire::Cx;
 use crate::wire::api::{ApiCall, Spelling};
 
 use super::super::config::{CallOptions, Signer};
-use super::{ApiClient, Origin, Waiting};
+use super::{ApiClient, CallOrigin, QueuedCall};
 
 impl<T: Clone + std::fmt::Debug> ApiClient<T> {
-    /// Makes a call without the client's limit, as `signer` (none: as the client itself); the answer comes
-    /// back with `tag`.
+    /// Makes a call as `signer`, or as the client if `None`, bypassing the rate limit. The response is
+    /// returned with `tag`.
     pub fn call_for(
         &mut self,
         cx: &mut Cx<'_>,
         (tag, signer): (T, Option<Signer>),
         (call, spelled): (ApiCall, Option<Spelling>),
     ) {
-        self.call_beside(cx, (Origin::Caller(tag), signer), (call, spelled));
+        self.call_unlimited(cx, (CallOrigin::Caller(tag), signer), (call, spelled));
     }
 
-    /// The same for any origin.
-    pub(in super::super) fn call_beside(
+    /// Like `call_for`, for any origin.
+    pub(in super::super) fn call_unlimited(
         &mut self,
         cx: &mut Cx<'_>,
-        (origin, signer): (Origin<T>, Option<Signer>),
-        (call, spelled): (ApiCall, Option<Spelling>),
+        (origin, signer): (CallOrigin<T>, Option<Signer>),
+        (call, spelling): (ApiCall, Option<Spelling>),
     ) {
         let options = CallOptions { timeout: None, unlimited: true };
-        self.begin(cx, Waiting { origin, call, options, signer, spelled });
+        self.send_or_queue(cx, QueuedCall { origin, call, options, signer, spelling });
     }
 }

@@ -10,27 +10,27 @@ use crate::wire::apiserver_messages::ApiServerIn;
 
 use super::ApiClient;
 
-/// How often a call is made again.
+/// The maximum number of retries per call.
 /// Source: kubernetes/client-go:rest/request.go (`maxRetries: 10`).
 const RETRIES_MAX: u8 = 10;
 
 impl<T: Clone + std::fmt::Debug> ApiClient<T> {
-    /// A call was sent away: it is made again when the server says so, a few times.
-    pub(super) fn postpone(&mut self, cx: &mut Cx<'_>, id: CallId, retry: Retry) {
+    /// Retries a rejected call after the server's `Retry-After` delay, up to `RETRIES_MAX` times.
+    pub(super) fn schedule_retry(&mut self, cx: &mut Cx<'_>, id: CallId, retry: Retry) {
         let Some(pending) = self.pending.get_mut(id) else { return };
         pending.retries += 1;
         if pending.retries <= RETRIES_MAX {
             self.postponed.push((cx.now() + retry.after, retry.request));
-            return self.arm_again(cx);
+            return self.arm_retry_timer(cx);
         }
-        if let Some(pending) = self.pending.end(id) {
-            self.answer(cx, pending.origin, Err(sent_away(&retry.request)));
+        if let Some(pending) = self.pending.remove(id) {
+            self.deliver_result(cx, pending.origin, Err(retries_exhausted_error(&retry.request)));
         }
     }
 
-    /// Makes the calls again whose time has come; those that were given up meanwhile are not made.
-    pub(super) fn try_again(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
-        if !self.again.rings(ticket) {
+    /// Resends the calls that are due, unless they have been abandoned.
+    pub(super) fn send_due_retries(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+        if !self.retry_timer.rings(ticket) {
             return;
         }
         let now = cx.now();
@@ -39,22 +39,21 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.postponed = later;
         for (_, request) in due {
             if self.pending.get_mut(request.id).is_some() {
-                // It goes before calls that were never made; those wait for its token.
+                // A retry takes its token ahead of queued calls.
                 self.bucket.reserve(now);
                 self.connection.send(cx, ApiServerIn::Request(request));
             }
         }
-        self.arm_again(cx);
+        self.arm_retry_timer(cx);
     }
 
-    fn arm_again(&mut self, cx: &mut Cx<'_>) {
+    fn arm_retry_timer(&mut self, cx: &mut Cx<'_>) {
         let (at, wrap) = (self.postponed.iter().map(|(at, _)| *at).min(), self.wrap);
-        self.again.set_if(cx, at, |ticket| wrap(ClientTimer::Again(ticket)));
+        self.retry_timer.set_if(cx, at, |ticket| wrap(ClientTimer::Again(ticket)));
     }
 }
 
-/// What a caller is told in the end.
-fn sent_away(request: &ApiRequest) -> Status {
+fn retries_exhausted_error(request: &ApiRequest) -> Status {
     let method = match request.call.verb() {
         "get" | "list" => "get",
         "create" => "post",

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::api::Object;
-use crate::client::testing::{BALANCER, Component, Stage, cut_off};
+use crate::client::testing::{BALANCER, ClientHarness, TestComponent, cut_off};
 use crate::client::{ClientConfig, Incoming};
 use crate::kernel::{Sim, Slot, Start};
 use crate::wire::Msg;
@@ -10,15 +10,15 @@ use crate::wire::api::ApiReply;
 use crate::wire::apiserver_balancer_messages::BalancerIn;
 use crate::wire::scheduler_messages::SchedulerIn;
 
-/// A component that tells one thing each time it is poked.
+/// A component that records one Event per trigger message.
 #[derive(Clone, Debug)]
-struct Teller {
+struct EventEmitter {
     client: ApiClient<()>,
     recorder: EventRecorder,
-    next: (Str, Told),
+    next: (Str, EventDetails),
 }
 
-impl Component for Teller {
+impl TestComponent for EventEmitter {
     fn start(&mut self, cx: &mut Cx<'_>, _: Start) {
         self.client.start(cx);
     }
@@ -29,9 +29,9 @@ impl Component for Teller {
         } else if let Msg::Scheduler(SchedulerIn::Client(timer)) = msg {
             self.client.timer(cx, timer);
         } else {
-            let (name, told) = self.next.clone();
-            let about = ObjectReference { name, ..ObjectReference::default() };
-            self.recorder.record(cx, &mut self.client, &about, told);
+            let (name, details) = self.next.clone();
+            let involved = ObjectReference { name, ..ObjectReference::default() };
+            self.recorder.record(cx, &mut self.client, &involved, details);
         }
         while let Some(incoming) = self.client.next() {
             if let Incoming::Events(input) = incoming {
@@ -46,38 +46,42 @@ impl Component for Teller {
     }
 }
 
-fn stage() -> Sim<Stage<Teller>> {
+fn setup() -> Sim<ClientHarness<EventEmitter>> {
     let wrap = |timer| Msg::from(SchedulerIn::Client(timer));
-    let teller = Teller {
+    let emitter = EventEmitter {
         client: ApiClient::new(ClientConfig::new("teller"), BALANCER, wrap),
         recorder: EventRecorder::new(EventsConfig::new("teller", "")),
-        next: (Str::new(), Told::normal("", "")),
+        next: (Str::new(), EventDetails::normal("", "")),
     };
     let reply = |reply: ApiReply| Msg::from(SchedulerIn::Api(reply));
-    let mut sim = Stage::run(1, vec![teller], reply);
+    let mut sim = ClientHarness::run(1, vec![emitter], reply);
     sim.run_for(Span::secs(1));
     sim
 }
 
-fn tell(sim: &mut Sim<Stage<Teller>>, about: impl Into<Str>, told: Told) {
-    sim.world_mut().components[0].next = (about.into(), told);
+fn record(
+    sim: &mut Sim<ClientHarness<EventEmitter>>,
+    involved: impl Into<Str>,
+    details: EventDetails,
+) {
+    sim.world_mut().components[0].next = (involved.into(), details);
     let slot = sim.world().component(0);
     sim.inject(slot, BalancerIn::Connect);
     sim.run_for(Span::millis(1));
 }
 
-fn stored(sim: &Sim<Stage<Teller>>) -> Vec<Arc<Event>> {
+fn stored_events(sim: &Sim<ClientHarness<EventEmitter>>) -> Vec<Arc<Event>> {
     sim.world().store.all(Kind::Event).filter_map(Object::as_kind).cloned().collect()
 }
 
 #[test]
-fn an_event_told_again_is_the_same_event_with_a_count() {
-    let mut sim = stage();
+fn repeated_event_increments_the_count() {
+    let mut sim = setup();
     for _ in 0..3 {
-        tell(&mut sim, "web", Told::warning("BackOff", "Back-off restarting"));
+        record(&mut sim, "web", EventDetails::warning("BackOff", "Back-off restarting"));
         sim.run_for(Span::secs(10));
     }
-    let events = stored(&sim);
+    let events = stored_events(&sim);
     assert_eq!(events.len(), 1);
     let event = &events[0];
     assert_eq!((event.count, event.reason.as_str()), (3, "BackOff"));
@@ -88,38 +92,38 @@ fn an_event_told_again_is_the_same_event_with_a_count() {
 
 #[test]
 fn different_events_have_different_names_even_within_one_instant() {
-    let mut sim = stage();
+    let mut sim = setup();
     for n in 0..9 {
-        tell(&mut sim, format!("web-{}", n / 3), Told::normal("Made", format!("{n}")));
+        record(&mut sim, format!("web-{}", n / 3), EventDetails::normal("Made", format!("{n}")));
     }
     sim.run_for(Span::secs(10));
-    assert_eq!(stored(&sim).len(), 9);
+    assert_eq!(stored_events(&sim).len(), 9);
 }
 
 #[test]
-fn an_expired_event_is_made_anew_with_its_count() {
-    let mut sim = stage();
-    tell(&mut sim, "web", Told::normal("Pulled", "again"));
+fn expired_event_is_recreated_with_its_count() {
+    let mut sim = setup();
+    record(&mut sim, "web", EventDetails::normal("Pulled", "again"));
     sim.run_for(Span::secs(1));
-    let key = stored(&sim)[0].key();
+    let key = stored_events(&sim)[0].key();
     sim.world_mut().store.remove(Kind::Event, &key);
-    tell(&mut sim, "web", Told::normal("Pulled", "again"));
+    record(&mut sim, "web", EventDetails::normal("Pulled", "again"));
     sim.run_for(Span::secs(1));
-    assert_eq!(stored(&sim)[0].count, 2);
+    assert_eq!(stored_events(&sim)[0].count, 2);
 }
 
 #[test]
-fn events_of_a_dead_time_are_written_afterwards_and_too_many_are_dropped() {
-    let mut sim = stage();
+fn events_are_queued_during_a_partition_and_overflow_is_dropped() {
+    let mut sim = setup();
     cut_off(&mut sim, 0);
     for n in 0..1100 {
-        tell(&mut sim, format!("web-{n}"), Told::normal("Made", "so"));
+        record(&mut sim, format!("web-{n}"), EventDetails::normal("Made", "so"));
     }
     assert_eq!(sim.world().components[0].recorder.dropped(), 1100 - 1 - 1000);
     sim.run_for(Span::secs(60));
-    assert!(stored(&sim).is_empty());
+    assert!(stored_events(&sim).is_empty());
     sim.links_mut().heal_all();
     sim.run_for(Span::mins(5));
-    assert_eq!(stored(&sim).len(), 1001);
+    assert_eq!(stored_events(&sim).len(), 1001);
     assert_eq!(sim.world().components[0].recorder.pending(), 0);
 }

@@ -1,40 +1,40 @@
 //! Tests of three candidates for one Lease, with crashes and partitions.
 
 use super::*;
-use crate::client::testing::{BALANCER, Component, Stage, cut_off};
+use crate::client::testing::{BALANCER, ClientHarness, TestComponent, cut_off};
 use crate::client::{ClientConfig, Incoming};
 use crate::kernel::{Sim, Slot, Start};
 use crate::wire::Msg;
 use crate::wire::api::ApiReply;
 use crate::wire::scheduler_messages::SchedulerIn;
 
-/// A component that does nothing but lead, and notes when.
+/// A component that only runs leader election and records its terms.
 #[derive(Clone, Debug)]
-struct Candidate {
+struct ElectionCandidate {
     client: ApiClient<()>,
     elector: LeaderElector,
-    reigns: Vec<(SimTime, Option<SimTime>)>,
+    terms: Vec<(SimTime, Option<SimTime>)>,
 }
 
-impl Candidate {
+impl ElectionCandidate {
     fn new(name: &'static str) -> Self {
         let wrap = |timer| Msg::from(SchedulerIn::Client(timer));
         let lease = ObjectKey::new("kube-system", "kube-scheduler");
-        Candidate {
+        ElectionCandidate {
             client: ApiClient::new(ClientConfig::new(name), BALANCER, wrap),
             elector: LeaderElector::new(LeaderConfig::new(lease, name)),
-            reigns: Vec::new(),
+            terms: Vec::new(),
         }
     }
 
-    fn end_reign(&mut self, now: SimTime) {
-        if let Some(reign) = self.reigns.last_mut().filter(|reign| reign.1.is_none()) {
-            reign.1 = Some(now);
+    fn end_term(&mut self, now: SimTime) {
+        if let Some(term) = self.terms.last_mut().filter(|term| term.1.is_none()) {
+            term.1 = Some(now);
         }
     }
 }
 
-impl Component for Candidate {
+impl TestComponent for ElectionCandidate {
     fn start(&mut self, cx: &mut Cx<'_>, _: Start) {
         self.client.start(cx);
         self.elector.start(cx, &mut self.client);
@@ -49,10 +49,10 @@ impl Component for Candidate {
         while let Some(incoming) = self.client.next() {
             let Incoming::Leader(input) = incoming else { continue };
             match self.elector.handle(cx, &mut self.client, input) {
-                Leadership::Unchanged => {}
-                Leadership::Won => self.reigns.push((cx.now(), None)),
-                Leadership::Lost => {
-                    self.end_reign(cx.now());
+                LeadershipChange::Unchanged => {}
+                LeadershipChange::Won => self.terms.push((cx.now(), None)),
+                LeadershipChange::Lost => {
+                    self.end_term(cx.now());
                     self.crash();
                     self.start(cx, Start::Restart);
                 }
@@ -66,20 +66,21 @@ impl Component for Candidate {
     }
 }
 
-fn stage() -> Sim<Stage<Candidate>> {
+fn setup() -> Sim<ClientHarness<ElectionCandidate>> {
     let reply = |reply: ApiReply| Msg::from(SchedulerIn::Api(reply));
-    let all = vec![Candidate::new("a"), Candidate::new("b"), Candidate::new("c")];
-    Stage::run(1, all, reply)
+    let candidates =
+        vec![ElectionCandidate::new("a"), ElectionCandidate::new("b"), ElectionCandidate::new("c")];
+    ClientHarness::run(1, candidates, reply)
 }
 
-fn leaders(sim: &Sim<Stage<Candidate>>) -> Vec<usize> {
-    let all = &sim.world().components;
-    (0..all.len()).filter(|n| all[*n].elector.is_leader()).collect()
+fn leaders(sim: &Sim<ClientHarness<ElectionCandidate>>) -> Vec<usize> {
+    let candidates = &sim.world().components;
+    (0..candidates.len()).filter(|n| candidates[*n].elector.is_leader()).collect()
 }
 
 #[test]
-fn exactly_one_of_three_leads_and_stays() {
-    let mut sim = stage();
+fn exactly_one_candidate_becomes_and_stays_leader() {
+    let mut sim = setup();
     sim.run_for(Span::secs(3));
     let first = leaders(&sim);
     assert_eq!(first.len(), 1);
@@ -94,8 +95,8 @@ fn exactly_one_of_three_leads_and_stays() {
 }
 
 #[test]
-fn after_a_crash_another_leads_within_lease_and_retry() {
-    let mut sim = stage();
+fn new_leader_is_elected_after_a_crashed_leaders_lease_expires() {
+    let mut sim = setup();
     sim.run_for(Span::secs(60));
     let old = leaders(&sim)[0];
     let slot = sim.world().component(old);
@@ -108,17 +109,17 @@ fn after_a_crash_another_leads_within_lease_and_retry() {
 }
 
 #[test]
-fn a_leader_that_is_cut_off_gives_up_before_another_takes_over() {
-    let mut sim = stage();
+fn partitioned_leader_steps_down_before_another_takes_over() {
+    let mut sim = setup();
     sim.run_for(Span::secs(60));
     let old = leaders(&sim)[0];
     cut_off(&mut sim, old);
     let cut = sim.now();
     sim.run_for(Span::secs(60));
-    let ended = sim.world().components[old].reigns[0].1.unwrap();
+    let ended = sim.world().components[old].terms[0].1.unwrap();
     assert!((Span::secs(9)..=Span::secs(12)).contains(&ended.since(cut)), "{ended}");
     let new = leaders(&sim)[0];
-    let began = sim.world().components[new].reigns[0].0;
+    let began = sim.world().components[new].terms[0].0;
     assert!(began > ended, "{began} is not after {ended}");
     sim.links_mut().heal_all();
     sim.run_for(Span::secs(60));
@@ -126,8 +127,8 @@ fn a_leader_that_is_cut_off_gives_up_before_another_takes_over() {
 }
 
 #[test]
-fn a_short_partition_changes_nothing() {
-    let mut sim = stage();
+fn leader_survives_a_short_partition() {
+    let mut sim = setup();
     sim.run_for(Span::secs(60));
     let old = leaders(&sim);
     cut_off(&mut sim, old[0]);
@@ -135,5 +136,5 @@ fn a_short_partition_changes_nothing() {
     sim.links_mut().heal_all();
     sim.run_for(Span::secs(60));
     assert_eq!(leaders(&sim), old);
-    assert_eq!(sim.world().components[old[0]].reigns.len(), 1);
+    assert_eq!(sim.world().components[old[0]].terms.len(), 1);
 }

@@ -4,38 +4,37 @@ use crate::api::Kind;
 use crate::kernel::{OrderedMap, Slot};
 use crate::wire::Cx;
 use crate::wire::api::{
-    ApiReply, ApiResponse, Scope, Tally, WatchChange, WatchEvent, WatchId, WatchStart,
+    ApiReply, ApiResponse, ConnectionCounters, Scope, WatchChange, WatchEvent, WatchId, WatchStart,
 };
 use crate::wire::apiserver_messages::ApiServerIn;
 
-use super::fake_server_store::{Store, in_scope};
+use super::fake_server_store::{FakeStore, in_scope};
 
-/// One API server.
 #[derive(Clone, Debug, Default)]
 pub struct FakeServer {
-    connections: OrderedMap<Slot, Connection>,
-    seen: u64,
-    /// Calls arrive and are not answered, as when etcd has no leader.
+    connections: OrderedMap<Slot, FakeConnection>,
+    revision: u64,
+    /// Whether to ignore requests, as when etcd has no leader.
     pub mute: bool,
 }
 
 #[derive(Clone, Debug, Default)]
-struct Connection {
-    tally: Tally,
-    watches: OrderedMap<WatchId, Watch>,
+struct FakeConnection {
+    tally: ConnectionCounters,
+    watches: OrderedMap<WatchId, FakeWatch>,
 }
 
 #[derive(Clone, Debug)]
-struct Watch {
+struct FakeWatch {
     kind: Kind,
     scope: Scope,
-    place: u32,
+    sequence: u32,
 }
 
 impl FakeServer {
     /// A server that has just started and read the store.
-    pub(super) fn caught_up(store: &Store) -> Self {
-        FakeServer { seen: store.revision(), ..FakeServer::default() }
+    pub(super) fn caught_up(store: &FakeStore) -> Self {
+        FakeServer { revision: store.revision(), ..FakeServer::default() }
     }
 
     /// Handles a message; true when something was written.
@@ -43,16 +42,16 @@ impl FakeServer {
         &mut self,
         cx: &mut Cx<'_>,
         (from, msg): (Slot, ApiServerIn),
-        store: &mut Store,
+        store: &mut FakeStore,
     ) -> bool {
         let before = store.revision();
         match msg {
             ApiServerIn::Open => {
-                self.connections.insert(from, Connection::default());
+                self.connections.insert(from, FakeConnection::default());
                 cx.stream(from, ApiReply::Opened);
             }
             ApiServerIn::Close => drop(self.connections.remove(&from)),
-            ApiServerIn::Timer(_) => self.push(cx, store),
+            ApiServerIn::Timer(_) => self.send_new_changes(cx, store),
             ApiServerIn::Request(_)
             | ApiServerIn::Watch(_)
             | ApiServerIn::StopWatch(_)
@@ -72,9 +71,9 @@ impl FakeServer {
         &mut self,
         cx: &mut Cx<'_>,
         (from, msg): (Slot, ApiServerIn),
-        store: &mut Store,
+        store: &mut FakeStore,
     ) {
-        self.push(cx, store);
+        self.send_new_changes(cx, store);
         let Some(connection) = self.connections.get_mut(&from) else {
             let me = cx.me();
             return cx.stream(from, ApiReply::Refused(me));
@@ -104,42 +103,44 @@ impl FakeServer {
         }
     }
 
-    /// Sends what was written since the last look.
-    fn push(&mut self, cx: &mut Cx<'_>, store: &Store) {
-        let news = store.since(self.seen).unwrap_or_default();
-        for (_, change) in news {
+    /// Sends watchers the changes since the last call.
+    fn send_new_changes(&mut self, cx: &mut Cx<'_>, store: &FakeStore) {
+        let changes = store.changes_since(self.revision).unwrap_or_default();
+        for (_, change) in changes {
             for (slot, connection) in &mut self.connections {
-                connection.push(cx, (*slot, change));
+                connection.send_change(cx, (*slot, change));
             }
         }
-        self.seen = store.revision();
+        self.revision = store.revision();
     }
 }
 
-impl Connection {
-    fn watch(&mut self, cx: &mut Cx<'_>, (from, start): (Slot, WatchStart), store: &Store) {
-        let Some(news) = store.since(start.from) else {
+impl FakeConnection {
+    fn watch(&mut self, cx: &mut Cx<'_>, (from, start): (Slot, WatchStart), store: &FakeStore) {
+        let Some(changes) = store.changes_since(start.from) else {
             let event = WatchEvent { watch: start.watch, place: 0, change: WatchChange::Expired };
             self.tally.sent += 1;
             return cx.stream(from, ApiReply::Watch(event));
         };
-        let watch = Watch { kind: start.kind, scope: start.scope, place: 0 };
-        let mut only =
-            Connection { tally: Tally::default(), watches: [(start.watch, watch)].into() };
-        for (_, change) in news {
-            only.push(cx, (from, change));
+        let watch = FakeWatch { kind: start.kind, scope: start.scope, sequence: 0 };
+        let mut replay = FakeConnection {
+            tally: ConnectionCounters::default(),
+            watches: [(start.watch, watch)].into(),
+        };
+        for (_, change) in changes {
+            replay.send_change(cx, (from, change));
         }
-        self.tally.sent += only.tally.sent;
-        self.watches.extend(only.watches);
+        self.tally.sent += replay.tally.sent;
+        self.watches.extend(replay.watches);
     }
 
-    fn push(&mut self, cx: &mut Cx<'_>, (to, change): (Slot, &WatchChange)) {
+    fn send_change(&mut self, cx: &mut Cx<'_>, (to, change): (Slot, &WatchChange)) {
         let Some(object) = change.object() else { return };
         for (watch, state) in &mut self.watches {
             if state.kind == object.kind() && in_scope(object, &state.scope) {
                 let event =
-                    WatchEvent { watch: *watch, place: state.place, change: change.clone() };
-                state.place += 1;
+                    WatchEvent { watch: *watch, place: state.sequence, change: change.clone() };
+                state.sequence += 1;
                 self.tally.sent += 1;
                 cx.stream(to, ApiReply::Watch(event));
             }

@@ -6,24 +6,22 @@ use crate::api::{Conditions, Kind, Object, ObjectKey, Pod, Str, Uid};
 use crate::kernel::OrderedMap;
 use crate::wire::api::{ApiCall, ApiOk, Patch, Scope, Status, StatusReason, WatchChange};
 
-/// All objects at one revision, and what led there.
+/// The current objects and their change history.
 #[derive(Clone, Debug, Default)]
-pub struct Store {
+pub struct FakeStore {
     objects: OrderedMap<(Kind, ObjectKey), Object>,
     history: Vec<(u64, WatchChange)>,
     revision: u64,
-    /// Changes up to here are forgotten.
-    forgotten: u64,
+    /// The history up to this revision has been discarded.
+    compacted: u64,
 }
 
-impl Store {
-    /// The present revision.
+impl FakeStore {
     #[must_use]
     pub const fn revision(&self) -> u64 {
         self.revision
     }
 
-    /// The object called `key`.
     #[must_use]
     pub fn get(&self, kind: Kind, key: &ObjectKey) -> Option<&Object> {
         self.objects.get(&(kind, key.clone()))
@@ -31,14 +29,14 @@ impl Store {
 
     /// All objects of a kind.
     pub fn all(&self, kind: Kind) -> impl Iterator<Item = &Object> {
-        self.objects.iter().filter(move |((of, _), _)| *of == kind).map(|(_, object)| object)
+        self.objects.iter().filter(move |((other, _), _)| *other == kind).map(|(_, object)| object)
     }
 
-    /// Stores an object, new or changed, whatever its version; returns it with its new one.
+    /// Creates or overwrites an object unconditionally, and returns it with its new version.
     pub fn put(&mut self, mut object: Object) -> Object {
         self.revision += 1;
-        let place = (object.kind(), object.key());
-        let old = self.objects.get(&place).map(|old| old.meta().uid);
+        let key = (object.kind(), object.key());
+        let old = self.objects.get(&key).map(|old| old.meta().uid);
         let meta = object.meta_mut();
         meta.resource_version = self.revision;
         meta.uid = old.unwrap_or(Uid::new(self.revision));
@@ -48,11 +46,10 @@ impl Store {
             WatchChange::Added(object.clone())
         };
         self.history.push((self.revision, change));
-        self.objects.insert(place, object.clone());
+        self.objects.insert(key, object.clone());
         object
     }
 
-    /// Removes an object.
     pub fn remove(&mut self, kind: Kind, key: &ObjectKey) -> Option<Object> {
         let mut object = self.objects.remove(&(kind, key.clone()))?;
         self.revision += 1;
@@ -61,17 +58,17 @@ impl Store {
         Some(object)
     }
 
-    /// Forgets the history, as a compaction and a full watch cache do.
+    /// Discards the history, as compaction or a full watch cache does.
     pub fn compact(&mut self) {
         self.history.clear();
-        self.forgotten = self.revision;
+        self.compacted = self.revision;
     }
 
-    /// The changes of a kind after `from`; none when they are forgotten.
+    /// The changes after revision `from`, or `None` if they were compacted.
     #[must_use]
-    pub fn since(&self, from: u64) -> Option<&[(u64, WatchChange)]> {
+    pub fn changes_since(&self, from: u64) -> Option<&[(u64, WatchChange)]> {
         let first = self.history.partition_point(|(revision, _)| *revision <= from);
-        (from >= self.forgotten).then(|| &self.history[first..])
+        (from >= self.compacted).then(|| &self.history[first..])
     }
 
     /// Answers a call as an API server would.
@@ -87,7 +84,7 @@ impl Store {
             }
             ApiCall::Create { object } => {
                 if self.get(object.kind(), &object.key()).is_some() {
-                    return Err(refusal(StatusReason::AlreadyExists, "exists"));
+                    return Err(error_status(StatusReason::AlreadyExists, "exists"));
                 }
                 Ok(ApiOk::Object(self.put(object)))
             }
@@ -100,7 +97,7 @@ impl Store {
                 self.remove(kind, &key).map(ApiOk::Object).ok_or_else(not_found)
             }
             ApiCall::Bind { pod, uid, node } => self.bind(&pod, uid, node),
-            ApiCall::Token { .. } => Err(refusal(StatusReason::BadRequest, "no tokens here")),
+            ApiCall::Token { .. } => Err(error_status(StatusReason::BadRequest, "no tokens here")),
         }
     }
 
@@ -108,7 +105,7 @@ impl Store {
         let old = self.get(object.kind(), &object.key()).ok_or_else(not_found)?;
         let version = object.meta().resource_version;
         if version != 0 && version != old.meta().resource_version {
-            return Err(refusal(StatusReason::Conflict, "somebody was first"));
+            return Err(error_status(StatusReason::Conflict, "somebody was first"));
         }
         Ok(ApiOk::Object(self.put(object)))
     }
@@ -117,7 +114,7 @@ impl Store {
         let pod = self.get(Kind::Pod, key).and_then(Object::as_kind::<Pod>);
         let mut pod = Pod::clone(pod.ok_or_else(not_found)?);
         if pod.metadata.uid != uid || !pod.spec.node_name.is_empty() {
-            return Err(refusal(StatusReason::Conflict, "is already assigned to a node"));
+            return Err(error_status(StatusReason::Conflict, "is already assigned to a node"));
         }
         pod.spec.node_name = node;
         self.put(pod.into());
@@ -149,27 +146,27 @@ impl Store {
             return Ok(ApiOk::Object(self.put(object)));
         }
         let Patch::Merge(serde_json::Value::Object(changes)) = patch else {
-            return Err(refusal(StatusReason::BadRequest, "not in this fake"));
+            return Err(error_status(StatusReason::BadRequest, "not in this fake"));
         };
         let mut json = old.to_json();
         for (field, value) in changes {
             json[field] = value.clone();
         }
         let object = Object::from_json(kind, json)
-            .map_err(|_| refusal(StatusReason::Invalid, "has another shape"))?;
+            .map_err(|_| error_status(StatusReason::Invalid, "has another shape"))?;
         Ok(ApiOk::Object(self.put(object)))
     }
 }
 
-/// Whether an object is in scope; namespaces only, that is enough here.
+/// Whether an object is in scope. Only the namespace is checked.
 pub(super) fn in_scope(object: &Object, scope: &Scope) -> bool {
     scope.namespace.as_ref().is_none_or(|namespace| *namespace == object.meta().namespace)
 }
 
 fn not_found() -> Status {
-    refusal(StatusReason::NotFound, "not found")
+    error_status(StatusReason::NotFound, "not found")
 }
 
-fn refusal(reason: StatusReason, message: &'static str) -> Status {
+fn error_status(reason: StatusReason, message: &'static str) -> Status {
     Status::new(reason, message)
 }

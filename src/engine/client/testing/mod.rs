@@ -1,8 +1,8 @@
 //! A test harness: a load balancer, fake API servers over one shared store, and components.
 //!
-//! The servers keep the protocol (connections, watches with places, tallies, 410) and leave out
-//! everything else: no admission, no etcd, no processing time. Tests of other modules may use it
-//! for a component alone: `Stage::new(servers, component, reply)`.
+//! The servers implement the protocol (connections, watch sequence numbers, message counts, 410) but have no
+//! admission, etcd or processing time. Other modules can test a single component with `Stage::run(servers,
+//! components, reply)`.
 
 use crate::kernel::{
     Event, LinkSpec, Links, Noted, Observer, OrderedMap, Sim, SiteId, Slot, Span, Start, World,
@@ -18,41 +18,41 @@ mod fake_api_server;
 mod fake_server_store;
 
 pub use fake_api_server::FakeServer;
-pub use fake_server_store::Store;
+pub use fake_server_store::FakeStore;
 
 /// A component under test.
-pub trait Component: Clone + std::fmt::Debug {
-    /// Begins a life.
+pub trait TestComponent: Clone + std::fmt::Debug {
+    /// Starts or restarts the component.
     fn start(&mut self, cx: &mut Cx<'_>, start: Start);
-    /// Handles a message.
     fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: Msg);
-    /// Forgets what a process forgets.
+    /// Discards the in-memory state.
     fn crash(&mut self);
 }
 
-/// Slot of the balancer.
 pub const BALANCER: Slot = Slot(0);
 
-/// Everything on stage: balancer, servers, components, in this order of slots.
+/// The simulated world. Its slots are the load balancer, then the servers, then the components.
 #[derive(Clone, Debug)]
-pub struct Stage<C> {
-    /// What all servers share, as they would share etcd.
-    pub store: Store,
-    /// The servers.
+pub struct ClientHarness<C> {
+    /// The store shared by all servers, in place of etcd.
+    pub store: FakeStore,
     pub servers: Vec<FakeServer>,
-    /// The components.
     pub components: Vec<C>,
-    /// How a reply is wrapped for a component.
+    /// Wraps a reply in the component's message type.
     reply: fn(ApiReply) -> Msg,
-    /// Servers the balancer takes for healthy.
+    /// Whether the load balancer considers each server healthy.
     pub healthy: Vec<bool>,
     next: usize,
 }
 
-impl<C: Component> Stage<C> {
-    /// A run with so many API servers and these components, each on a site of its own, 1 ms
-    /// from each other; not booted yet.
-    pub fn run(servers: usize, components: Vec<C>, reply: fn(ApiReply) -> Msg) -> Sim<Stage<C>> {
+impl<C: TestComponent> ClientHarness<C> {
+    /// Boots a simulation with `servers` API servers and these components, each on a separate site, 1 ms
+    /// apart.
+    pub fn run(
+        servers: usize,
+        components: Vec<C>,
+        reply: fn(ApiReply) -> Msg,
+    ) -> Sim<ClientHarness<C>> {
         let actors = 1 + servers + components.len();
         let mut links = Links::default();
         let root = links.add_site(None);
@@ -61,15 +61,15 @@ impl<C: Component> Stage<C> {
             let site = links.add_site(Some((root, link)));
             links.place(Slot(u32::try_from(slot).unwrap()), site);
         }
-        let stage = Stage {
-            store: Store::default(),
+        let harness = ClientHarness {
+            store: FakeStore::default(),
             servers: (0..servers).map(|_| FakeServer::default()).collect(),
             components,
             reply,
             healthy: vec![true; servers],
             next: 0,
         };
-        let mut sim = Sim::new(stage, actors, links, 7);
+        let mut sim = Sim::new(harness, actors, links, 7);
         sim.boot();
         sim
     }
@@ -92,16 +92,16 @@ impl<C: Component> Stage<C> {
         }
     }
 
-    fn balance(&mut self, cx: &mut Cx<'_>, from: Slot) {
+    fn assign_server(&mut self, cx: &mut Cx<'_>, from: Slot) {
         let count = self.servers.len();
         let next = self.next;
         let found = (0..count).map(|n| (next + n) % count).find(|n| self.healthy[*n]);
         self.next = found.map_or(next, |found| found + 1);
-        cx.stream(from, ApiReply::Connected(found.map(Stage::<C>::server)));
+        cx.stream(from, ApiReply::Connected(found.map(ClientHarness::<C>::server)));
     }
 }
 
-impl<C: Component> World for Stage<C> {
+impl<C: TestComponent> World for ClientHarness<C> {
     type Msg = Msg;
     type Note = Note;
 
@@ -113,10 +113,10 @@ impl<C: Component> World for Stage<C> {
             self.components[component].handle(cx, from, msg);
         } else if let Msg::ApiServer(msg) = event.msg {
             if self.servers[me - 1].handle(cx, (from, msg), &mut self.store) {
-                tell_servers(cx, self.servers.len());
+                notify_servers(cx, self.servers.len());
             }
         } else if matches!(event.msg, Msg::Balancer(BalancerIn::Connect)) {
-            self.balance(cx, from);
+            self.assign_server(cx, from);
         }
     }
 
@@ -143,44 +143,47 @@ impl<C: Component> World for Stage<C> {
     }
 }
 
-/// Something was written: every server looks at the store.
-fn tell_servers(cx: &mut Cx<'_>, servers: usize) {
+/// Makes every server check the store after a write.
+fn notify_servers(cx: &mut Cx<'_>, servers: usize) {
     for index in 0..servers {
         let slot = Slot(u32::try_from(1 + index).unwrap());
         cx.hand_over(slot, Span::ZERO, ApiServerIn::Timer(ApiServerTimer::Housekeeping));
     }
 }
 
-/// Writes into the store from outside and lets the servers know.
-pub fn write<C: Component>(sim: &mut Sim<Stage<C>>, change: impl FnOnce(&mut Store)) {
+/// Modifies the store directly and notifies the servers.
+pub fn write<C: TestComponent>(
+    sim: &mut Sim<ClientHarness<C>>,
+    change: impl FnOnce(&mut FakeStore),
+) {
     change(&mut sim.world_mut().store);
     for index in 0..sim.world().servers.len() {
-        let look = ApiServerIn::Timer(ApiServerTimer::Housekeeping);
-        sim.inject(Stage::<C>::server(index), look);
+        let tick = ApiServerIn::Timer(ApiServerTimer::Housekeeping);
+        sim.inject(ClientHarness::<C>::server(index), tick);
     }
 }
 
 /// Cuts a component off from balancer and servers, both ways.
-pub fn cut_off<C: Component>(sim: &mut Sim<Stage<C>>, component: usize) {
+pub fn cut_off<C: TestComponent>(sim: &mut Sim<ClientHarness<C>>, component: usize) {
     let slot = sim.world().component(component);
     let servers = sim.world().servers.len();
     let links = sim.links_mut();
-    let there: Vec<SiteId> =
+    let remote: Vec<SiteId> =
         (0..=servers).map(|n| links.site_of(Slot(u32::try_from(n).unwrap()))).collect();
-    let here = links.site_of(slot);
-    links.cut(&[here], &there, true);
+    let local = links.site_of(slot);
+    links.cut(&[local], &remote, true);
 }
 
 /// How often each label was delivered; for tests that count messages.
 #[derive(Clone, Debug, Default)]
-pub struct Counts(pub OrderedMap<&'static str, usize>);
+pub struct MessageCounts(pub OrderedMap<&'static str, usize>);
 
-impl<C: Component> Observer<Stage<C>> for Counts {
+impl<C: TestComponent> Observer<ClientHarness<C>> for MessageCounts {
     fn before(&mut self, event: &Event<Msg>) {
         *self.0.entry(event.msg.label()).or_default() += 1;
     }
 
-    fn after(&mut self, _: &Stage<C>, notes: &mut Vec<Noted<Note>>) {
+    fn after(&mut self, _: &ClientHarness<C>, notes: &mut Vec<Noted<Note>>) {
         notes.clear();
     }
 }

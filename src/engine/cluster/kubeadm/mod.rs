@@ -1,13 +1,11 @@
 //! The workloads in `kube-system` of a kubeadm cluster, including its network agent.
 //!
-//! When the run begins, all of it has been at work for long: a kube-proxy and a network agent on each
-//! machine, two pods for DNS, the pods of the control plane. A machine that joins later
-//! ([`NodeSpec::joins_later`](super::NodeSpec)) has nothing of it: the controllers give it what it
-//! needs, and it is not ready before its network agent has run.
+//! They are already running when the run starts: kube-proxy and a network agent on each machine, two DNS
+//! pods, and the control plane pods. A machine that joins later ([`NodeSpec::joins_later`](super::NodeSpec))
+//! gets its pods from the controllers, and is not ready until its network agent runs.
 //!
-//! Simplified: the processes of the control plane are simulated beside their pods, and do not end with
-//! them. CoreDNS stands on the control plane machines, spread over them
-//! as kubeadm's documentation advises where there are several.
+//! Simplified: control plane processes are simulated separately from their pods and do not stop with them.
+//! CoreDNS runs on the control plane machines, spread across them as kubeadm's documentation advises.
 //! Source: kubernetes.io/docs/setup/production-environment/tools/kubeadm/high-availability.
 
 mod objects;
@@ -23,30 +21,30 @@ use crate::api::{
     well_known_constants,
 };
 use crate::controllers::controller_ref_manager::owner_reference;
-use crate::controllers::daemonset::node_eligibility::Mould;
+use crate::controllers::daemonset::node_eligibility::DaemonPodBuilder;
 use crate::controllers::deployment::replica_counts::{
     ANNOTATION_DESIRED_REPLICAS, ANNOTATION_MAX_REPLICAS,
 };
-use crate::controllers::deployment::status::rollout;
+use crate::controllers::deployment::status::rollout_status;
 use crate::controllers::deployment::template_hash::{compute_hash, safe_encode};
 use crate::setting;
 use crate::wire::setting_definition::Setting;
 
-use super::kubernetes_versions::Version;
+use super::kubernetes_versions::KubernetesVersion;
 use super::message_dispatch::Cluster;
 use super::settings_by_flag_name::Configs;
-use super::snapshot::{Snapshot, identity};
+use super::snapshot::{InitialSnapshot, stable_uid};
 use super::spec::ClusterSpec;
 
-/// How a cluster was set up.
+/// The kubeadm settings of a cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// Whether it has the pods of `kube-system`. Default: see [`SYSTEM_PODS`]. A cluster that was there
-    /// before keeps its own, whatever this says.
+    /// Whether to create the `kube-system` pods. Default: [`SYSTEM_PODS`]. Ignored for a cluster loaded from
+    /// a snapshot.
     pub system_pods: bool,
 }
 
-/// Whether a cluster has its system pods when nobody says so.
+/// Whether clusters have system pods by default.
 pub const SYSTEM_PODS: bool = true;
 
 impl Default for Config {
@@ -55,7 +53,7 @@ impl Default for Config {
     }
 }
 
-/// What a scenario can change by name.
+/// The kubeadm settings that a scenario can change.
 pub(super) const SETTINGS: &[Setting<Config>] = &[setting!(
     Config,
     system_pods,
@@ -63,13 +61,13 @@ pub(super) const SETTINGS: &[Setting<Config>] = &[setting!(
     "Prova: whether kube-proxy, CoreDNS, a network agent and the control plane run as pods"
 )];
 
-/// Which of the addresses for Services is that of DNS.
+/// The offset of the DNS Service's IP in the Service range.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/constants/constants.go `GetDNSIP`.
-const DNS_ADDRESS: u32 = 10;
+const DNS_IP_OFFSET: u32 = 10;
 
-/// The objects of `kube-system` that nobody else makes, as their manifests tell.
+/// The top-level `kube-system` objects, as defined by their manifests.
 #[must_use]
-pub fn kube_system(version: Version) -> Vec<Object> {
+pub fn kube_system(version: KubernetesVersion) -> Vec<Object> {
     vec![
         objects::kube_proxy(version).into(),
         objects::kindnet().into(),
@@ -79,11 +77,14 @@ pub fn kube_system(version: Version) -> Vec<Object> {
     ]
 }
 
-/// Whether the pods of a cluster that was there before can ask for names: one is ready.
+/// Whether a snapshot has a ready pod behind the DNS Service.
 pub(super) fn has_dns(objects: &[Object]) -> bool {
     let key = dns_service();
-    let service = objects.iter().filter_map(Service::of).find(|own| own.metadata.key() == key);
-    let Some(service) = service.filter(|own| !own.spec.selector.is_empty()) else { return false };
+    let service =
+        objects.iter().filter_map(Service::of).find(|service| service.metadata.key() == key);
+    let Some(service) = service.filter(|service| !service.spec.selector.is_empty()) else {
+        return false;
+    };
     objects.iter().filter_map(Pod::of).any(|pod| {
         pod.metadata.namespace == key.namespace
             && pod.metadata.labels.contains_all(&service.spec.selector)
@@ -91,75 +92,78 @@ pub(super) fn has_dns(objects: &[Object]) -> bool {
     })
 }
 
-/// Puts everything into its place, before anybody starts; `first` is what an API server makes where it
-/// is missing.
-pub(super) fn lay_out(
+/// Installs the system objects and pods before the run starts. `bootstrap` holds the API server's bootstrap
+/// objects.
+pub(super) fn install_system_workloads(
     cluster: &mut Cluster,
     spec: &ClusterSpec,
     configs: &Configs,
-    first: Vec<Object>,
+    bootstrap: Vec<Object>,
 ) {
     let (version, planes) = (spec.kubernetes, spec.control_planes);
     for plane in 0..planes {
         let node = &mut cluster.nodes[plane as usize];
         let with_etcd = plane < spec.etcd_members && !spec.external_etcd;
-        for pod in objects::control_plane(version, with_etcd) {
-            pod.spec.containers.iter().for_each(|own| node.runtime.keep_image(own.image.clone()));
+        for pod in objects::control_plane_pods(version, with_etcd) {
+            pod.spec
+                .containers
+                .iter()
+                .for_each(|container| node.runtime.keep_image(container.image.clone()));
             node.kubelet.put_manifest(&pod);
         }
     }
     let workers = spec.nodes.iter().map(|node| !node.joins_later);
-    let works = std::iter::repeat_n(true, planes as usize).chain(workers);
-    let machines: Vec<Machine> = cluster
+    let is_initial = std::iter::repeat_n(true, planes as usize).chain(workers);
+    let machines: Vec<InitialNode> = cluster
         .nodes
         .iter()
-        .zip(works)
-        .filter(|(_, works)| *works)
+        .zip(is_initial)
+        .filter(|(_, is_initial)| *is_initial)
         .map(|(node, _)| {
             let facts = node.kubelet.facts();
             let (name, address) = (facts.name.clone(), facts.address.clone());
-            Machine { name, address, pods: facts.pod_prefix() }
+            InitialNode { name, address, pod_prefix: facts.pod_prefix() }
         })
         .collect();
-    let address = configs.apiserver.service_cluster_ip_range.address(DNS_ADDRESS);
-    // The controller makes the accounts of kubeadm; the network agent brings its own.
+    let address = configs.apiserver.service_cluster_ip_range.address(DNS_IP_OFFSET);
+    // A controller creates kubeadm's service accounts. The network agent's comes from its manifest.
     let mut account = ObjectMeta::named(well_known_constants::NS_KUBE_SYSTEM, "kindnet");
-    settle(&mut account, Kind::ServiceAccount);
+    assign_identity(&mut account, Kind::ServiceAccount);
     let mut corefile = objects::corefile();
-    settle(&mut Arc::make_mut(&mut corefile).metadata, Kind::ConfigMap);
-    let mut all = vec![
+    assign_identity(&mut Arc::make_mut(&mut corefile).metadata, Kind::ConfigMap);
+    let mut objects = vec![
         Object::from(objects::kube_dns(&address)),
         Object::from(corefile),
         Object::from(ServiceAccount { metadata: account }),
     ];
     for set in [objects::kube_proxy(version), objects::kindnet()] {
-        daemons(set, &machines, &mut all);
+        add_daemon_set(set, &machines, &mut objects);
     }
-    names(objects::coredns(), &machines[..planes as usize], configs, &mut all);
-    Snapshot { objects: all, ..Snapshot::default() }.lay_out(cluster, first);
+    add_coredns(objects::coredns(), &machines[..planes as usize], configs, &mut objects);
+    InitialSnapshot { objects, ..InitialSnapshot::default() }.restore_into(cluster, bootstrap);
 }
 
-/// A machine that has been at work for long.
-struct Machine {
+/// A node that is already running at the start of the run.
+struct InitialNode {
     name: Str,
     address: Str,
-    /// What the addresses of its pods begin with.
-    pods: Str,
+    /// The prefix of the node's pod IPs.
+    pod_prefix: Str,
 }
 
-/// Gives an object the identity that it has had since before the run.
-fn settle(meta: &mut ObjectMeta, kind: Kind) {
-    meta.uid = identity(kind, &meta.key());
+/// Sets the UID and creation time of an object that predates the run.
+fn assign_identity(meta: &mut ObjectMeta, kind: Kind) {
+    meta.uid = stable_uid(kind, &meta.key());
     meta.creation_timestamp = Some(Time::default());
 }
 
-/// A DaemonSet with its pods.
-fn daemons(mut set: Arc<DaemonSet>, machines: &[Machine], all: &mut Vec<Object>) {
-    let own = Arc::make_mut(&mut set);
-    settle(&mut own.metadata, Kind::DaemonSet);
+/// Adds a DaemonSet and its running pods.
+fn add_daemon_set(mut set: Arc<DaemonSet>, machines: &[InitialNode], objects: &mut Vec<Object>) {
+    let daemon_set = Arc::make_mut(&mut set);
+    assign_identity(&mut daemon_set.metadata, Kind::DaemonSet);
     let count = i32::try_from(machines.len()).unwrap_or(i32::MAX);
-    let status = &mut own.status;
-    status.observed_generation = own.metadata.generation;
+    let status = &mut daemon_set.status;
+    status.observed_generation = daemon_set.metadata.generation;
     for number in [
         &mut status.current_number_scheduled,
         &mut status.desired_number_scheduled,
@@ -169,27 +173,28 @@ fn daemons(mut set: Arc<DaemonSet>, machines: &[Machine], all: &mut Vec<Object>)
     ] {
         *number = count;
     }
-    let mould = Mould::new(&set, &compute_hash(&set.spec.template, None));
-    all.push(set.into());
-    // Pods of two sets on one machine have different endings.
-    let first = u32::try_from(all.len()).unwrap_or(0).saturating_mul(100_003);
+    let template = DaemonPodBuilder::new(&set, &compute_hash(&set.spec.template, None));
+    objects.push(set.into());
+    // Give each DaemonSet's pods different name suffixes.
+    let first = u32::try_from(objects.len()).unwrap_or(0).saturating_mul(100_003);
     for (number, machine) in (first..).zip(machines) {
-        let pod = mould.pod_for(&machine.name);
-        all.push(at_work(pod, number, (machine, machine.address.clone())));
+        let pod = template.pod_for(&machine.name);
+        objects.push(running_pod(pod, number, (machine, machine.address.clone())));
     }
 }
 
-/// The Deployment of CoreDNS with its ReplicaSet and its pods.
-fn names(
+/// Adds the CoreDNS Deployment, its ReplicaSet and its pods.
+fn add_coredns(
     mut deployment: Arc<Deployment>,
-    machines: &[Machine],
+    machines: &[InitialNode],
     configs: &Configs,
-    all: &mut Vec<Object>,
+    objects: &mut Vec<Object>,
 ) {
-    let own = Arc::make_mut(&mut deployment);
-    settle(&mut own.metadata, Kind::Deployment);
-    let set = Arc::new(replica_set(own));
-    own.status = rollout(own, std::slice::from_ref(&set), Some(&set), Time::default());
+    let coredns = Arc::make_mut(&mut deployment);
+    assign_identity(&mut coredns.metadata, Kind::Deployment);
+    let set = Arc::new(replica_set(coredns));
+    coredns.status =
+        rollout_status(coredns, std::slice::from_ref(&set), Some(&set), Time::default());
     let template = &set.spec.template;
     let metadata = ObjectMeta {
         namespace: set.metadata.namespace.clone(),
@@ -199,7 +204,7 @@ fn names(
         ..ObjectMeta::default()
     };
     let mut pod = Pod { metadata, spec: template.spec.clone(), ..Pod::default() };
-    let bears = [
+    let tolerations = [
         (
             well_known_constants::TAINT_NOT_READY,
             configs.apiserver.default_not_ready_toleration_seconds,
@@ -209,44 +214,47 @@ fn names(
             configs.apiserver.default_unreachable_toleration_seconds,
         ),
     ];
-    let bears = bears.into_iter().map(|(key, seconds)| Toleration {
+    let tolerations = tolerations.into_iter().map(|(key, seconds)| Toleration {
         key,
         operator: arcstr::literal!("Exists"),
         effect: Some(TaintEffect::NoExecute),
         toleration_seconds: Some(seconds),
         ..Toleration::default()
     });
-    pod.spec.tolerations = pod.spec.tolerations.iter().cloned().chain(bears).collect();
+    pod.spec.tolerations = pod.spec.tolerations.iter().cloned().chain(tolerations).collect();
     for number in 0..u32::try_from(set.spec.replicas).unwrap_or(0) {
         let Some(machine) = machines.get(number as usize % machines.len().max(1)) else { break };
-        // The first address of a machine's pods is that of the bridge.
-        let address = format!("{}{}", machine.pods, 2 + number);
-        all.push(at_work(pod.clone(), number, (machine, address.into())));
+        // The first address of a node's pod range belongs to the bridge.
+        let address = format!("{}{}", machine.pod_prefix, 2 + number);
+        objects.push(running_pod(pod.clone(), number, (machine, address.into())));
     }
-    all.extend([Object::from(set), Object::from(deployment)]);
+    objects.extend([Object::from(set), Object::from(deployment)]);
 }
 
-/// The only ReplicaSet of a Deployment, with all its pods.
-fn replica_set(of: &Deployment) -> ReplicaSet {
-    let hash = compute_hash(&of.spec.template, None);
-    let replicas = of.spec.replicas;
-    let mut template = of.spec.template.clone();
-    let mark =
+/// Builds a Deployment's only ReplicaSet, with all replicas available.
+fn replica_set(deployment: &Deployment) -> ReplicaSet {
+    let hash = compute_hash(&deployment.spec.template, None);
+    let replicas = deployment.spec.replicas;
+    let mut template = deployment.spec.template.clone();
+    let with_hash =
         |labels: &Labels| labels.with(well_known_constants::LABEL_POD_TEMPLATE_HASH, hash.clone());
-    template.metadata.labels = mark(&template.metadata.labels);
-    let mut selector = of.spec.selector.clone();
-    selector.match_labels = mark(&selector.match_labels);
-    let annotations = of.metadata.annotations.clone();
+    template.metadata.labels = with_hash(&template.metadata.labels);
+    let mut selector = deployment.spec.selector.clone();
+    selector.match_labels = with_hash(&selector.match_labels);
+    let annotations = deployment.metadata.annotations.clone();
     let mut metadata = ObjectMeta {
         labels: template.metadata.labels.clone(),
         annotations: annotations
             .with(ANNOTATION_DESIRED_REPLICAS, replicas.to_string())
             .with(ANNOTATION_MAX_REPLICAS, (replicas + 1).to_string()),
-        owner_references: vec![owner_reference(Kind::Deployment, &of.metadata)].into(),
+        owner_references: vec![owner_reference(Kind::Deployment, &deployment.metadata)].into(),
         generation: 1,
-        ..ObjectMeta::named(of.metadata.namespace.clone(), format!("{}-{hash}", of.metadata.name))
+        ..ObjectMeta::named(
+            deployment.metadata.namespace.clone(),
+            format!("{}-{hash}", deployment.metadata.name),
+        )
     };
-    settle(&mut metadata, Kind::ReplicaSet);
+    assign_identity(&mut metadata, Kind::ReplicaSet);
     let status = ReplicaSetStatus {
         replicas,
         fully_labeled_replicas: replicas,
@@ -262,12 +270,12 @@ fn replica_set(of: &Deployment) -> ReplicaSet {
     }
 }
 
-/// A pod that has been running on a machine for long, as its kubelet reports it.
-fn at_work(mut pod: Pod, number: u32, (machine, address): (&Machine, Str)) -> Object {
+/// Names a pod, binds it to a machine and gives it a running, ready status.
+fn running_pod(mut pod: Pod, number: u32, (machine, address): (&InitialNode, Str)) -> Object {
     let since = Time::default();
     let meta = &mut pod.metadata;
-    meta.name = format!("{}{}", meta.generate_name, ending(number)).into();
-    settle(meta, Kind::Pod);
+    meta.name = format!("{}{}", meta.generate_name, name_suffix(number)).into();
+    assign_identity(meta, Kind::Pod);
     pod.spec.node_name = machine.name.clone();
     pod.spec.priority = objects::priority_of(&pod.spec.priority_class_name);
     let mut status = PodStatus {
@@ -288,9 +296,9 @@ fn at_work(mut pod: Pod, number: u32, (machine, address): (&Machine, Str)) -> Ob
         status.conditions.set(Condition::new(kind, true, Str::new(), Str::new()), since);
     }
     let running = Some(ContainerStateRunning { started_at: since });
-    let containers = pod.spec.containers.iter().map(|own| ContainerStatus {
-        name: own.name.clone(),
-        image: own.image.clone(),
+    let containers = pod.spec.containers.iter().map(|container| ContainerStatus {
+        name: container.name.clone(),
+        image: container.image.clone(),
         state: ContainerState { running: running.clone(), ..ContainerState::default() },
         ready: true,
         started: Some(true),
@@ -301,10 +309,10 @@ fn at_work(mut pod: Pod, number: u32, (machine, address): (&Machine, Str)) -> Ob
     pod.into()
 }
 
-/// The end of a name, another one for each number below 27⁵.
-fn ending(number: u32) -> String {
+/// A name suffix that is unique for each number below 27⁵.
+fn name_suffix(number: u32) -> String {
     let mixed = (u64::from(number) * 5_000_009 + 8_675_309) % 27u64.pow(5);
-    let digits = (0..5).map(|place| (mixed / 27u64.pow(place) % 27) as u8);
+    let digits = (0..5).map(|position| (mixed / 27u64.pow(position) % 27) as u8);
     safe_encode(std::str::from_utf8(&digits.collect::<Vec<_>>()).unwrap_or_default())
 }
 
@@ -313,11 +321,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_end_differently_on_each_machine() {
-        let mut all: Vec<String> = (0..10_000).map(ending).collect();
-        assert!(all.iter().all(|own| own.len() == 5));
-        all.sort_unstable();
-        all.dedup();
-        assert_eq!(all.len(), 10_000);
+    fn name_suffixes_are_unique() {
+        let mut suffixes: Vec<String> = (0..10_000).map(name_suffix).collect();
+        assert!(suffixes.iter().all(|suffix| suffix.len() == 5));
+        suffixes.sort_unstable();
+        suffixes.dedup();
+        assert_eq!(suffixes.len(), 10_000);
     }
 }

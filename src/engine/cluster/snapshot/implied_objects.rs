@@ -1,8 +1,8 @@
 //! Adds the objects that every cluster has but a dump omits: ServiceAccounts and CA certificates of
 //! namespaces, node Leases, the endpoints of Services, and the revision histories of workloads.
 //!
-//! The controllers would make all of it within seconds; but a set without its history would replace
-//! every pod, since the names of revisions are hashes of what only the real controller has seen.
+//! The controllers would create these within seconds. But a StatefulSet or DaemonSet without its history
+//! would replace every pod, because revision names are hashes of data that only the real controller had.
 
 use std::sync::Arc;
 
@@ -14,92 +14,92 @@ use crate::api::{
     ObjectKey, ObjectMeta, OwnerReference, PersistentVolume, Pod, PodTemplateSpec, Resource,
     Service, ServiceAccount, StatefulSet, Str, Time, Uid, VolumeAttachment, well_known_constants,
 };
-use crate::controllers::attach_detach::{attachment, needs_disks};
-use crate::controllers::controller_revisions::{LABEL_HASH, LABEL_REVISION, Wanted};
+use crate::controllers::attach_detach::{needs_volumes, new_attachment};
+use crate::controllers::controller_revisions::{DesiredRevision, LABEL_HASH, LABEL_REVISION};
 use crate::controllers::deployment::template_hash::equal_ignore_hash;
-use crate::controllers::endpoint_slice::changes_since_sync::Extent;
-use crate::controllers::endpoint_slice::pods_to_endpoints::{selects, wanted};
+use crate::controllers::endpoint_slice::changes_since_sync::SyncScope;
+use crate::controllers::endpoint_slice::pods_to_endpoints::{desired_endpoints, has_pod_selector};
 use crate::controllers::endpoint_slice::reconciler;
-use crate::controllers::pods_by_pvc::claims;
+use crate::controllers::pods_by_pvc::claim_keys;
 use crate::controllers::root_ca_publisher::root_ca;
 use crate::controllers::service_account::SYSTEM_ACCOUNTS;
 use crate::kernel::{OrderedMap, OrderedSet, fnv};
 
-/// What `kubectl rollout restart` writes into a template.
+/// The annotation that `kubectl rollout restart` sets on a template.
 const RESTARTED_AT: Str = arcstr::literal!("kubectl.kubernetes.io/restartedAt");
-/// Most endpoints in a slice: the controller's default, `--max-endpoints-per-slice`.
+/// The maximum number of endpoints per slice (the default of `--max-endpoints-per-slice`).
 const MAX_ENDPOINTS: usize = 100;
 
-/// ReplicaSets of older revisions whose templates look like the present one differ in what was dropped
-/// while reading, or in a restart. They must not be taken for the present one, which has no other mark.
+/// Annotates old ReplicaSets whose templates equal the current one, because they differed only in a dropped
+/// field or a restart. Otherwise they could be mistaken for the current ReplicaSet.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/deployment/util/deployment_util.go `FindNewReplicaSet`.
-pub(super) fn tell_apart(objects: &mut [Object]) {
+pub(super) fn distinguish_old_replica_sets(objects: &mut [Object]) {
     let deployments = objects.iter().filter_map(Deployment::of);
     let deployments: OrderedMap<Uid, Arc<Deployment>> =
-        deployments.map(|own| (own.metadata.uid, own.clone())).collect();
+        deployments.map(|deployment| (deployment.metadata.uid, deployment.clone())).collect();
     let revision = |meta: &ObjectMeta| meta.annotations.get(&ANNOTATION_REVISION).cloned();
     for object in objects {
         let Object::ReplicaSet(set) = object else { continue };
         let owner = set.metadata.controller().and_then(|owner| deployments.get(&owner.uid));
         let Some(owner) = owner else { continue };
-        let (own, present) = (revision(&set.metadata), revision(&owner.metadata));
-        let alike = || equal_ignore_hash(&owner.spec.template, &set.spec.template);
-        if let Some(own) = own.filter(|own| present.is_some_and(|it| it != *own) && alike()) {
+        let (number, current) = (revision(&set.metadata), revision(&owner.metadata));
+        let same_template = || equal_ignore_hash(&owner.spec.template, &set.spec.template);
+        if let Some(number) = number
+            .filter(|number| current.is_some_and(|current| current != *number) && same_template())
+        {
             let template = &mut Arc::make_mut(set).spec.template.metadata;
-            template.annotations = template.annotations.with(RESTARTED_AT, format!("before {own}"));
+            template.annotations =
+                template.annotations.with(RESTARTED_AT, format!("before {number}"));
         }
     }
 }
 
-/// Adds what is missing; `first` is what every cluster has.
-pub(super) fn add(objects: &mut Vec<Object>, first: Vec<Object>) {
-    let mut more = first;
-    for object in &mut more {
+/// Adds the implied objects and `bootstrap` objects that are missing.
+pub(super) fn add_implied_objects(objects: &mut Vec<Object>, bootstrap: Vec<Object>) {
+    let mut implied = bootstrap;
+    for object in &mut implied {
         object.prepare_for_create();
         object.complete();
     }
-    let homes: OrderedSet<ObjectKey> = objects
+    let namespaces: OrderedSet<ObjectKey> = objects
         .iter()
-        .chain(&more)
+        .chain(&implied)
         .filter_map(Namespace::of)
-        .map(|home| home.metadata.key())
+        .map(|namespace| namespace.metadata.key())
         .collect();
-    for ObjectKey { name, .. } in homes {
+    for ObjectKey { name, .. } in namespaces {
         let metadata = ObjectMeta::named(name.clone(), DEFAULT_SERVICE_ACCOUNT);
-        more.extend([root_ca(&name).into(), ServiceAccount { metadata }.into()]);
+        implied.extend([root_ca(&name).into(), ServiceAccount { metadata }.into()]);
         let system =
             if name == well_known_constants::NS_KUBE_SYSTEM { SYSTEM_ACCOUNTS } else { &[] };
-        more.extend(
-            system.iter().map(|own| {
-                ServiceAccount { metadata: ObjectMeta::named(name.clone(), *own) }.into()
-            }),
-        );
+        implied.extend(system.iter().map(|account| {
+            ServiceAccount { metadata: ObjectMeta::named(name.clone(), *account) }.into()
+        }));
     }
     for object in objects.iter() {
-        more.extend(Node::of(object).map(|node| lease(node).into()));
+        implied.extend(Node::of(object).map(|node| node_lease(node).into()));
     }
-    more.extend(attachments(objects).into_iter().map(Object::from));
-    more.extend(histories(objects).into_iter().map(Object::from));
-    more.extend(slices(objects).into_iter().map(Object::from));
-    let known: OrderedSet<(Kind, ObjectKey)> =
+    implied.extend(volume_attachments(objects).into_iter().map(Object::from));
+    implied.extend(controller_revisions(objects).into_iter().map(Object::from));
+    implied.extend(endpoint_slices(objects).into_iter().map(Object::from));
+    let existing: OrderedSet<(Kind, ObjectKey)> =
         objects.iter().map(|object| (object.kind(), object.key())).collect();
-    more.retain(|object| !known.contains(&(object.kind(), object.key())));
-    for object in &mut more {
-        let uid = identity(object.kind(), &object.key());
+    implied.retain(|object| !existing.contains(&(object.kind(), object.key())));
+    for object in &mut implied {
+        let uid = stable_uid(object.kind(), &object.key());
         let meta = object.meta_mut();
         (meta.uid, meta.creation_timestamp) = (uid, Some(Time::default()));
     }
-    objects.append(&mut more);
+    objects.append(&mut implied);
 }
 
-/// An identity that follows from the name.
-pub(in crate::cluster) fn identity(kind: Kind, key: &ObjectKey) -> Uid {
+/// Derives a UID from an object's kind and key.
+pub(in crate::cluster) fn stable_uid(kind: Kind, key: &ObjectKey) -> Uid {
     Uid::new(fnv::hash_64(&format!("{kind}/{key}")))
 }
 
-/// The heart-beat of a node.
-fn lease(node: &Node) -> Lease {
+fn node_lease(node: &Node) -> Lease {
     let name = &node.metadata.name;
     let owner = OwnerReference {
         kind: Kind::Node,
@@ -121,29 +121,29 @@ fn lease(node: &Node) -> Lease {
     Lease { metadata, spec }
 }
 
-/// The disks of pods that are on machines: each is attached there.
-fn attachments(objects: &[Object]) -> Vec<VolumeAttachment> {
+/// Creates a VolumeAttachment for each disk of a scheduled pod.
+fn volume_attachments(objects: &[Object]) -> Vec<VolumeAttachment> {
     let volumes = objects.iter().filter_map(PersistentVolume::of);
     let mut by_claim: OrderedMap<ObjectKey, &Arc<PersistentVolume>> = OrderedMap::new();
-    for volume in volumes.filter(|own| own.attacher().is_some()) {
+    for volume in volumes.filter(|volume| volume.attacher().is_some()) {
         by_claim.extend(volume.claim().map(|key| (key, volume)));
     }
-    let mut made = OrderedMap::new();
+    let mut created = OrderedMap::new();
     let pods = objects.iter().filter_map(Pod::of);
-    for pod in pods.filter(|pod| !by_claim.is_empty() && needs_disks(pod)) {
-        let own = claims(pod).filter_map(|key| by_claim.get(&key));
-        for (volume, attacher) in own.filter_map(|own| Some((own, own.attacher()?))) {
+    for pod in pods.filter(|pod| !by_claim.is_empty() && needs_volumes(pod)) {
+        let disks = claim_keys(pod).filter_map(|key| by_claim.get(&key));
+        for (volume, attacher) in disks.filter_map(|volume| Some((volume, volume.attacher()?))) {
             let node = &pod.spec.node_name;
-            let mut own = attachment(&volume.metadata.name, node, attacher);
-            own.status.attached = true;
-            made.insert(own.metadata.name.clone(), own);
+            let mut object = new_attachment(&volume.metadata.name, node, attacher);
+            object.status.attached = true;
+            created.insert(object.metadata.name.clone(), object);
         }
     }
-    made.into_values().collect()
+    created.into_values().collect()
 }
 
-/// The slices of the Services that have none.
-fn slices(objects: &[Object]) -> Vec<EndpointSlice> {
+/// Creates EndpointSlices for the Services that have none.
+fn endpoint_slices(objects: &[Object]) -> Vec<EndpointSlice> {
     let nodes = objects.iter().filter_map(Node::of);
     let nodes: OrderedMap<&Str, &Arc<Node>> =
         nodes.map(|node| (&node.metadata.name, node)).collect();
@@ -154,72 +154,74 @@ fn slices(objects: &[Object]) -> Vec<EndpointSlice> {
     let listed = objects.iter().filter_map(EndpointSlice::of);
     let served: OrderedSet<Uid> =
         listed.filter_map(|slice| Some(slice.metadata.controller()?.uid)).collect();
-    let mut made = Vec::new();
+    let mut created = Vec::new();
     for service in objects.iter().filter_map(Service::of) {
         let metadata = &service.metadata;
-        if !selects(service) || served.contains(&metadata.uid) {
+        if !has_pod_selector(service) || served.contains(&metadata.uid) {
             continue;
         }
-        let own = pods.get(&metadata.namespace).into_iter().flatten().copied();
-        let own = own.filter(|pod| pod.metadata.labels.contains_all(&service.spec.selector));
-        let wanted = wanted(service, own, |name| nodes.get(name).copied());
-        let changes = reconciler::changes(service, &[], (wanted, &Extent::All), MAX_ENDPOINTS);
+        let selected = pods.get(&metadata.namespace).into_iter().flatten().copied();
+        let selected =
+            selected.filter(|pod| pod.metadata.labels.contains_all(&service.spec.selector));
+        let desired = desired_endpoints(service, selected, |name| nodes.get(name).copied());
+        let changes =
+            reconciler::plan_slice_changes(service, &[], (desired, &SyncScope::All), MAX_ENDPOINTS);
         for (number, mut slice) in (0..).zip(changes.create) {
             let name = &metadata.name;
             let hash = fnv::hash_64(&format!("{}/{name}/{number}", metadata.namespace));
             slice.metadata.name = format!("{name}-{:05x}", hash & 0xf_ffff).into();
-            made.push(slice);
+            created.push(slice);
         }
     }
-    made
+    created
 }
 
-/// The histories of the sets that have none.
-fn histories(objects: &[Object]) -> Vec<ControllerRevision> {
+/// Creates ControllerRevisions for the StatefulSets and DaemonSets that have none.
+fn controller_revisions(objects: &[Object]) -> Vec<ControllerRevision> {
     let listed = objects.iter().filter_map(ControllerRevision::of);
-    let known: OrderedSet<Uid> =
-        listed.filter_map(|own| Some(own.metadata.controller()?.uid)).collect();
+    let existing: OrderedSet<Uid> =
+        listed.filter_map(|revision| Some(revision.metadata.controller()?.uid)).collect();
     let mut pods: OrderedMap<Uid, Vec<&Arc<Pod>>> = OrderedMap::new();
     for pod in objects.iter().filter_map(Pod::of) {
         if let Some(owner) = pod.metadata.controller() {
             pods.entry(owner.uid).or_default().push(pod);
         }
     }
-    let mut made = Vec::new();
-    for object in objects.iter().filter(|object| !known.contains(&object.meta().uid)) {
+    let mut created = Vec::new();
+    for object in objects.iter().filter(|object| !existing.contains(&object.meta().uid)) {
         let meta = object.meta();
-        let own = pods.get(&meta.uid).map(Vec::as_slice).unwrap_or_default();
+        let owned = pods.get(&meta.uid).map(Vec::as_slice).unwrap_or_default();
         // A set whose status was stripped counts as rolled out.
-        let all = i32::try_from(own.len()).unwrap_or(i32::MAX);
+        let total = i32::try_from(owned.len()).unwrap_or(i32::MAX);
         if let Some(set) = StatefulSet::of(object) {
-            let said = Some(set.status.update_revision.clone()).filter(|name| !name.is_empty());
-            let wanted = Past {
+            let reported = Some(set.status.update_revision.clone()).filter(|name| !name.is_empty());
+            let history = InferredHistory {
                 owner: (Kind::StatefulSet, meta),
                 template: &set.spec.template,
-                pods: own,
-                present: said.unwrap_or_else(|| present_hash(own, all)),
-                lead: "",
+                pods: owned,
+                current: reported.unwrap_or_else(|| current_revision_hash(owned, total)),
+                name_prefix: "",
             };
-            made.extend(wanted.revisions());
+            created.extend(history.revisions());
         } else if let Some(set) = DaemonSet::of(object) {
             let has_status = set.status.desired_number_scheduled > 0;
-            let updated = if has_status { set.status.updated_number_scheduled } else { all };
-            let wanted = Past {
+            let updated = if has_status { set.status.updated_number_scheduled } else { total };
+            let history = InferredHistory {
                 owner: (Kind::DaemonSet, meta),
                 template: &set.spec.template,
-                pods: own,
-                present: present_hash(own, updated),
-                lead: &format!("{}-", meta.name),
+                pods: owned,
+                current: current_revision_hash(owned, updated),
+                name_prefix: &format!("{}-", meta.name),
             };
-            made.extend(wanted.revisions());
+            created.extend(history.revisions());
         }
     }
-    made
+    created
 }
 
-/// The revision of the pods that a DaemonSet counts as new: so many have it; of several the one of
-/// the youngest pod.
-fn present_hash(pods: &[&Arc<Pod>], updated: i32) -> Str {
+/// Infers the current revision as the hash whose pod count is closest to `updated`. Ties go to the newest
+/// pod.
+fn current_revision_hash(pods: &[&Arc<Pod>], updated: i32) -> Str {
     let mut counts: OrderedMap<&Str, (i32, Option<Time>)> = OrderedMap::new();
     for pod in pods {
         if let Some(hash) = pod.metadata.labels.get(&LABEL_REVISION) {
@@ -228,67 +230,67 @@ fn present_hash(pods: &[&Arc<Pod>], updated: i32) -> Str {
             *youngest = (*youngest).max(pod.metadata.creation_timestamp);
         }
     }
-    let near = |(count, youngest): &(i32, Option<Time>)| (-(count - updated).abs(), *youngest);
-    let found = counts.iter().filter(|_| updated > 0).max_by_key(|(_, own)| near(own));
+    let closeness = |(count, youngest): &(i32, Option<Time>)| (-(count - updated).abs(), *youngest);
+    let found = counts.iter().filter(|_| updated > 0).max_by_key(|(_, stats)| closeness(stats));
     found.map(|(hash, _)| (*hash).clone()).unwrap_or_default()
 }
 
-/// A set, and what its pods tell of its history.
-struct Past<'a> {
+/// The revision history of a workload, inferred from its pods.
+struct InferredHistory<'a> {
     owner: (Kind, &'a ObjectMeta),
     template: &'a PodTemplateSpec,
     pods: &'a [&'a Arc<Pod>],
-    /// The mark of the pods of the present template; empty when there is none yet.
-    present: Str,
-    /// What stands before that mark in the name of a revision.
-    lead: &'a str,
+    /// The revision label of up-to-date pods, or empty if there are none.
+    current: Str,
+    /// The prefix that turns a revision label into a ControllerRevision name.
+    name_prefix: &'a str,
 }
 
-impl Past<'_> {
-    /// One revision for each mark of the pods, that of the present template last.
+impl InferredHistory<'_> {
+    /// Builds one revision per distinct pod label, with the current one last.
     fn revisions(&self) -> Vec<ControllerRevision> {
-        let marked = self.pods.iter().filter_map(|pod| {
-            let mark = pod.metadata.labels.get(&LABEL_REVISION)?;
-            (*mark != self.present).then_some((mark, *pod))
+        let outdated = self.pods.iter().filter_map(|pod| {
+            let label = pod.metadata.labels.get(&LABEL_REVISION)?;
+            (*label != self.current).then_some((label, *pod))
         });
-        let old: OrderedMap<&Str, &Arc<Pod>> = marked.collect();
-        let mut made: Vec<ControllerRevision> = Vec::new();
-        for (mark, pod) in old {
-            made.push(self.revision(mark, &self.earlier(pod), made.len()));
+        let old: OrderedMap<&Str, &Arc<Pod>> = outdated.collect();
+        let mut created: Vec<ControllerRevision> = Vec::new();
+        for (label, pod) in old {
+            created.push(self.revision(label, &self.infer_old_template(pod), created.len()));
         }
-        if !self.present.is_empty() {
-            made.push(self.revision(&self.present, self.template, made.len()));
+        if !self.current.is_empty() {
+            created.push(self.revision(&self.current, self.template, created.len()));
         }
-        made
+        created
     }
 
     fn revision(
         &self,
-        mark: &Str,
+        label: &Str,
         template: &PodTemplateSpec,
-        before: usize,
+        index: usize,
     ) -> ControllerRevision {
-        let mut revision = Wanted::new(self.owner, template, None).object();
-        let name = format!("{}{mark}", self.lead);
-        let own = format!("{}-", self.owner.1.name);
-        let hash = name.strip_prefix(&own).unwrap_or(&name);
+        let mut revision = DesiredRevision::new(self.owner, template, None).object();
+        let name = format!("{}{label}", self.name_prefix);
+        let prefix = format!("{}-", self.owner.1.name);
+        let hash = name.strip_prefix(&prefix).unwrap_or(&name);
         revision.metadata.labels = revision.metadata.labels.with(LABEL_HASH, hash);
         revision.metadata.name = name.into();
-        revision.revision = i64::try_from(before + 1).unwrap_or(i64::MAX);
+        revision.revision = i64::try_from(index + 1).unwrap_or(i64::MAX);
         revision
     }
 
-    /// The template that an older pod was made from, as far as the pod tells: its images. Where these
-    /// are the same, the set was restarted in between.
-    fn earlier(&self, pod: &Pod) -> PodTemplateSpec {
+    /// Reconstructs an old pod's template from its images. If they are unchanged, assumes a rollout restart.
+    fn infer_old_template(&self, pod: &Pod) -> PodTemplateSpec {
         let mut template = self.template.clone();
-        for (place, own) in
+        for (index, current) in
             (template.spec.init_containers.len()..).zip(&*self.template.spec.containers)
         {
-            let old = pod.spec.containers.iter().find(|old| old.name == own.name);
-            if let Some(old) = old.filter(|old| old.image != own.image) {
-                let container = crate::api::Container { image: old.image.clone(), ..own.clone() };
-                template.spec = template.spec.with_container(place, container).into();
+            let old = pod.spec.containers.iter().find(|old| old.name == current.name);
+            if let Some(old) = old.filter(|old| old.image != current.image) {
+                let container =
+                    crate::api::Container { image: old.image.clone(), ..current.clone() };
+                template.spec = template.spec.with_container(index, container).into();
             }
         }
         if template == *self.template {

@@ -11,7 +11,7 @@ use crate::kernel::OrderedMap;
 use crate::metrics::{ContainerLoad, WorkloadLoad};
 
 /// The load of each workload that an autoscaler has measured.
-pub(super) fn of_workloads(objects: &[Object]) -> Vec<WorkloadLoad> {
+pub(super) fn workload_loads(objects: &[Object]) -> Vec<WorkloadLoad> {
     let scalable = objects.iter().filter(|object| object.replicas().is_some());
     let scalable: OrderedMap<(Kind, ObjectKey), &Object> =
         scalable.map(|object| ((object.kind(), object.key()), object)).collect();
@@ -20,14 +20,18 @@ pub(super) fn of_workloads(objects: &[Object]) -> Vec<WorkloadLoad> {
         let target = &scaler.spec.scale_target_ref;
         let key = ObjectKey::new(scaler.metadata.namespace.clone(), target.name.clone());
         let workload = scalable.get(&(target.kind, key.clone()))?;
-        let containers = of_containers(scaler, &workload.pod_spec()?.containers);
+        let containers = container_loads(scaler, &workload.pod_spec()?.containers);
         Some(WorkloadLoad { kind: target.kind, key, containers })
     });
     loads.collect()
 }
 
-/// What was measured for single containers is theirs; the rest of the pod's use goes to another one.
-fn of_containers(scaler: &HorizontalPodAutoscaler, all: &[Container]) -> Vec<ContainerLoad> {
+/// Assigns per-container metrics to their containers, and the rest of the pod's usage to the first other
+/// container.
+fn container_loads(
+    scaler: &HorizontalPodAutoscaler,
+    containers: &[Container],
+) -> Vec<ContainerLoad> {
     let replicas = u64::try_from(scaler.status.current_replicas).unwrap_or(0);
     let measured = |source: &'static str| {
         let metrics = scaler.status.current_metrics.iter().map(move |metric| &metric[source]);
@@ -44,16 +48,19 @@ fn of_containers(scaler: &HorizontalPodAutoscaler, all: &[Container]) -> Vec<Con
     };
     let mut loads: Vec<ContainerLoad> = measured("containerResource")
         .filter_map(|(name, total_milli)| {
-            let limit_milli = limit(all.iter().find(|container| container.name == name)?);
+            let limit_milli = limit(containers.iter().find(|container| container.name == name)?);
             Some(ContainerLoad { name, total_milli, limit_milli })
         })
         .collect();
-    let others: Vec<&Container> =
-        all.iter().filter(|own| loads.iter().all(|load| load.name != own.name)).collect();
+    let others: Vec<&Container> = containers
+        .iter()
+        .filter(|container| loads.iter().all(|load| load.name != container.name))
+        .collect();
     if let (Some((_, total)), Some(first)) = (measured("resource").next(), others.first()) {
         let total_milli =
-            loads.iter().fold(total, |rest, own| rest.saturating_sub(own.total_milli));
-        let limit_milli = others.iter().map(|own| limit(own)).fold(0, u64::saturating_add);
+            loads.iter().fold(total, |rest, load| rest.saturating_sub(load.total_milli));
+        let limit_milli =
+            others.iter().map(|container| limit(container)).fold(0, u64::saturating_add);
         loads.push(ContainerLoad { name: first.name.clone(), total_milli, limit_milli });
     }
     loads

@@ -3,14 +3,14 @@
 use super::*;
 
 /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/names/controller_names.go.
-const UPSTREAM: &[&str] = &[
-    // Of the cloud-controller-manager: kubernetes/cloud-provider:names/controller_names.go.
+const UPSTREAM_NAMES: &[&str] = &[
+    // Part of the cloud-controller-manager: kubernetes/cloud-provider:names/controller_names.go.
     "service-lb-controller",
     "ephemeral-volume-controller",
     "persistentvolume-binder-controller",
     "persistentvolume-attach-detach-controller",
     "persistentvolume-protection-controller",
-    // A program of its own upstream: kubernetes-csi/external-provisioner.
+    // A separate binary upstream: kubernetes-csi/external-provisioner.
     "external-provisioner",
     "root-ca-certificate-publisher-controller",
     "serviceaccount-token-controller",
@@ -41,7 +41,7 @@ const UPSTREAM: &[&str] = &[
     "device-taint-eviction-controller",
     "certificatesigningrequest-approving-controller",
     "certificatesigningrequest-signing-controller",
-    // Not of Kubernetes itself: whoever wants one installs it.
+    // Third-party add-ons.
     "ingress-controller",
     "gateway-controller",
     "prometheus-operator",
@@ -49,18 +49,18 @@ const UPSTREAM: &[&str] = &[
 ];
 
 #[test]
-fn controllers_have_upstreams_names_and_each_its_own() {
-    for (place, entry) in CONTROLLERS.iter().enumerate() {
-        assert!(UPSTREAM.contains(&entry.name), "{} is no name of upstream", entry.name);
+fn controller_names_are_unique_and_match_upstream() {
+    for (index, entry) in CONTROLLERS.iter().enumerate() {
+        assert!(UPSTREAM_NAMES.contains(&entry.name), "{} is no name of upstream", entry.name);
         let first = CONTROLLERS.iter().position(|other| other.name == entry.name);
-        assert_eq!(first, Some(place), "{} stands there twice", entry.name);
+        assert_eq!(first, Some(index), "{} stands there twice", entry.name);
     }
-    // A change's listeners are the bits of one number.
+    // The controllers that watch a kind are stored in a 64-bit mask.
     assert!(CONTROLLERS.len() <= 64);
 }
 
 #[test]
-fn every_controller_is_made_under_the_name_of_its_line_and_rests_at_first() {
+fn every_controller_starts_idle_with_its_registered_name() {
     let config = Config::default();
     for entry in CONTROLLERS {
         let mut runner = (entry.make)(&config);
@@ -68,7 +68,7 @@ fn every_controller_is_made_under_the_name_of_its_line_and_rests_at_first() {
         assert_eq!(runner.load(), (0, 0));
         let caches = Caches::new();
         let now = Time(SimTime::ZERO);
-        let view = View { now, event: None, caches: &caches, config: &config };
+        let view = ControllerView { now, event: None, caches: &caches, config: &config };
         assert_eq!(runner.take(&view), None);
         assert!(!runner.event_source().is_empty());
     }

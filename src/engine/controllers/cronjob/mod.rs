@@ -1,6 +1,6 @@
 //! CronJob controller: creates Jobs on a schedule.
 //!
-//! A Job's name carries the minute for which it was made, so that none is made twice.
+//! A Job's name contains its scheduled minute, which prevents duplicates.
 //!
 //! Soft state: none.
 //!
@@ -24,39 +24,39 @@ use crate::api::{CronJob, Job, Kind, ObjectKey, Time};
 use crate::kernel::{SimTime, Span};
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View};
-use super::informers::Change;
+use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
+use super::informers::InformerEvent;
 use super::pod_control::owner_of;
 
-pub use sync::{SyncState, by_start};
+pub use sync::{CronJobSync, compare_by_start_time};
 
 /// The CronJob controller.
 #[derive(Clone, Debug)]
 pub struct CronJobController;
 
-/// What the clocks on the wall show when virtual time begins.
+/// The wall-clock time at the start of the simulation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Wall(UnixSeconds);
+pub(super) struct WallEpoch(UnixSeconds);
 
-impl Wall {
-    pub(super) const fn of(config: &Config) -> Self {
-        Wall(config.wall_clock.0)
+impl WallEpoch {
+    pub(super) const fn from_config(config: &Config) -> Self {
+        WallEpoch(config.wall_clock.0)
     }
 
-    /// The last whole second.
-    fn unix(self, time: Time) -> UnixSeconds {
+    /// Rounds down to a whole second.
+    fn to_unix(self, time: Time) -> UnixSeconds {
         self.0 + i64::try_from(time.0.as_secs()).unwrap_or(i64::MAX)
     }
 
-    /// The virtual time; what lay before its beginning becomes the beginning.
-    fn time(self, moment: UnixSeconds) -> Time {
-        Time(SimTime::from_secs(u64::try_from(moment - self.0).unwrap_or(0)))
+    /// Times before the start of the simulation are clamped to zero.
+    fn to_sim_time(self, timestamp: UnixSeconds) -> Time {
+        Time(SimTime::from_secs(u64::try_from(timestamp - self.0).unwrap_or(0)))
     }
 }
 
 impl Controller for CronJobController {
     type Key = ObjectKey;
-    type Progress = Box<SyncState>;
+    type Progress = Box<CronJobSync>;
 
     const NAME: &'static str = "cronjob-controller";
     const KINDS: &'static [Kind] = &[Kind::CronJob, Kind::Job];
@@ -69,7 +69,12 @@ impl Controller for CronJobController {
         config.concurrent_cron_job_syncs
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if let Some((old, new)) = change.of::<Job>() {
             let mut owners: Vec<ObjectKey> = [old, new]
                 .into_iter()
@@ -79,9 +84,12 @@ impl Controller for CronJobController {
             owners.dedup();
             owners.into_iter().for_each(|key| queue.add(key));
         } else if let Some((old, new)) = change.of::<CronJob>() {
-            let times = |cron: &CronJob| (cron.spec.schedule.clone(), cron.spec.time_zone.clone());
+            let schedule =
+                |cron: &CronJob| (cron.spec.schedule.clone(), cron.spec.time_zone.clone());
             let delay = match (old, new) {
-                (Some(old), Some(new)) if times(old) != times(new) => until_next(view, new),
+                (Some(old), Some(new)) if schedule(old) != schedule(new) => {
+                    time_until_next_schedule(view, new)
+                }
                 _ => Some(Span::ZERO),
             };
             if let Some(delay) = delay {
@@ -90,35 +98,42 @@ impl Controller for CronJobController {
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Box<SyncState>> {
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ObjectKey,
+    ) -> ReconcilePlan<Box<CronJobSync>> {
         match view.caches.get::<CronJob>(key) {
-            Some(cron) => SyncState::begin(view, cron),
-            None => Plan::done(),
+            Some(cron) => CronJobSync::begin(view, cron),
+            None => ReconcilePlan::done(),
         }
     }
 
     fn resume(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         _key: &ObjectKey,
-        look: Box<SyncState>,
-        answers: Vec<Answer>,
-    ) -> Plan<Box<SyncState>> {
-        look.answered(view, &answers)
+        sync: Box<CronJobSync>,
+        results: Vec<CallResult>,
+    ) -> ReconcilePlan<Box<CronJobSync>> {
+        sync.resume(view, &results)
     }
 }
 
-/// Since when starts are counted: the last one, or the CronJob's birth.
-fn since(wall: Wall, cron: &CronJob) -> UnixSeconds {
+fn last_schedule_or_creation(epoch: WallEpoch, cron: &CronJob) -> UnixSeconds {
     let last = cron.status.last_schedule_time.or(cron.metadata.creation_timestamp);
-    wall.unix(last.unwrap_or_default())
+    epoch.to_unix(last.unwrap_or_default())
 }
 
-/// How long it is until the next start, and a little more, since clocks differ.
-fn until_next(view: &View<'_>, cron: &CronJob) -> Option<Span> {
-    let wall = Wall::of(view.config);
+/// The time until the next scheduled start, plus a margin for clock skew.
+fn time_until_next_schedule(view: &ControllerView<'_>, cron: &CronJob) -> Option<Span> {
+    let epoch = WallEpoch::from_config(view.config);
     let schedule = cron.spec.times().ok()?;
-    let next = schedule_times::next(&schedule, since(wall, cron), wall.unix(view.now))?;
-    let at = wall.time(next).0 + schedule_times::DELTA;
+    let next = schedule_times::next_schedule_time(
+        &schedule,
+        last_schedule_or_creation(epoch, cron),
+        epoch.to_unix(view.now),
+    )?;
+    let at = epoch.to_sim_time(next).0 + schedule_times::NEXT_SCHEDULE_DELTA;
     Some(at.since(view.now.0).max(Span::millis(1)))
 }

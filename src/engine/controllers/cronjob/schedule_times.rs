@@ -7,73 +7,79 @@ use crate::api::cron_schedule::{Schedule, wrap_like_go_duration};
 use crate::api::time_zone::UnixSeconds;
 use crate::kernel::Span;
 
-/// So much later than a start is due the controller looks, since clocks differ.
+#[doc(hidden)]
+pub use crate::aliases::controllers_cronjob_schedule_times::*;
+
+/// The margin for clock skew added to the requeue delay.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/cronjob/cronjob_controllerv2.go `nextScheduleDelta`.
-pub const DELTA: Span = Span::millis(100);
+pub const NEXT_SCHEDULE_DELTA: Span = Span::millis(100);
 
-/// Starts between the last one and now.
+/// The schedule times between the last start and now.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Starts {
-    /// From when on starts are looked for.
+pub struct DueSchedules {
+    /// The start of the search window.
     pub earliest: UnixSeconds,
-    /// The last one that should have been; none when there was none.
+    /// The most recent schedule time in the window, if any.
     pub recent: Option<UnixSeconds>,
-    /// How many were missed.
-    pub missed: Missed,
+    pub missed: MissedSchedules,
 }
 
 /// How many starts were missed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Missed {
+pub enum MissedSchedules {
     /// None, or only the one that is due.
     #[default]
     None,
-    /// Some.
+    /// Up to a hundred.
     Few,
     /// More than a hundred.
     Many,
 }
 
-/// What a CronJob that began to count at `since` should have started until `now`. `deadline` is how
-/// late a start may be \[s\].
+/// Computes the schedule times between `since` and `now`. `deadline` is `startingDeadlineSeconds`.
 ///
-/// Errors: the schedule names no time at all.
-pub fn starts(
+/// Errors: the schedule never matches.
+pub fn due_schedules(
     schedule: &Schedule,
     since: UnixSeconds,
     deadline: Option<i64>,
     now: UnixSeconds,
-) -> Result<Starts, String> {
+) -> Result<DueSchedules, String> {
     let earliest =
         deadline.map_or(since, |seconds| since.max(now - wrap_like_go_duration(seconds)));
-    let never = || "time difference between two schedules is less than 1 second".to_owned();
-    let first = schedule.next(earliest).ok_or_else(never)?;
-    let second = schedule.next(first).ok_or_else(never)?;
+    let no_match_error =
+        || "time difference between two schedules is less than 1 second".to_owned();
+    let first = schedule.next(earliest).ok_or_else(no_match_error)?;
+    let second = schedule.next(first).ok_or_else(no_match_error)?;
     if now < second {
         let recent = (now >= first).then_some(first);
-        return Ok(Starts { earliest, recent, missed: Missed::None });
+        return Ok(DueSchedules { earliest, recent, missed: MissedSchedules::None });
     }
-    let between = second - first;
-    let count = (now - first) / between + 1;
-    // One step further back than the steps suggest: schedules are not always regular. With some it
-    // is not far enough, and no start is found; upstream has that, too.
+    let interval = second - first;
+    let count = (now - first) / interval + 1;
+    // Go back one extra interval, because schedules can be irregular. For some schedules that is not enough
+    // and no time is found, as in upstream.
     let mut recent = None;
-    let mut next = schedule.next(first + (count - 2) * between);
+    let mut next = schedule.next(first + (count - 2) * interval);
     while let Some(at) = next.filter(|at| *at <= now) {
         recent = Some(at);
         next = schedule.next(at);
     }
-    let missed = if count > 100 { Missed::Many } else { Missed::Few };
-    Ok(Starts { earliest, recent, missed })
+    let missed = if count > 100 { MissedSchedules::Many } else { MissedSchedules::Few };
+    Ok(DueSchedules { earliest, recent, missed })
 }
 
 /// The next start after now.
 #[must_use]
-pub fn next(schedule: &Schedule, since: UnixSeconds, now: UnixSeconds) -> Option<UnixSeconds> {
-    let from = match starts(schedule, since, None, now) {
-        Ok(Starts { recent: Some(recent), .. }) => recent,
-        Ok(Starts { earliest, missed: Missed::None, .. }) => earliest,
+pub fn next_schedule_time(
+    schedule: &Schedule,
+    since: UnixSeconds,
+    now: UnixSeconds,
+) -> Option<UnixSeconds> {
+    let from = match due_schedules(schedule, since, None, now) {
+        Ok(DueSchedules { recent: Some(recent), .. }) => recent,
+        Ok(DueSchedules { earliest, missed: MissedSchedules::None, .. }) => earliest,
         Ok(_) | Err(_) => now,
     };
     schedule.next(from)

@@ -14,326 +14,367 @@ use crate::api::{
     CronJob, Job, Kind, Object, ObjectKey, ObjectMeta, ObjectReference, Resource, Str, Uid,
 };
 use crate::kernel::{OrderedSet, Span};
-use crate::wire::api::{ApiCall, DeleteOptions, Part, StatusReason};
+use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, StatusReason};
 
 use super::super::controller_ref_manager::owner_reference;
-use super::super::controller_trait::{Answer, Next, Plan, View, Voice, answered_object};
+use super::super::controller_trait::{
+    CallResult, ControllerView, EventBuilder, NextStep, ReconcilePlan, response_object,
+};
 use super::super::replicaset::is_namespace_terminating;
-use super::schedule_times::{self, Missed};
-use super::{Wall, since, until_next};
+use super::schedule_times::{self, MissedSchedules};
+use super::{WallEpoch, last_schedule_or_creation, time_until_next_schedule};
 
-/// Annotation of a Job: the time for which it was made.
+/// The Job annotation that holds its scheduled time.
 /// Source: kubernetes/api:batch/v1/types.go `CronJobScheduledTimestampAnnotation`.
-const SCHEDULED: Str = arcstr::literal!("batch.kubernetes.io/cronjob-scheduled-timestamp");
+const SCHEDULED_ANNOTATION: Str =
+    arcstr::literal!("batch.kubernetes.io/cronjob-scheduled-timestamp");
 
-/// One look at a CronJob.
+/// The state of one CronJob sync.
 #[derive(Clone, Debug)]
-pub struct SyncState {
-    /// As it was read.
-    known: Arc<CronJob>,
-    /// With the new status.
+pub struct CronJobSync {
+    cached: Arc<CronJob>,
+    /// The working copy with the updated status.
     cron: CronJob,
     jobs: Vec<Arc<Job>>,
-    /// Jobs that are deleted now.
-    delete: Vec<(Str, Uid)>,
-    /// Active Jobs that the cache does not show.
+    to_delete: Vec<(Str, Uid)>,
+    /// Active Jobs that are missing from the cache.
     missing: Vec<ObjectReference>,
-    after: Option<Span>,
+    requeue_after: Option<Span>,
     failed: bool,
-    voice: Voice,
-    doing: Phase,
+    events: EventBuilder,
+    phase: CronJobPhase,
 }
 
 #[derive(Clone, Debug)]
-enum Phase {
-    /// Old Jobs are deleted, and what is doubtful is read afresh.
-    TidyUp,
-    /// Jobs that still run give way to the one of this time.
+enum CronJobPhase {
+    /// Deleting old Jobs and re-reading objects that may be stale in the cache.
+    CleanUp,
+    /// Deleting running Jobs under the `Replace` concurrency policy.
     Replace(UnixSeconds),
     Create(UnixSeconds),
-    /// A Job of that name exists; whose is it?
+    /// Fetching an existing Job of the same name to check its owner.
     Compare(UnixSeconds),
-    Report,
+    UpdateStatus,
 }
 
-type Step = Plan<Box<SyncState>>;
+type CronJobPlan = ReconcilePlan<Box<CronJobSync>>;
 
-impl SyncState {
-    pub(super) fn begin(view: &View<'_>, cron: &Arc<CronJob>) -> Step {
+impl CronJobSync {
+    pub(super) fn begin(view: &ControllerView<'_>, cron: &Arc<CronJob>) -> CronJobPlan {
         let jobs: Vec<Arc<Job>> =
             view.caches.controlled_by::<Job>(cron.metadata.uid).cloned().collect();
-        let mut look = Box::new(SyncState {
-            known: cron.clone(),
+        let mut sync = Box::new(CronJobSync {
+            cached: cron.clone(),
             cron: CronJob::clone(cron),
-            delete: Vec::new(),
+            to_delete: Vec::new(),
             missing: Vec::new(),
             jobs,
-            after: None,
+            requeue_after: None,
             failed: false,
-            voice: Voice::about(Kind::CronJob, &cron.metadata),
-            doing: Phase::TidyUp,
+            events: EventBuilder::about(Kind::CronJob, &cron.metadata),
+            phase: CronJobPhase::CleanUp,
         });
         let spec = &cron.spec;
         for (kind, limit) in [
             (COMPLETE, spec.successful_jobs_history_limit),
             (FAILED, spec.failed_jobs_history_limit),
         ] {
-            let mut over: Vec<Arc<Job>> =
-                look.jobs.iter().filter(|job| ended(job) == Some(&kind)).cloned().collect();
-            over.sort_by(|a, b| by_start(a, b));
+            let mut finished: Vec<Arc<Job>> = sync
+                .jobs
+                .iter()
+                .filter(|job| finished_condition(job) == Some(&kind))
+                .cloned()
+                .collect();
+            finished.sort_by(|a, b| compare_by_start_time(a, b));
             let limit = usize::try_from(limit).unwrap_or(0);
-            over.truncate(over.len().saturating_sub(limit));
-            look.delete
-                .extend(over.iter().map(|job| (job.metadata.name.clone(), job.metadata.uid)));
+            finished.truncate(finished.len().saturating_sub(limit));
+            sync.to_delete
+                .extend(finished.iter().map(|job| (job.metadata.name.clone(), job.metadata.uid)));
         }
-        let there: OrderedSet<Uid> = look.jobs.iter().map(|job| job.metadata.uid).collect();
+        let cached_uids: OrderedSet<Uid> = sync.jobs.iter().map(|job| job.metadata.uid).collect();
         let active = cron.status.active.iter();
-        look.missing = active.filter(|job| !there.contains(&job.uid)).cloned().collect();
+        sync.missing = active.filter(|job| !cached_uids.contains(&job.uid)).cloned().collect();
         let get = |kind, key| ApiCall::Get { kind, key };
         let mut calls: Vec<ApiCall> =
-            look.delete.iter().map(|(name, _)| look.delete_job(name)).collect();
-        calls.extend(look.missing.iter().map(|job| get(Kind::Job, job.key())));
-        let forgotten =
-            |job: &Arc<Job>| ended(job).is_none() && !is_active(&look.cron, job.metadata.uid);
-        if look.jobs.iter().any(forgotten) {
+            sync.to_delete.iter().map(|(name, _)| sync.delete_job(name)).collect();
+        calls.extend(sync.missing.iter().map(|job| get(Kind::Job, job.key())));
+        let untracked = |job: &Arc<Job>| {
+            finished_condition(job).is_none() && !is_active(&sync.cron, job.metadata.uid)
+        };
+        if sync.jobs.iter().any(untracked) {
             calls.push(get(Kind::CronJob, cron.key()));
         }
-        if calls.is_empty() { look.judge(view) } else { look.ask(calls, Phase::TidyUp) }
+        if calls.is_empty() {
+            sync.sync_active_jobs(view)
+        } else {
+            sync.send_calls(calls, CronJobPhase::CleanUp)
+        }
     }
 
-    fn ask(mut self: Box<Self>, calls: Vec<ApiCall>, doing: Phase) -> Step {
-        self.doing = doing;
-        let said = self.voice.take();
-        Plan::then(calls, self).saying(said)
+    fn send_calls(mut self: Box<Self>, calls: Vec<ApiCall>, phase: CronJobPhase) -> CronJobPlan {
+        self.phase = phase;
+        let events = self.events.take();
+        ReconcilePlan::then(calls, self).saying(events)
     }
 
     fn delete_job(&self, name: &Str) -> ApiCall {
-        let key = ObjectKey::new(self.known.metadata.namespace.clone(), name.clone());
+        let key = ObjectKey::new(self.cached.metadata.namespace.clone(), name.clone());
         ApiCall::Delete { kind: Kind::Job, key, options: DeleteOptions::default() }
     }
 
-    pub(super) fn answered(mut self: Box<Self>, view: &View<'_>, answers: &[Answer]) -> Step {
-        match std::mem::replace(&mut self.doing, Phase::Report) {
-            Phase::TidyUp => self.tidied_up(view, answers),
-            Phase::Replace(at) => {
-                self.deleted(answers);
-                if self.failed { self.report(view) } else { self.create(view, at) }
+    pub(super) fn resume(
+        mut self: Box<Self>,
+        view: &ControllerView<'_>,
+        results: &[CallResult],
+    ) -> CronJobPlan {
+        match std::mem::replace(&mut self.phase, CronJobPhase::UpdateStatus) {
+            CronJobPhase::CleanUp => self.on_cleaned_up(view, results),
+            CronJobPhase::Replace(at) => {
+                self.on_jobs_deleted(results);
+                if self.failed { self.update_status(view) } else { self.create_job(view, at) }
             }
-            Phase::Create(at) => self.created(view, at, answers),
-            Phase::Compare(at) => self.compared(view, at, answers),
-            Phase::Report => {
-                let failed = self.failed || answers.iter().any(Result::is_err);
-                self.end(failed)
+            CronJobPhase::Create(at) => self.on_job_created(view, at, results),
+            CronJobPhase::Compare(at) => self.on_existing_job_fetched(view, at, results),
+            CronJobPhase::UpdateStatus => {
+                let failed = self.failed || results.iter().any(Result::is_err);
+                self.finish(failed)
             }
         }
     }
 
-    /// Takes deleted Jobs off the list of the active ones.
-    fn deleted(&mut self, answers: &[Answer]) {
-        for ((name, uid), answer) in std::mem::take(&mut self.delete).into_iter().zip(answers) {
-            match answer {
+    /// Removes the deleted Jobs from `status.active`.
+    fn on_jobs_deleted(&mut self, results: &[CallResult]) {
+        for ((name, uid), result) in std::mem::take(&mut self.to_delete).into_iter().zip(results) {
+            match result {
                 Ok(_) => {
                     self.cron.status.active.retain(|job| job.uid != uid);
-                    self.voice.say("SuccessfulDelete", format!("Deleted job {name}"));
+                    self.events.say("SuccessfulDelete", format!("Deleted job {name}"));
                 }
                 Err(status) => {
                     self.failed |= status.reason != StatusReason::NotFound;
-                    self.voice.warn("FailedDelete", format!("Deleted job: {}", status.message));
+                    self.events.warn("FailedDelete", format!("Deleted job: {}", status.message));
                 }
             }
         }
     }
 
-    fn tidied_up(mut self: Box<Self>, view: &View<'_>, answers: &[Answer]) -> Step {
-        let (deletions, rest) = answers.split_at(self.delete.len().min(answers.len()));
-        self.deleted(deletions);
-        // Old Jobs that stay are no reason to make no new one.
+    fn on_cleaned_up(
+        mut self: Box<Self>,
+        view: &ControllerView<'_>,
+        results: &[CallResult],
+    ) -> CronJobPlan {
+        let (deletions, rest) = results.split_at(self.to_delete.len().min(results.len()));
+        self.on_jobs_deleted(deletions);
+        // A failure to delete old Jobs does not block the new Job.
         self.failed = false;
         let missing = std::mem::take(&mut self.missing);
-        for (job, answer) in missing.iter().zip(rest) {
-            match answer {
+        for (job, result) in missing.iter().zip(rest) {
+            match result {
                 Err(status) if status.reason == StatusReason::NotFound => {
-                    self.cron.status.active.retain(|known| known.uid != job.uid);
-                    self.voice.say("MissingJob", format!("Active job went missing: {}", job.name));
+                    self.cron.status.active.retain(|active| active.uid != job.uid);
+                    self.events.say("MissingJob", format!("Active job went missing: {}", job.name));
                 }
-                Err(_) => return Plan::retry().saying(self.voice.said),
+                Err(_) => return ReconcilePlan::retry().saying(self.events.said),
                 Ok(_) => {}
             }
         }
         let fresh = rest.get(missing.len());
         if let Some(fresh) = fresh {
-            let fresh = answered_object(fresh).and_then(Object::as_kind::<CronJob>);
-            let Some(fresh) = fresh else { return Plan::retry().saying(self.voice.said) };
-            let now = fresh.status.active.clone();
-            if now.iter().any(|job| !is_active(&self.cron, job.uid)) {
-                // The cache was late.
-                self.known = fresh.clone();
+            let fresh = response_object(fresh).and_then(Object::as_kind::<CronJob>);
+            let Some(fresh) = fresh else { return ReconcilePlan::retry().saying(self.events.said) };
+            let active = fresh.status.active.clone();
+            if active.iter().any(|job| !is_active(&self.cron, job.uid)) {
+                // The cache was stale.
+                self.cached = fresh.clone();
                 self.cron = CronJob::clone(fresh);
             }
         }
-        self.judge(view)
+        self.sync_active_jobs(view)
     }
 
-    /// Brings the list of active Jobs up to date; then looks at the clock.
-    fn judge(mut self: Box<Self>, view: &View<'_>) -> Step {
+    /// Updates `status.active`, then starts a Job if one is due.
+    fn sync_active_jobs(mut self: Box<Self>, view: &ControllerView<'_>) -> CronJobPlan {
         for job in std::mem::take(&mut self.jobs) {
             let (meta, listed) = (&job.metadata, is_active(&self.cron, job.metadata.uid));
-            let Some(end) = ended(&job) else {
+            let Some(condition) = finished_condition(&job) else {
                 if !listed {
                     let text = "Saw a job that the controller did not create or forgot";
-                    self.voice.warn("UnexpectedJob", format!("{text}: {}", meta.name));
+                    self.events.warn("UnexpectedJob", format!("{text}: {}", meta.name));
                 }
                 continue;
             };
             if listed {
-                self.cron.status.active.retain(|known| known.uid != meta.uid);
-                let text = format!("Saw completed job: {}, condition: {end}", meta.name);
-                self.voice.say("SawCompletedJob", text);
+                self.cron.status.active.retain(|active| active.uid != meta.uid);
+                let text = format!("Saw completed job: {}, condition: {condition}", meta.name);
+                self.events.say("SawCompletedJob", text);
             }
             let last = &mut self.cron.status.last_successful_time;
             *last = (*last).max(job.status.completion_time);
         }
         if self.cron.metadata.is_terminating() || self.cron.spec.suspend {
-            return self.report(view);
+            return self.update_status(view);
         }
-        match self.due(view) {
-            Some(at) => self.start(view, at),
-            None => self.report(view),
+        match self.due_schedule_time(view) {
+            Some(at) => self.start_job(view, at),
+            None => self.update_status(view),
         }
     }
 
-    /// The start that is due and not too late.
-    fn due(&mut self, view: &View<'_>) -> Option<UnixSeconds> {
-        let (wall, spec) = (Wall::of(view.config), self.cron.spec.clone());
+    /// The schedule time that is due and within the starting deadline.
+    fn due_schedule_time(&mut self, view: &ControllerView<'_>) -> Option<UnixSeconds> {
+        let (epoch, spec) = (WallEpoch::from_config(view.config), self.cron.spec.clone());
         let schedule = match spec.times() {
             Ok(schedule) => schedule,
-            Err(why) => {
-                let text = format!("unparseable schedule: {:?} : {why}", spec.schedule);
-                self.voice.warn("UnparseableSchedule", text);
+            Err(error) => {
+                let text = format!("unparseable schedule: {:?} : {error}", spec.schedule);
+                self.events.warn("UnparseableSchedule", text);
                 return None;
             }
         };
-        let (since, now) = (since(wall, &self.cron), wall.unix(view.now));
-        let starts =
-            match schedule_times::starts(&schedule, since, spec.starting_deadline_seconds, now) {
-                Ok(starts) => starts,
-                Err(why) => {
-                    self.voice.warn(
-                        "InvalidSchedule",
-                        format!("invalid schedule: {} : {why}", spec.schedule),
-                    );
-                    return None;
-                }
-            };
-        self.after = until_next(view, &self.cron);
+        let (since, now) = (last_schedule_or_creation(epoch, &self.cron), epoch.to_unix(view.now));
+        let starts = match schedule_times::due_schedules(
+            &schedule,
+            since,
+            spec.starting_deadline_seconds,
+            now,
+        ) {
+            Ok(starts) => starts,
+            Err(error) => {
+                self.events.warn(
+                    "InvalidSchedule",
+                    format!("invalid schedule: {} : {error}", spec.schedule),
+                );
+                return None;
+            }
+        };
+        self.requeue_after = time_until_next_schedule(view, &self.cron);
         let at = starts.recent?;
-        if starts.missed == Missed::Many {
+        if starts.missed == MissedSchedules::Many {
             let text = "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew";
-            self.voice.warn("TooManyMissedTimes", text.to_owned());
+            self.events.warn("TooManyMissedTimes", text.to_owned());
         }
         let late = spec.starting_deadline_seconds.is_some_and(|seconds| {
-            wall.time(at).0 + Span::secs(u64::try_from(wrap_like_go_duration(seconds)).unwrap_or(0))
+            epoch.to_sim_time(at).0
+                + Span::secs(u64::try_from(wrap_like_go_duration(seconds)).unwrap_or(0))
                 < view.now.0
         });
         if late {
-            let text = format!("Missed scheduled time to start a job: {}", spelled_out(at));
-            self.voice.warn("MissSchedule", text);
+            let text = format!("Missed scheduled time to start a job: {}", format_rfc1123(at));
+            self.events.warn("MissSchedule", text);
             return None;
         }
         let name = job_name(&self.cron, at);
         let status = &self.cron.status;
-        let done = status.last_schedule_time == Some(wall.time(at))
+        let done = status.last_schedule_time == Some(epoch.to_sim_time(at))
             || status.active.iter().any(|job| job.name == name);
         if !done
             && spec.concurrency_policy == ConcurrencyPolicy::Forbid
             && !status.active.is_empty()
         {
             let text = "Not starting job because prior execution is running and concurrency policy is Forbid";
-            self.voice.say("JobAlreadyActive", text.to_owned());
+            self.events.say("JobAlreadyActive", text.to_owned());
             return None;
         }
         (!done).then_some(at)
     }
 
-    fn start(mut self: Box<Self>, view: &View<'_>, at: UnixSeconds) -> Step {
+    fn start_job(mut self: Box<Self>, view: &ControllerView<'_>, at: UnixSeconds) -> CronJobPlan {
         let active = &self.cron.status.active;
         if self.cron.spec.concurrency_policy != ConcurrencyPolicy::Replace || active.is_empty() {
-            return self.create(view, at);
+            return self.create_job(view, at);
         }
-        self.delete = active.iter().map(|job| (job.name.clone(), job.uid)).collect();
-        let calls = self.delete.iter().map(|(name, _)| self.delete_job(name)).collect();
-        self.ask(calls, Phase::Replace(at))
+        self.to_delete = active.iter().map(|job| (job.name.clone(), job.uid)).collect();
+        let calls = self.to_delete.iter().map(|(name, _)| self.delete_job(name)).collect();
+        self.send_calls(calls, CronJobPhase::Replace(at))
     }
 
-    fn create(self: Box<Self>, _view: &View<'_>, at: UnixSeconds) -> Step {
-        let call = ApiCall::Create { object: job_for(&self.cron, at).into() };
-        self.ask(vec![call], Phase::Create(at))
+    fn create_job(self: Box<Self>, _view: &ControllerView<'_>, at: UnixSeconds) -> CronJobPlan {
+        let call = ApiCall::Create { object: job_from_template(&self.cron, at).into() };
+        self.send_calls(vec![call], CronJobPhase::Create(at))
     }
 
-    fn created(mut self: Box<Self>, view: &View<'_>, at: UnixSeconds, answers: &[Answer]) -> Step {
-        match answers.first() {
+    fn on_job_created(
+        mut self: Box<Self>,
+        view: &ControllerView<'_>,
+        at: UnixSeconds,
+        results: &[CallResult],
+    ) -> CronJobPlan {
+        match results.first() {
             Some(Ok(_)) => {
-                let job = answers.first().and_then(answered_object).cloned();
+                let job = results.first().and_then(response_object).cloned();
                 let name = job.as_ref().map(|job| job.meta().name.clone()).unwrap_or_default();
-                self.voice.say("SuccessfulCreate", format!("Created job {name}"));
-                self.started(view, at, job.as_ref())
+                self.events.say("SuccessfulCreate", format!("Created job {name}"));
+                self.record_job_started(view, at, job.as_ref())
             }
             Some(Err(status)) if status.reason == StatusReason::AlreadyExists => {
                 let name = job_name(&self.cron, at);
                 let key = ObjectKey::new(self.cron.metadata.namespace.clone(), name);
-                self.ask(vec![ApiCall::Get { kind: Kind::Job, key }], Phase::Compare(at))
+                self.send_calls(
+                    vec![ApiCall::Get { kind: Kind::Job, key }],
+                    CronJobPhase::Compare(at),
+                )
             }
             Some(Err(status)) => {
                 if !is_namespace_terminating(status) {
-                    self.voice
+                    self.events
                         .warn("FailedCreate", format!("Error creating job: {}", status.message));
                 }
                 self.failed = true;
-                self.report(view)
+                self.update_status(view)
             }
-            None => Plan::retry(),
+            None => ReconcilePlan::retry(),
         }
     }
 
-    /// Somebody made that Job: the controller itself before it could write it down, or another.
-    fn compared(self: Box<Self>, view: &View<'_>, at: UnixSeconds, answers: &[Answer]) -> Step {
-        let Some(job) = answers.first().and_then(answered_object).cloned() else {
-            return Plan::retry().saying(self.voice.said);
+    /// The Job was created either by another client, or by an earlier sync that failed to update the status.
+    fn on_existing_job_fetched(
+        self: Box<Self>,
+        view: &ControllerView<'_>,
+        at: UnixSeconds,
+        results: &[CallResult],
+    ) -> CronJobPlan {
+        let Some(job) = results.first().and_then(response_object).cloned() else {
+            return ReconcilePlan::retry().saying(self.events.said);
         };
-        let own = job.meta().controller().is_some_and(|it| it.uid == self.cron.metadata.uid);
-        if own && !is_active(&self.cron, job.meta().uid) {
-            return self.started(view, at, Some(&job));
+        let owned =
+            job.meta().controller().is_some_and(|owner| owner.uid == self.cron.metadata.uid);
+        if owned && !is_active(&self.cron, job.meta().uid) {
+            return self.record_job_started(view, at, Some(&job));
         }
-        self.report(view)
+        self.update_status(view)
     }
 
-    fn started(
+    fn record_job_started(
         mut self: Box<Self>,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         at: UnixSeconds,
         job: Option<&Object>,
-    ) -> Step {
+    ) -> CronJobPlan {
         let status = &mut self.cron.status;
         status.active.extend(job.map(|job| ObjectReference::to(Kind::Job, job.meta())));
-        status.last_schedule_time = Some(Wall::of(view.config).time(at));
-        self.after = until_next(view, &self.cron);
-        self.report(view)
+        status.last_schedule_time = Some(WallEpoch::from_config(view.config).to_sim_time(at));
+        self.requeue_after = time_until_next_schedule(view, &self.cron);
+        self.update_status(view)
     }
 
-    fn report(self: Box<Self>, _view: &View<'_>) -> Step {
-        if self.cron.status == self.known.status {
+    fn update_status(self: Box<Self>, _view: &ControllerView<'_>) -> CronJobPlan {
+        if self.cron.status == self.cached.status {
             let failed = self.failed;
-            return self.end(failed);
+            return self.finish(failed);
         }
-        let call = ApiCall::Update { object: self.cron.clone().into(), part: Part::Status };
-        self.ask(vec![call], Phase::Report)
+        let call = ApiCall::Update { object: self.cron.clone().into(), part: ObjectPart::Status };
+        self.send_calls(vec![call], CronJobPhase::UpdateStatus)
     }
 
-    fn end(self: Box<Self>, failed: bool) -> Step {
+    fn finish(self: Box<Self>, failed: bool) -> CronJobPlan {
         if failed {
-            return Plan::retry().saying(self.voice.said);
+            return ReconcilePlan::retry().saying(self.events.said);
         }
-        Plan { calls: Vec::new(), events: self.voice.said, next: Next::Done { after: self.after } }
+        ReconcilePlan {
+            calls: Vec::new(),
+            events: self.events.said,
+            next: NextStep::Done { after: self.requeue_after },
+        }
     }
 }
 
@@ -341,27 +382,26 @@ fn is_active(cron: &CronJob, uid: Uid) -> bool {
     cron.status.active.iter().any(|job| job.uid == uid)
 }
 
-/// The condition with which a Job ended.
-fn ended(job: &Job) -> Option<&Str> {
-    let over = |it: &&crate::api::Condition| {
-        (it.kind == COMPLETE || it.kind == FAILED) && it.status == true.into()
+fn finished_condition(job: &Job) -> Option<&Str> {
+    let finished = |condition: &&crate::api::Condition| {
+        (condition.kind == COMPLETE || condition.kind == FAILED) && condition.status == true.into()
     };
-    job.status.conditions.0.iter().find(over).map(|it| &it.kind)
+    job.status.conditions.0.iter().find(finished).map(|condition| &condition.kind)
 }
 
-/// Earlier started first, equally early ones by name; those that have not started last.
+/// Orders by start time, then by name. Jobs that have not started sort last.
 #[must_use]
-pub fn by_start(a: &Job, b: &Job) -> Ordering {
+pub fn compare_by_start_time(a: &Job, b: &Job) -> Ordering {
     let start = |job: &Job| (job.status.start_time.is_none(), job.status.start_time);
     start(a).cmp(&start(b)).then_with(|| a.metadata.name.cmp(&b.metadata.name))
 }
 
-/// The name of the Job for a time; the schedule's finest step is a minute.
+/// The Job name for a schedule time. Schedules have a resolution of one minute.
 fn job_name(cron: &CronJob, at: UnixSeconds) -> Str {
     format!("{}-{}", cron.metadata.name, at / 60).into()
 }
 
-fn job_for(cron: &CronJob, at: UnixSeconds) -> Job {
+fn job_from_template(cron: &CronJob, at: UnixSeconds) -> Job {
     let template = &cron.spec.job_template;
     let zone =
         TimeZone::named(cron.spec.time_zone.as_deref().unwrap_or_default()).unwrap_or_default();
@@ -369,7 +409,10 @@ fn job_for(cron: &CronJob, at: UnixSeconds) -> Job {
         name: job_name(cron, at),
         namespace: cron.metadata.namespace.clone(),
         labels: template.metadata.labels.clone(),
-        annotations: template.metadata.annotations.with(SCHEDULED, stamp(at, &zone)),
+        annotations: template
+            .metadata
+            .annotations
+            .with(SCHEDULED_ANNOTATION, format_rfc3339(at, &zone)),
         owner_references: vec![owner_reference(Kind::CronJob, &cron.metadata)].into(),
         ..ObjectMeta::default()
     };
@@ -377,12 +420,12 @@ fn job_for(cron: &CronJob, at: UnixSeconds) -> Job {
 }
 
 /// RFC 1123 in UTC: `Thu, 19 May 2016 10:00:00 +0000`.
-fn spelled_out(at: UnixSeconds) -> String {
+fn format_rfc1123(at: UnixSeconds) -> String {
     const DAYS: [&str; 7] = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
     const MONTHS: [&str; 12] =
         ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
-    let name = |of: &[&'static str], place: i64| {
-        usize::try_from(place).ok().and_then(|place| of.get(place).copied()).unwrap_or_default()
+    let name = |names: &[&'static str], index: i64| {
+        usize::try_from(index).ok().and_then(|index| names.get(index).copied()).unwrap_or_default()
     };
     let (days, second) = (at.div_euclid(86_400), at.rem_euclid(86_400));
     let (year, month, day) = date(days);
@@ -392,7 +435,7 @@ fn spelled_out(at: UnixSeconds) -> String {
 }
 
 /// RFC 3339 with the offset of the zone.
-fn stamp(at: UnixSeconds, zone: &TimeZone) -> String {
+fn format_rfc3339(at: UnixSeconds, zone: &TimeZone) -> String {
     let (local, offset) = (zone.local(at), zone.at(at).seconds / 60);
     let (year, month, day) = date(local.div_euclid(86_400));
     let second = local.rem_euclid(86_400);

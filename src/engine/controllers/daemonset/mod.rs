@@ -1,11 +1,11 @@
 //! DaemonSet controller: runs a pod on every eligible node.
 //!
-//! It makes a pod for each such node and leaves the binding to the scheduler; the pod's affinity
-//! names the node. One look: claim, find the revision of the template, make and delete what differs,
-//! then the next step of an update, the history, the status.
+//! Each pod names its node in its node affinity, and the scheduler binds it. A sync claims pods, finds the
+//! current revision, creates and deletes pods, advances any rolling update, prunes the history and updates
+//! the status.
 //!
-//! Soft state: what was made or deleted and is not yet seen in the cache, how long failed pods
-//! must wait, and the counts. A restarted controller looks at a fresh list.
+//! Soft state: expectations, the backoff of failed pods, and cached status counts. A restarted controller
+//! starts from a fresh list.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -31,133 +31,147 @@ use crate::client::BackOff;
 use crate::kernel::{OrderedMap, Span};
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View};
+use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::expectations::Expectations;
-use super::informers::Change;
-use super::pod_control::{concerned, matters, owner_of};
+use super::informers::InformerEvent;
+use super::pod_control::{affected_owners, is_relevant_pod_change, owner_of};
 
-use node_eligibility::Eligibility;
-use sync::Memory;
-pub use sync::SyncState;
+use node_eligibility::NodeEligibility;
+use sync::DaemonSetSoftState;
+pub use sync::DaemonSetSync;
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_daemonset::*;
 
-/// How long a failed pod stays at first, and at most.
+/// The initial and maximum backoff before a failed pod is replaced.
 /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/app/apps.go
 /// (`startDaemonSetController`).
-const FAILED_PODS: (Span, Span) = (Span::secs(1), Span::mins(15));
+const FAILED_POD_BACKOFF: (Span, Span) = (Span::secs(1), Span::mins(15));
 
 /// The DaemonSet controller.
 #[derive(Clone, Debug)]
 pub struct DaemonSetController {
-    memory: Memory,
+    state: DaemonSetSoftState,
 }
 
 impl Controller for DaemonSetController {
     type Key = ObjectKey;
-    type Progress = Box<SyncState>;
+    type Progress = Box<DaemonSetSync>;
 
     const NAME: &'static str = "daemonset-controller";
     const ACCOUNT: &'static str = "daemon-set-controller";
     const KINDS: &'static [Kind] = &[Kind::DaemonSet, Kind::Pod, Kind::Node];
 
     fn new(_config: &Config) -> Self {
-        let failed = BackOff::new(FAILED_PODS.0, FAILED_PODS.1);
-        let (expectations, tallies) = (Expectations::default(), OrderedMap::new());
-        DaemonSetController { memory: Memory { expectations, failed, tallies } }
+        let failed_pods_backoff = BackOff::new(FAILED_POD_BACKOFF.0, FAILED_POD_BACKOFF.1);
+        let (expectations, status_caches) = (Expectations::default(), OrderedMap::new());
+        DaemonSetController {
+            state: DaemonSetSoftState { expectations, failed_pods_backoff, status_caches },
+        }
     }
 
     fn workers(config: &Config) -> u32 {
         config.concurrent_daemonset_syncs
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if let Some((old, new)) = change.of::<Pod>() {
-            self.pod_changed(view, (old, new), queue);
+            self.on_pod_changed(view, (old, new), queue);
         } else if let Some((old, new)) = change.of::<Node>() {
-            self.node_changed(view, (old, new), queue);
+            self.on_node_changed(view, (old, new), queue);
         } else if let Some((old, new)) = change.of::<DaemonSet>() {
-            let another =
+            let is_replaced =
                 |old: &DaemonSet| new.is_none_or(|new| new.metadata.uid != old.metadata.uid);
-            if let Some(old) = old.filter(|old| another(old)) {
-                self.memory.expectations.forget(&old.key());
-                self.memory.tallies.remove(&old.metadata.uid);
+            if let Some(old) = old.filter(|old| is_replaced(old)) {
+                self.state.expectations.forget(&old.key());
+                self.state.status_caches.remove(&old.metadata.uid);
             }
             queue.add(change.key());
         }
     }
 
-    fn looks_through(&self, view: &View<'_>, key: &ObjectKey) -> usize {
+    fn looks_through(&self, view: &ControllerView<'_>, key: &ObjectKey) -> usize {
         let set = view.caches.get::<DaemonSet>(key);
         let pods = set.map_or(0, |set| view.caches.count_controlled_by::<Pod>(set.metadata.uid));
         pods + view.caches.all::<Node>().len()
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Box<SyncState>> {
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ObjectKey,
+    ) -> ReconcilePlan<Box<DaemonSetSync>> {
         match view.caches.get::<DaemonSet>(key) {
-            Some(set) => SyncState::begin(view, &mut self.memory, set),
+            Some(set) => DaemonSetSync::begin(view, &mut self.state, set),
             None => {
-                self.memory.expectations.forget(key);
-                Plan::done()
+                self.state.expectations.forget(key);
+                ReconcilePlan::done()
             }
         }
     }
 
     fn resume(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         _key: &ObjectKey,
-        look: Box<SyncState>,
-        answers: Vec<Answer>,
-    ) -> Plan<Box<SyncState>> {
-        look.answered(view, &mut self.memory, &answers)
+        sync: Box<DaemonSetSync>,
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<Box<DaemonSetSync>> {
+        sync.resume(view, &mut self.state, &answers)
     }
 }
 
 impl DaemonSetController {
-    fn pod_changed(
+    fn on_pod_changed(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         (old, new): (Option<&Arc<Pod>>, Option<&Arc<Pod>>),
-        queue: &mut Queue<'_, ObjectKey>,
+        queue: &mut QueueHandle<'_, ObjectKey>,
     ) {
-        if !matters(old, new) {
+        if !is_relevant_pod_change(old, new) {
             return;
         }
-        let set_of = |pod: &Pod| {
-            pod.metadata.controller().filter(|own| own.kind == Kind::DaemonSet).map(|own| own.uid)
+        let owner_uid = |pod: &Pod| {
+            pod.metadata
+                .controller()
+                .filter(|owner| owner.kind == Kind::DaemonSet)
+                .map(|owner| owner.uid)
         };
-        if let Some((pod, tally)) =
-            old.and_then(|pod| Some((pod, self.memory.tallies.get_mut(&set_of(pod)?)?)))
+        if let Some((pod, cache)) =
+            old.and_then(|pod| Some((pod, self.state.status_caches.get_mut(&owner_uid(pod)?)?)))
         {
-            tally.remove(pod);
+            cache.remove(pod);
         }
-        if let Some((pod, tally)) =
-            new.and_then(|pod| Some((pod, self.memory.tallies.get_mut(&set_of(pod)?)?)))
+        if let Some((pod, cache)) =
+            new.and_then(|pod| Some((pod, self.state.status_caches.get_mut(&owner_uid(pod)?)?)))
         {
-            tally.add(pod);
+            cache.add(pod);
         }
         if let Some(pod) = new.or(old)
             && let Some(key) = owner_of::<DaemonSet>(view, &pod.metadata)
         {
-            let goes = new.is_none_or(|pod| pod.metadata.is_terminating());
-            if goes {
-                self.memory.expectations.deletion_observed(&key, pod.metadata.uid);
+            let is_deleted = new.is_none_or(|pod| pod.metadata.is_terminating());
+            if is_deleted {
+                self.state.expectations.deletion_observed(&key, pod.metadata.uid);
             } else if old.is_none() {
-                self.memory.expectations.creation_observed(&key);
+                self.state.expectations.creation_observed(&key);
             }
         }
-        let keys = concerned::<DaemonSet>(view, (old, new), |set| &set.spec.selector);
+        let keys = affected_owners::<DaemonSet>(view, (old, new), |set| &set.spec.selector);
         keys.into_iter().for_each(|key| queue.add(key));
     }
 
-    /// A node concerns the sets that it suits now and did not before, or the other way round.
-    fn node_changed(
+    /// Enqueues the DaemonSets for which the node's eligibility changed.
+    fn on_node_changed(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         (old, new): (Option<&Arc<Node>>, Option<&Arc<Node>>),
-        queue: &mut Queue<'_, ObjectKey>,
+        queue: &mut QueueHandle<'_, ObjectKey>,
     ) {
         if let (Some(old), Some(new)) = (old, new)
             && old.metadata.labels == new.metadata.labels
@@ -166,16 +180,19 @@ impl DaemonSetController {
             return;
         }
         if let Some(node) = new.or(old) {
-            self.memory.tallies.values_mut().for_each(|tally| tally.touch(&node.metadata.name));
+            self.state
+                .status_caches
+                .values_mut()
+                .for_each(|cache| cache.mark_stale(&node.metadata.name));
         }
         for set in view.caches.all::<DaemonSet>().iter() {
-            let eligibility = Eligibility::of(&set.spec.template.spec);
-            let concerns = match (old, new) {
+            let eligibility = NodeEligibility::of(&set.spec.template.spec);
+            let affected = match (old, new) {
                 (Some(old), Some(new)) => eligibility.is_affected(old, new),
                 (Some(node), None) | (None, Some(node)) => eligibility.verdict(node).run,
                 (None, None) => false,
             };
-            if concerns {
+            if affected {
                 queue.add(set.key());
             }
         }

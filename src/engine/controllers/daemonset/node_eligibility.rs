@@ -1,7 +1,7 @@
 //! Decides which nodes should run a DaemonSet's pod, and builds the pod for a node.
 //!
-//! Resources and ports do not count: the pod is made and waits, so that people see what it lacks.
-//! Neither does a cordon, nor a node that is not ready: such pods keep the node itself working.
+//! Resources and ports are ignored: the pod is created and stays pending, which shows users what is missing.
+//! Cordons and node readiness are ignored too, because the node itself depends on daemon pods.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/daemon/daemon_controller.go
 //! (`NodeShouldRunDaemonPod`), pkg/controller/daemon/util/daemonset_util.go.
@@ -23,62 +23,69 @@ use crate::api::{
 use super::super::controller_ref_manager::owner_reference;
 use super::super::controller_revisions::LABEL_REVISION;
 
+#[doc(hidden)]
+pub use crate::aliases::controllers_daemonset_node_eligibility::*;
+
 /// Taint: the node's network is not set up. Source: kubernetes/api:core/v1/well_known_taints.go.
 const TAINT_NETWORK_UNAVAILABLE: Str = arcstr::literal!("node.kubernetes.io/network-unavailable");
-/// Label: how often the template had changed when the pod was made.
+/// The label that holds the template generation at pod creation.
 /// Source: kubernetes/api:extensions/v1beta1/types.go `DaemonSetTemplateGenerationKey`.
 const LABEL_TEMPLATE_GENERATION: Str = arcstr::literal!("pod-template-generation");
-/// The one node field that selectors can name.
+/// The only node field that selectors support.
 const NAME_FIELD: Str = arcstr::literal!("metadata.name");
 
-/// What a DaemonSet's pods demand of a node, read once.
+/// The precomputed node requirements of a DaemonSet's pods.
 #[derive(Clone, Debug)]
-pub struct Eligibility {
+pub struct NodeEligibility {
     node_name: Str,
     affinity: RequiredNodeAffinity,
     tolerations: Arc<[Toleration]>,
 }
 
-/// Whether a node suits.
+/// Whether a node should run the daemon pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Verdict {
-    /// A pod shall be made there.
+pub struct EligibilityResult {
+    /// A pod should be created on the node.
     pub run: bool,
-    /// A pod that is there may stay.
+    /// An existing pod may keep running.
     pub keep: bool,
 }
 
-impl Eligibility {
-    /// What the template demands.
+impl NodeEligibility {
+    /// Extracts the node requirements from the pod template.
     #[must_use]
     pub fn of(template: &PodSpec) -> Self {
-        Eligibility {
+        NodeEligibility {
             node_name: template.node_name.clone(),
             affinity: RequiredNodeAffinity::of(template),
-            tolerations: tolerations(template),
+            tolerations: daemon_tolerations(template),
         }
     }
 
-    /// Whether `node` suits.
+    /// Evaluates the requirements against `node`.
     #[must_use]
-    pub fn verdict(&self, node: &Node) -> Verdict {
+    pub fn verdict(&self, node: &Node) -> EligibilityResult {
         let (name, labels) = (&node.metadata.name, &node.metadata.labels);
-        let chosen = self.node_name.is_empty() || self.node_name == *name;
-        if !chosen || !self.affinity.matches(name, labels) {
-            return Verdict { run: false, keep: false };
+        let name_matches = self.node_name.is_empty() || self.node_name == *name;
+        if !name_matches || !self.affinity.matches(name, labels) {
+            return EligibilityResult { run: false, keep: false };
         }
-        let bad = |considered: fn(TaintEffect) -> bool| {
+        let has_untolerated = |considered: fn(TaintEffect) -> bool| {
             let taints = &node.spec.taints;
-            find_untolerated(taints, &self.tolerations, false, |it| considered(it.effect)).is_some()
+            find_untolerated(taints, &self.tolerations, false, |taint| considered(taint.effect))
+                .is_some()
         };
-        if bad(TaintEffect::forbids_placing) {
-            // A pod that is there stays unless a taint drives it away.
-            return Verdict { run: false, keep: !bad(|effect| effect == TaintEffect::NoExecute) };
+        if has_untolerated(TaintEffect::forbids_placing) {
+            // An existing pod keeps running unless a NoExecute taint evicts it.
+            return EligibilityResult {
+                run: false,
+                keep: !has_untolerated(|effect| effect == TaintEffect::NoExecute),
+            };
         }
-        Verdict { run: true, keep: true }
+        EligibilityResult { run: true, keep: true }
     }
 
-    /// Whether a change of a node changes the verdict.
+    /// Whether a node update changes the node's eligibility.
     #[must_use]
     pub fn is_affected(&self, old: &Node, new: &Node) -> bool {
         (old.metadata.labels != new.metadata.labels || old.spec.taints != new.spec.taints)
@@ -86,9 +93,9 @@ impl Eligibility {
     }
 }
 
-/// The template's tolerations and those that every such pod gets.
-fn tolerations(template: &PodSpec) -> Arc<[Toleration]> {
-    let mut all = template.tolerations.to_vec();
+/// The template's tolerations plus the default DaemonSet tolerations.
+fn daemon_tolerations(template: &PodSpec) -> Arc<[Toleration]> {
+    let mut tolerations = template.tolerations.to_vec();
     let host =
         template.host_network.then_some((TAINT_NETWORK_UNAVAILABLE, TaintEffect::NoSchedule));
     let added = [
@@ -106,27 +113,32 @@ fn tolerations(template: &PodSpec) -> Arc<[Toleration]> {
             effect: Some(effect),
             ..Toleration::default()
         };
-        let same = |known: &Toleration| {
-            let of = |it: &Toleration| {
-                (it.key.clone(), it.operator.clone(), it.value.clone(), it.effect)
+        let same = |existing: &Toleration| {
+            let identity = |toleration: &Toleration| {
+                (
+                    toleration.key.clone(),
+                    toleration.operator.clone(),
+                    toleration.value.clone(),
+                    toleration.effect,
+                )
             };
-            of(known) == of(&new)
+            identity(existing) == identity(&new)
         };
-        // One that is for a time only is for ever now.
-        match all.iter_mut().find(|known| same(known)) {
-            Some(known) => *known = new,
-            None => all.push(new),
+        // Replacing a matching toleration removes its `tolerationSeconds`.
+        match tolerations.iter_mut().find(|existing| same(existing)) {
+            Some(existing) => *existing = new,
+            None => tolerations.push(new),
         }
     }
-    all.into()
+    tolerations.into()
 }
 
-/// The pods of a DaemonSet but for their nodes, made once for all of them.
+/// Builds a DaemonSet's per-node pods from a shared prototype.
 #[derive(Clone, Debug)]
-pub struct Mould(Pod);
+pub struct DaemonPodBuilder(Pod);
 
-impl Mould {
-    /// Pods of the present template, whose revision has this hash.
+impl DaemonPodBuilder {
+    /// `hash` is the hash of the current revision.
     #[must_use]
     pub fn new(set: &DaemonSet, hash: &Str) -> Self {
         let template = &set.spec.template;
@@ -143,11 +155,11 @@ impl Mould {
             ..ObjectMeta::default()
         };
         let mut spec = template.spec.clone();
-        spec.tolerations = tolerations(&spec);
-        Mould(Pod { metadata, spec, ..Pod::default() })
+        spec.tolerations = daemon_tolerations(&spec);
+        DaemonPodBuilder(Pod { metadata, spec, ..Pod::default() })
     }
 
-    /// The pod of one node: the scheduler binds it there, since no other node fits.
+    /// Builds a pod that is pinned to `node` by node affinity.
     #[must_use]
     pub fn pod_for(&self, node: &Str) -> Pod {
         let mut pod = self.0.clone();
@@ -158,23 +170,24 @@ impl Mould {
         };
         let term = NodeSelectorTerm { match_expressions: Vec::new(), match_fields: vec![by_name] };
         let mut affinity: Affinity = pod.spec.affinity.as_deref().cloned().unwrap_or_default();
-        let of_node = affinity.node_affinity.get_or_insert_default();
-        of_node.required_during_scheduling_ignored_during_execution =
+        let node_affinity = affinity.node_affinity.get_or_insert_default();
+        node_affinity.required_during_scheduling_ignored_during_execution =
             Some(NodeSelector { node_selector_terms: vec![term] });
         pod.spec.affinity = Some(Arc::new(affinity));
         pod
     }
 }
 
-/// The node that a pod is on or is meant for; none when it is no pod of a DaemonSet.
+/// The node that the pod is bound to, or pinned to by node affinity.
 #[must_use]
 pub fn target_node(pod: &Pod) -> Option<&Str> {
     if !pod.spec.node_name.is_empty() {
         return Some(&pod.spec.node_name);
     }
-    let of_node = pod.spec.affinity.as_ref()?.node_affinity.as_ref()?;
-    let required = of_node.required_during_scheduling_ignored_during_execution.as_ref()?;
+    let node_affinity = pod.spec.affinity.as_ref()?.node_affinity.as_ref()?;
+    let required = node_affinity.required_during_scheduling_ignored_during_execution.as_ref()?;
     let mut fields = required.node_selector_terms.iter().flat_map(|term| &term.match_fields);
-    let named = fields.find(|it| it.key == NAME_FIELD && it.operator == Operator::In)?;
-    if let [name] = named.values.as_slice() { Some(name) } else { None }
+    let requirement =
+        fields.find(|field| field.key == NAME_FIELD && field.operator == Operator::In)?;
+    if let [name] = requirement.values.as_slice() { Some(name) } else { None }
 }

@@ -5,36 +5,36 @@
 use crate::api::DaemonSet;
 use crate::api::daemon_set::DaemonSetStatus;
 
-/// Numbers of nodes: of one, or the sum of many.
+/// Status counts for one node, or summed over several.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Counts {
-    /// That should have a pod.
+pub(super) struct NodeCounts {
+    /// Nodes that should run a pod.
     pub(super) desired: i32,
-    /// That should, and have one.
+    /// Nodes that should run a pod and do.
     pub(super) current: i32,
-    /// Of these: whose pod is ready, has been so for long enough, is of the present revision.
+    /// The subsets of `current` whose pod is ready, available, and up to date.
     pub(super) ready: i32,
     pub(super) available: i32,
     pub(super) updated: i32,
-    /// That have a pod, and should not.
+    /// Nodes that run a pod but should not.
     pub(super) misscheduled: i32,
 }
 
-/// How things stand on one node.
+/// The state of a DaemonSet on one node.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Standing {
-    pub(super) counts: Counts,
-    /// A pod may have to come or go.
-    pub(super) is_unsettled: bool,
-    /// A pod is of an older revision.
+pub(super) struct DaemonNodeState {
+    pub(super) counts: NodeCounts,
+    /// A pod may need to be created or deleted.
+    pub(super) needs_sync: bool,
+    /// A pod has an older revision.
     pub(super) is_outdated: bool,
-    /// A pod becomes available by time alone.
-    pub(super) waits: bool,
+    /// A pod is ready but waiting for `minReadySeconds`.
+    pub(super) awaits_min_ready: bool,
 }
 
-impl Counts {
-    /// A part of the sum was `old` and is `new`.
-    pub(super) const fn replace(&mut self, old: Counts, new: Counts) {
+impl NodeCounts {
+    /// Replaces one node's contribution to the sum.
+    pub(super) const fn replace(&mut self, old: NodeCounts, new: NodeCounts) {
         self.desired += new.desired - old.desired;
         self.current += new.current - old.current;
         self.ready += new.ready - old.ready;
@@ -43,17 +43,22 @@ impl Counts {
         self.misscheduled += new.misscheduled - old.misscheduled;
     }
 
-    /// The status with these numbers; a generation that was not `acted` on yet is not called observed.
-    pub(super) fn status(self, set: &DaemonSet, collisions: i32, acted: bool) -> DaemonSetStatus {
-        let known = &set.status;
+    /// Builds the status. `observedGeneration` advances only if `generation_observed` is set.
+    pub(super) fn status(
+        self,
+        set: &DaemonSet,
+        collisions: i32,
+        generation_observed: bool,
+    ) -> DaemonSetStatus {
+        let previous = &set.status;
         DaemonSetStatus {
-            observed_generation: if acted {
+            observed_generation: if generation_observed {
                 set.metadata.generation
             } else {
-                known.observed_generation
+                previous.observed_generation
             },
-            collision_count: known.collision_count.or((collisions > 0).then_some(collisions)),
-            conditions: known.conditions.clone(),
+            collision_count: previous.collision_count.or((collisions > 0).then_some(collisions)),
+            conditions: previous.conditions.clone(),
             desired_number_scheduled: self.desired,
             current_number_scheduled: self.current,
             number_ready: self.ready,

@@ -11,49 +11,51 @@ use crate::api::{DaemonSet, IntOrString, Node, Pod, PodPhase, Str, Time};
 
 use super::super::controller_revisions::LABEL_REVISION;
 use super::super::replicaset::status::is_available;
-use super::node_eligibility::{Eligibility, Verdict, target_node};
-use super::per_node_status::{Counts, Standing};
+use super::node_eligibility::{EligibilityResult, NodeEligibility, target_node};
+use super::per_node_status::{DaemonNodeState, NodeCounts};
 
-/// The pod of the present template, and the one of an older.
+#[doc(hidden)]
+pub use crate::aliases::controllers_daemonset_plan_pod_changes::*;
+
+/// A node's pod of the current revision and its pod of an older one.
 type NewAndOld = (Option<Arc<Pod>>, Option<Arc<Pod>>);
 
-/// A pod, and the node that it is on or meant for.
-type Placed<'a> = (&'a Str, &'a Arc<Pod>);
+/// A pod and its target node.
+type NodePod<'a> = (&'a Str, &'a Arc<Pod>);
 
-/// What is known of a DaemonSet, its nodes and its pods at one moment.
+/// A snapshot of a DaemonSet, its nodes and its pods.
 #[derive(Debug)]
-pub struct Survey<'a> {
+pub struct DaemonSetSnapshot<'a> {
     set: &'a DaemonSet,
-    /// The hash of the present revision.
+    /// The hash of the current revision.
     hash: Str,
     now: Time,
-    /// Each node, and whether it suits.
-    nodes: Vec<(&'a Arc<Node>, Verdict)>,
-    /// The pods, by the nodes that they are on or meant for, and by age.
-    pods: Vec<Placed<'a>>,
+    nodes: Vec<(&'a Arc<Node>, EligibilityResult)>,
+    /// Sorted by target node, then by age.
+    pods: Vec<NodePod<'a>>,
 }
 
-/// Pods to make and to delete.
+/// Pods to create and delete.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Changes {
-    /// The nodes that get a pod.
+pub struct DaemonPodChanges {
+    /// The nodes to create a pod on.
     pub create: Vec<Str>,
-    /// Pods that go.
+    /// The pods to delete.
     pub delete: Vec<Arc<Pod>>,
-    /// Pods among them that have ended by themselves, in the order of their nodes.
+    /// Terminated pods, in node order.
     pub ended: Vec<Arc<Pod>>,
 }
 
-impl Changes {
-    /// The same by names: two views of one pod may differ in what does not matter here.
+impl DaemonPodChanges {
+    /// The changes as names only, for comparisons that ignore pod contents.
     pub(super) fn names(&self) -> [Vec<Str>; 3] {
         let names = |pods: &[Arc<Pod>]| pods.iter().map(|pod| pod.metadata.name.clone()).collect();
         [self.create.clone(), names(&self.delete), names(&self.ended)]
     }
 }
 
-impl<'a> Survey<'a> {
-    /// Looks at every node once.
+impl<'a> DaemonSetSnapshot<'a> {
+    /// Evaluates the eligibility of every node.
     pub fn new(
         set: &'a DaemonSet,
         hash: Str,
@@ -61,35 +63,38 @@ impl<'a> Survey<'a> {
         pods: impl Iterator<Item = &'a Arc<Pod>>,
         now: Time,
     ) -> Self {
-        let eligibility = Eligibility::of(&set.spec.template.spec);
+        let eligibility = NodeEligibility::of(&set.spec.template.spec);
         let nodes = nodes.map(|node| (node, eligibility.verdict(node))).collect();
-        // A pod that ended and is marked only waits for its finalizers.
-        let counts = |pod: &&Arc<Pod>| !(pod.is_terminal() && pod.metadata.is_terminating());
+        // A terminated pod that is being deleted only waits for its finalizers.
+        let is_relevant = |pod: &&Arc<Pod>| !(pod.is_terminal() && pod.metadata.is_terminating());
         let placed = |pod: &'a Arc<Pod>| target_node(pod).map(|node| (node, pod));
-        let mut pods: Vec<_> = pods.filter(counts).filter_map(placed).collect();
+        let mut pods: Vec<_> = pods.filter(is_relevant).filter_map(placed).collect();
         pods.sort_unstable_by(|(node_a, a), (node_b, b)| {
             let age = |pod: &Pod| (pod.spec.node_name.is_empty(), pod.metadata.creation_timestamp);
             let by_age = || age(a).cmp(&age(b)).then_with(|| a.metadata.name.cmp(&b.metadata.name));
             node_a.cmp(node_b).then_with(by_age)
         });
-        Survey { set, hash, now, nodes, pods }
+        DaemonSetSnapshot { set, hash, now, nodes, pods }
     }
 
-    fn on(&self, node: &Str) -> &[Placed<'a>] {
-        let first = self.pods.partition_point(|(of, _)| *of < node);
-        let count = self.pods[first..].iter().take_while(|(of, _)| *of == node).count();
+    fn pods_on(&self, node: &Str) -> &[NodePod<'a>] {
+        let first = self.pods.partition_point(|(pod_node, _)| *pod_node < node);
+        let count = self.pods[first..].iter().take_while(|(pod_node, _)| *pod_node == node).count();
         &self.pods[first..first + count]
     }
 
-    /// Each node by name, whether it suits, and its pods. Nodes and pods stand in the same order.
-    fn each_node(&self) -> impl Iterator<Item = (&'a Str, Verdict, &[Placed<'a>])> {
+    /// Yields each node's name, eligibility and pods. Relies on both lists being sorted by node name.
+    fn nodes_with_pods(
+        &self,
+    ) -> impl Iterator<Item = (&'a Str, EligibilityResult, &[NodePod<'a>])> {
         let mut rest = self.pods.as_slice();
-        self.nodes.iter().map(move |&(node, verdict)| {
+        self.nodes.iter().map(move |&(node, eligible)| {
             let name = &node.metadata.name;
-            rest = &rest[rest.iter().take_while(|(of, _)| *of < name).count()..];
-            let (own, later) = rest.split_at(rest.iter().take_while(|(of, _)| *of == name).count());
+            rest = &rest[rest.iter().take_while(|(pod_node, _)| *pod_node < name).count()..];
+            let (node_pods, later) =
+                rest.split_at(rest.iter().take_while(|(pod_node, _)| *pod_node == name).count());
             rest = later;
-            (name, verdict, own)
+            (name, eligible, node_pods)
         })
     }
 
@@ -101,63 +106,63 @@ impl<'a> Survey<'a> {
         is_available(pod, self.set.spec.min_ready_seconds, self.now)
     }
 
-    /// How many pods may be too many and how many may be missing during an update.
-    fn bounds(&self) -> (usize, usize) {
-        let wanted = self.nodes.iter().filter(|(_, verdict)| verdict.run).count();
-        self.bounds_of(i32::try_from(wanted).unwrap_or(i32::MAX))
+    /// The resolved `maxSurge` and `maxUnavailable`.
+    fn update_bounds(&self) -> (usize, usize) {
+        let desired = self.nodes.iter().filter(|(_, eligible)| eligible.run).count();
+        self.bounds_for(i32::try_from(desired).unwrap_or(i32::MAX))
     }
 
-    /// The same for a number of nodes.
-    fn bounds_of(&self, wanted: i32) -> (usize, usize) {
+    fn bounds_for(&self, desired: i32) -> (usize, usize) {
         let defaults = RollingUpdateDaemonSet::default();
         let strategy = &self.set.spec.update_strategy;
         let bounds = strategy.rolling_update.as_ref().unwrap_or(&defaults);
-        let of = |part: &IntOrString| {
-            usize::try_from(part.scaled(wanted, true).unwrap_or(0)).unwrap_or(0)
+        let resolve = |bound: &IntOrString| {
+            usize::try_from(bound.scaled(desired, true).unwrap_or(0)).unwrap_or(0)
         };
-        let (surge, unavailable) = (of(&bounds.max_surge), of(&bounds.max_unavailable));
+        let (surge, unavailable) = (resolve(&bounds.max_surge), resolve(&bounds.max_unavailable));
         (surge, if surge == 0 && unavailable == 0 { 1 } else { unavailable })
     }
 
-    /// Whether new pods run beside old ones during an update, however many nodes there are.
+    /// Whether the update strategy allows a surge, regardless of the node count.
     /// Source: kubernetes/kubernetes:pkg/controller/daemon/util/daemonset_util.go `AllowsSurge`.
-    fn surges(&self) -> bool {
+    fn allows_surge(&self) -> bool {
         self.set.spec.update_strategy.kind == UpdateStrategyType::RollingUpdate
-            && self.bounds_of(1).0 > 0
+            && self.bounds_for(1).0 > 0
     }
 
-    /// One pod on every node that suits, none on others.
+    /// Plans one pod on every eligible node and none elsewhere.
     #[must_use]
-    pub fn manage(&self) -> Changes {
-        let mut changes = Changes::default();
-        let surges = self.surges();
-        for (name, verdict, pods) in self.each_node() {
-            if verdict.run && pods.is_empty() {
+    pub fn manage(&self) -> DaemonPodChanges {
+        let mut changes = DaemonPodChanges::default();
+        let surges = self.allows_surge();
+        for (name, eligible, pods) in self.nodes_with_pods() {
+            if eligible.run && pods.is_empty() {
                 changes.create.push(name.clone());
-            } else if verdict.keep {
-                self.keep(name, (pods, verdict.run && surges, surges), &mut changes);
+            } else if eligible.keep {
+                self.plan_node(name, (pods, eligible.run && surges, surges), &mut changes);
             } else {
-                let stays = |pod: &Pod| !pod.metadata.is_terminating();
-                let own = pods.iter().map(|(_, pod)| *pod);
-                changes.delete.extend(own.filter(|pod| stays(pod)).cloned());
+                let is_live = |pod: &Pod| !pod.metadata.is_terminating();
+                let node_pods = pods.iter().map(|(_, pod)| *pod);
+                changes.delete.extend(node_pods.filter(|pod| is_live(pod)).cloned());
             }
         }
-        // Nobody else would delete a pod that waits for a node that is gone.
+        // No other controller deletes an unscheduled pod whose target node was removed.
         let is_known = |name: &Str| {
             self.nodes.binary_search_by(|(node, _)| node.metadata.name.cmp(name)).is_ok()
         };
-        let lost = self.pods.iter().filter(|(_, pod)| pod.spec.node_name.is_empty());
-        let lost = lost.filter(|(node, _)| !is_known(node));
-        changes.delete.extend(lost.map(|(_, pod)| Arc::clone(pod)));
+        let stranded = self.pods.iter().filter(|(_, pod)| pod.spec.node_name.is_empty());
+        let stranded = stranded.filter(|(node, _)| !is_known(node));
+        changes.delete.extend(stranded.map(|(_, pod)| Arc::clone(pod)));
         changes
     }
 
-    /// The pods of a node where one may be: ended ones go, and all but one (or two, in a surge).
-    fn keep(
+    /// On a node that may keep its pod, removes terminated pods and all but one running pod (two during a
+    /// surge).
+    fn plan_node(
         &self,
         node: &Str,
-        (pods, refills, surges): (&[Placed<'a>], bool, bool),
-        changes: &mut Changes,
+        (pods, refills, surges): (&[NodePod<'a>], bool, bool),
+        changes: &mut DaemonPodChanges,
     ) {
         if matches!(pods, [(_, only)] if !only.is_terminal() && !only.metadata.is_terminating()) {
             return;
@@ -174,8 +179,8 @@ impl<'a> Survey<'a> {
             return;
         }
         let (new, old): (Vec<_>, Vec<_>) = running.into_iter().partition(|pod| self.is_new(pod));
-        let too_many = new.iter().skip(1).chain(old.iter().skip(1));
-        changes.delete.extend(too_many.map(|pod| Arc::clone(pod)));
+        let excess = new.iter().skip(1).chain(old.iter().skip(1));
+        changes.delete.extend(excess.map(|pod| Arc::clone(pod)));
         if let (Some(new), Some(old)) = (new.first(), old.first())
             && (!old.is_ready() || self.is_available(new))
         {
@@ -183,110 +188,111 @@ impl<'a> Survey<'a> {
         }
     }
 
-    /// The one new and the one old pod of a node; none when there are more.
-    fn pair(&self, pods: &[Placed<'a>]) -> Option<NewAndOld> {
+    /// Returns `None` if the node has more than one new or old pod.
+    fn new_and_old_pod(&self, pods: &[NodePod<'a>]) -> Option<NewAndOld> {
         let (mut new, mut old) = (None, None);
         for (_, pod) in pods.iter().filter(|(_, pod)| !pod.metadata.is_terminating()) {
-            let place = if self.is_new(pod) { &mut new } else { &mut old };
-            if place.replace(Arc::clone(pod)).is_some() {
+            let slot = if self.is_new(pod) { &mut new } else { &mut old };
+            if slot.replace(Arc::clone(pod)).is_some() {
                 return None;
             }
         }
         Some((new, old))
     }
 
-    /// Every node that has a pod or should have one, in the order of names; whether it should.
-    fn places(&self) -> Vec<(Str, bool)> {
-        let wanted = self.nodes.iter().filter(|(_, verdict)| verdict.run);
-        let wanted = wanted.map(|(node, _)| (node.metadata.name.clone(), true));
-        let mut places: Vec<(Str, bool)> = wanted.collect();
-        places.extend(self.pods.iter().map(|(node, _)| (Str::clone(node), false)));
-        places.sort_by(|(a, run_a), (b, run_b)| a.cmp(b).then_with(|| run_b.cmp(run_a)));
-        places.dedup_by(|(a, _), (b, _)| a == b);
-        places
+    /// The nodes that have or should have a pod, sorted by name, each with whether it should.
+    fn target_nodes(&self) -> Vec<(Str, bool)> {
+        let desired = self.nodes.iter().filter(|(_, eligible)| eligible.run);
+        let desired = desired.map(|(node, _)| (node.metadata.name.clone(), true));
+        let mut nodes: Vec<(Str, bool)> = desired.collect();
+        nodes.extend(self.pods.iter().map(|(node, _)| (Str::clone(node), false)));
+        nodes.sort_by(|(a, run_a), (b, run_b)| a.cmp(b).then_with(|| run_b.cmp(run_a)));
+        nodes.dedup_by(|(a, _), (b, _)| a == b);
+        nodes
     }
 
     /// The next step of a rolling update.
     #[must_use]
-    pub fn update(&self) -> Changes {
+    pub fn update(&self) -> DaemonPodChanges {
         if self.pods.iter().all(|(_, pod)| self.is_new(pod)) {
-            return Changes::default();
+            return DaemonPodChanges::default();
         }
-        match self.bounds() {
-            (0, most) => self.replace(most),
-            (surge, _) => self.surge(surge),
+        match self.update_bounds() {
+            (0, max) => self.plan_replacement(max),
+            (surge, _) => self.plan_surge(surge),
         }
     }
 
-    /// Deletes old pods; the standing order makes new ones.
-    fn replace(&self, most: usize) -> Changes {
-        let (mut missing, mut down, mut up) = (0usize, Vec::new(), Vec::new());
-        for (node, _) in self.places() {
-            match self.pair(self.on(&node)) {
-                Some((Some(new), None)) => missing += usize::from(!self.is_available(&new)),
+    /// Deletes old pods; `manage` creates their replacements.
+    fn plan_replacement(&self, max: usize) -> DaemonPodChanges {
+        let (mut unavailable, mut down, mut up) = (0usize, Vec::new(), Vec::new());
+        for (node, _) in self.target_nodes() {
+            match self.new_and_old_pod(self.pods_on(&node)) {
+                Some((Some(new), None)) => unavailable += usize::from(!self.is_available(&new)),
                 Some((None, Some(old))) if self.is_available(&old) => up.push(old),
                 Some((None, Some(old))) => {
-                    // It is missing anyway.
+                    // The pod is already unavailable.
                     down.push(old);
-                    missing += 1;
+                    unavailable += 1;
                 }
-                Some((None, None) | (Some(_), Some(_))) | None => missing += 1,
+                Some((None, None) | (Some(_), Some(_))) | None => unavailable += 1,
             }
         }
-        let room = most.saturating_sub(missing);
-        down.extend(up.into_iter().take(room));
-        Changes { delete: down, ..Changes::default() }
+        let budget = max.saturating_sub(unavailable);
+        down.extend(up.into_iter().take(budget));
+        DaemonPodChanges { delete: down, ..DaemonPodChanges::default() }
     }
 
-    /// Makes new pods beside old ones, and deletes those whose successor is available.
-    fn surge(&self, most: usize) -> Changes {
-        let (mut changes, mut unwanted) = (Changes::default(), Vec::new());
-        let (mut beside, mut available, mut candidates) = (0usize, 0usize, Vec::new());
-        let mut wanted = 0usize;
-        for (node, run) in self.places() {
-            wanted += usize::from(run);
-            let Some((new, old)) = self.pair(self.on(&node)) else {
-                beside += 1;
+    /// Creates new pods alongside old ones, and deletes old pods whose replacement is available.
+    fn plan_surge(&self, max: usize) -> DaemonPodChanges {
+        let (mut changes, mut unwanted) = (DaemonPodChanges::default(), Vec::new());
+        let (mut surging, mut available, mut candidates) = (0usize, 0usize, Vec::new());
+        let mut desired = 0usize;
+        for (node, run) in self.target_nodes() {
+            desired += usize::from(run);
+            let Some((new, old)) = self.new_and_old_pod(self.pods_on(&node)) else {
+                surging += 1;
                 continue;
             };
-            let serves = old.as_ref().or(new.as_ref()).is_some_and(|pod| self.is_available(pod));
-            available += usize::from(serves);
+            let is_available =
+                old.as_ref().or(new.as_ref()).is_some_and(|pod| self.is_available(pod));
+            available += usize::from(is_available);
             match (new, old) {
                 (_, None) => {}
-                (None, Some(old)) if !run && serves => unwanted.push(old),
+                (None, Some(old)) if !run && is_available => unwanted.push(old),
                 (None, Some(old)) if !run => changes.delete.push(old),
-                (None, Some(_)) if !serves => changes.create.push(node),
+                (None, Some(_)) if !is_available => changes.create.push(node),
                 (None, Some(_)) => candidates.push(node),
-                (Some(new), Some(_)) if !self.is_available(&new) => beside += 1,
+                (Some(new), Some(_)) if !self.is_available(&new) => surging += 1,
                 (Some(_), Some(old)) => changes.delete.push(old),
             }
         }
-        // Nodes that no longer suit keep their pod until others serve in its place.
-        let spare = available.saturating_sub(wanted);
+        // Nodes that are no longer eligible keep their pod until enough others are available.
+        let spare = available.saturating_sub(desired);
         changes.delete.extend(unwanted.into_iter().take(spare));
-        changes.create.extend(candidates.into_iter().take(most.saturating_sub(beside)));
+        changes.create.extend(candidates.into_iter().take(max.saturating_sub(surging)));
         changes
     }
 
-    /// The counts; those of a generation that was not acted on yet keep the old number.
+    /// Computes the status from all nodes.
     #[must_use]
-    pub fn status(&self, collisions: i32, acted: bool) -> DaemonSetStatus {
-        let mut sum = Counts::default();
-        for (_, verdict, pods) in self.each_node() {
-            sum.replace(Counts::default(), self.counts(verdict, pods));
+    pub fn status(&self, collisions: i32, generation_observed: bool) -> DaemonSetStatus {
+        let mut sum = NodeCounts::default();
+        for (_, eligible, pods) in self.nodes_with_pods() {
+            sum.replace(NodeCounts::default(), self.node_counts(eligible, pods));
         }
-        sum.status(self.set, collisions, acted)
+        sum.status(self.set, collisions, generation_observed)
     }
 
-    /// What one node adds to the status: of its pods the oldest counts.
-    fn counts(&self, verdict: Verdict, pods: &[Placed<'a>]) -> Counts {
+    /// One node's contribution to the status, based on its oldest pod.
+    fn node_counts(&self, eligible: EligibilityResult, pods: &[NodePod<'a>]) -> NodeCounts {
         let Some((_, pod)) = pods.first() else {
-            return Counts { desired: i32::from(verdict.run), ..Counts::default() };
+            return NodeCounts { desired: i32::from(eligible.run), ..NodeCounts::default() };
         };
-        if !verdict.run {
-            return Counts { misscheduled: 1, ..Counts::default() };
+        if !eligible.run {
+            return NodeCounts { misscheduled: 1, ..NodeCounts::default() };
         }
-        Counts {
+        NodeCounts {
             desired: 1,
             current: 1,
             ready: i32::from(pod.is_ready()),
@@ -296,29 +302,27 @@ impl<'a> Survey<'a> {
         }
     }
 
-    /// How things stand under the name of a node.
-    pub(super) fn standing(&self, name: &Str) -> Standing {
-        let place = self.nodes.binary_search_by(|(node, _)| node.metadata.name.cmp(name));
-        let (verdict, pods) = (place.ok().map(|place| self.nodes[place].1), self.on(name));
+    pub(super) fn node_state(&self, name: &Str) -> DaemonNodeState {
+        let index = self.nodes.binary_search_by(|(node, _)| node.metadata.name.cmp(name));
+        let (eligible, pods) = (index.ok().map(|index| self.nodes[index].1), self.pods_on(name));
         let is_settled = match pods {
-            [] => verdict.is_none_or(|own| !own.run),
+            [] => eligible.is_none_or(|eligible| !eligible.run),
             [(_, only)] => {
-                verdict.is_some_and(|own| own.keep)
+                eligible.is_some_and(|eligible| eligible.keep)
                     && !only.is_terminal()
                     && !only.metadata.is_terminating()
             }
             _ => false,
         };
-        Standing {
-            counts: verdict.map(|own| self.counts(own, pods)).unwrap_or_default(),
-            is_unsettled: !is_settled,
+        DaemonNodeState {
+            counts: eligible.map(|eligible| self.node_counts(eligible, pods)).unwrap_or_default(),
+            needs_sync: !is_settled,
             is_outdated: pods.iter().any(|(_, pod)| !self.is_new(pod)),
-            waits: pods.iter().any(|(_, pod)| pod.is_ready() && !self.is_available(pod)),
+            awaits_min_ready: pods.iter().any(|(_, pod)| pod.is_ready() && !self.is_available(pod)),
         }
     }
 }
 
-/// Whether a pod ended badly.
 #[must_use]
 pub fn has_failed(pod: &Pod) -> bool {
     pod.status.phase == PodPhase::Failed

@@ -1,7 +1,7 @@
 //! Caches a DaemonSet's status counts between syncs, so that only changed nodes are re-evaluated.
 //!
-//! Upstream goes through all nodes in every sync, and a look here takes that much virtual time. But with
-//! 5,000 nodes a set is looked at thousands of times while its pods start, and the answer is the same.
+//! Upstream scans all nodes in every sync, and a sync here costs the same simulated time. But with 5,000
+//! nodes a DaemonSet is synced thousands of times during startup, and the cache gives the same result.
 
 use std::sync::Arc;
 
@@ -9,103 +9,104 @@ use crate::api::daemon_set::DaemonSetStatus;
 use crate::api::{DaemonSet, Node, ObjectKey, Pod, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
 
-use super::super::controller_trait::View;
+use super::super::controller_trait::ControllerView;
 use super::node_eligibility::target_node;
-use super::per_node_status::Counts;
-use super::plan_pod_changes::Survey;
+use super::per_node_status::NodeCounts;
+use super::plan_pod_changes::DaemonSetSnapshot;
 
-/// What stands under the name of one node, whether that is there or not.
+/// The pods and counts for one node name. The node may not exist.
 #[derive(Clone, Debug, Default)]
-struct Place {
+struct DaemonNodeEntry {
     pods: Vec<Arc<Pod>>,
-    counts: Counts,
+    counts: NodeCounts,
 }
 
-/// The pods of one set by their nodes, and what they come to.
+/// One DaemonSet's pods by node, and the resulting status counts.
 #[derive(Clone, Debug)]
-pub(super) struct Tally {
-    /// The set and the hash of its revision, as they were when it was made.
+pub(super) struct StatusCache {
+    /// The DaemonSet and revision hash that the cache was built for.
     set: Arc<DaemonSet>,
     hash: Str,
-    places: OrderedMap<Str, Place>,
-    sum: Counts,
-    /// Where something has changed, or will by time alone.
+    nodes: OrderedMap<Str, DaemonNodeEntry>,
+    sum: NodeCounts,
+    /// Nodes that changed, or that have a pod waiting for `minReadySeconds`.
     stale: OrderedSet<Str>,
-    /// Where a pod may have to come or go.
-    unsettled: OrderedSet<Str>,
-    /// Where a pod of an older revision is.
+    /// Nodes where a pod may need to be created or deleted.
+    needs_sync: OrderedSet<Str>,
+    /// Nodes with a pod of an older revision.
     outdated: OrderedSet<Str>,
-    /// Whether a pod of the set was seen that does not fit its selector: all is counted anew then.
-    has_strays: bool,
+    /// Whether an owned pod did not match the selector, which forces a rebuild.
+    has_unmatched_pods: bool,
 }
 
-impl Tally {
-    /// Everything is still to be counted.
-    pub(super) fn new(view: &View<'_>, set: &Arc<DaemonSet>, hash: Str) -> Self {
-        let mut tally = Tally {
+impl StatusCache {
+    /// Starts with every node marked stale.
+    pub(super) fn new(view: &ControllerView<'_>, set: &Arc<DaemonSet>, hash: Str) -> Self {
+        let mut cache = StatusCache {
             set: set.clone(),
             hash,
-            places: OrderedMap::new(),
-            sum: Counts::default(),
-            stale: view.caches.all::<Node>().iter().map(|own| own.metadata.name.clone()).collect(),
-            unsettled: OrderedSet::new(),
+            nodes: OrderedMap::new(),
+            sum: NodeCounts::default(),
+            stale: view
+                .caches
+                .all::<Node>()
+                .iter()
+                .map(|node| node.metadata.name.clone())
+                .collect(),
+            needs_sync: OrderedSet::new(),
             outdated: OrderedSet::new(),
-            has_strays: false,
+            has_unmatched_pods: false,
         };
-        view.caches.controlled_by::<Pod>(set.metadata.uid).for_each(|pod| tally.add(pod));
-        tally
+        view.caches.controlled_by::<Pod>(set.metadata.uid).for_each(|pod| cache.add(pod));
+        cache
     }
 
-    /// Whether it can go on counting for this state of its set.
-    pub(super) fn is_of(&self, set: &DaemonSet, hash: &Str) -> bool {
-        !self.has_strays && self.hash == *hash && self.set.spec == set.spec
+    pub(super) fn is_valid_for(&self, set: &DaemonSet, hash: &Str) -> bool {
+        !self.has_unmatched_pods && self.hash == *hash && self.set.spec == set.spec
     }
 
-    /// Whether no pod is to be released by a set with this selector.
-    pub(super) fn all_fit(&self, set: &DaemonSet) -> bool {
-        !self.has_strays && self.set.spec.selector == set.spec.selector
+    /// Whether all owned pods match the selector, so that none needs releasing.
+    pub(super) fn all_pods_match(&self, set: &DaemonSet) -> bool {
+        !self.has_unmatched_pods && self.set.spec.selector == set.spec.selector
     }
 
-    /// A pod of the set is there, or has changed after [`Tally::remove`].
+    /// Adds a new pod, or the new version of a pod after [`StatusCache::remove`].
     pub(super) fn add(&mut self, pod: &Arc<Pod>) {
         if !self.set.spec.selector.matches(&pod.metadata.labels) {
-            self.has_strays = true;
+            self.has_unmatched_pods = true;
         } else if let Some(node) = target_node(pod) {
-            self.places.entry(node.clone()).or_default().pods.push(pod.clone());
-            self.touch(node);
+            self.nodes.entry(node.clone()).or_default().pods.push(pod.clone());
+            self.mark_stale(node);
         }
     }
 
-    /// A pod is no longer as it was.
     pub(super) fn remove(&mut self, pod: &Pod) {
         let Some(node) = target_node(pod) else { return };
-        if let Some(place) = self.places.get_mut(node) {
-            place.pods.retain(|own| own.metadata.uid != pod.metadata.uid);
+        if let Some(entry) = self.nodes.get_mut(node) {
+            entry.pods.retain(|cached| cached.metadata.uid != pod.metadata.uid);
         }
-        self.touch(node);
+        self.mark_stale(node);
     }
 
-    /// A node has come, gone or changed.
-    pub(super) fn touch(&mut self, node: &Str) {
+    pub(super) fn mark_stale(&mut self, node: &Str) {
         self.stale.insert(node.clone());
     }
 
-    /// Counts what has changed.
-    pub(super) fn refresh(&mut self, view: &View<'_>) {
+    /// Recounts the stale nodes.
+    pub(super) fn refresh(&mut self, view: &ControllerView<'_>) {
         let stale = std::mem::take(&mut self.stale);
-        let survey = self.survey(view, &stale);
-        let found: Vec<_> = stale.iter().map(|node| survey.standing(node)).collect();
-        for (node, standing) in stale.iter().zip(found) {
-            let place = self.places.entry(node.clone()).or_default();
-            self.sum
-                .replace(std::mem::replace(&mut place.counts, standing.counts), standing.counts);
-            if place.pods.is_empty() && standing.counts == Counts::default() {
-                self.places.remove(node);
+        let snapshot = self.snapshot(view, &stale);
+        let states: Vec<_> = stale.iter().map(|node| snapshot.node_state(node)).collect();
+        for (node, state) in stale.iter().zip(states) {
+            let entry = self.nodes.entry(node.clone()).or_default();
+            self.sum.replace(std::mem::replace(&mut entry.counts, state.counts), state.counts);
+            if entry.pods.is_empty() && state.counts == NodeCounts::default() {
+                self.nodes.remove(node);
             }
             let lists = [
-                (&mut self.unsettled, standing.is_unsettled),
-                (&mut self.outdated, standing.is_outdated),
-                (&mut self.stale, standing.waits),
+                (&mut self.needs_sync, state.needs_sync),
+                (&mut self.outdated, state.is_outdated),
+                (&mut self.stale, state.awaits_min_ready),
             ];
             for (list, belongs) in lists {
                 if belongs {
@@ -117,25 +118,37 @@ impl Tally {
         }
     }
 
-    fn survey<'a>(&'a self, view: &View<'a>, names: &OrderedSet<Str>) -> Survey<'a> {
+    fn snapshot<'a>(
+        &'a self,
+        view: &ControllerView<'a>,
+        names: &OrderedSet<Str>,
+    ) -> DaemonSetSnapshot<'a> {
         let nodes =
             names.iter().filter_map(|name| view.caches.get(&ObjectKey::new("", name.clone())));
-        let pods = names.iter().filter_map(|name| self.places.get(name)).flat_map(|own| &own.pods);
-        Survey::new(&self.set, self.hash.clone(), nodes, pods, view.now)
+        let pods =
+            names.iter().filter_map(|name| self.nodes.get(name)).flat_map(|entry| &entry.pods);
+        DaemonSetSnapshot::new(&self.set, self.hash.clone(), nodes, pods, view.now)
     }
 
-    /// The nodes for which the standing order may have work; it has none for the others.
-    pub(super) fn unsettled<'a>(&'a self, view: &View<'a>) -> Survey<'a> {
-        self.survey(view, &self.unsettled)
+    /// A snapshot of only the nodes where pods may need to be created or deleted.
+    pub(super) fn snapshot_of_pending_nodes<'a>(
+        &'a self,
+        view: &ControllerView<'a>,
+    ) -> DaemonSetSnapshot<'a> {
+        self.snapshot(view, &self.needs_sync)
     }
 
-    /// Whether an update has anything to replace.
     pub(super) fn has_old_pods(&self) -> bool {
         !self.outdated.is_empty()
     }
 
-    /// See [`Counts::status`].
-    pub(super) fn status(&self, set: &DaemonSet, collisions: i32, acted: bool) -> DaemonSetStatus {
-        self.sum.status(set, collisions, acted)
+    /// See [`NodeCounts::status`].
+    pub(super) fn status(
+        &self,
+        set: &DaemonSet,
+        collisions: i32,
+        generation_observed: bool,
+    ) -> DaemonSetStatus {
+        self.sum.status(set, collisions, generation_observed)
     }
 }

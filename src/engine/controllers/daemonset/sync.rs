@@ -10,369 +10,452 @@ use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{ControllerRevision, DaemonSet, Kind, Node, ObjectKey, Pod, Resource, Str, Uid};
 use crate::client::BackOff;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
-use crate::wire::api::{ApiCall, DeleteOptions, Part};
+use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart};
 
-use super::super::controller_ref_manager::claim;
+use super::super::controller_ref_manager::claim_objects;
 use super::super::controller_revisions::{
-    self, History, LABEL_REVISION, Search, Searched, Subject,
+    self, LABEL_REVISION, RevisionHistory, RevisionOwner, RevisionSearch, RevisionSearchStep,
 };
-use super::super::controller_trait::{Answer, Next, Plan, View, Voice, is_failure, same_object};
+use super::super::controller_trait::{
+    CallResult, ControllerView, EventBuilder, NextStep, ReconcilePlan, is_failure, refetched_object,
+};
 use super::super::expectations::Expectations;
-use super::super::pod_control::{Claimed, Claiming, creations, deletions};
-use super::super::replicaset::status::available_in;
-use super::node_eligibility::Mould;
-use super::plan_pod_changes::{Changes, Survey, has_failed};
-use super::status_cache::Tally;
+use super::super::pod_control::{
+    AdoptionProgress, AdoptionState, record_pod_creations, record_pod_deletions,
+};
+use super::super::replicaset::status::time_until_available;
+use super::node_eligibility::DaemonPodBuilder;
+use super::plan_pod_changes::{DaemonPodChanges, DaemonSetSnapshot, has_failed};
+use super::status_cache::StatusCache;
 
-/// Most pods that one step makes or deletes.
+/// The maximum number of pods that one step creates or deletes.
 /// Source: kubernetes/kubernetes:pkg/controller/daemon/daemon_controller.go `BurstReplicas`.
 const BURST_REPLICAS: usize = 250;
 
-/// What the controller remembers between two looks.
+/// The state that the controller keeps between syncs.
 #[derive(Clone, Debug)]
-pub(super) struct Memory {
+pub(super) struct DaemonSetSoftState {
     pub(super) expectations: Expectations,
-    /// How long a failed pod stays before it is replaced, by set, generation and node.
-    pub(super) failed: BackOff<(Uid, i64, Str)>,
-    /// The counts of each set that was looked at.
-    pub(super) tallies: OrderedMap<Uid, Tally>,
+    /// Keyed by DaemonSet UID, generation and node.
+    pub(super) failed_pods_backoff: BackOff<(Uid, i64, Str)>,
+    pub(super) status_caches: OrderedMap<Uid, StatusCache>,
 }
 
-/// One look at a DaemonSet.
+/// The state of one DaemonSet sync.
 #[derive(Clone, Debug)]
-pub struct SyncState {
+pub struct DaemonSetSync {
     set: Arc<DaemonSet>,
-    history: History,
-    mould: Option<Arc<Mould>>,
-    /// Nodes that get a pod later in this step.
+    history: RevisionHistory,
+    pod_builder: Option<Arc<DaemonPodBuilder>>,
+    /// Nodes whose pods will be created in later batches.
     create: VecDeque<Str>,
     delete: Vec<Arc<Pod>>,
     batch: usize,
-    /// Whether the standing order is done and the update is under way.
-    updates: bool,
+    /// Whether the sync has reached the rolling update step.
+    updating: bool,
     failed: bool,
-    /// Whether everything expected had been seen when the look began.
-    acted: bool,
-    after: Option<Span>,
-    voice: Voice,
-    doing: Phase,
+    /// Whether the expectations were satisfied when the sync started.
+    generation_observed: bool,
+    requeue_after: Option<Span>,
+    events: EventBuilder,
+    phase: DaemonSetPhase,
 }
 
 #[derive(Clone, Debug)]
-enum Phase {
-    Pods(Claiming<Pod>),
-    Revisions(Search),
+enum DaemonSetPhase {
+    ClaimPods(AdoptionState<Pod>),
+    FindRevision(RevisionSearch),
     Create,
     Delete,
     CleanUp,
-    Report(bool),
+    UpdateStatus(bool),
     Reread,
 }
 
-type Step = Plan<Box<SyncState>>;
+type DaemonSetPlan = ReconcilePlan<Box<DaemonSetSync>>;
 
-impl SyncState {
-    pub(super) fn begin(view: &View<'_>, memory: &mut Memory, set: &Arc<DaemonSet>) -> Step {
-        let mut look = Box::new(SyncState {
+impl DaemonSetSync {
+    pub(super) fn begin(
+        view: &ControllerView<'_>,
+        state: &mut DaemonSetSoftState,
+        set: &Arc<DaemonSet>,
+    ) -> DaemonSetPlan {
+        let mut sync = Box::new(DaemonSetSync {
             set: set.clone(),
-            history: History::default(),
-            mould: None,
+            history: RevisionHistory::default(),
+            pod_builder: None,
             create: VecDeque::new(),
             delete: Vec::new(),
             batch: 1,
-            updates: false,
+            updating: false,
             failed: false,
-            acted: true,
-            after: None,
-            voice: Voice::about(Kind::DaemonSet, &set.metadata),
-            doing: Phase::Reread,
+            generation_observed: true,
+            requeue_after: None,
+            events: EventBuilder::about(Kind::DaemonSet, &set.metadata),
+            phase: DaemonSetPhase::Reread,
         });
         let meta = &set.metadata;
         if set.spec.selector.is_empty() {
             let text = "This daemon set is selecting all pods. A non-empty selector is required.";
-            look.voice.warn("SelectingAll", text.to_owned());
-            return Plan::done().saying(look.voice.said);
+            sync.events.warn("SelectingAll", text.to_owned());
+            return ReconcilePlan::done().saying(sync.events.said);
         }
         if meta.is_terminating() {
-            return Plan::done();
+            return ReconcilePlan::done();
         }
-        let all_fit = memory.tallies.get(&meta.uid).is_some_and(|own| own.all_fit(set));
-        let owned = view.caches.controlled_by::<Pod>(meta.uid).take_while(|_| !all_fit);
+        let all_match =
+            state.status_caches.get(&meta.uid).is_some_and(|cache| cache.all_pods_match(set));
+        let owned = view.caches.controlled_by::<Pod>(meta.uid).take_while(|_| !all_match);
         let orphans = view.caches.adoptable::<Pod>(&meta.namespace, &set.spec.selector);
-        let claims = claim(meta, &set.spec.selector, owned, orphans);
-        let claimed = Claiming::begin(claims, (Kind::DaemonSet, meta));
-        look.pods_claimed(view, memory, claimed)
+        let claims = claim_objects(meta, &set.spec.selector, owned, orphans);
+        let claimed = AdoptionState::begin(claims, (Kind::DaemonSet, meta));
+        sync.on_pods_claimed(view, state, claimed)
     }
 
-    fn ask(mut self: Box<Self>, calls: Vec<ApiCall>, doing: Phase) -> Step {
-        self.doing = doing;
-        let said = self.voice.take();
-        Plan::then(calls, self).saying(said)
-    }
-
-    pub(super) fn answered(
+    fn send_calls(
         mut self: Box<Self>,
-        view: &View<'_>,
-        memory: &mut Memory,
-        answers: &[Answer],
-    ) -> Step {
+        calls: Vec<ApiCall>,
+        phase: DaemonSetPhase,
+    ) -> DaemonSetPlan {
+        self.phase = phase;
+        let events = self.events.take();
+        ReconcilePlan::then(calls, self).saying(events)
+    }
+
+    pub(super) fn resume(
+        mut self: Box<Self>,
+        view: &ControllerView<'_>,
+        state: &mut DaemonSetSoftState,
+        results: &[CallResult],
+    ) -> DaemonSetPlan {
         let set = self.set.clone();
         let owner = (Kind::DaemonSet, &set.metadata);
-        match std::mem::replace(&mut self.doing, Phase::Reread) {
-            Phase::Pods(claiming) => {
-                self.pods_claimed(view, memory, claiming.answered(owner, answers))
+        match std::mem::replace(&mut self.phase, DaemonSetPhase::Reread) {
+            DaemonSetPhase::ClaimPods(claiming) => {
+                self.on_pods_claimed(view, state, claiming.answered(owner, results))
             }
-            Phase::Revisions(search) => {
-                self.searched(view, memory, search.answered(&subject(&set), answers))
+            DaemonSetPhase::FindRevision(search) => {
+                self.on_revision_step(view, state, search.answered(&revision_owner(&set), results))
             }
-            Phase::Create => self.created(view, memory, answers),
-            Phase::Delete => self.deleted(view, memory, answers),
-            Phase::CleanUp => {
-                self.failed |= answers.iter().any(is_failure);
-                self.report(view, memory, false)
+            DaemonSetPhase::Create => self.on_pods_created(view, state, results),
+            DaemonSetPhase::Delete => self.on_pods_deleted(view, state, results),
+            DaemonSetPhase::CleanUp => {
+                self.failed |= results.iter().any(is_failure);
+                self.update_status(view, state, false)
             }
-            Phase::Report(again) => self.reported(view, again, answers),
-            Phase::Reread => self.reread(view, memory, answers),
+            DaemonSetPhase::UpdateStatus(is_retry) => {
+                self.on_status_updated(view, is_retry, results)
+            }
+            DaemonSetPhase::Reread => self.on_refetched(view, state, results),
         }
     }
 
-    fn pods_claimed(
+    fn on_pods_claimed(
         self: Box<Self>,
-        view: &View<'_>,
-        memory: &mut Memory,
-        of: Claimed<Pod>,
-    ) -> Step {
-        match of {
-            Claimed::Failed => return Plan::retry(),
-            Claimed::Asks(calls, claiming) => return self.ask(calls, Phase::Pods(claiming)),
-            // They are read afresh for each step.
-            Claimed::Owned(_) => {}
+        view: &ControllerView<'_>,
+        state: &mut DaemonSetSoftState,
+        claimed: AdoptionProgress<Pod>,
+    ) -> DaemonSetPlan {
+        match claimed {
+            AdoptionProgress::Failed => return ReconcilePlan::retry(),
+            AdoptionProgress::Asks(calls, claiming) => {
+                return self.send_calls(calls, DaemonSetPhase::ClaimPods(claiming));
+            }
+            // Each step re-reads the pods from the cache.
+            AdoptionProgress::Owned(_) => {}
         }
-        let searched = Search::begin(view, &subject(&self.set));
-        self.searched(view, memory, searched)
+        let step = RevisionSearch::begin(view, &revision_owner(&self.set));
+        self.on_revision_step(view, state, step)
     }
 
-    fn searched(mut self: Box<Self>, view: &View<'_>, memory: &mut Memory, of: Searched) -> Step {
-        match of {
-            Searched::Failed => return Plan::retry(),
-            Searched::Asks(calls, search) => return self.ask(calls, Phase::Revisions(search)),
-            Searched::There(history) => self.history = history,
+    fn on_revision_step(
+        mut self: Box<Self>,
+        view: &ControllerView<'_>,
+        state: &mut DaemonSetSoftState,
+        step: RevisionSearchStep,
+    ) -> DaemonSetPlan {
+        match step {
+            RevisionSearchStep::Failed => return ReconcilePlan::retry(),
+            RevisionSearchStep::Asks(calls, search) => {
+                return self.send_calls(calls, DaemonSetPhase::FindRevision(search));
+            }
+            RevisionSearchStep::There(history) => self.history = history,
         }
-        if !memory.expectations.satisfied(&self.set.key(), view.now) {
-            self.acted = false;
-            return self.report(view, memory, false);
+        if !state.expectations.satisfied(&self.set.key(), view.now) {
+            self.generation_observed = false;
+            return self.update_status(view, state, false);
         }
-        let mut changes = self.tally(view, memory).unsettled(view).manage();
-        debug_assert!(is_large(view) || changes.names() == self.survey(view).manage().names());
-        self.replace_ended(view, memory, &mut changes);
-        self.work(view, memory, changes)
+        let mut changes = self.status_cache(view, state).snapshot_of_pending_nodes(view).manage();
+        debug_assert!(
+            is_large_cluster(view) || changes.names() == self.snapshot(view).manage().names()
+        );
+        self.delete_terminated_pods(view, state, &mut changes);
+        self.sync_nodes(view, state, changes)
     }
 
-    /// The counts of the set as the caches show them now.
-    fn tally<'m>(&self, view: &View<'_>, memory: &'m mut Memory) -> &'m Tally {
-        let (set, hash) = (&self.set, controller_revisions::hash_of(&self.history.present));
-        let known = memory.tallies.remove(&set.metadata.uid).filter(|own| own.is_of(set, &hash));
-        let mut tally = known.unwrap_or_else(|| Tally::new(view, set, hash));
-        tally.refresh(view);
-        memory.tallies.entry(set.metadata.uid).or_insert(tally)
+    /// Refreshes and returns the DaemonSet's status cache.
+    fn status_cache<'m>(
+        &self,
+        view: &ControllerView<'_>,
+        state: &'m mut DaemonSetSoftState,
+    ) -> &'m StatusCache {
+        let (set, hash) = (&self.set, controller_revisions::revision_hash(&self.history.present));
+        let cached = state
+            .status_caches
+            .remove(&set.metadata.uid)
+            .filter(|cache| cache.is_valid_for(set, &hash));
+        let mut cache = cached.unwrap_or_else(|| StatusCache::new(view, set, hash));
+        cache.refresh(view);
+        state.status_caches.entry(set.metadata.uid).or_insert(cache)
     }
 
-    /// The set with all its nodes and pods, as an update needs them.
-    fn survey<'a>(&'a self, view: &View<'a>) -> Survey<'a> {
+    /// A snapshot of all nodes and pods, which a rolling update needs.
+    fn snapshot<'a>(&'a self, view: &ControllerView<'a>) -> DaemonSetSnapshot<'a> {
         let set = &self.set;
         let pods = view.caches.controlled_by::<Pod>(set.metadata.uid);
         let pods = pods.filter(|pod| set.spec.selector.matches(&pod.metadata.labels));
-        let hash = controller_revisions::hash_of(&self.history.present);
-        Survey::new(set, hash, view.caches.all::<Node>().iter(), pods, view.now)
+        let hash = controller_revisions::revision_hash(&self.history.present);
+        DaemonSetSnapshot::new(set, hash, view.caches.all::<Node>().iter(), pods, view.now)
     }
 
-    /// Pods that ended are deleted, failed ones later each time: the kubelet may go on refusing.
-    fn replace_ended(&mut self, view: &View<'_>, memory: &mut Memory, changes: &mut Changes) {
+    /// Failed pods are deleted with backoff, because the kubelet may keep rejecting them.
+    fn delete_terminated_pods(
+        &mut self,
+        view: &ControllerView<'_>,
+        state: &mut DaemonSetSoftState,
+        changes: &mut DaemonPodChanges,
+    ) {
         let (now, set) = (view.now.0, self.set.clone());
         for pod in std::mem::take(&mut changes.ended) {
             let (name, node) = (&pod.metadata.name, &pod.spec.node_name);
-            let what = format!("daemon pod {}/{name} on node {node}", pod.metadata.namespace);
+            let description =
+                format!("daemon pod {}/{name} on node {node}", pod.metadata.namespace);
             if has_failed(&pod) {
                 let key = (set.metadata.uid, set.status.observed_generation, node.clone());
-                if memory.failed.is_in_back_off_since_update(&key, now) {
-                    let delay = memory.failed.get(&key);
-                    self.after = Some(self.after.map_or(delay, |after| after.min(delay)));
+                if state.failed_pods_backoff.is_in_back_off_since_update(&key, now) {
+                    let delay = state.failed_pods_backoff.get(&key);
+                    self.requeue_after = Some(
+                        self.requeue_after.map_or(delay, |requeue_after| requeue_after.min(delay)),
+                    );
                     continue;
                 }
-                memory.failed.next(key, now, now);
-                self.voice
-                    .warn("FailedDaemonPod", format!("Found failed {what}, will try to kill it"));
+                state.failed_pods_backoff.next(key, now, now);
+                self.events.warn(
+                    "FailedDaemonPod",
+                    format!("Found failed {description}, will try to kill it"),
+                );
             } else {
-                let text = format!("Found succeeded {what}, will try to delete it");
-                self.voice.say("SucceededDaemonPod", text);
+                let text = format!("Found succeeded {description}, will try to delete it");
+                self.events.say("SucceededDaemonPod", text);
             }
             changes.delete.push(pod);
         }
     }
 
-    /// Makes and deletes pods.
-    fn work(mut self: Box<Self>, view: &View<'_>, memory: &mut Memory, changes: Changes) -> Step {
-        let Changes { mut create, mut delete, .. } = changes;
+    /// Creates and deletes pods.
+    fn sync_nodes(
+        mut self: Box<Self>,
+        view: &ControllerView<'_>,
+        state: &mut DaemonSetSoftState,
+        changes: DaemonPodChanges,
+    ) -> DaemonSetPlan {
+        let DaemonPodChanges { mut create, mut delete, .. } = changes;
         create.truncate(BURST_REPLICAS);
         delete.truncate(BURST_REPLICAS);
         let uids = delete.iter().map(|pod| pod.metadata.uid);
-        memory.expectations.expect(&self.set.key(), create.len(), uids, view.now);
+        state.expectations.expect(&self.set.key(), create.len(), uids, view.now);
         self.create = create.into();
         self.delete = delete;
         self.batch = 1;
-        self.make(view, memory)
+        self.create_next_batch(view, state)
     }
 
-    /// Makes the next batch of pods, or goes on to the deletions.
-    fn make(mut self: Box<Self>, view: &View<'_>, memory: &mut Memory) -> Step {
+    /// Creates the next batch of pods, or proceeds to the deletions.
+    fn create_next_batch(
+        mut self: Box<Self>,
+        view: &ControllerView<'_>,
+        state: &mut DaemonSetSoftState,
+    ) -> DaemonSetPlan {
         if self.create.is_empty() {
             let calls: Vec<ApiCall> = self.delete.iter().map(delete_pod).collect();
             return if calls.is_empty() {
-                self.worked(view, memory)
+                self.on_nodes_synced(view, state)
             } else {
-                self.ask(calls, Phase::Delete)
+                self.send_calls(calls, DaemonSetPhase::Delete)
             };
         }
-        let hash = controller_revisions::hash_of(&self.history.present);
+        let hash = controller_revisions::revision_hash(&self.history.present);
         let set = &self.set;
-        let mould = self.mould.get_or_insert_with(|| Arc::new(Mould::new(set, &hash))).clone();
+        let pod_builder = self
+            .pod_builder
+            .get_or_insert_with(|| Arc::new(DaemonPodBuilder::new(set, &hash)))
+            .clone();
         let count = self.batch.min(self.create.len());
-        let create = |node: Str| ApiCall::Create { object: mould.pod_for(&node).into() };
+        let create = |node: Str| ApiCall::Create { object: pod_builder.pod_for(&node).into() };
         let calls = self.create.drain(..count).map(create).collect();
         self.batch = count * 2;
-        self.ask(calls, Phase::Create)
+        self.send_calls(calls, DaemonSetPhase::Create)
     }
 
-    fn created(
+    fn on_pods_created(
         mut self: Box<Self>,
-        view: &View<'_>,
-        memory: &mut Memory,
-        answers: &[Answer],
-    ) -> Step {
-        let mut missing = creations(&mut self.voice, answers).len();
+        view: &ControllerView<'_>,
+        state: &mut DaemonSetSoftState,
+        results: &[CallResult],
+    ) -> DaemonSetPlan {
+        let mut missing = record_pod_creations(&mut self.events, results).len();
         if missing > 0 {
             self.failed = true;
             missing += self.create.len();
             self.create.clear();
-            memory.expectations.creations_observed(&self.set.key(), missing);
+            state.expectations.creations_observed(&self.set.key(), missing);
         }
-        self.make(view, memory)
+        self.create_next_batch(view, state)
     }
 
-    fn deleted(
+    fn on_pods_deleted(
         mut self: Box<Self>,
-        view: &View<'_>,
-        memory: &mut Memory,
-        answers: &[Answer],
-    ) -> Step {
+        view: &ControllerView<'_>,
+        state: &mut DaemonSetSoftState,
+        results: &[CallResult],
+    ) -> DaemonSetPlan {
         let pods = std::mem::take(&mut self.delete);
-        let expectations = (&mut memory.expectations, &self.set.key());
-        let refused = deletions(&mut self.voice, expectations, &pods, answers);
-        self.failed |= !refused.is_empty();
-        self.worked(view, memory)
+        let expectations = (&mut state.expectations, &self.set.key());
+        let errors = record_pod_deletions(&mut self.events, expectations, &pods, results);
+        self.failed |= !errors.is_empty();
+        self.on_nodes_synced(view, state)
     }
 
-    /// After the standing order comes the update, then the history.
-    fn worked(mut self: Box<Self>, view: &View<'_>, memory: &mut Memory) -> Step {
+    /// Continues with the rolling update, then with history cleanup.
+    fn on_nodes_synced(
+        mut self: Box<Self>,
+        view: &ControllerView<'_>,
+        state: &mut DaemonSetSoftState,
+    ) -> DaemonSetPlan {
         if self.failed {
-            return self.report(view, memory, false);
+            return self.update_status(view, state, false);
         }
-        let rolls = self.set.spec.update_strategy.kind == UpdateStrategyType::RollingUpdate;
-        let seen = memory.expectations.satisfied(&self.set.key(), view.now);
-        if rolls && seen && !self.updates {
-            self.updates = true;
-            let has_work = self.tally(view, memory).has_old_pods();
-            let changes = if has_work { self.survey(view).update() } else { Changes::default() };
-            return self.work(view, memory, changes);
+        let is_rolling = self.set.spec.update_strategy.kind == UpdateStrategyType::RollingUpdate;
+        let satisfied = state.expectations.satisfied(&self.set.key(), view.now);
+        if is_rolling && satisfied && !self.updating {
+            self.updating = true;
+            let has_work = self.status_cache(view, state).has_old_pods();
+            let changes =
+                if has_work { self.snapshot(view).update() } else { DaemonPodChanges::default() };
+            return self.sync_nodes(view, state, changes);
         }
-        let calls = self.superfluous(view);
+        let calls = self.prune_revisions(view);
         if !calls.is_empty() {
-            return self.ask(calls, Phase::CleanUp);
+            return self.send_calls(calls, DaemonSetPhase::CleanUp);
         }
-        self.report(view, memory, false)
+        self.update_status(view, state, false)
     }
 
-    /// Deletions of the oldest revisions beyond the limit that no pod was made from.
-    fn superfluous(&self, view: &View<'_>) -> Vec<ApiCall> {
+    /// Deletes the oldest unused revisions beyond the history limit.
+    fn prune_revisions(&self, view: &ControllerView<'_>) -> Vec<ApiCall> {
         let limit = usize::try_from(self.set.spec.revision_history_limit).unwrap_or(usize::MAX);
-        let is_old =
-            |it: &&Arc<ControllerRevision>| it.metadata.uid != self.history.present.metadata.uid;
+        let is_old = |revision: &&Arc<ControllerRevision>| {
+            revision.metadata.uid != self.history.present.metadata.uid
+        };
         let old: Vec<_> = self.history.revisions.iter().filter(is_old).collect();
-        let over = old.len().saturating_sub(limit);
-        if over == 0 {
+        let excess = old.len().saturating_sub(limit);
+        if excess == 0 {
             return Vec::new();
         }
         let pods = view.caches.controlled_by::<Pod>(self.set.metadata.uid);
         let live: OrderedSet<&Str> =
             pods.filter_map(|pod| pod.metadata.labels.get(&LABEL_REVISION)).collect();
-        let dead = old.into_iter().filter(|it| !live.contains(&controller_revisions::hash_of(it)));
-        dead.take(over).map(|revision| controller_revisions::delete(revision)).collect()
+        let unused = old
+            .into_iter()
+            .filter(|revision| !live.contains(&controller_revisions::revision_hash(revision)));
+        unused
+            .take(excess)
+            .map(|revision| controller_revisions::delete_revision(revision))
+            .collect()
     }
 
-    /// Writes the status if it says something new.
-    fn report(self: Box<Self>, view: &View<'_>, memory: &mut Memory, again: bool) -> Step {
-        let (collisions, acted) = (self.history.collisions, self.acted);
-        let status = self.tally(view, memory).status(&self.set, collisions, acted);
-        debug_assert!(is_large(view) || status == self.survey(view).status(collisions, acted));
+    /// Writes the status if it changed.
+    fn update_status(
+        self: Box<Self>,
+        view: &ControllerView<'_>,
+        state: &mut DaemonSetSoftState,
+        is_retry: bool,
+    ) -> DaemonSetPlan {
+        let (collisions, generation_observed) = (self.history.collisions, self.generation_observed);
+        let status =
+            self.status_cache(view, state).status(&self.set, collisions, generation_observed);
+        debug_assert!(
+            is_large_cluster(view)
+                || status == self.snapshot(view).status(collisions, generation_observed)
+        );
         if status == self.set.status {
             return self.finish(view);
         }
         let mut set = DaemonSet::clone(&self.set);
         set.status = status;
-        let call = ApiCall::Update { object: set.into(), part: Part::Status };
-        self.ask(vec![call], Phase::Report(again))
+        let call = ApiCall::Update { object: set.into(), part: ObjectPart::Status };
+        self.send_calls(vec![call], DaemonSetPhase::UpdateStatus(is_retry))
     }
 
-    fn reported(self: Box<Self>, view: &View<'_>, again: bool, answers: &[Answer]) -> Step {
-        if answers.iter().all(Result::is_ok) {
+    fn on_status_updated(
+        self: Box<Self>,
+        view: &ControllerView<'_>,
+        is_retry: bool,
+        results: &[CallResult],
+    ) -> DaemonSetPlan {
+        if results.iter().all(Result::is_ok) {
             return self.finish(view);
         }
-        if again {
-            return Plan::retry().saying(self.voice.said);
+        if is_retry {
+            return ReconcilePlan::retry().saying(self.events.said);
         }
         let call = ApiCall::Get { kind: Kind::DaemonSet, key: self.set.key() };
-        self.ask(vec![call], Phase::Reread)
+        self.send_calls(vec![call], DaemonSetPhase::Reread)
     }
 
-    fn reread(
+    fn on_refetched(
         mut self: Box<Self>,
-        view: &View<'_>,
-        memory: &mut Memory,
-        answers: &[Answer],
-    ) -> Step {
-        let Some(fresh) = same_object(answers, self.set.as_ref()) else {
-            return Plan::retry().saying(self.voice.said);
+        view: &ControllerView<'_>,
+        state: &mut DaemonSetSoftState,
+        results: &[CallResult],
+    ) -> DaemonSetPlan {
+        let Some(fresh) = refetched_object(results, self.set.as_ref()) else {
+            return ReconcilePlan::retry().saying(self.events.said);
         };
-        // The numbers are those of the generation that was acted on, not of a newer one.
+        // The counts belong to the generation that was synced, not to a newer one.
         let mut set = DaemonSet::clone(fresh);
         set.metadata.generation = self.set.metadata.generation;
         self.set = Arc::new(set);
-        self.report(view, memory, true)
+        self.update_status(view, state, true)
     }
 
-    /// Fails if something failed; else comes back when a pod becomes available or may be replaced.
-    fn finish(self: Box<Self>, view: &View<'_>) -> Step {
+    /// Retries on failure. Otherwise requeues for when a pod becomes available or its backoff expires.
+    fn finish(self: Box<Self>, view: &ControllerView<'_>) -> DaemonSetPlan {
         if self.failed {
-            return Plan::retry().saying(self.voice.said);
+            return ReconcilePlan::retry().saying(self.events.said);
         }
-        let least = self.set.spec.min_ready_seconds;
-        let mut after = self.after;
-        if least > 0 {
+        let min_ready = self.set.spec.min_ready_seconds;
+        let mut requeue_after = self.requeue_after;
+        if min_ready > 0 {
             let pods = view.caches.controlled_by::<Pod>(self.set.metadata.uid);
-            let waits = pods.filter_map(|pod| available_in(pod, least, view.now));
-            after = waits.filter(|span| *span > Span::ZERO).chain(after).min();
+            let waits = pods.filter_map(|pod| time_until_available(pod, min_ready, view.now));
+            requeue_after = waits.filter(|span| *span > Span::ZERO).chain(requeue_after).min();
         }
-        Plan { calls: Vec::new(), events: self.voice.said, next: Next::Done { after } }
+        ReconcilePlan {
+            calls: Vec::new(),
+            events: self.events.said,
+            next: NextStep::Done { after: requeue_after },
+        }
     }
 }
 
-/// Whether it would take too long to hold every tally against a survey of all nodes, as tests do.
-fn is_large(view: &View<'_>) -> bool {
+/// Whether the debug check of the status cache against a full scan would be too slow.
+fn is_large_cluster(view: &ControllerView<'_>) -> bool {
     view.caches.all::<Node>().len() > 50
 }
 
-fn subject(set: &DaemonSet) -> Subject<'_> {
-    Subject {
+fn revision_owner(set: &DaemonSet) -> RevisionOwner<'_> {
+    RevisionOwner {
         kind: Kind::DaemonSet,
         meta: &set.metadata,
         selector: &set.spec.selector,

@@ -4,11 +4,11 @@ use crate::api::daemon_set::RollingUpdateDaemonSet;
 use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{IntOrString, PodPhase, Taint, TaintEffect};
 
-use super::super::test_harness::{Rig, key, make_ready, set_image};
+use super::super::test_harness::{Harness, key, make_ready, set_image};
 use super::node_eligibility::target_node;
 use super::*;
 
-fn set() -> DaemonSet {
+fn daemon_set() -> DaemonSet {
     let mut set = DaemonSet::default();
     set.metadata.name = "log".into();
     set.metadata.namespace = "default".into();
@@ -19,69 +19,69 @@ fn set() -> DaemonSet {
     set
 }
 
-fn node(rig: &mut Rig, name: &str) {
+fn add_node(harness: &mut Harness, name: &str) {
     let mut node = Node::default();
     node.metadata.name = name.into();
-    rig.create(node);
+    harness.create(node);
 }
 
-fn rig(nodes: &[&str], set: DaemonSet) -> Rig {
-    let mut rig = Rig::of::<DaemonSetController>();
-    nodes.iter().for_each(|name| node(&mut rig, name));
-    rig.create(set);
-    rig.settle();
-    rig
+fn harness(nodes: &[&str], set: DaemonSet) -> Harness {
+    let mut harness = Harness::with_controller::<DaemonSetController>();
+    nodes.iter().for_each(|name| add_node(&mut harness, name));
+    harness.create(set);
+    harness.run_until_idle();
+    harness
 }
 
 /// `node:image` of each pod, by node; `!` marks one that is being deleted.
-fn places(rig: &Rig) -> String {
-    let one = |pod: &Arc<Pod>| {
+fn pod_summary(harness: &Harness) -> String {
+    let describe = |pod: &Arc<Pod>| {
         let mark = if pod.metadata.is_terminating() { "!" } else { "" };
         let node = target_node(pod).unwrap();
         format!("{node}:{}{mark}", pod.spec.containers[0].image)
     };
-    let mut all: Vec<String> = rig.all::<Pod>().iter().map(one).collect();
-    all.sort();
-    all.join(" ")
+    let mut entries: Vec<String> = harness.all::<Pod>().iter().map(describe).collect();
+    entries.sort();
+    entries.join(" ")
 }
 
-/// The scheduler binds each pod to its node, and the kubelet makes it ready or ends it.
-fn step(rig: &mut Rig, broken: &str) -> bool {
+/// Acts as scheduler and kubelet: binds pods, marks them ready, and removes terminating ones.
+fn simulate_node_step(harness: &mut Harness, broken: &str) -> bool {
     let mut acted = false;
-    for pod in rig.all::<Pod>() {
+    for pod in harness.all::<Pod>() {
         if pod.metadata.is_terminating() {
-            rig.remove(Kind::Pod, &pod.key());
+            harness.remove(Kind::Pod, &pod.key());
             acted = true;
         } else if !pod.is_ready() && pod.spec.containers[0].image != *broken {
             let node = target_node(&pod).unwrap().clone();
-            make_ready(rig, &pod.key());
-            rig.change::<Pod>(&pod.key(), |pod| pod.spec.node_name = node);
+            make_ready(harness, &pod.key());
+            harness.modify::<Pod>(&pod.key(), |pod| pod.spec.node_name = node);
             acted = true;
         }
     }
-    rig.settle();
+    harness.run_until_idle();
     acted
 }
 
-fn play(rig: &mut Rig, broken: &str) {
+fn converge(harness: &mut Harness, broken: &str) {
     for _ in 0..100 {
-        if !step(rig, broken) {
+        if !simulate_node_step(harness, broken) {
             return;
         }
     }
     panic!("it never ends");
 }
 
-fn change(rig: &mut Rig, change: impl FnOnce(&mut DaemonSet)) {
-    rig.change::<DaemonSet>(&key("log"), |set| {
+fn update_daemon_set(harness: &mut Harness, change: impl FnOnce(&mut DaemonSet)) {
+    harness.modify::<DaemonSet>(&key("log"), |set| {
         change(set);
         set.metadata.generation += 1;
     });
-    rig.settle();
+    harness.run_until_idle();
 }
 
-fn status(rig: &Rig) -> [i32; 6] {
-    let status = &rig.get::<DaemonSet>(&key("log")).unwrap().status;
+fn status_counts(harness: &Harness) -> [i32; 6] {
+    let status = &harness.get::<DaemonSet>(&key("log")).unwrap().status;
     [
         status.desired_number_scheduled,
         status.current_number_scheduled,
@@ -93,127 +93,129 @@ fn status(rig: &Rig) -> [i32; 6] {
 }
 
 #[test]
-fn every_node_gets_a_pod_and_a_new_one_too() {
-    let mut rig = rig(&["n1", "n2"], set());
-    assert_eq!(places(&rig), "n1:v1 n2:v1");
-    assert_eq!(status(&rig), [2, 2, 0, 2, 0, 0]);
-    node(&mut rig, "n3");
-    play(&mut rig, "");
-    rig.settle();
-    play(&mut rig, "");
-    assert_eq!(places(&rig), "n1:v1 n2:v1 n3:v1");
-    assert_eq!(status(&rig), [3, 3, 3, 3, 3, 0]);
-    assert!(rig.told()[0].starts_with("SuccessfulCreate: Created pod: log-"));
+fn existing_and_new_nodes_get_a_pod() {
+    let mut harness = harness(&["n1", "n2"], daemon_set());
+    assert_eq!(pod_summary(&harness), "n1:v1 n2:v1");
+    assert_eq!(status_counts(&harness), [2, 2, 0, 2, 0, 0]);
+    add_node(&mut harness, "n3");
+    converge(&mut harness, "");
+    harness.run_until_idle();
+    converge(&mut harness, "");
+    assert_eq!(pod_summary(&harness), "n1:v1 n2:v1 n3:v1");
+    assert_eq!(status_counts(&harness), [3, 3, 3, 3, 3, 0]);
+    assert!(harness.event_messages()[0].starts_with("SuccessfulCreate: Created pod: log-"));
 }
 
 #[test]
-fn a_cordon_changes_nothing_and_a_foreign_taint_drives_pods_away() {
-    let mut rig = rig(&["n1", "n2"], set());
-    play(&mut rig, "");
-    let taint = |rig: &mut Rig, key: &str, effect| {
+fn cordon_keeps_pods_and_untolerated_no_execute_taint_evicts_them() {
+    let mut harness = harness(&["n1", "n2"], daemon_set());
+    converge(&mut harness, "");
+    let taint = |harness: &mut Harness, key: &str, effect| {
         let taint = Taint { key: key.into(), effect, ..Taint::default() };
         let name = crate::api::ObjectKey::new("", "n1");
-        rig.change::<Node>(&name, |node| node.spec.taints = vec![taint]);
-        play(rig, "");
-        rig.settle();
-        play(rig, "");
+        harness.modify::<Node>(&name, |node| node.spec.taints = vec![taint]);
+        converge(harness, "");
+        harness.run_until_idle();
+        converge(harness, "");
     };
-    taint(&mut rig, "node.kubernetes.io/unschedulable", TaintEffect::NoSchedule);
-    assert_eq!((places(&rig).as_str(), status(&rig)[0]), ("n1:v1 n2:v1", 2));
-    taint(&mut rig, "gpu", TaintEffect::NoSchedule);
-    assert_eq!(places(&rig), "n1:v1 n2:v1");
-    assert_eq!(status(&rig), [1, 1, 1, 1, 1, 1]);
-    taint(&mut rig, "gpu", TaintEffect::NoExecute);
-    assert_eq!((places(&rig).as_str(), status(&rig)[5]), ("n2:v1", 0));
+    taint(&mut harness, "node.kubernetes.io/unschedulable", TaintEffect::NoSchedule);
+    assert_eq!((pod_summary(&harness).as_str(), status_counts(&harness)[0]), ("n1:v1 n2:v1", 2));
+    taint(&mut harness, "gpu", TaintEffect::NoSchedule);
+    assert_eq!(pod_summary(&harness), "n1:v1 n2:v1");
+    assert_eq!(status_counts(&harness), [1, 1, 1, 1, 1, 1]);
+    taint(&mut harness, "gpu", TaintEffect::NoExecute);
+    assert_eq!((pod_summary(&harness).as_str(), status_counts(&harness)[5]), ("n2:v1", 0));
 }
 
 #[test]
-fn an_update_replaces_one_node_after_the_other() {
-    let mut rig = rig(&["n1", "n2", "n3"], set());
-    play(&mut rig, "");
-    change(&mut rig, |set| set_image(set, "v2"));
-    assert_eq!(places(&rig), "n1:v1! n2:v1 n3:v1");
-    step(&mut rig, "");
-    assert_eq!(places(&rig), "n1:v2 n2:v1 n3:v1");
-    play(&mut rig, "");
-    assert_eq!(places(&rig), "n1:v2 n2:v2 n3:v2");
-    assert_eq!(status(&rig), [3, 3, 3, 3, 3, 0]);
+fn rolling_update_replaces_one_pod_at_a_time() {
+    let mut harness = harness(&["n1", "n2", "n3"], daemon_set());
+    converge(&mut harness, "");
+    update_daemon_set(&mut harness, |set| set_image(set, "v2"));
+    assert_eq!(pod_summary(&harness), "n1:v1! n2:v1 n3:v1");
+    simulate_node_step(&mut harness, "");
+    assert_eq!(pod_summary(&harness), "n1:v2 n2:v1 n3:v1");
+    converge(&mut harness, "");
+    assert_eq!(pod_summary(&harness), "n1:v2 n2:v2 n3:v2");
+    assert_eq!(status_counts(&harness), [3, 3, 3, 3, 3, 0]);
 }
 
 #[test]
 fn a_bad_update_stops_at_the_first_node() {
-    let mut rig = rig(&["n1", "n2", "n3"], set());
-    play(&mut rig, "");
-    change(&mut rig, |set| set_image(set, "bad"));
-    play(&mut rig, "bad");
-    assert_eq!(places(&rig), "n1:bad n2:v1 n3:v1");
-    // Taken back, it mends itself.
-    change(&mut rig, |set| set_image(set, "v1"));
-    play(&mut rig, "bad");
-    assert_eq!(places(&rig), "n1:v1 n2:v1 n3:v1");
+    let mut harness = harness(&["n1", "n2", "n3"], daemon_set());
+    converge(&mut harness, "");
+    update_daemon_set(&mut harness, |set| set_image(set, "bad"));
+    converge(&mut harness, "bad");
+    assert_eq!(pod_summary(&harness), "n1:bad n2:v1 n3:v1");
+    // A rollback recovers automatically.
+    update_daemon_set(&mut harness, |set| set_image(set, "v1"));
+    converge(&mut harness, "bad");
+    assert_eq!(pod_summary(&harness), "n1:v1 n2:v1 n3:v1");
 }
 
 #[test]
-fn with_a_surge_the_new_pod_runs_before_the_old_one_goes() {
-    let mut set = set();
+fn surge_starts_the_new_pod_before_deleting_the_old_one() {
+    let mut set = daemon_set();
     let bounds = RollingUpdateDaemonSet {
         max_unavailable: IntOrString::Int(0),
         max_surge: IntOrString::Int(1),
     };
     set.spec.update_strategy.rolling_update = Some(bounds);
-    let mut rig = rig(&["n1", "n2"], set);
-    play(&mut rig, "");
-    change(&mut rig, |set| set_image(set, "v2"));
-    assert_eq!(places(&rig), "n1:v1 n1:v2 n2:v1");
-    step(&mut rig, "");
-    assert_eq!(places(&rig), "n1:v1! n1:v2 n2:v1 n2:v2");
-    play(&mut rig, "");
-    assert_eq!(places(&rig), "n1:v2 n2:v2");
+    let mut harness = harness(&["n1", "n2"], set);
+    converge(&mut harness, "");
+    update_daemon_set(&mut harness, |set| set_image(set, "v2"));
+    assert_eq!(pod_summary(&harness), "n1:v1 n1:v2 n2:v1");
+    simulate_node_step(&mut harness, "");
+    assert_eq!(pod_summary(&harness), "n1:v1! n1:v2 n2:v1 n2:v2");
+    converge(&mut harness, "");
+    assert_eq!(pod_summary(&harness), "n1:v2 n2:v2");
 }
 
 #[test]
-fn on_delete_leaves_the_replacing_to_others() {
-    let mut set = set();
+fn on_delete_strategy_replaces_only_deleted_pods() {
+    let mut set = daemon_set();
     set.spec.update_strategy.kind = UpdateStrategyType::OnDelete;
-    let mut rig = rig(&["n1", "n2"], set);
-    play(&mut rig, "");
-    change(&mut rig, |set| set_image(set, "v2"));
-    play(&mut rig, "");
-    assert_eq!(places(&rig), "n1:v1 n2:v1");
-    let first = rig.all::<Pod>().iter().find(|pod| pod.spec.node_name == "n1").unwrap().key();
-    rig.remove(Kind::Pod, &first);
-    rig.settle();
-    assert_eq!(places(&rig), "n1:v2 n2:v1");
+    let mut harness = harness(&["n1", "n2"], set);
+    converge(&mut harness, "");
+    update_daemon_set(&mut harness, |set| set_image(set, "v2"));
+    converge(&mut harness, "");
+    assert_eq!(pod_summary(&harness), "n1:v1 n2:v1");
+    let first = harness.all::<Pod>().iter().find(|pod| pod.spec.node_name == "n1").unwrap().key();
+    harness.remove(Kind::Pod, &first);
+    harness.run_until_idle();
+    assert_eq!(pod_summary(&harness), "n1:v2 n2:v1");
 }
 
 #[test]
-fn a_failed_pod_is_replaced_later_each_time() {
-    let mut rig = rig(&["n1"], set());
-    let fail = |rig: &mut Rig| {
-        let pod = rig.all::<Pod>()[0].clone();
-        rig.change::<Pod>(&pod.key(), |pod| {
+fn failed_pod_is_replaced_with_backoff() {
+    let mut harness = harness(&["n1"], daemon_set());
+    let fail = |harness: &mut Harness| {
+        let pod = harness.all::<Pod>()[0].clone();
+        harness.modify::<Pod>(&pod.key(), |pod| {
             pod.spec.node_name = "n1".into();
             pod.status.phase = PodPhase::Failed;
         });
-        rig.settle();
-        let now = rig.all::<Pod>();
-        let marked = now.iter().any(|it| it.key() == pod.key() && it.metadata.is_terminating());
-        marked || !now.iter().any(|it| it.key() == pod.key())
+        harness.run_until_idle();
+        let pods = harness.all::<Pod>();
+        let marked =
+            pods.iter().any(|other| other.key() == pod.key() && other.metadata.is_terminating());
+        marked || !pods.iter().any(|other| other.key() == pod.key())
     };
-    assert!(fail(&mut rig));
-    step(&mut rig, "v1");
-    assert!(!fail(&mut rig));
-    rig.pass(Span::secs(2));
-    assert!(rig.all::<Pod>()[0].metadata.is_terminating());
-    let said = rig.told();
-    let about: Vec<&String> = said.iter().filter(|it| it.starts_with("FailedDaemonPod")).collect();
-    assert_eq!(about.len(), 2, "{said:?}");
+    assert!(fail(&mut harness));
+    simulate_node_step(&mut harness, "v1");
+    assert!(!fail(&mut harness));
+    harness.advance(Span::secs(2));
+    assert!(harness.all::<Pod>()[0].metadata.is_terminating());
+    let events = harness.event_messages();
+    let failures: Vec<&String> =
+        events.iter().filter(|event| event.starts_with("FailedDaemonPod")).collect();
+    assert_eq!(failures.len(), 2, "{events:?}");
 }
 
 #[test]
-fn a_pod_that_waits_for_a_lost_node_is_deleted() {
-    let mut rig = rig(&["n1", "n2"], set());
-    rig.remove(Kind::Node, &crate::api::ObjectKey::new("", "n2"));
-    rig.settle();
-    assert_eq!(places(&rig), "n1:v1");
+fn pending_pod_of_a_removed_node_is_deleted() {
+    let mut harness = harness(&["n1", "n2"], daemon_set());
+    harness.remove(Kind::Node, &crate::api::ObjectKey::new("", "n2"));
+    harness.run_until_idle();
+    assert_eq!(pod_summary(&harness), "n1:v1");
 }

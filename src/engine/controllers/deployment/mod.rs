@@ -1,8 +1,7 @@
 //! Deployment controller: rolls ReplicaSets forward and back, within the bounds of the strategy.
 //!
-//! A Deployment never touches pods. It makes one ReplicaSet per template and changes sizes: the
-//! new one's up, the old ones' down, one step per look; each ReplicaSet makes and deletes its pods
-//! by itself and reports, and the report brings the next look.
+//! The controller never modifies pods. It creates one ReplicaSet per template and, one step per sync, scales
+//! the new one up and the old ones down. Each ReplicaSet status update triggers the next sync.
 //!
 //! Soft state: none.
 //!
@@ -41,10 +40,10 @@ use crate::api::deployment::StrategyType;
 use crate::api::{Deployment, Kind, ObjectKey, Pod, ReplicaSet, Resource};
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View};
-use super::informers::Change;
+use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
+use super::informers::InformerEvent;
 
-pub use sync::SyncState;
+pub use sync::DeploymentSync;
 
 /// The Deployment controller.
 #[derive(Clone, Debug)]
@@ -52,7 +51,7 @@ pub struct DeploymentController;
 
 impl Controller for DeploymentController {
     type Key = ObjectKey;
-    type Progress = SyncState;
+    type Progress = DeploymentSync;
 
     const NAME: &'static str = "deployment-controller";
     const KINDS: &'static [Kind] = &[Kind::Deployment, Kind::ReplicaSet, Kind::Pod];
@@ -68,43 +67,52 @@ impl Controller for DeploymentController {
         config.concurrent_deployment_syncs
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if change.kind() == Kind::Deployment {
             queue.add(change.key());
         } else if let Some((old, new)) = change.of::<ReplicaSet>() {
-            replica_set_changed(view, old, new, queue);
+            on_replica_set_changed(view, old, new, queue);
         } else if let Some((Some(pod), None)) = change.of::<Pod>() {
-            pod_gone(view, pod, queue);
+            on_pod_deleted(view, pod, queue);
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<SyncState> {
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ObjectKey,
+    ) -> ReconcilePlan<DeploymentSync> {
         match view.caches.get::<Deployment>(key) {
-            Some(deployment) => SyncState::begin(view, deployment),
-            None => Plan::done(),
+            Some(deployment) => DeploymentSync::begin(view, deployment),
+            None => ReconcilePlan::done(),
         }
     }
 
     fn resume(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         _key: &ObjectKey,
-        progress: SyncState,
-        answers: Vec<Answer>,
-    ) -> Plan<SyncState> {
-        progress.answered(view, answers)
+        progress: DeploymentSync,
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<DeploymentSync> {
+        progress.resume(view, answers)
     }
 }
 
-/// Enqueues the Deployment of a ReplicaSet, the one it had before, or those that might adopt it.
-fn replica_set_changed(
-    view: &View<'_>,
+/// Enqueues the ReplicaSet's current and previous owners, or the Deployments that might adopt it.
+fn on_replica_set_changed(
+    view: &ControllerView<'_>,
     old: Option<&Arc<ReplicaSet>>,
     new: Option<&Arc<ReplicaSet>>,
-    queue: &mut Queue<'_, ObjectKey>,
+    queue: &mut QueueHandle<'_, ObjectKey>,
 ) {
-    let of = |rs: Option<&Arc<ReplicaSet>>| rs.and_then(|rs| deployment_of(view, rs));
-    let (old_owner, new_owner) = (of(old), of(new));
+    let owner_key = |rs: Option<&Arc<ReplicaSet>>| rs.and_then(|rs| owning_deployment(view, rs));
+    let (old_owner, new_owner) = (owner_key(old), owner_key(new));
     if old_owner != new_owner {
         old_owner.into_iter().for_each(|key| queue.add(key));
     }
@@ -122,13 +130,13 @@ fn replica_set_changed(
     view.caches.selecting::<Deployment>(&rs.metadata).for_each(|owner| queue.add(owner.key()));
 }
 
-/// The strategy `Recreate` waits for the last old pod to be gone.
-fn pod_gone(view: &View<'_>, pod: &Pod, queue: &mut Queue<'_, ObjectKey>) {
+/// The `Recreate` strategy waits until the last old pod is deleted.
+fn on_pod_deleted(view: &ControllerView<'_>, pod: &Pod, queue: &mut QueueHandle<'_, ObjectKey>) {
     let owner = pod.metadata.controller().filter(|owner| owner.kind == Kind::ReplicaSet);
     let Some(owner) = owner else { return };
     let key = ObjectKey::new(pod.metadata.namespace.clone(), owner.name.clone());
     let rs = view.caches.get::<ReplicaSet>(&key).filter(|rs| rs.metadata.uid == owner.uid);
-    let Some(key) = rs.and_then(|rs| deployment_of(view, rs)) else { return };
+    let Some(key) = rs.and_then(|rs| owning_deployment(view, rs)) else { return };
     let Some(deployment) = view.caches.get::<Deployment>(&key) else { return };
     if deployment.spec.strategy.kind != StrategyType::Recreate {
         return;
@@ -141,7 +149,7 @@ fn pod_gone(view: &View<'_>, pod: &Pod, queue: &mut Queue<'_, ObjectKey>) {
 }
 
 /// The key of the Deployment that manages `rs`, if it is known.
-fn deployment_of(view: &View<'_>, rs: &ReplicaSet) -> Option<ObjectKey> {
+fn owning_deployment(view: &ControllerView<'_>, rs: &ReplicaSet) -> Option<ObjectKey> {
     let owner = rs.metadata.controller().filter(|owner| owner.kind == Kind::Deployment)?;
     let key = ObjectKey::new(rs.metadata.namespace.clone(), owner.name.clone());
     let deployment = view.caches.get::<Deployment>(&key)?;

@@ -8,24 +8,30 @@ use crate::api::well_known_constants::{ANNOTATION_REVISION, LABEL_POD_TEMPLATE_H
 use crate::api::{
     ConditionStatus, Deployment, Kind, Object, ObjectKey, ObjectMeta, ReplicaSet, Str,
 };
-use crate::wire::api::{ApiCall, Part, Status, StatusReason};
+use crate::wire::api::{ApiCall, ObjectPart, Status, StatusReason};
 
 use super::super::controller_ref_manager::owner_reference;
-use super::super::controller_trait::{Answer, PendingEvent, Plan, View, answered_object};
+use super::super::controller_trait::{
+    CallResult, ControllerView, PendingEvent, ReconcilePlan, response_object,
+};
 use super::super::replicaset::is_namespace_terminating;
 use super::replica_counts::new_rs_new_replicas;
 use super::revision_history::{max_revision, set_new_annotations};
 use super::status::{has_progress_deadline, reason};
-use super::sync::{Step, SyncState};
+use super::sync::{DeploymentStep, DeploymentSync};
 use super::template_hash::{compute_hash, equal_ignore_hash};
 
-impl SyncState {
+impl DeploymentSync {
     /// Brings the ReplicaSet and the Deployment's revision up to date, one write at a time.
-    pub(super) fn revision(&mut self, view: &View<'_>, create: bool) -> Vec<ApiCall> {
-        let (new_rs, old) = self.split();
+    pub(super) fn sync_revision(
+        &mut self,
+        view: &ControllerView<'_>,
+        create: bool,
+    ) -> Vec<ApiCall> {
+        let (new_rs, old) = self.split_new_and_old();
         let Some(rs) = new_rs else {
             if create {
-                self.todo.push_front(Step::Create);
+                self.steps.push_front(DeploymentStep::Create);
             }
             return Vec::new();
         };
@@ -35,29 +41,28 @@ impl SyncState {
         let min_ready_seconds = self.deployment.spec.min_ready_seconds;
         if annotated || updated.spec.min_ready_seconds != min_ready_seconds {
             updated.spec.min_ready_seconds = min_ready_seconds;
-            return vec![ApiCall::Update { object: updated.into(), part: Part::Main }];
+            return vec![ApiCall::Update { object: updated.into(), part: ObjectPart::Main }];
         }
         let revision = rs.metadata.annotations.get(&ANNOTATION_REVISION).cloned();
         let mut changed = self.set_revision(revision.unwrap_or_default());
         let unknown = self.deployment.status.conditions.get(&PROGRESSING).is_none();
         if has_progress_deadline(&self.deployment) && unknown {
             let message = format!("Found new replica set \"{}\"", rs.metadata.name);
-            let why = (reason::FOUND_NEW_REPLICA_SET, message.into());
-            self.set_progressing(view, ConditionStatus::True, why);
+            let reason_and_message = (reason::FOUND_NEW_REPLICA_SET, message.into());
+            self.set_progressing(view, ConditionStatus::True, reason_and_message);
             changed = true;
         }
         if changed {
-            self.todo.push_front(Step::Record);
+            self.steps.push_front(DeploymentStep::WriteRevision);
         }
         Vec::new()
     }
 
-    /// The call that makes it.
-    pub(super) fn create(&self) -> ApiCall {
+    pub(super) fn create_replica_set(&self) -> ApiCall {
         ApiCall::Create { object: self.new_replica_set().into() }
     }
 
-    /// The ReplicaSet of the present template, at the size it may have now.
+    /// Builds the ReplicaSet for the current template, with its initial replica count.
     fn new_replica_set(&self) -> ReplicaSet {
         let deployment = &self.deployment;
         let hash = compute_hash(&deployment.spec.template, deployment.status.collision_count);
@@ -83,68 +88,82 @@ impl SyncState {
         rs
     }
 
-    /// The answer to the making.
-    pub(super) fn created(mut self, view: &View<'_>, answers: Vec<Answer>) -> Plan<SyncState> {
-        let Some(answer) = answers.into_iter().next() else { return Plan::retry() };
+    pub(super) fn on_replica_set_created(
+        mut self,
+        view: &ControllerView<'_>,
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<DeploymentSync> {
+        let Some(answer) = answers.into_iter().next() else { return ReconcilePlan::retry() };
         match answer {
             Ok(_) => {
-                let object = answered_object(&answer).and_then(Object::as_kind::<ReplicaSet>);
-                let Some(rs) = object.cloned() else { return Plan::retry() };
-                self.say_created(&rs);
+                let object = response_object(&answer).and_then(Object::as_kind::<ReplicaSet>);
+                let Some(rs) = object.cloned() else { return ReconcilePlan::retry() };
+                self.record_created_event(&rs);
                 if has_progress_deadline(&self.deployment) {
                     let message = format!("Created new replica set \"{}\"", rs.metadata.name);
-                    let why = (reason::NEW_REPLICA_SET, message.into());
-                    self.set_progressing(view, ConditionStatus::True, why);
+                    let reason_and_message = (reason::NEW_REPLICA_SET, message.into());
+                    self.set_progressing(view, ConditionStatus::True, reason_and_message);
                 }
-                self.settle(&rs);
-                self.todo.push_front(Step::Record);
+                self.copy_revision_from(&rs);
+                self.steps.push_front(DeploymentStep::WriteRevision);
                 self.sets.push(rs);
-                self.go_on(view)
+                self.continue_sync(view)
             }
-            Err(status) if status.reason == StatusReason::AlreadyExists => self.collided(view),
-            Err(status) if is_namespace_terminating(&status) => Plan::done(),
-            Err(status) => self.not_created(view, &status),
+            Err(status) if status.reason == StatusReason::AlreadyExists => {
+                self.on_name_collision(view)
+            }
+            Err(status) if is_namespace_terminating(&status) => ReconcilePlan::done(),
+            Err(status) => self.on_create_failed(view, &status),
         }
     }
 
-    /// Somebody has the name: either our own cache is old, or two templates have one hash.
-    fn collided(mut self, view: &View<'_>) -> Plan<SyncState> {
+    /// The name is taken: either the cache is stale or two templates have the same hash.
+    fn on_name_collision(mut self, view: &ControllerView<'_>) -> ReconcilePlan<DeploymentSync> {
         let name = self.new_replica_set().metadata.name;
         let key = ObjectKey::new(self.deployment.metadata.namespace.clone(), name);
-        let Some(rs) = view.caches.get::<ReplicaSet>(&key).cloned() else { return Plan::retry() };
-        if is_own(&self.deployment, &rs) {
-            self.settle(&rs);
-            self.todo.push_front(Step::Record);
+        let Some(rs) = view.caches.get::<ReplicaSet>(&key).cloned() else {
+            return ReconcilePlan::retry();
+        };
+        if is_current_replica_set(&self.deployment, &rs) {
+            self.copy_revision_from(&rs);
+            self.steps.push_front(DeploymentStep::WriteRevision);
             self.sets.push(rs);
-            return self.go_on(view);
+            return self.continue_sync(view);
         }
         let status = &mut Arc::make_mut(&mut self.deployment).status;
         status.collision_count = Some(status.collision_count.unwrap_or(0).saturating_add(1));
         self.fail(view)
     }
 
-    fn not_created(mut self, view: &View<'_>, status: &Status) -> Plan<SyncState> {
+    fn on_create_failed(
+        mut self,
+        view: &ControllerView<'_>,
+        status: &Status,
+    ) -> ReconcilePlan<DeploymentSync> {
         let name = self.new_replica_set().metadata.name;
         let message: Str =
             format!("Failed to create new replica set \"{name}\": {}", status.message).into();
-        self.said.push(PendingEvent::warning(self.about(), reason::FAILED_CREATE, message.clone()));
+        self.events.push(PendingEvent::warning(
+            self.object_reference(),
+            reason::FAILED_CREATE,
+            message.clone(),
+        ));
         if !has_progress_deadline(&self.deployment) {
-            return Plan::retry().saying(self.said);
+            return ReconcilePlan::retry().saying(self.events);
         }
-        let why = (reason::FAILED_CREATE, message);
-        self.set_progressing(view, ConditionStatus::False, why);
+        let reason_and_message = (reason::FAILED_CREATE, message);
+        self.set_progressing(view, ConditionStatus::False, reason_and_message);
         self.fail(view)
     }
 
-    /// Writes the status, and then ends as a failure.
-    fn fail(mut self, view: &View<'_>) -> Plan<SyncState> {
-        self.todo.clear();
-        self.todo.push_front(Step::Fail);
-        self.go_on(view)
+    /// Writes the status, then fails the sync.
+    fn fail(mut self, view: &ControllerView<'_>) -> ReconcilePlan<DeploymentSync> {
+        self.steps.clear();
+        self.steps.push_front(DeploymentStep::Fail);
+        self.continue_sync(view)
     }
 
-    /// The Deployment takes over the revision of its ReplicaSet.
-    fn settle(&mut self, rs: &ReplicaSet) {
+    fn copy_revision_from(&mut self, rs: &ReplicaSet) {
         let revision = rs.metadata.annotations.get(&ANNOTATION_REVISION).cloned();
         self.set_revision(revision.unwrap_or_default());
     }
@@ -160,8 +179,8 @@ impl SyncState {
     }
 }
 
-/// Whether the ReplicaSet is the Deployment's own, of its present template.
-fn is_own(deployment: &Deployment, rs: &ReplicaSet) -> bool {
+/// Whether the Deployment controls the ReplicaSet and their templates match.
+fn is_current_replica_set(deployment: &Deployment, rs: &ReplicaSet) -> bool {
     let owner = rs.metadata.controller();
     owner.is_some_and(|owner| owner.uid == deployment.metadata.uid)
         && equal_ignore_hash(&deployment.spec.template, &rs.spec.template)

@@ -8,30 +8,32 @@ use std::sync::Arc;
 use crate::api::{Deployment, ReplicaSet, Uid};
 
 use super::replica_counts::{
-    active, by_creation, by_size_newer, by_size_older, is_rolling_update, max_replicas,
-    replica_count, replicas_annotations,
+    compare_by_creation, compare_by_size_then_newest, compare_by_size_then_oldest, filter_active,
+    is_rolling_update, max_replicas, replica_count, replicas_annotations,
 };
 
-/// A ReplicaSet gets another size, or (`from == to`) only new annotations.
+#[doc(hidden)]
+pub use crate::aliases::controllers_deployment_proportional_scaling::*;
+
+/// Scales a ReplicaSet, or only updates its annotations if `from == to`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Resize {
-    /// The ReplicaSet.
+pub struct ScaleOperation {
     pub uid: Uid,
-    /// Its size.
+    /// The current replica count.
     pub from: i32,
-    /// Its next size.
+    /// The new replica count.
     pub to: i32,
 }
 
-impl Resize {
-    /// A change of size; none when it is the same.
+impl ScaleOperation {
+    /// Returns `None` if the replica count is unchanged.
     #[must_use]
-    pub fn of(rs: &ReplicaSet, to: i32) -> Option<Resize> {
+    pub fn of(rs: &ReplicaSet, to: i32) -> Option<ScaleOperation> {
         let from = rs.spec.replicas;
-        (from != to).then_some(Resize { uid: rs.metadata.uid, from, to })
+        (from != to).then_some(ScaleOperation { uid: rs.metadata.uid, from, to })
     }
 
-    /// Gives the ReplicaSet among `sets` its new size.
+    /// Applies the new replica count to the matching ReplicaSet in `sets`.
     pub fn apply(&self, sets: &mut [Arc<ReplicaSet>]) {
         for rs in sets.iter_mut().filter(|rs| rs.metadata.uid == self.uid) {
             Arc::make_mut(rs).spec.replicas = self.to;
@@ -39,37 +41,36 @@ impl Resize {
     }
 }
 
-/// Whether somebody changed the number of replicas since the ReplicaSets were last sized.
+/// Whether `spec.replicas` changed since the ReplicaSets were last scaled.
 #[must_use]
-pub fn is_scaling_event(deployment: &Deployment, all: &[Arc<ReplicaSet>]) -> bool {
+pub fn is_scaling_event(deployment: &Deployment, sets: &[Arc<ReplicaSet>]) -> bool {
     let resized = |rs: &Arc<ReplicaSet>| {
         replicas_annotations(rs).0.is_some_and(|desired| desired != deployment.spec.replicas)
     };
-    all.iter().filter(|rs| rs.spec.replicas > 0).any(resized)
+    sets.iter().filter(|rs| rs.spec.replicas > 0).any(resized)
 }
 
-/// The sizes to change when the Deployment was scaled or is paused.
+/// The scale operations for a Deployment that was scaled or is paused.
 #[must_use]
 pub fn scale(
     deployment: &Deployment,
     new_rs: Option<&Arc<ReplicaSet>>,
     old: &[Arc<ReplicaSet>],
-) -> Vec<Resize> {
+) -> Vec<ScaleOperation> {
     if let Some(only) = active_or_latest(new_rs, old) {
-        return Resize::of(&only, deployment.spec.replicas).into_iter().collect();
+        return ScaleOperation::of(&only, deployment.spec.replicas).into_iter().collect();
     }
     if new_rs.is_some_and(|rs| is_saturated(deployment, rs)) {
-        return active(old).iter().filter_map(|rs| Resize::of(rs, 0)).collect();
+        return filter_active(old).iter().filter_map(|rs| ScaleOperation::of(rs, 0)).collect();
     }
     if !is_rolling_update(deployment) {
         return Vec::new();
     }
-    let all: Vec<Arc<ReplicaSet>> = old.iter().chain(new_rs).cloned().collect();
-    proportionally(deployment, active(&all))
+    let sets: Vec<Arc<ReplicaSet>> = old.iter().chain(new_rs).cloned().collect();
+    scale_proportionally(deployment, filter_active(&sets))
 }
 
-/// The one ReplicaSet that should have all replicas: the only active one, or the newest when
-/// none is active; none when there are several.
+/// The only active ReplicaSet, or the newest if none is active. `None` if several are active.
 #[must_use]
 pub fn active_or_latest(
     new_rs: Option<&Arc<ReplicaSet>>,
@@ -77,13 +78,15 @@ pub fn active_or_latest(
 ) -> Option<Arc<ReplicaSet>> {
     let mut with_pods = old.iter().chain(new_rs).filter(|rs| rs.spec.replicas > 0);
     match (with_pods.next(), with_pods.next()) {
-        (None, _) => new_rs.or_else(|| old.iter().max_by(|a, b| by_creation(a, b))).cloned(),
+        (None, _) => {
+            new_rs.or_else(|| old.iter().max_by(|a, b| compare_by_creation(a, b))).cloned()
+        }
         (Some(only), None) => Some(only.clone()),
         (Some(_), Some(_)) => None,
     }
 }
 
-/// Whether the new ReplicaSet has everything the Deployment wants, available.
+/// Whether the new ReplicaSet has all desired replicas available.
 #[must_use]
 pub fn is_saturated(deployment: &Deployment, rs: &ReplicaSet) -> bool {
     let want = deployment.spec.replicas;
@@ -91,45 +94,53 @@ pub fn is_saturated(deployment: &Deployment, rs: &ReplicaSet) -> bool {
     rs.spec.replicas == want && desired == Some(want) && rs.status.available_replicas == want
 }
 
-/// Shares what is to be added (or taken) among the active ReplicaSets, by size. Each of them gets
-/// at least new annotations, since they are what the next share is computed from.
-fn proportionally(deployment: &Deployment, mut sets: Vec<Arc<ReplicaSet>>) -> Vec<Resize> {
+/// Distributes the replica change among the active ReplicaSets by size. All of them get updated annotations,
+/// from which the next distribution is computed.
+fn scale_proportionally(
+    deployment: &Deployment,
+    mut sets: Vec<Arc<ReplicaSet>>,
+) -> Vec<ScaleOperation> {
     let allowed = if deployment.spec.replicas > 0 { max_replicas(deployment) } else { 0 };
     let to_add = allowed.saturating_sub(replica_count(&sets));
     if to_add > 0 {
-        sets.sort_by(|a, b| by_size_newer(a, b));
+        sets.sort_by(|a, b| compare_by_size_then_newest(a, b));
     } else if to_add < 0 {
-        sets.sort_by(|a, b| by_size_older(a, b));
+        sets.sort_by(|a, b| compare_by_size_then_oldest(a, b));
     }
     let mut added = 0;
-    let mut steps: Vec<Resize> = Vec::with_capacity(sets.len());
+    let mut steps: Vec<ScaleOperation> = Vec::with_capacity(sets.len());
     for rs in &sets {
-        let share = proportion(deployment, rs, to_add, added);
+        let share = replica_set_proportion(deployment, rs, to_add, added);
         added += share;
         let from = rs.spec.replicas;
-        steps.push(Resize { uid: rs.metadata.uid, from, to: from + share });
+        steps.push(ScaleOperation { uid: rs.metadata.uid, from, to: from + share });
     }
-    // What rounding left over goes to (or comes from) the largest.
+    // The largest ReplicaSet absorbs the rounding remainder.
     if let Some(largest) = steps.first_mut().filter(|_| to_add != 0) {
         largest.to = (largest.to + to_add - added).max(0);
     }
     steps
 }
 
-/// The share of one ReplicaSet in `to_add`, when others already have `added` of it.
+/// One ReplicaSet's share of `to_add`, of which `added` is already distributed.
 #[must_use]
-pub fn proportion(deployment: &Deployment, rs: &ReplicaSet, to_add: i32, added: i32) -> i32 {
+pub fn replica_set_proportion(
+    deployment: &Deployment,
+    rs: &ReplicaSet,
+    to_add: i32,
+    added: i32,
+) -> i32 {
     if rs.spec.replicas == 0 || to_add == 0 || to_add == added {
         return 0;
     }
-    let share = fraction(deployment, rs);
+    let share = replica_set_fraction(deployment, rs);
     let rest = to_add - added;
     if to_add > 0 { share.min(rest) } else { share.max(rest) }
 }
 
-/// By how much the ReplicaSet would grow (or shrink) if it kept its part of the whole.
+/// The replica change that would preserve the ReplicaSet's fraction of the total.
 #[must_use]
-pub fn fraction(deployment: &Deployment, rs: &ReplicaSet) -> i32 {
+pub fn replica_set_fraction(deployment: &Deployment, rs: &ReplicaSet) -> i32 {
     let size = rs.spec.replicas;
     if deployment.spec.replicas == 0 {
         return -size;
@@ -146,11 +157,11 @@ pub fn fraction(deployment: &Deployment, rs: &ReplicaSet) -> i32 {
     i32::try_from(rounded).unwrap_or(i32::MAX) - size
 }
 
-/// `value / by`, halves away from zero (as Go's `math.Round` does), in whole numbers.
-fn rounded_quotient(value: i64, by: i64) -> i64 {
-    let sign = value.signum() * by.signum();
-    let (value, by) = (value.unsigned_abs(), by.unsigned_abs());
-    let rounded = (value.saturating_mul(2).saturating_add(by)) / by.saturating_mul(2);
+/// Integer division that rounds halves away from zero, like Go's `math.Round`.
+fn rounded_quotient(value: i64, divisor: i64) -> i64 {
+    let sign = value.signum() * divisor.signum();
+    let (value, divisor) = (value.unsigned_abs(), divisor.unsigned_abs());
+    let rounded = (value.saturating_mul(2).saturating_add(divisor)) / divisor.saturating_mul(2);
     sign * i64::try_from(rounded).unwrap_or(i64::MAX)
 }
 
@@ -160,8 +171,8 @@ mod tests {
 
     #[test]
     fn halves_are_rounded_away_from_zero() {
-        for (value, by, want) in [(5, 2, 3), (-5, 2, -3), (4, 3, 1), (0, 7, 0), (15, 10, 2)] {
-            assert_eq!(rounded_quotient(value, by), want, "{value}/{by}");
+        for (value, divisor, want) in [(5, 2, 3), (-5, 2, -3), (4, 3, 1), (0, 7, 0), (15, 10, 2)] {
+            assert_eq!(rounded_quotient(value, divisor), want, "{value}/{divisor}");
         }
     }
 }

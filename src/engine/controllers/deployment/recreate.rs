@@ -6,17 +6,16 @@ use std::sync::Arc;
 
 use crate::api::{Pod, ReplicaSet};
 
-use super::proportional_scaling::Resize;
-use super::replica_counts::{active, actual_replica_count};
+use super::proportional_scaling::ScaleOperation;
+use super::replica_counts::{actual_replica_count, filter_active};
 
-/// Every old ReplicaSet goes to nothing.
+/// Scales every old ReplicaSet to zero.
 #[must_use]
-pub fn scale_down_old(old: &[Arc<ReplicaSet>]) -> Vec<Resize> {
-    active(old).iter().filter_map(|rs| Resize::of(rs, 0)).collect()
+pub fn scale_down_old(old: &[Arc<ReplicaSet>]) -> Vec<ScaleOperation> {
+    filter_active(old).iter().filter_map(|rs| ScaleOperation::of(rs, 0)).collect()
 }
 
-/// Whether old pods still run: counted ones, or such as have not ended (a pod that is being
-/// deleted still runs, though its ReplicaSet no longer counts it).
+/// Whether any old pod is still running, including terminating pods, which a ReplicaSet's status omits.
 pub fn old_pods_running<'a>(
     old: &[Arc<ReplicaSet>],
     mut pods: impl Iterator<Item = &'a Arc<Pod>>,

@@ -12,32 +12,36 @@ use std::sync::Arc;
 use crate::api::deployment::{RollingUpdate, StrategyType};
 use crate::api::{Deployment, IntOrString, ReplicaSet, Str};
 
-/// Annotation: how many replicas the Deployment wanted when it last sized this ReplicaSet.
+#[doc(hidden)]
+pub use crate::aliases::controllers_deployment_replica_counts::*;
+
+/// The annotation that records the Deployment's replica count when it last scaled this ReplicaSet.
 pub const ANNOTATION_DESIRED_REPLICAS: Str =
     arcstr::literal!("deployment.kubernetes.io/desired-replicas");
-/// Annotation: how many pods the Deployment allowed in all (with the surge) at that moment.
+/// The annotation that records the replica count plus `maxSurge` at that time.
 pub const ANNOTATION_MAX_REPLICAS: Str = arcstr::literal!("deployment.kubernetes.io/max-replicas");
 
 /// Resolves the two bounds of a rolling update for `desired` replicas: `(surge, unavailable)`.
 ///
-/// The surge rounds up and the other down; when both come to nothing, one pod may be missing,
-/// or else the rollout could never move.
+/// `maxSurge` rounds up and `maxUnavailable` down. If both are zero, `maxUnavailable` becomes 1 so that the
+/// rollout can progress.
 ///
-/// Errors: a text that is no percentage.
+/// Errors: a string is not a valid percentage.
 pub fn resolve_fenceposts(
     max_surge: Option<&IntOrString>,
     max_unavailable: Option<&IntOrString>,
     desired: i32,
 ) -> Result<(i32, i32), String> {
-    let scaled = |bound: Option<&IntOrString>, up| bound.map_or(Ok(0), |b| b.scaled(desired, up));
+    let scaled = |bound: Option<&IntOrString>, round_up| {
+        bound.map_or(Ok(0), |b| b.scaled(desired, round_up))
+    };
     let surge = scaled(max_surge, true)?;
     let unavailable = scaled(max_unavailable, false)?;
     let stuck = surge == 0 && unavailable == 0;
     Ok((surge, if stuck { 1 } else { unavailable }))
 }
 
-/// The bounds of this Deployment; validation has refused texts that are no percentage, so an
-/// error counts as no room at all.
+/// The Deployment's resolved bounds. Validation rejects invalid percentages, so errors map to zero.
 fn fenceposts(deployment: &Deployment) -> (i32, i32) {
     let defaults = RollingUpdate::default();
     let bounds = deployment.spec.strategy.rolling_update.as_ref().unwrap_or(&defaults);
@@ -45,19 +49,18 @@ fn fenceposts(deployment: &Deployment) -> (i32, i32) {
     resolve_fenceposts(surge, unavailable, deployment.spec.replicas).unwrap_or((0, 0))
 }
 
-/// Whether old pods give way a few at a time.
 #[must_use]
 pub fn is_rolling_update(deployment: &Deployment) -> bool {
     deployment.spec.strategy.kind == StrategyType::RollingUpdate
 }
 
-/// How many pods may be too many during a rollout.
+/// The number of pods allowed above the replica count during a rollout.
 #[must_use]
 pub fn max_surge(deployment: &Deployment) -> i32 {
     if is_rolling_update(deployment) { fenceposts(deployment).0 } else { 0 }
 }
 
-/// How many pods may be missing during a rollout; never more than are wanted.
+/// The number of pods that may be unavailable during a rollout, capped at the replica count.
 #[must_use]
 pub fn max_unavailable(deployment: &Deployment) -> i32 {
     if !is_rolling_update(deployment) || deployment.spec.replicas == 0 {
@@ -75,96 +78,93 @@ pub fn min_available(deployment: &Deployment) -> i32 {
     deployment.spec.replicas - max_unavailable(deployment)
 }
 
-/// How many pods there may be in all.
+/// The replica count plus `maxSurge`.
 #[must_use]
 pub fn max_replicas(deployment: &Deployment) -> i32 {
     deployment.spec.replicas.saturating_add(max_surge(deployment))
 }
 
-/// How large the new ReplicaSet may be now, beside all (`all` includes it).
+/// The replica count currently allowed for the new ReplicaSet. `sets` includes it.
 #[must_use]
 pub fn new_rs_new_replicas(
     deployment: &Deployment,
-    all: &[Arc<ReplicaSet>],
+    sets: &[Arc<ReplicaSet>],
     new_rs: &ReplicaSet,
 ) -> i32 {
     if !is_rolling_update(deployment) {
         return deployment.spec.replicas;
     }
-    let room = max_replicas(deployment).saturating_sub(replica_count(all));
-    if room <= 0 {
+    let headroom = max_replicas(deployment).saturating_sub(replica_count(sets));
+    if headroom <= 0 {
         return new_rs.spec.replicas;
     }
-    new_rs.spec.replicas + room.min(deployment.spec.replicas - new_rs.spec.replicas)
+    new_rs.spec.replicas + headroom.min(deployment.spec.replicas - new_rs.spec.replicas)
 }
 
-/// The sum of the sizes that the ReplicaSets should have.
+/// The sum of `spec.replicas`.
 #[must_use]
 pub fn replica_count(sets: &[Arc<ReplicaSet>]) -> i32 {
-    sum(sets, |rs| rs.spec.replicas)
+    sum_by(sets, |rs| rs.spec.replicas)
 }
 
-/// The sum of the pods that exist.
+/// The sum of `status.replicas`.
 #[must_use]
 pub fn actual_replica_count(sets: &[Arc<ReplicaSet>]) -> i32 {
-    sum(sets, |rs| rs.status.replicas)
+    sum_by(sets, |rs| rs.status.replicas)
 }
 
-/// The sum of the pods that are ready.
 #[must_use]
 pub fn ready_replica_count(sets: &[Arc<ReplicaSet>]) -> i32 {
-    sum(sets, |rs| rs.status.ready_replicas)
+    sum_by(sets, |rs| rs.status.ready_replicas)
 }
 
-/// The sum of the pods that are available.
 #[must_use]
 pub fn available_replica_count(sets: &[Arc<ReplicaSet>]) -> i32 {
-    sum(sets, |rs| rs.status.available_replicas)
+    sum_by(sets, |rs| rs.status.available_replicas)
 }
 
-fn sum(sets: &[Arc<ReplicaSet>], of: impl Fn(&ReplicaSet) -> i32) -> i32 {
-    sets.iter().fold(0, |sum: i32, rs| sum.saturating_add(of(rs)))
+fn sum_by(sets: &[Arc<ReplicaSet>], count: impl Fn(&ReplicaSet) -> i32) -> i32 {
+    sets.iter().fold(0, |sum: i32, rs| sum.saturating_add(count(rs)))
 }
 
-/// Those that should have pods.
+/// The ReplicaSets with a nonzero replica count.
 #[must_use]
-pub fn active(sets: &[Arc<ReplicaSet>]) -> Vec<Arc<ReplicaSet>> {
+pub fn filter_active(sets: &[Arc<ReplicaSet>]) -> Vec<Arc<ReplicaSet>> {
     sets.iter().filter(|rs| rs.spec.replicas > 0).cloned().collect()
 }
 
-/// Older first; equally old ones by name.
+/// Oldest first, then by name.
 #[must_use]
-pub fn by_creation(a: &ReplicaSet, b: &ReplicaSet) -> Ordering {
-    let of = |rs: &ReplicaSet| rs.metadata.creation_timestamp;
-    of(a).cmp(&of(b)).then_with(|| a.metadata.name.cmp(&b.metadata.name))
+pub fn compare_by_creation(a: &ReplicaSet, b: &ReplicaSet) -> Ordering {
+    let created = |rs: &ReplicaSet| rs.metadata.creation_timestamp;
+    created(a).cmp(&created(b)).then_with(|| a.metadata.name.cmp(&b.metadata.name))
 }
 
-/// Larger first; equally large ones older first.
+/// Largest first, then oldest first.
 #[must_use]
-pub fn by_size_older(a: &ReplicaSet, b: &ReplicaSet) -> Ordering {
-    Reverse(a.spec.replicas).cmp(&Reverse(b.spec.replicas)).then_with(|| by_creation(a, b))
+pub fn compare_by_size_then_oldest(a: &ReplicaSet, b: &ReplicaSet) -> Ordering {
+    Reverse(a.spec.replicas).cmp(&Reverse(b.spec.replicas)).then_with(|| compare_by_creation(a, b))
 }
 
-/// Larger first; equally large ones newer first.
+/// Largest first, then newest first.
 #[must_use]
-pub fn by_size_newer(a: &ReplicaSet, b: &ReplicaSet) -> Ordering {
-    Reverse(a.spec.replicas).cmp(&Reverse(b.spec.replicas)).then_with(|| by_creation(b, a))
+pub fn compare_by_size_then_newest(a: &ReplicaSet, b: &ReplicaSet) -> Ordering {
+    Reverse(a.spec.replicas).cmp(&Reverse(b.spec.replicas)).then_with(|| compare_by_creation(b, a))
 }
 
-/// What the annotations of a ReplicaSet remember: `(desired, max)`, each if it can be read.
+/// Parses the `desired-replicas` and `max-replicas` annotations.
 #[must_use]
 pub fn replicas_annotations(rs: &ReplicaSet) -> (Option<i32>, Option<i32>) {
     let read = |key: &str| rs.metadata.annotations.get(key).and_then(|text| text.parse().ok());
     (read(&ANNOTATION_DESIRED_REPLICAS), read(&ANNOTATION_MAX_REPLICAS))
 }
 
-/// Whether those annotations say something else than `desired` and `max`.
 #[must_use]
 pub fn replicas_annotations_need_update(rs: &ReplicaSet, desired: i32, max: i32) -> bool {
     replicas_annotations(rs) != (Some(desired), Some(max))
 }
 
-/// Writes them; whether anything changed.
+/// Sets both annotations and returns whether they changed.
 pub fn set_replicas_annotations(rs: &mut ReplicaSet, desired: i32, max: i32) -> bool {
     let changed = replicas_annotations_need_update(rs, desired, max);
     if changed {
@@ -182,7 +182,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_rollout_may_always_move_by_one_pod() {
+    fn max_unavailable_is_one_when_both_bounds_are_zero() {
         assert_eq!(resolve_fenceposts(None, None, 4), Ok((0, 1)));
         let tenth = IntOrString::String("10%".into());
         assert_eq!(resolve_fenceposts(None, Some(&tenth), 4), Ok((0, 1)));
@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn no_more_pods_may_miss_than_are_wanted() {
+    fn max_unavailable_is_capped_at_the_replica_count() {
         let mut deployment = Deployment::default();
         deployment.spec.replicas = 3;
         let bounds =

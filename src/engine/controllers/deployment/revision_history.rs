@@ -1,7 +1,7 @@
 //! Revision history: the revision number of each ReplicaSet, and cleanup of old ones.
 //!
-//! `kubectl rollout undo` is a patch of the template back to an older one. The old ReplicaSet of
-//! that template is found again and gets a *new* revision number; the one it had is remembered.
+//! `kubectl rollout undo` patches the template back to an older one. That template's ReplicaSet is reused and
+//! gets a *new* revision number; its previous number is kept in an annotation.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/util/deployment_util.go and sync.go.
 
@@ -13,17 +13,20 @@ use crate::api::well_known_constants::ANNOTATION_REVISION;
 use crate::api::{Deployment, Labels, ReplicaSet, Str};
 
 use super::replica_counts::{
-    ANNOTATION_DESIRED_REPLICAS, ANNOTATION_MAX_REPLICAS, by_creation, max_replicas,
+    ANNOTATION_DESIRED_REPLICAS, ANNOTATION_MAX_REPLICAS, compare_by_creation, max_replicas,
     set_replicas_annotations,
 };
+
+#[doc(hidden)]
+pub use crate::aliases::controllers_deployment_revision_history::*;
 
 /// Annotation: the revisions a ReplicaSet had before it was rolled back to.
 pub const ANNOTATION_REVISION_HISTORY: Str =
     arcstr::literal!("deployment.kubernetes.io/revision-history");
-/// Longest list of old revisions, in characters; the oldest are forgotten first.
-const REVISION_HISTORY_CHARS_MAX: usize = 2000;
+/// The maximum length of the revision history annotation. The oldest entries are dropped first.
+const MAX_REVISION_HISTORY_CHARS: usize = 2000;
 
-/// Annotations of the Deployment that are its own and not copied to its ReplicaSets.
+/// Deployment annotations that are not copied to its ReplicaSets.
 const NOT_COPIED: [Str; 5] = [
     ANNOTATION_LAST_APPLIED,
     ANNOTATION_REVISION,
@@ -38,14 +41,13 @@ pub fn revision(annotations: &Labels) -> i64 {
     annotations.get(&ANNOTATION_REVISION).and_then(|text| text.parse().ok()).unwrap_or(0)
 }
 
-/// The greatest revision.
 #[must_use]
 pub fn max_revision(sets: &[Arc<ReplicaSet>]) -> i64 {
     sets.iter().map(|rs| revision(&rs.metadata.annotations)).max().unwrap_or(0)
 }
 
-/// Brings the new ReplicaSet's annotations up to date: the Deployment's own, the revision, and
-/// on a set that is about to be made (`exists` is false) its wanted sizes. Whether any changed.
+/// Copies the Deployment's annotations and the revision to the new ReplicaSet, plus the replica annotations
+/// if it does not exist yet. Returns whether anything changed.
 pub fn set_new_annotations(
     deployment: &Deployment,
     rs: &mut ReplicaSet,
@@ -58,11 +60,11 @@ pub fn set_new_annotations(
             rs.metadata.annotations = rs.metadata.annotations.with(key.clone(), value.clone());
         }
     }
-    let known = before.get(&ANNOTATION_REVISION);
+    let previous = before.get(&ANNOTATION_REVISION);
     if revision(&before) < new_revision {
         let mut annotations = rs.metadata.annotations.clone();
-        if let Some(known) = known {
-            annotations = remember(&annotations, known);
+        if let Some(previous) = previous {
+            annotations = append_revision_history(&annotations, previous);
         }
         rs.metadata.annotations = annotations.with(ANNOTATION_REVISION, new_revision.to_string());
     }
@@ -73,11 +75,11 @@ pub fn set_new_annotations(
     rs.metadata.annotations != before
 }
 
-/// Adds `known` to the list of old revisions.
-fn remember(annotations: &Labels, known: &str) -> Labels {
+fn append_revision_history(annotations: &Labels, previous: &str) -> Labels {
     let history = annotations.get(&ANNOTATION_REVISION_HISTORY).map_or("", Str::as_str);
-    let mut list = if history.is_empty() { known.to_owned() } else { format!("{history},{known}") };
-    while list.len() > REVISION_HISTORY_CHARS_MAX {
+    let mut list =
+        if history.is_empty() { previous.to_owned() } else { format!("{history},{previous}") };
+    while list.len() > MAX_REVISION_HISTORY_CHARS {
         match list.split_once(',') {
             Some((_, newer)) => list = newer.to_owned(),
             None => return annotations.clone(),
@@ -86,10 +88,13 @@ fn remember(annotations: &Labels, known: &str) -> Labels {
     annotations.with(ANNOTATION_REVISION_HISTORY, list)
 }
 
-/// The old ReplicaSets that are too many for the history: the lowest revisions first, and never
-/// one that has pods, is not fully reported, or is being deleted.
+/// The old ReplicaSets beyond the history limit, lowest revision first. Skips those that have pods, have a
+/// stale status or are terminating.
 #[must_use]
-pub fn superfluous(deployment: &Deployment, old: &[Arc<ReplicaSet>]) -> Vec<Arc<ReplicaSet>> {
+pub fn replica_sets_to_prune(
+    deployment: &Deployment,
+    old: &[Arc<ReplicaSet>],
+) -> Vec<Arc<ReplicaSet>> {
     let limit = deployment.spec.revision_history_limit;
     let mut alive: Vec<&Arc<ReplicaSet>> =
         old.iter().filter(|rs| !rs.metadata.is_terminating()).collect();
@@ -98,8 +103,8 @@ pub fn superfluous(deployment: &Deployment, old: &[Arc<ReplicaSet>]) -> Vec<Arc<
         (Ok(_), true) | (Err(_), _) => 0,
     };
     alive.sort_by(|a, b| {
-        let of = |rs: &ReplicaSet| revision(&rs.metadata.annotations);
-        of(a).cmp(&of(b)).then_with(|| by_creation(a, b))
+        let revision_of = |rs: &ReplicaSet| revision(&rs.metadata.annotations);
+        revision_of(a).cmp(&revision_of(b)).then_with(|| compare_by_creation(a, b))
     });
     let empty = |rs: &&Arc<ReplicaSet>| {
         rs.status.replicas == 0
@@ -127,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn annotations_of_the_deployment_reach_the_replica_set_but_not_its_own_books() {
+    fn deployment_annotations_are_copied_except_internal_ones() {
         let mut deployment = Deployment::default();
         deployment.metadata.annotations = Labels::from_iter([
             (arcstr::literal!("kubernetes.io/change-cause"), arcstr::literal!("new image")),

@@ -16,35 +16,33 @@ use super::replica_counts::{
     replica_count,
 };
 
+#[doc(hidden)]
+pub use crate::aliases::controllers_deployment_status::*;
+
 /// Reasons of the condition Progressing.
 pub mod reason {
     use crate::api::Str;
 
-    /// A new ReplicaSet was made.
+    /// A new ReplicaSet was created.
     pub const NEW_REPLICA_SET: Str = arcstr::literal!("NewReplicaSetCreated");
-    /// The ReplicaSet of the template was there already.
+    /// A ReplicaSet for the template already exists.
     pub const FOUND_NEW_REPLICA_SET: Str = arcstr::literal!("FoundNewReplicaSet");
-    /// The rollout moves on.
+    /// The rollout is progressing.
     pub const REPLICA_SET_UPDATED: Str = arcstr::literal!("ReplicaSetUpdated");
     /// The rollout is complete.
     pub const NEW_REPLICA_SET_AVAILABLE: Str = arcstr::literal!("NewReplicaSetAvailable");
-    /// The new ReplicaSet could not be made.
+    /// Creating the new ReplicaSet failed.
     pub const FAILED_CREATE: Str = arcstr::literal!("ReplicaSetCreateError");
-    /// No progress for too long.
     pub const TIMED_OUT: Str = arcstr::literal!("ProgressDeadlineExceeded");
-    /// Somebody paused it.
     pub const PAUSED: Str = arcstr::literal!("DeploymentPaused");
-    /// Somebody resumed it.
     pub const RESUMED: Str = arcstr::literal!("DeploymentResumed");
-    /// Available: enough pods.
     pub const MINIMUM_AVAILABLE: Str = arcstr::literal!("MinimumReplicasAvailable");
-    /// Available: not enough pods.
     pub const MINIMUM_UNAVAILABLE: Str = arcstr::literal!("MinimumReplicasUnavailable");
 }
 
 /// A condition that was updated at `now`.
 #[must_use]
-pub fn condition(
+pub fn new_condition(
     kind: Str,
     status: ConditionStatus,
     (reason, message): (Str, Str),
@@ -56,81 +54,86 @@ pub fn condition(
     condition
 }
 
-/// Puts `condition` among `conditions`, unless it says the same as the present one (status and
-/// reason): then nothing changes, not even the message or the update time.
+/// Sets `condition`. If the status and reason are unchanged, the existing message and update time are kept.
 pub fn set_condition(conditions: &mut Conditions, mut condition: Condition) {
-    let known = conditions.get(&condition.kind).filter(|known| known.status == condition.status);
-    if let Some(known) = known {
-        if known.reason == condition.reason {
+    let existing =
+        conditions.get(&condition.kind).filter(|existing| existing.status == condition.status);
+    if let Some(existing) = existing {
+        if existing.reason == condition.reason {
             return;
         }
-        condition.last_transition_time = known.last_transition_time;
+        condition.last_transition_time = existing.last_transition_time;
     }
     conditions.remove(&condition.kind);
     conditions.0.push(condition);
 }
 
-/// Whether the Deployment has a deadline for progress; the greatest number means none.
+/// Whether the Deployment has a progress deadline. `i32::MAX` disables it.
 #[must_use]
 pub fn has_progress_deadline(deployment: &Deployment) -> bool {
     deployment.spec.progress_deadline_seconds != i32::MAX
 }
 
-/// Counts, and the condition Available; the other conditions stay as they are.
+/// Computes the counts and the Available condition, and keeps the other conditions.
 #[must_use]
-pub fn calculate(
+pub fn calculate_status(
     deployment: &Deployment,
-    all: &[Arc<ReplicaSet>],
+    sets: &[Arc<ReplicaSet>],
     new_rs: Option<&Arc<ReplicaSet>>,
     now: Time,
 ) -> DeploymentStatus {
-    let available = available_replica_count(all);
+    let available = available_replica_count(sets);
     let mut status = DeploymentStatus {
         observed_generation: deployment.metadata.generation,
-        replicas: actual_replica_count(all),
+        replicas: actual_replica_count(sets),
         updated_replicas: new_rs.map_or(0, |rs| rs.status.replicas),
-        ready_replicas: ready_replica_count(all),
+        ready_replicas: ready_replica_count(sets),
         available_replicas: available,
-        unavailable_replicas: (replica_count(all) - available).max(0),
+        unavailable_replicas: (replica_count(sets) - available).max(0),
         conditions: deployment.status.conditions.clone(),
         collision_count: deployment.status.collision_count,
     };
     let enough = available >= deployment.spec.replicas - max_unavailable(deployment);
-    let why = if enough {
+    let reason_and_message = if enough {
         let message = arcstr::literal!("Deployment has minimum availability.");
         (reason::MINIMUM_AVAILABLE, message)
     } else {
         let message = arcstr::literal!("Deployment does not have minimum availability.");
         (reason::MINIMUM_UNAVAILABLE, message)
     };
-    set_condition(&mut status.conditions, condition(AVAILABLE, enough.into(), why, now));
+    set_condition(
+        &mut status.conditions,
+        new_condition(AVAILABLE, enough.into(), reason_and_message, now),
+    );
     status
 }
 
-/// The status during a rollout: [`calculate`], and how the rollout goes.
+/// The result of [`calculate_status`] plus the Progressing and ReplicaFailure conditions.
 #[must_use]
-pub fn rollout(
+pub fn rollout_status(
     deployment: &Deployment,
-    all: &[Arc<ReplicaSet>],
+    sets: &[Arc<ReplicaSet>],
     new_rs: Option<&Arc<ReplicaSet>>,
     now: Time,
 ) -> DeploymentStatus {
-    let mut status = calculate(deployment, all, new_rs, now);
+    let mut status = calculate_status(deployment, sets, new_rs, now);
     let current = deployment.status.conditions.get(&PROGRESSING);
     let completed_before = status.replicas == status.updated_replicas
-        && current.is_some_and(|known| known.reason == reason::NEW_REPLICA_SET_AVAILABLE);
+        && current.is_some_and(|existing| existing.reason == reason::NEW_REPLICA_SET_AVAILABLE);
     if !has_progress_deadline(deployment) {
         status.conditions.remove(&PROGRESSING);
-    } else if !completed_before && let Some(progress) = progress(deployment, &status, new_rs, now) {
+    } else if !completed_before
+        && let Some(progress) = progressing_condition(deployment, &status, new_rs, now)
+    {
         if progress.reason == reason::REPLICA_SET_UPDATED {
-            // Progress counts even when the condition already said so: the deadline is measured
-            // from its update time.
+            // Replace the condition even if it is unchanged, because the deadline is measured from its
+            // update time.
             replace_progressing(&mut status.conditions, progress, current);
         } else {
             set_condition(&mut status.conditions, progress);
         }
     }
-    match replica_failure(all, new_rs) {
+    match replica_failure(sets, new_rs) {
         Some(failure) => set_condition(&mut status.conditions, failure),
         None => {
             status.conditions.remove(&REPLICA_FAILURE);
@@ -139,8 +142,8 @@ pub fn rollout(
     status
 }
 
-/// The condition that the rollout deserves now; none when nothing can be said.
-fn progress(
+/// The new Progressing condition, or `None` if there is no change.
+fn progressing_condition(
     deployment: &Deployment,
     status: &DeploymentStatus,
     new_rs: Option<&Arc<ReplicaSet>>,
@@ -150,7 +153,7 @@ fn progress(
         Some(rs) => format!("ReplicaSet \"{}\"", rs.metadata.name),
         None => format!("Deployment \"{}\"", deployment.metadata.name),
     };
-    let (holds, reason, rest) = if is_complete(deployment, status) {
+    let (is_true, reason, rest) = if is_complete(deployment, status) {
         (true, reason::NEW_REPLICA_SET_AVAILABLE, "has successfully progressed.")
     } else if is_progressing(&deployment.status, status) {
         (true, reason::REPLICA_SET_UPDATED, "is progressing.")
@@ -159,34 +162,39 @@ fn progress(
     } else {
         return None;
     };
-    let known = status.conditions.get(&PROGRESSING);
-    if known.is_some_and(|known| known.reason == reason && reason != reason::REPLICA_SET_UPDATED) {
-        return None; // It would change nothing, so its sentence need not be made.
+    let existing = status.conditions.get(&PROGRESSING);
+    if existing
+        .is_some_and(|existing| existing.reason == reason && reason != reason::REPLICA_SET_UPDATED)
+    {
+        return None; // Unchanged, so skip formatting the message.
     }
     let message = format!("{} {rest}", subject()).into();
-    Some(condition(PROGRESSING, holds.into(), (reason, message), now))
+    Some(new_condition(PROGRESSING, is_true.into(), (reason, message), now))
 }
 
-fn replace_progressing(to: &mut Conditions, mut new: Condition, current: Option<&Condition>) {
-    if let Some(current) = current.filter(|known| known.status == ConditionStatus::True) {
+fn replace_progressing(
+    conditions: &mut Conditions,
+    mut new: Condition,
+    current: Option<&Condition>,
+) {
+    if let Some(current) = current.filter(|existing| existing.status == ConditionStatus::True) {
         new.last_transition_time = current.last_transition_time;
     }
-    to.remove(&PROGRESSING);
-    to.0.push(new);
+    conditions.remove(&PROGRESSING);
+    conditions.0.push(new);
 }
 
-/// Whether every wanted pod is of the new template and available, and no old one is left.
+/// Whether all desired pods are updated and available, and no old pods remain.
 #[must_use]
 pub fn is_complete(deployment: &Deployment, status: &DeploymentStatus) -> bool {
-    let want = deployment.spec.replicas;
-    status.updated_replicas == want
-        && status.replicas == want
-        && status.available_replicas == want
+    let desired = deployment.spec.replicas;
+    status.updated_replicas == desired
+        && status.replicas == desired
+        && status.available_replicas == desired
         && status.observed_generation >= deployment.metadata.generation
 }
 
-/// Whether the rollout moved between two statuses: more new pods, fewer old ones, more that are
-/// ready or available.
+/// Whether the rollout progressed: more updated, ready or available pods, or fewer old ones.
 #[must_use]
 pub fn is_progressing(old: &DeploymentStatus, new: &DeploymentStatus) -> bool {
     new.updated_replicas > old.updated_replicas
@@ -195,28 +203,28 @@ pub fn is_progressing(old: &DeploymentStatus, new: &DeploymentStatus) -> bool {
         || new.available_replicas > old.available_replicas
 }
 
-/// Whether nothing has moved for longer than the deadline.
+/// Whether the progress deadline has been exceeded.
 #[must_use]
 pub fn is_timed_out(deployment: &Deployment, status: &DeploymentStatus, now: Time) -> bool {
-    let Some(known) = status.conditions.get(&PROGRESSING) else { return false };
-    if !has_progress_deadline(deployment) || known.reason == reason::NEW_REPLICA_SET_AVAILABLE {
+    let Some(existing) = status.conditions.get(&PROGRESSING) else { return false };
+    if !has_progress_deadline(deployment) || existing.reason == reason::NEW_REPLICA_SET_AVAILABLE {
         return false;
     }
-    let since = now.0.since(known.last_heartbeat_time.unwrap_or_default().0);
-    known.reason == reason::TIMED_OUT || since > deadline(deployment)
+    let since = now.0.since(existing.last_heartbeat_time.unwrap_or_default().0);
+    existing.reason == reason::TIMED_OUT || since > deadline(deployment)
 }
 
-/// After how long a rollout that waits must be looked at again, to see whether it is stuck.
+/// The delay after which to check whether the rollout has exceeded its deadline.
 #[must_use]
 pub fn requeue_after(deployment: &Deployment, now: Time) -> Option<Span> {
     let status = &deployment.status;
-    let known = status.conditions.get(&PROGRESSING)?;
-    let settled = is_complete(deployment, status) || known.reason == reason::TIMED_OUT;
+    let existing = status.conditions.get(&PROGRESSING)?;
+    let settled = is_complete(deployment, status) || existing.reason == reason::TIMED_OUT;
     if !has_progress_deadline(deployment) || settled {
         return None;
     }
-    let since = now.0.since(known.last_heartbeat_time.unwrap_or_default().0);
-    // A second more, so that the deadline has certainly passed by then.
+    let since = now.0.since(existing.last_heartbeat_time.unwrap_or_default().0);
+    // Add a second to make sure that the deadline has passed.
     Some(deadline(deployment).saturating_sub(since) + Span::secs(1))
 }
 
@@ -226,9 +234,12 @@ fn deadline(deployment: &Deployment) -> Span {
 }
 
 /// The failure of the new ReplicaSet, or else of an old one.
-fn replica_failure(all: &[Arc<ReplicaSet>], new_rs: Option<&Arc<ReplicaSet>>) -> Option<Condition> {
-    let of = |rs: &Arc<ReplicaSet>| rs.status.conditions.get(&REPLICA_FAILURE).cloned();
-    let failure = new_rs.and_then(of).or_else(|| all.iter().find_map(of))?;
-    // The condition of a ReplicaSet has no update time; a Deployment shows its transition as one.
+fn replica_failure(
+    sets: &[Arc<ReplicaSet>],
+    new_rs: Option<&Arc<ReplicaSet>>,
+) -> Option<Condition> {
+    let failure_of = |rs: &Arc<ReplicaSet>| rs.status.conditions.get(&REPLICA_FAILURE).cloned();
+    let failure = new_rs.and_then(failure_of).or_else(|| sets.iter().find_map(failure_of))?;
+    // A ReplicaSet condition has no update time, so use its transition time.
     Some(Condition { last_heartbeat_time: failure.last_transition_time, ..failure })
 }

@@ -1,8 +1,8 @@
 //! The state machine of one Deployment sync.
 //!
-//! Upstream's `syncDeployment` writes and waits, writes and waits; here each wait is a [`Plan`]
-//! with one call, and the [`SyncState`] keeps the objects as the API server last returned them, so
-//! that the next write starts from them.
+//! Upstream's `syncDeployment` makes sequential blocking writes. Here each write is a [`ReconcilePlan`] with
+//! one call, and [`DeploymentSync`] keeps the latest objects returned by the API server as the base of the
+//! next write.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/deployment/{deployment_controller,sync}.go.
 
@@ -14,245 +14,262 @@ use crate::api::well_known_constants::PROGRESSING;
 use crate::api::{
     ConditionStatus, Deployment, Kind, Object, ObjectReference, Pod, ReplicaSet, Resource, Str,
 };
-use crate::wire::api::{ApiCall, DeleteOptions, Part};
+use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart};
 
-use super::super::controller_ref_manager::{Claims, claim};
+use super::super::controller_ref_manager::{OwnershipClaims, claim_objects};
 use super::super::controller_trait::{
-    Answer, PendingEvent, Plan, View, answered_object, is_failure,
+    CallResult, ControllerView, PendingEvent, ReconcilePlan, is_failure, response_object,
 };
-use super::proportional_scaling::{self, Resize};
+use super::proportional_scaling::{self, ScaleOperation};
 use super::replica_counts::{
     max_replicas, replicas_annotations_need_update, set_replicas_annotations,
 };
 use super::status::{self, reason};
 use super::{recreate, revision_history, rolling_update, template_hash};
 
-/// Reason of the Event about a new size.
 const SCALING_REPLICA_SET: Str = arcstr::literal!("ScalingReplicaSet");
-/// Reason of the warning about an empty selector.
 const SELECTING_ALL: Str = arcstr::literal!("SelectingAll");
 
-/// One look at a Deployment.
+/// The state of one Deployment sync.
 #[derive(Clone, Debug)]
-pub struct SyncState {
-    /// As it was last written.
+pub struct DeploymentSync {
+    /// The latest version of the Deployment.
     pub(super) deployment: Arc<Deployment>,
-    /// Its ReplicaSets, as they were last written.
+    /// The latest versions of its ReplicaSets.
     pub(super) sets: Vec<Arc<ReplicaSet>>,
-    /// What is still to be done, in this order.
-    pub(super) todo: VecDeque<Step>,
-    /// What the call under way is for.
-    pub(super) doing: Step,
-    /// Events that belong to the calls answered so far.
-    pub(super) said: Vec<PendingEvent>,
-    /// Whether a rollout was reported, so that it must be looked at when it may be stuck.
-    rolls: bool,
+    pub(super) steps: VecDeque<DeploymentStep>,
+    /// The step whose call is in flight.
+    pub(super) current_step: DeploymentStep,
+    /// Events for the calls completed so far.
+    pub(super) events: Vec<PendingEvent>,
+    /// Whether to requeue in order to check the progress deadline.
+    is_rolling_out: bool,
 }
 
-/// One step of a look. Most of them make one call or none.
+/// One step of a sync. Most steps make at most one call.
 #[derive(Clone, Debug)]
-pub(super) enum Step {
-    /// Read the Deployment afresh, to adopt ReplicaSets.
-    Recheck(Claims<ReplicaSet>),
+pub(super) enum DeploymentStep {
+    /// Re-read the Deployment before adopting ReplicaSets.
+    Recheck(OwnershipClaims<ReplicaSet>),
     /// Adopt and release ReplicaSets.
-    Claim(Claims<ReplicaSet>),
-    /// Only say that the empty selector was seen.
+    Claim(OwnershipClaims<ReplicaSet>),
+    /// The selector is empty: only update `observedGeneration`.
     SelectingAll,
-    /// Write down that the rollout is paused or resumed.
+    /// Set the paused or resumed condition.
     Pause,
-    /// Bring the ReplicaSet of the template up to date; make it if it is missing and wanted.
+    /// Update the new ReplicaSet, or create it if it is missing and `create` is set.
     Revision { create: bool },
-    /// Make it.
+    /// Create the new ReplicaSet.
     Create,
     /// Write the revision and a condition of the Deployment.
-    Record,
-    /// Write something down before the look ends as a failure.
+    WriteRevision,
+    /// Write the status, then fail the sync.
     Fail,
-    /// Choose what comes next by strategy, pause and size.
-    Choose,
+    /// Choose the next steps from the strategy, pause state and replica count.
+    ChooseStrategy,
     /// The next step of a rolling update.
     Roll,
-    /// The old ReplicaSets to nothing; then wait for their pods.
+    /// Scale the old ReplicaSets to zero and wait for their pods.
     RecreateDown,
-    /// The new ReplicaSet to full size.
+    /// Scale the new ReplicaSet up to the replica count.
     RecreateUp,
-    /// Change one size.
-    Resize(Resize),
+    /// Scale one ReplicaSet.
+    Resize(ScaleOperation),
     /// Delete old ReplicaSets beyond the history limit.
     CleanUp,
-    /// Write the status; whether a rollout is under way.
-    Report { rollout: bool },
+    /// Write the status. `rollout` is set during a rollout.
+    UpdateStatus { rollout: bool },
 }
 
-impl SyncState {
-    /// Begins a look.
-    pub(super) fn begin(view: &View<'_>, deployment: &Arc<Deployment>) -> Plan<SyncState> {
+impl DeploymentSync {
+    pub(super) fn begin(
+        view: &ControllerView<'_>,
+        deployment: &Arc<Deployment>,
+    ) -> ReconcilePlan<DeploymentSync> {
         let meta = &deployment.metadata;
-        let mut look = SyncState {
+        let mut sync = DeploymentSync {
             deployment: deployment.clone(),
             sets: Vec::new(),
-            todo: VecDeque::from([Step::Pause, Step::Revision { create: false }, Step::Choose]),
-            doing: Step::Choose,
-            said: Vec::new(),
-            rolls: false,
+            steps: VecDeque::from([
+                DeploymentStep::Pause,
+                DeploymentStep::Revision { create: false },
+                DeploymentStep::ChooseStrategy,
+            ]),
+            current_step: DeploymentStep::ChooseStrategy,
+            events: Vec::new(),
+            is_rolling_out: false,
         };
         if deployment.spec.selector.is_empty() {
             let message =
                 "This deployment is selecting all pods. A non-empty selector is required.";
-            look.said.push(PendingEvent::warning(look.about(), SELECTING_ALL, message));
-            look.todo = VecDeque::from([Step::SelectingAll]);
-            return look.run(view);
+            sync.events.push(PendingEvent::warning(
+                sync.object_reference(),
+                SELECTING_ALL,
+                message,
+            ));
+            sync.steps = VecDeque::from([DeploymentStep::SelectingAll]);
+            return sync.run(view);
         }
         if meta.is_terminating() {
-            look.todo.pop_front();
+            sync.steps.pop_front();
         }
         let owned = view.caches.controlled_by::<ReplicaSet>(meta.uid);
         let orphans =
             view.caches.adoptable::<ReplicaSet>(&meta.namespace, &deployment.spec.selector);
-        let claims = claim(meta, &deployment.spec.selector, owned, orphans);
+        let claims = claim_objects(meta, &deployment.spec.selector, owned, orphans);
         if claims.is_settled() {
-            look.sets = claims.owned;
+            sync.sets = claims.owned;
         } else if claims.adopt.is_empty() {
-            look.todo.push_front(Step::Claim(claims));
+            sync.steps.push_front(DeploymentStep::Claim(claims));
         } else {
-            look.todo.push_front(Step::Recheck(claims));
+            sync.steps.push_front(DeploymentStep::Recheck(claims));
         }
-        look.run(view)
+        sync.run(view)
     }
 
-    /// Takes steps until one makes a call, or none is left.
-    fn run(mut self, view: &View<'_>) -> Plan<SyncState> {
-        while let Some(step) = self.todo.pop_front() {
-            let calls = self.take(view, &step);
+    /// Executes steps until one makes a call or none remain.
+    fn run(mut self, view: &ControllerView<'_>) -> ReconcilePlan<DeploymentSync> {
+        while let Some(step) = self.steps.pop_front() {
+            let calls = self.execute_step(view, &step);
             if !calls.is_empty() {
-                self.doing = step;
-                let said = std::mem::take(&mut self.said);
-                return Plan::then(calls, self).saying(said);
+                self.current_step = step;
+                let events = std::mem::take(&mut self.events);
+                return ReconcilePlan::then(calls, self).saying(events);
             }
         }
-        let after = self.rolls.then(|| status::requeue_after(&self.deployment, view.now));
-        after.flatten().map_or_else(Plan::done, Plan::done_until).saying(self.said)
+        let after = self.is_rolling_out.then(|| status::requeue_after(&self.deployment, view.now));
+        after
+            .flatten()
+            .map_or_else(ReconcilePlan::done, ReconcilePlan::done_until)
+            .saying(self.events)
     }
 
-    /// Takes one step; the calls it makes.
-    fn take(&mut self, view: &View<'_>, step: &Step) -> Vec<ApiCall> {
+    /// Executes one step and returns its API calls.
+    fn execute_step(&mut self, view: &ControllerView<'_>, step: &DeploymentStep) -> Vec<ApiCall> {
         match step {
-            Step::Recheck(claims) => {
+            DeploymentStep::Recheck(claims) => {
                 let owner = &self.deployment.metadata;
                 claims.recheck(Kind::Deployment, owner).into_iter().collect()
             }
-            Step::Claim(claims) => claims.patches(Kind::Deployment, &self.deployment.metadata),
-            Step::SelectingAll => self.selecting_all(),
-            Step::Pause => self.pause(view),
-            Step::Revision { create } => self.revision(view, *create),
-            Step::Create => vec![self.create()],
-            Step::Record | Step::Fail => vec![self.write_status()],
-            Step::Choose => self.choose(),
-            Step::Roll => self.roll(),
-            Step::RecreateDown => self.recreate_down(view),
-            Step::RecreateUp => self.recreate_up(),
-            Step::Resize(resize) => self.resize(resize).into_iter().collect(),
-            Step::CleanUp => self.clean_up(),
-            Step::Report { rollout } => self.report(view, *rollout),
+            DeploymentStep::Claim(claims) => {
+                claims.patches(Kind::Deployment, &self.deployment.metadata)
+            }
+            DeploymentStep::SelectingAll => self.observe_empty_selector(),
+            DeploymentStep::Pause => self.sync_paused_condition(view),
+            DeploymentStep::Revision { create } => self.sync_revision(view, *create),
+            DeploymentStep::Create => vec![self.create_replica_set()],
+            DeploymentStep::WriteRevision | DeploymentStep::Fail => vec![self.write_status()],
+            DeploymentStep::ChooseStrategy => self.choose_strategy(),
+            DeploymentStep::Roll => self.plan_rolling_update(),
+            DeploymentStep::RecreateDown => self.recreate_down(view),
+            DeploymentStep::RecreateUp => self.recreate_up(),
+            DeploymentStep::Resize(resize) => self.scale_replica_set(resize).into_iter().collect(),
+            DeploymentStep::CleanUp => self.clean_up(),
+            DeploymentStep::UpdateStatus { rollout } => self.update_status(view, *rollout),
         }
     }
 
-    /// Goes on after the answers to the last step's calls.
-    pub(super) fn answered(mut self, view: &View<'_>, answers: Vec<Answer>) -> Plan<SyncState> {
-        match std::mem::replace(&mut self.doing, Step::Choose) {
-            Step::Recheck(claims) => {
-                let fresh = answers.first();
+    /// Continues with the results of the current step's calls.
+    pub(super) fn resume(
+        mut self,
+        view: &ControllerView<'_>,
+        results: Vec<CallResult>,
+    ) -> ReconcilePlan<DeploymentSync> {
+        match std::mem::replace(&mut self.current_step, DeploymentStep::ChooseStrategy) {
+            DeploymentStep::Recheck(claims) => {
+                let fresh = results.first();
                 let owner = &self.deployment.metadata;
-                if !fresh.is_some_and(|fresh| Claims::<ReplicaSet>::may_adopt(owner, fresh)) {
-                    return Plan::retry();
+                if !fresh
+                    .is_some_and(|fresh| OwnershipClaims::<ReplicaSet>::may_adopt(owner, fresh))
+                {
+                    return ReconcilePlan::retry();
                 }
-                self.todo.push_front(Step::Claim(claims));
+                self.steps.push_front(DeploymentStep::Claim(claims));
                 return self.run(view);
             }
-            Step::Claim(claims) => {
-                if answers.iter().any(is_failure) {
-                    return Plan::retry();
+            DeploymentStep::Claim(claims) => {
+                if results.iter().any(is_failure) {
+                    return ReconcilePlan::retry();
                 }
                 self.sets = claims.owned;
-                let adopted = answers.iter().take(claims.adopt.len()).filter_map(answered_object);
+                let adopted = results.iter().take(claims.adopt.len()).filter_map(response_object);
                 self.sets.extend(adopted.filter_map(Object::as_kind).cloned());
                 return self.run(view);
             }
-            Step::Create => return self.created(view, answers),
-            Step::CleanUp => {
-                let failed = answers.iter().any(is_failure);
-                return if failed { Plan::retry() } else { self.run(view) };
+            DeploymentStep::Create => return self.on_replica_set_created(view, results),
+            DeploymentStep::CleanUp => {
+                let failed = results.iter().any(is_failure);
+                return if failed { ReconcilePlan::retry() } else { self.run(view) };
             }
-            Step::Fail => return Plan::retry().saying(self.said),
-            Step::Resize(resize) => {
-                if answers.iter().all(Result::is_ok) {
-                    self.say_resized(&resize);
+            DeploymentStep::Fail => return ReconcilePlan::retry().saying(self.events),
+            DeploymentStep::Resize(resize) => {
+                if results.iter().all(Result::is_ok) {
+                    self.record_scaled_event(&resize);
                 }
             }
-            Step::SelectingAll
-            | Step::Pause
-            | Step::Revision { .. }
-            | Step::Record
-            | Step::Choose
-            | Step::Roll
-            | Step::RecreateDown
-            | Step::RecreateUp
-            | Step::Report { .. } => {}
+            DeploymentStep::SelectingAll
+            | DeploymentStep::Pause
+            | DeploymentStep::Revision { .. }
+            | DeploymentStep::WriteRevision
+            | DeploymentStep::ChooseStrategy
+            | DeploymentStep::Roll
+            | DeploymentStep::RecreateDown
+            | DeploymentStep::RecreateUp
+            | DeploymentStep::UpdateStatus { .. } => {}
         }
-        for answer in &answers {
-            match answered_object(answer) {
-                Some(object) => self.adopt_answer(object),
-                None => return Plan::retry().saying(self.said),
+        for result in &results {
+            match response_object(result) {
+                Some(object) => self.store_written_object(object),
+                None => return ReconcilePlan::retry().saying(self.events),
             }
         }
         self.run(view)
     }
 
-    pub(super) fn go_on(self, view: &View<'_>) -> Plan<SyncState> {
+    pub(super) fn continue_sync(self, view: &ControllerView<'_>) -> ReconcilePlan<DeploymentSync> {
         self.run(view)
     }
 
-    /// Takes over an object as it was just written.
-    fn adopt_answer(&mut self, object: &Object) {
+    fn store_written_object(&mut self, object: &Object) {
         if let Some(deployment) = object.as_kind::<Deployment>() {
             self.deployment = deployment.clone();
         } else if let Some(rs) = object.as_kind::<ReplicaSet>() {
-            for known in &mut self.sets {
-                if known.metadata.uid == rs.metadata.uid {
-                    *known = rs.clone();
+            for existing in &mut self.sets {
+                if existing.metadata.uid == rs.metadata.uid {
+                    *existing = rs.clone();
                 }
             }
         }
     }
 
-    pub(super) fn about(&self) -> ObjectReference {
+    pub(super) fn object_reference(&self) -> ObjectReference {
         ObjectReference::to(Kind::Deployment, &self.deployment.metadata)
     }
 
-    /// The ReplicaSet of the template, and all others.
-    pub(super) fn split(&self) -> (Option<Arc<ReplicaSet>>, Vec<Arc<ReplicaSet>>) {
+    pub(super) fn split_new_and_old(&self) -> (Option<Arc<ReplicaSet>>, Vec<Arc<ReplicaSet>>) {
         let new_rs = template_hash::find_new(&self.deployment, &self.sets).cloned();
         let old = template_hash::find_old(&self.sets, new_rs.as_ref());
         (new_rs, old)
     }
 
-    /// Writes status and annotations as they stand in the look.
+    /// Writes the status and annotations of the working copy.
     pub(super) fn write_status(&self) -> ApiCall {
-        ApiCall::Update { object: self.deployment.clone().into(), part: Part::Status }
+        ApiCall::Update { object: self.deployment.clone().into(), part: ObjectPart::Status }
     }
 
     pub(super) fn set_progressing(
         &mut self,
-        view: &View<'_>,
-        holds: ConditionStatus,
-        why: (Str, Str),
+        view: &ControllerView<'_>,
+        condition_status: ConditionStatus,
+        reason_and_message: (Str, Str),
     ) {
-        let condition = status::condition(PROGRESSING, holds, why, view.now);
+        let condition =
+            status::new_condition(PROGRESSING, condition_status, reason_and_message, view.now);
         let deployment = Arc::make_mut(&mut self.deployment);
         status::set_condition(&mut deployment.status.conditions, condition);
     }
 
-    fn selecting_all(&mut self) -> Vec<ApiCall> {
+    fn observe_empty_selector(&mut self) -> Vec<ApiCall> {
         let generation = self.deployment.metadata.generation;
         if self.deployment.status.observed_generation >= generation {
             return Vec::new();
@@ -261,58 +278,60 @@ impl SyncState {
         vec![self.write_status()]
     }
 
-    /// A pause stops the clock of the progress deadline, and a resumption starts it afresh.
-    fn pause(&mut self, view: &View<'_>) -> Vec<ApiCall> {
-        let known = self.deployment.status.conditions.get(&PROGRESSING);
-        let is = |wanted: &Str| known.is_some_and(|known| known.reason == *wanted);
-        if !status::has_progress_deadline(&self.deployment) || is(&reason::TIMED_OUT) {
+    /// Pausing suspends the progress deadline, and resuming restarts it.
+    fn sync_paused_condition(&mut self, view: &ControllerView<'_>) -> Vec<ApiCall> {
+        let existing = self.deployment.status.conditions.get(&PROGRESSING);
+        let has_reason =
+            |expected: &Str| existing.is_some_and(|existing| existing.reason == *expected);
+        if !status::has_progress_deadline(&self.deployment) || has_reason(&reason::TIMED_OUT) {
             return Vec::new();
         }
-        let why = match (self.deployment.spec.paused, is(&reason::PAUSED)) {
+        let reason_and_message = match (self.deployment.spec.paused, has_reason(&reason::PAUSED)) {
             (true, false) => (reason::PAUSED, arcstr::literal!("Deployment is paused")),
             (false, true) => (reason::RESUMED, arcstr::literal!("Deployment is resumed")),
             (true, true) | (false, false) => return Vec::new(),
         };
-        self.set_progressing(view, ConditionStatus::Unknown, why);
+        self.set_progressing(view, ConditionStatus::Unknown, reason_and_message);
         vec![self.write_status()]
     }
 
-    fn choose(&mut self) -> Vec<ApiCall> {
+    fn choose_strategy(&mut self) -> Vec<ApiCall> {
         let deployment = &self.deployment;
         let paused = deployment.spec.paused;
         if deployment.metadata.is_terminating() {
-            self.todo.push_back(Step::Report { rollout: false });
+            self.steps.push_back(DeploymentStep::UpdateStatus { rollout: false });
         } else if paused || proportional_scaling::is_scaling_event(deployment, &self.sets) {
-            let (new_rs, old) = self.split();
+            let (new_rs, old) = self.split_new_and_old();
             let resizes = proportional_scaling::scale(deployment, new_rs.as_ref(), &old);
-            self.todo.extend(resizes.into_iter().map(Step::Resize));
-            self.todo.extend(paused.then_some(Step::CleanUp));
-            self.todo.push_back(Step::Report { rollout: false });
+            self.steps.extend(resizes.into_iter().map(DeploymentStep::Resize));
+            self.steps.extend(paused.then_some(DeploymentStep::CleanUp));
+            self.steps.push_back(DeploymentStep::UpdateStatus { rollout: false });
         } else {
             match deployment.spec.strategy.kind {
                 StrategyType::RollingUpdate => {
-                    self.todo.extend([Step::Revision { create: true }, Step::Roll]);
+                    self.steps
+                        .extend([DeploymentStep::Revision { create: true }, DeploymentStep::Roll]);
                 }
-                StrategyType::Recreate => self.todo.push_back(Step::RecreateDown),
+                StrategyType::Recreate => self.steps.push_back(DeploymentStep::RecreateDown),
             }
         }
         Vec::new()
     }
 
-    fn roll(&mut self) -> Vec<ApiCall> {
-        if let (Some(new_rs), old) = self.split() {
-            let resizes = rolling_update::step(&self.deployment, &new_rs, &old);
+    fn plan_rolling_update(&mut self) -> Vec<ApiCall> {
+        if let (Some(new_rs), old) = self.split_new_and_old() {
+            let resizes = rolling_update::next_rollout_step(&self.deployment, &new_rs, &old);
             if resizes.is_empty() {
                 self.clean_up_when_complete();
             }
-            self.todo.extend(resizes.into_iter().map(Step::Resize));
+            self.steps.extend(resizes.into_iter().map(DeploymentStep::Resize));
         }
-        self.todo.push_back(Step::Report { rollout: true });
+        self.steps.push_back(DeploymentStep::UpdateStatus { rollout: true });
         Vec::new()
     }
 
-    fn recreate_down(&mut self, view: &View<'_>) -> Vec<ApiCall> {
-        let (new_rs, old) = self.split();
+    fn recreate_down(&mut self, view: &ControllerView<'_>) -> Vec<ApiCall> {
+        let (new_rs, old) = self.split_new_and_old();
         let resizes = recreate::scale_down_old(&old);
         let is_new = |rs: &Arc<ReplicaSet>| {
             new_rs.as_ref().is_some_and(|new| new.metadata.uid == rs.metadata.uid)
@@ -323,32 +342,33 @@ impl SyncState {
             .filter(|rs| !is_new(rs))
             .flat_map(|rs| view.caches.controlled_by::<Pod>(rs.metadata.uid));
         if resizes.is_empty() && !recreate::old_pods_running(&old, old_pods) {
-            self.todo.extend([Step::Revision { create: true }, Step::RecreateUp]);
+            self.steps
+                .extend([DeploymentStep::Revision { create: true }, DeploymentStep::RecreateUp]);
         } else {
-            self.todo.extend(resizes.into_iter().map(Step::Resize));
-            self.todo.push_back(Step::Report { rollout: true });
+            self.steps.extend(resizes.into_iter().map(DeploymentStep::Resize));
+            self.steps.push_back(DeploymentStep::UpdateStatus { rollout: true });
         }
         Vec::new()
     }
 
     fn recreate_up(&mut self) -> Vec<ApiCall> {
-        if let (Some(new_rs), _) = self.split() {
-            let resize = Resize::of(&new_rs, self.deployment.spec.replicas);
-            self.todo.extend(resize.map(Step::Resize));
+        if let (Some(new_rs), _) = self.split_new_and_old() {
+            let resize = ScaleOperation::of(&new_rs, self.deployment.spec.replicas);
+            self.steps.extend(resize.map(DeploymentStep::Resize));
         }
         self.clean_up_when_complete();
-        self.todo.push_back(Step::Report { rollout: true });
+        self.steps.push_back(DeploymentStep::UpdateStatus { rollout: true });
         Vec::new()
     }
 
     fn clean_up_when_complete(&mut self) {
         if status::is_complete(&self.deployment, &self.deployment.status) {
-            self.todo.push_back(Step::CleanUp);
+            self.steps.push_back(DeploymentStep::CleanUp);
         }
     }
 
-    /// Writes a new size and what it was computed from; none when nothing is new.
-    fn resize(&self, resize: &Resize) -> Option<ApiCall> {
+    /// Updates the replica count and its annotations. Returns `None` if nothing changed.
+    fn scale_replica_set(&self, resize: &ScaleOperation) -> Option<ApiCall> {
         let rs = self.sets.iter().find(|rs| rs.metadata.uid == resize.uid)?;
         let (desired, max) = (self.deployment.spec.replicas, max_replicas(&self.deployment));
         let same_size = rs.spec.replicas == resize.to;
@@ -358,16 +378,20 @@ impl SyncState {
         let mut rs = ReplicaSet::clone(rs);
         rs.spec.replicas = resize.to;
         set_replicas_annotations(&mut rs, desired, max);
-        Some(ApiCall::Update { object: rs.into(), part: Part::Main })
+        Some(ApiCall::Update { object: rs.into(), part: ObjectPart::Main })
     }
 
-    fn say_resized(&mut self, resize: &Resize) {
-        let Resize { from, to, .. } = *resize;
+    fn record_scaled_event(&mut self, resize: &ScaleOperation) {
+        let ScaleOperation { from, to, .. } = *resize;
         let name = self.sets.iter().find(|rs| rs.metadata.uid == resize.uid);
         let Some(name) = name.map(|rs| &rs.metadata.name).filter(|_| from != to) else { return };
-        let way = if from < to { "up" } else { "down" };
-        let message = format!("Scaled {way} replica set {name} from {from} to {to}");
-        self.said.push(PendingEvent::normal(self.about(), SCALING_REPLICA_SET, message));
+        let direction = if from < to { "up" } else { "down" };
+        let message = format!("Scaled {direction} replica set {name} from {from} to {to}");
+        self.events.push(PendingEvent::normal(
+            self.object_reference(),
+            SCALING_REPLICA_SET,
+            message,
+        ));
     }
 
     fn clean_up(&self) -> Vec<ApiCall> {
@@ -376,16 +400,16 @@ impl SyncState {
             key: rs.key(),
             options: DeleteOptions::default(),
         };
-        let (_, old) = self.split();
-        revision_history::superfluous(&self.deployment, &old).iter().map(delete).collect()
+        let (_, old) = self.split_new_and_old();
+        revision_history::replica_sets_to_prune(&self.deployment, &old).iter().map(delete).collect()
     }
 
-    fn report(&mut self, view: &View<'_>, rollout: bool) -> Vec<ApiCall> {
-        self.rolls = rollout;
-        let (new_rs, _) = self.split();
-        let of: fn(_, _, _, _) -> DeploymentStatus =
-            if rollout { status::rollout } else { status::calculate };
-        let status = of(&self.deployment, &self.sets, new_rs.as_ref(), view.now);
+    fn update_status(&mut self, view: &ControllerView<'_>, rollout: bool) -> Vec<ApiCall> {
+        self.is_rolling_out = rollout;
+        let (new_rs, _) = self.split_new_and_old();
+        let compute: fn(_, _, _, _) -> DeploymentStatus =
+            if rollout { status::rollout_status } else { status::calculate_status };
+        let status = compute(&self.deployment, &self.sets, new_rs.as_ref(), view.now);
         if status == self.deployment.status {
             return Vec::new();
         }
@@ -393,12 +417,16 @@ impl SyncState {
         vec![self.write_status()]
     }
 
-    /// The Event about a ReplicaSet that was made with pods.
-    pub(super) fn say_created(&mut self, rs: &ReplicaSet) {
+    /// Records a scaling Event if the ReplicaSet was created with replicas.
+    pub(super) fn record_created_event(&mut self, rs: &ReplicaSet) {
         if rs.spec.replicas > 0 {
             let (name, size) = (&rs.metadata.name, rs.spec.replicas);
             let message = format!("Scaled up replica set {name} from 0 to {size}");
-            self.said.push(PendingEvent::normal(self.about(), SCALING_REPLICA_SET, message));
+            self.events.push(PendingEvent::normal(
+                self.object_reference(),
+                SCALING_REPLICA_SET,
+                message,
+            ));
         }
     }
 }

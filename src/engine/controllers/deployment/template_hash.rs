@@ -6,9 +6,9 @@ use crate::api::well_known_constants::LABEL_POD_TEMPLATE_HASH;
 use crate::api::{Deployment, PodTemplateSpec, ReplicaSet, Str};
 use crate::kernel::fnv;
 
-use super::replica_counts::by_creation;
+use super::replica_counts::compare_by_creation;
 
-/// The characters of a name that was encoded "safely": no vowels, so no words by accident.
+/// The alphabet for generated names. It has no vowels, to avoid forming words.
 /// Source: k8s.io/apimachinery `pkg/util/rand`.
 const SAFE_ALPHABET: &[u8; 27] = b"bcdfghjklmnpqrstvwxz2456789";
 
@@ -18,19 +18,19 @@ pub fn safe_encode(text: &str) -> String {
     text.bytes().map(|byte| char::from(SAFE_ALPHABET[usize::from(byte) % 27])).collect()
 }
 
-/// The hash of a template, as it stands in names and in the label `pod-template-hash`.
+/// The template hash used in names and in the `pod-template-hash` label.
 ///
-/// `collisions` makes another hash of the same template after two templates got the same one.
+/// `collisions` changes the hash after a collision.
 ///
-/// Simplified: upstream prints the Go value and hashes the text; here the JSON form (fields in
-/// the order of the type, maps sorted) is hashed, by the same FNV-32a. So the hashes differ from
-/// a real cluster's, but equal templates have equal hashes and others (nearly) never do.
+/// Simplified: upstream hashes the printed Go value; this hashes the JSON form (fields in declaration order,
+/// maps sorted) with the same FNV-32a. The hashes therefore differ from a real cluster's, but are equally
+/// stable.
 #[must_use]
 pub fn compute_hash(template: &PodTemplateSpec, collisions: Option<i32>) -> Str {
     hash(&serde_json::to_vec(template).unwrap_or_default(), collisions)
 }
 
-/// The hash of the JSON of a template, as names carry it.
+/// Hashes a template's JSON and encodes the result for use in names.
 #[must_use]
 pub fn hash(json: &[u8], collisions: Option<i32>) -> Str {
     let mut hash = fnv::hash_32(json);
@@ -42,7 +42,7 @@ pub fn hash(json: &[u8], collisions: Option<i32>) -> Str {
     safe_encode(&hash.to_string()).into()
 }
 
-/// Whether two templates are the same but for the hash label.
+/// Whether two templates are equal except for the hash label.
 ///
 /// The label has to be ignored: the Deployment's own template has none.
 #[must_use]
@@ -55,8 +55,8 @@ pub fn equal_ignore_hash(a: &PodTemplateSpec, b: &PodTemplateSpec) -> bool {
     same_labels && a.metadata.annotations == b.metadata.annotations && a.spec == b.spec
 }
 
-/// The ReplicaSet of the Deployment's present template; the oldest when there are several, so
-/// that the choice stays the same once it was made.
+/// The ReplicaSet that matches the current template. If several match, the oldest wins, to keep the choice
+/// stable.
 #[must_use]
 pub fn find_new<'a>(
     deployment: &Deployment,
@@ -64,10 +64,10 @@ pub fn find_new<'a>(
 ) -> Option<&'a Arc<ReplicaSet>> {
     sets.iter()
         .filter(|rs| equal_ignore_hash(&rs.spec.template, &deployment.spec.template))
-        .min_by(|a, b| by_creation(a, b))
+        .min_by(|a, b| compare_by_creation(a, b))
 }
 
-/// All others.
+/// All ReplicaSets except `new_rs`.
 #[must_use]
 pub fn find_old(
     sets: &[Arc<ReplicaSet>],
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn the_hash_follows_the_template_and_the_collisions() {
+    fn hash_depends_on_template_and_collision_count() {
         let hash = compute_hash(&template("a"), None);
         assert_eq!(hash, compute_hash(&template("a"), None));
         assert_ne!(hash, compute_hash(&template("b"), None));
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn the_hash_label_makes_no_difference() {
+    fn template_comparison_ignores_the_hash_label() {
         let mut stamped = template("a");
         stamped.metadata.labels = stamped.metadata.labels.with(LABEL_POD_TEMPLATE_HASH, "x");
         assert!(equal_ignore_hash(&template("a"), &stamped));

@@ -1,11 +1,11 @@
 //! Disruption controller: computes the disruptions that each PodDisruptionBudget currently allows.
 //!
-//! It forbids nothing itself: the API server reads the number when somebody wants to evict a pod.
+//! The API server enforces that number when it handles an eviction.
 //!
 //! Soft state: none.
 //!
-//! Simplified: a pod's condition DisruptionTarget is not taken back when it was not deleted after
-//! all, since an eviction here writes both at once.
+//! Simplified: stale DisruptionTarget conditions are not cleaned up, since an eviction here sets the
+//! condition and deletes the pod atomically.
 //! Source: kubernetes/kubernetes:pkg/controller/disruption/disruption.go.
 
 pub mod status;
@@ -20,21 +20,23 @@ use crate::api::{
     Str,
 };
 use crate::kernel::OrderedSet;
-use crate::wire::api::{ApiCall, Part};
+use crate::wire::api::{ApiCall, ObjectPart};
 
 use super::config::Config;
-use super::controller_trait::{Controller, Next, Plan, Queue, View, Voice};
-use super::informers::Change;
+use super::controller_trait::{
+    Controller, ControllerView, EventBuilder, NextStep, QueueHandle, ReconcilePlan,
+};
+use super::informers::InformerEvent;
 
-/// Begins the name in a key that stands for a pod; the name of a budget has no slash.
-const POD: &str = "pod/";
+/// Marks a queue key as a pod. Budget names cannot contain a slash.
+const POD_KEY_PREFIX: &str = "pod/";
 
 /// The disruption controller.
 #[derive(Clone, Debug)]
 pub struct DisruptionController;
 
 impl Controller for DisruptionController {
-    /// A budget; or a pod of several budgets, with `pod/` before its name.
+    /// A budget, or a pod selected by several budgets (prefixed with `pod/`).
     type Key = ObjectKey;
     type Progress = ();
 
@@ -46,7 +48,12 @@ impl Controller for DisruptionController {
         DisruptionController
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if change.kind() == Kind::PodDisruptionBudget {
             return queue.add(change.key());
         }
@@ -60,58 +67,61 @@ impl Controller for DisruptionController {
             sides.into_iter().flatten().flat_map(selecting).map(|budget| budget.key()).collect();
         budgets.iter().for_each(|budget| queue.add(budget.clone()));
         if budgets.len() > 1 {
-            queue.add(ObjectKey::new(namespace, format!("{POD}{}", change.key().name)));
+            queue.add(ObjectKey::new(namespace, format!("{POD_KEY_PREFIX}{}", change.key().name)));
         }
     }
 
-    fn looks_through(&self, view: &View<'_>, key: &ObjectKey) -> usize {
+    fn looks_through(&self, view: &ControllerView<'_>, key: &ObjectKey) -> usize {
         let budget = view.caches.get::<PodDisruptionBudget>(key);
         let selector = budget.and_then(|budget| budget.spec.selector.as_ref());
         selector.map_or(0, |selector| view.caches.count_pods_with(&key.namespace, selector))
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<()> {
-        if let Some(name) = key.name.strip_prefix(POD) {
-            return warn_of_several(view, &ObjectKey::new(key.namespace.clone(), name));
+    fn reconcile(&mut self, view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
+        if let Some(name) = key.name.strip_prefix(POD_KEY_PREFIX) {
+            return warn_of_multiple_budgets(view, &ObjectKey::new(key.namespace.clone(), name));
         }
-        let Some(budget) = view.caches.get::<PodDisruptionBudget>(key) else { return Plan::done() };
-        let mut voice = Voice::about(Kind::PodDisruptionBudget, &budget.metadata);
+        let Some(budget) = view.caches.get::<PodDisruptionBudget>(key) else {
+            return ReconcilePlan::done();
+        };
+        let mut events = EventBuilder::about(Kind::PodDisruptionBudget, &budget.metadata);
         if view.caches.budget_counts(key).is_none_or(|counts| counts.pods == 0) {
-            voice.say("NoPods", "No matching pods found");
+            events.say("NoPods", "No matching pods found");
         }
-        let walk = || {
+        let full_scan = || {
             let selector = budget.spec.selector.as_ref();
             let pods: Vec<&Arc<Pod>> = selector
                 .into_iter()
                 .flat_map(|selector| view.caches.pods_with(&key.namespace, selector))
                 .collect();
-            let scale_of = |pod: &Pod, owner: &_| status::scale_of(view.caches, pod, owner);
-            status::expected(budget, &pods, scale_of).map(|expected| {
-                let status = status::status(budget, &pods, &expected, view.now);
+            let scale_of = |pod: &Pod, owner: &_| status::controller_scale(view.caches, pod, owner);
+            status::expected_pod_counts(budget, &pods, scale_of).map(|expected| {
+                let status = status::compute_status(budget, &pods, &expected, view.now);
                 (expected, status)
             })
         };
-        let counted = status::from_counts(view.caches, budget, view.now).map_or_else(walk, Ok);
-        let (status, after) = match counted {
+        let result =
+            status::status_from_counts(view.caches, budget, view.now).map_or_else(full_scan, Ok);
+        let (status, after) = match result {
             Ok((expected, status)) => {
                 if !expected.unmanaged.is_empty() {
-                    voice.warn("UnmanagedPods", unmanaged(budget));
+                    events.warn("UnmanagedPods", unmanaged_pods_message(budget));
                 }
                 status
             }
-            Err(why) => {
-                let said = format!("Failed to calculate the number of expected pods: {why}");
-                voice.warn("CalculateExpectedPodCountFailed", said);
-                (status::failed(budget, &why, view.now), None)
+            Err(error) => {
+                let message = format!("Failed to calculate the number of expected pods: {error}");
+                events.warn("CalculateExpectedPodCountFailed", message);
+                (status::fail_safe_status(budget, &error, view.now), None)
             }
         };
         let mut calls = Vec::new();
         if status != budget.status {
             let mut next = PodDisruptionBudget::clone(budget);
             next.status = status;
-            calls.push(ApiCall::Update { object: Object::from(next), part: Part::Status });
+            calls.push(ApiCall::Update { object: Object::from(next), part: ObjectPart::Status });
         }
-        Plan { calls, events: voice.take(), next: Next::Done { after } }
+        ReconcilePlan { calls, events: events.take(), next: NextStep::Done { after } }
     }
 }
 
@@ -119,23 +129,25 @@ impl Controller for DisruptionController {
 ///
 /// Simplified: upstream then counts only the budget that it chose; here all are counted.
 /// Source: as above, `getPdbForPod`.
-fn warn_of_several(view: &View<'_>, key: &ObjectKey) -> Plan<()> {
-    let Some(pod) = view.caches.get::<Pod>(key) else { return Plan::done() };
+fn warn_of_multiple_budgets(view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<()> {
+    let Some(pod) = view.caches.get::<Pod>(key) else { return ReconcilePlan::done() };
     let mut budgets = view.caches.selecting::<PodDisruptionBudget>(&pod.metadata);
-    let (Some(chosen), Some(_)) = (budgets.next(), budgets.next()) else { return Plan::done() };
+    let (Some(chosen), Some(_)) = (budgets.next(), budgets.next()) else {
+        return ReconcilePlan::done();
+    };
     let message = format!(
         "Pod \"{}\"/\"{}\" matches multiple PodDisruptionBudgets.  Chose \"{}\" arbitrarily.",
         key.namespace, key.name, chosen.metadata.name
     );
-    let mut voice = Voice::about(Kind::Pod, &pod.metadata);
-    voice.warn("MultiplePodDisruptionBudgets", message);
-    Plan::done().saying(voice.take())
+    let mut events = EventBuilder::about(Kind::Pod, &pod.metadata);
+    events.warn("MultiplePodDisruptionBudgets", message);
+    ReconcilePlan::done().saying(events.take())
 }
 
 /// A selector as Go prints it.
 ///
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/generated.pb.go `LabelSelector.String`.
-fn as_go_prints(selector: &LabelSelector) -> String {
+fn format_selector_like_go(selector: &LabelSelector) -> String {
     let label = |(key, value): (&Str, &Str)| format!("{key}: {value},");
     let requirement = |LabelRequirement { key, operator, values }: &LabelRequirement| {
         let values = values.join(" ");
@@ -149,8 +161,8 @@ fn as_go_prints(selector: &LabelSelector) -> String {
     )
 }
 
-fn unmanaged(budget: &PodDisruptionBudget) -> String {
-    let selector = budget.spec.selector.as_ref().map(as_go_prints).unwrap_or_default();
+fn unmanaged_pods_message(budget: &PodDisruptionBudget) -> String {
+    let selector = budget.spec.selector.as_ref().map(format_selector_like_go).unwrap_or_default();
     format!(
         "Pods selected by this PodDisruptionBudget (selector: {selector}) were found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. To account for these pods please set \".spec.minAvailable\" field of the PDB to an integer value."
     )

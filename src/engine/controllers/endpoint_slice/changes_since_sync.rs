@@ -1,8 +1,8 @@
 //! Tracks the changes behind a Service since its last sync, so that the next sync is incremental: a
 //! Service with thousands of pods is synced dozens of times a second.
 //!
-//! The outcome is the same as that of a look at everything (a test holds it), and it takes the
-//! same virtual time: upstream's controller goes through all pods each time.
+//! The result equals that of a full sync (a test checks this). It also costs the same simulated time, because
+//! upstream scans all pods every time.
 
 use std::sync::Arc;
 
@@ -10,116 +10,129 @@ use crate::api::service::Endpoint;
 use crate::api::{EndpointSlice, Str};
 use crate::kernel::{OrderedSet, SharedMap};
 
-/// One Service between two looks.
+#[doc(hidden)]
+pub use crate::aliases::controllers_endpoint_slice_changes_since_sync::*;
+
+/// The changes affecting one Service since its last sync.
 #[derive(Clone, Debug, Default)]
-pub struct Known {
-    /// The versions of what all endpoints were made from; none: the slices do not follow from it.
-    made_from: Option<Sources>,
-    /// Pods that changed since.
+pub struct ServiceChanges {
+    /// The input versions that the slices were built from. `None` forces a full sync.
+    synced_versions: Option<InputVersions>,
+    /// Pods that changed since the last sync.
     changed: OrderedSet<Str>,
-    /// The slice in which the endpoint of each pod stands, as the cache shows it.
-    places: SharedMap<Str, Str>,
-    /// Whether its endpoints are shared out among the zones.
-    pub(super) is_shared_out: bool,
+    /// The cached slice that contains each pod's endpoint.
+    slice_by_pod: SharedMap<Str, Str>,
+    /// Whether the endpoints are allocated to zones.
+    pub(super) has_zone_hints: bool,
 }
 
-/// What every endpoint of a Service depends on besides its pod.
+/// Versions of the inputs, other than pods, that endpoints depend on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Sources {
+pub struct InputVersions {
     /// The version of the Service.
     pub service: u64,
-    /// How often a node went or moved to another zone.
+    /// The number of node deletions and zone changes.
     pub nodes: u64,
 }
 
-/// What a look goes through.
+/// The pods and slices that a sync examines.
 #[derive(Clone, Debug)]
-pub enum Extent {
+pub enum SyncScope {
     /// Every pod and every slice.
     All,
-    /// What changed.
+    /// Only changed pods.
     Changed {
-        /// These pods, whether they are still there or not.
+        /// The changed pods, including deleted ones.
         pods: OrderedSet<Str>,
-        /// The slices in which they stand.
+        /// The slices that contain them.
         slices: OrderedSet<Str>,
     },
 }
 
-impl Known {
-    /// A pod changed that the Service selects or selected.
+impl ServiceChanges {
+    /// Records a change to a pod that the Service selects or used to select.
     pub fn pod_changed(&mut self, pod: &Str) {
-        if self.made_from.is_some() {
+        if self.synced_versions.is_some() {
             self.changed.insert(pod.clone());
         }
     }
 
-    /// The cache shows another version of a slice.
+    /// Updates the pod index after a cached slice changed.
     pub fn slice_changed(&mut self, old: Option<&EndpointSlice>, new: Option<&EndpointSlice>) {
-        let endpoints = |slice: Option<&'_ EndpointSlice>| slice.map_or(0, |it| it.endpoints.len());
-        let pod = |slice: Option<&EndpointSlice>, at: usize| {
-            slice.and_then(|slice| slice.endpoints.get(at)).and_then(pod_of).cloned()
+        let endpoints =
+            |slice: Option<&'_ EndpointSlice>| slice.map_or(0, |slice| slice.endpoints.len());
+        let pod = |slice: Option<&EndpointSlice>, index: usize| {
+            slice.and_then(|slice| slice.endpoints.get(index)).and_then(target_pod_name).cloned()
         };
         // Most endpoints stay where they are.
         let moved = (0..endpoints(old).max(endpoints(new)))
-            .map(|at| (pod(old, at), pod(new, at)))
+            .map(|index| (pod(old, index), pod(new, index)))
             .filter(|(old, new)| old != new);
-        let (left, came): (Vec<_>, Vec<_>) = moved.unzip();
-        for pod in left.into_iter().flatten() {
-            let here = old.map(|slice| &slice.metadata.name);
-            if self.places.get(&pod) == here {
-                self.places.remove(&pod);
+        let (removed, added): (Vec<_>, Vec<_>) = moved.unzip();
+        for pod in removed.into_iter().flatten() {
+            let slice_name = old.map(|slice| &slice.metadata.name);
+            if self.slice_by_pod.get(&pod) == slice_name {
+                self.slice_by_pod.remove(&pod);
             }
         }
-        for pod in came.into_iter().flatten() {
+        for pod in added.into_iter().flatten() {
             if let Some(slice) = new {
-                self.places.insert(pod, slice.metadata.name.clone());
+                self.slice_by_pod.insert(pod, slice.metadata.name.clone());
             }
         }
     }
 
-    /// A look begins at slices that follow from `known`, if from anything.
-    pub fn look(&mut self, sources: Sources, slices: &[Arc<EndpointSlice>], own: bool) -> Extent {
+    /// Starts a sync and returns its scope. It is incremental only if the inputs are unchanged and no other
+    /// client modified the slices.
+    pub fn look(
+        &mut self,
+        versions: InputVersions,
+        slices: &[Arc<EndpointSlice>],
+        slices_unchanged: bool,
+    ) -> SyncScope {
         let pods = std::mem::take(&mut self.changed);
-        if own && self.made_from == Some(sources) {
-            let slices = pods.iter().filter_map(|pod| self.places.get(pod)).cloned().collect();
-            return Extent::Changed { pods, slices };
+        if slices_unchanged && self.synced_versions == Some(versions) {
+            let slices =
+                pods.iter().filter_map(|pod| self.slice_by_pod.get(pod)).cloned().collect();
+            return SyncScope::Changed { pods, slices };
         }
-        self.made_from = Some(sources);
-        self.places.clear();
+        self.synced_versions = Some(versions);
+        self.slice_by_pod.clear();
         slices.iter().for_each(|slice| self.slice_changed(None, Some(slice)));
-        Extent::All
+        SyncScope::All
     }
 
-    /// What was to be written was not: the next look goes through everything.
+    /// Forces a full sync next time, such as after a failed write.
     pub fn doubt(&mut self) {
-        self.made_from = None;
+        self.synced_versions = None;
         self.changed.clear();
     }
 }
 
-impl Extent {
-    /// Whether the look goes through this slice. An empty one can always be put to use.
+impl SyncScope {
+    /// Whether the slice is in scope. Empty slices always are, so they can be reused.
     #[must_use]
     pub fn has_slice(&self, slice: &EndpointSlice) -> bool {
         match self {
-            Extent::All => true,
-            Extent::Changed { slices, .. } => {
+            SyncScope::All => true,
+            SyncScope::Changed { slices, .. } => {
                 slice.endpoints.is_empty() || slices.contains(&slice.metadata.name)
             }
         }
     }
 
-    /// Whether it goes through this endpoint; others stay as they are.
+    /// Whether the endpoint is in scope.
     #[must_use]
     pub fn has(&self, endpoint: &Endpoint) -> bool {
         match self {
-            Extent::All => true,
-            Extent::Changed { pods, .. } => pod_of(endpoint).is_none_or(|pod| pods.contains(pod)),
+            SyncScope::All => true,
+            SyncScope::Changed { pods, .. } => {
+                target_pod_name(endpoint).is_none_or(|pod| pods.contains(pod))
+            }
         }
     }
 }
 
-fn pod_of(endpoint: &Endpoint) -> Option<&Str> {
+fn target_pod_name(endpoint: &Endpoint) -> Option<&Str> {
     endpoint.target_ref.as_ref().map(|pod| &pod.name)
 }

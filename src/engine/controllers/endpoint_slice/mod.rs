@@ -8,12 +8,11 @@
 //! | `slice_version_tracker` | writes not yet seen in the cache |
 //! | `changes_since_sync` | pods changed since the last sync |
 //!
-//! A Service without endpoints keeps one empty slice. A Service without a selector, and an
-//! ExternalName, is none of this controller's business. When somebody else changes a slice, the
-//! Service is looked at a second later, so that many such changes cost one look.
+//! A Service without endpoints keeps one empty slice. ExternalName Services and those without a selector are
+//! ignored. When another client changes a slice, its Service is synced a second later, to batch such changes.
 //!
-//! Soft state: what was written and not seen yet; which Services select which labels; which pods
-//! changed since the last look at a Service.
+//! Soft state: writes not yet observed, the selector index, and the pods changed since each Service's last
+//! sync.
 //!
 //! Simplified: one address family; no annotation with the time of the
 //! change that caused a write; slices are found by their owner instead of by their labels.
@@ -38,20 +37,21 @@ use crate::api::{
 };
 use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
-use crate::wire::api::{ApiCall, DeleteOptions, Part};
+use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart};
 
 use super::config::Config;
 use super::controller_trait::{
-    Answer, Controller, PendingEvent, Plan, Queue, View, answered_object, is_failure,
+    CallResult, Controller, ControllerView, PendingEvent, QueueHandle, ReconcilePlan, is_failure,
+    response_object,
 };
-use super::informers::{Change, Sides};
+use super::informers::{InformerEvent, OldAndNew};
 use super::replicaset::is_namespace_terminating;
-use changes_since_sync::{Extent, Known, Sources};
-use pods_to_endpoints::{Selectors, Wanted};
-use reconciler::{Changes, MANAGED_BY, MANAGED_BY_LABEL};
-use slice_version_tracker::{Shown, Tracker};
+use changes_since_sync::{InputVersions, ServiceChanges, SyncScope};
+use pods_to_endpoints::{DesiredEndpoints, ServiceSelectors};
+use reconciler::{MANAGED_BY, MANAGED_BY_LABEL, SliceChanges};
+use slice_version_tracker::{SliceCacheState, SliceVersionTracker};
 
-/// Between a change of a slice by somebody else and the look at its Service.
+/// The delay between an external change to a slice and the sync of its Service.
 /// Source: kubernetes/kubernetes:pkg/controller/endpointslice/endpointslice_controller.go
 /// `endpointSliceChangeMinSyncDelay`.
 const SLICE_CHANGE_DELAY: Span = Span::secs(1);
@@ -67,28 +67,27 @@ const FAILED_TO_UPDATE: Str = arcstr::literal!("FailedToUpdateEndpointSlices");
 /// The EndpointSlice controller.
 #[derive(Clone, Debug, Default)]
 pub struct EndpointSliceController {
-    selectors: Selectors,
-    tracker: Tracker,
-    known: OrderedMap<ObjectKey, Known>,
-    /// How often a node went or moved to another zone.
-    nodes: u64,
+    selectors: ServiceSelectors,
+    tracker: SliceVersionTracker,
+    service_changes: OrderedMap<ObjectKey, ServiceChanges>,
+    /// The number of node deletions and zone changes.
+    node_changes: u64,
 }
 
-/// The calls under way, in their order: slices are made, changed, and deleted.
+/// The in-flight calls, in order: creates, updates, deletes.
 #[derive(Clone, Debug)]
-pub struct Writing {
+pub struct PendingSliceWrites {
     service: ObjectReference,
-    /// How many are made or changed.
+    /// The number of creates and updates.
     written: usize,
-    /// Those that are deleted.
     deleted: Vec<Arc<EndpointSlice>>,
-    /// Whether the work must be repeated even if all goes well.
-    again: bool,
+    /// Whether to retry even if all calls succeed.
+    needs_retry: bool,
 }
 
 impl Controller for EndpointSliceController {
     type Key = ObjectKey;
-    type Progress = Writing;
+    type Progress = PendingSliceWrites;
 
     const NAME: &'static str = "endpointslice-controller";
     const EVENT_SOURCE: &'static str = "endpoint-slice-controller";
@@ -113,36 +112,45 @@ impl Controller for EndpointSliceController {
         RetryLimit { base: RETRY_BASE, max: RETRY_MAX, ..RetryLimit::default() }
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if let Some((old, new)) = change.of::<Pod>() {
-            self.pod_changed(view, (old, new), queue);
+            self.on_pod_changed(view, (old, new), queue);
         } else if let Some((old, new)) = change.of::<Service>() {
             self.selectors.change(old.map(Arc::as_ref), new.map(Arc::as_ref));
             queue.add(change.key());
         } else if let Some(sides) = change.of::<EndpointSlice>() {
-            self.slice_changed(view, sides, queue);
+            self.on_slice_changed(view, sides, queue);
         } else if let Some((Some(old), new)) = change.of::<Node>() {
-            // As upstream, nobody looks at a Service because of it; but the next look sees it.
+            // As in upstream, a node change enqueues no Service; the next sync picks it up.
             let zone = |node: &Arc<Node>| node.metadata.labels.get(&LABEL_ZONE).cloned();
             let same = new.is_some_and(|new| zone(new) == zone(old));
-            self.nodes += u64::from(!same);
+            self.node_changes += u64::from(!same);
         }
     }
 
-    /// Upstream goes through all pods of the namespace for each Service.
-    fn looks_through(&self, view: &View<'_>, key: &ObjectKey) -> usize {
+    /// Upstream scans all pods in the namespace for each Service.
+    fn looks_through(&self, view: &ControllerView<'_>, key: &ObjectKey) -> usize {
         let Some(service) = view.caches.get::<Service>(key) else { return 0 };
         view.caches.count_pods_with(&key.namespace, &service.spec.selector)
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Writing> {
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ObjectKey,
+    ) -> ReconcilePlan<PendingSliceWrites> {
         let Some(service) = view.caches.get::<Service>(key) else {
             self.tracker.forget(key);
-            self.known.remove(key);
-            return Plan::done();
+            self.service_changes.remove(key);
+            return ReconcilePlan::done();
         };
-        if !pods_to_endpoints::selects(service) {
-            return Plan::done();
+        if !pods_to_endpoints::has_pod_selector(service) {
+            return ReconcilePlan::done();
         }
         let existing: Vec<Arc<EndpointSlice>> = view
             .caches
@@ -151,112 +159,118 @@ impl Controller for EndpointSliceController {
             .filter(|slice| slice.metadata.labels.get(&MANAGED_BY_LABEL) == Some(&MANAGED_BY))
             .cloned()
             .collect();
-        let shown = self.tracker.compare(key, existing.iter().map(Arc::as_ref));
-        if shown == Shown::Stale {
-            return Plan::retry();
+        let cache_state = self.tracker.compare(key, existing.iter().map(Arc::as_ref));
+        if cache_state == SliceCacheState::Stale {
+            return ReconcilePlan::retry();
         }
-        let known = self.known.entry(key.clone()).or_default();
-        let sources = Sources { service: service.metadata.resource_version, nodes: self.nodes };
-        let extent = known.look(sources, &existing, shown == Shown::Own);
-        let wanted = wanted(view, service, &extent);
-        let again = wanted.misses_node;
+        let tracked = self.service_changes.entry(key.clone()).or_default();
+        let versions =
+            InputVersions { service: service.metadata.resource_version, nodes: self.node_changes };
+        let scope = tracked.look(versions, &existing, cache_state == SliceCacheState::Own);
+        let desired = desired_endpoints(view, service, &scope);
+        let needs_retry = desired.misses_node;
         let max = usize::try_from(view.config.max_endpoints_per_slice).unwrap_or(1);
-        let mut changes = reconciler::changes(service, &existing, (wanted, &extent), max);
-        let told = topology_hints::hint(
+        let mut changes =
+            reconciler::plan_slice_changes(service, &existing, (desired, &scope), max);
+        let events = topology_hints::update_hints(
             view,
             service,
             (existing.as_slice(), &mut changes),
-            &mut known.is_shared_out,
+            &mut tracked.has_zone_hints,
         );
-        if matches!(extent, Extent::All) {
+        if matches!(scope, SyncScope::All) {
             existing.iter().for_each(|slice| self.tracker.wrote(key, slice));
         }
-        if again || service.metadata.is_terminating() || service.shares_out_by_zone() {
-            known.doubt();
+        if needs_retry || service.metadata.is_terminating() || service.shares_out_by_zone() {
+            tracked.doubt();
         }
-        write(service, changes, again).saying(told)
+        write_slices(service, changes, needs_retry).saying(events)
     }
 
     fn resume(
         &mut self,
-        _view: &View<'_>,
+        _view: &ControllerView<'_>,
         key: &ObjectKey,
-        progress: Writing,
-        answers: Vec<Answer>,
-    ) -> Plan<Writing> {
-        let (written, deleted) = answers.split_at(progress.written.min(answers.len()));
-        for slice in written.iter().filter_map(answered_object).filter_map(EndpointSlice::of) {
+        progress: PendingSliceWrites,
+        results: Vec<CallResult>,
+    ) -> ReconcilePlan<PendingSliceWrites> {
+        let (written, deleted) = results.split_at(progress.written.min(results.len()));
+        for slice in written.iter().filter_map(response_object).filter_map(EndpointSlice::of) {
             self.tracker.wrote(key, slice);
         }
-        for (slice, answer) in progress.deleted.iter().zip(deleted) {
-            if !is_failure(answer) {
+        for (slice, result) in progress.deleted.iter().zip(deleted) {
+            if !is_failure(result) {
                 self.tracker.deleted(key, slice);
             }
         }
-        if answers.iter().any(is_failure) {
-            self.known.entry(key.clone()).or_default().doubt();
+        if results.iter().any(is_failure) {
+            self.service_changes.entry(key.clone()).or_default().doubt();
         }
-        let failed = |answer: &&Answer| is_failure(answer);
-        let failures = answers.iter().filter(failed).filter_map(|answer| answer.as_ref().err());
-        // Nothing can be made in a namespace that is being deleted, and nothing need be.
+        let failed = |result: &&CallResult| is_failure(result);
+        let failures = results.iter().filter(failed).filter_map(|result| result.as_ref().err());
+        // Creation fails in a terminating namespace, which is not an error.
         let Some(status) = failures.into_iter().find(|status| !is_namespace_terminating(status))
         else {
-            return if progress.again { Plan::retry() } else { Plan::done() };
+            return if progress.needs_retry {
+                ReconcilePlan::retry()
+            } else {
+                ReconcilePlan::done()
+            };
         };
-        let why = &status.message;
-        let message = format!("Error updating Endpoint Slices for Service {key}: {why}");
+        let error = &status.message;
+        let message = format!("Error updating Endpoint Slices for Service {key}: {error}");
         let event = PendingEvent::warning(progress.service, FAILED_TO_UPDATE, message);
-        Plan::retry().saying(vec![event])
+        ReconcilePlan::retry().saying(vec![event])
     }
 }
 
 impl EndpointSliceController {
-    fn pod_changed(
+    fn on_pod_changed(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         (old, new): (Option<&Arc<Pod>>, Option<&Arc<Pod>>),
-        queue: &mut Queue<'_, ObjectKey>,
+        queue: &mut QueueHandle<'_, ObjectKey>,
     ) {
         let delay = view.config.endpointslice_updates_batch_period;
         let relabelled = match (old, new) {
             (Some(old), Some(new)) => old.metadata.labels != new.metadata.labels,
             (Some(_) | None, _) => false,
         };
-        let differs = pods_to_endpoints::differ(old.map(Arc::as_ref), new.map(Arc::as_ref));
+        let differs =
+            pods_to_endpoints::endpoint_changed(old.map(Arc::as_ref), new.map(Arc::as_ref));
         if !relabelled && !differs {
             return;
         }
-        // Other labels alone are nothing to a Service that selects the pod as before.
+        // A label-only change does not affect Services that still select the pod.
         // Source: kubernetes/endpointslice:util/controller_utils.go `determineNeededServiceUpdates`.
-        let mut indifferent = OrderedSet::new();
+        let mut unaffected = OrderedSet::new();
         if let (Some(old), Some(new), false) = (old, new, differs) {
             let selecting = |pod: &Arc<Pod>| -> OrderedSet<ObjectKey> {
                 let meta = &pod.metadata;
                 self.selectors.selecting(&meta.namespace, &meta.labels).collect()
             };
-            indifferent = selecting(old);
+            unaffected = selecting(old);
             let after = selecting(new);
-            indifferent.retain(|service| after.contains(service));
+            unaffected.retain(|service| after.contains(service));
         }
         for pod in [new, old.filter(|_| relabelled || new.is_none())].into_iter().flatten() {
             let meta = &pod.metadata;
             let selecting = self.selectors.selecting(&meta.namespace, &meta.labels);
-            for service in selecting.filter(|service| !indifferent.contains(service)) {
-                if let Some(known) = self.known.get_mut(&service) {
-                    known.pod_changed(&meta.name);
+            for service in selecting.filter(|service| !unaffected.contains(service)) {
+                if let Some(tracked) = self.service_changes.get_mut(&service) {
+                    tracked.pod_changed(&meta.name);
                 }
                 queue.add_after(service, delay);
             }
         }
     }
 
-    /// A slice changed: unless that is the echo of this controller's own write, its Service is
-    /// looked at.
-    fn slice_changed(
+    /// Enqueues the slice's Service, unless this controller made the change.
+    fn on_slice_changed(
         &mut self,
-        view: &View<'_>,
-        (old, new): Sides<'_, EndpointSlice>,
-        queue: &mut Queue<'_, ObjectKey>,
+        view: &ControllerView<'_>,
+        (old, new): OldAndNew<'_, EndpointSlice>,
+        queue: &mut QueueHandle<'_, ObjectKey>,
     ) {
         let Some(slice) = new.or(old) else { return };
         let labels = &slice.metadata.labels;
@@ -266,38 +280,44 @@ impl EndpointSliceController {
         }
         let namespace = slice.metadata.namespace.clone();
         let service = ObjectKey { namespace, name: name.clone() };
-        if let Some(known) = self.known.get_mut(&service) {
-            known.slice_changed(old.map(Arc::as_ref), new.map(Arc::as_ref));
+        if let Some(tracked) = self.service_changes.get_mut(&service) {
+            tracked.slice_changed(old.map(Arc::as_ref), new.map(Arc::as_ref));
         }
-        let surprise = if new.is_none() {
+        let unexpected = if new.is_none() {
             self.tracker.gone(&service, slice)
         } else {
             self.tracker.surprises(&service, slice)
         };
-        if surprise {
+        if unexpected {
             let delay = SLICE_CHANGE_DELAY.max(view.config.endpointslice_updates_batch_period);
             queue.add_after(service, delay);
         }
     }
 }
 
-/// The endpoints that must stand in the slices of a Service, as far as the look goes.
-fn wanted(view: &View<'_>, service: &Service, extent: &Extent) -> Wanted {
+/// The Service's desired endpoints within the scope of the sync.
+fn desired_endpoints(
+    view: &ControllerView<'_>,
+    service: &Service,
+    scope: &SyncScope,
+) -> DesiredEndpoints {
     let (namespace, selector) = (&service.metadata.namespace, &service.spec.selector);
     let node_of = |name: &Str| {
         view.caches.get::<Node>(&ObjectKey { namespace: Str::new(), name: name.clone() })
     };
-    match extent {
-        Extent::All => {
-            pods_to_endpoints::wanted(service, view.caches.pods_with(namespace, selector), node_of)
-        }
-        Extent::Changed { pods, .. } => {
+    match scope {
+        SyncScope::All => pods_to_endpoints::desired_endpoints(
+            service,
+            view.caches.pods_with(namespace, selector),
+            node_of,
+        ),
+        SyncScope::Changed { pods, .. } => {
             let pod = |name: &Str| {
                 view.caches
                     .get::<Pod>(&ObjectKey { namespace: namespace.clone(), name: name.clone() })
             };
             let selected = |pod: &&Arc<Pod>| pod.metadata.labels.contains_all(selector);
-            pods_to_endpoints::wanted(
+            pods_to_endpoints::desired_endpoints(
                 service,
                 pods.iter().filter_map(pod).filter(selected),
                 node_of,
@@ -306,15 +326,19 @@ fn wanted(view: &View<'_>, service: &Service, extent: &Extent) -> Wanted {
     }
 }
 
-/// The calls that bring the slices of a Service about.
-fn write(service: &Service, changes: Changes, again: bool) -> Plan<Writing> {
+/// Builds the API calls that apply `changes`.
+fn write_slices(
+    service: &Service,
+    changes: SliceChanges,
+    needs_retry: bool,
+) -> ReconcilePlan<PendingSliceWrites> {
     let object = |slice: EndpointSlice| Object::EndpointSlice(Arc::new(slice));
     let mut calls = Vec::new();
     // A Service that is being deleted gets no new slices.
     if !service.metadata.is_terminating() {
         calls.extend(changes.create.into_iter().map(|new| ApiCall::Create { object: object(new) }));
     }
-    let update = |slice| ApiCall::Update { object: object(slice), part: Part::Main };
+    let update = |slice| ApiCall::Update { object: object(slice), part: ObjectPart::Main };
     calls.extend(changes.update.into_iter().map(update));
     let written = calls.len();
     calls.extend(changes.delete.iter().map(|slice| ApiCall::Delete {
@@ -323,7 +347,10 @@ fn write(service: &Service, changes: Changes, again: bool) -> Plan<Writing> {
         options: DeleteOptions::default(),
     }));
     let service = ObjectReference::to(Kind::Service, &service.metadata);
-    Plan::then(calls, Writing { service, written, deleted: changes.delete, again })
+    ReconcilePlan::then(
+        calls,
+        PendingSliceWrites { service, written, deleted: changes.delete, needs_retry },
+    )
 }
 
 #[cfg(test)]

@@ -15,83 +15,86 @@ use crate::api::{
 use crate::client::SelectorIndex;
 use crate::kernel::OrderedMap;
 
-/// Protocol of a port that names none.
+#[doc(hidden)]
+pub use crate::aliases::controllers_endpoint_slice_pods_to_endpoints::*;
+
+/// The default port protocol.
 const TCP: Str = arcstr::literal!("TCP");
 
-/// What tells one endpoint of a Service from another: its addresses and its pod.
+/// Identifies an endpoint within a Service by its addresses and pod.
 pub type EndpointId = (Vec<Str>, Option<ObjectKey>);
 
 /// The endpoints that share one list of ports.
-pub type Group = OrderedMap<EndpointId, Endpoint>;
+pub type EndpointGroup = OrderedMap<EndpointId, Endpoint>;
 
-/// What must stand in the slices of a Service.
+/// The endpoints that a Service's slices should contain.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Wanted {
+pub struct DesiredEndpoints {
     /// Endpoints by their (sorted) ports.
-    pub groups: OrderedMap<Vec<EndpointPort>, Group>,
+    pub groups: OrderedMap<Vec<EndpointPort>, EndpointGroup>,
     /// Whether a pod was left out because its node is not known.
     pub misses_node: bool,
 }
 
-/// The identity of an endpoint.
 #[must_use]
-pub fn id(endpoint: &Endpoint) -> EndpointId {
+pub fn endpoint_id(endpoint: &Endpoint) -> EndpointId {
     let pod = endpoint.target_ref.as_ref().map(ObjectReference::key);
     (endpoint.addresses.clone(), pod)
 }
 
-/// Whether a pod stands behind its Services at all: it has an address and has not ended.
+/// Whether the pod has an IP and has not terminated.
 #[must_use]
-pub fn belongs(pod: &Pod) -> bool {
+pub fn should_be_endpoint(pod: &Pod) -> bool {
     !pod.is_terminal() && !pod.status.pod_ip.is_empty()
 }
 
-/// What of a pod can change an endpoint.
-type Facts<'a> = (&'a Str, &'a Str, bool, bool);
+/// The pod fields that affect its endpoint.
+type EndpointFields<'a> = (&'a Str, &'a Str, bool, bool);
 
-fn facts(pod: &Pod) -> Option<Facts<'_>> {
+fn endpoint_fields(pod: &Pod) -> Option<EndpointFields<'_>> {
     let terminating = pod.metadata.is_terminating();
-    belongs(pod).then(|| (&pod.status.pod_ip, &pod.spec.node_name, pod.is_ready(), terminating))
+    should_be_endpoint(pod)
+        .then(|| (&pod.status.pod_ip, &pod.spec.node_name, pod.is_ready(), terminating))
 }
 
 /// Whether the change from `old` to `new` can change an endpoint, apart from the labels.
 #[must_use]
-pub fn differ(old: Option<&Pod>, new: Option<&Pod>) -> bool {
-    old.and_then(facts) != new.and_then(facts)
+pub fn endpoint_changed(old: Option<&Pod>, new: Option<&Pod>) -> bool {
+    old.and_then(endpoint_fields) != new.and_then(endpoint_fields)
 }
 
 /// The endpoints of `service`. `node_of` finds a node by its name.
-pub fn wanted<'a>(
+pub fn desired_endpoints<'a>(
     service: &Service,
     pods: impl Iterator<Item = &'a Arc<Pod>>,
     node_of: impl Fn(&Str) -> Option<&'a Arc<Node>>,
-) -> Wanted {
-    let mut wanted = Wanted::default();
-    for pod in pods.filter(|pod| belongs(pod)) {
-        let group = wanted.groups.entry(ports(service, pod)).or_default();
+) -> DesiredEndpoints {
+    let mut desired = DesiredEndpoints::default();
+    for pod in pods.filter(|pod| should_be_endpoint(pod)) {
+        let group = desired.groups.entry(endpoint_ports(service, pod)).or_default();
         let node = node_of(&pod.spec.node_name);
         if node.is_none() && !service.spec.publish_not_ready_addresses {
-            wanted.misses_node = true;
+            desired.misses_node = true;
             continue;
         }
-        let endpoint = endpoint(service, pod, node.map(Arc::as_ref));
-        group.insert(id(&endpoint), endpoint);
+        let endpoint = pod_to_endpoint(service, pod, node.map(Arc::as_ref));
+        group.insert(endpoint_id(&endpoint), endpoint);
     }
-    wanted
+    desired
 }
 
-/// The ports of `pod` behind `service`, sorted; a port whose name the pod does not know is left
-/// out.
+/// The pod's sorted ports for `service`. Named ports that the pod lacks are skipped.
 #[must_use]
-pub fn ports(service: &Service, pod: &Pod) -> Vec<EndpointPort> {
-    let left = service.metadata.rest.get("spec").and_then(|spec| spec.get("ports"));
-    let resolve = |(place, port): (usize, &ServicePort)| {
+pub fn endpoint_ports(service: &Service, pod: &Pod) -> Vec<EndpointPort> {
+    let raw_ports = service.metadata.rest.get("spec").and_then(|spec| spec.get("ports"));
+    let resolve = |(index, port): (usize, &ServicePort)| {
         let same = IntOrString::Int(port.port);
         let target = port.target_port.as_ref().unwrap_or(&same);
         let number = pod.spec.resolve_port(target, &port.protocol)?;
         let protocol = if port.protocol.is_empty() { TCP } else { port.protocol.clone() };
-        let spoken = left.and_then(|ports| ports.get(place)?.get("appProtocol")?.as_str());
-        let app_protocol = spoken.unwrap_or_default().into();
+        let raw_protocol =
+            raw_ports.and_then(|ports| ports.get(index)?.get("appProtocol")?.as_str());
+        let app_protocol = raw_protocol.unwrap_or_default().into();
         Some(EndpointPort { name: port.name.clone(), port: number, protocol, app_protocol })
     };
     let ports = service.spec.ports.iter().enumerate();
@@ -100,22 +103,23 @@ pub fn ports(service: &Service, pod: &Pod) -> Vec<EndpointPort> {
     ports
 }
 
-/// The name that `pod` alone has in DNS behind `service`: the one it gives itself, if it names the
-/// Service as its subdomain.
+/// The pod's `spec.hostname` if its subdomain is the Service, otherwise empty.
 ///
 /// Source: util/controller_utils.go `ShouldSetHostname`.
 fn hostname(service: &Service, pod: &Pod) -> Str {
-    let said = |field: &str| pod.spec.rest.get(field).and_then(Value::as_str).unwrap_or_default();
-    let (own, of) = (&service.metadata, &pod.metadata);
-    let is_named = own.name == said("subdomain") && own.namespace == of.namespace;
-    if is_named { said("hostname").into() } else { Str::new() }
+    let spec_field =
+        |field: &str| pod.spec.rest.get(field).and_then(Value::as_str).unwrap_or_default();
+    let (service_meta, pod_meta) = (&service.metadata, &pod.metadata);
+    let is_named = service_meta.name == spec_field("subdomain")
+        && service_meta.namespace == pod_meta.namespace;
+    if is_named { spec_field("hostname").into() } else { Str::new() }
 }
 
-/// What `pod` is behind `service`.
+/// Builds the pod's endpoint for `service`.
 ///
 /// Source: utils.go `podToEndpoint`.
 #[must_use]
-pub fn endpoint(service: &Service, pod: &Pod, node: Option<&Node>) -> Endpoint {
+pub fn pod_to_endpoint(service: &Service, pod: &Pod, node: Option<&Node>) -> Endpoint {
     let serving = pod.is_ready();
     let terminating = pod.metadata.is_terminating();
     let ready = service.spec.publish_not_ready_addresses || (serving && !terminating);
@@ -133,30 +137,32 @@ pub fn endpoint(service: &Service, pod: &Pod, node: Option<&Node>) -> Endpoint {
     endpoint
 }
 
-/// Whether a Service's endpoints are made from pods at all.
+/// Whether the Service's endpoints are derived from pods.
 #[must_use]
-pub fn selects(service: &Service) -> bool {
+pub fn has_pod_selector(service: &Service) -> bool {
     let external = crate::api::service::ServiceType::ExternalName;
     service.spec.kind != external && !service.spec.selector.is_empty()
 }
 
-/// Which Services select a pod, without asking each.
+/// An index for finding the Services that select a pod.
 #[derive(Clone, Debug, Default)]
-pub struct Selectors {
-    /// By the first key of the selector and the name, which is the order in which they are queued.
+pub struct ServiceSelectors {
+    /// Keyed by first selector key and Service name, which determines the enqueue order.
     services: SelectorIndex<(Str, Str)>,
 }
 
-impl Selectors {
-    /// A Service came, changed or went.
+impl ServiceSelectors {
+    /// Updates the index for an added, changed or deleted Service.
     pub fn change(&mut self, old: Option<&Service>, new: Option<&Service>) {
-        for (service, stays) in [(old, false), (new, true)] {
-            let Some(service) = service.filter(|service| selects(service)) else { continue };
+        for (service, is_current) in [(old, false), (new, true)] {
+            let Some(service) = service.filter(|service| has_pod_selector(service)) else {
+                continue;
+            };
             let (meta, labels) = (&service.metadata, &service.spec.selector);
             let Some((first, _)) = labels.iter().next() else { continue };
-            let selector = stays.then(|| LabelSelector::of(labels.clone()));
-            let place = (first.clone(), meta.name.clone());
-            self.services.set(&meta.namespace, place, selector.as_ref());
+            let selector = is_current.then(|| LabelSelector::of(labels.clone()));
+            let key = (first.clone(), meta.name.clone());
+            self.services.set(&meta.namespace, key, selector.as_ref());
         }
     }
 
@@ -166,7 +172,7 @@ impl Selectors {
         namespace: &'a Str,
         labels: &'a Labels,
     ) -> impl Iterator<Item = ObjectKey> + 'a {
-        let found = self.services.selecting(namespace, labels).into_iter();
-        found.map(|(_, name)| ObjectKey { namespace: namespace.clone(), name: name.clone() })
+        let matches = self.services.matching_selectors(namespace, labels).into_iter();
+        matches.map(|(_, name)| ObjectKey { namespace: namespace.clone(), name: name.clone() })
     }
 }

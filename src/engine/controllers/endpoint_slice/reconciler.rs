@@ -1,11 +1,10 @@
 //! Packs endpoints into EndpointSlices with as few writes as possible.
 //!
-//! Every write of a slice goes to every node's proxy, so slices are not balanced. Slices that must
-//! change anyway are filled first, the fullest of them first; what is left goes into one slice
-//! that has just room enough, or into new ones.
+//! Every slice write is sent to every node's kube-proxy, so slices are not rebalanced. Slices that must
+//! change anyway are filled first, fullest first. The remaining endpoints go into the best-fitting slice or
+//! into new ones.
 //!
-//! Simplified: where upstream takes endpoints in the random order of a hash map, they go in the
-//! order of their addresses.
+//! Simplified: endpoints are taken in address order; upstream uses random map order.
 //!
 //! Source: kubernetes/endpointslice:reconciler.go.
 
@@ -15,83 +14,86 @@ use crate::api::service::{Endpoint, EndpointPort, SERVICE_NAME_LABEL};
 use crate::api::{EndpointSlice, Kind, Labels, ObjectMeta, OwnerReference, Service, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
 
-use super::changes_since_sync::Extent;
-use super::pods_to_endpoints::{Group, Wanted, id};
+use super::changes_since_sync::SyncScope;
+use super::pods_to_endpoints::{DesiredEndpoints, EndpointGroup, endpoint_id};
 
-/// The label that says who manages a slice, and its value for this controller.
+#[doc(hidden)]
+pub use crate::aliases::controllers_endpoint_slice_reconciler::*;
+
+/// The label that identifies a slice's managing controller.
 /// Source: kubernetes/api:discovery/v1/well_known_labels.go `LabelManagedBy`.
 pub const MANAGED_BY_LABEL: Str = arcstr::literal!("endpointslice.kubernetes.io/managed-by");
 /// This controller's name in that label.
 pub const MANAGED_BY: Str = arcstr::literal!("endpointslice-controller.k8s.io");
 /// The label on a slice of a headless Service.
 const HEADLESS_LABEL: Str = arcstr::literal!("service.kubernetes.io/headless");
-/// Labels of a slice that follow from the Service, but not from its labels.
+/// Slice labels that the controller sets rather than copies from the Service.
 /// Source: kubernetes/endpointslice:utils.go `isReservedLabelKey`.
-const RESERVED: [Str; 3] = [SERVICE_NAME_LABEL, MANAGED_BY_LABEL, HEADLESS_LABEL];
+const RESERVED_LABELS: [Str; 3] = [SERVICE_NAME_LABEL, MANAGED_BY_LABEL, HEADLESS_LABEL];
 const IPV4: Str = arcstr::literal!("IPv4");
 
-/// What must be written so that the slices say what is wanted.
+/// The writes that bring the slices to the desired state.
 #[derive(Clone, Debug, Default)]
-pub struct Changes {
+pub struct SliceChanges {
     /// New slices, without names.
     pub create: Vec<EndpointSlice>,
-    /// Slices with other contents.
+    /// Slices to update.
     pub update: Vec<EndpointSlice>,
-    /// Slices that are not needed.
+    /// Slices to delete.
     pub delete: Vec<Arc<EndpointSlice>>,
 }
 
-/// Compares the slices of `service` with what is wanted within `extent`; `max` endpoints go into a
+/// Diffs the Service's slices against the desired endpoints within `scope`, with at most `max` endpoints per
 /// slice.
 #[must_use]
-pub fn changes(
+pub fn plan_slice_changes(
     service: &Service,
     existing: &[Arc<EndpointSlice>],
-    (wanted, extent): (Wanted, &Extent),
+    (desired, scope): (DesiredEndpoints, &SyncScope),
     max: usize,
-) -> Changes {
+) -> SliceChanges {
     let mut by_ports: OrderedMap<Vec<EndpointPort>, Vec<Arc<EndpointSlice>>> = OrderedMap::new();
     for slice in existing {
         let mut ports = slice.ports.clone();
         ports.sort();
         by_ports.entry(ports).or_default().push(slice.clone());
     }
-    let labels = labels(service);
-    let mut changes = Changes::default();
-    let mut groups = wanted.groups;
+    let labels = slice_labels(service);
+    let mut changes = SliceChanges::default();
+    let mut groups = desired.groups;
     for ports in by_ports.keys() {
         groups.entry(ports.clone()).or_default();
     }
     for (ports, group) in groups {
         let slices = by_ports.remove(&ports).unwrap_or_default();
         let empty = || new_slice(service, &labels, &ports);
-        let mut packing = Packing::new(slices, max, service.shares_out_by_zone());
-        packing.keep(group, &labels, extent);
-        packing.fill_changed();
-        packing.place_rest(&empty);
-        packing.finish(&mut changes);
+        let mut packer = SlicePacker::new(slices, max, service.shares_out_by_zone());
+        packer.update_existing(group, &labels, scope);
+        packer.fill_changed();
+        packer.assign_remaining(&empty);
+        packer.finish(&mut changes);
     }
     if existing.len() == changes.delete.len() && changes.create.is_empty() {
         keep_placeholder(&mut changes, new_slice(service, &labels, &[]));
     }
-    reuse(changes)
+    reuse_deleted_slices(changes)
 }
 
-/// A Service without endpoints keeps one empty slice. A label that is missing is as good as an empty
-/// one there.
+/// A Service without endpoints keeps one empty slice. The comparison treats missing and empty labels as
+/// equal.
 ///
 /// Source: reconciler.go `placeholderSliceCompare`.
-fn keep_placeholder(changes: &mut Changes, placeholder: EndpointSlice) {
-    let holds = |labels: &Labels, others: &Labels| {
+fn keep_placeholder(changes: &mut SliceChanges, placeholder: EndpointSlice) {
+    let contains = |labels: &Labels, others: &Labels| {
         let has = |key: &Str, value: &Str| labels.get(key).map_or("", Str::as_str) == value;
         others.iter().all(|(key, value)| has(key, value))
     };
     let is_placeholder = |slice: &EndpointSlice| {
-        let (own, wanted) = (&slice.metadata.labels, &placeholder.metadata.labels);
+        let (actual, desired) = (&slice.metadata.labels, &placeholder.metadata.labels);
         slice.endpoints.is_empty()
             && slice.ports.is_empty()
-            && holds(own, wanted)
-            && holds(wanted, own)
+            && contains(actual, desired)
+            && contains(desired, actual)
     };
     if let [slice] = &changes.delete[..]
         && is_placeholder(slice)
@@ -102,9 +104,9 @@ fn keep_placeholder(changes: &mut Changes, placeholder: EndpointSlice) {
     }
 }
 
-/// A slice that would be deleted takes the contents of one that would be made.
-fn reuse(mut changes: Changes) -> Changes {
-    let mut left = Vec::new();
+/// Replaces each pair of a delete and a create with one update.
+fn reuse_deleted_slices(mut changes: SliceChanges) -> SliceChanges {
+    let mut remaining = Vec::new();
     for slice in std::mem::take(&mut changes.delete) {
         match changes.create.pop() {
             Some(new) => {
@@ -112,18 +114,18 @@ fn reuse(mut changes: Changes) -> Changes {
                 metadata.labels = new.metadata.labels.clone();
                 changes.update.push(EndpointSlice { metadata, ..new });
             }
-            None => left.push(slice),
+            None => remaining.push(slice),
         }
     }
-    changes.delete = left;
+    changes.delete = remaining;
     changes
 }
 
-/// The labels of a Service's slices: its own, and three that say what they are.
+/// The Service's labels plus the reserved ones.
 ///
 /// Source: utils.go `setEndpointSliceLabels`.
 #[must_use]
-pub fn labels(service: &Service) -> Labels {
+pub fn slice_labels(service: &Service) -> Labels {
     let mut labels = service
         .metadata
         .labels
@@ -137,14 +139,13 @@ pub fn labels(service: &Service) -> Labels {
     labels
 }
 
-/// Whether two sets of labels repeat the same labels of a Service. Slices are not written anew for
-/// the others.
+/// Compares labels, ignoring the reserved ones, which never trigger an update.
 ///
 /// Source: utils.go `setEndpointSliceLabels`.
 #[must_use]
-pub fn same_labels(one: &Labels, other: &Labels) -> bool {
-    let repeated = |(key, _): &(&Str, &Str)| !RESERVED.contains(key);
-    one.iter().filter(repeated).eq(other.iter().filter(repeated))
+pub fn same_labels(left: &Labels, right: &Labels) -> bool {
+    let is_copied = |(key, _): &(&Str, &Str)| !RESERVED_LABELS.contains(key);
+    left.iter().filter(is_copied).eq(right.iter().filter(is_copied))
 }
 
 fn new_slice(service: &Service, labels: &Labels, ports: &[EndpointPort]) -> EndpointSlice {
@@ -165,57 +166,63 @@ fn new_slice(service: &Service, labels: &Labels, ports: &[EndpointPort]) -> Endp
     EndpointSlice { metadata, address_type: IPV4, endpoints: Vec::new(), ports: ports.to_vec() }
 }
 
-/// The slices of one list of ports while they are packed.
-struct Packing {
+/// Packs endpoints into the slices that share one port list.
+struct SlicePacker {
     max: usize,
-    /// Whether endpoints keep their hints; `topology` gives them afterwards.
+    /// Whether to preserve existing hints, because `topology_hints` assigns them later.
     keeps_hints: bool,
-    /// Each slice and what it is to contain; none while it is as it was.
+    /// Each existing slice and its updated version, if any.
     slices: Vec<(Arc<EndpointSlice>, Option<EndpointSlice>)>,
-    /// Slices in which nothing is left, by place.
+    /// The indexes of slices that became empty.
     emptied: OrderedSet<usize>,
     created: Vec<EndpointSlice>,
-    /// Endpoints without a slice.
-    rest: Group,
+    unassigned: EndpointGroup,
 }
 
-impl Packing {
+impl SlicePacker {
     fn new(slices: Vec<Arc<EndpointSlice>>, max: usize, keeps_hints: bool) -> Self {
         let slices = slices.into_iter().map(|slice| (slice, None)).collect();
         let (emptied, created) = (OrderedSet::new(), Vec::new());
-        Packing { max: max.max(1), keeps_hints, slices, emptied, created, rest: Group::new() }
+        SlicePacker {
+            max: max.max(1),
+            keeps_hints,
+            slices,
+            emptied,
+            created,
+            unassigned: EndpointGroup::new(),
+        }
     }
 
-    /// Endpoints that are still wanted stay where they are, renewed where they differ.
-    fn keep(&mut self, mut wanted: Group, labels: &Labels, extent: &Extent) {
-        for (place, (slice, changed)) in self.slices.iter_mut().enumerate() {
-            if !extent.has_slice(slice) {
+    /// Keeps desired endpoints in their current slice, updating them as needed.
+    fn update_existing(&mut self, mut desired: EndpointGroup, labels: &Labels, scope: &SyncScope) {
+        for (index, (slice, changed)) in self.slices.iter_mut().enumerate() {
+            if !scope.has_slice(slice) {
                 continue;
             }
-            let mut kept: Vec<Endpoint> = Vec::with_capacity(slice.endpoints.len());
-            let mut renewed = false;
+            let mut retained: Vec<Endpoint> = Vec::with_capacity(slice.endpoints.len());
+            let mut updated = false;
             for endpoint in &slice.endpoints {
-                if !extent.has(endpoint) {
-                    kept.push(endpoint.clone());
-                } else if let Some(mut wanted) = wanted.remove(&id(endpoint)) {
+                if !scope.has(endpoint) {
+                    retained.push(endpoint.clone());
+                } else if let Some(mut desired) = desired.remove(&endpoint_id(endpoint)) {
                     if self.keeps_hints {
-                        wanted.hints = endpoint.hints.clone();
+                        desired.hints = endpoint.hints.clone();
                     }
-                    renewed |= wanted != *endpoint;
-                    kept.push(wanted);
+                    updated |= desired != *endpoint;
+                    retained.push(desired);
                 }
             }
-            let lost = kept.len() != slice.endpoints.len();
-            if kept.is_empty() {
-                self.emptied.insert(place);
-            } else if lost || renewed || !same_labels(&slice.metadata.labels, labels) {
+            let lost = retained.len() != slice.endpoints.len();
+            if retained.is_empty() {
+                self.emptied.insert(index);
+            } else if lost || updated || !same_labels(&slice.metadata.labels, labels) {
                 let mut new = EndpointSlice::clone(slice);
-                new.endpoints = kept;
+                new.endpoints = retained;
                 new.metadata.labels = labels.clone();
                 *changed = Some(new);
             }
         }
-        self.rest = wanted;
+        self.unassigned = desired;
     }
 
     /// Slices that change anyway are filled, the fullest first.
@@ -224,23 +231,23 @@ impl Packing {
             self.slices.iter_mut().filter_map(|(_, changed)| changed.as_mut()).collect();
         changed.sort_by_key(|slice| std::cmp::Reverse(slice.endpoints.len()));
         for slice in changed {
-            fill(slice, &mut self.rest, self.max);
+            fill_slice(slice, &mut self.unassigned, self.max);
         }
     }
 
-    /// What is left goes into the one slice that it fills best, or into new ones.
-    fn place_rest(&mut self, empty: &dyn Fn() -> EndpointSlice) {
-        while !self.rest.is_empty() {
-            let size = self.rest.len();
+    /// Puts the remaining endpoints into the best-fitting slice or into new ones.
+    fn assign_remaining(&mut self, empty: &dyn Fn() -> EndpointSlice) {
+        while !self.unassigned.is_empty() {
+            let size = self.unassigned.len();
             if size < self.max
-                && let Some(place) = self.best_fit(size)
+                && let Some(index) = self.best_fit(size)
             {
-                let (slice, changed) = &mut self.slices[place];
+                let (slice, changed) = &mut self.slices[index];
                 let slice = changed.insert(EndpointSlice::clone(slice));
-                fill(slice, &mut self.rest, self.max);
+                fill_slice(slice, &mut self.unassigned, self.max);
             } else {
                 let mut slice = empty();
-                fill(&mut slice, &mut self.rest, self.max);
+                fill_slice(&mut slice, &mut self.unassigned, self.max);
                 self.created.push(slice);
             }
         }
@@ -252,19 +259,19 @@ impl Packing {
             .slices
             .iter()
             .enumerate()
-            .filter(|(place, (_, changed))| changed.is_none() && !self.emptied.contains(place));
+            .filter(|(index, (_, changed))| changed.is_none() && !self.emptied.contains(index));
         unchanged
-            .filter_map(|(place, (slice, _))| {
-                let left = self.max.checked_sub(size + slice.endpoints.len())?;
-                Some((left, place))
+            .filter_map(|(index, (slice, _))| {
+                let remaining = self.max.checked_sub(size + slice.endpoints.len())?;
+                Some((remaining, index))
             })
             .min()
-            .map(|(_, place)| place)
+            .map(|(_, index)| index)
     }
 
-    fn finish(self, changes: &mut Changes) {
-        for (place, (slice, changed)) in self.slices.into_iter().enumerate() {
-            if self.emptied.contains(&place) {
+    fn finish(self, changes: &mut SliceChanges) {
+        for (index, (slice, changed)) in self.slices.into_iter().enumerate() {
+            if self.emptied.contains(&index) {
                 changes.delete.push(slice);
             } else if let Some(changed) = changed {
                 changes.update.push(changed);
@@ -274,10 +281,10 @@ impl Packing {
     }
 }
 
-/// Moves endpoints from `rest` into `slice` until one of them is empty or full.
-fn fill(slice: &mut EndpointSlice, rest: &mut Group, max: usize) {
+/// Moves endpoints into `slice` until it is full or none remain.
+fn fill_slice(slice: &mut EndpointSlice, unassigned: &mut EndpointGroup, max: usize) {
     while slice.endpoints.len() < max
-        && let Some((_, endpoint)) = rest.pop_first()
+        && let Some((_, endpoint)) = unassigned.pop_first()
     {
         slice.endpoints.push(endpoint);
     }

@@ -6,90 +6,95 @@
 use crate::api::{EndpointSlice, ObjectKey, Uid};
 use crate::kernel::OrderedMap;
 
-/// What is expected of one slice.
+#[doc(hidden)]
+pub use crate::aliases::controllers_endpoint_slice_slice_version_tracker::*;
+
+/// The expected cache state of one slice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Expected {
-    /// The cache shows at least this version.
+enum ExpectedSlice {
+    /// The cache should have at least this version.
     Version(u64),
-    /// The cache no longer shows it.
-    Gone,
+    Deleted,
 }
 
-/// What the cache shows of a Service's slices.
+/// How a Service's cached slices compare with this controller's writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shown {
-    /// Not yet all that was written.
+pub enum SliceCacheState {
+    /// The cache lacks some of the writes.
     Stale,
-    /// Just what was written.
+    /// The cache matches the writes exactly.
     Own,
-    /// Something that somebody else wrote, too.
+    /// Another client also modified the slices.
     Foreign,
 }
 
 /// The slices that were written, by Service.
 #[derive(Clone, Debug, Default)]
-pub struct Tracker {
-    services: OrderedMap<ObjectKey, OrderedMap<Uid, Expected>>,
+pub struct SliceVersionTracker {
+    services: OrderedMap<ObjectKey, OrderedMap<Uid, ExpectedSlice>>,
 }
 
-impl Tracker {
-    /// A slice was written, or found to be as it should, and is now as shown.
+impl SliceVersionTracker {
+    /// Records the version of a slice that was written or found up to date.
     pub fn wrote(&mut self, service: &ObjectKey, slice: &EndpointSlice) {
-        let version = Expected::Version(slice.metadata.resource_version);
+        let version = ExpectedSlice::Version(slice.metadata.resource_version);
         self.services.entry(service.clone()).or_default().insert(slice.metadata.uid, version);
     }
 
-    /// A slice was deleted.
+    /// Records that this controller deleted a slice.
     pub fn deleted(&mut self, service: &ObjectKey, slice: &EndpointSlice) {
         let slices = self.services.entry(service.clone()).or_default();
-        slices.insert(slice.metadata.uid, Expected::Gone);
+        slices.insert(slice.metadata.uid, ExpectedSlice::Deleted);
     }
 
-    /// What these slices, all that the cache has of the Service, are beside what was written.
+    /// Compares all cached slices of the Service with the recorded writes.
     pub fn compare<'a>(
         &self,
         service: &ObjectKey,
         slices: impl Iterator<Item = &'a EndpointSlice>,
-    ) -> Shown {
-        let Some(expected) = self.services.get(service) else { return Shown::Foreign };
+    ) -> SliceCacheState {
+        let Some(expected) = self.services.get(service) else { return SliceCacheState::Foreign };
         let (mut found, mut foreign) = (0, false);
         for slice in slices {
             let version = slice.metadata.resource_version;
             match expected.get(&slice.metadata.uid) {
-                Some(Expected::Version(written)) if version < *written => return Shown::Stale,
-                Some(Expected::Gone) => return Shown::Stale,
-                Some(Expected::Version(written)) => {
+                Some(ExpectedSlice::Version(written)) if version < *written => {
+                    return SliceCacheState::Stale;
+                }
+                Some(ExpectedSlice::Deleted) => return SliceCacheState::Stale,
+                Some(ExpectedSlice::Version(written)) => {
                     found += 1;
                     foreign |= version > *written;
                 }
                 None => foreign = true,
             }
         }
-        let written = expected.values().filter(|expected| **expected != Expected::Gone).count();
+        let written =
+            expected.values().filter(|expected| **expected != ExpectedSlice::Deleted).count();
         if found < written {
-            return Shown::Stale;
+            return SliceCacheState::Stale;
         }
-        if foreign { Shown::Foreign } else { Shown::Own }
+        if foreign { SliceCacheState::Foreign } else { SliceCacheState::Own }
     }
 
-    /// Whether the cache shows something that this controller did not write.
+    /// Whether another client wrote this version of the slice.
     #[must_use]
     pub fn surprises(&self, service: &ObjectKey, slice: &EndpointSlice) -> bool {
         match self.services.get(service).and_then(|slices| slices.get(&slice.metadata.uid)) {
-            Some(Expected::Version(version)) => slice.metadata.resource_version > *version,
-            Some(Expected::Gone) => false,
+            Some(ExpectedSlice::Version(version)) => slice.metadata.resource_version > *version,
+            Some(ExpectedSlice::Deleted) => false,
             None => true,
         }
     }
 
-    /// The cache no longer shows a slice; whether that was not this controller's doing.
+    /// Handles a slice deletion and returns whether it was unexpected.
     pub fn gone(&mut self, service: &ObjectKey, slice: &EndpointSlice) -> bool {
-        let known = self.services.get_mut(service);
-        let expected = known.and_then(|slices| slices.remove(&slice.metadata.uid));
-        expected.is_some_and(|expected| expected != Expected::Gone)
+        let tracked = self.services.get_mut(service);
+        let expected = tracked.and_then(|slices| slices.remove(&slice.metadata.uid));
+        expected.is_some_and(|expected| expected != ExpectedSlice::Deleted)
     }
 
-    /// The Service is gone.
+    /// Stops tracking a deleted Service.
     pub fn forget(&mut self, service: &ObjectKey) {
         self.services.remove(service);
     }

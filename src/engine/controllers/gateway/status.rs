@@ -6,41 +6,45 @@ use crate::api::gateway::{GROUP, GatewayRules, Listener, Parent, RouteRules};
 use crate::api::{Service, Unstructured};
 use crate::wire::gateway_routing_table::{GatewayProgram, GatewayTable, StatusAddress};
 
-use super::super::controller_trait::View;
+use super::super::controller_trait::ControllerView;
 
-/// What the objects are judged by.
-pub(super) struct Report<'r> {
-    pub(super) view: &'r View<'r>,
+pub(super) struct GatewayStatusBuilder<'r> {
+    pub(super) view: &'r ControllerView<'r>,
     pub(super) table: &'r GatewayTable,
     pub(super) program: &'r GatewayProgram,
 }
 
-/// Whether something holds, the reason in a word, and in a sentence.
-type Verdict<'v> = (bool, &'v str, String);
+/// A condition's status, reason and message.
+type ConditionResult<'v> = (bool, &'v str, String);
 
-impl Report<'_> {
-    /// The status of a GatewayClass.
-    pub(super) fn class(&self, class: &Unstructured) -> Value {
+impl GatewayStatusBuilder<'_> {
+    pub(super) fn class_status(&self, class: &Unstructured) -> Value {
         let message = "Handled by Traefik controller".to_owned();
-        let known = class.at("/status/conditions");
-        let accepted = self.condition((class, known), "Accepted", (true, "Handled", message));
+        let existing = class.at("/status/conditions");
+        let accepted =
+            self.build_condition((class, existing), "Accepted", (true, "Handled", message));
         json!({"conditions": [accepted]})
     }
 
-    /// The status of a Gateway.
-    pub(super) fn gateway(&self, (object, gateway): (&Unstructured, &GatewayRules)) -> Value {
-        let listeners: Vec<Value> =
-            gateway.listeners.iter().map(|own| self.listener(object, (gateway, own))).collect();
-        let wrong: Vec<&str> = gateway
+    pub(super) fn gateway_status(
+        &self,
+        (object, gateway): (&Unstructured, &GatewayRules),
+    ) -> Value {
+        let listeners: Vec<Value> = gateway
             .listeners
             .iter()
-            .filter(|own| self.program.refuses(own).is_some())
-            .map(|own| own.name.as_str())
+            .map(|listener| self.listener_status(object, (gateway, listener)))
             .collect();
-        let accepted = match (wrong.len(), gateway.listeners.len()) {
+        let invalid: Vec<&str> = gateway
+            .listeners
+            .iter()
+            .filter(|listener| self.program.refuses(listener).is_some())
+            .map(|listener| listener.name.as_str())
+            .collect();
+        let accepted = match (invalid.len(), gateway.listeners.len()) {
             (0, _) => (true, "Accepted", "all listeners are served".to_owned()),
-            (some, all) => {
-                (some < all, "ListenersNotValid", format!("not served: {}", wrong.join(", ")))
+            (failed, total) => {
+                (failed < total, "ListenersNotValid", format!("not served: {}", invalid.join(", ")))
             }
         };
         let programmed = if !accepted.0 {
@@ -48,38 +52,38 @@ impl Report<'_> {
         } else {
             (true, "Programmed", "requests are taken".to_owned())
         };
-        let known = object.at("/status/conditions");
+        let existing = object.at("/status/conditions");
         json!({
             "addresses": self.addresses(),
             "conditions": [
-                self.condition((object, known), "Accepted", accepted),
-                self.condition((object, known), "Programmed", programmed),
+                self.build_condition((object, existing), "Accepted", accepted),
+                self.build_condition((object, existing), "Programmed", programmed),
             ],
             "listeners": listeners,
         })
     }
 
-    /// Under which addresses its Gateways can be reached, as far as an option tells it to say so.
+    /// The Gateway addresses, if the controller is configured to publish any.
     fn addresses(&self) -> Vec<Value> {
-        let of = |kind: &str, value: &str| json!({"type": kind, "value": value});
+        let address = |kind: &str, value: &str| json!({"type": kind, "value": value});
         match &self.program.address {
             None => Vec::new(),
-            Some(StatusAddress::Stated(kind, value)) => vec![of(kind, value)],
+            Some(StatusAddress::Stated(kind, value)) => vec![address(kind, value)],
             Some(StatusAddress::OfService(key)) => {
                 let service = self.view.caches.get::<Service>(key);
-                let all = service.into_iter().flat_map(|own| own.ingress());
-                all.map(|own| of("IPAddress", own)).collect()
+                let ips = service.into_iter().flat_map(|service| service.ingress());
+                ips.map(|ip| address("IPAddress", ip)).collect()
             }
         }
     }
 
-    fn listener(&self, object: &Unstructured, own: (&GatewayRules, &Listener)) -> Value {
-        let (gateway, listener) = own;
+    fn listener_status(&self, object: &Unstructured, target: (&GatewayRules, &Listener)) -> Value {
+        let (gateway, listener) = target;
         let before = object.at("/status/listeners").and_then(Value::as_array);
         let mut before = before.into_iter().flatten();
-        let known = before.find(|it| it["name"] == listener.name.as_str());
-        let known = known.map(|it| &it["conditions"]);
-        let condition = |kind: &str, why| self.condition((object, known), kind, why);
+        let existing = before.find(|entry| entry["name"] == listener.name.as_str());
+        let existing = existing.map(|entry| &entry["conditions"]);
+        let condition = |kind: &str, result| self.build_condition((object, existing), kind, result);
         let refused = self.program.refuses(listener);
         let accepted = match refused {
             None => (true, "Accepted", "the listener is served".to_owned()),
@@ -101,9 +105,9 @@ impl Report<'_> {
             let mut parents = route.parents.iter().filter(|parent| {
                 parent.gateway(&route.key.namespace).is_some_and(|key| key == gateway.key)
             });
-            // One that is not served itself counts them, too.
+            // Routes count even if the listener itself is not accepted.
             // Source: apis/v1/gateway_types.go `ListenerStatus.AttachedRoutes`.
-            let attach = |parent| self.table.attach(self.program, own, (route, parent));
+            let attach = |parent| self.table.attach(self.program, target, (route, parent));
             parents.any(|parent| !matches!(attach(parent), Err(Some(_))))
         });
         json!({
@@ -119,25 +123,25 @@ impl Report<'_> {
     }
 
     /// The status of an HTTPRoute; null where none of its parents belongs to this controller.
-    pub(super) fn route(&self, object: &Unstructured, route: &RouteRules) -> Value {
-        let written = object.at("/spec/parentRefs").and_then(Value::as_array);
-        let written = written.into_iter().flatten().zip(&route.parents);
-        let parents = written.filter_map(|(written, parent)| {
+    pub(super) fn route_status(&self, object: &Unstructured, route: &RouteRules) -> Value {
+        let raw = object.at("/spec/parentRefs").and_then(Value::as_array);
+        let raw = raw.into_iter().flatten().zip(&route.parents);
+        let parents = raw.filter_map(|(raw, parent)| {
             let gateway = self.table.parent(self.program.controller, (route, parent))?;
-            let mut named = json!({"group": GROUP, "kind": "Gateway"});
-            if let (Some(named), Some(written)) = (named.as_object_mut(), written.as_object()) {
-                named.extend(written.clone());
+            let mut parent_ref = json!({"group": GROUP, "kind": "Gateway"});
+            if let (Some(parent_ref), Some(raw)) = (parent_ref.as_object_mut(), raw.as_object()) {
+                parent_ref.extend(raw.clone());
             }
             let before = object.at("/status/parents").and_then(Value::as_array);
-            let known = before.into_iter().flatten().find(|own| own["parentRef"] == named);
-            let known = known.map(|own| &own["conditions"]);
-            let accepted = self.accepted(gateway, (route, parent));
+            let existing = before.into_iter().flatten().find(|entry| entry["parentRef"] == parent_ref);
+            let existing = existing.map(|entry| &entry["conditions"]);
+            let accepted = self.check_route_accepted(gateway, (route, parent));
             Some(json!({
                 "controllerName": self.program.controller,
-                "parentRef": named,
+                "parentRef": parent_ref,
                 "conditions": [
-                    self.condition((object, known), "Accepted", accepted),
-                    self.condition((object, known), "ResolvedRefs", self.resolved(route)),
+                    self.build_condition((object, existing), "Accepted", accepted),
+                    self.build_condition((object, existing), "ResolvedRefs", self.check_backend_refs(route)),
                 ],
             }))
         });
@@ -148,44 +152,48 @@ impl Report<'_> {
         json!({"parents": parents})
     }
 
-    /// Whether a listener of a Gateway takes a route; else what the one says that came closest.
-    fn accepted(&self, gateway: &GatewayRules, route: (&RouteRules, &Parent)) -> Verdict<'static> {
-        let attach = |own| self.table.attach(self.program, (gateway, own), route);
-        let all: Vec<_> = gateway.listeners.iter().map(attach).collect();
-        if all.iter().any(Result::is_ok) {
+    /// Whether any listener accepts the route. If not, reports the reason of the closest match.
+    fn check_route_accepted(
+        &self,
+        gateway: &GatewayRules,
+        route: (&RouteRules, &Parent),
+    ) -> ConditionResult<'static> {
+        let attach = |listener| self.table.attach(self.program, (gateway, listener), route);
+        let results: Vec<_> = gateway.listeners.iter().map(attach).collect();
+        if results.iter().any(Result::is_ok) {
             return (true, "Accepted", format!("Gateway {} takes the route", gateway.key));
         }
-        let why = all.into_iter().filter_map(Result::err).flatten().max();
-        let reason = why.map_or("NoMatchingParent", |why| why.reason());
+        let rejection = results.into_iter().filter_map(Result::err).flatten().max();
+        let reason = rejection.map_or("NoMatchingParent", |rejection| rejection.reason());
         (false, reason, format!("no listener of Gateway {} takes the route", gateway.key))
     }
 
-    /// Whether all backends of a route are there and may be led to; else the first that is not.
-    fn resolved(&self, route: &RouteRules) -> Verdict<'static> {
-        let home = &route.key.namespace;
+    /// Whether all backends exist and may be referenced. If not, reports the first invalid one.
+    fn check_backend_refs(&self, route: &RouteRules) -> ConditionResult<'static> {
+        let namespace = &route.key.namespace;
         let backends = route.rules.iter().flat_map(|rule| &rule.backend_refs);
-        let mut wrong = backends.filter_map(|backend| {
-            let key = backend.service(home);
+        let mut invalid = backends.filter_map(|backend| {
+            let key = backend.service(namespace);
             let service = self.view.caches.get::<Service>(&key).map(AsRef::as_ref);
-            Some((self.table.fault(home, backend, service)?, key, backend.port()))
+            Some((self.table.fault(namespace, backend, service)?, key, backend.port()))
         });
-        let first = wrong.next();
+        let first = invalid.next();
         first.map_or((true, "ResolvedRefs", String::new()), |(fault, key, port)| {
             (false, fault.reason(), format!("requests to {key}:{port} get the answer 500"))
         })
     }
 
-    /// A condition; it keeps its time while it holds, or does not, as before.
-    fn condition(
+    /// Keeps `lastTransitionTime` if the status is unchanged.
+    fn build_condition(
         &self,
-        (object, known): (&Unstructured, Option<&Value>),
+        (object, existing): (&Unstructured, Option<&Value>),
         kind: &str,
-        (holds, reason, message): Verdict<'_>,
+        (is_true, reason, message): ConditionResult<'_>,
     ) -> Value {
-        let status = if holds { "True" } else { "False" };
-        let mut known = known.and_then(Value::as_array).into_iter().flatten();
-        let before = known.find(|own| own["type"] == kind && own["status"] == status);
-        let since = before.map(|own| own["lastTransitionTime"].clone());
+        let status = if is_true { "True" } else { "False" };
+        let mut existing = existing.and_then(Value::as_array).into_iter().flatten();
+        let before = existing.find(|entry| entry["type"] == kind && entry["status"] == status);
+        let since = before.map(|entry| entry["lastTransitionTime"].clone());
         json!({
             "type": kind,
             "status": status,

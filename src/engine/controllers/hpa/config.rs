@@ -5,23 +5,21 @@ use crate::kernel::Span;
 /// The flags of the HorizontalPodAutoscaler controller.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Config {
-    /// `horizontal-pod-autoscaler-sync-period`: between two looks at one autoscaler.
-    /// Default: 15 s.
+    /// `horizontal-pod-autoscaler-sync-period`: the interval between syncs of an HPA. Default: 15 s.
     pub sync_period: Span,
-    /// `horizontal-pod-autoscaler-tolerance`: a ratio of usage to target that differs from 1 by
-    /// no more than this changes nothing. Default: 0.1.
+    /// `horizontal-pod-autoscaler-tolerance`: how far the usage ratio may deviate from 1 without scaling.
+    /// Default: 0.1.
     pub tolerance: f64,
-    /// `horizontal-pod-autoscaler-downscale-stabilization`: when going down, the highest proposal
-    /// of this time counts. Default: 5 min.
+    /// `horizontal-pod-autoscaler-downscale-stabilization`: scale-down uses the highest recommendation in
+    /// this window. Default: 5 min.
     pub downscale_stabilization: Span,
-    /// `horizontal-pod-autoscaler-cpu-initialization-period`: how long after its start a pod's
-    /// CPU usage may be that of its start. Default: 5 min.
+    /// `horizontal-pod-autoscaler-cpu-initialization-period`: the period after pod start in which CPU samples
+    /// may be skipped. Default: 5 min.
     pub cpu_initialization_period: Span,
-    /// `horizontal-pod-autoscaler-initial-readiness-delay`: a pod that became unready within this
-    /// time after its start has never been ready. Default: 30 s.
+    /// `horizontal-pod-autoscaler-initial-readiness-delay`: a pod that became unready this soon after
+    /// starting is treated as never ready. Default: 30 s.
     pub initial_readiness_delay: Span,
-    /// `concurrent-horizontal-pod-autoscaler-syncs`: autoscalers that are worked on at once.
-    /// Default: 5.
+    /// `concurrent-horizontal-pod-autoscaler-syncs`: the number of HPA workers. Default: 5.
     pub concurrent_syncs: u32,
 }
 

@@ -1,7 +1,7 @@
 //! Replica proposals from the metrics that an adapter serves: Pods, Object and External.
 //!
-//! Simplified: an adapter knows a metric by its name alone, whatever its selector and its object are; of a
-//! metric of pods it knows the sum, and every ready pod has an equal part.
+//! Simplified: adapters identify a metric by name only, ignoring its selector and object. A Pods metric is
+//! stored as a total and split evenly among the ready pods.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go `computeStatusForPodsMetric`
 //! `computeStatusForObjectMetric` `computeStatusForExternalMetric`.
@@ -12,160 +12,171 @@ use serde_json::{Value, json};
 use crate::api::{Quantity, Str};
 use crate::kernel::Span;
 
-use super::desired_replicas::Target;
-use super::replica_calculator::{self, PodMetric, Proposal, Scene};
-use super::replicas_from_resource_metrics::{Failure, Reading};
+use super::desired_replicas::TargetState;
+use super::replica_calculator::{self, CalculatorContext, PodMetric, ReplicaProposal};
+use super::replicas_from_resource_metrics::{MetricError, MetricProposal};
 
-/// What the API of custom metrics answers where nobody serves it.
-const NO_CUSTOM: &str = "unable to fetch metrics from custom metrics API: no custom metrics API \
+/// The error when no custom metrics API is registered.
+const NO_CUSTOM_METRICS_API: &str = "unable to fetch metrics from custom metrics API: no custom metrics API \
                          (custom.metrics.k8s.io) registered";
 
-/// Who has the metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Owner {
+enum MetricType {
     Pods,
     Object,
     External,
 }
 
-/// A metric, as it was written.
-struct Metric<'a> {
-    owner: Owner,
-    /// What stands under `pods`, `object` or `external`.
+/// An unparsed metric spec.
+struct CustomMetric<'a> {
+    metric_type: MetricType,
+    /// The value of the `pods`, `object` or `external` field.
     source: &'a Value,
     namespace: &'a str,
 }
 
-/// What the metric `written` of an autoscaler in `namespace` says of a target.
-pub(super) fn propose(
-    written: &Value,
+/// Computes the replica proposal for one metric spec.
+pub(super) fn propose_replicas(
+    raw: &Value,
     namespace: &str,
-    of: &Target<'_>,
-) -> Result<Reading, Failure> {
-    let kind = written["type"].as_str().unwrap_or_default();
-    let owner = match kind {
-        "Pods" => Owner::Pods,
-        "Object" => Owner::Object,
-        "External" => Owner::External,
+    workload: &TargetState<'_>,
+) -> Result<MetricProposal, MetricError> {
+    let kind = raw["type"].as_str().unwrap_or_default();
+    let metric_type = match kind {
+        "Pods" => MetricType::Pods,
+        "Object" => MetricType::Object,
+        "External" => MetricType::External,
         _ => {
-            let why = format!("unknown metric source type {kind:?}");
+            let error = format!("unknown metric source type {kind:?}");
             let reason = arcstr::literal!("InvalidMetricSourceType");
-            return Err(Failure { reason, why: why.as_str().into(), whole: why });
+            return Err(MetricError {
+                reason,
+                message: error.as_str().into(),
+                full_message: error,
+            });
         }
     };
     let field = kind.to_ascii_lowercase();
-    let metric = Metric { owner, source: &written[&field], namespace };
-    let served = of.usage.ok().and_then(|usage| usage.served.get(metric.name()).copied());
-    let value = served.ok_or_else(|| metric.failed(&metric.unserved()))?;
-    let proposal = metric.calculate(of, value).map_err(|why| metric.failed(&why))?;
-    let measure = if metric.average().is_some() { "averageValue" } else { "value" };
+    let metric = CustomMetric { metric_type, source: &raw[&field], namespace };
+    let served = workload.usage.ok().and_then(|usage| usage.served.get(metric.name()).copied());
+    let value = served.ok_or_else(|| metric.to_error(&metric.unavailable_message()))?;
+    let proposal = metric.calculate(workload, value).map_err(|error| metric.to_error(&error))?;
+    let measure = if metric.average_target().is_some() { "averageValue" } else { "value" };
     let mut status = metric.source.clone();
     if let Some(fields) = status.as_object_mut() {
         fields.remove("target");
         fields.insert("current".to_owned(), json!({measure: Quantity::from_milli(proposal.usage)}));
     }
     let status = json!({"type": kind, field: status});
-    Ok(Reading { replicas: proposal.replicas, name: metric.title().into(), status })
+    Ok(MetricProposal { replicas: proposal.replicas, name: metric.display_name().into(), status })
 }
 
-impl Metric<'_> {
-    fn text(&self, pointer: &str) -> &str {
+impl CustomMetric<'_> {
+    fn string_at(&self, pointer: &str) -> &str {
         self.source.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
     }
 
     fn name(&self) -> &str {
-        self.text("/metric/name")
+        self.string_at("/metric/name")
     }
 
-    /// What it is held at \[thousandths\].
-    fn target(&self, field: &str) -> Option<i64> {
+    fn target_milli(&self, field: &str) -> Option<i64> {
         Some(Quantity::deserialize(self.source["target"].get(field)?).ok()?.milli_value())
     }
 
-    /// What it is held at for each pod. Only the metric of an object goes by the type of its target.
-    fn average(&self) -> Option<i64> {
-        let is_whole = self.owner == Owner::Object && self.text("/target/type") != "AverageValue";
-        self.target("averageValue").filter(|_| !is_whole)
+    /// The per-pod target. Only Object metrics check the target type.
+    fn average_target(&self) -> Option<i64> {
+        let is_total = self.metric_type == MetricType::Object
+            && self.string_at("/target/type") != "AverageValue";
+        self.target_milli("averageValue").filter(|_| !is_total)
     }
 
-    fn calculate(&self, of: &Target<'_>, value: i64) -> Result<Proposal, Str> {
-        let scene = &of.scene;
-        match (self.owner, self.average(), self.target("value")) {
-            (Owner::Pods, Some(target), _) => {
-                replica_calculator::average(scene, None, target, parts(scene, value))
-            }
+    fn calculate(&self, workload: &TargetState<'_>, value: i64) -> Result<ReplicaProposal, Str> {
+        let cx = &workload.scene;
+        match (self.metric_type, self.average_target(), self.target_milli("value")) {
+            (MetricType::Pods, Some(target), _) => replica_calculator::average_value_replicas(
+                cx,
+                None,
+                target,
+                split_among_ready_pods(cx, value),
+            ),
             (_, Some(target), _) => {
-                Ok(replica_calculator::whole_per_pod(scene, of.existing, target, value))
+                Ok(replica_calculator::per_pod_value_replicas(cx, workload.existing, target, value))
             }
-            (_, None, Some(target)) => replica_calculator::whole(scene, target, value),
+            (_, None, Some(target)) => replica_calculator::total_value_replicas(cx, target, value),
             (_, None, None) => {
                 Err("neither a value target nor an average value target was set".into())
             }
         }
     }
 
-    /// How Events and conditions call it; upstream calls an object's average an external metric, too.
-    fn title(&self) -> String {
+    /// The name used in Events and conditions. As in upstream, an averaged Object metric is called external.
+    fn display_name(&self) -> String {
         let name = self.name();
-        match self.owner {
-            Owner::Pods => format!("pods metric {name}"),
-            Owner::Object if self.average().is_none() => {
-                format!("{} metric {name}", self.text("/describedObject/kind"))
+        match self.metric_type {
+            MetricType::Pods => format!("pods metric {name}"),
+            MetricType::Object if self.average_target().is_none() => {
+                format!("{} metric {name}", self.string_at("/describedObject/kind"))
             }
-            Owner::Object | Owner::External => {
-                format!("external metric {name}({})", self.selector())
+            MetricType::Object | MetricType::External => {
+                format!("external metric {name}({})", self.format_selector())
             }
         }
     }
 
-    /// What is heard where nobody serves it. The kind and the name of an object stand where upstream's own
-    /// sentence puts them.
-    fn unserved(&self) -> String {
+    /// The error when no adapter serves the metric. The argument order matches upstream's message.
+    fn unavailable_message(&self) -> String {
         let (name, namespace) = (self.name(), self.namespace);
-        match self.owner {
-            Owner::Pods => format!("unable to get metric {name}: {NO_CUSTOM}"),
-            Owner::Object => {
-                let (kind, object) =
-                    (self.text("/describedObject/kind"), self.text("/describedObject/name"));
-                format!("unable to get metric {name}: {kind} on {namespace} {object}/{NO_CUSTOM}")
+        match self.metric_type {
+            MetricType::Pods => format!("unable to get metric {name}: {NO_CUSTOM_METRICS_API}"),
+            MetricType::Object => {
+                let (kind, object) = (
+                    self.string_at("/describedObject/kind"),
+                    self.string_at("/describedObject/name"),
+                );
+                format!(
+                    "unable to get metric {name}: {kind} on {namespace} {object}/{NO_CUSTOM_METRICS_API}"
+                )
             }
-            Owner::External => format!(
+            MetricType::External => format!(
                 "unable to get external metric {namespace}/{name}/{}: unable to fetch metrics from \
                  external metrics API: the server could not find the requested resource (get \
                  {name}.external.metrics.k8s.io)",
-                self.selector()
+                self.format_selector()
             ),
         }
     }
 
-    fn failed(&self, why: &str) -> Failure {
+    fn to_error(&self, error: &str) -> MetricError {
         let name = self.name();
-        let (what, before) = match (self.owner, self.average().is_some()) {
-            (Owner::Pods, _) => ("pods".to_owned(), String::new()),
-            (Owner::Object, false) => ("object".to_owned(), String::new()),
-            (Owner::Object, true) => {
+        let (subject, prefix) = match (self.metric_type, self.average_target().is_some()) {
+            (MetricType::Pods, _) => ("pods".to_owned(), String::new()),
+            (MetricType::Object, false) => ("object".to_owned(), String::new()),
+            (MetricType::Object, true) => {
                 ("object".to_owned(), format!("failed to get {name} object metric: "))
             }
-            (Owner::External, true) => {
+            (MetricType::External, true) => {
                 (format!("{name} external"), format!("failed to get {name} external metric: "))
             }
-            (Owner::External, false) => {
+            (MetricType::External, false) => {
                 (format!("{name} external"), format!("failed to get external metric {name}: "))
             }
         };
-        let whole = format!("failed to get {what} metric value: {before}{why}");
-        Failure {
-            reason: format!("FailedGet{:?}Metric", self.owner).into(),
-            why: why.into(),
-            whole,
+        let full_message = format!("failed to get {subject} metric value: {prefix}{error}");
+        MetricError {
+            reason: format!("FailedGet{:?}Metric", self.metric_type).into(),
+            message: error.into(),
+            full_message,
         }
     }
 
-    /// Its selector as Go prints it. Simplified: without its expressions.
-    fn selector(&self) -> String {
-        let written = self.source.pointer("/metric/selector");
-        let Some(written) = written.filter(|own| own.is_object()) else { return "nil".to_owned() };
-        let labels = written.get("matchLabels").and_then(Value::as_object).into_iter().flatten();
+    /// Formats the selector as Go does. Simplified: omits `matchExpressions`.
+    fn format_selector(&self) -> String {
+        let raw = self.source.pointer("/metric/selector");
+        let Some(raw) = raw.filter(|selector| selector.is_object()) else {
+            return "nil".to_owned();
+        };
+        let labels = raw.get("matchLabels").and_then(Value::as_object).into_iter().flatten();
         let labels = labels.map(|(key, value)| format!("{key}: {},", value.as_str().unwrap_or("")));
         let labels: String = labels.collect();
         format!(
@@ -175,10 +186,12 @@ impl Metric<'_> {
     }
 }
 
-/// The part of `sum` that each ready pod has.
-fn parts(scene: &Scene<'_>, sum: i64) -> replica_calculator::Metrics {
-    let ready = || scene.pods.iter().filter(|pod| pod.is_ready() && !pod.metadata.is_terminating());
+fn split_among_ready_pods(
+    cx: &CalculatorContext<'_>,
+    sum: i64,
+) -> replica_calculator::PodMetricMap {
+    let ready = || cx.pods.iter().filter(|pod| pod.is_ready() && !pod.metadata.is_terminating());
     let count = i64::try_from(ready().count()).unwrap_or(i64::MAX).max(1);
-    let part = PodMetric { at: scene.now, window: Span::ZERO, value: sum / count };
+    let part = PodMetric { at: cx.now, window: Span::ZERO, value: sum / count };
     ready().map(|pod| (pod.metadata.name.clone(), part)).collect()
 }

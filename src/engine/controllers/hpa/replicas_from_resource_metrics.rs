@@ -10,79 +10,94 @@ use crate::api::quantity::Format;
 use crate::api::well_known_constants::{CPU, MEMORY};
 use crate::api::{ObjectKey, Quantity, Str};
 
-use super::desired_replicas::Target;
-use super::replica_calculator::{self, Metrics, PodMetric, Proposal};
+use super::desired_replicas::TargetState;
+use super::replica_calculator::{self, PodMetric, PodMetricMap, ReplicaProposal};
 
 /// CPU or memory of whole pods, or of one container in each.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Source<'a> {
+pub(super) struct ResourceMetricSource<'a> {
     resource: &'a Str,
     container: Option<&'a Str>,
     target: &'a MetricTarget,
 }
 
-/// What a metric says.
+/// The replica proposal from one metric.
 #[derive(Clone, Debug)]
-pub(super) struct Reading {
-    /// So many replicas.
+pub(super) struct MetricProposal {
     pub(super) replicas: i32,
-    /// How Events and conditions call the metric.
+    /// The metric name used in Events and conditions.
     pub(super) name: Str,
-    /// Its entry in `status.currentMetrics`.
+    /// The entry for `status.currentMetrics`.
     pub(super) status: Value,
 }
 
-/// Why a metric says nothing.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Failure {
+pub(super) struct MetricError {
     /// Reason of the condition and of the Event.
     pub(super) reason: Str,
-    /// The sentence of both.
-    pub(super) why: Str,
-    /// The same with the name of the metric.
-    pub(super) whole: String,
+    /// The message of the condition and the Event.
+    pub(super) message: Str,
+    /// The message prefixed with the metric name.
+    pub(super) full_message: String,
 }
 
-impl<'a> Source<'a> {
-    /// What `spec` looks at, if pods are measured for it.
-    pub(super) fn of(spec: &'a MetricSpec) -> Option<Self> {
+impl<'a> ResourceMetricSource<'a> {
+    /// Returns `None` unless `spec` is a Resource or ContainerResource metric.
+    pub(super) fn from_spec(spec: &'a MetricSpec) -> Option<Self> {
         if spec.kind == "ContainerResource" {
-            let own = spec.container_resource.as_ref()?;
-            let container = Some(&own.container);
-            return Some(Source { resource: &own.name, container, target: &own.target });
+            let metric = spec.container_resource.as_ref()?;
+            let container = Some(&metric.container);
+            return Some(ResourceMetricSource {
+                resource: &metric.name,
+                container,
+                target: &metric.target,
+            });
         }
-        let own = spec.resource.as_ref().filter(|_| spec.kind == "Resource")?;
-        Some(Source { resource: &own.name, container: None, target: &own.target })
+        let metric = spec.resource.as_ref().filter(|_| spec.kind == "Resource")?;
+        Some(ResourceMetricSource {
+            resource: &metric.name,
+            container: None,
+            target: &metric.target,
+        })
     }
 
-    /// What it says of a target.
-    pub(super) fn propose(&self, of: &Target<'_>) -> Result<Reading, Failure> {
-        let Source { resource, container, target } = *self;
-        let scene = &of.scene;
+    pub(super) fn propose_replicas(
+        &self,
+        workload: &TargetState<'_>,
+    ) -> Result<MetricProposal, MetricError> {
+        let ResourceMetricSource { resource, container, target } = *self;
+        let cx = &workload.scene;
         if let Some(average) = &target.average_value {
-            let proposal = self.measured(of).and_then(|metrics| {
-                replica_calculator::average(scene, Some(resource), average.milli_value(), metrics)
+            let proposal = self.pod_metrics(workload).and_then(|metrics| {
+                replica_calculator::average_value_replicas(
+                    cx,
+                    Some(resource),
+                    average.milli_value(),
+                    metrics,
+                )
             });
-            let proposal = proposal
-                .map_err(|why| self.failed(format!("failed to get {resource} usage: {why}")))?;
-            return Ok(self.reading(proposal, format!("{resource} resource")));
+            let proposal = proposal.map_err(|message| {
+                self.to_error(format!("failed to get {resource} usage: {message}"))
+            })?;
+            return Ok(self.to_proposal(proposal, format!("{resource} resource")));
         }
         let Some(percent) = target.average_utilization else {
-            let why = "invalid resource metric source: neither an average utilization target nor \
+            let message = "invalid resource metric source: neither an average utilization target nor \
                        an average value (usage) target was set";
-            return Err(self.failed(why.to_owned()));
+            return Err(self.to_error(message.to_owned()));
         };
-        let proposal = self.measured(of).and_then(|metrics| {
-            replica_calculator::utilized(scene, (resource, container), percent, metrics)
+        let proposal = self.pod_metrics(workload).and_then(|metrics| {
+            replica_calculator::utilization_replicas(cx, (resource, container), percent, metrics)
         });
-        let proposal = proposal
-            .map_err(|why| self.failed(format!("failed to get {resource} utilization: {why}")))?;
-        let what = if container.is_some() { "container resource" } else { "resource" };
-        let name = format!("{resource} {what} utilization (percentage of request)");
-        Ok(self.reading(proposal, name))
+        let proposal = proposal.map_err(|message| {
+            self.to_error(format!("failed to get {resource} utilization: {message}"))
+        })?;
+        let kind = if container.is_some() { "container resource" } else { "resource" };
+        let name = format!("{resource} {kind} utilization (percentage of request)");
+        Ok(self.to_proposal(proposal, name))
     }
 
-    fn reading(&self, proposal: Proposal, name: String) -> Reading {
+    fn to_proposal(&self, proposal: ReplicaProposal, name: String) -> MetricProposal {
         let format = if *self.resource == MEMORY { Format::BinarySI } else { Format::DecimalSI };
         let average = Quantity { format, ..Quantity::from_milli(proposal.raw) };
         let mut source = json!({"name": self.resource, "current": {"averageValue": average}});
@@ -95,31 +110,35 @@ impl<'a> Source<'a> {
         } else {
             json!({"type": "Resource", "resource": source})
         };
-        Reading { replicas: proposal.replicas, name: name.into(), status }
+        MetricProposal { replicas: proposal.replicas, name: name.into(), status }
     }
 
-    fn failed(&self, why: String) -> Failure {
+    fn to_error(&self, message: String) -> MetricError {
         let (reason, name) = match self.container {
             Some(name) => ("FailedGetContainerResourceMetric", format!("{name} container")),
             None => ("FailedGetResourceMetric", format!("{} resource", self.resource)),
         };
-        let whole = format!("failed to get {name} metric value: {why}");
-        Failure { reason: reason.into(), why: why.into(), whole }
+        let full_message = format!("failed to get {name} metric value: {message}");
+        MetricError { reason: reason.into(), message: message.into(), full_message }
     }
 
     /// The samples, in thousandths.
-    fn measured(&self, target: &Target<'_>) -> Result<Metrics, Str> {
+    fn pod_metrics(&self, target: &TargetState<'_>) -> Result<PodMetricMap, Str> {
         let resource = self.resource;
-        let usage = target.usage.map_err(|why| replica_calculator::no_metrics(resource, why))?;
-        let mut metrics = Metrics::new();
+        let usage = target
+            .usage
+            .map_err(|message| replica_calculator::no_metrics_error(resource, message))?;
+        let mut metrics = PodMetricMap::new();
         for measured in usage.samples.iter() {
             let sample = &measured.sample;
             let (cpu_milli, memory_bytes) = match self.container {
                 None => (sample.cpu_milli, sample.memory_bytes),
                 Some(name) => {
-                    let own = sample.containers.iter().find(|own| own.name == *name);
-                    let own = own.ok_or_else(|| not_measured((resource, name), &sample.pod))?;
-                    (own.cpu_milli, own.memory_bytes)
+                    let container =
+                        sample.containers.iter().find(|container| container.name == *name);
+                    let container = container
+                        .ok_or_else(|| missing_container_error((resource, name), &sample.pod))?;
+                    (container.cpu_milli, container.memory_bytes)
                 }
             };
             let value = if *resource == CPU {
@@ -134,15 +153,18 @@ impl<'a> Source<'a> {
             metrics.insert(sample.pod.name.clone(), metric);
         }
         if metrics.is_empty() && !usage.samples.is_empty() {
-            // Pods were measured, but not this resource of theirs.
+            // There are samples, but not for this resource.
             return Err(replica_calculator::NO_METRICS);
         }
         Ok(metrics)
     }
 }
 
-/// One pod without the container is enough for the metric to say nothing.
-fn not_measured((resource, container): (&Str, &Str), pod: &ObjectKey) -> Str {
-    let why = format!("container {container} not present in metrics for pod {pod}");
-    replica_calculator::no_metrics(resource, &format!("failed to get container metrics: {why}"))
+/// A single pod without the container invalidates the metric.
+fn missing_container_error((resource, container): (&Str, &Str), pod: &ObjectKey) -> Str {
+    let message = format!("container {container} not present in metrics for pod {pod}");
+    replica_calculator::no_metrics_error(
+        resource,
+        &format!("failed to get container metrics: {message}"),
+    )
 }

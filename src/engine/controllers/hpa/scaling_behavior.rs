@@ -9,88 +9,88 @@ use crate::api::{Str, Time};
 use crate::kernel::Span;
 
 use super::replica_calculator::ceil;
-use super::stabilization::Windows;
+use super::stabilization::StabilizationWindows;
 
-/// Which of several policies counts.
+#[doc(hidden)]
+pub use crate::aliases::controllers_hpa_scaling_behavior::*;
+
+/// Selects among several policies.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Select {
-    /// The one that allows the greatest change.
+pub enum SelectPolicy {
+    /// Use the policy that allows the largest change.
     #[default]
     Max,
-    /// The one that allows the least change.
+    /// Use the policy that allows the smallest change.
     Min,
-    /// None: no change in this direction.
+    /// Disable scaling in this direction.
     Disabled,
 }
 
-/// What a policy allows within its period.
+/// The change that a policy allows per period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Amount {
-    /// So many pods.
+pub enum PolicyAmount {
+    /// A number of pods.
     Pods(i32),
-    /// So many percent of the pods at the beginning of the period.
+    /// A percentage of the replicas at the start of the period.
     Percent(i32),
 }
 
-/// One bound on the speed.
+/// A limit on the scaling rate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Policy {
-    /// How much.
-    pub amount: Amount,
-    /// Within how long.
+pub struct RatePolicy {
+    pub amount: PolicyAmount,
     pub period: Span,
 }
 
 /// The rules of one direction.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rules {
-    /// Which policy counts.
-    pub select: Select,
-    /// The policies.
-    pub policies: Vec<Policy>,
-    /// How far back proposals are looked at; none means the controller's flag (down).
+pub struct DirectionRules {
+    pub select: SelectPolicy,
+    pub policies: Vec<RatePolicy>,
+    /// The stabilization window. For scale-down, `None` means the controller's flag.
     pub window: Option<Span>,
 }
 
-impl Rules {
-    /// Up, where nothing is said: 4 pods or 100 % in 15 s, whichever is more; no window.
+impl DirectionRules {
+    /// The scale-up default: the larger of 4 pods and 100% per 15 s, without stabilization.
     #[must_use]
     pub fn default_up() -> Self {
         let period = Span::secs(15);
         let policies = vec![
-            Policy { amount: Amount::Pods(4), period },
-            Policy { amount: Amount::Percent(100), period },
+            RatePolicy { amount: PolicyAmount::Pods(4), period },
+            RatePolicy { amount: PolicyAmount::Percent(100), period },
         ];
-        Rules { select: Select::Max, policies, window: Some(Span::ZERO) }
+        DirectionRules { select: SelectPolicy::Max, policies, window: Some(Span::ZERO) }
     }
 
-    /// Down, where nothing is said: 100 % in 15 s.
+    /// The scale-down default: 100% per 15 s.
     #[must_use]
     pub fn default_down() -> Self {
-        let policies = vec![Policy { amount: Amount::Percent(100), period: Span::secs(15) }];
-        Rules { select: Select::Max, policies, window: None }
+        let policies =
+            vec![RatePolicy { amount: PolicyAmount::Percent(100), period: Span::secs(15) }];
+        DirectionRules { select: SelectPolicy::Max, policies, window: None }
     }
 
-    /// These rules, where `said` says nothing else.
-    fn with(mut self, said: Option<&ScalingRules>) -> Self {
-        let Some(said) = said else { return self };
-        self.select = match said.select_policy.as_str() {
-            "Min" => Select::Min,
-            "Disabled" => Select::Disabled,
+    fn with_overrides(mut self, overrides: Option<&ScalingRules>) -> Self {
+        let Some(overrides) = overrides else { return self };
+        self.select = match overrides.select_policy.as_str() {
+            "Min" => SelectPolicy::Min,
+            "Disabled" => SelectPolicy::Disabled,
             _ => self.select,
         };
-        if let Some(seconds) = said.stabilization_window_seconds {
+        if let Some(seconds) = overrides.stabilization_window_seconds {
             self.window = Some(secs(seconds));
         }
-        if let Some(policies) = &said.policies {
-            let policy = |policy: &crate::api::horizontal_pod_autoscaler::ScalingPolicy| Policy {
-                amount: if policy.kind == "Pods" {
-                    Amount::Pods(policy.value)
-                } else {
-                    Amount::Percent(policy.value)
-                },
-                period: secs(policy.period_seconds),
-            };
+        if let Some(policies) = &overrides.policies {
+            let policy =
+                |policy: &crate::api::horizontal_pod_autoscaler::ScalingPolicy| RatePolicy {
+                    amount: if policy.kind == "Pods" {
+                        PolicyAmount::Pods(policy.value)
+                    } else {
+                        PolicyAmount::Percent(policy.value)
+                    },
+                    period: secs(policy.period_seconds),
+                };
             self.policies = policies.iter().map(policy).collect();
         }
         self
@@ -107,53 +107,51 @@ fn secs(seconds: i32) -> Span {
 
 /// The rules of both directions.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Directions {
-    /// Up.
-    pub up: Rules,
-    /// Down.
-    pub down: Rules,
+pub struct BehaviorRules {
+    pub up: DirectionRules,
+    pub down: DirectionRules,
 }
 
-impl Directions {
-    /// What an autoscaler's `behavior` says, completed by the defaults.
+impl BehaviorRules {
+    /// Fills in the defaults for an HPA's `behavior`.
     #[must_use]
     pub fn of(behavior: &ScalingBehavior) -> Self {
-        Directions {
-            up: Rules::default_up().with(behavior.scale_up.as_ref()),
-            down: Rules::default_down().with(behavior.scale_down.as_ref()),
+        BehaviorRules {
+            up: DirectionRules::default_up().with_overrides(behavior.scale_up.as_ref()),
+            down: DirectionRules::default_down().with_overrides(behavior.scale_down.as_ref()),
         }
     }
 
-    /// How far back proposals are looked at; `down` where nothing is said.
+    /// The stabilization windows. `down` is the scale-down default.
     #[must_use]
-    pub fn windows(&self, down: Span) -> Windows {
-        Windows { up: self.up.window.unwrap_or(Span::ZERO), down: self.down.window.unwrap_or(down) }
+    pub fn windows(&self, down: Span) -> StabilizationWindows {
+        StabilizationWindows {
+            up: self.up.window.unwrap_or(Span::ZERO),
+            down: self.down.window.unwrap_or(down),
+        }
     }
 }
 
-/// A change that was made.
+/// A past rescale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ScaleEvent {
-    /// By so many replicas.
+    /// The absolute change in replicas.
     pub change: i32,
-    /// When.
     pub at: Time,
-    /// Older than every policy: its place can be used again.
+    /// Whether the event is older than every policy period, so its slot can be reused.
     pub outdated: bool,
 }
 
-/// The changes of the past, by direction.
+/// Recent scale events, by direction.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ScaleEvents {
-    /// Up.
     pub up: Vec<ScaleEvent>,
-    /// Down.
     pub down: Vec<ScaleEvent>,
 }
 
 impl ScaleEvents {
-    /// Remembers a change, if there are rules that will ask for it.
-    pub fn store(&mut self, rules: Option<&Directions>, (from, to): (i32, i32), now: Time) {
+    /// Records a rescale if the HPA has a `behavior`.
+    pub fn store(&mut self, rules: Option<&BehaviorRules>, (from, to): (i32, i32), now: Time) {
         let Some(rules) = rules else { return };
         let (events, rules) =
             if to > from { (&mut self.up, &rules.up) } else { (&mut self.down, &rules.down) };
@@ -169,144 +167,150 @@ impl ScaleEvents {
     }
 }
 
-/// How much was changed in one direction within `period`.
 #[must_use]
-pub fn changed_within(events: &[ScaleEvent], period: Span, now: Time) -> i32 {
+pub fn replica_change_in_period(events: &[ScaleEvent], period: Span, now: Time) -> i32 {
     let recent = events.iter().filter(|event| now.0.since(event.at.0) < period);
     recent.map(|event| event.change).sum()
 }
 
-/// Between how many and how many replicas an autoscaler may choose.
+/// An HPA's `minReplicas` and `maxReplicas`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Range {
-    /// At least.
+pub struct ReplicaRange {
     pub min: i32,
-    /// At most.
     pub max: i32,
 }
 
-/// A number within all bounds, and the bound that was met: the reason and message of the
-/// condition ScalingLimited.
+/// The replica count after limits, with the reason and message of the ScalingLimited condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Limited {
-    /// So many replicas.
+pub struct LimitedReplicas {
     pub replicas: i32,
-    /// A word for programs.
     pub reason: Str,
-    /// A sentence for people.
     pub message: Str,
 }
 
-/// A bound and how it is told.
-type Bound = (i32, Str, Str);
+/// A replica limit with its condition reason and message.
+type ReplicaBound = (i32, Str, Str);
 
-fn too_many(max: i32) -> Bound {
+fn max_replicas_bound(max: i32) -> ReplicaBound {
     let message = "the desired replica count is more than the maximum replica count";
     (max, arcstr::literal!("TooManyReplicas"), message.into())
 }
 
-fn too_few(min: i32) -> Bound {
+fn min_replicas_bound(min: i32) -> ReplicaBound {
     let message = "the desired replica count is less than the minimum replica count";
     (min, arcstr::literal!("TooFewReplicas"), message.into())
 }
 
-fn too_fast_up(limit: i32) -> Bound {
+fn scale_up_rate_bound(limit: i32) -> ReplicaBound {
     let message = "the desired replica count is increasing faster than the maximum scale rate";
     (limit, arcstr::literal!("ScaleUpLimit"), message.into())
 }
 
-fn too_fast_down(limit: i32) -> Bound {
+fn scale_down_rate_bound(limit: i32) -> ReplicaBound {
     let message = "the desired replica count is decreasing faster than the maximum scale rate";
     (limit, arcstr::literal!("ScaleDownLimit"), message.into())
 }
 
-fn limited((replicas, reason, message): Bound) -> Limited {
-    Limited { replicas, reason, message }
+fn limited_by((replicas, reason, message): ReplicaBound) -> LimitedReplicas {
+    LimitedReplicas { replicas, reason, message }
 }
 
-fn within(replicas: i32) -> Limited {
+fn within_range(replicas: i32) -> LimitedReplicas {
     let message = arcstr::literal!("the desired count is within the acceptable range");
-    Limited { replicas, reason: arcstr::literal!("DesiredWithinRange"), message }
+    LimitedReplicas { replicas, reason: arcstr::literal!("DesiredWithinRange"), message }
 }
 
-/// Holds `desired` within the range and the rules.
+/// Clamps `desired` to the range and the rate policies.
 #[must_use]
-pub fn limit(
+pub fn apply_limits(
     (current, desired): (i32, i32),
-    range: Range,
-    (rules, events): (&Directions, &ScaleEvents),
+    range: ReplicaRange,
+    (rules, events): (&BehaviorRules, &ScaleEvents),
     now: Time,
-) -> Limited {
+) -> LimitedReplicas {
     if desired > current {
-        let fastest = up_limit(current, &rules.up, events, now).max(current);
-        let bound = if range.max > fastest { too_fast_up(fastest) } else { too_many(range.max) };
+        let rate_limit = scale_up_limit(current, &rules.up, events, now).max(current);
+        let bound = if range.max > rate_limit {
+            scale_up_rate_bound(rate_limit)
+        } else {
+            max_replicas_bound(range.max)
+        };
         if desired > bound.0 {
-            return limited(bound);
+            return limited_by(bound);
         }
     } else if desired < current {
-        let fastest = down_limit(current, &rules.down, events, now).min(current);
-        let bound = if range.min < fastest { too_fast_down(fastest) } else { too_few(range.min) };
+        let rate_limit = scale_down_limit(current, &rules.down, events, now).min(current);
+        let bound = if range.min < rate_limit {
+            scale_down_rate_bound(rate_limit)
+        } else {
+            min_replicas_bound(range.min)
+        };
         if desired < bound.0 {
-            return limited(bound);
+            return limited_by(bound);
         }
     }
-    within(desired)
+    within_range(desired)
 }
 
-/// The same for an autoscaler without a behaviour of its own: at most twice as many, or 4.
+/// Limits an HPA without `behavior` to twice the current replicas or 4, whichever is larger.
 #[must_use]
-pub fn limit_plainly(current: i32, desired: i32, range: Range) -> Limited {
-    let fastest = current.saturating_mul(2).max(4);
-    let upper = if range.max > fastest { too_fast_up(fastest) } else { too_many(range.max) };
-    if desired < range.min {
-        limited(too_few(range.min))
-    } else if desired > upper.0 {
-        limited(upper)
+pub fn apply_default_limits(current: i32, desired: i32, range: ReplicaRange) -> LimitedReplicas {
+    let rate_limit = current.saturating_mul(2).max(4);
+    let upper = if range.max > rate_limit {
+        scale_up_rate_bound(rate_limit)
     } else {
-        within(desired)
+        max_replicas_bound(range.max)
+    };
+    if desired < range.min {
+        limited_by(min_replicas_bound(range.min))
+    } else if desired > upper.0 {
+        limited_by(upper)
+    } else {
+        within_range(desired)
     }
 }
 
-/// How many replicas there were at the beginning of the period.
-fn at_start(current: i32, period: Span, events: &ScaleEvents, now: Time) -> i32 {
-    let added = changed_within(&events.up, period, now);
-    let removed = changed_within(&events.down, period, now);
+fn replicas_at_period_start(current: i32, period: Span, events: &ScaleEvents, now: Time) -> i32 {
+    let added = replica_change_in_period(&events.up, period, now);
+    let removed = replica_change_in_period(&events.down, period, now);
     current - added + removed
 }
 
-fn up_limit(current: i32, rules: &Rules, events: &ScaleEvents, now: Time) -> i32 {
+fn scale_up_limit(current: i32, rules: &DirectionRules, events: &ScaleEvents, now: Time) -> i32 {
     let proposals = rules.policies.iter().map(|policy| {
-        let start = at_start(current, policy.period, events, now);
+        let start = replicas_at_period_start(current, policy.period, events, now);
         match policy.amount {
-            Amount::Pods(pods) => start.saturating_add(pods),
-            Amount::Percent(percent) => ceil(f64::from(start) * (1.0 + f64::from(percent) / 100.0)),
+            PolicyAmount::Pods(pods) => start.saturating_add(pods),
+            PolicyAmount::Percent(percent) => {
+                ceil(f64::from(start) * (1.0 + f64::from(percent) / 100.0))
+            }
         }
     });
     match rules.select {
-        Select::Disabled => current,
-        Select::Min => proposals.min().unwrap_or(i32::MAX),
-        Select::Max => proposals.max().unwrap_or(i32::MIN),
+        SelectPolicy::Disabled => current,
+        SelectPolicy::Min => proposals.min().unwrap_or(i32::MAX),
+        SelectPolicy::Max => proposals.max().unwrap_or(i32::MIN),
     }
 }
 
-fn down_limit(current: i32, rules: &Rules, events: &ScaleEvents, now: Time) -> i32 {
+fn scale_down_limit(current: i32, rules: &DirectionRules, events: &ScaleEvents, now: Time) -> i32 {
     let proposals = rules.policies.iter().map(|policy| {
-        let start = at_start(current, policy.period, events, now);
+        let start = replicas_at_period_start(current, policy.period, events, now);
         match policy.amount {
-            Amount::Pods(pods) => start.saturating_sub(pods),
-            Amount::Percent(percent) => {
+            PolicyAmount::Pods(pods) => start.saturating_sub(pods),
+            PolicyAmount::Percent(percent) => {
                 floor(f64::from(start) * (1.0 - f64::from(percent) / 100.0))
             }
         }
     });
     match rules.select {
-        Select::Disabled => current,
-        Select::Min => proposals.max().unwrap_or(i32::MIN),
-        Select::Max => proposals.min().unwrap_or(i32::MAX),
+        SelectPolicy::Disabled => current,
+        SelectPolicy::Min => proposals.max().unwrap_or(i32::MIN),
+        SelectPolicy::Max => proposals.min().unwrap_or(i32::MAX),
     }
 }
 
-/// Without its fraction; what does not fit is the largest (or least) that does.
+/// Truncates, saturating at the bounds of `i32`.
 #[expect(clippy::cast_possible_truncation, reason = "cutting the fraction off is the purpose")]
 fn floor(number: f64) -> i32 {
     number as i32

@@ -6,27 +6,27 @@
 use crate::api::{Str, Time};
 use crate::kernel::Span;
 
-/// A proposal of the past.
+#[doc(hidden)]
+pub use crate::aliases::controllers_hpa_stabilization::*;
+
+/// A past replica recommendation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Recommendation {
-    /// So many replicas.
     pub replicas: i32,
-    /// When.
     pub at: Time,
 }
 
-/// How far back to look.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Windows {
-    /// For going up: the lowest proposal counts.
+pub struct StabilizationWindows {
+    /// Scale-up uses the lowest recommendation in this window.
     pub up: Span,
-    /// For going down: the highest proposal counts.
+    /// Scale-down uses the highest recommendation in this window.
     pub down: Span,
 }
 
-/// Reason of the condition AbleToScale: going down was held back.
+/// Reason of the AbleToScale condition: stabilization limited a scale-down.
 pub const SCALE_DOWN_STABILIZED: Str = arcstr::literal!("ScaleDownStabilized");
-/// Reason of the condition AbleToScale: going up was held back.
+/// Reason of the AbleToScale condition: stabilization limited a scale-up.
 pub const SCALE_UP_STABILIZED: Str = arcstr::literal!("ScaleUpStabilized");
 
 const RECENT_HIGHER: Str = arcstr::literal!(
@@ -36,25 +36,24 @@ const RECENT_LOWER: Str = arcstr::literal!(
     "recent recommendations were lower than current one, applying the lowest recent recommendation"
 );
 
-/// The number that all proposals of the windows agree to, and its reason and message should it
-/// differ from `desired`. The new proposal is remembered, in the place of an obsolete one if
-/// there is one.
+/// Returns the stabilized replica count, with the reason and message to use if it differs from `desired`.
+/// Stores the new recommendation, reusing an expired slot if possible.
 pub fn stabilize(
     recommendations: &mut Vec<Recommendation>,
     (current, desired): (i32, i32),
-    windows: Windows,
+    windows: StabilizationWindows,
     now: Time,
 ) -> (i32, Str, Str) {
-    let age = |known: &Recommendation| now.0.since(known.at.0);
+    let age = |entry: &Recommendation| now.0.since(entry.at.0);
     let within = |window: Span| {
-        recommendations.iter().filter(move |known| age(known) < window).map(|known| known.replicas)
+        recommendations.iter().filter(move |entry| age(entry) < window).map(|entry| entry.replicas)
     };
     let lowest = within(windows.up).fold(desired, i32::min);
     let highest = within(windows.down).fold(desired, i32::max);
     let longest = windows.up.max(windows.down);
-    let obsolete = |known: &Recommendation| age(known) > longest;
+    let obsolete = |entry: &Recommendation| age(entry) > longest;
     let slot = recommendations.iter().rposition(obsolete);
-    remember(recommendations, slot, Recommendation { replicas: desired, at: now });
+    store_recommendation(recommendations, slot, Recommendation { replicas: desired, at: now });
     let replicas = current.max(lowest).min(highest);
     if desired >= current {
         (replicas, SCALE_UP_STABILIZED, RECENT_LOWER)
@@ -63,22 +62,26 @@ pub fn stabilize(
     }
 }
 
-/// The same for an autoscaler without a behaviour of its own: only going down is held back.
+/// Stabilizes scale-down only, for an HPA without `behavior`.
 pub fn stabilize_down(
     recommendations: &mut Vec<Recommendation>,
     desired: i32,
     window: Span,
     now: Time,
 ) -> (i32, Str, Str) {
-    let age = |known: &Recommendation| now.0.since(known.at.0);
-    let recent = recommendations.iter().filter(|known| age(known) <= window);
-    let highest = recent.map(|known| known.replicas).fold(desired, i32::max);
-    let slot = recommendations.iter().rposition(|known| age(known) > window);
-    remember(recommendations, slot, Recommendation { replicas: desired, at: now });
+    let age = |entry: &Recommendation| now.0.since(entry.at.0);
+    let recent = recommendations.iter().filter(|entry| age(entry) <= window);
+    let highest = recent.map(|entry| entry.replicas).fold(desired, i32::max);
+    let slot = recommendations.iter().rposition(|entry| age(entry) > window);
+    store_recommendation(recommendations, slot, Recommendation { replicas: desired, at: now });
     (highest, SCALE_DOWN_STABILIZED, RECENT_HIGHER)
 }
 
-fn remember(recommendations: &mut Vec<Recommendation>, slot: Option<usize>, new: Recommendation) {
+fn store_recommendation(
+    recommendations: &mut Vec<Recommendation>,
+    slot: Option<usize>,
+    new: Recommendation,
+) {
     match slot {
         Some(slot) => recommendations[slot] = new,
         None => recommendations.push(new),

@@ -8,28 +8,31 @@ use crate::kernel::SharedMap;
 /// The addresses in use.
 #[derive(Clone, Debug, Default)]
 pub(super) struct BalancerAddresses {
-    /// How often each is in use.
+    /// The number of Services using each address.
     taken: SharedMap<String, u32>,
-    /// The number of the first address that no Service has.
+    /// The index of the first unused address.
     first_free: u32,
 }
 
-/// An address of the range kept for examples: 203.0.113.0/24, and further ones behind it.
+/// Addresses come from the documentation range 203.0.113.0/24, then from 198.18.0.0/16.
 ///
 /// Source: RFC 5737.
-fn address(number: u32) -> String {
+fn nth_address(number: u32) -> String {
     let (block, last) = (number / 254, number % 254 + 1);
     if block == 0 { format!("203.0.113.{last}") } else { format!("198.18.{}.{last}", block - 1) }
 }
 
 impl BalancerAddresses {
     pub(super) fn first_free(&self) -> String {
-        address(self.first_free)
+        nth_address(self.first_free)
     }
 
-    pub(super) fn change(&mut self, old: Option<&Arc<Service>>, new: Option<&Arc<Service>>) {
+    pub(super) fn update(&mut self, old: Option<&Arc<Service>>, new: Option<&Arc<Service>>) {
         let [before, after] = [old, new].map(|side| {
-            side.into_iter().flat_map(|it| it.ingress()).map(str::to_owned).collect::<Vec<_>>()
+            side.into_iter()
+                .flat_map(|service| service.ingress())
+                .map(str::to_owned)
+                .collect::<Vec<_>>()
         });
         if before == after {
             return;

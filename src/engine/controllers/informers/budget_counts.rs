@@ -5,20 +5,18 @@ use std::sync::Arc;
 use crate::api::{Kind, ObjectKey, Pod, PodDisruptionBudget, Str, Uid};
 use crate::kernel::OrderedMap;
 
-use super::{Caches, Change};
+use super::{Caches, InformerEvent};
 
-/// A managing controller, or none.
-type Owner = Option<(Uid, Kind, Str)>;
+type ControllerRef = Option<(Uid, Kind, Str)>;
 
 /// The pods that one budget selects.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct BudgetCounts {
-    /// How many they are.
     pub(crate) pods: i32,
-    /// How many of them are ready and not being deleted.
+    /// The number of ready, non-terminating pods.
     pub(crate) healthy: i32,
-    /// For each owner: how many they are, and a pod that it has or had.
-    owners: OrderedMap<Owner, (i32, Arc<Pod>)>,
+    /// The pod count and a sample pod for each owner.
+    owners: OrderedMap<ControllerRef, (i32, Arc<Pod>)>,
 }
 
 fn is_healthy(pod: &Pod) -> bool {
@@ -26,17 +24,18 @@ fn is_healthy(pod: &Pod) -> bool {
 }
 
 impl BudgetCounts {
-    /// One pod for each owner, and one for those without any. Only its owner is up to date.
+    /// One sample pod per owner, plus one for unowned pods. Only their owner references are current.
     pub(crate) fn samples(&self) -> Vec<&Arc<Pod>> {
         self.owners.values().map(|(_, pod)| pod).collect()
     }
 
-    fn count(&mut self, pod: &Arc<Pod>, by: i32) {
-        self.pods += by;
-        self.healthy += if is_healthy(pod) { by } else { 0 };
-        let owner = pod.metadata.controller().map(|it| (it.uid, it.kind, it.name.clone()));
+    fn add_pod(&mut self, pod: &Arc<Pod>, delta: i32) {
+        self.pods += delta;
+        self.healthy += if is_healthy(pod) { delta } else { 0 };
+        let owner =
+            pod.metadata.controller().map(|owner| (owner.uid, owner.kind, owner.name.clone()));
         let (count, _) = self.owners.entry(owner.clone()).or_insert_with(|| (0, pod.clone()));
-        *count += by;
+        *count += delta;
         if *count == 0 {
             self.owners.remove(&owner);
         }
@@ -50,9 +49,10 @@ impl Caches {
     }
 
     /// Invariant: the label indexes have seen the change.
-    pub(super) fn index_budgets(&mut self, change: &Change) {
+    pub(super) fn index_budgets(&mut self, change: &InformerEvent) {
         if let Some((old, new)) = change.of::<PodDisruptionBudget>() {
-            let [before, after] = [old, new].map(|it| it.and_then(|it| it.spec.selector.as_ref()));
+            let [before, after] =
+                [old, new].map(|budget| budget.and_then(|budget| budget.spec.selector.as_ref()));
             if before == after {
                 return;
             }
@@ -60,18 +60,18 @@ impl Caches {
             self.budget_counts.remove(&key);
             if let Some(selector) = after {
                 let mut counts = BudgetCounts::default();
-                self.pods_with(&key.namespace, selector).for_each(|pod| counts.count(pod, 1));
+                self.pods_with(&key.namespace, selector).for_each(|pod| counts.add_pod(pod, 1));
                 self.budget_counts.insert(key, counts);
             }
         } else if !self.budget_counts.is_empty()
             && let Some((old, new)) = change.of::<Pod>()
         {
-            for (pod, by) in [(new, 1), (old, -1)] {
+            for (pod, delta) in [(new, 1), (old, -1)] {
                 let Some(pod) = pod else { continue };
                 for name in self.labels.selecting(Kind::PodDisruptionBudget, &pod.metadata) {
                     let key = ObjectKey::new(pod.metadata.namespace.clone(), name.clone());
                     if let Some(counts) = self.budget_counts.get_mut(&key) {
-                        counts.count(pod, by);
+                        counts.add_pod(pod, delta);
                     }
                 }
             }

@@ -6,23 +6,25 @@ use crate::api::{
     PodDisruptionBudget, ReplicaSet, ReplicationController, Resource as _, StatefulSet, Str,
 };
 use crate::client::{LabelIndex, SelectorIndex, requirements};
-use crate::controllers::pod_counts_by_owner::{Selects, own_labels, shared_labels, tells_apart};
+use crate::controllers::pod_counts_by_owner::{
+    PodSelector, per_pod_labels, shared_labels, uses_per_pod_labels,
+};
 use crate::kernel::{OrderedMap, OrderedSet, Shared, SharedMap};
 
-use super::Change;
+use super::InformerEvent;
 
 const NO_LABELS: &Labels = &Labels::EMPTY;
 
-/// The indexes. They change only when an object comes or goes, or gets other labels, another
-/// controller or another selector.
+/// The label indexes. They change only when an object is added or deleted, or its labels, controller or
+/// selector change.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LabelIndexes {
     /// The names of pods by namespace and shared labels.
     groups: SharedMap<(Str, Labels), Shared<OrderedSet<Str>>>,
     /// Those groups by their labels.
     group_labels: LabelIndex<Labels>,
-    /// Pods, with their group, by the labels that each has for itself.
-    own_labels: LabelIndex<(Labels, Str)>,
+    /// Pods and their group, indexed by their per-pod labels.
+    per_pod_labels: LabelIndex<(Labels, Str)>,
     /// The names of objects that could be adopted.
     orphans: OrderedMap<Kind, LabelIndex<Str>>,
     /// The names of objects by their selectors.
@@ -31,16 +33,17 @@ pub(super) struct LabelIndexes {
 
 /// The selector of a workload or a PodDisruptionBudget.
 fn selector_of(object: &Object) -> Option<LabelSelector> {
-    let of_controller = || ReplicationController::of(object).map(|it| it.spec.selector.clone());
+    let rc_selector =
+        || ReplicationController::of(object).map(|workload| workload.spec.selector.clone());
     ReplicaSet::of(object)
-        .map(|it| &it.spec.selector)
-        .or_else(|| Deployment::of(object).map(|it| &it.spec.selector))
-        .or_else(|| StatefulSet::of(object).map(|it| &it.spec.selector))
-        .or_else(|| DaemonSet::of(object).map(|it| &it.spec.selector))
+        .map(|workload| &workload.spec.selector)
+        .or_else(|| Deployment::of(object).map(|workload| &workload.spec.selector))
+        .or_else(|| StatefulSet::of(object).map(|workload| &workload.spec.selector))
+        .or_else(|| DaemonSet::of(object).map(|workload| &workload.spec.selector))
         .or_else(|| Job::of(object)?.spec.selector.as_ref())
         .or_else(|| PodDisruptionBudget::of(object)?.spec.selector.as_ref())
         .cloned()
-        .or_else(|| of_controller().map(LabelSelector::of))
+        .or_else(|| rc_selector().map(LabelSelector::of))
 }
 
 /// The labels of an object without a managing controller.
@@ -49,7 +52,7 @@ fn orphan_labels(meta: &ObjectMeta) -> Option<&Labels> {
 }
 
 impl LabelIndexes {
-    pub(super) fn change(&mut self, change: &Change) {
+    pub(super) fn update(&mut self, change: &InformerEvent) {
         let kind = change.kind();
         let ObjectMeta { namespace, name, .. } = change.object().meta();
         let metas = [&change.old, &change.new].map(|side| side.as_ref().map(Object::meta));
@@ -70,7 +73,7 @@ impl LabelIndexes {
             return;
         }
         let [before, after] =
-            [&change.old, &change.new].map(|it| it.as_ref().and_then(selector_of));
+            [&change.old, &change.new].map(|object| object.as_ref().and_then(selector_of));
         if before != after {
             self.selectors.entry(kind).or_default().set(namespace, name.clone(), after.as_ref());
         }
@@ -84,7 +87,7 @@ impl LabelIndexes {
         }
         names.insert(name.clone());
         if shared.len() < labels.len() {
-            self.own_labels.insert(namespace, &(shared, name.clone()), &own_labels(labels));
+            self.per_pod_labels.insert(namespace, &(shared, name.clone()), &per_pod_labels(labels));
         }
     }
 
@@ -97,48 +100,62 @@ impl LabelIndexes {
             self.group_labels.remove(namespace, &group.1, &group.1);
         }
         if group.1.len() < labels.len() {
-            self.own_labels.remove(namespace, &(group.1, name.clone()), &own_labels(labels));
+            self.per_pod_labels.remove(
+                namespace,
+                &(group.1, name.clone()),
+                &per_pod_labels(labels),
+            );
         }
     }
 
-    /// The names of pods, by shared labels and then by name. If the selector tells the pods of a
-    /// group apart, it selects only some of them.
+    /// Candidate pod names, grouped by shared labels. A selector on per-pod labels may match only part of a
+    /// group.
     pub(super) fn groups<'a>(
         &'a self,
         namespace: &'a Str,
-        selector: &'a impl Selects,
+        selector: &'a impl PodSelector,
     ) -> impl Iterator<Item = &'a OrderedSet<Str>> {
-        let single = tells_apart(selector);
+        let per_pod = uses_per_pod_labels(selector);
         let (pairs, expressions) = selector.requirements().unwrap_or((NO_LABELS, &[]));
-        let narrowed = (&shared_labels(pairs), if single { &[] } else { expressions });
-        let groups = self.group_labels.selected(namespace, narrowed).into_iter();
+        let narrowed = (&shared_labels(pairs), if per_pod { &[] } else { expressions });
+        let groups = self.group_labels.matching_keys(namespace, narrowed).into_iter();
         groups
-            .filter(move |labels| single || selector.selects(labels))
+            .filter(move |labels| per_pod || selector.selects(labels))
             .filter_map(|labels| self.groups.get(&(namespace.clone(), labels.clone())))
             .map(|names| &**names)
     }
 
-    /// For a selector that demands labels that a pod has for itself: the names of the pods that have
-    /// them, in the order of [`Self::groups`].
-    pub(super) fn by_own_labels(
+    /// If the selector requires per-pod labels, the names of the pods that have them, in the order of
+    /// [`Self::groups`].
+    pub(super) fn by_per_pod_labels(
         &self,
         namespace: &Str,
-        selector: &impl Selects,
+        selector: &impl PodSelector,
     ) -> Option<Vec<&Str>> {
-        let own = Some(own_labels(selector.requirements()?.0)).filter(|own| !own.is_empty())?;
-        let found = self.own_labels.selected(namespace, (&own, &[]));
-        Some(found.into_iter().map(|(_, name)| name).collect())
+        let labels =
+            Some(per_pod_labels(selector.requirements()?.0)).filter(|labels| !labels.is_empty())?;
+        let matches = self.per_pod_labels.matching_keys(namespace, (&labels, &[]));
+        Some(matches.into_iter().map(|(_, name)| name).collect())
     }
 
     /// The names of the orphans that a selector selects, sorted.
-    pub(super) fn orphans(&self, kind: Kind, namespace: &Str, by: &LabelSelector) -> Vec<&Str> {
+    pub(super) fn orphans(
+        &self,
+        kind: Kind,
+        namespace: &Str,
+        selector: &LabelSelector,
+    ) -> Vec<&Str> {
         let index = self.orphans.get(&kind);
-        index.map(|index| index.selected(namespace, requirements(by))).unwrap_or_default()
+        index
+            .map(|index| index.matching_keys(namespace, requirements(selector)))
+            .unwrap_or_default()
     }
 
     /// The names of the objects whose selectors select the object with this metadata, sorted.
     pub(super) fn selecting(&self, kind: Kind, meta: &ObjectMeta) -> Vec<&Str> {
         let index = self.selectors.get(&kind);
-        index.map(|index| index.selecting(&meta.namespace, &meta.labels)).unwrap_or_default()
+        index
+            .map(|index| index.matching_selectors(&meta.namespace, &meta.labels))
+            .unwrap_or_default()
     }
 }

@@ -9,13 +9,13 @@ use crate::api::{
     Service, Str, Uid, VolumeAttachment,
 };
 use crate::client::{IndexKey, Lister};
-use crate::controllers::pod_counts_by_owner::{Class, Selects, tells_apart};
+use crate::controllers::pod_counts_by_owner::{PodGroupCounts, PodSelector, uses_per_pod_labels};
 use crate::kernel::OrderedSet;
 
 use super::zone_totals::ZoneTotals;
 use super::{
-    BY_ACCOUNT, BY_CONTROLLER, BY_END, BY_JOB, BY_NODE, BY_VOLUME, Cached, Caches, ENDED, EXPOSED,
-    ORPHANS, TERMINATING,
+    BY_ACCOUNT, BY_CONTROLLER, BY_JOB, BY_NODE, BY_TERMINATION, BY_VOLUME, Cached, Caches, EXPOSED,
+    ORPHANS, TERMINATED, TERMINATING,
 };
 
 impl Caches {
@@ -25,7 +25,6 @@ impl Caches {
         R::cache(self).lister()
     }
 
-    /// One object.
     #[must_use]
     pub fn get<R: Cached>(&self, key: &ObjectKey) -> Option<&Arc<R>> {
         R::cache(self).get(key)
@@ -44,14 +43,14 @@ impl Caches {
         self.all::<R>().by(BY_CONTROLLER, &IndexKey::Uid(uid))
     }
 
-    /// How many they are.
+    /// The number of objects controlled by `uid`.
     #[must_use]
     pub fn count_controlled_by<R: Cached>(&self, uid: Uid) -> usize {
         self.all::<R>().count(BY_CONTROLLER, &IndexKey::Uid(uid))
     }
 
-    /// The pods of a Job, by name. Those that have succeeded and are counted play no part in a sync,
-    /// and are left out if `selector` is known to select them.
+    /// A Job's pods, sorted by name. Succeeded pods that are already counted are skipped if `selector` is
+    /// known to match them.
     pub(crate) fn pods_of_job(
         &self,
         uid: Uid,
@@ -72,23 +71,22 @@ impl Caches {
         &self.zones
     }
 
-    /// The first load balancer address that no Service has.
     pub(crate) fn free_balancer_address(&self) -> String {
         self.balancer_addresses.first_free()
     }
 
-    /// The objects of a namespace that nobody manages.
+    /// The objects in a namespace that have no controller.
     pub fn orphans<R: Cached>(&self, namespace: &Str) -> impl Iterator<Item = &Arc<R>> {
         self.all::<R>().by(ORPHANS, &IndexKey::Name(namespace.clone()))
     }
 
-    /// The pods, ReplicaSets or ControllerRevisions that nobody manages and `selector` selects, by name.
+    /// The orphaned pods, ReplicaSets or ControllerRevisions that match `selector`, sorted by name.
     pub(crate) fn adoptable<'a, R: Cached>(
         &'a self,
         namespace: &Str,
         selector: &LabelSelector,
     ) -> impl Iterator<Item = &'a Arc<R>> + use<'a, R> {
-        self.named(namespace.clone(), self.labels.orphans(R::KIND, namespace, selector))
+        self.get_by_names(namespace.clone(), self.labels.orphans(R::KIND, namespace, selector))
     }
 
     /// The workloads or budgets whose selectors select the object with this metadata, by name.
@@ -96,10 +94,10 @@ impl Caches {
         &'a self,
         meta: &ObjectMeta,
     ) -> impl Iterator<Item = &'a Arc<R>> + use<'a, R> {
-        self.named(meta.namespace.clone(), self.labels.selecting(R::KIND, meta))
+        self.get_by_names(meta.namespace.clone(), self.labels.selecting(R::KIND, meta))
     }
 
-    fn named<'a, R: Cached>(
+    fn get_by_names<'a, R: Cached>(
         &'a self,
         namespace: Str,
         names: Vec<&'a Str>,
@@ -108,15 +106,16 @@ impl Caches {
         names.into_iter().filter_map(move |name| self.get(&key(name)))
     }
 
-    /// The volume that a claim without one gets; one that `waits` gets only what is reserved for it.
+    /// The best volume for an unbound claim. With `delay_binding`, only pre-bound volumes qualify.
     pub(crate) fn best_volume(
         &self,
         claim: &PersistentVolumeClaim,
-        waits: bool,
+        delay_binding: bool,
     ) -> Option<&Arc<PersistentVolume>> {
-        let fits = |own: &PersistentVolume| own.fits(claim) && !own.metadata.is_terminating();
-        let candidates = self.volume_index.candidates(claim, usize::from(!waits), fits);
-        best_match(claim, candidates.into_iter(), waits)
+        let fits =
+            |volume: &PersistentVolume| volume.fits(claim) && !volume.metadata.is_terminating();
+        let candidates = self.volume_index.candidates(claim, usize::from(!delay_binding), fits);
+        best_match(claim, candidates.into_iter(), delay_binding)
     }
 
     /// The Secrets that hold a token of a ServiceAccount.
@@ -142,60 +141,62 @@ impl Caches {
         })
     }
 
-    /// The pods that have ended (Succeeded or Failed).
+    /// The pods in phase Succeeded or Failed.
     pub fn ended_pods(&self) -> impl Iterator<Item = &Arc<Pod>> {
-        self.pods.lister().by(BY_END, &IndexKey::Name(ENDED))
+        self.pods.lister().by(BY_TERMINATION, &IndexKey::Name(TERMINATED))
     }
 
-    /// The pods that have not ended and are being deleted.
+    /// The pods that are being deleted and have not yet terminated.
     pub fn terminating_pods(&self) -> impl Iterator<Item = &Arc<Pod>> {
-        self.pods.lister().by(BY_END, &IndexKey::Name(TERMINATING))
+        self.pods.lister().by(BY_TERMINATION, &IndexKey::Name(TERMINATING))
     }
 
-    /// The pods that name a claim.
+    /// The pods that reference a claim.
     pub fn pods_with_claim<'a>(
         &'a self,
         claim: &ObjectKey,
     ) -> impl Iterator<Item = &'a Arc<Pod>> + use<'a> {
         let namespace = claim.namespace.clone();
         let key = move |name: &Str| ObjectKey::new(namespace.clone(), name.clone());
-        self.claim_users.of(claim).filter_map(move |name| self.pods.get(&key(name)))
+        self.claim_users.pods_using(claim).filter_map(move |name| self.pods.get(&key(name)))
     }
 
-    /// Where a volume is attached, or is to be.
+    /// The VolumeAttachments of a volume.
     pub fn attachments_of(&self, volume: &Str) -> impl Iterator<Item = &Arc<VolumeAttachment>> {
         self.attachments.lister().by(BY_VOLUME, &IndexKey::Name(volume.clone()))
     }
 
     /// How many active pods a controller object has, by the labels that they share.
     #[must_use]
-    pub fn pod_counts(&self, controller: Uid) -> &[Class] {
+    pub fn pod_counts(&self, controller: Uid) -> &[PodGroupCounts] {
         self.pod_counts.of(controller)
     }
 
-    /// The pods of a namespace that `selector` selects. It is asked once for each set of labels,
-    /// not for each pod.
+    /// The pods in a namespace that match `selector`, which is evaluated once per label set.
     pub fn pods_with<'a>(
         &'a self,
         namespace: &'a Str,
-        selector: &'a impl Selects,
+        selector: &'a impl PodSelector,
     ) -> impl Iterator<Item = &'a Arc<Pod>> {
-        let single = tells_apart(selector);
-        let few = if single { self.labels.by_own_labels(namespace, selector) } else { None };
-        let groups = few.is_none().then(|| self.labels.groups(namespace, selector).flatten());
-        few.into_iter()
+        let per_pod = uses_per_pod_labels(selector);
+        let candidates =
+            if per_pod { self.labels.by_per_pod_labels(namespace, selector) } else { None };
+        let groups =
+            candidates.is_none().then(|| self.labels.groups(namespace, selector).flatten());
+        candidates
+            .into_iter()
             .flatten()
             .chain(groups.into_iter().flatten())
             .filter_map(|name| {
                 self.pods.get(&ObjectKey { namespace: namespace.clone(), name: name.clone() })
             })
-            .filter(move |pod| !single || selector.selects(&pod.metadata.labels))
+            .filter(move |pod| !per_pod || selector.selects(&pod.metadata.labels))
     }
 
-    /// How many they are.
+    /// The number of pods that match `selector`.
     #[must_use]
-    pub fn count_pods_with(&self, namespace: &Str, selector: &impl Selects) -> usize {
-        if tells_apart(selector) {
+    pub fn count_pods_with(&self, namespace: &Str, selector: &impl PodSelector) -> usize {
+        if uses_per_pod_labels(selector) {
             return self.pods_with(namespace, selector).count();
         }
         self.labels.groups(namespace, selector).map(OrderedSet::len).sum()

@@ -1,4 +1,4 @@
-//! Sums what pods use of each ResourceQuota as they change, so that a sync need not walk them.
+//! Incrementally sums pod usage per ResourceQuota, so that a sync need not scan all pods.
 
 use std::sync::Arc;
 
@@ -9,20 +9,20 @@ use crate::api::{
 };
 use crate::kernel::{OrderedMap, OrderedSet, Shared, SimTime, Span};
 
-use super::{Caches, Change};
+use super::{Caches, InformerEvent};
 
-/// What the pods of a namespace use of one quota, while none of them is overdue.
+/// The pod usage of one quota, valid while no pod is past its deletion grace period.
 #[derive(Clone, Debug)]
 pub(super) struct QuotaTotals {
     quota: Arc<ResourceQuota>,
-    /// The sums by resource and by the format that the amounts are written in; none is zero.
+    /// The nonzero sums by resource and quantity format.
     sums: OrderedMap<(Str, Format), i128>,
-    /// The pods that are being deleted and have not ended, by when they are overdue.
-    leaving: Shared<OrderedSet<(SimTime, Uid)>>,
+    /// Terminating pods, ordered by the end of their grace period.
+    terminating: Shared<OrderedSet<(SimTime, Uid)>>,
 }
 
 impl QuotaTotals {
-    fn count(&mut self, object: &Object, is_added: bool) {
+    fn update_pod(&mut self, object: &Object, is_added: bool) {
         let Object::Pod(pod) = object else { return };
         if !self.quota.counts(object) {
             return;
@@ -32,35 +32,35 @@ impl QuotaTotals {
             let grace = Span::secs(u64::try_from(grace).unwrap_or(0));
             let entry = (until + grace, pod.metadata.uid);
             if is_added {
-                self.leaving.insert(entry);
+                self.terminating.insert(entry);
             } else {
-                self.leaving.remove(&entry);
+                self.terminating.remove(&entry);
             }
         }
-        // At the start of time no pod is overdue.
+        // At time zero no grace period has expired.
         for (name, amount) in usage(object, Time(SimTime::ZERO)) {
             if !self.quota.spec.hard.contains_key(&name) {
                 continue;
             }
-            let place = (name, amount.format);
-            let sum = self.sums.entry(place.clone()).or_default();
+            let key = (name, amount.format);
+            let sum = self.sums.entry(key.clone()).or_default();
             *sum = if is_added {
                 sum.wrapping_add(amount.nano)
             } else {
                 sum.wrapping_sub(amount.nano)
             };
             if *sum == 0 {
-                self.sums.remove(&place);
+                self.sums.remove(&key);
             }
         }
     }
 }
 
 impl Caches {
-    /// Adds what the pods use of a quota to what other objects use.
+    /// Adds a quota's pod usage to `used`.
     ///
-    /// None: the pods must be walked, because one may be overdue, or because amounts are written in
-    /// several formats and the first decides that of the sum.
+    /// Returns `None` if a full scan is needed: a grace period may have expired, or the quantities have mixed
+    /// formats, where the first determines the format of the sum.
     pub(crate) fn with_pod_usage(
         &self,
         quota: &ObjectKey,
@@ -68,27 +68,27 @@ impl Caches {
         now: Time,
     ) -> Option<ResourceList> {
         let totals = self.quota_totals.get(&quota.namespace)?.get(&quota.name)?;
-        if totals.leaving.first().is_some_and(|(until, _)| now.0 > *until) {
+        if totals.terminating.first().is_some_and(|(until, _)| now.0 > *until) {
             return None;
         }
         for ((name, format), nano) in &totals.sums {
-            let known = used.get_mut(name).filter(|known| known.nano == 0 && *nano > 0)?;
-            *known = Quantity { nano: *nano, format: *format };
+            let amount = used.get_mut(name).filter(|amount| amount.nano == 0 && *nano > 0)?;
+            *amount = Quantity { nano: *nano, format: *format };
         }
         Some(used)
     }
 
-    pub(super) fn index_quotas(&mut self, change: &Change) {
+    pub(super) fn index_quotas(&mut self, change: &InformerEvent) {
         if let Some((old, new)) = change.of::<ResourceQuota>() {
-            if old.map(|it| &it.spec) != new.map(|it| &it.spec) {
+            if old.map(|quota| &quota.spec) != new.map(|quota| &quota.spec) {
                 self.recount_quota(&change.key(), new);
             }
         } else if change.kind() == Kind::Pod
             && let Some(quotas) = self.quota_totals.get_mut(&change.object().meta().namespace)
         {
             for totals in quotas.values_mut() {
-                change.old.iter().for_each(|pod| totals.count(pod, false));
-                change.new.iter().for_each(|pod| totals.count(pod, true));
+                change.old.iter().for_each(|pod| totals.update_pod(pod, false));
+                change.new.iter().for_each(|pod| totals.update_pod(pod, true));
             }
         }
     }
@@ -99,10 +99,10 @@ impl Caches {
         if let Some(quota) = quota
             && quota.spec.hard.keys().any(|name| is_used_by(name, Kind::Pod))
         {
-            let (sums, leaving) = (OrderedMap::new(), Shared::default());
-            let mut totals = QuotaTotals { quota: quota.clone(), sums, leaving };
+            let (sums, terminating) = (OrderedMap::new(), Shared::default());
+            let mut totals = QuotaTotals { quota: quota.clone(), sums, terminating };
             for pod in self.in_namespace::<Pod>(&key.namespace) {
-                totals.count(&Object::Pod(pod.clone()), true);
+                totals.update_pod(&Object::Pod(pod.clone()), true);
             }
             quotas.insert(key.name.clone(), totals);
         }

@@ -4,16 +4,18 @@ use std::sync::Arc;
 
 use crate::api::well_known_constants::LABEL_ZONE;
 use crate::api::{Node, Str};
-use crate::controllers::endpoint_slice::topology_hints::{Zones, counts_for_hints, zone_and_cpu};
+use crate::controllers::endpoint_slice::topology_hints::{
+    ZoneAmounts, counts_for_hints, zone_and_cpu,
+};
 use crate::kernel::OrderedMap;
 
-/// The totals; no zone has a zero.
+/// Per-zone totals. Zero entries are removed.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ZoneTotals {
-    nodes: Zones,
+    nodes: ZoneAmounts,
     /// The CPU of the nodes that count for topology hints.
-    cpu: Zones,
-    /// How many of those do not say their zone or their CPU.
+    cpu: ZoneAmounts,
+    /// The number of such nodes that lack a zone or CPU.
     unknown: i128,
 }
 
@@ -26,19 +28,19 @@ fn add(sums: &mut OrderedMap<Str, i128>, zone: &Str, amount: i128) {
 }
 
 impl ZoneTotals {
-    pub(super) fn change(&mut self, old: Option<&Arc<Node>>, new: Option<&Arc<Node>>) {
-        new.into_iter().for_each(|node| self.count(node, 1));
-        old.into_iter().for_each(|node| self.count(node, -1));
+    pub(super) fn update(&mut self, old: Option<&Arc<Node>>, new: Option<&Arc<Node>>) {
+        new.into_iter().for_each(|node| self.add_node(node, 1));
+        old.into_iter().for_each(|node| self.add_node(node, -1));
     }
 
-    fn count(&mut self, node: &Node, by: i128) {
+    fn add_node(&mut self, node: &Node, delta: i128) {
         if let Some(zone) = node.metadata.labels.get(&LABEL_ZONE) {
-            add(&mut self.nodes, zone, by);
+            add(&mut self.nodes, zone, delta);
         }
         if counts_for_hints(node) {
             match zone_and_cpu(node) {
-                Some((zone, cpu)) => add(&mut self.cpu, zone, cpu * by),
-                None => self.unknown += by,
+                Some((zone, cpu)) => add(&mut self.cpu, zone, cpu * delta),
+                None => self.unknown += delta,
             }
         }
     }
@@ -48,8 +50,8 @@ impl ZoneTotals {
         self.nodes.keys()
     }
 
-    /// What `topology_hints::cpu_by_zone` gives for all nodes.
-    pub(crate) fn cpu(&self) -> Option<&Zones> {
+    /// Equivalent to `topology_hints::cpu_by_zone` over all nodes.
+    pub(crate) fn cpu(&self) -> Option<&ZoneAmounts> {
         (self.unknown == 0 && self.cpu.len() > 1).then_some(&self.cpu)
     }
 }

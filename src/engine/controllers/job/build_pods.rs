@@ -17,9 +17,9 @@ use super::sync_plan::FINALIZER;
 /// The environment variable with a pod's index.
 const INDEX_VARIABLE: Str = arcstr::literal!("JOB_COMPLETION_INDEX");
 
-/// A pod of the Job but for its index; made once for all of them.
+/// The index-independent part of a Job's pods, built once and shared.
 #[must_use]
-pub(super) fn mould(job: &Job) -> Pod {
+pub(super) fn base_pod(job: &Job) -> Pod {
     let template = &job.spec.template;
     let metadata = ObjectMeta {
         generate_name: format!("{}-", job.metadata.name).into(),
@@ -34,17 +34,17 @@ pub(super) fn mould(job: &Job) -> Pod {
     if job.spec.completion_mode == CompletionMode::Indexed {
         let spec: &mut PodSpec = &mut spec;
         for list in [&mut spec.containers, &mut spec.init_containers] {
-            let all: Vec<Container> = list.iter().map(with_index).collect();
-            *list = all.into();
+            let containers: Vec<Container> = list.iter().map(with_index_env_var).collect();
+            *list = containers.into();
         }
     }
     Pod { metadata, spec, ..Pod::default() }
 }
 
-/// The container with a variable for the pod's index, unless it has one of that name.
-fn with_index(container: &Container) -> Container {
+/// Adds `JOB_COMPLETION_INDEX` unless the container already defines it.
+fn with_index_env_var(container: &Container) -> Container {
     let mut container = container.clone();
-    if !container.env.iter().any(|known| known.name == INDEX_VARIABLE) {
+    if !container.env.iter().any(|var| var.name == INDEX_VARIABLE) {
         let field_path = format!("metadata.labels['{COMPLETION_INDEX}']").into();
         let field = ObjectFieldSelector { field_path, ..ObjectFieldSelector::default() };
         let from = EnvVarSource { field_ref: Some(field), ..EnvVarSource::default() };
@@ -54,17 +54,23 @@ fn with_index(container: &Container) -> Container {
     container
 }
 
-/// The pod with its index, which may take the place of a failed one.
+/// Builds the pod for `index`. `last` is the failed pod that it replaces.
 #[must_use]
-pub(super) fn with(mould: &Pod, job: &Job, index: Option<i32>, last: Option<&Arc<Pod>>) -> Pod {
-    let mut pod = mould.clone();
+pub(super) fn pod_for_index(
+    base_pod: &Pod,
+    job: &Job,
+    index: Option<i32>,
+    last: Option<&Arc<Pod>>,
+) -> Pod {
+    let mut pod = base_pod.clone();
     let Some(index) = index else { return pod };
     let (meta, name) = (&mut pod.metadata, &job.metadata.name);
     meta.generate_name = generate_name(name, index).into();
     meta.labels = meta.labels.with(COMPLETION_INDEX, index.to_string());
     meta.annotations = meta.annotations.with(COMPLETION_INDEX, index.to_string());
     if job.spec.backoff_limit_per_index.is_some() {
-        meta.annotations = backoff_per_index::annotate(job, meta.annotations.clone(), last);
+        meta.annotations =
+            backoff_per_index::add_failure_annotations(job, meta.annotations.clone(), last);
     }
     pod.spec.rest.set("hostname", Some(format!("{name}-{index}").into()));
     pod

@@ -10,16 +10,18 @@ use crate::api::job::{COMPLETE, FAILED, SUCCESS_CRITERIA_MET};
 use crate::api::{Pod, PodPhase, Uid};
 use crate::kernel::OrderedSet;
 
-use super::completion_indexes::{index_of, valid_index};
-use super::policy::{is_failed, judge};
-use super::sync_plan::{SyncPlan, Word, condition, ensure, is_tracked};
+use super::completion_indexes::{completion_index, valid_index};
+use super::policy::{is_failed, match_failure_policy};
+use super::sync_plan::{
+    JobEvent, SyncPlan, ensure_condition, has_tracking_finalizer, new_condition,
+};
 
-/// Most pods whose end one look counts.
+/// The maximum number of finished pods that one sync counts.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `MaxUncountedPods`.
-const UNCOUNTED_MAX: usize = 500;
+const MAX_UNCOUNTED_PODS: usize = 500;
 
 impl SyncPlan {
-    /// Writes the pods that have ended into the status; those whose finalizer goes next.
+    /// Records finished pods in the status and returns those whose finalizer to remove.
     pub fn count(&mut self) -> Vec<Arc<Pod>> {
         let status = &mut self.job.status;
         status.active = self.active;
@@ -27,23 +29,23 @@ impl SyncPlan {
         status.terminating = Some(self.terminating);
         let mut pods = std::mem::take(&mut self.pods);
         if self.is_indexed() {
-            pods.sort_by_key(|pod| index_of(pod).unwrap_or(-1));
+            pods.sort_by_key(|pod| completion_index(pod).unwrap_or(-1));
         }
-        pods.retain(|pod| is_tracked(pod) && !self.handled.contains(&pod.metadata.uid));
+        pods.retain(|pod| has_tracking_finalizer(pod) && !self.handled.contains(&pod.metadata.uid));
         let tracked = pods.iter().map(|pod| pod.metadata.uid).collect();
-        self.take_over(&tracked);
+        self.flush_uncounted(&tracked);
         let mut release = Vec::new();
         let mut indexes = Vec::new();
         for pod in &pods {
-            if !self.may_release(pod) {
+            if !self.can_remove_finalizer(pod) {
                 continue;
             }
             release.push(pod.clone());
-            self.note_end(pod, &mut indexes);
+            self.record_finished_pod(pod, &mut indexes);
             let uncounted = self.job.status.uncounted_terminated_pods.get_or_insert_default();
             let count = indexes.len() + uncounted.succeeded.len() + uncounted.failed.len();
-            if count >= UNCOUNTED_MAX {
-                self.left_over = true;
+            if count >= MAX_UNCOUNTED_PODS {
+                self.has_uncounted = true;
                 break;
             }
         }
@@ -52,32 +54,34 @@ impl SyncPlan {
             let status = &mut self.job.status;
             status.succeeded = self.done.total();
             status.completed_indexes = self.done.to_string().into();
-            status.failed_indexes = self.failed_indexes.as_ref().map(|it| it.to_string().into());
+            status.failed_indexes =
+                self.failed_indexes.as_ref().map(|indexes| indexes.to_string().into());
         }
         self.pods = pods;
-        self.announce_end();
+        self.add_interim_condition();
         release
     }
 
-    /// Whether a pod's finalizer may go: its end is decided, and no successor must learn from it.
-    fn may_release(&self, pod: &Pod) -> bool {
-        let over = self.job.metadata.is_terminating() || self.finished.is_some();
-        if over || pod.status.phase == PodPhase::Succeeded {
+    /// True if the pod's outcome is final and no replacement needs its failure count.
+    fn can_remove_finalizer(&self, pod: &Pod) -> bool {
+        let finishing = self.job.metadata.is_terminating() || self.finished.is_some();
+        if finishing || pod.status.phase == PodPhase::Succeeded {
             return true;
         }
         let waited_for = || {
-            let index = index_of(pod)?;
-            self.replaced.get(&index).filter(|it| it.metadata.uid == pod.metadata.uid)
+            let index = completion_index(pod)?;
+            self.replaced.get(&index).filter(|last| last.metadata.uid == pod.metadata.uid)
         };
         is_failed(pod, &self.job) && waited_for().is_none()
     }
 
-    fn note_end(&mut self, pod: &Pod, indexes: &mut Vec<i32>) {
+    fn record_finished_pod(&mut self, pod: &Pod, indexes: &mut Vec<i32>) {
         let completions = self.job.spec.completions.unwrap_or(0);
         let (indexed, index) = (self.is_indexed(), valid_index(pod, completions));
         let failed = is_failed(pod, &self.job);
-        let fails = self.finished.as_ref().is_some_and(|it| it.kind != SUCCESS_CRITERIA_MET);
-        let counts = judge(self.job.spec.pod_failure_policy.as_ref(), pod).counts;
+        let fails =
+            self.finished.as_ref().is_some_and(|condition| condition.kind != SUCCESS_CRITERIA_MET);
+        let counts = match_failure_policy(self.job.spec.pod_failure_policy.as_ref(), pod).counts;
         let uncounted = self.job.status.uncounted_terminated_pods.get_or_insert_default();
         let uid = pod.metadata.uid;
         let known_as_failed = uncounted.failed.contains(&uid);
@@ -90,13 +94,13 @@ impl SyncPlan {
                 _ => {}
             }
         } else if (failed || fails) && !known_as_failed && (!indexed || index.is_some()) && counts {
-            // When the Job is over, whatever has not ended counts as failed.
+            // When the Job fails, unfinished pods count as failed.
             uncounted.failed.push(uid);
         }
     }
 
-    /// Pods without a finalizer leave the list of the uncounted and are counted.
-    fn take_over(&mut self, tracked: &OrderedSet<Uid>) {
+    /// Moves pods without a finalizer from `uncountedTerminatedPods` to the counters.
+    fn flush_uncounted(&mut self, tracked: &OrderedSet<Uid>) {
         let status = &mut self.job.status;
         let uncounted = status.uncounted_terminated_pods.get_or_insert_default();
         let number = |before: usize, after: usize| i32::try_from(before - after).unwrap_or(0);
@@ -107,26 +111,26 @@ impl SyncPlan {
         status.failed += number(before.1, uncounted.failed.len());
     }
 
-    /// The end is announced by one condition and confirmed by another when all pods are counted.
-    fn announce_end(&mut self) {
+    /// Adds the interim condition. The terminal condition follows once all pods are counted.
+    fn add_interim_condition(&mut self) {
         let Some(finished) = self.finished.take() else { return };
         let conditions = &mut self.job.status.conditions;
         let last = if finished.kind == SUCCESS_CRITERIA_MET { COMPLETE } else { FAILED };
         if finished.kind != FAILED && !conditions.is_true(&finished.kind) {
             conditions.0.push(finished.clone());
         }
-        self.finished = Some(condition(last, &finished.reason, &finished.message, self.now));
+        self.finished = Some(new_condition(last, &finished.reason, &finished.message, self.now));
     }
 
-    /// These pods lost their finalizer: are all counted, and is the Job over? The Event of its end.
-    pub fn counted(&mut self, released: &OrderedSet<Uid>) -> Vec<Word> {
+    /// Counts the `released` pods and finishes the Job if none remain. Returns the Events to record.
+    pub fn counted(&mut self, released: &OrderedSet<Uid>) -> Vec<JobEvent> {
         let tracked = self.pods.iter().map(|pod| pod.metadata.uid);
         let tracked: OrderedSet<Uid> = tracked.filter(|uid| !released.contains(uid)).collect();
-        self.take_over(&tracked);
+        self.flush_uncounted(&tracked);
         let status = &mut self.job.status;
         let uncounted = status.uncounted_terminated_pods.get_or_insert_default();
         let open = !uncounted.succeeded.is_empty() || !uncounted.failed.is_empty();
-        let Some(finished) = self.finished.take().filter(|_| !open && !self.left_over) else {
+        let Some(finished) = self.finished.take().filter(|_| !open && !self.has_uncounted) else {
             return Vec::new();
         };
         if self.terminating > 0 {
@@ -135,11 +139,15 @@ impl SyncPlan {
         let failed = finished.kind == FAILED;
         let (reason, message) = (finished.reason.clone(), finished.message.clone());
         status.completion_time = status.completion_time.or((!failed).then_some(self.now));
-        ensure(&mut status.conditions, finished);
+        ensure_condition(&mut status.conditions, finished);
         if failed {
             return vec![(true, reason, message)];
         }
-        let too_many = self.job.spec.completions.is_some_and(|it| self.job.status.succeeded > it);
+        let too_many = self
+            .job
+            .spec
+            .completions
+            .is_some_and(|completions| self.job.status.succeeded > completions);
         let text = "Too many succeeded pods running after completion count reached";
         let warning = too_many.then(|| (true, "TooManySucceededPods".into(), text.into()));
         warning.into_iter().chain([(false, "Completed".into(), "Job completed".into())]).collect()

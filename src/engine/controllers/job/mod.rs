@@ -1,7 +1,7 @@
 //! Job controller: runs pods to completion until enough of them have succeeded.
 //!
-//! Soft state: what was made, deleted or released and is not yet seen in the cache, and how many pods
-//! failed since the last success. A restarted controller waits less after a failure, once.
+//! Soft state: expectations for creations, deletions and finalizer removals, and the failure count since the
+//! last success. A restart shortens the next backoff.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -38,41 +38,39 @@ use crate::client::RetryLimit;
 use crate::kernel::Span;
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View};
-use super::informers::Change;
-use super::pod_control::{matters, owner_of};
+use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
+use super::informers::InformerEvent;
+use super::pod_control::{is_relevant_pod_change, owner_of};
 
-pub use sync::SyncState;
-use sync::{Memory, free};
-use sync_plan::is_tracked;
+pub use sync::JobSync;
+use sync::{JobSoftState, remove_tracking_finalizer};
+use sync_plan::has_tracking_finalizer;
 
-/// Changes of pods are gathered for so long before their Job is looked at.
+/// How long pod changes are batched before their Job is synced.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `SyncJobBatchPeriod`.
 const BATCH_PERIOD: Span = Span::secs(1);
 /// The first and the longest delay after a failed API call, such as a pod that admission refuses.
 /// Source: as above, `DefaultJobApiBackOff`, `MaxJobApiBackOff`.
 const API_BACKOFF: (Span, Span) = (Span::secs(1), Span::mins(1));
-/// Its own name in `managedBy`. Source: kubernetes/api:batch/v1/types.go `JobControllerName`.
-const OWN_NAME: &str = "kubernetes.io/job-controller";
+/// This controller's `managedBy` value. Source: kubernetes/api:batch/v1/types.go `JobControllerName`.
+const MANAGED_BY: &str = "kubernetes.io/job-controller";
 
-/// A piece of work.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Key {
-    /// A Job.
+pub enum JobQueueKey {
     Job(ObjectKey),
-    /// A pod with a finalizer that no Job waits for.
+    /// A pod that has the tracking finalizer but no active Job.
     Orphan(ObjectKey),
 }
 
 /// The Job controller.
 #[derive(Clone, Debug, Default)]
 pub struct JobController {
-    memory: Memory,
+    state: JobSoftState,
 }
 
 impl Controller for JobController {
-    type Key = Key;
-    type Progress = Box<SyncState>;
+    type Key = JobQueueKey;
+    type Progress = Box<JobSync>;
 
     const NAME: &'static str = "job-controller";
     const KINDS: &'static [Kind] = &[Kind::Job, Kind::Pod];
@@ -90,119 +88,131 @@ impl Controller for JobController {
         RetryLimit { base, max, qps: 0, ..RetryLimit::default() }
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, Key>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, JobQueueKey>,
+    ) {
         if let Some((old, new)) = change.of::<Pod>() {
-            self.pod_changed(view, (old, new), queue);
+            self.on_pod_changed(view, (old, new), queue);
         } else if let Some((old, new)) = change.of::<Job>() {
-            job_changed(view, (old, new), queue);
+            on_job_changed(view, (old, new), queue);
         }
     }
 
-    fn looks_through(&self, view: &View<'_>, key: &Key) -> usize {
-        let Key::Job(key) = key else { return 0 };
+    fn looks_through(&self, view: &ControllerView<'_>, key: &JobQueueKey) -> usize {
+        let JobQueueKey::Job(key) = key else { return 0 };
         let job = view.caches.get::<Job>(key);
         job.map_or(0, |job| view.caches.count_controlled_by::<Pod>(job.metadata.uid))
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Box<SyncState>> {
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &JobQueueKey,
+    ) -> ReconcilePlan<Box<JobSync>> {
         let key = match key {
-            Key::Job(key) => key,
-            Key::Orphan(key) => return orphan(view, key),
+            JobQueueKey::Job(key) => key,
+            JobQueueKey::Orphan(key) => return sync_orphan_pod(view, key),
         };
         let Some(job) = view.caches.get::<Job>(key) else {
-            self.memory.forget(key);
-            return Plan::done();
+            self.state.forget(key);
+            return ReconcilePlan::done();
         };
-        if job.spec.managed_by.as_ref().is_some_and(|name| *name != OWN_NAME) {
-            return Plan::done();
+        if job.spec.managed_by.as_ref().is_some_and(|name| *name != MANAGED_BY) {
+            return ReconcilePlan::done();
         }
         if job.is_finished() {
-            self.memory.failures.remove(key);
-            return Plan::done();
+            self.state.failures.remove(key);
+            return ReconcilePlan::done();
         }
-        SyncState::begin(view, &mut self.memory, job)
+        JobSync::begin(view, &mut self.state, job)
     }
 
     fn resume(
         &mut self,
-        view: &View<'_>,
-        _key: &Key,
-        look: Box<SyncState>,
-        answers: Vec<Answer>,
-    ) -> Plan<Box<SyncState>> {
-        look.answered(view, &mut self.memory, &answers)
+        view: &ControllerView<'_>,
+        _key: &JobQueueKey,
+        sync: Box<JobSync>,
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<Box<JobSync>> {
+        sync.resume(view, &mut self.state, &answers)
     }
 }
 
 impl JobController {
-    fn pod_changed(
+    fn on_pod_changed(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         (old, new): (Option<&Arc<Pod>>, Option<&Arc<Pod>>),
-        queue: &mut Queue<'_, Key>,
+        queue: &mut QueueHandle<'_, JobQueueKey>,
     ) {
-        if !matters(old, new) {
+        if !is_relevant_pod_change(old, new) {
             return;
         }
         let Some(pod) = new.or(old) else { return };
         let Some(key) = owner_of::<Job>(view, &pod.metadata) else {
-            if new.is_some_and(|pod| is_tracked(pod)) {
-                queue.add(Key::Orphan(pod.key()));
+            if new.is_some_and(|pod| has_tracking_finalizer(pod)) {
+                queue.add(JobQueueKey::Orphan(pod.key()));
             } else if new.is_some() && pod.metadata.controller().is_none() {
-                adopters(view, pod)
-                    .for_each(|job| queue.add_after(Key::Job(job.key()), BATCH_PERIOD));
+                jobs_selecting(view, pod)
+                    .for_each(|job| queue.add_after(JobQueueKey::Job(job.key()), BATCH_PERIOD));
             }
             return;
         };
         let uid = pod.metadata.uid;
-        if new.is_none_or(|pod| !is_tracked(pod)) {
-            self.memory.released(&key, uid);
+        if new.is_none_or(|pod| !has_tracking_finalizer(pod)) {
+            self.state.finalizer_removal_observed(&key, uid);
         }
         if new.is_none_or(|pod| pod.metadata.is_terminating()) {
-            self.memory.expectations.deletion_observed(&key, uid);
+            self.state.expectations.deletion_observed(&key, uid);
         } else if old.is_none() {
-            self.memory.expectations.creation_observed(&key);
+            self.state.expectations.creation_observed(&key);
         }
-        queue.add_after(Key::Job(key), BATCH_PERIOD);
+        queue.add_after(JobQueueKey::Job(key), BATCH_PERIOD);
     }
 }
 
 /// The Jobs that could adopt a pod.
-fn adopters<'a>(view: &'a View<'_>, pod: &'a Pod) -> impl Iterator<Item = &'a Arc<Job>> {
+fn jobs_selecting<'a>(
+    view: &'a ControllerView<'_>,
+    pod: &'a Pod,
+) -> impl Iterator<Item = &'a Arc<Job>> {
     let is_narrow = |selector: &LabelSelector| !selector.is_empty();
-    let all = view.caches.selecting::<Job>(&pod.metadata);
-    all.filter(move |job| job.spec.selector.as_ref().is_some_and(is_narrow))
+    let jobs = view.caches.selecting::<Job>(&pod.metadata);
+    jobs.filter(move |job| job.spec.selector.as_ref().is_some_and(is_narrow))
 }
 
-/// A new wish is looked at at once, a new status with what else comes in a second.
-fn job_changed(
-    view: &View<'_>,
+/// Spec changes are synced immediately; status changes are batched.
+fn on_job_changed(
+    view: &ControllerView<'_>,
     (old, new): (Option<&Arc<Job>>, Option<&Arc<Job>>),
-    queue: &mut Queue<'_, Key>,
+    queue: &mut QueueHandle<'_, JobQueueKey>,
 ) {
     let Some(job) = new.or(old) else { return };
     let same = |old: &Arc<Job>| old.metadata.generation == job.metadata.generation;
     let delay = if new.is_some() && old.is_some_and(same) { BATCH_PERIOD } else { Span::ZERO };
-    queue.add_after(Key::Job(job.key()), delay);
+    queue.add_after(JobQueueKey::Job(job.key()), delay);
     if new.is_none_or(|job| job.is_finished()) {
         let pods = view.caches.controlled_by::<Pod>(job.metadata.uid);
-        let tracked = pods.filter(|pod| is_tracked(pod));
-        tracked.for_each(|pod| queue.add(Key::Orphan(pod.key())));
+        let tracked = pods.filter(|pod| has_tracking_finalizer(pod));
+        tracked.for_each(|pod| queue.add(JobQueueKey::Orphan(pod.key())));
     }
 }
 
-/// Takes the finalizer off a pod that no Job waits for.
-fn orphan(view: &View<'_>, key: &ObjectKey) -> Plan<Box<SyncState>> {
-    let Some(pod) = view.caches.get::<Pod>(key).filter(|pod| is_tracked(pod)) else {
-        return Plan::done();
+/// Removes the tracking finalizer from a pod without an active Job.
+fn sync_orphan_pod(view: &ControllerView<'_>, key: &ObjectKey) -> ReconcilePlan<Box<JobSync>> {
+    let Some(pod) = view.caches.get::<Pod>(key).filter(|pod| has_tracking_finalizer(pod)) else {
+        return ReconcilePlan::done();
     };
     if pod.metadata.controller().is_some_and(|owner| owner.kind != Kind::Job) {
-        return Plan::done();
+        return ReconcilePlan::done();
     }
     let job = owner_of::<Job>(view, &pod.metadata);
     let job = job.and_then(|key| view.caches.get::<Job>(&key));
     if job.is_some_and(|job| !job.is_finished()) {
-        return Plan::done();
+        return ReconcilePlan::done();
     }
-    Plan::last(vec![free(pod)])
+    ReconcilePlan::last(vec![remove_tracking_finalizer(pod)])
 }

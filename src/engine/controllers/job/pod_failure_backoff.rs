@@ -10,43 +10,46 @@ use crate::api::well_known_constants::READY;
 use crate::api::{ConditionStatus, Pod, Time};
 use crate::kernel::{SimTime, Span};
 
+#[doc(hidden)]
+pub use crate::aliases::controllers_job_pod_failure_backoff::*;
+
 /// The first delay.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `DefaultJobPodFailureBackOff`.
-pub const FIRST: Span = Span::secs(10);
+pub const INITIAL_BACKOFF: Span = Span::secs(10);
 /// The longest delay. Source: as above, `MaxJobPodFailureBackOff`.
-pub const LONGEST: Span = Span::mins(10);
+pub const MAX_BACKOFF: Span = Span::mins(10);
 
 /// Failures since the last success.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Failures {
-    /// How many.
+pub struct BackoffRecord {
     pub count: u32,
-    /// When the last one was.
+    /// The time of the last failure.
     pub last: Option<Time>,
 }
 
-impl Failures {
-    /// The record after these pods ended, which were not counted before.
+impl BackoffRecord {
+    /// The record updated with newly finished pods.
     #[must_use]
-    pub fn after(self, succeeded: &[Arc<Pod>], failed: &[Arc<Pod>]) -> Failures {
-        let times = |pods: &[Arc<Pod>]| pods.iter().map(|pod| finished(pod)).collect::<Vec<Time>>();
+    pub fn after(self, succeeded: &[Arc<Pod>], failed: &[Arc<Pod>]) -> BackoffRecord {
+        let times =
+            |pods: &[Arc<Pod>]| pods.iter().map(|pod| pod_finish_time(pod)).collect::<Vec<Time>>();
         self.after_times(&times(succeeded), &times(failed))
     }
 
-    /// The same by the times at which they ended.
+    /// The record updated with the finish times of newly finished pods.
     #[must_use]
-    pub fn after_times(self, succeeded: &[Time], failed: &[Time]) -> Failures {
+    pub fn after_times(self, succeeded: &[Time], failed: &[Time]) -> BackoffRecord {
         let last = failed.iter().max().copied();
         let Some(success) = succeeded.iter().max() else {
             let count = self.count + u32::try_from(failed.len()).unwrap_or(u32::MAX);
-            return Failures { count, last: last.or(self.last) };
+            return BackoffRecord { count, last: last.or(self.last) };
         };
         let since = failed.iter().filter(|time| *time > success).count();
         let last = last.filter(|_| since > 0);
-        Failures { count: u32::try_from(since).unwrap_or(u32::MAX), last }
+        BackoffRecord { count: u32::try_from(since).unwrap_or(u32::MAX), last }
     }
 
-    /// How long it is until the next pod may be made.
+    /// The remaining backoff before the next pod may be created.
     #[must_use]
     pub fn remaining(self, (first, longest): (Span, Span), now: Time) -> Span {
         let Some(last) = self.last.filter(|_| self.count > 0) else { return Span::ZERO };
@@ -55,36 +58,36 @@ impl Failures {
     }
 }
 
-/// When the last container ended; sidecars, which end after the others, count, too, also when a main
-/// container has no end. None while a sidecar runs.
+/// The latest container finish time. Sidecars count even if a main container has none. `None` while a sidecar
+/// is running.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/job/backoff_utils.go `getFinishTimeFromContainers`.
-fn last_container_ended(pod: &Pod) -> Option<Time> {
+fn container_finish_time(pod: &Pod) -> Option<Time> {
     let is_sidecar = |status: &&ContainerStatus| {
         pod.spec.init_containers.iter().any(|container| {
             container.name == status.name && container.restart_policy == Some(RestartPolicy::Always)
         })
     };
     let sidecars = pod.status.init_container_statuses.iter().filter(is_sidecar);
-    latest(latest(None, pod.status.container_statuses.iter()), sidecars)
+    latest_finish_time(latest_finish_time(None, pod.status.container_statuses.iter()), sidecars)
 }
 
-/// The latest end of all containers, `known` included; none if one of them has none.
-fn latest<'s>(
-    known: Option<Time>,
+/// The maximum of `initial` and all finish times, or `None` if a container has not finished.
+fn latest_finish_time<'s>(
+    initial: Option<Time>,
     mut statuses: impl Iterator<Item = &'s ContainerStatus>,
 ) -> Option<Time> {
-    statuses.try_fold(known, |latest, status| {
+    statuses.try_fold(initial, |latest, status| {
         let at = status.state.terminated.as_ref().map(|ended| ended.finished_at);
         let at = at.filter(|at| at.0 != SimTime::ZERO)?;
         Some(latest.max(Some(at)))
     })?
 }
 
-/// When a pod ended: when its last container did, or else the nearest that is known.
+/// When the pod's last container finished, or the best available approximation.
 #[must_use]
-pub fn finished(pod: &Pod) -> Time {
-    if let Some(last) = last_container_ended(pod) {
+pub fn pod_finish_time(pod: &Pod) -> Time {
+    if let Some(last) = container_finish_time(pod) {
         return last;
     }
     let ready = pod.status.conditions.get(&READY);
@@ -94,6 +97,6 @@ pub fn finished(pod: &Pod) -> Time {
         let grace = u64::try_from(meta.deletion_grace_period_seconds.unwrap_or(0)).unwrap_or(0);
         Some(Time(meta.deletion_timestamp?.0.saturating_sub(Span::secs(grace))))
     };
-    let known = unready.and_then(|ready| ready.last_transition_time).or_else(marked);
-    known.or(meta.creation_timestamp).unwrap_or_default()
+    let fallback = unready.and_then(|ready| ready.last_transition_time).or_else(marked);
+    fallback.or(meta.creation_timestamp).unwrap_or_default()
 }

@@ -5,356 +5,398 @@ use std::sync::Arc;
 
 use crate::api::{Job, Kind, Object, ObjectKey, Pod, Resource, Uid};
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::wire::api::{ApiCall, DeleteOptions, Part, Patch};
+use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, Patch};
 
-use super::super::controller_ref_manager::claim;
+use super::super::controller_ref_manager::claim_objects;
 use super::super::controller_trait::{
-    Answer, Next, Plan, View, Voice, answered_object, is_failure,
+    CallResult, ControllerView, EventBuilder, NextStep, ReconcilePlan, is_failure, response_object,
 };
 use super::super::expectations::Expectations;
-use super::super::pod_control::{Claimed, Claiming, creations, deletions};
+use super::super::pod_control::{
+    AdoptionProgress, AdoptionState, record_pod_creations, record_pod_deletions,
+};
 use super::build_pods;
-use super::pod_failure_backoff::Failures;
-use super::sync_plan::{FINALIZER, Known, Outcome, SyncPlan, Word, Work, is_tracked};
+use super::pod_failure_backoff::BackoffRecord;
+use super::sync_plan::{
+    FINALIZER, JobAction, JobActionResult, JobEvent, JobSnapshot, SyncPlan, has_tracking_finalizer,
+};
 
-/// What the controller remembers between two looks.
+/// The state that the controller keeps between syncs.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Memory {
+pub(super) struct JobSoftState {
     pub(super) expectations: Expectations,
     /// Failures since the last success, by Job.
-    pub(super) failures: OrderedMap<ObjectKey, Failures>,
-    /// Pods whose finalizer was taken off and is still shown by the cache, by Job.
-    pub(super) handled: OrderedMap<ObjectKey, OrderedSet<Uid>>,
+    pub(super) failures: OrderedMap<ObjectKey, BackoffRecord>,
+    /// Pods whose finalizer removal the cache does not show yet, by Job.
+    pub(super) removed_finalizers: OrderedMap<ObjectKey, OrderedSet<Uid>>,
 }
 
-impl Memory {
-    /// The Job is gone or over.
+impl JobSoftState {
+    /// Drops the state of a deleted or finished Job.
     pub(super) fn forget(&mut self, key: &ObjectKey) {
         self.expectations.forget(key);
         self.failures.remove(key);
-        self.handled.remove(key);
+        self.removed_finalizers.remove(key);
     }
 
-    /// The cache shows a pod without its finalizer, or not at all.
-    pub(super) fn released(&mut self, key: &ObjectKey, uid: Uid) {
-        if let Some(handled) = self.handled.get_mut(key) {
+    pub(super) fn finalizer_removal_observed(&mut self, key: &ObjectKey, uid: Uid) {
+        if let Some(handled) = self.removed_finalizers.get_mut(key) {
             handled.remove(&uid);
         }
     }
 }
 
-/// One look at a Job.
+/// The state of one Job sync.
 #[derive(Clone, Debug)]
-pub struct SyncState {
+pub struct JobSync {
     job: Arc<Job>,
-    course: Option<SyncPlan>,
-    work: Work,
-    outcome: Outcome,
-    /// Pods to make later.
+    plan: Option<SyncPlan>,
+    action: JobAction,
+    outcome: JobActionResult,
+    /// Pods to create in later batches.
     create: VecDeque<Pod>,
     batch: usize,
     release: Vec<Arc<Pod>>,
     released: OrderedSet<Uid>,
-    /// Whether a finalizer could not be taken off.
-    stuck: bool,
+    finalizer_failed: bool,
     failed: bool,
-    voice: Voice,
-    doing: Phase,
+    events: EventBuilder,
+    phase: JobPhase,
 }
 
 #[derive(Clone, Debug)]
-enum Phase {
-    Claim(Claiming<Pod>),
+enum JobPhase {
+    Claim(AdoptionState<Pod>),
     Create,
-    /// Pods that are too many lose their finalizer first.
-    Free,
+    /// Removing the finalizers of excess pods before deleting them.
+    ReleaseExcess,
     Delete,
-    /// The pods that have ended are written into the status.
+    /// Recording finished pods in the status.
     Flush,
     Release,
-    /// The counts are written.
-    Finish(Vec<Word>),
+    /// Writing the final counts.
+    Finish(Vec<JobEvent>),
 }
 
-type Step = Plan<Box<SyncState>>;
+type JobStep = ReconcilePlan<Box<JobSync>>;
 
-impl SyncState {
-    pub(super) fn begin(view: &View<'_>, memory: &mut Memory, job: &Arc<Job>) -> Step {
-        let look = Box::new(SyncState {
+impl JobSync {
+    pub(super) fn begin(
+        view: &ControllerView<'_>,
+        state: &mut JobSoftState,
+        job: &Arc<Job>,
+    ) -> JobStep {
+        let sync = Box::new(JobSync {
             job: job.clone(),
-            course: None,
-            work: Work::Nothing,
-            outcome: Outcome::default(),
+            plan: None,
+            action: JobAction::Nothing,
+            outcome: JobActionResult::default(),
             create: VecDeque::new(),
             batch: 1,
             release: Vec::new(),
             released: OrderedSet::new(),
-            stuck: false,
+            finalizer_failed: false,
             failed: false,
-            voice: Voice::about(Kind::Job, &job.metadata),
-            doing: Phase::Flush,
+            events: EventBuilder::about(Kind::Job, &job.metadata),
+            phase: JobPhase::Flush,
         });
         let meta = &job.metadata;
         let selector = job.spec.selector.clone().unwrap_or_default();
         let owned = view.caches.pods_of_job(meta.uid, &selector);
         let orphans = view.caches.adoptable::<Pod>(&meta.namespace, &selector);
-        let mut claims = claim(meta, &selector, owned, orphans);
+        let mut claims = claim_objects(meta, &selector, owned, orphans);
         claims.finalizer = Some(FINALIZER);
-        let claimed = Claiming::begin(claims, (Kind::Job, meta));
-        look.claimed(view, memory, claimed)
+        let claimed = AdoptionState::begin(claims, (Kind::Job, meta));
+        sync.on_pods_claimed(view, state, claimed)
     }
 
-    fn ask(mut self: Box<Self>, calls: Vec<ApiCall>, doing: Phase) -> Step {
-        self.doing = doing;
-        let said = self.voice.take();
-        Plan::then(calls, self).saying(said)
+    fn send_calls(mut self: Box<Self>, calls: Vec<ApiCall>, phase: JobPhase) -> JobStep {
+        self.phase = phase;
+        let events = self.events.take();
+        ReconcilePlan::then(calls, self).saying(events)
     }
 
-    pub(super) fn answered(
+    pub(super) fn resume(
         mut self: Box<Self>,
-        view: &View<'_>,
-        memory: &mut Memory,
-        answers: &[Answer],
-    ) -> Step {
-        match std::mem::replace(&mut self.doing, Phase::Flush) {
-            Phase::Claim(claiming) => {
+        view: &ControllerView<'_>,
+        state: &mut JobSoftState,
+        results: &[CallResult],
+    ) -> JobStep {
+        match std::mem::replace(&mut self.phase, JobPhase::Flush) {
+            JobPhase::Claim(claiming) => {
                 let job = self.job.clone();
-                let claimed = claiming.answered((Kind::Job, &job.metadata), answers);
-                self.claimed(view, memory, claimed)
+                let claimed = claiming.answered((Kind::Job, &job.metadata), results);
+                self.on_pods_claimed(view, state, claimed)
             }
-            Phase::Create => self.created(memory, answers),
-            Phase::Free => self.freed(memory, answers),
-            Phase::Delete => self.deleted(memory, answers),
-            Phase::Flush => self.flushed(memory, answers),
-            Phase::Release => self.releases_done(memory, answers),
-            Phase::Finish(words) => self.finished(words, answers),
+            JobPhase::Create => self.on_pods_created(state, results),
+            JobPhase::ReleaseExcess => self.on_excess_pods_released(state, results),
+            JobPhase::Delete => self.on_pods_deleted(state, results),
+            JobPhase::Flush => self.on_status_flushed(state, results),
+            JobPhase::Release => self.on_finalizers_removed(state, results),
+            JobPhase::Finish(events) => self.on_counts_written(events, results),
         }
     }
 
-    fn claimed(
+    fn on_pods_claimed(
         mut self: Box<Self>,
-        view: &View<'_>,
-        memory: &mut Memory,
-        of: Claimed<Pod>,
-    ) -> Step {
-        let pods = match of {
-            Claimed::Failed => return Plan::retry(),
-            Claimed::Asks(calls, claiming) => return self.ask(calls, Phase::Claim(claiming)),
-            Claimed::Owned(pods) => pods,
+        view: &ControllerView<'_>,
+        state: &mut JobSoftState,
+        claimed: AdoptionProgress<Pod>,
+    ) -> JobStep {
+        let pods = match claimed {
+            AdoptionProgress::Failed => return ReconcilePlan::retry(),
+            AdoptionProgress::Asks(calls, claiming) => {
+                return self.send_calls(calls, JobPhase::Claim(claiming));
+            }
+            AdoptionProgress::Owned(pods) => pods,
         };
         let key = self.job.key();
-        let handled = memory.handled.get(&key).cloned().unwrap_or_default();
-        let (course, work) = SyncPlan::begin(Known {
+        let handled = state.removed_finalizers.get(&key).cloned().unwrap_or_default();
+        let (plan, action) = SyncPlan::begin(JobSnapshot {
             job: &self.job,
             pods: &pods,
             handled: &handled,
-            seen: memory.expectations.satisfied(&key, view.now),
-            failures: memory.failures.get(&key).copied().unwrap_or_default(),
+            seen: state.expectations.satisfied(&key, view.now),
+            failures: state.failures.get(&key).copied().unwrap_or_default(),
             now: view.now,
         });
-        self.work = work;
-        match &self.work {
-            Work::Nothing => {}
-            Work::End(_) => {
-                self.course = Some(course);
-                return self.delete(memory);
+        self.action = action;
+        match &self.action {
+            JobAction::Nothing => {}
+            JobAction::End(_) => {
+                self.plan = Some(plan);
+                return self.delete_pods(state);
             }
-            Work::Shrink(pods) => {
+            JobAction::Shrink(pods) => {
                 let uids = pods.iter().map(|pod| pod.metadata.uid);
-                memory.expectations.expect_deletions(&key, uids, view.now);
-                let calls: Vec<ApiCall> =
-                    pods.iter().filter(|it| is_tracked(it)).map(free).collect();
-                self.course = Some(course);
+                state.expectations.expect_deletions(&key, uids, view.now);
+                let calls: Vec<ApiCall> = pods
+                    .iter()
+                    .filter(|pod| has_tracking_finalizer(pod))
+                    .map(remove_tracking_finalizer)
+                    .collect();
+                self.plan = Some(plan);
                 return if calls.is_empty() {
-                    self.delete(memory)
+                    self.delete_pods(state)
                 } else {
-                    self.ask(calls, Phase::Free)
+                    self.send_calls(calls, JobPhase::ReleaseExcess)
                 };
             }
-            Work::Grow(indexes) => {
-                memory.expectations.expect_creations(&key, indexes.len(), view.now);
-                let mould = build_pods::mould(&self.job);
+            JobAction::Grow(indexes) => {
+                state.expectations.expect_creations(&key, indexes.len(), view.now);
+                let base = build_pods::base_pod(&self.job);
                 let pod = |index: &Option<i32>| {
-                    let last = index.and_then(|index| course.replaced.get(&index));
-                    build_pods::with(&mould, &self.job, *index, last)
+                    let last = index.and_then(|index| plan.replaced.get(&index));
+                    build_pods::pod_for_index(&base, &self.job, *index, last)
                 };
                 self.create = indexes.iter().map(pod).collect();
             }
         }
-        self.course = Some(course);
-        self.make(memory)
+        self.plan = Some(plan);
+        self.create_next_batch(state)
     }
 
-    /// Makes the next batch of pods.
-    fn make(mut self: Box<Self>, memory: &mut Memory) -> Step {
+    fn create_next_batch(mut self: Box<Self>, state: &mut JobSoftState) -> JobStep {
         if self.create.is_empty() {
-            return self.worked(memory);
+            return self.flush_status(state);
         }
         let count = self.batch.min(self.create.len());
         self.batch = count * 2;
         let calls = self.create.drain(..count).map(|pod| ApiCall::Create { object: pod.into() });
         let calls = calls.collect();
-        self.ask(calls, Phase::Create)
+        self.send_calls(calls, JobPhase::Create)
     }
 
-    fn created(mut self: Box<Self>, memory: &mut Memory, answers: &[Answer]) -> Step {
-        self.outcome.made += count(answers.iter().filter(|answer| answer.is_ok()));
-        let mut missing = creations(&mut self.voice, answers).len();
+    fn on_pods_created(
+        mut self: Box<Self>,
+        state: &mut JobSoftState,
+        results: &[CallResult],
+    ) -> JobStep {
+        self.outcome.made += count_i32(results.iter().filter(|result| result.is_ok()));
+        let mut missing = record_pod_creations(&mut self.events, results).len();
         if missing > 0 {
             self.failed = true;
             missing += self.create.len();
             self.create.clear();
-            memory.expectations.creations_observed(&self.job.key(), missing);
+            state.expectations.creations_observed(&self.job.key(), missing);
         }
-        self.make(memory)
+        self.create_next_batch(state)
     }
 
-    /// Pods whose finalizer could not be taken off are not deleted.
-    fn freed(mut self: Box<Self>, memory: &mut Memory, answers: &[Answer]) -> Step {
-        let Work::Shrink(pods) = &mut self.work else { return self.worked(memory) };
-        let mut answers = answers.iter();
+    /// Pods whose finalizer could not be removed are not deleted.
+    fn on_excess_pods_released(
+        mut self: Box<Self>,
+        state: &mut JobSoftState,
+        results: &[CallResult],
+    ) -> JobStep {
+        let JobAction::Shrink(pods) = &mut self.action else { return self.flush_status(state) };
+        let mut results = results.iter();
         let key = self.job.key();
         let mut failed = false;
         pods.retain(|pod| {
-            let bad = is_tracked(pod) && answers.next().is_some_and(is_failure);
+            let bad = has_tracking_finalizer(pod) && results.next().is_some_and(is_failure);
             if bad {
-                memory.expectations.deletion_observed(&key, pod.metadata.uid);
+                state.expectations.deletion_observed(&key, pod.metadata.uid);
             }
             failed |= bad;
             !bad
         });
         self.failed |= failed;
-        self.delete(memory)
+        self.delete_pods(state)
     }
 
-    fn delete(self: Box<Self>, memory: &mut Memory) -> Step {
-        let (Work::End(pods) | Work::Shrink(pods)) = &self.work else { return self.worked(memory) };
+    fn delete_pods(self: Box<Self>, state: &mut JobSoftState) -> JobStep {
+        let (JobAction::End(pods) | JobAction::Shrink(pods)) = &self.action else {
+            return self.flush_status(state);
+        };
         let delete = |pod: &Arc<Pod>| {
             let (kind, key) = (Kind::Pod, pod.key());
             ApiCall::Delete { kind, key, options: DeleteOptions::default() }
         };
         let calls: Vec<ApiCall> = pods.iter().map(delete).collect();
-        if calls.is_empty() { self.worked(memory) } else { self.ask(calls, Phase::Delete) }
-    }
-
-    fn deleted(mut self: Box<Self>, memory: &mut Memory, answers: &[Answer]) -> Step {
-        let (Work::End(pods) | Work::Shrink(pods)) = self.work.clone() else {
-            return self.worked(memory);
-        };
-        let expectations = (&mut memory.expectations, &self.job.key());
-        let refused = deletions(&mut self.voice, expectations, &pods, answers).len();
-        self.failed |= refused > 0;
-        self.outcome.deleted += count(pods.iter()) - count(0..refused);
-        self.outcome.deleted_ready += count(pods.iter().filter(|pod| pod.is_ready()));
-        self.worked(memory)
-    }
-
-    /// The pods are looked after: the status, as far as it is new, before any finalizer goes.
-    fn worked(mut self: Box<Self>, memory: &mut Memory) -> Step {
-        let Some(course) = &mut self.course else { return Plan::retry() };
-        let word = course.worked(&self.work, self.outcome);
-        self.release = course.count();
-        word.into_iter().for_each(|word| self.tell(word));
-        match self.write() {
-            Some(call) => self.ask(vec![call], Phase::Flush),
-            None => self.release(memory),
+        if calls.is_empty() {
+            self.flush_status(state)
+        } else {
+            self.send_calls(calls, JobPhase::Delete)
         }
     }
 
-    /// The write of the status, if it says something new.
-    fn write(&self) -> Option<ApiCall> {
-        let course = self.course.as_ref()?;
-        if course.job.status == self.job.status {
+    fn on_pods_deleted(
+        mut self: Box<Self>,
+        state: &mut JobSoftState,
+        results: &[CallResult],
+    ) -> JobStep {
+        let (JobAction::End(pods) | JobAction::Shrink(pods)) = self.action.clone() else {
+            return self.flush_status(state);
+        };
+        let expectations = (&mut state.expectations, &self.job.key());
+        let errors = record_pod_deletions(&mut self.events, expectations, &pods, results).len();
+        self.failed |= errors > 0;
+        self.outcome.deleted += count_i32(pods.iter()) - count_i32(0..errors);
+        self.outcome.deleted_ready += count_i32(pods.iter().filter(|pod| pod.is_ready()));
+        self.flush_status(state)
+    }
+
+    /// Writes any status change before finalizers are removed.
+    fn flush_status(mut self: Box<Self>, state: &mut JobSoftState) -> JobStep {
+        let Some(plan) = &mut self.plan else { return ReconcilePlan::retry() };
+        let event = plan.worked(&self.action, self.outcome);
+        self.release = plan.count();
+        event.into_iter().for_each(|event| self.record_event(event));
+        match self.update_status_if_changed() {
+            Some(call) => self.send_calls(vec![call], JobPhase::Flush),
+            None => self.remove_finalizers(state),
+        }
+    }
+
+    fn update_status_if_changed(&self) -> Option<ApiCall> {
+        let plan = self.plan.as_ref()?;
+        if plan.job.status == self.job.status {
             return None;
         }
         let mut job = Job::clone(&self.job);
-        job.status = course.job.status.clone();
-        Some(ApiCall::Update { object: job.into(), part: Part::Status })
+        job.status = plan.job.status.clone();
+        Some(ApiCall::Update { object: job.into(), part: ObjectPart::Status })
     }
 
-    fn take(&mut self, answers: &[Answer]) -> bool {
-        let job = answers.first().and_then(answered_object).and_then(Object::as_kind::<Job>);
+    fn store_updated_job(&mut self, results: &[CallResult]) -> bool {
+        let job = results.first().and_then(response_object).and_then(Object::as_kind::<Job>);
         job.map(|job| self.job = job.clone()).is_some()
     }
 
-    fn flushed(mut self: Box<Self>, memory: &mut Memory, answers: &[Answer]) -> Step {
-        if !self.take(answers) {
-            return Plan::retry().saying(self.voice.said);
+    fn on_status_flushed(
+        mut self: Box<Self>,
+        state: &mut JobSoftState,
+        results: &[CallResult],
+    ) -> JobStep {
+        if !self.store_updated_job(results) {
+            return ReconcilePlan::retry().saying(self.events.said);
         }
-        self.release(memory)
+        self.remove_finalizers(state)
     }
 
-    fn release(self: Box<Self>, memory: &mut Memory) -> Step {
+    fn remove_finalizers(self: Box<Self>, state: &mut JobSoftState) -> JobStep {
         let key = self.job.key();
-        if let Some(course) = &self.course {
-            memory.failures.insert(key.clone(), course.failures);
+        if let Some(plan) = &self.plan {
+            state.failures.insert(key.clone(), plan.failures);
         }
         if self.release.is_empty() {
-            return self.count();
+            return self.write_counts();
         }
         let uids = self.release.iter().map(|pod| pod.metadata.uid);
-        memory.handled.entry(key).or_default().extend(uids);
-        let calls = self.release.iter().map(free).collect();
-        self.ask(calls, Phase::Release)
+        state.removed_finalizers.entry(key).or_default().extend(uids);
+        let calls = self.release.iter().map(remove_tracking_finalizer).collect();
+        self.send_calls(calls, JobPhase::Release)
     }
 
-    fn releases_done(mut self: Box<Self>, memory: &mut Memory, answers: &[Answer]) -> Step {
+    fn on_finalizers_removed(
+        mut self: Box<Self>,
+        state: &mut JobSoftState,
+        results: &[CallResult],
+    ) -> JobStep {
         let key = self.job.key();
-        for (pod, answer) in std::mem::take(&mut self.release).iter().zip(answers) {
+        for (pod, result) in std::mem::take(&mut self.release).iter().zip(results) {
             let uid = pod.metadata.uid;
-            if answer.is_err() {
-                memory.released(&key, uid);
+            if result.is_err() {
+                state.finalizer_removal_observed(&key, uid);
             }
-            if is_failure(answer) {
-                self.stuck = true;
+            if is_failure(result) {
+                self.finalizer_failed = true;
             } else {
                 self.released.insert(uid);
             }
         }
-        self.count()
+        self.write_counts()
     }
 
-    fn count(mut self: Box<Self>) -> Step {
+    fn write_counts(mut self: Box<Self>) -> JobStep {
         let released = std::mem::take(&mut self.released);
-        let Some(course) = &mut self.course else { return Plan::retry() };
-        let words = if self.stuck { Vec::new() } else { course.counted(&released) };
-        match self.write() {
-            Some(call) => self.ask(vec![call], Phase::Finish(words)),
-            None => self.end(),
+        let Some(plan) = &mut self.plan else { return ReconcilePlan::retry() };
+        let events = if self.finalizer_failed { Vec::new() } else { plan.counted(&released) };
+        match self.update_status_if_changed() {
+            Some(call) => self.send_calls(vec![call], JobPhase::Finish(events)),
+            None => self.finish(),
         }
     }
 
-    fn finished(mut self: Box<Self>, words: Vec<Word>, answers: &[Answer]) -> Step {
-        if !self.take(answers) {
-            return Plan::retry().saying(self.voice.said);
+    fn on_counts_written(
+        mut self: Box<Self>,
+        events: Vec<JobEvent>,
+        results: &[CallResult],
+    ) -> JobStep {
+        if !self.store_updated_job(results) {
+            return ReconcilePlan::retry().saying(self.events.said);
         }
-        words.into_iter().for_each(|word| self.tell(word));
-        self.end()
+        events.into_iter().for_each(|event| self.record_event(event));
+        self.finish()
     }
 
-    fn end(self: Box<Self>) -> Step {
-        if self.failed || self.stuck {
-            return Plan::retry().saying(self.voice.said);
+    fn finish(self: Box<Self>) -> JobStep {
+        if self.failed || self.finalizer_failed {
+            return ReconcilePlan::retry().saying(self.events.said);
         }
-        let after = self.course.as_ref().and_then(|course| course.after);
-        Plan { calls: Vec::new(), events: self.voice.said, next: Next::Done { after } }
+        let after = self.plan.as_ref().and_then(|plan| plan.after);
+        ReconcilePlan {
+            calls: Vec::new(),
+            events: self.events.said,
+            next: NextStep::Done { after },
+        }
     }
 
-    fn tell(&mut self, (warns, reason, message): Word) {
-        if warns {
-            self.voice.warn(reason, message);
+    fn record_event(&mut self, (is_warning, reason, message): JobEvent) {
+        if is_warning {
+            self.events.warn(reason, message);
         } else {
-            self.voice.say(reason, message);
+            self.events.say(reason, message);
         }
     }
 }
 
-fn count(of: impl Iterator) -> i32 {
-    i32::try_from(of.count()).unwrap_or(i32::MAX)
+fn count_i32(iter: impl Iterator) -> i32 {
+    i32::try_from(iter.count()).unwrap_or(i32::MAX)
 }
 
-/// Takes the finalizer off a pod.
-pub(super) fn free(pod: &Arc<Pod>) -> ApiCall {
+pub(super) fn remove_tracking_finalizer(pod: &Arc<Pod>) -> ApiCall {
     let patch = Box::new(Patch::RemoveFinalizers(vec![FINALIZER]));
     ApiCall::Patch { kind: Kind::Pod, key: pod.key(), patch }
 }

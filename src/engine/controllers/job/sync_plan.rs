@@ -2,8 +2,8 @@
 //! ([`SyncPlan::begin`]), its results ([`SyncPlan::worked`]), the pods to count ([`SyncPlan::count`]),
 //! and whether the Job is finished ([`SyncPlan::counted`]).
 //!
-//! Every pod carries a finalizer until its end stands in the Job's status, so that no end is lost or
-//! counted twice, whoever deletes the pod.
+//! Every pod keeps a finalizer until its outcome is recorded in the Job's status, so that it is counted
+//! exactly once, even if the pod is deleted.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go (`syncJob`, `manageJob`,
 //! `trackJobStatusAndRemoveFinalizers`).
@@ -16,119 +16,116 @@ use crate::api::pod::RestartPolicy;
 use crate::api::{Condition, ConditionStatus, Conditions, Job, Pod, PodPhase, Str, Time, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 
-use super::super::replicaset::deletion_order::{Ranking, is_active};
+use super::super::replicaset::deletion_order::{DeletionOrder, is_active};
 use super::backoff_per_index;
-use super::completion_indexes::{self, Indexes, valid_index};
-use super::pod_failure_backoff::{self, Failures};
-use super::policy::{self, is_failed, judge};
+use super::completion_indexes::{self, IndexIntervals, valid_index};
+use super::pod_failure_backoff::{self, BackoffRecord};
+use super::policy::{self, is_failed, match_failure_policy};
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_job_plan::*;
 
-/// Most pods that one look makes or deletes.
+/// The maximum number of pods that one sync creates or deletes.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `MaxPodCreateDeletePerSync`.
-pub const PODS_PER_LOOK_MAX: usize = 500;
+pub const MAX_PODS_PER_SYNC: usize = 500;
 /// Finalizer of a Job's pods. Source: kubernetes/api:batch/v1/types.go `JobTrackingFinalizer`.
 pub const FINALIZER: Str = arcstr::literal!("batch.kubernetes.io/job-tracking");
 
-/// What is known.
+/// The inputs of a Job sync.
 #[derive(Clone, Copy, Debug)]
-pub struct Known<'a> {
-    /// The Job.
+pub struct JobSnapshot<'a> {
     pub job: &'a Job,
-    /// Its pods.
     pub pods: &'a [Arc<Pod>],
-    /// Pods whose finalizer was taken off, although the cache may still show it.
+    /// Pods whose finalizer was removed, although the cache may still show it.
     pub handled: &'a OrderedSet<Uid>,
-    /// Whether the cache shows everything that was made and deleted.
+    /// Whether the expectations are satisfied.
     pub seen: bool,
-    /// Failures since the last success, as far as they were counted.
-    pub failures: Failures,
-    /// The moment.
+    /// The counted failures since the last success.
+    pub failures: BackoffRecord,
     pub now: Time,
 }
 
-/// What is to be done now.
+/// The pod changes that a sync must make.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Work {
-    /// Nothing.
+pub enum JobAction {
     Nothing,
-    /// The Job ends: its active pods are deleted, and their ends will count.
+    /// The Job is finishing: delete its active pods and count their outcomes.
     End(Vec<Arc<Pod>>),
-    /// These pods are too many: they are deleted, and their ends will not count.
+    /// Delete these excess pods without counting them.
     Shrink(Vec<Arc<Pod>>),
-    /// Pods are made, with these indexes if the Job has any.
+    /// Create pods, with completion indexes for an Indexed Job.
     Grow(Vec<Option<i32>>),
 }
 
-/// What came of it.
+/// The result of the pod changes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Outcome {
-    /// Pods that were made.
+pub struct JobActionResult {
+    /// The number of pods created.
     pub made: i32,
-    /// Pods that were deleted.
+    /// The number of pods deleted.
     pub deleted: i32,
-    /// Those of them that were ready.
+    /// The number of deleted pods that were ready.
     pub deleted_ready: i32,
 }
 
-/// A Job on its way through one look.
+/// The working state of one Job sync.
 #[derive(Clone, Debug)]
 pub struct SyncPlan {
     /// The Job; its status changes from step to step.
     pub job: Job,
-    /// Failures since the last success, with those of this look.
-    pub failures: Failures,
-    /// When to look again even if nothing changes.
+    /// Failures since the last success, including those found in this sync.
+    pub failures: BackoffRecord,
+    /// The requeue delay.
     pub after: Option<Span>,
     /// Failed pods that a new pod of the same index will replace.
     pub(super) replaced: OrderedMap<i32, Arc<Pod>>,
     pub(super) pods: Vec<Arc<Pod>>,
     pub(super) handled: OrderedSet<Uid>,
-    pub(super) seen: bool,
+    pub(super) expectations_met: bool,
     pub(super) now: Time,
     pub(super) active: i32,
     pub(super) ready: i32,
     pub(super) terminating: i32,
     pub(super) succeeded: i32,
     pub(super) failed: i32,
-    pub(super) done_before: Indexes,
-    pub(super) done: Indexes,
-    pub(super) failed_indexes: Option<Indexes>,
+    pub(super) done_before: IndexIntervals,
+    pub(super) done: IndexIntervals,
+    pub(super) failed_indexes: Option<IndexIntervals>,
     pub(super) finished: Option<Condition>,
-    /// Whether the number of pods was looked after.
+    /// Whether this sync reconciled the pod count.
     pub(super) managed: bool,
-    /// More pods have ended than one look counts.
-    pub(super) left_over: bool,
+    /// Whether more pods finished than one sync can count.
+    pub(super) has_uncounted: bool,
 }
 
 /// An Event: whether it is a warning, its reason and its message.
-pub type Word = (bool, Str, Str);
+pub type JobEvent = (bool, Str, Str);
 
-/// Whether a pod's end is still to be counted.
+/// Whether the pod still has the Job tracking finalizer.
 #[must_use]
-pub fn is_tracked(pod: &Pod) -> bool {
+pub fn has_tracking_finalizer(pod: &Pod) -> bool {
     pod.metadata.finalizers.contains(&FINALIZER)
 }
 
-pub(super) fn condition(kind: Str, reason: &str, message: &str, now: Time) -> Condition {
+pub(super) fn new_condition(kind: Str, reason: &str, message: &str, now: Time) -> Condition {
     let mut condition = Condition::new(kind, true, reason.into(), message.into());
     condition.last_transition_time = Some(now);
     condition.last_heartbeat_time = Some(now);
     condition
 }
 
-/// Puts a condition in the place of its type, unless it says the same. That something does not hold
-/// is only said when it held. Returns whether anything changed.
+/// Sets a condition and returns whether it changed. A `False` condition is set only if that type already
+/// exists.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `ensureJobConditionStatus`.
-pub(super) fn ensure(conditions: &mut Conditions, new: Condition) -> bool {
-    let says_the_same = |known: &Condition| {
-        (known.status, &known.reason, &known.message) == (new.status, &new.reason, &new.message)
+pub(super) fn ensure_condition(conditions: &mut Conditions, new: Condition) -> bool {
+    let is_same = |existing: &Condition| {
+        (existing.status, &existing.reason, &existing.message)
+            == (new.status, &new.reason, &new.message)
     };
-    match conditions.0.iter_mut().find(|known| known.kind == new.kind) {
-        Some(known) if says_the_same(known) => return false,
-        Some(known) => *known = new,
+    match conditions.0.iter_mut().find(|existing| existing.kind == new.kind) {
+        Some(existing) if is_same(existing) => return false,
+        Some(existing) => *existing = new,
         None if new.status == ConditionStatus::False => return false,
         None => conditions.0.push(new),
     }
@@ -140,27 +137,26 @@ fn active_pods(pods: &[Arc<Pod>]) -> Vec<Arc<Pod>> {
 }
 
 impl SyncPlan {
-    /// Looks at the Job and its pods: what is to be done?
+    /// Evaluates the Job and its pods, and decides which pods to create or delete.
     #[must_use]
-    pub fn begin(known: Known<'_>) -> (SyncPlan, Work) {
-        let mut course = SyncPlan::survey(known);
-        course.judge_failure();
-        course.judge_indexes();
-        let active = active_pods(&course.pods);
-        if course.finished.is_some() {
-            return (course, Work::End(active));
+    pub fn begin(snapshot: JobSnapshot<'_>) -> (SyncPlan, JobAction) {
+        let mut plan = SyncPlan::from_snapshot(snapshot);
+        plan.check_failure();
+        plan.check_indexes();
+        let active = active_pods(&plan.pods);
+        if plan.finished.is_some() {
+            return (plan, JobAction::End(active));
         }
-        if !course.seen || course.job.metadata.is_terminating() {
-            return (course, Work::Nothing);
+        if !plan.expectations_met || plan.job.metadata.is_terminating() {
+            return (plan, JobAction::Nothing);
         }
-        course.managed = true;
-        let work = course.manage(active);
-        (course, work)
+        plan.managed = true;
+        let action = plan.manage_pods(active);
+        (plan, action)
     }
 
-    /// Counts what there is.
-    fn survey(known: Known<'_>) -> SyncPlan {
-        let Known { job, pods, handled, seen, failures, now } = known;
+    fn from_snapshot(snapshot: JobSnapshot<'_>) -> SyncPlan {
+        let JobSnapshot { job, pods, handled, seen: expectations_met, failures, now } = snapshot;
         let mut job = job.clone();
         let uncounted = job.status.uncounted_terminated_pods.get_or_insert_default().clone();
         let suspended = job.spec.suspend;
@@ -169,39 +165,45 @@ impl SyncPlan {
         }
         let completions = job.spec.completions.unwrap_or(0);
         let indexed = job.spec.completion_mode == CompletionMode::Indexed;
-        let fresh = |pod: &&Arc<Pod>, known: &[Uid]| {
+        let fresh = |pod: &&Arc<Pod>, listed: &[Uid]| {
             let uid = pod.metadata.uid;
             let valid = !indexed || valid_index(pod, completions).is_some();
-            is_tracked(pod) && !known.contains(&uid) && !handled.contains(&uid) && valid
+            has_tracking_finalizer(pod)
+                && !listed.contains(&uid)
+                && !handled.contains(&uid)
+                && valid
         };
-        let ended_well = |pod: &&Arc<Pod>| pod.status.phase == PodPhase::Succeeded;
-        let well = pods.iter().filter(|pod| fresh(pod, &uncounted.succeeded) && ended_well(pod));
-        let badly = pods.iter().filter(|pod| fresh(pod, &uncounted.failed) && is_failed(pod, &job));
-        let (well, badly): (Vec<_>, Vec<_>) = (well.cloned().collect(), badly.cloned().collect());
+        let has_succeeded = |pod: &&Arc<Pod>| pod.status.phase == PodPhase::Succeeded;
+        let succeeded =
+            pods.iter().filter(|pod| fresh(pod, &uncounted.succeeded) && has_succeeded(pod));
+        let failed =
+            pods.iter().filter(|pod| fresh(pod, &uncounted.failed) && is_failed(pod, &job));
+        let (succeeded, failed): (Vec<_>, Vec<_>) =
+            (succeeded.cloned().collect(), failed.cloned().collect());
         let rules = job.spec.pod_failure_policy.as_ref();
-        let count = badly.iter().filter(|pod| judge(rules, pod).counts).count();
+        let count = failed.iter().filter(|pod| match_failure_policy(rules, pod).counts).count();
         let number = |count: usize| i32::try_from(count).unwrap_or(i32::MAX);
-        let going = |pod: &&Arc<Pod>| pod.metadata.is_terminating() && !pod.is_terminal();
+        let is_terminating = |pod: &&Arc<Pod>| pod.metadata.is_terminating() && !pod.is_terminal();
         let active = || pods.iter().filter(|pod| is_active(pod));
         SyncPlan {
-            failures: failures.after(&well, &badly),
+            failures: failures.after(&succeeded, &failed),
             after: None,
             replaced: OrderedMap::new(),
             pods: pods.to_vec(),
             handled: handled.clone(),
-            seen,
+            expectations_met,
             now,
             active: number(active().count()),
             ready: number(active().filter(|pod| pod.is_ready()).count()),
-            terminating: number(pods.iter().filter(going).count()),
-            succeeded: job.status.succeeded + number(well.len() + uncounted.succeeded.len()),
+            terminating: number(pods.iter().filter(is_terminating).count()),
+            succeeded: job.status.succeeded + number(succeeded.len() + uncounted.succeeded.len()),
             failed: job.status.failed + number(count + uncounted.failed.len()),
-            done_before: Indexes::default(),
-            done: Indexes::default(),
+            done_before: IndexIntervals::default(),
+            done: IndexIntervals::default(),
             failed_indexes: None,
             finished: None,
             managed: false,
-            left_over: false,
+            has_uncounted: false,
             job,
         }
     }
@@ -211,11 +213,11 @@ impl SyncPlan {
     }
 
     fn fail(&mut self, reason: &str, message: &str) {
-        self.finished = Some(condition(FAILURE_TARGET, reason, message, self.now));
+        self.finished = Some(new_condition(FAILURE_TARGET, reason, message, self.now));
     }
 
-    /// Whether it has failed: as decided before, by a rule, by the number of failures, by time.
-    fn judge_failure(&mut self) {
+    /// Checks the existing conditions, the pod failure policy, the backoff limit and the deadline.
+    fn check_failure(&mut self) {
         let (spec, conditions) = (&self.job.spec, &self.job.status.conditions);
         if let Some(met) = conditions
             .get(&SUCCESS_CRITERIA_MET)
@@ -227,12 +229,12 @@ impl SyncPlan {
         if let Some(target) =
             conditions.get(&FAILURE_TARGET).filter(|_| conditions.is_true(&FAILURE_TARGET))
         {
-            self.finished = Some(condition(FAILED, &target.reason, &target.message, self.now));
+            self.finished = Some(new_condition(FAILED, &target.reason, &target.message, self.now));
             return;
         }
         let rules = spec.pod_failure_policy.as_ref();
         let failed = self.pods.iter().filter(|pod| rules.is_some() && is_failed(pod, &self.job));
-        let by_rule = failed.filter_map(|pod| judge(rules, pod).fails_job).next();
+        let by_rule = failed.filter_map(|pod| match_failure_policy(rules, pod).fails_job).next();
         if let Some(message) = by_rule {
             return self.fail("PodFailurePolicy", &message);
         }
@@ -244,40 +246,41 @@ impl SyncPlan {
         let deadline = spec.active_deadline_seconds.filter(|_| !spec.suspend);
         if let (Some(seconds), Some(start)) = (deadline, self.job.status.start_time) {
             let allowed = Span::secs(u64::try_from(wrap_like_go_duration(seconds)).unwrap_or(0));
-            let left = allowed.saturating_sub(self.now.0.since(start.0));
-            if left.is_zero() {
+            let remaining = allowed.saturating_sub(self.now.0.since(start.0));
+            if remaining.is_zero() {
                 let message = "Job was active longer than specified deadline";
                 return self.fail("DeadlineExceeded", message);
             }
-            self.after = Some(left);
+            self.after = Some(remaining);
         }
     }
 
-    /// Whether containers that are started again in their pods (`OnFailure`) failed too often.
+    /// Whether container restarts under `OnFailure` have reached the backoff limit.
     fn restarts_exceed(&self, limit: i32) -> bool {
         if self.job.spec.template.spec.restart_policy != RestartPolicy::OnFailure {
             return false;
         }
         let live = self.pods.iter().filter(|pod| !pod.is_terminal()).map(|pod| &pod.status);
-        let all =
-            live.flat_map(|it| it.init_container_statuses.iter().chain(&it.container_statuses));
-        let restarts: i32 = all.map(|status| status.restart_count).sum();
+        let statuses = live.flat_map(|status| {
+            status.init_container_statuses.iter().chain(&status.container_statuses)
+        });
+        let restarts: i32 = statuses.map(|status| status.restart_count).sum();
         if limit == 0 { restarts > 0 } else { restarts >= limit }
     }
 
-    /// The same for an indexed Job: which indexes are done, which have failed, and is it enough?
-    fn judge_indexes(&mut self) {
+    /// Computes an Indexed Job's succeeded and failed indexes, and checks whether they finish the Job.
+    fn check_indexes(&mut self) {
         if !self.is_indexed() {
             return;
         }
         let completions = self.job.spec.completions.unwrap_or(0);
-        (self.done_before, self.done) = done(&self.job, &self.pods);
+        (self.done_before, self.done) = succeeded_indexes(&self.job, &self.pods);
         self.succeeded = self.done.total();
         if self.job.spec.backoff_limit_per_index.is_some() {
-            let failed = backoff_per_index::failed(&self.job, &self.pods);
+            let failed = backoff_per_index::failed_indexes(&self.job, &self.pods);
             let count = failed.total();
-            let most = self.job.spec.max_failed_indexes;
-            if self.finished.is_none() && most.is_some_and(|most| count > most) {
+            let max = self.job.spec.max_failed_indexes;
+            if self.finished.is_none() && max.is_some_and(|max| count > max) {
                 let message = "Job has exceeded the specified maximal number of failed indexes";
                 self.fail("MaxFailedIndexesExceeded", message);
             } else if self.finished.is_none()
@@ -287,148 +290,157 @@ impl SyncPlan {
                 self.fail("FailedIndexes", "Job has failed indexes");
             }
             let pods = (&self.pods[..], &self.handled);
-            self.replaced = backoff_per_index::replaced(&self.job, pods, (&self.done, &failed));
+            self.replaced = backoff_per_index::pods_awaiting_replacement(
+                &self.job,
+                pods,
+                (&self.done, &failed),
+            );
             self.failed_indexes = Some(failed);
         }
         let policy = self.job.spec.success_policy.as_ref().filter(|_| self.finished.is_none());
-        if let Some(rule) = policy.and_then(|it| policy::is_success(it, completions, &self.done)) {
+        if let Some(rule) =
+            policy.and_then(|policy| policy::match_success_policy(policy, completions, &self.done))
+        {
             let message = format!("Matched rules at index {rule}");
-            let met = condition(SUCCESS_CRITERIA_MET, "SuccessPolicy", &message, self.now);
+            let met = new_condition(SUCCESS_CRITERIA_MET, "SuccessPolicy", &message, self.now);
             self.finished = Some(met);
         }
     }
 
-    /// As many pods as are wanted, unless a failure is too recent.
-    fn manage(&mut self, active: Vec<Arc<Pod>>) -> Work {
+    /// Reconciles the number of active pods, subject to the failure backoff.
+    fn manage_pods(&mut self, active: Vec<Arc<Pod>>) -> JobAction {
         let spec = &self.job.spec;
         let parallelism = spec.parallelism.unwrap_or(1);
-        let wanted = match spec.completions {
+        let desired = match spec.completions {
             _ if spec.suspend => 0,
             None if self.succeeded > 0 => self.active,
             None => parallelism,
             Some(completions) => (completions - self.succeeded).min(parallelism).max(0),
         };
-        let over = usize::try_from(self.active - wanted).unwrap_or(0);
-        let mut remove = self.superfluous(active, over);
+        let excess = usize::try_from(self.active - desired).unwrap_or(0);
+        let mut remove = self.pods_to_remove(active, excess);
         if !spec.suspend {
-            remove.truncate(PODS_PER_LOOK_MAX);
+            remove.truncate(MAX_PODS_PER_SYNC);
         }
         if !remove.is_empty() || spec.suspend {
-            return if remove.is_empty() { Work::Nothing } else { Work::Shrink(remove) };
+            return if remove.is_empty() { JobAction::Nothing } else { JobAction::Shrink(remove) };
         }
         let waits = if policy::replaces_only_failed(&self.job) { self.terminating } else { 0 };
-        let missing = usize::try_from(wanted - waits - self.active).unwrap_or(0);
+        let missing = usize::try_from(desired - waits - self.active).unwrap_or(0);
         if missing == 0 {
-            return Work::Nothing;
+            return JobAction::Nothing;
         }
         let per_index = spec.backoff_limit_per_index.is_some();
-        let delays = (pod_failure_backoff::FIRST, pod_failure_backoff::LONGEST);
+        let delays = (pod_failure_backoff::INITIAL_BACKOFF, pod_failure_backoff::MAX_BACKOFF);
         let wait = if per_index { Span::ZERO } else { self.failures.remaining(delays, self.now) };
         if !wait.is_zero() {
-            return self.wait(wait);
+            return self.requeue_within(wait);
         }
-        let count = missing.min(PODS_PER_LOOK_MAX);
+        let count = missing.min(MAX_PODS_PER_SYNC);
         if !self.is_indexed() {
-            return Work::Grow(vec![None; count]);
+            return JobAction::Grow(vec![None; count]);
         }
-        let pending = self.pending(count);
-        let waits =
-            |index: &i32| backoff_per_index::remaining(self.replaced.get(index), delays, self.now);
-        let now: Vec<Option<i32>> =
+        let pending = self.pending_indexes(count);
+        let waits = |index: &i32| {
+            backoff_per_index::remaining_backoff(self.replaced.get(index), delays, self.now)
+        };
+        let ready: Vec<Option<i32>> =
             pending.iter().filter(|index| waits(index).is_zero()).copied().map(Some).collect();
         match pending.iter().map(waits).min() {
-            Some(wait) if now.is_empty() => self.wait(wait),
-            Some(_) | None => Work::Grow(now),
+            Some(wait) if ready.is_empty() => self.requeue_within(wait),
+            Some(_) | None => JobAction::Grow(ready),
         }
     }
 
-    /// The next indexes that need a pod. Where a pod is replaced only when it has ended, it keeps its
-    /// index until then.
+    /// The next indexes that need a pod. Under the `Failed` replacement policy, terminating pods still hold
+    /// their index.
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/job/indexed_job_utils.go `firstPendingIndexes`.
-    fn pending(&self, count: usize) -> Vec<i32> {
+    fn pending_indexes(&self, count: usize) -> Vec<i32> {
         let only_failed = policy::replaces_only_failed(&self.job);
         let holds =
             |pod: &&Arc<Pod>| !pod.is_terminal() && (only_failed || !pod.metadata.is_terminating());
         let holders: Vec<Arc<Pod>> = self.pods.iter().filter(holds).cloned().collect();
-        let nothing = Indexes::default();
+        let nothing = IndexIntervals::default();
         let out = [&self.done, self.failed_indexes.as_ref().unwrap_or(&nothing)];
         let completions = self.job.spec.completions.unwrap_or(0);
-        completion_indexes::first_pending(count, completions, &holders, &out)
+        completion_indexes::first_pending_indexes(count, completions, &holders, &out)
     }
 
-    fn wait(&mut self, wait: Span) -> Work {
+    fn requeue_within(&mut self, wait: Span) -> JobAction {
         self.after = Some(self.after.map_or(wait, |after| after.min(wait)));
-        Work::Nothing
+        JobAction::Nothing
     }
 
-    /// At least `over` pods to remove: those with a doubtful index, then those that have come least
-    /// far.
-    fn superfluous(&self, active: Vec<Arc<Pod>>, over: usize) -> Vec<Arc<Pod>> {
-        let ranking = Ranking { now: self.now, deletion_cost: false, logarithmic: false };
-        let (mut remove, mut left) = if self.is_indexed() {
+    /// Selects at least `excess` pods: those with an invalid or duplicate index, then those with the least
+    /// progress.
+    fn pods_to_remove(&self, active: Vec<Arc<Pod>>, excess: usize) -> Vec<Arc<Pod>> {
+        let ranking = DeletionOrder { now: self.now, deletion_cost: false, logarithmic: false };
+        let (mut remove, mut remaining) = if self.is_indexed() {
             let completions = self.job.spec.completions.unwrap_or(0);
-            completion_indexes::duplicates(&active, completions, ranking)
+            completion_indexes::split_duplicate_pods(&active, completions, ranking)
         } else {
             (Vec::new(), active)
         };
-        if remove.len() < over {
-            left.sort_by(|a, b| ranking.compare(&(a.clone(), 0), &(b.clone(), 0)));
-            let more = over - remove.len();
-            remove.extend(left.into_iter().take(more));
+        if remove.len() < excess {
+            remaining.sort_by(|a, b| ranking.compare(&(a.clone(), 0), &(b.clone(), 0)));
+            let more = excess - remove.len();
+            remove.extend(remaining.into_iter().take(more));
         }
         remove
     }
 
-    /// The work is done: is the Job complete, or does it wait?
-    pub fn worked(&mut self, work: &Work, outcome: Outcome) -> Option<Word> {
+    /// Applies the result of the pod changes, then checks for completion and suspension.
+    pub fn worked(&mut self, action: &JobAction, outcome: JobActionResult) -> Option<JobEvent> {
         let before = self.active;
         self.active += outcome.made - outcome.deleted;
         self.terminating += outcome.deleted;
         self.ready -= outcome.deleted_ready;
-        if let Work::End(_) = work {
-            if outcome.deleted != before || !self.seen {
-                // Pods may be left that nobody has seen yet.
+        if let JobAction::End(_) = action {
+            if outcome.deleted != before || !self.expectations_met {
+                // There may be pods that the cache does not show yet.
                 self.finished = None;
             }
             return None;
         }
-        // Without a number one success is enough, when all others have ended, too.
+        // Without `completions`, one success suffices once no pods are active.
         let enough = self.job.spec.completions.unwrap_or(1);
         if self.succeeded >= enough && self.active == 0 {
             let message = "Reached expected number of succeeded pods";
-            let met = condition(SUCCESS_CRITERIA_MET, "CompletionsReached", message, self.now);
+            let met = new_condition(SUCCESS_CRITERIA_MET, "CompletionsReached", message, self.now);
             self.finished = Some(met);
             return None;
         }
         if self.managed { self.suspend_or_resume() } else { None }
     }
 
-    fn suspend_or_resume(&mut self) -> Option<Word> {
+    fn suspend_or_resume(&mut self) -> Option<JobEvent> {
         let suspend = self.job.spec.suspend;
         let (reason, message, event) = if suspend {
             ("JobSuspended", "Job suspended", "Suspended")
         } else {
             ("JobResumed", "Job resumed", "Resumed")
         };
-        let mut new = condition(SUSPENDED, reason, message, self.now);
+        let mut new = new_condition(SUSPENDED, reason, message, self.now);
         new.status = suspend.into();
-        if !ensure(&mut self.job.status.conditions, new) {
+        if !ensure_condition(&mut self.job.status.conditions, new) {
             return None;
         }
-        // The deadline counts from the moment at which the Job goes on. While it is suspended it has
-        // no start, so that its template may change.
+        // The deadline restarts on resume. A suspended Job has no start time, so that its template can be
+        // changed.
         self.job.status.start_time = (!suspend).then_some(self.now);
         Some((false, event.into(), message.into()))
     }
 }
 
-/// The indexes that the status names as done, and those with the pods that ended well since.
+/// The succeeded indexes in the status, and their union with those of newly succeeded pods.
 #[must_use]
-pub fn done(job: &Job, pods: &[Arc<Pod>]) -> (Indexes, Indexes) {
+pub fn succeeded_indexes(job: &Job, pods: &[Arc<Pod>]) -> (IndexIntervals, IndexIntervals) {
     let completions = job.spec.completions.unwrap_or(0);
-    let before = Indexes::parse(&job.status.completed_indexes, completions);
-    let new = pods.iter().filter(|pod| pod.status.phase == PodPhase::Succeeded && is_tracked(pod));
-    let all = before.with(new.filter_map(|pod| valid_index(pod, completions)));
-    (before, all)
+    let before = IndexIntervals::parse(&job.status.completed_indexes, completions);
+    let new = pods
+        .iter()
+        .filter(|pod| pod.status.phase == PodPhase::Succeeded && has_tracking_finalizer(pod));
+    let after = before.with(new.filter_map(|pod| valid_index(pod, completions)));
+    (before, after)
 }

@@ -1,7 +1,7 @@
 //! Derives a node's taints from its conditions.
 //!
-//! NoSchedule taints follow the conditions at once. NoExecute taints empty a node, so they wait
-//! for their turn; only the change from one to the other, and taking them off, is done at once.
+//! NoSchedule taints are updated immediately. NoExecute taints evict pods, so adding one is rate limited;
+//! swapping or removing them is immediate.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/nodelifecycle/node_lifecycle_controller.go
 //! `doNoScheduleTaintingPass` `processTaintBaseEviction` `doNoExecuteTaintingPass`.
@@ -15,13 +15,16 @@ use crate::api::well_known_constants::{
 use crate::api::{Kind, Node, Resource, Str, Taint, TaintEffect, Time};
 use crate::wire::api::{ApiCall, Patch};
 
+#[doc(hidden)]
+pub use crate::aliases::controllers_node_lifecycle_condition_taints::*;
+
 /// Node condition: the network of the node is not set up.
 const NETWORK_UNAVAILABLE: Str = arcstr::literal!("NetworkUnavailable");
 /// Taint: the network of the node is not set up.
 const TAINT_NETWORK_UNAVAILABLE: Str = arcstr::literal!("node.kubernetes.io/network-unavailable");
 
-/// Which taint which status of which condition asks for.
-const BY_CONDITION: [(Str, ConditionStatus, Str); 6] = [
+/// Maps a condition and its status to a taint key.
+const TAINTS_BY_CONDITION: [(Str, ConditionStatus, Str); 6] = [
     (READY, ConditionStatus::False, TAINT_NOT_READY),
     (READY, ConditionStatus::Unknown, TAINT_UNREACHABLE),
     (MEMORY_PRESSURE, ConditionStatus::True, TAINT_MEMORY_PRESSURE),
@@ -30,23 +33,19 @@ const BY_CONDITION: [(Str, ConditionStatus, Str); 6] = [
     (PID_PRESSURE, ConditionStatus::True, TAINT_PID_PRESSURE),
 ];
 
-/// Taints to put on and to take off.
+/// Taints to add and remove.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TaintChange {
-    /// To put on.
     pub add: Vec<Taint>,
-    /// To take off.
     pub remove: Vec<Taint>,
 }
 
 impl TaintChange {
-    /// Whether nothing changes.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.add.is_empty() && self.remove.is_empty()
     }
 
-    /// As a call's change.
     #[must_use]
     pub fn patch(self) -> Patch {
         Patch::Taints { add: self.add, remove: self.remove }
@@ -57,34 +56,33 @@ fn taint(key: Str, effect: TaintEffect, now: Time) -> Taint {
     Taint { key, value: Str::new(), effect, time_added: Some(now) }
 }
 
-/// Whether the node has the taint with this key and effect.
 #[must_use]
-pub fn has(node: &Node, key: &Str, effect: TaintEffect) -> bool {
+pub fn has_taint(node: &Node, key: &Str, effect: TaintEffect) -> bool {
     node.spec.taints.iter().any(|taint| taint.key == *key && taint.effect == effect)
 }
 
-/// What must change so that the NoSchedule taints say what the conditions say.
+/// The changes that make the NoSchedule taints match the conditions.
 #[must_use]
-pub fn no_schedule(node: &Node, now: Time) -> TaintChange {
+pub fn no_schedule_changes(node: &Node, now: Time) -> TaintChange {
     let effect = TaintEffect::NoSchedule;
     let mut change = TaintChange::default();
-    let mut want = |key: Str, wanted: bool| {
-        let has = has(node, &key, effect);
-        if wanted && !has {
+    let mut reconcile = |key: Str, desired: bool| {
+        let has = has_taint(node, &key, effect);
+        if desired && !has {
             change.add.push(taint(key, effect, now));
-        } else if has && !wanted {
+        } else if has && !desired {
             change.remove.push(Taint { key, effect, ..Taint::default() });
         }
     };
-    for (condition, status, key) in BY_CONDITION {
-        want(key, node.status.conditions.status(&condition) == Some(status));
+    for (condition, status, key) in TAINTS_BY_CONDITION {
+        reconcile(key, node.status.conditions.status(&condition) == Some(status));
     }
-    want(TAINT_UNSCHEDULABLE, node.spec.unschedulable);
+    reconcile(TAINT_UNSCHEDULABLE, node.spec.unschedulable);
     change
 }
 
-/// The NoExecute taint that a Ready condition asks for, and the one that it forbids.
-fn executing(ready: ConditionStatus) -> Option<(Str, Str)> {
+/// The NoExecute taint keys to add and to remove for a Ready status.
+fn no_execute_keys(ready: ConditionStatus) -> Option<(Str, Str)> {
     match ready {
         ConditionStatus::True => None,
         ConditionStatus::False => Some((TAINT_NOT_READY, TAINT_UNREACHABLE)),
@@ -92,51 +90,60 @@ fn executing(ready: ConditionStatus) -> Option<(Str, Str)> {
     }
 }
 
-/// What is to be done about a node's NoExecute taints.
+/// The action to take on a node's NoExecute taints.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum NoExecute {
-    /// This, at once (it may be empty).
+pub enum NoExecuteAction {
+    /// Apply this change, which may be empty, immediately.
     Now(TaintChange),
-    /// It lacks its taint and must wait for its turn.
+    /// The taint is missing; queue the node for rate-limited tainting.
     Wait,
-    /// It has its taint.
+    /// The taint is already present.
     Done,
 }
 
-/// What a node with this Ready condition needs.
+/// Chooses the action for a node with this Ready status.
 #[must_use]
-pub fn no_execute(node: &Node, ready: ConditionStatus, now: Time) -> NoExecute {
+pub fn no_execute_action(node: &Node, ready: ConditionStatus, now: Time) -> NoExecuteAction {
     let effect = TaintEffect::NoExecute;
-    let Some((wanted, forbidden)) = executing(ready) else { return NoExecute::Now(cleared(node)) };
-    if has(node, &forbidden, effect) {
+    let Some((desired, forbidden)) = no_execute_keys(ready) else {
+        return NoExecuteAction::Now(remove_no_execute_taints(node));
+    };
+    if has_taint(node, &forbidden, effect) {
         let remove = vec![Taint { key: forbidden, effect, ..Taint::default() }];
-        return NoExecute::Now(TaintChange { add: vec![taint(wanted, effect, now)], remove });
+        return NoExecuteAction::Now(TaintChange {
+            add: vec![taint(desired, effect, now)],
+            remove,
+        });
     }
-    if has(node, &wanted, effect) { NoExecute::Done } else { NoExecute::Wait }
+    if has_taint(node, &desired, effect) { NoExecuteAction::Done } else { NoExecuteAction::Wait }
 }
 
-/// What a node gets whose turn has come; none when it is ready again.
+/// The taint change for a node taken from the eviction queue, or `None` if it has recovered.
 #[must_use]
-pub fn turn(node: &Node, now: Time) -> Option<TaintChange> {
+pub fn eviction_taint_change(node: &Node, now: Time) -> Option<TaintChange> {
     let effect = TaintEffect::NoExecute;
-    let (wanted, forbidden) = executing(node.status.conditions.status(&READY)?)?;
-    let forbidden =
-        has(node, &forbidden, effect).then(|| Taint { key: forbidden, effect, ..Taint::default() });
-    let add = vec![taint(wanted, effect, now)];
+    let (desired, forbidden) = no_execute_keys(node.status.conditions.status(&READY)?)?;
+    let forbidden = has_taint(node, &forbidden, effect).then(|| Taint {
+        key: forbidden,
+        effect,
+        ..Taint::default()
+    });
+    let add = vec![taint(desired, effect, now)];
     Some(TaintChange { add, remove: forbidden.into_iter().collect() })
 }
 
-/// Takes both NoExecute taints off, as far as they are on.
+/// Removes the not-ready and unreachable NoExecute taints, if present.
 #[must_use]
-pub fn cleared(node: &Node) -> TaintChange {
+pub fn remove_no_execute_taints(node: &Node) -> TaintChange {
     let effect = TaintEffect::NoExecute;
-    let on = [TAINT_UNREACHABLE, TAINT_NOT_READY].into_iter().filter(|key| has(node, key, effect));
-    let remove = on.map(|key| Taint { key, effect, ..Taint::default() }).collect();
+    let present =
+        [TAINT_UNREACHABLE, TAINT_NOT_READY].into_iter().filter(|key| has_taint(node, key, effect));
+    let remove = present.map(|key| Taint { key, effect, ..Taint::default() }).collect();
     TaintChange { add: Vec::new(), remove }
 }
 
 /// The call that changes a node's taints; none when nothing changes.
-pub(super) fn call(node: &Node, change: TaintChange) -> Vec<ApiCall> {
+pub(super) fn patch_taints(node: &Node, change: TaintChange) -> Vec<ApiCall> {
     if change.is_empty() {
         return Vec::new();
     }
@@ -166,23 +173,27 @@ mod tests {
     }
 
     #[test]
-    fn no_schedule_taints_follow_the_conditions_and_leave_others_alone() {
+    fn no_schedule_taints_match_conditions_and_other_taints_are_kept() {
         let foreign = (Str::from("dedicated"), TaintEffect::NoSchedule);
         let stale = (TAINT_NOT_READY, TaintEffect::NoSchedule);
         let mut node = node(ConditionStatus::Unknown, &[foreign, stale]);
         node.spec.unschedulable = true;
-        let change = no_schedule(&node, Time::default());
+        let change = no_schedule_changes(&node, Time::default());
         assert_eq!(keys(&change.add), [TAINT_UNREACHABLE, TAINT_UNSCHEDULABLE]);
         assert_eq!(keys(&change.remove), [TAINT_NOT_READY]);
     }
 
     #[test]
-    fn one_no_execute_taint_becomes_the_other_at_once_but_the_first_waits() {
+    fn first_no_execute_taint_is_queued_but_a_swap_is_immediate() {
         let now = Time::default();
-        let bare = node(ConditionStatus::Unknown, &[]);
-        assert_eq!(no_execute(&bare, ConditionStatus::Unknown, now), NoExecute::Wait);
+        let untainted = node(ConditionStatus::Unknown, &[]);
+        assert_eq!(
+            no_execute_action(&untainted, ConditionStatus::Unknown, now),
+            NoExecuteAction::Wait
+        );
         let other = node(ConditionStatus::Unknown, &[(TAINT_NOT_READY, TaintEffect::NoExecute)]);
-        let NoExecute::Now(change) = no_execute(&other, ConditionStatus::Unknown, now) else {
+        let NoExecuteAction::Now(change) = no_execute_action(&other, ConditionStatus::Unknown, now)
+        else {
             unreachable!("the taints are swapped at once")
         };
         assert_eq!(
@@ -191,6 +202,6 @@ mod tests {
         );
         let mut same = other.clone();
         same.spec.taints[0].key = TAINT_UNREACHABLE;
-        assert_eq!(no_execute(&same, ConditionStatus::Unknown, now), NoExecute::Done);
+        assert_eq!(no_execute_action(&same, ConditionStatus::Unknown, now), NoExecuteAction::Done);
     }
 }

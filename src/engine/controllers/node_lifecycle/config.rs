@@ -5,23 +5,21 @@ use crate::kernel::Span;
 /// The flags of the node lifecycle controller.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Config {
-    /// `node-monitor-period`: between two looks at all nodes. Default: 5 s.
+    /// `node-monitor-period`: the interval between node health checks. Default: 5 s.
     pub monitor_period: Span,
-    /// `node-monitor-grace-period`: how long a node that has ever been heard of may be silent.
-    /// Default: 50 s.
+    /// `node-monitor-grace-period`: how long a running node may go without a heartbeat. Default: 50 s.
     pub monitor_grace_period: Span,
-    /// `node-startup-grace-period`: how long a new node may take to be heard of. Default: 60 s.
+    /// `node-startup-grace-period`: how long a new node may take to send its first heartbeat. Default: 60 s.
     pub startup_grace_period: Span,
     /// `node-eviction-rate`: nodes per second and zone that get a NoExecute taint. Default: 0.1.
     pub eviction_rate: f64,
-    /// `secondary-node-eviction-rate`: the same in a large zone that is partly down.
-    /// Default: 0.01.
+    /// `secondary-node-eviction-rate`: the eviction rate in a large, partially disrupted zone. Default: 0.01.
     pub secondary_eviction_rate: f64,
-    /// `unhealthy-zone-threshold`: the part of a zone's nodes from which on the zone counts as
-    /// partly down, if more than two nodes are. Default: 0.55.
+    /// `unhealthy-zone-threshold`: the fraction of unready nodes (at least three) at which a zone is
+    /// partially disrupted. Default: 0.55.
     pub unhealthy_zone_threshold: f64,
-    /// `large-cluster-size-threshold`: a zone with no more nodes than this gets no NoExecute
-    /// taints at all while it is partly down. Default: 50.
+    /// `large-cluster-size-threshold`: a partially disrupted zone with at most this many nodes gets no
+    /// NoExecute taints. Default: 50.
     pub large_cluster_size_threshold: u32,
 }
 

@@ -8,19 +8,18 @@
 //! | `config` | the flags |
 //! | `health_check_writes` | the updates after a node health check |
 //!
-//! The death of a node, step by step: its Lease is no longer renewed; 50 s later a look at all
-//! nodes (every 5 s) finds it silent and writes its conditions as Unknown; at once the taint
-//! `unreachable:NoSchedule` keeps new pods away and the node's pods are marked as not ready, so
-//! that Services drop them; when its turn has come (one node in 10 s and zone) the taint
-//! `unreachable:NoExecute` is added, and the taint eviction controller ends the pods as their
-//! tolerations allow. Steps follow one another only through objects, never by a call.
+//! When a node fails, its Lease is no longer renewed. After 50 s the health check (every 5 s) sets its
+//! conditions to Unknown. The node immediately gets the `unreachable:NoSchedule` taint, and its pods are
+//! marked not ready so that Services drop them. The `unreachable:NoExecute` taint follows at a rate of one
+//! node per 10 s per zone, and the taint eviction controller then evicts the pods as their tolerations
+//! expire. The steps communicate only through API objects.
 //!
-//! Soft state: when each node was last heard of, which nodes have been told of, whose pods must
-//! still be marked, how the zones are. A new manager gives every node a whole grace period.
+//! Soft state: each node's last heartbeat, the registered nodes, pending pod updates, and the zone states.
+//! After a restart every node gets a full grace period.
 //!
-//! Simplified: upstream's pools of workers (8 for nodes, 4 for pods, 30 for the monitor) are one;
-//! a failed write of a status is tried again by the queue instead of five times in place; labels
-//! for operating system and architecture are not reconciled.
+//! Simplified: one worker pool replaces upstream's three (8 for nodes, 4 for pods, 30 for the monitor). A
+//! failed status write is requeued rather than retried five times inline. OS and architecture labels are not
+//! reconciled.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/nodelifecycle/node_lifecycle_controller.go.
 
@@ -38,22 +37,24 @@ use crate::api::{Kind, Lease, Node, ObjectKey, Pod, Resource, Str, Uid};
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, Spelling};
 
-use super::controller_trait::{Answer, Controller, Plan, Queue, View, is_failure};
-use super::informers::Change;
-use condition_taints::NoExecute;
+use super::controller_trait::{
+    CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan, is_failure,
+};
+use super::informers::InformerEvent;
+use condition_taints::NoExecuteAction;
 pub use config::Config;
-use health_check_writes::{mark, pod_not_ready};
-use heartbeat_monitor::Health;
-use zone_eviction_rates::{Count, Turn, Zone, Zones};
+use health_check_writes::{mark_pods_not_ready, pod_not_ready_event};
+use heartbeat_monitor::NodeHealthData;
+use zone_eviction_rates::{DisruptionChange, NodeZone, ReadyCounts, ZoneTracker};
 
 #[doc(hidden)]
 pub use crate::aliases::controllers_node_lifecycle::*;
 
-/// How many keys are worked on at once.
+/// The number of workers.
 /// Source: kubernetes/kubernetes:pkg/controller/nodelifecycle/node_lifecycle_controller.go
 /// `scheduler.UpdateWorkerSize`.
 const WORKERS: u32 = 30;
-/// How often upstream looks whose turn it is to be emptied.
+/// How often upstream polls the eviction queues.
 /// Source: kubernetes/kubernetes:pkg/controller/nodelifecycle/scheduler/timed_workers.go
 /// `NodeEvictionPeriod`.
 const NODE_EVICTION_PERIOD: Span = Span::millis(100);
@@ -65,57 +66,54 @@ const REMOVING_NODE: Str = arcstr::literal!("RemovingNode");
 /// The node lifecycle controller.
 #[derive(Clone, Debug, Default)]
 pub struct NodeLifecycleController {
-    nodes: OrderedMap<Str, Known>,
-    /// Nodes that are gone and have not been told of.
-    gone: OrderedMap<Str, Uid>,
-    zones: Zones,
+    nodes: OrderedMap<Str, MonitoredNode>,
+    /// Deleted nodes whose RemovingNode Event is still pending.
+    deleted_nodes: OrderedMap<Str, Uid>,
+    zones: ZoneTracker,
 }
 
-/// What is remembered of a node.
 #[derive(Clone, Debug)]
-struct Known {
-    health: Health,
-    zone: Zone,
-    /// Whether the node has been told of.
+struct MonitoredNode {
+    health: NodeHealthData,
+    zone: NodeZone,
+    /// Whether the RegisteredNode Event has been handled.
     registered: bool,
-    /// Its NoExecute taints must come off, whatever its conditions say.
-    clear: bool,
-    /// Its pods could not all be marked.
-    marks_missing: bool,
+    /// Whether to remove the NoExecute taints regardless of the conditions.
+    clear_taints: bool,
+    /// Whether marking some pods as not ready failed.
+    retry_pod_updates: bool,
 }
 
-/// What there is to look at.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Key {
+pub enum NodeLifecycleKey {
     /// The health of a node.
     Health(Str),
     /// The NoSchedule taints of a node.
     NoSchedule(Str),
-    /// Whose turn it is in a zone to get a NoExecute taint.
-    Turn(Zone),
-    /// A pod that came to a node that is not ready.
+    /// A zone's queue of nodes awaiting a NoExecute taint.
+    Turn(NodeZone),
+    /// A pod that was assigned to an unready node.
     Pod(ObjectKey),
 }
 
-/// What the calls under way are for.
+/// The purpose of the in-flight calls.
 #[derive(Clone, Debug)]
-pub enum Phase {
-    /// The node's conditions are written; before, its Ready condition was this.
+pub enum NodeLifecyclePhase {
+    /// Writing the node's conditions. Holds the previous Ready status.
     Write(ConditionStatus),
-    /// These pods are marked as not ready.
+    /// Marking pods as not ready.
     Mark {
-        /// The pods.
         pods: Vec<Arc<Pod>>,
-        /// Calls that stand before those of the pods.
+        /// The index of the first pod call.
         first: usize,
     },
-    /// A node gets its NoExecute taint.
+    /// Adding a node's NoExecute taint.
     Taint(Str),
 }
 
 impl Controller for NodeLifecycleController {
-    type Key = Key;
-    type Progress = Phase;
+    type Key = NodeLifecycleKey;
+    type Progress = NodeLifecyclePhase;
 
     const NAME: &'static str = "node-lifecycle-controller";
     const ACCOUNT: &'static str = "node-controller";
@@ -135,258 +133,285 @@ impl Controller for NodeLifecycleController {
     }
 
     fn spelled(call: &ApiCall) -> Option<Spelling> {
-        super::as_update(call).filter(|_| call.kind() == Kind::Pod)
+        super::patch_as_update(call).filter(|_| call.kind() == Kind::Pod)
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, Key>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, NodeLifecycleKey>,
+    ) {
         if let Some((old, new)) = change.of::<Node>() {
             match (old, new) {
-                (Some(old), None) => self.forget(old),
-                (_, Some(node)) => self.node_changed(view, node, queue),
+                (Some(old), None) => self.on_node_deleted(old),
+                (_, Some(node)) => self.on_node_changed(view, node, queue),
                 (None, None) => {}
             }
         } else if let Some((old, Some(pod))) = change.of::<Pod>() {
             let moved = old.is_none_or(|old| old.spec.node_name != pod.spec.node_name);
-            if moved && belongs_to_lost_node(view, pod) {
-                queue.add(Key::Pod(pod.key()));
+            if moved && is_ready_on_unready_node(view, pod) {
+                queue.add(NodeLifecycleKey::Pod(pod.key()));
             }
         }
     }
 
-    fn tick(&mut self, view: &View<'_>, queue: &mut Queue<'_, Key>) {
-        self.gone.keys().for_each(|name| queue.add(Key::Health(name.clone())));
-        let counts = self.look_at_all(view, queue);
+    fn tick(&mut self, view: &ControllerView<'_>, queue: &mut QueueHandle<'_, NodeLifecycleKey>) {
+        self.deleted_nodes
+            .keys()
+            .for_each(|name| queue.add(NodeLifecycleKey::Health(name.clone())));
+        let counts = self.monitor_node_health(view, queue);
         match self.zones.judge(&counts, &view.config.node_lifecycle, view.now.0) {
-            Turn::None => {}
-            Turn::AllDown => self.stop_emptying(view, queue),
-            Turn::Recovered => {
-                self.nodes.values_mut().for_each(|known| known.health.restart(view.now));
+            DisruptionChange::None => {}
+            DisruptionChange::AllDown => self.stop_evictions(view, queue),
+            DisruptionChange::Recovered => {
+                self.nodes.values_mut().for_each(|state| state.health.restart(view.now));
             }
         }
         for zone in counts.keys() {
             if self.zones.queue(zone).is_some_and(|waiting| waiting.head().is_some()) {
-                queue.add(Key::Turn(zone.clone()));
+                queue.add(NodeLifecycleKey::Turn(zone.clone()));
             }
         }
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &Key) -> Plan<Phase> {
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &NodeLifecycleKey,
+    ) -> ReconcilePlan<NodeLifecyclePhase> {
         match key {
-            Key::Health(name) => self.check(view, name),
-            Key::NoSchedule(name) => match node(view, name) {
-                Some(node) => Plan::last(condition_taints::call(
+            NodeLifecycleKey::Health(name) => self.sync_node(view, name),
+            NodeLifecycleKey::NoSchedule(name) => match get_node(view, name) {
+                Some(node) => ReconcilePlan::last(condition_taints::patch_taints(
                     node,
-                    condition_taints::no_schedule(node, view.now),
+                    condition_taints::no_schedule_changes(node, view.now),
                 )),
-                None => Plan::done(),
+                None => ReconcilePlan::done(),
             },
-            Key::Turn(zone) => self.take_turn(view, zone),
-            Key::Pod(key) => match view.caches.get::<Pod>(key) {
-                Some(pod) if belongs_to_lost_node(view, pod) => {
-                    mark(view, Vec::new(), vec![pod.clone()])
+            NodeLifecycleKey::Turn(zone) => self.taint_next_node(view, zone),
+            NodeLifecycleKey::Pod(key) => match view.caches.get::<Pod>(key) {
+                Some(pod) if is_ready_on_unready_node(view, pod) => {
+                    mark_pods_not_ready(view, Vec::new(), vec![pod.clone()])
                 }
-                Some(_) | None => Plan::done(),
+                Some(_) | None => ReconcilePlan::done(),
             },
         }
     }
 
     fn resume(
         &mut self,
-        view: &View<'_>,
-        key: &Key,
-        progress: Phase,
-        answers: Vec<Answer>,
-    ) -> Plan<Phase> {
+        view: &ControllerView<'_>,
+        key: &NodeLifecycleKey,
+        progress: NodeLifecyclePhase,
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<NodeLifecyclePhase> {
         match (progress, key) {
-            (Phase::Write(before), Key::Health(name)) => {
+            (NodeLifecyclePhase::Write(before), NodeLifecycleKey::Health(name)) => {
                 if answers.iter().any(is_failure) {
-                    return Plan::retry();
+                    return ReconcilePlan::retry();
                 }
-                self.follow_up(view, name, (before, ConditionStatus::Unknown), Vec::new())
+                self.update_taints_and_pods(
+                    view,
+                    name,
+                    (before, ConditionStatus::Unknown),
+                    Vec::new(),
+                )
             }
-            (Phase::Mark { pods, first }, key) => {
+            (NodeLifecyclePhase::Mark { pods, first }, key) => {
                 let answers = &answers[first.min(answers.len())..];
-                if let Key::Health(name) = key
-                    && let Some(known) = self.nodes.get_mut(name)
+                if let NodeLifecycleKey::Health(name) = key
+                    && let Some(state) = self.nodes.get_mut(name)
                 {
-                    known.marks_missing = answers.iter().any(is_failure);
+                    state.retry_pod_updates = answers.iter().any(is_failure);
                 }
                 let marked = pods.iter().zip(answers).filter(|(_, answer)| answer.is_ok());
-                Plan::done().saying(marked.map(|(pod, _)| pod_not_ready(pod)).collect())
+                ReconcilePlan::done()
+                    .saying(marked.map(|(pod, _)| pod_not_ready_event(pod)).collect())
             }
-            (Phase::Taint(name), Key::Turn(zone)) => {
-                let Some(waiting) = self.zones.queue(zone) else { return Plan::done() };
+            (NodeLifecyclePhase::Taint(name), NodeLifecycleKey::Turn(zone)) => {
+                let Some(waiting) = self.zones.queue(zone) else { return ReconcilePlan::done() };
                 if answers.iter().any(is_failure) {
                     waiting.again(name);
                 }
                 match waiting.head() {
-                    Some(_) => Plan::done_until(NODE_EVICTION_PERIOD),
-                    None => Plan::done(),
+                    Some(_) => ReconcilePlan::done_until(NODE_EVICTION_PERIOD),
+                    None => ReconcilePlan::done(),
                 }
             }
-            (Phase::Write(_) | Phase::Taint(_), _) => Plan::done(),
+            (NodeLifecyclePhase::Write(_) | NodeLifecyclePhase::Taint(_), _) => {
+                ReconcilePlan::done()
+            }
         }
     }
 }
 
 impl NodeLifecycleController {
-    /// How the zones were last judged.
-    pub fn zones(&self) -> impl Iterator<Item = (&Zone, zone_eviction_rates::ZoneState)> {
+    /// The last computed state of each zone.
+    pub fn zones(&self) -> impl Iterator<Item = (&NodeZone, zone_eviction_rates::ZoneState)> {
         self.zones.states()
     }
 
-    fn forget(&mut self, node: &Node) {
+    fn on_node_deleted(&mut self, node: &Node) {
         let name = &node.metadata.name;
-        if let Some(known) = self.nodes.remove(name) {
-            if let Some(waiting) = self.zones.queue(&known.zone) {
+        if let Some(state) = self.nodes.remove(name) {
+            if let Some(waiting) = self.zones.queue(&state.zone) {
                 waiting.remove(name);
             }
-            if known.registered {
-                self.gone.insert(name.clone(), node.metadata.uid);
+            if state.registered {
+                self.deleted_nodes.insert(name.clone(), node.metadata.uid);
             }
         }
     }
 
-    fn node_changed(&mut self, view: &View<'_>, node: &Node, queue: &mut Queue<'_, Key>) {
+    fn on_node_changed(
+        &mut self,
+        view: &ControllerView<'_>,
+        node: &Node,
+        queue: &mut QueueHandle<'_, NodeLifecycleKey>,
+    ) {
         let name = &node.metadata.name;
-        if !condition_taints::no_schedule(node, view.now).is_empty() {
-            queue.add(Key::NoSchedule(name.clone()));
+        if !condition_taints::no_schedule_changes(node, view.now).is_empty() {
+            queue.add(NodeLifecycleKey::NoSchedule(name.clone()));
         }
-        let Some(known) = self.nodes.get_mut(name) else { return };
-        let zone = Zone::of(node);
-        if zone != known.zone {
-            if let Some(waiting) = self.zones.queue(&known.zone) {
+        let Some(state) = self.nodes.get_mut(name) else { return };
+        let zone = NodeZone::of(node);
+        if zone != state.zone {
+            if let Some(waiting) = self.zones.queue(&state.zone) {
                 waiting.remove(name);
             }
             self.zones.ensure(&zone, &view.config.node_lifecycle);
-            known.zone = zone;
+            state.zone = zone;
         }
-        // Only this controller writes Unknown: the node begins to wait without another look.
+        // Only this controller sets Unknown, so queue the node without waiting for the next health check.
         let unknown = ConditionStatus::Unknown;
         if node.status.conditions.status(&READY) == Some(unknown)
-            && condition_taints::no_execute(node, unknown, view.now) == NoExecute::Wait
-            && self.zones.queue(&known.zone).is_some_and(|waiting| waiting.add(name))
+            && condition_taints::no_execute_action(node, unknown, view.now) == NoExecuteAction::Wait
+            && self.zones.queue(&state.zone).is_some_and(|waiting| waiting.add(name))
         {
-            queue.add(Key::Turn(known.zone.clone()));
+            queue.add(NodeLifecycleKey::Turn(state.zone.clone()));
         }
     }
 
-    /// Looks at every node and wants those to be worked on of which something must be written.
-    fn look_at_all(
+    /// Checks every node, enqueues those that need an update, and returns the counts per zone.
+    fn monitor_node_health(
         &mut self,
-        view: &View<'_>,
-        queue: &mut Queue<'_, Key>,
-    ) -> OrderedMap<Zone, Count> {
+        view: &ControllerView<'_>,
+        queue: &mut QueueHandle<'_, NodeLifecycleKey>,
+    ) -> OrderedMap<NodeZone, ReadyCounts> {
         let config = &view.config.node_lifecycle;
-        let mut counts: OrderedMap<Zone, Count> = OrderedMap::new();
+        let mut counts: OrderedMap<NodeZone, ReadyCounts> = OrderedMap::new();
         let namespace = NS_KUBE_NODE_LEASE;
-        // Nodes and Leases both come in the order of their names.
+        // Nodes and Leases are both sorted by name.
         let mut leases = view.caches.in_namespace::<Lease>(&namespace).peekable();
         for node in view.caches.all::<Node>().iter() {
             let name = &node.metadata.name;
             while leases.next_if(|lease| lease.metadata.name < *name).is_some() {}
             let lease = leases.next_if(|lease| lease.metadata.name == *name);
-            let (known, zones) = (look(&mut self.nodes, view, node, lease), &mut self.zones);
-            let written = node.status.conditions.status(&READY);
-            let silent = known.health.is_silent(config, view.now);
-            let ready = if silent { Some(ConditionStatus::Unknown) } else { written };
-            if !known.registered {
-                zones.ensure(&known.zone, config);
+            let (state, zones) =
+                (update_node_health(&mut self.nodes, view, node, lease), &mut self.zones);
+            let reported = node.status.conditions.status(&READY);
+            let timed_out = state.health.is_silent(config, view.now);
+            let ready = if timed_out { Some(ConditionStatus::Unknown) } else { reported };
+            if !state.registered {
+                zones.ensure(&state.zone, config);
             }
-            let mut work = !known.registered || known.marks_missing || known.clear;
-            work |= silent && written != Some(ConditionStatus::Unknown);
+            let mut needs_sync = !state.registered || state.retry_pod_updates || state.clear_taints;
+            needs_sync |= timed_out && reported != Some(ConditionStatus::Unknown);
             if node.metadata.labels.get(&zone_eviction_rates::LABEL_EXCLUDE_DISRUPTION).is_none() {
-                match counts.get_mut(&known.zone) {
+                match counts.get_mut(&state.zone) {
                     Some(count) => count.add(ready),
-                    None => counts.entry(known.zone.clone()).or_default().add(ready),
+                    None => counts.entry(state.zone.clone()).or_default().add(ready),
                 }
             }
-            // A node whose conditions are only about to be written would have its turn too early.
-            if let (Some(ready), Some(waiting)) = (ready, zones.queue(&known.zone))
-                && written == Some(ready)
+            // Do not queue a node for tainting before its conditions are written.
+            if let (Some(ready), Some(waiting)) = (ready, zones.queue(&state.zone))
+                && reported == Some(ready)
             {
-                work |= decide(view, node, ready, waiting);
+                needs_sync |= update_taint_queue(view, node, ready, waiting);
             }
-            if work {
-                queue.add(Key::Health(name.clone()));
+            if needs_sync {
+                queue.add(NodeLifecycleKey::Health(name.clone()));
             }
         }
         counts
     }
 
-    /// All zones are down: nobody waits any longer, and NoExecute taints come off.
-    fn stop_emptying(&mut self, view: &View<'_>, queue: &mut Queue<'_, Key>) {
+    /// When all zones are down, clears the taint queues and removes the NoExecute taints.
+    fn stop_evictions(
+        &mut self,
+        view: &ControllerView<'_>,
+        queue: &mut QueueHandle<'_, NodeLifecycleKey>,
+    ) {
         for node in view.caches.all::<Node>().iter() {
             let name = &node.metadata.name;
-            let Some(known) = self.nodes.get_mut(name) else { continue };
-            if let Some(waiting) = self.zones.queue(&known.zone) {
+            let Some(state) = self.nodes.get_mut(name) else { continue };
+            if let Some(waiting) = self.zones.queue(&state.zone) {
                 waiting.remove(name);
             }
-            if !condition_taints::cleared(node).is_empty() {
-                known.clear = true;
-                queue.add(Key::Health(name.clone()));
+            if !condition_taints::remove_no_execute_taints(node).is_empty() {
+                state.clear_taints = true;
+                queue.add(NodeLifecycleKey::Health(name.clone()));
             }
         }
     }
 }
 
-/// What is known of a node after a look at it.
-fn look<'a>(
-    nodes: &'a mut OrderedMap<Str, Known>,
-    view: &View<'_>,
+fn update_node_health<'a>(
+    nodes: &'a mut OrderedMap<Str, MonitoredNode>,
+    view: &ControllerView<'_>,
     node: &Node,
     lease: Option<&Arc<Lease>>,
-) -> &'a mut Known {
+) -> &'a mut MonitoredNode {
     let lease = lease.map(Arc::as_ref);
-    let known = nodes.entry(node.metadata.name.clone());
-    known
-        .and_modify(|known| {
-            known.health = Health::look(Some(known.health), node, lease, view.now);
+    let entry = nodes.entry(node.metadata.name.clone());
+    entry
+        .and_modify(|state| {
+            state.health = NodeHealthData::look(Some(state.health), node, lease, view.now);
         })
-        .or_insert_with(|| Known {
-            health: Health::look(None, node, lease, view.now),
-            zone: Zone::of(node),
+        .or_insert_with(|| MonitoredNode {
+            health: NodeHealthData::look(None, node, lease, view.now),
+            zone: NodeZone::of(node),
             registered: false,
-            clear: false,
-            marks_missing: false,
+            clear_taints: false,
+            retry_pod_updates: false,
         })
 }
 
-/// Lets a node wait for its NoExecute taint, or no longer; whether its taints must change now.
-fn decide(
-    view: &View<'_>,
+/// Adds the node to the taint queue or removes it. Returns whether its taints must change immediately.
+fn update_taint_queue(
+    view: &ControllerView<'_>,
     node: &Node,
     ready: ConditionStatus,
     waiting: &mut zone_eviction_rates::TaintQueue,
 ) -> bool {
     let name = &node.metadata.name;
-    match condition_taints::no_execute(node, ready, view.now) {
-        NoExecute::Now(change) => {
+    match condition_taints::no_execute_action(node, ready, view.now) {
+        NoExecuteAction::Now(change) => {
             if ready == ConditionStatus::True {
                 waiting.remove(name);
             }
             !change.is_empty()
         }
-        NoExecute::Wait => {
+        NoExecuteAction::Wait => {
             waiting.lacks_taint(name);
             waiting.add(name);
             false
         }
-        NoExecute::Done => false,
+        NoExecuteAction::Done => false,
     }
 }
 
-/// Whether a pod that says that it is ready stands on a node that is not.
-fn belongs_to_lost_node(view: &View<'_>, pod: &Pod) -> bool {
+fn is_ready_on_unready_node(view: &ControllerView<'_>, pod: &Pod) -> bool {
     let ready = |node: &Arc<Node>| node.status.conditions.status(&READY);
     !pod.spec.node_name.is_empty()
-        && heartbeat_monitor::not_ready(pod, view.now).is_some()
-        && node(view, &pod.spec.node_name)
+        && heartbeat_monitor::pod_not_ready_condition(pod, view.now).is_some()
+        && get_node(view, &pod.spec.node_name)
             .and_then(ready)
             .is_some_and(|ready| ready != ConditionStatus::True)
 }
 
-fn node<'a>(view: &View<'a>, name: &Str) -> Option<&'a Arc<Node>> {
+fn get_node<'a>(view: &ControllerView<'a>, name: &Str) -> Option<&'a Arc<Node>> {
     view.caches.get::<Node>(&ObjectKey { namespace: Str::new(), name: name.clone() })
 }
 

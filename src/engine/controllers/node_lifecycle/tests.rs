@@ -1,7 +1,7 @@
 //! Tests of node failures, step by step, together with the taint eviction controller.
 
 use super::super::taint_eviction::TaintEvictionController;
-use super::super::test_harness::{Rig, key};
+use super::super::test_harness::{Harness, key};
 use super::super::work_queue_runner::Runner;
 use super::*;
 use crate::api::conditions::Condition;
@@ -9,27 +9,30 @@ use crate::api::pod::Toleration;
 use crate::api::well_known_constants::{LABEL_ZONE, TAINT_NOT_READY, TAINT_UNREACHABLE};
 use crate::api::{ObjectMeta, TaintEffect, Time};
 
-fn rig() -> Rig {
-    Rig::new(&[Runner::<NodeLifecycleController>::ENTRY, Runner::<TaintEvictionController>::ENTRY])
+fn harness() -> Harness {
+    Harness::new(&[
+        Runner::<NodeLifecycleController>::ENTRY,
+        Runner::<TaintEvictionController>::ENTRY,
+    ])
 }
 
 fn node_key(name: &str) -> ObjectKey {
     ObjectKey::new("", name)
 }
 
-fn add_node(rig: &mut Rig, name: &str, zone: &str) {
+fn add_node(harness: &mut Harness, name: &str, zone: &str) {
     let mut node = Node { metadata: ObjectMeta::named("", name), ..Node::default() };
     node.metadata.labels = [(LABEL_ZONE.as_str(), zone)].into_iter().collect();
     let mut ready = Condition::new(READY, true, "KubeletReady".into(), Str::new());
-    ready.last_heartbeat_time = Some(Time(rig.now));
+    ready.last_heartbeat_time = Some(Time(harness.now));
     node.status.conditions.0.push(ready);
-    rig.create(node);
+    harness.create(node);
     let namespace = NS_KUBE_NODE_LEASE;
-    rig.create(Lease { metadata: ObjectMeta::named(namespace, name), ..Lease::default() });
-    rig.settle();
+    harness.create(Lease { metadata: ObjectMeta::named(namespace, name), ..Lease::default() });
+    harness.run_until_idle();
 }
 
-fn add_pod(rig: &mut Rig, name: &str, node: &str, tolerated: Option<i64>) {
+fn add_pod(harness: &mut Harness, name: &str, node: &str, tolerated: Option<i64>) {
     let mut pod = Pod { metadata: ObjectMeta::named("default", name), ..Pod::default() };
     pod.spec.node_name = node.into();
     let toleration = |key: &Str| Toleration {
@@ -44,225 +47,240 @@ fn add_pod(rig: &mut Rig, name: &str, node: &str, tolerated: Option<i64>) {
             [TAINT_NOT_READY, TAINT_UNREACHABLE].iter().map(toleration).collect();
     }
     pod.status.conditions.0.push(Condition::new(READY, true, Str::new(), Str::new()));
-    rig.create(pod);
-    rig.settle();
+    harness.create(pod);
+    harness.run_until_idle();
 }
 
-/// Ticks every 5 s for `secs`; the nodes in `alive` renew their Leases before every look.
-fn run(rig: &mut Rig, secs: u64, alive: &[&str]) {
+/// Ticks every 5 s for `secs`. The nodes in `alive` renew their Leases before each tick.
+fn run(harness: &mut Harness, secs: u64, alive: &[&str]) {
     for _ in 0..secs / 5 {
         for name in alive {
-            let now = Time(rig.now);
+            let now = Time(harness.now);
             let key = ObjectKey::new(NS_KUBE_NODE_LEASE, *name);
-            rig.change::<Lease>(&key, |lease| lease.spec.renew_time = Some(now));
+            harness.modify::<Lease>(&key, |lease| lease.spec.renew_time = Some(now));
         }
-        rig.settle();
-        rig.tick();
-        rig.pass(Span::secs(5));
+        harness.run_until_idle();
+        harness.tick();
+        harness.advance(Span::secs(5));
     }
 }
 
-fn taints(rig: &Rig, name: &str) -> Vec<String> {
-    let node = rig.get::<Node>(&node_key(name)).unwrap();
+fn taints(harness: &Harness, name: &str) -> Vec<String> {
+    let node = harness.get::<Node>(&node_key(name)).unwrap();
     let text = |taint: &crate::api::Taint| format!("{}:{}", taint.key, taint.effect.name());
     let mut texts: Vec<String> = node.spec.taints.iter().map(text).collect();
     texts.sort();
     texts
 }
 
-fn post_ready(rig: &mut Rig, name: &str, status: bool) {
-    let now = Time(rig.now);
-    rig.change::<Node>(&node_key(name), |node| {
+fn post_ready(harness: &mut Harness, name: &str, status: bool) {
+    let now = Time(harness.now);
+    harness.modify::<Node>(&node_key(name), |node| {
         let mut ready = Condition::new(READY, status, "Kubelet".into(), Str::new());
         ready.last_heartbeat_time = Some(now);
         node.status.conditions.set(ready, now);
     });
-    rig.settle();
+    harness.run_until_idle();
 }
 
 #[test]
-fn a_silent_node_is_written_off_step_by_step() {
-    let mut rig = rig();
-    ["n1", "n2", "n3"].iter().for_each(|name| add_node(&mut rig, name, "a"));
-    add_pod(&mut rig, "p", "n1", Some(300));
-    run(&mut rig, 10, &["n1", "n2", "n3"]);
+fn unresponsive_node_is_marked_unknown_tainted_and_its_pods_evicted() {
+    let mut harness = harness();
+    ["n1", "n2", "n3"].iter().for_each(|name| add_node(&mut harness, name, "a"));
+    add_pod(&mut harness, "p", "n1", Some(300));
+    run(&mut harness, 10, &["n1", "n2", "n3"]);
     let registered = "RegisteredNode: Node n1 event: Registered Node n1 in Controller";
-    assert!(rig.told().contains(&registered.to_owned()), "{:?}", rig.told());
-    rig.said.clear();
-    rig.take_writes();
-    // The last renewal was seen 5 s ago, so 50 s of silence end with the next look after 45 s.
-    run(&mut rig, 50, &["n2", "n3"]);
-    assert_eq!(rig.take_writes(), [""; 0], "nothing changed, nothing is written");
-    run(&mut rig, 5, &["n2", "n3"]);
-    assert_eq!(rig.take_writes(), ["update Node", "patch Pod", "patch Node", "patch Node"]);
+    assert!(
+        harness.event_messages().contains(&registered.to_owned()),
+        "{:?}",
+        harness.event_messages()
+    );
+    harness.events.clear();
+    harness.take_writes();
+    // The last renewal was observed 5 s ago, so the grace period expires at the first check after 45 s.
+    run(&mut harness, 50, &["n2", "n3"]);
+    assert_eq!(harness.take_writes(), [""; 0], "nothing changed, nothing is written");
+    run(&mut harness, 5, &["n2", "n3"]);
+    assert_eq!(harness.take_writes(), ["update Node", "patch Pod", "patch Node", "patch Node"]);
     assert_eq!(
-        taints(&rig, "n1"),
+        taints(&harness, "n1"),
         ["node.kubernetes.io/unreachable:NoExecute", "node.kubernetes.io/unreachable:NoSchedule"]
     );
     assert_eq!(
-        rig.told(),
+        harness.event_messages(),
         ["NodeNotReady: Node n1 status is now: NodeNotReady", "NodeNotReady: Node is not ready"]
     );
-    let condition = rig.get::<Node>(&node_key("n1")).unwrap();
+    let condition = harness.get::<Node>(&node_key("n1")).unwrap();
     let condition = condition.status.conditions.get(&READY).cloned().unwrap();
     assert_eq!(condition.message, "Kubelet stopped posting node status.");
-    rig.said.clear();
-    run(&mut rig, 290, &["n2", "n3"]);
-    assert!(rig.get::<Pod>(&key("p")).is_some_and(|pod| !pod.metadata.is_terminating()));
-    run(&mut rig, 10, &["n2", "n3"]);
-    assert_eq!(rig.told(), ["TaintManagerEviction: Marking for deletion Pod default/p"]);
-    assert_eq!(rig.take_writes(), ["patch Pod", "delete Pod"]);
+    harness.events.clear();
+    run(&mut harness, 290, &["n2", "n3"]);
+    assert!(harness.get::<Pod>(&key("p")).is_some_and(|pod| !pod.metadata.is_terminating()));
+    run(&mut harness, 10, &["n2", "n3"]);
+    assert_eq!(
+        harness.event_messages(),
+        ["TaintManagerEviction: Marking for deletion Pod default/p"]
+    );
+    assert_eq!(harness.take_writes(), ["patch Pod", "delete Pod"]);
 }
 
 #[test]
-fn a_node_that_comes_back_in_time_keeps_its_pods() {
-    let mut rig = rig();
-    ["n1", "n2"].iter().for_each(|name| add_node(&mut rig, name, "a"));
-    add_pod(&mut rig, "p", "n1", Some(300));
-    run(&mut rig, 5, &["n1", "n2"]);
-    run(&mut rig, 100, &["n2"]);
-    assert_eq!(taints(&rig, "n1").len(), 2);
-    post_ready(&mut rig, "n1", true);
-    assert_eq!(taints(&rig, "n1").len(), 1, "NoSchedule goes at once");
-    rig.said.clear();
-    run(&mut rig, 5, &["n1", "n2"]);
-    assert_eq!(taints(&rig, "n1"), [""; 0], "NoExecute goes with the next look");
-    assert_eq!(rig.told(), ["TaintManagerEviction: Cancelling deletion of Pod default/p"]);
-    run(&mut rig, 400, &["n1", "n2"]);
-    assert!(rig.get::<Pod>(&key("p")).is_some_and(|pod| !pod.metadata.is_terminating()));
+fn node_that_recovers_in_time_keeps_its_pods() {
+    let mut harness = harness();
+    ["n1", "n2"].iter().for_each(|name| add_node(&mut harness, name, "a"));
+    add_pod(&mut harness, "p", "n1", Some(300));
+    run(&mut harness, 5, &["n1", "n2"]);
+    run(&mut harness, 100, &["n2"]);
+    assert_eq!(taints(&harness, "n1").len(), 2);
+    post_ready(&mut harness, "n1", true);
+    assert_eq!(taints(&harness, "n1").len(), 1, "NoSchedule goes at once");
+    harness.events.clear();
+    run(&mut harness, 5, &["n1", "n2"]);
+    assert_eq!(taints(&harness, "n1"), [""; 0], "NoExecute goes with the next look");
+    assert_eq!(
+        harness.event_messages(),
+        ["TaintManagerEviction: Cancelling deletion of Pod default/p"]
+    );
+    run(&mut harness, 400, &["n1", "n2"]);
+    assert!(harness.get::<Pod>(&key("p")).is_some_and(|pod| !pod.metadata.is_terminating()));
 }
 
 #[test]
-fn nodes_of_a_zone_are_emptied_one_in_ten_seconds() {
-    let mut rig = rig();
+fn zone_taints_one_node_every_ten_seconds() {
+    let mut harness = harness();
     let names = ["n1", "n2", "n3", "n4", "n5"];
-    names.iter().for_each(|name| add_node(&mut rig, name, "a"));
-    run(&mut rig, 5, &names);
-    // Two of five are never many.
-    run(&mut rig, 55, &names[2..]);
-    let executing = |rig: &Rig| {
-        let has = |name: &&&str| taints(rig, name).iter().any(|taint| taint.ends_with("NoExecute"));
+    names.iter().for_each(|name| add_node(&mut harness, name, "a"));
+    run(&mut harness, 5, &names);
+    // Two unready nodes never count as a partial disruption.
+    run(&mut harness, 55, &names[2..]);
+    let tainted_count = |harness: &Harness| {
+        let has =
+            |name: &&&str| taints(harness, name).iter().any(|taint| taint.ends_with("NoExecute"));
         names.iter().filter(has).count()
     };
-    assert_eq!(executing(&rig), 1);
-    run(&mut rig, 10, &names[2..]);
-    assert_eq!(executing(&rig), 2);
+    assert_eq!(tainted_count(&harness), 1);
+    run(&mut harness, 10, &names[2..]);
+    assert_eq!(tainted_count(&harness), 2);
 }
 
 #[test]
-fn when_all_zones_are_silent_no_pod_is_ended() {
-    let mut rig = rig();
-    add_node(&mut rig, "n1", "a");
-    add_node(&mut rig, "n2", "b");
-    add_pod(&mut rig, "p", "n1", Some(0));
-    run(&mut rig, 5, &["n1", "n2"]);
-    run(&mut rig, 600, &[]);
-    assert_eq!(taints(&rig, "n1"), ["node.kubernetes.io/unreachable:NoSchedule"]);
-    assert!(rig.get::<Pod>(&key("p")).is_some_and(|pod| !pod.metadata.is_terminating()));
-    assert!(rig.get::<Pod>(&key("p")).is_some_and(|pod| !pod.is_ready()));
+fn no_pod_is_evicted_when_all_zones_are_unreachable() {
+    let mut harness = harness();
+    add_node(&mut harness, "n1", "a");
+    add_node(&mut harness, "n2", "b");
+    add_pod(&mut harness, "p", "n1", Some(0));
+    run(&mut harness, 5, &["n1", "n2"]);
+    run(&mut harness, 600, &[]);
+    assert_eq!(taints(&harness, "n1"), ["node.kubernetes.io/unreachable:NoSchedule"]);
+    assert!(harness.get::<Pod>(&key("p")).is_some_and(|pod| !pod.metadata.is_terminating()));
+    assert!(harness.get::<Pod>(&key("p")).is_some_and(|pod| !pod.is_ready()));
 }
 
 #[test]
-fn a_cordoned_node_gets_its_taint_and_loses_it() {
-    let mut rig = rig();
-    add_node(&mut rig, "n1", "a");
-    rig.change::<Node>(&node_key("n1"), |node| node.spec.unschedulable = true);
-    rig.settle();
-    assert_eq!(taints(&rig, "n1"), ["node.kubernetes.io/unschedulable:NoSchedule"]);
-    rig.change::<Node>(&node_key("n1"), |node| node.spec.unschedulable = false);
-    rig.settle();
-    assert_eq!(taints(&rig, "n1"), [""; 0]);
+fn cordon_adds_and_uncordon_removes_the_unschedulable_taint() {
+    let mut harness = harness();
+    add_node(&mut harness, "n1", "a");
+    harness.modify::<Node>(&node_key("n1"), |node| node.spec.unschedulable = true);
+    harness.run_until_idle();
+    assert_eq!(taints(&harness, "n1"), ["node.kubernetes.io/unschedulable:NoSchedule"]);
+    harness.modify::<Node>(&node_key("n1"), |node| node.spec.unschedulable = false);
+    harness.run_until_idle();
+    assert_eq!(taints(&harness, "n1"), [""; 0]);
 }
 
 #[test]
-fn a_kubelet_that_says_not_ready_exchanges_the_taints() {
-    let mut rig = rig();
-    ["n1", "n2"].iter().for_each(|name| add_node(&mut rig, name, "a"));
-    run(&mut rig, 5, &["n1", "n2"]);
-    run(&mut rig, 60, &["n2"]);
-    post_ready(&mut rig, "n1", false);
-    run(&mut rig, 5, &["n1", "n2"]);
+fn not_ready_status_replaces_the_unreachable_taints() {
+    let mut harness = harness();
+    ["n1", "n2"].iter().for_each(|name| add_node(&mut harness, name, "a"));
+    run(&mut harness, 5, &["n1", "n2"]);
+    run(&mut harness, 60, &["n2"]);
+    post_ready(&mut harness, "n1", false);
+    run(&mut harness, 5, &["n1", "n2"]);
     assert_eq!(
-        taints(&rig, "n1"),
+        taints(&harness, "n1"),
         ["node.kubernetes.io/not-ready:NoExecute", "node.kubernetes.io/not-ready:NoSchedule"]
     );
 }
 
 #[test]
-fn a_cache_that_lags_behind_does_not_cost_a_turn() {
-    let mut rig = rig();
-    ["n1", "n2"].iter().for_each(|name| add_node(&mut rig, name, "a"));
-    run(&mut rig, 5, &["n1", "n2"]);
-    run(&mut rig, 50, &["n2"]);
-    let now = Time(rig.now);
+fn stale_cache_does_not_waste_a_rate_limit_token() {
+    let mut harness = harness();
+    ["n1", "n2"].iter().for_each(|name| add_node(&mut harness, name, "a"));
+    run(&mut harness, 5, &["n1", "n2"]);
+    run(&mut harness, 50, &["n2"]);
+    let now = Time(harness.now);
     let key = ObjectKey::new(NS_KUBE_NODE_LEASE, "n2");
-    rig.change::<Lease>(&key, |lease| lease.spec.renew_time = Some(now));
-    rig.settle();
-    rig.watching = false;
-    rig.tick();
-    rig.pass(Span::millis(50));
-    assert_eq!(taints(&rig, "n1"), [""; 0]);
-    rig.watching = true;
-    rig.settle();
-    assert_eq!(taints(&rig, "n1").len(), 2);
+    harness.modify::<Lease>(&key, |lease| lease.spec.renew_time = Some(now));
+    harness.run_until_idle();
+    harness.watching = false;
+    harness.tick();
+    harness.advance(Span::millis(50));
+    assert_eq!(taints(&harness, "n1"), [""; 0]);
+    harness.watching = true;
+    harness.run_until_idle();
+    assert_eq!(taints(&harness, "n1").len(), 2);
 }
 
-/// Pod `p`, which may stay for 300 s, on a node `n1` that has been unreachable for about 45 s.
-fn pod_on_a_lost_node() -> Rig {
-    let mut rig = rig();
-    ["n1", "n2"].iter().for_each(|name| add_node(&mut rig, name, "a"));
-    add_pod(&mut rig, "p", "n1", Some(300));
-    run(&mut rig, 5, &["n1", "n2"]);
-    run(&mut rig, 100, &["n2"]);
-    assert_eq!(taints(&rig, "n1").len(), 2);
-    rig.said.clear();
-    rig
+/// Pod `p` with a 300 s toleration, on node `n1`, which has been unreachable for about 45 s.
+fn pod_on_unreachable_node() -> Harness {
+    let mut harness = harness();
+    ["n1", "n2"].iter().for_each(|name| add_node(&mut harness, name, "a"));
+    add_pod(&mut harness, "p", "n1", Some(300));
+    run(&mut harness, 5, &["n1", "n2"]);
+    run(&mut harness, 100, &["n2"]);
+    assert_eq!(taints(&harness, "n1").len(), 2);
+    harness.events.clear();
+    harness
 }
 
 const CANCELLING: &str = "TaintManagerEviction: Cancelling deletion of Pod default/p";
 const MARKING: &str = "TaintManagerEviction: Marking for deletion Pod default/p";
 
 #[test]
-fn a_pod_that_somebody_deletes_before_its_time_is_told_of() {
-    let mut rig = pod_on_a_lost_node();
-    rig.remove(Kind::Pod, &key("p"));
-    rig.settle();
-    assert_eq!(rig.told(), [CANCELLING]);
-    run(&mut rig, 400, &["n2"]);
-    assert_eq!(rig.told(), [CANCELLING], "nothing is left to be ended");
+fn deleting_a_pod_cancels_its_pending_eviction() {
+    let mut harness = pod_on_unreachable_node();
+    harness.remove(Kind::Pod, &key("p"));
+    harness.run_until_idle();
+    assert_eq!(harness.event_messages(), [CANCELLING]);
+    run(&mut harness, 400, &["n2"]);
+    assert_eq!(harness.event_messages(), [CANCELLING], "nothing is left to be ended");
 }
 
 #[test]
-fn a_pod_that_loses_its_toleration_goes_at_once() {
-    let mut rig = pod_on_a_lost_node();
-    rig.change::<Pod>(&key("p"), |pod| pod.spec.tolerations = [].into());
-    rig.settle();
-    assert_eq!(rig.told(), [CANCELLING, MARKING]);
+fn removing_the_toleration_evicts_the_pod_immediately() {
+    let mut harness = pod_on_unreachable_node();
+    harness.modify::<Pod>(&key("p"), |pod| pod.spec.tolerations = [].into());
+    harness.run_until_idle();
+    assert_eq!(harness.event_messages(), [CANCELLING, MARKING]);
 }
 
 #[test]
-fn a_longer_toleration_does_not_move_a_timer_that_runs() {
-    let mut rig = pod_on_a_lost_node();
-    rig.change::<Pod>(&key("p"), |pod| {
+fn longer_toleration_does_not_extend_a_running_timer() {
+    let mut harness = pod_on_unreachable_node();
+    harness.modify::<Pod>(&key("p"), |pod| {
         let longer = |toleration: &Toleration| Toleration {
             toleration_seconds: Some(3_000),
             ..toleration.clone()
         };
         pod.spec.tolerations = pod.spec.tolerations.iter().map(longer).collect();
     });
-    run(&mut rig, 300, &["n2"]);
-    assert_eq!(rig.told(), [MARKING]);
+    run(&mut harness, 300, &["n2"]);
+    assert_eq!(harness.event_messages(), [MARKING]);
 }
 
 #[test]
-fn a_pod_that_takes_its_time_to_end_gets_no_second_timer() {
-    let mut rig = pod_on_a_lost_node();
-    run(&mut rig, 300, &["n2"]);
-    assert!(rig.get::<Pod>(&key("p")).is_some_and(|pod| pod.metadata.is_terminating()));
-    post_ready(&mut rig, "n1", false);
-    run(&mut rig, 10, &["n1", "n2"]);
-    assert_eq!(taints(&rig, "n1").first().unwrap(), "node.kubernetes.io/not-ready:NoExecute");
-    rig.remove(Kind::Pod, &key("p"));
-    rig.settle();
-    assert_eq!(rig.told().iter().filter(|it| it.starts_with("Taint")).count(), 1, "{MARKING}");
+fn terminating_pod_gets_no_second_eviction_timer() {
+    let mut harness = pod_on_unreachable_node();
+    run(&mut harness, 300, &["n2"]);
+    assert!(harness.get::<Pod>(&key("p")).is_some_and(|pod| pod.metadata.is_terminating()));
+    post_ready(&mut harness, "n1", false);
+    run(&mut harness, 10, &["n1", "n2"]);
+    assert_eq!(taints(&harness, "n1").first().unwrap(), "node.kubernetes.io/not-ready:NoExecute");
+    harness.remove(Kind::Pod, &key("p"));
+    harness.run_until_idle();
+    assert_eq!(
+        harness.event_messages().iter().filter(|event| event.starts_with("Taint")).count(),
+        1,
+        "{MARKING}"
+    );
 }

@@ -1,7 +1,7 @@
 //! Builds the StatefulSet of a Prometheus or an Alertmanager.
 //!
-//! Simplified: the servers get no arguments, and no init container writes their configuration. What else
-//! could change the pods is told by [`unknown_fields`].
+//! Simplified: the servers get no arguments, and no init container writes their configuration.
+//! [`unknown_fields`] reports other fields that could affect the pods.
 //!
 //! Source: prometheus-operator/prometheus-operator:pkg/prometheus/server/statefulset.go,
 //! pkg/alertmanager/statefulset.go.
@@ -13,22 +13,22 @@ use crate::api::{Container, Kind, Object, ObjectKey, Resource as _, StatefulSet,
 use crate::controllers::controller_ref_manager::owner_reference;
 use crate::kernel::Span;
 
-/// What differs between the two servers.
-struct Server {
+/// The settings that differ between Prometheus and Alertmanager.
+struct ServerProfile {
     kind: Kind,
-    /// Of the program, its container and its folder; names of what is made begin with it.
+    /// The name of the program, container and data directory, and the prefix of generated names.
     name: &'static str,
     port: i32,
-    /// How long it may take to end \[s\].
+    /// The termination grace period in seconds.
     grace: i64,
-    /// What it asks for where nobody says.
+    /// The default memory request.
     memory: Option<&'static str>,
-    /// How the versions begin that the operator takes.
+    /// The version prefixes that the operator supports.
     majors: &'static [&'static str],
 }
 
-static SERVERS: [Server; 2] = [
-    Server {
+static SERVERS: [ServerProfile; 2] = [
+    ServerProfile {
         kind: PROMETHEUS,
         name: "prometheus",
         port: 9090,
@@ -36,7 +36,7 @@ static SERVERS: [Server; 2] = [
         memory: None,
         majors: &["2.", "3."],
     },
-    Server {
+    ServerProfile {
         kind: ALERTMANAGER,
         name: "alertmanager",
         port: 9093,
@@ -46,32 +46,35 @@ static SERVERS: [Server; 2] = [
     },
 ];
 
-/// Fields that go into the pods' spec as they are.
-const OF_PODS: &str = "affinity automountServiceAccountToken dnsConfig dnsPolicy hostNetwork \
+/// Fields copied unchanged into the pod spec.
+const POD_SPEC_FIELDS: &str = "affinity automountServiceAccountToken dnsConfig dnsPolicy hostNetwork \
     imagePullSecrets nodeSelector priorityClassName securityContext serviceAccountName \
     terminationGracePeriodSeconds tolerations topologySpreadConstraints";
-/// Fields that go into the set's spec as they are.
-const OF_SETS: &str = "minReadySeconds persistentVolumeClaimRetentionPolicy replicas";
+/// Fields copied unchanged into the StatefulSet spec.
+const SET_SPEC_FIELDS: &str = "minReadySeconds persistentVolumeClaimRetentionPolicy replicas";
 /// The other fields that are read here.
-const READ: &str = "configMaps image imagePullPolicy paused podMetadata portName resources secrets \
+const HANDLED_FIELDS: &str = "configMaps image imagePullPolicy paused podMetadata portName resources secrets \
     storage version volumeMounts volumes";
-/// Fields that only say what the servers collect and keep; so do all that end with `Selector`.
-const HARMLESS: &str = "alerting enableAdminAPI evaluationInterval externalLabels externalUrl logFormat \
+/// Fields that only affect scraping and retention, as do all fields ending in `Selector`.
+const IGNORED_FIELDS: &str = "alerting enableAdminAPI evaluationInterval externalLabels externalUrl logFormat \
     logLevel retention retentionSize routePrefix scrapeInterval scrapeTimeout serviceDiscoveryRole \
     tsdb walCompression";
 
-/// How often targets are asked where nobody says; no question may take longer.
+/// The default scrape interval, which the scrape timeout must not exceed.
 const SCRAPE_INTERVAL: &str = "30s";
-/// The annotation that gives a resource to one of several operators.
+/// The annotation that assigns a resource to one of several operators.
 const CONTROLLER_ID: &str = "operator.prometheus.io/controller-id";
-/// From what the set was made: here the generation of the custom resource.
-const INPUT: Str = arcstr::literal!("prometheus-operator-input-hash");
-/// What the container that reloads the configuration asks for and may use, where no flag says otherwise.
+/// Identifies the StatefulSet's inputs. Here it holds the custom resource's generation.
+const INPUT_HASH_ANNOTATION: Str = arcstr::literal!("prometheus-operator-input-hash");
+/// The default requests and limits of the config reloader container.
 /// Source: same repository, cmd/operator/main.go `defaultReloaderCPU`, `defaultReloaderMemory`.
-const RELOADER: [(&str, &str); 2] = [("cpu", "10m"), ("memory", "50Mi")];
+const RELOADER_RESOURCES: [(&str, &str); 2] = [("cpu", "10m"), ("memory", "50Mi")];
 
-fn server(kind: Kind) -> &'static Server {
-    SERVERS.iter().find(|own| own.kind == kind).expect("only the operator's kinds are asked about")
+fn server(kind: Kind) -> &'static ServerProfile {
+    SERVERS
+        .iter()
+        .find(|server| server.kind == kind)
+        .expect("only the operator's kinds are asked about")
 }
 
 /// Namespace and name of the set of a custom resource.
@@ -83,19 +86,23 @@ pub fn key(owner: &Object) -> ObjectKey {
 
 /// Kind and name of the custom resource whose set has this name.
 pub(super) fn owner_of(set: &str) -> Option<(Kind, &str)> {
-    SERVERS.iter().find_map(|own| Some((own.kind, set.strip_prefix(own.name)?.strip_prefix('-')?)))
+    SERVERS
+        .iter()
+        .find_map(|server| Some((server.kind, set.strip_prefix(server.name)?.strip_prefix('-')?)))
 }
 
-/// Whether a set is not what its custom resource says. One that a real operator has made, in a cluster that
-/// was there before, stays as it is until the resource changes: its status tells what that operator has seen.
-pub(super) fn is_behind(known: &StatefulSet, wanted: &StatefulSet, owner: &Object) -> bool {
+/// Whether the StatefulSet differs from its custom resource. One imported from a real cluster is kept until
+/// the resource's generation differs from its `observedGeneration`.
+pub(super) fn needs_update(existing: &StatefulSet, desired: &StatefulSet, owner: &Object) -> bool {
     let meta = owner.meta();
-    let is_own = known.metadata.controller().is_some_and(|own| own.uid == meta.uid);
-    let seen = meta.rest.at("/status/conditions/0/observedGeneration").and_then(Value::as_i64);
-    let is_made = known.metadata.annotations.get(&INPUT) == wanted.metadata.annotations.get(&INPUT);
-    !is_own
-        || !is_made && seen != Some(meta.generation)
-        || known.spec.replicas != wanted.spec.replicas
+    let is_owned =
+        existing.metadata.controller().is_some_and(|reference| reference.uid == meta.uid);
+    let observed = meta.rest.at("/status/conditions/0/observedGeneration").and_then(Value::as_i64);
+    let same_input = existing.metadata.annotations.get(&INPUT_HASH_ANNOTATION)
+        == desired.metadata.annotations.get(&INPUT_HASH_ANNOTATION);
+    !is_owned
+        || !same_input && observed != Some(meta.generation)
+        || existing.spec.replicas != desired.spec.replicas
 }
 
 fn spec_of(owner: &Object) -> Map<String, Value> {
@@ -103,33 +110,37 @@ fn spec_of(owner: &Object) -> Map<String, Value> {
     spec.cloned().unwrap_or_default()
 }
 
-/// The fields of a Prometheus or an Alertmanager by which the real operator could make other pods, or none:
-/// those that nobody reads here, and values that it may refuse.
+/// The fields for which the real operator might create different pods or none: unsupported fields, and values
+/// that it may reject.
 #[must_use]
 pub fn unknown_fields(owner: &Object) -> Vec<String> {
     let is_known = |field: &str| {
-        let mut known =
-            [OF_PODS, OF_SETS, READ, HARMLESS].into_iter().flat_map(str::split_whitespace);
-        field.ends_with("Selector") || known.any(|own| own == field)
+        let mut fields = [POD_SPEC_FIELDS, SET_SPEC_FIELDS, HANDLED_FIELDS, IGNORED_FIELDS]
+            .into_iter()
+            .flat_map(str::split_whitespace);
+        field.ends_with("Selector") || fields.any(|name| name == field)
     };
-    let says_nothing = |field: &str, value: &Value| {
+    let is_default = |field: &str, value: &Value| {
         [json!(false), json!(""), json!([]), json!({})].contains(value)
             || field == "shards" && *value == 1
     };
     let spec = spec_of(owner);
     let unknown =
-        spec.iter().filter(|(field, value)| !is_known(field) && !says_nothing(field, value));
+        spec.iter().filter(|(field, value)| !is_known(field) && !is_default(field, value));
     let mut fields: Vec<String> = unknown.map(|(field, _)| format!("spec.{field}")).collect();
-    let text = |field: &str| spec.get(field).and_then(Value::as_str).filter(|own| !own.is_empty());
+    let text =
+        |field: &str| spec.get(field).and_then(Value::as_str).filter(|value| !value.is_empty());
     let majors = server(owner.kind()).majors;
-    if text("version")
-        .is_some_and(|own| !majors.iter().any(|it| own.trim_start_matches('v').starts_with(it)))
-    {
+    if text("version").is_some_and(|version| {
+        !majors.iter().any(|major| version.trim_start_matches('v').starts_with(major))
+    }) {
         fields.push("spec.version".to_owned());
     }
     let span = |text: &str| text.parse::<Span>().ok();
     let interval = span(text("scrapeInterval").unwrap_or(SCRAPE_INTERVAL));
-    if text("scrapeTimeout").is_some_and(|own| span(own).is_none_or(|own| Some(own) > interval)) {
+    if text("scrapeTimeout")
+        .is_some_and(|timeout| span(timeout).is_none_or(|timeout| Some(timeout) > interval))
+    {
         fields.push("spec.scrapeTimeout".to_owned());
     }
     if owner.meta().annotations.get(CONTROLLER_ID).is_some() {
@@ -138,8 +149,8 @@ pub fn unknown_fields(owner: &Object) -> Vec<String> {
     fields
 }
 
-/// What `operator` makes of a Prometheus or an Alertmanager; none while that is paused, or when its fields
-/// do not have the shape of those of a pod.
+/// Builds the StatefulSet. Returns `None` if the resource is paused or its fields do not form a valid pod
+/// spec.
 #[must_use]
 pub fn stateful_set(owner: &Object, operator: &Container) -> Option<StatefulSet> {
     let (server, meta, spec) = (server(owner.kind()), owner.meta(), Value::Object(spec_of(owner)));
@@ -160,14 +171,14 @@ pub fn stateful_set(owner: &Object, operator: &Container) -> Option<StatefulSet>
     let mut labels = spec["podMetadata"]["labels"].as_object().cloned().unwrap_or_default();
     labels.extend(selector.as_object().cloned().unwrap_or_default());
     let ObjectKey { namespace, name } = key(owner);
-    let (data, mut volumes, claims) = storage(&spec["storage"], &format!("{name}-db"));
-    volumes.extend(more_volumes(&spec));
+    let (data, mut volumes, claims) = data_storage(&spec["storage"], &format!("{name}-db"));
+    volumes.extend(extra_volumes(&spec));
     let mut pod = json!({
-        "containers": [container(server, &spec, &data), reloader(operator)],
+        "containers": [server_container(server, &spec, &data), reloader_container(operator)],
         "volumes": volumes,
         "terminationGracePeriodSeconds": server.grace,
     });
-    copy(OF_PODS, &spec, &mut pod);
+    copy_fields(POD_SPEC_FIELDS, &spec, &mut pod);
     let mut set = json!({
         "replicas": 1,
         "serviceName": format!("{}-operated", server.name),
@@ -176,32 +187,33 @@ pub fn stateful_set(owner: &Object, operator: &Container) -> Option<StatefulSet>
         "template": {"metadata": {"labels": labels}, "spec": pod},
         "volumeClaimTemplates": claims,
     });
-    copy(OF_SETS, &spec, &mut set);
+    copy_fields(SET_SPEC_FIELDS, &spec, &mut set);
     let json = json!({"metadata": {"name": name, "namespace": namespace}, "spec": set});
     let object = Object::from_json(Kind::StatefulSet, json).ok()?;
     let mut set = StatefulSet::clone(StatefulSet::of(&object)?);
     set.metadata.labels = meta.labels.clone();
-    set.metadata.annotations = set.metadata.annotations.with(INPUT, meta.generation.to_string());
+    set.metadata.annotations =
+        set.metadata.annotations.with(INPUT_HASH_ANNOTATION, meta.generation.to_string());
     set.metadata.owner_references = vec![owner_reference(owner.kind(), meta)].into();
     Some(set)
 }
 
-fn copy(fields: &str, from: &Value, to: &mut Value) {
+fn copy_fields(fields: &str, from: &Value, to: &mut Value) {
     for field in fields.split_whitespace().filter(|field| !from[field].is_null()) {
         to[field] = from[field].clone();
     }
 }
 
-/// The name of the volume for the data, and the volumes or the templates of claims that bring it.
-fn storage(storage: &Value, usual: &str) -> (String, Vec<Value>, Vec<Value>) {
-    let source = ["emptyDir", "ephemeral"].into_iter().find(|own| !storage[own].is_null());
+/// The data volume's name, and the volumes or claim templates that provide it.
+fn data_storage(storage: &Value, default: &str) -> (String, Vec<Value>, Vec<Value>) {
+    let source = ["emptyDir", "ephemeral"].into_iter().find(|field| !storage[field].is_null());
     let claim = &storage["volumeClaimTemplate"];
     if source.is_some() || storage.is_null() {
         let (field, source) =
-            source.map_or(("emptyDir", json!({})), |own| (own, storage[own].clone()));
-        return (usual.to_owned(), vec![json!({"name": usual, field: source})], Vec::new());
+            source.map_or(("emptyDir", json!({})), |field| (field, storage[field].clone()));
+        return (default.to_owned(), vec![json!({"name": default, field: source})], Vec::new());
     }
-    let name = claim["metadata"]["name"].as_str().unwrap_or(usual);
+    let name = claim["metadata"]["name"].as_str().unwrap_or(default);
     let mut spec = claim["spec"].as_object().cloned().unwrap_or_default();
     spec.entry("accessModes").or_insert(json!(["ReadWriteOnce"]));
     (name.to_owned(), Vec::new(), vec![json!({"metadata": {"name": name}, "spec": spec})])
@@ -211,74 +223,74 @@ fn items<'s>(spec: &'s Value, field: &str) -> &'s [Value] {
     spec[field].as_array().map_or(&[], Vec::as_slice)
 }
 
-/// The volumes that the custom resource names: no pod starts without them.
-fn more_volumes(spec: &Value) -> Vec<Value> {
+/// The volumes, Secrets and ConfigMaps listed in the custom resource. Pods cannot start without them.
+fn extra_volumes(spec: &Value) -> Vec<Value> {
     let named = |field| items(spec, field).iter().filter_map(Value::as_str);
     let label = |start: &str, name: &str| {
-        let whole: String = format!("{start}-{name}").replace('.', "-").chars().take(63).collect();
-        whole.trim_end_matches('-').to_owned()
+        let full: String = format!("{start}-{name}").replace('.', "-").chars().take(63).collect();
+        full.trim_end_matches('-').to_owned()
     };
-    let secret = |own| json!({"name": label("secret", own), "secret": {"secretName": own}});
-    let map = |own| json!({"name": label("configmap", own), "configMap": {"name": own}});
-    let own = items(spec, "volumes").iter().cloned();
-    own.chain(named("secrets").map(secret)).chain(named("configMaps").map(map)).collect()
+    let secret = |name| json!({"name": label("secret", name), "secret": {"secretName": name}});
+    let map = |name| json!({"name": label("configmap", name), "configMap": {"name": name}});
+    let volumes = items(spec, "volumes").iter().cloned();
+    volumes.chain(named("secrets").map(secret)).chain(named("configMaps").map(map)).collect()
 }
 
-fn container(server: &Server, spec: &Value, data: &str) -> Value {
-    let text = |field: &str| spec[field].as_str().filter(|own| !own.is_empty());
-    let version = text("version").map(|own| format!(":v{}", own.trim_start_matches('v')));
-    let usual = format!("prometheus/{}{}", server.name, version.unwrap_or_default());
+fn server_container(server: &ServerProfile, spec: &Value, data: &str) -> Value {
+    let text = |field: &str| spec[field].as_str().filter(|value| !value.is_empty());
+    let version = text("version").map(|version| format!(":v{}", version.trim_start_matches('v')));
+    let default = format!("prometheus/{}{}", server.name, version.unwrap_or_default());
     let port = text("portName").unwrap_or("web");
-    let folder = |volume: &Value| {
+    let mount = |volume: &Value| {
         let name = volume["name"].as_str().unwrap_or_default();
         json!({"name": name, "mountPath": format!("/etc/{}/{name}", server.name)})
     };
-    let named = more_volumes(spec);
+    let named = extra_volumes(spec);
     let mut mounts = vec![json!({"name": data, "mountPath": format!("/{}", server.name)})];
     mounts.extend(items(spec, "volumeMounts").iter().cloned());
-    mounts.extend(named.iter().skip(items(spec, "volumes").len()).map(folder));
-    let mut own = json!({
+    mounts.extend(named.iter().skip(items(spec, "volumes").len()).map(mount));
+    let mut container = json!({
         "name": server.name,
-        "image": text("image").unwrap_or(&usual),
+        "image": text("image").unwrap_or(&default),
         "ports": [{"name": port, "containerPort": server.port}],
         "readinessProbe": {"httpGet": {"path": "/-/ready", "port": port}, "periodSeconds": 5},
         "volumeMounts": mounts,
-        "securityContext": confined(),
+        "securityContext": restricted_security_context(),
     });
-    copy("imagePullPolicy resources", spec, &mut own);
-    let can_ask = |own: &Value| own.is_null() || own.is_object();
+    copy_fields("imagePullPolicy resources", spec, &mut container);
+    let is_settable = |value: &Value| value.is_null() || value.is_object();
     if let Some(memory) = server.memory
-        && can_ask(&own["resources"])
-        && can_ask(&own["resources"]["requests"])
-        && own["resources"]["requests"]["memory"].is_null()
+        && is_settable(&container["resources"])
+        && is_settable(&container["resources"]["requests"])
+        && container["resources"]["requests"]["memory"].is_null()
     {
-        own["resources"]["requests"]["memory"] = json!(memory);
+        container["resources"]["requests"]["memory"] = json!(memory);
     }
-    own
+    container
 }
 
-/// The container that tells the server when its configuration has changed.
-fn reloader(operator: &Container) -> Value {
+/// The sidecar that reloads the server when its configuration changes.
+fn reloader_container(operator: &Container) -> Value {
     let flag = |name: &str| {
         let start = format!("--{name}=");
-        operator.args.iter().find_map(|own| own.strip_prefix(start.as_str()))
+        operator.args.iter().find_map(|arg| arg.strip_prefix(start.as_str()))
     };
     let amounts = |bound: &str| -> Map<String, Value> {
-        let amount = |(resource, usual): (&str, &str)| {
-            let amount = flag(&format!("config-reloader-{resource}-{bound}")).unwrap_or(usual);
+        let amount = |(resource, default): (&str, &str)| {
+            let amount = flag(&format!("config-reloader-{resource}-{bound}")).unwrap_or(default);
             (amount != "0").then(|| (resource.to_owned(), json!(amount)))
         };
-        RELOADER.into_iter().filter_map(amount).collect()
+        RELOADER_RESOURCES.into_iter().filter_map(amount).collect()
     };
     json!({
         "name": "config-reloader",
         "image": flag("prometheus-config-reloader").unwrap_or("prometheus-operator/prometheus-config-reloader"),
         "ports": [{"name": "reloader-web", "containerPort": 8080}],
         "resources": {"requests": amounts("request"), "limits": amounts("limit")},
-        "securityContext": confined(),
+        "securityContext": restricted_security_context(),
     })
 }
 
-fn confined() -> Value {
+fn restricted_security_context() -> Value {
     json!({"allowPrivilegeEscalation": false, "readOnlyRootFilesystem": true, "capabilities": {"drop": ["ALL"]}})
 }

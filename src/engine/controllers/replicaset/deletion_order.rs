@@ -12,39 +12,40 @@ use crate::api::well_known_constants::READY;
 use crate::api::{Pod, PodPhase, Str, Time};
 use crate::kernel::OrderedMap;
 
-/// Annotation: the higher the number, the later the pod goes; 0 when missing or unreadable.
+#[doc(hidden)]
+pub use crate::aliases::controllers_replicaset_deletion_order::*;
+
+/// Pods with a higher cost are deleted later. A missing or invalid value counts as 0.
 pub const ANNOTATION_DELETION_COST: Str =
     arcstr::literal!("controller.kubernetes.io/pod-deletion-cost");
 
-/// The moment and the switches of one ranking.
+/// The current time and the feature gates that determine the deletion order.
 #[derive(Clone, Copy, Debug)]
-pub struct Ranking {
-    /// Ages are measured from here.
+pub struct DeletionOrder {
     pub now: Time,
-    /// Feature gate PodDeletionCost (on since 1.22): whether the annotation counts.
+    /// Feature gate PodDeletionCost (on since 1.22): whether the annotation is honored.
     pub deletion_cost: bool,
-    /// Feature gate LogarithmicScaleDown (on since 1.22): whether ages are compared in buckets
-    /// of powers of two, so that pods of about the same age go in no particular order.
+    /// Feature gate LogarithmicScaleDown (on since 1.22): whether ages are compared in power-of-two buckets,
+    /// so that similar ages tie.
     pub logarithmic: bool,
 }
 
 /// A pod with its rank: how many related pods run on its node.
-pub type Ranked = (Arc<Pod>, usize);
+pub type RankedPod = (Arc<Pod>, usize);
 
-impl Ranking {
-    /// The ranking at `now` with the gates as they stand by default.
+impl DeletionOrder {
+    /// The order at `now` with the default feature gates.
     #[must_use]
     pub const fn at(now: Time) -> Self {
-        Ranking { now, deletion_cost: true, logarithmic: true }
+        DeletionOrder { now, deletion_cost: true, logarithmic: true }
     }
 
-    /// `Less` when `a` is deleted before `b`; `Equal` when there is nothing to choose.
+    /// `Less` if `a` should be deleted before `b`.
     ///
-    /// In this order: no node before a node; pending, unknown, running; not ready before ready;
-    /// low deletion cost; many relatives on the node; ready for a short time; many restarts;
-    /// young.
+    /// Criteria in order: unscheduled; Pending, Unknown, then Running; not ready; lower deletion cost; more
+    /// related pods on the node; more recently ready; more restarts; newer.
     #[must_use]
-    pub fn compare(&self, a: &Ranked, b: &Ranked) -> Ordering {
+    pub fn compare(&self, a: &RankedPod, b: &RankedPod) -> Ordering {
         let ((a, rank_a), (b, rank_b)) = (a, b);
         let both_ready = a.is_ready() && b.is_ready();
         let cost = |pod| if self.deletion_cost { deletion_cost(pod) } else { 0 };
@@ -58,14 +59,14 @@ impl Ranking {
                 true => self.younger_first((a, ready_time(a)), (b, ready_time(b))),
                 false => Ordering::Equal,
             })
-            .then_with(|| Reverse(restarts(a)).cmp(&Reverse(restarts(b))))
+            .then_with(|| Reverse(max_restarts(a)).cmp(&Reverse(max_restarts(b))))
             .then_with(|| {
                 let created = |pod: &Pod| pod.metadata.creation_timestamp;
                 self.younger_first((a, created(a)), (b, created(b)))
             })
     }
 
-    /// A missing time goes first, then the younger one; about the same age: by uid.
+    /// A missing time sorts first, then the more recent one. Times in the same bucket are ordered by UID.
     fn younger_first(&self, a: (&Pod, Option<Time>), b: (&Pod, Option<Time>)) -> Ordering {
         match (a.1, b.1) {
             (Some(time_a), Some(time_b)) if time_a == time_b => Ordering::Equal,
@@ -78,7 +79,7 @@ impl Ranking {
         }
     }
 
-    /// The whole part of log2 of the age \[ns\]; none for no age.
+    /// The integer log2 of the age in nanoseconds, or `None` for zero.
     fn age_bucket(&self, since: Time) -> Option<u32> {
         self.now.0.since(since.0).as_nanos().checked_ilog2()
     }
@@ -96,47 +97,48 @@ fn phase_order(pod: &Pod) -> u8 {
     }
 }
 
-/// The number in the annotation; 0 when it is missing or no whole number of 32 bits.
+/// The annotation's value, or 0 if it is missing or not an `i32`.
 #[must_use]
 pub fn deletion_cost(pod: &Pod) -> i32 {
     let text = pod.metadata.annotations.get(&ANNOTATION_DELETION_COST);
-    // As upstream reads it: "+1" and "01" are not numbers here.
-    let plain = |text: &&Str| *text == "0" || text.starts_with(|c| matches!(c, '-' | '1'..='9'));
-    text.filter(plain).and_then(|text| text.parse().ok()).unwrap_or(0)
+    // Like upstream, reject "+1" and "01".
+    let is_canonical =
+        |text: &&Str| *text == "0" || text.starts_with(|c| matches!(c, '-' | '1'..='9'));
+    text.filter(is_canonical).and_then(|text| text.parse().ok()).unwrap_or(0)
 }
 
-/// Since when the pod is ready, when it is.
+/// The last transition time of the Ready condition.
 fn ready_time(pod: &Pod) -> Option<Time> {
     pod.status.conditions.get(&READY).and_then(|ready| ready.last_transition_time)
 }
 
-/// The most restarts of any container, and of any sidecar.
-fn restarts(pod: &Pod) -> (i32, i32) {
-    let of_container =
+/// The highest restart count among containers and among sidecars.
+fn max_restarts(pod: &Pod) -> (i32, i32) {
+    let container_max =
         pod.status.container_statuses.iter().map(|status| status.restart_count).max();
     let is_sidecar = |name: &Str| {
         pod.spec.init_containers.iter().any(|container| {
             container.name == *name && container.restart_policy == Some(RestartPolicy::Always)
         })
     };
-    let of_sidecar = pod
+    let sidecar_max = pod
         .status
         .init_container_statuses
         .iter()
         .filter(|status| is_sidecar(&status.name))
         .map(|status| status.restart_count)
         .max();
-    (of_container.unwrap_or(0), of_sidecar.unwrap_or(0))
+    (container_max.unwrap_or(0), sidecar_max.unwrap_or(0))
 }
 
-/// The first `count` of `pods` in the order of deletion. `related` are the pods of all
-/// ReplicaSets with the same owner: a node with many of them can spare one more easily.
+/// The first `count` pods in deletion order. `related` holds the pods of all ReplicaSets with the same owner;
+/// nodes with many of them are preferred.
 #[must_use]
 pub fn pods_to_delete<'a>(
     pods: &[Arc<Pod>],
     related: impl Iterator<Item = &'a Arc<Pod>>,
     count: usize,
-    ranking: Ranking,
+    ranking: DeletionOrder,
 ) -> Vec<Arc<Pod>> {
     if count >= pods.len() {
         return pods.to_vec();
@@ -146,42 +148,41 @@ pub fn pods_to_delete<'a>(
         *on_node.entry(&pod.spec.node_name).or_default() += 1;
     }
     let rank = |pod: &Arc<Pod>| on_node.get(&pod.spec.node_name).copied().unwrap_or(0);
-    let candidate = |pod: &Arc<Pod>| Candidate { pod: (pod.clone(), rank(pod)), ranking };
-    let mut heap: BinaryHeap<Candidate> = pods.iter().map(candidate).collect();
+    let candidate = |pod: &Arc<Pod>| DeletionCandidate { pod: (pod.clone(), rank(pod)), ranking };
+    let mut heap: BinaryHeap<DeletionCandidate> = pods.iter().map(candidate).collect();
     std::iter::from_fn(|| heap.pop()).take(count).map(|first| first.pod.0).collect()
 }
 
-/// A pod in the heap; the greatest one goes first.
+/// A heap entry; the greatest is deleted first.
 ///
-/// Among pods of about the same age upstream's comparison can run in a circle (equal times fall
-/// through to restarts, others to the uid). Go's sort takes that; a heap does too, while
-/// `sort_by` may panic.
-struct Candidate {
-    pod: Ranked,
-    ranking: Ranking,
+/// Upstream's comparison is not transitive for pods of similar age (equal times fall through to restarts,
+/// others to the UID). Go's sort and a heap tolerate that, but `sort_by` may panic.
+struct DeletionCandidate {
+    pod: RankedPod,
+    ranking: DeletionOrder,
 }
 
-impl Ord for Candidate {
+impl Ord for DeletionCandidate {
     fn cmp(&self, other: &Self) -> Ordering {
         self.ranking.compare(&other.pod, &self.pod)
     }
 }
 
-impl PartialOrd for Candidate {
+impl PartialOrd for DeletionCandidate {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl PartialEq for Candidate {
+impl PartialEq for DeletionCandidate {
     fn eq(&self, other: &Self) -> bool {
         self.cmp(other).is_eq()
     }
 }
 
-impl Eq for Candidate {}
+impl Eq for DeletionCandidate {}
 
-/// Whether the pod counts: it has not ended and is not being deleted.
+/// Whether the pod is neither terminated nor terminating.
 #[must_use]
 pub fn is_active(pod: &Pod) -> bool {
     !pod.is_terminal() && !pod.metadata.is_terminating()

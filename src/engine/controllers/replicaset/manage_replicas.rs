@@ -1,7 +1,7 @@
 //! Creates missing pods and deletes surplus ones.
 //!
-//! Pods are made in batches of 1, 2, 4, 8 …: when the first one is refused (a quota, an admission
-//! rule), the others would be too, and the API server is spared the storm.
+//! Pods are created in batches of 1, 2, 4, 8 and so on. If a quota or admission rule rejects the first, the
+//! rest would fail too, so they are not sent.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/replicaset/replica_set.go (`manageReplicas`,
 //! `slowStartBatch`) and pkg/controller/controller_utils.go (`RealPodControl`).
@@ -12,125 +12,136 @@ use crate::api::{Kind, ObjectKey, ObjectMeta, Pod, ReplicaSet, Resource};
 use crate::wire::api::{ApiCall, DeleteOptions, Status, StatusReason};
 
 use super::super::controller_ref_manager::owner_reference;
-use super::super::controller_trait::{Answer, Plan, View, Voice};
-use super::super::pod_control::{creations, deletions};
-use super::deletion_order::{Ranking, pods_to_delete};
-use super::{Phase, ReplicaSetController, Replicated, SyncState};
+use super::super::controller_trait::{CallResult, ControllerView, EventBuilder, ReconcilePlan};
+use super::super::pod_control::{record_pod_creations, record_pod_deletions};
+use super::deletion_order::{DeletionOrder, pods_to_delete};
+use super::{ReplicaSetController, ReplicaSetLike, ReplicaSetPhase, ReplicaSetSync};
 
-/// Most pods that one look makes or deletes.
+/// The maximum number of pods that one sync creates or deletes.
 /// Source: kubernetes/kubernetes:pkg/controller/replicaset/replica_set.go `BurstReplicas`.
 pub(super) const BURST_REPLICAS: usize = 500;
 /// Size of the first batch.
 /// Source: kubernetes/kubernetes:pkg/controller/controller_utils.go `SlowStartInitialBatchSize`.
 pub(super) const SLOW_START_INITIAL_BATCH_SIZE: usize = 1;
 
-/// Pods that are being made.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Batch {
-    /// Of this batch.
+pub(super) struct SlowStartBatch {
     size: usize,
-    /// Of later ones.
-    left: usize,
+    /// The number of pods left for later batches.
+    remaining: usize,
 }
 
-impl<O: Replicated> ReplicaSetController<O> {
-    /// Makes or deletes what differs; then the status.
-    pub(super) fn manage(&mut self, view: &View<'_>, look: SyncState) -> Plan<SyncState> {
-        let have = look.pods.counts(&look.rs, view.now).replicas;
-        let have = usize::try_from(have).unwrap_or(0);
-        let want = usize::try_from(look.rs.spec.replicas).unwrap_or(0);
-        if !look.may_manage || have == want {
-            return Self::report(view, look, false);
+impl<O: ReplicaSetLike> ReplicaSetController<O> {
+    /// Creates or deletes pods to match the replica count, then updates the status.
+    pub(super) fn manage_replicas(
+        &mut self,
+        view: &ControllerView<'_>,
+        sync: ReplicaSetSync,
+    ) -> ReconcilePlan<ReplicaSetSync> {
+        let current = sync.pods.counts(&sync.rs, view.now).replicas;
+        let current = usize::try_from(current).unwrap_or(0);
+        let desired = usize::try_from(sync.rs.spec.replicas).unwrap_or(0);
+        if !sync.may_manage || current == desired {
+            return Self::update_status(view, sync, false);
         }
-        let key = look.rs.key();
-        if have < want {
-            let count = (want - have).min(BURST_REPLICAS);
+        let key = sync.rs.key();
+        if current < desired {
+            let count = (desired - current).min(BURST_REPLICAS);
             self.expectations.expect_creations(&key, count, view.now);
             let size = SLOW_START_INITIAL_BATCH_SIZE.min(count);
-            Self::create(look, Batch { size, left: count - size })
+            Self::create_batch(sync, SlowStartBatch { size, remaining: count - size })
         } else {
-            self.delete(view, look, (have - want).min(BURST_REPLICAS))
+            self.delete_pods(view, sync, (current - desired).min(BURST_REPLICAS))
         }
     }
 
-    fn create(mut look: SyncState, batch: Batch) -> Plan<SyncState> {
-        let call = ApiCall::Create { object: pod_from_template(O::KIND, &look.rs).into() };
-        look.doing = Phase::Create(batch);
-        Plan::then(vec![call; batch.size], look)
+    fn create_batch(
+        mut sync: ReplicaSetSync,
+        batch: SlowStartBatch,
+    ) -> ReconcilePlan<ReplicaSetSync> {
+        let call = ApiCall::Create { object: pod_from_template(O::KIND, &sync.rs).into() };
+        sync.phase = ReplicaSetPhase::Create(batch);
+        ReconcilePlan::then(vec![call; batch.size], sync)
     }
 
-    pub(super) fn created(
+    pub(super) fn on_pods_created(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         key: &ObjectKey,
-        (mut look, batch): (SyncState, Batch),
-        answers: Vec<Answer>,
-    ) -> Plan<SyncState> {
-        let mut voice = Voice::about(O::KIND, &look.rs.metadata);
-        let refused = creations(&mut voice, &answers);
-        look.failed(&refused);
-        let missing = refused.len();
+        (mut sync, batch): (ReplicaSetSync, SlowStartBatch),
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<ReplicaSetSync> {
+        let mut events = EventBuilder::about(O::KIND, &sync.rs.metadata);
+        let errors = record_pod_creations(&mut events, &answers);
+        sync.record_failure(&errors);
+        let missing = errors.len();
         if missing > 0 {
-            // The informer will show neither these nor the ones that were not tried.
-            self.expectations.creations_observed(key, missing + batch.left);
+            // The informer will never report the failed or skipped creations.
+            self.expectations.creations_observed(key, missing + batch.remaining);
         }
-        if missing > 0 || batch.left == 0 {
-            return Self::report(view, look, false).saying(voice.said);
+        if missing > 0 || batch.remaining == 0 {
+            return Self::update_status(view, sync, false).saying(events.said);
         }
-        let size = (batch.size * 2).min(batch.left);
-        Self::create(look, Batch { size, left: batch.left - size }).saying(voice.said)
+        let size = (batch.size * 2).min(batch.remaining);
+        Self::create_batch(sync, SlowStartBatch { size, remaining: batch.remaining - size })
+            .saying(events.said)
     }
 
-    fn delete(&mut self, view: &View<'_>, mut look: SyncState, count: usize) -> Plan<SyncState> {
-        let ranking = Ranking::at(view.now);
-        let related = related_sets(view, &look.rs);
+    fn delete_pods(
+        &mut self,
+        view: &ControllerView<'_>,
+        mut sync: ReplicaSetSync,
+        count: usize,
+    ) -> ReconcilePlan<ReplicaSetSync> {
+        let ranking = DeletionOrder::at(view.now);
+        let related = related_sets(view, &sync.rs);
         let related =
             related.iter().flat_map(|rs| view.caches.controlled_by::<Pod>(rs.metadata.uid));
-        let pods = pods_to_delete(look.pods.listed(), related, count, ranking);
+        let pods = pods_to_delete(sync.pods.listed(), related, count, ranking);
         let uids = pods.iter().map(|pod| pod.metadata.uid);
-        self.expectations.expect_deletions(&look.rs.key(), uids, view.now);
+        self.expectations.expect_deletions(&sync.rs.key(), uids, view.now);
         let delete = |pod: &Arc<Pod>| ApiCall::Delete {
             kind: Kind::Pod,
             key: pod.key(),
             options: DeleteOptions::default(),
         };
         let calls = pods.iter().map(delete).collect();
-        look.doing = Phase::Delete(pods);
-        Plan::then(calls, look)
+        sync.phase = ReplicaSetPhase::Delete(pods);
+        ReconcilePlan::then(calls, sync)
     }
 
-    pub(super) fn deleted(
+    pub(super) fn on_pods_deleted(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         key: &ObjectKey,
-        (mut look, pods): (SyncState, Vec<Arc<Pod>>),
-        answers: Vec<Answer>,
-    ) -> Plan<SyncState> {
-        let mut voice = Voice::about(O::KIND, &look.rs.metadata);
+        (mut sync, pods): (ReplicaSetSync, Vec<Arc<Pod>>),
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<ReplicaSetSync> {
+        let mut events = EventBuilder::about(O::KIND, &sync.rs.metadata);
         let expectations = (&mut self.expectations, key);
-        look.failed(&deletions(&mut voice, expectations, &pods, &answers));
-        Self::report(view, look, false).saying(voice.said)
+        sync.record_failure(&record_pod_deletions(&mut events, expectations, &pods, &answers));
+        Self::update_status(view, sync, false).saying(events.said)
     }
 }
 
-impl SyncState {
-    /// Keeps the first refusal: the status tells it.
-    fn failed(&mut self, refused: &[&Status]) {
-        if let Some(first) = refused.first() {
+impl ReplicaSetSync {
+    /// Keeps the first error for the ReplicaFailure condition.
+    fn record_failure(&mut self, errors: &[&Status]) {
+        if let Some(first) = errors.first() {
             self.failure.get_or_insert_with(|| first.message.clone());
         }
     }
 }
 
-/// The ReplicaSets of the same Deployment, this one among them.
-fn related_sets(view: &View<'_>, rs: &Arc<ReplicaSet>) -> Vec<Arc<ReplicaSet>> {
+/// The ReplicaSets of the same Deployment, including this one.
+fn related_sets(view: &ControllerView<'_>, rs: &Arc<ReplicaSet>) -> Vec<Arc<ReplicaSet>> {
     match rs.metadata.controller() {
         Some(owner) => view.caches.controlled_by::<ReplicaSet>(owner.uid).cloned().collect(),
         None => vec![rs.clone()],
     }
 }
 
-/// A pod as the template says, with the ReplicaSet (or what stands for one) as its controller.
+/// Builds a pod from the template, controlled by the ReplicaSet or ReplicationController.
 #[must_use]
 pub fn pod_from_template(kind: Kind, rs: &ReplicaSet) -> Pod {
     let template = &rs.spec.template;
@@ -147,8 +158,7 @@ pub fn pod_from_template(kind: Kind, rs: &ReplicaSet) -> Pod {
 
 /// Whether the API server refused because the namespace is being deleted.
 ///
-/// Simplified: upstream marks the refusal with the cause `NamespaceTerminating`; here its
-/// sentence tells.
+/// Simplified: matches the message; upstream checks the status cause `NamespaceTerminating`.
 #[must_use]
 pub fn is_namespace_terminating(status: &Status) -> bool {
     status.reason == StatusReason::Forbidden

@@ -1,11 +1,10 @@
 //! ReplicaSet controller: maintains exactly the desired number of pods.
 //!
-//! One look at a ReplicaSet: claim pods, make or delete what differs, count, report. What was made
-//! or deleted and is not yet seen in the cache is *expected*; until it is seen nothing more is
-//! made or deleted.
+//! A sync claims pods, creates or deletes the difference, and updates the status. Creations and deletions are
+//! recorded as expectations, and no more are made until the cache shows them.
 //!
-//! Soft state: the expectations. A restarted controller has none, looks at a fresh list, and at
-//! worst makes a pod too many that it deletes again.
+//! Soft state: the expectations. After a restart the controller at worst creates an extra pod and deletes it
+//! again.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -19,7 +18,7 @@
 mod manage_replicas;
 mod replication_controller;
 pub use manage_replicas::{is_namespace_terminating, pod_from_template};
-pub use replication_controller::Replicated;
+pub use replication_controller::ReplicaSetLike;
 pub mod deletion_order;
 pub mod status;
 
@@ -34,86 +33,83 @@ use std::sync::Arc;
 use crate::api::well_known_constants::READY;
 use crate::api::{Kind, Object, ObjectKey, Pod, ReplicaSet, Resource, Str, Time};
 use crate::kernel::Span;
-use crate::wire::api::{ApiCall, Part};
+use crate::wire::api::{ApiCall, ObjectPart};
 
 use super::config::Config;
-use super::controller_ref_manager::{Claims, claim};
+use super::controller_ref_manager::{OwnershipClaims, claim_objects};
 use super::controller_trait::{
-    Answer, Controller, Next, Plan, Queue, View, answered_object, is_failure,
+    CallResult, Controller, ControllerView, NextStep, QueueHandle, ReconcilePlan, is_failure,
+    response_object,
 };
 use super::expectations::Expectations;
-use super::informers::Change;
+use super::informers::InformerEvent;
 use super::pod_control::owner_of;
 
 use deletion_order::is_active;
-use manage_replicas::Batch;
-use status::Counts;
+use manage_replicas::SlowStartBatch;
+use status::ReplicaCounts;
 
-/// The ReplicaSet controller; with another kind, the controller of that one.
+/// The ReplicaSet controller. `O` makes it serve ReplicationControllers too.
 #[derive(Clone, Debug)]
 pub struct ReplicaSetController<O = ReplicaSet> {
     expectations: Expectations,
-    of: PhantomData<O>,
+    marker: PhantomData<O>,
 }
 
-/// One look at a ReplicaSet.
+/// The state of one ReplicaSet sync.
 #[derive(Clone, Debug)]
-pub struct SyncState {
+pub struct ReplicaSetSync {
     rs: Arc<ReplicaSet>,
-    /// Its active pods.
-    pods: Pods,
-    /// Whether the cache showed everything that was expected when the pods were read.
+    pods: ActivePods,
+    /// Whether the expectations were satisfied when the pods were read.
     may_manage: bool,
-    /// What went wrong with making or deleting pods.
+    /// The first error from creating or deleting pods.
     failure: Option<Str>,
-    doing: Phase,
+    phase: ReplicaSetPhase,
 }
 
-/// The active pods of a ReplicaSet, as far as a look needs them.
+/// A ReplicaSet's active pods, as a list or only as counts.
 #[derive(Clone, Debug)]
-enum Pods {
-    /// Each of them.
+enum ActivePods {
     Listed(Vec<Arc<Pod>>),
-    /// How many there are: enough where none is adopted, released or deleted.
-    Counted(Counts),
+    /// Sufficient when no pod is adopted, released or deleted.
+    Counted(ReplicaCounts),
 }
 
-impl Pods {
-    fn counts(&self, rs: &ReplicaSet, now: Time) -> Counts {
+impl ActivePods {
+    fn counts(&self, rs: &ReplicaSet, now: Time) -> ReplicaCounts {
         match self {
-            Pods::Listed(pods) => Counts::of(rs, pods, now),
-            Pods::Counted(counts) => *counts,
+            ActivePods::Listed(pods) => ReplicaCounts::of(rs, pods, now),
+            ActivePods::Counted(counts) => *counts,
         }
     }
 
     fn listed(&self) -> &[Arc<Pod>] {
         match self {
-            Pods::Listed(pods) => pods,
-            Pods::Counted(_) => &[],
+            ActivePods::Listed(pods) => pods,
+            ActivePods::Counted(_) => &[],
         }
     }
 }
 
-/// What the calls under way are for.
+/// The purpose of the in-flight calls.
 #[derive(Clone, Debug)]
-enum Phase {
-    /// The owner is read afresh.
-    Recheck(Claims<Pod>),
-    /// Pods are adopted and released.
-    Claim(Claims<Pod>),
-    /// Pods are made.
-    Create(Batch),
-    /// Pods are deleted.
+enum ReplicaSetPhase {
+    /// Re-reading the owner before adopting.
+    Recheck(OwnershipClaims<Pod>),
+    /// Adopting and releasing pods.
+    Claim(OwnershipClaims<Pod>),
+    Create(SlowStartBatch),
     Delete(Vec<Arc<Pod>>),
-    /// The status is written; whether for the second time.
-    Report(bool),
-    /// The ReplicaSet is read afresh after the status could not be written.
+    /// Holds `true` on the second attempt.
+    UpdateStatus(bool),
+    /// Re-reading the ReplicaSet after a failed status update.
     Reread,
 }
 
-impl<O: Replicated> Controller for ReplicaSetController<O> {
+impl<O: ReplicaSetLike> Controller for ReplicaSetController<O> {
     type Key = ObjectKey;
-    type Progress = SyncState;
+    type Progress = ReplicaSetSync;
 
     const NAME: &'static str = O::CONTROLLER;
     const ACCOUNT: &'static str = O::EVENT_SOURCE;
@@ -121,99 +117,120 @@ impl<O: Replicated> Controller for ReplicaSetController<O> {
     const KINDS: &'static [Kind] = &[O::KIND, Kind::Pod];
 
     fn new(_config: &Config) -> Self {
-        ReplicaSetController { expectations: Expectations::default(), of: PhantomData }
+        ReplicaSetController { expectations: Expectations::default(), marker: PhantomData }
     }
 
     fn workers(config: &Config) -> u32 {
         O::workers(config)
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if let Some((old, new)) = change.of::<Pod>() {
-            self.pod_changed(view, old, new, queue);
+            self.on_pod_changed(view, old, new, queue);
         } else if let Some((old, new)) = change.of::<O>() {
-            let another = |old: &O| new.is_none_or(|new| new.meta().uid != old.meta().uid);
-            if let Some(old) = old.filter(|old| another(old)) {
+            let is_replaced = |old: &O| new.is_none_or(|new| new.meta().uid != old.meta().uid);
+            if let Some(old) = old.filter(|old| is_replaced(old)) {
                 self.expectations.forget(&old.key());
             }
             queue.add(change.key());
         }
     }
 
-    fn looks_through(&self, view: &View<'_>, key: &ObjectKey) -> usize {
+    fn looks_through(&self, view: &ControllerView<'_>, key: &ObjectKey) -> usize {
         let rs = view.caches.get::<O>(key);
         rs.map_or(0, |rs| view.caches.count_controlled_by::<Pod>(rs.meta().uid))
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<SyncState> {
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ObjectKey,
+    ) -> ReconcilePlan<ReplicaSetSync> {
         let Some(rs) = view.caches.get::<O>(key).map(O::as_set) else {
             self.expectations.forget(key);
-            return Plan::done();
+            return ReconcilePlan::done();
         };
         let may_manage =
             self.expectations.satisfied(key, view.now) && !rs.metadata.is_terminating();
-        let pods = Pods::Listed(Vec::new());
-        let mut look =
-            SyncState { rs, pods, may_manage, failure: None, doing: Phase::Report(false) };
-        if let Some(counts) = counts_suffice(view, &look) {
-            look.pods = Pods::Counted(counts);
-            return self.manage(view, look);
+        let pods = ActivePods::Listed(Vec::new());
+        let mut sync = ReplicaSetSync {
+            rs,
+            pods,
+            may_manage,
+            failure: None,
+            phase: ReplicaSetPhase::UpdateStatus(false),
+        };
+        if let Some(counts) = cached_counts(view, &sync) {
+            sync.pods = ActivePods::Counted(counts);
+            return self.manage_replicas(view, sync);
         }
-        let meta = &look.rs.metadata;
+        let meta = &sync.rs.metadata;
         let owned = view.caches.controlled_by::<Pod>(meta.uid).filter(|pod| is_active(pod));
-        let orphans = view.caches.adoptable::<Pod>(&key.namespace, &look.rs.spec.selector);
+        let orphans = view.caches.adoptable::<Pod>(&key.namespace, &sync.rs.spec.selector);
         let orphans = orphans.filter(|pod| is_active(pod));
-        let claims = claim(meta, &look.rs.spec.selector, owned, orphans);
-        self.claim(view, look, claims)
+        let claims = claim_objects(meta, &sync.rs.spec.selector, owned, orphans);
+        self.claim_pods(view, sync, claims)
     }
 
     fn resume(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         key: &ObjectKey,
-        mut look: SyncState,
-        answers: Vec<Answer>,
-    ) -> Plan<SyncState> {
-        match std::mem::replace(&mut look.doing, Phase::Reread) {
-            Phase::Recheck(claims) => {
-                let fresh = answers.first();
-                if !fresh.is_some_and(|fresh| Claims::<Pod>::may_adopt(&look.rs.metadata, fresh)) {
-                    return Plan::retry();
+        mut sync: ReplicaSetSync,
+        results: Vec<CallResult>,
+    ) -> ReconcilePlan<ReplicaSetSync> {
+        match std::mem::replace(&mut sync.phase, ReplicaSetPhase::Reread) {
+            ReplicaSetPhase::Recheck(claims) => {
+                let fresh = results.first();
+                if !fresh.is_some_and(|fresh| {
+                    OwnershipClaims::<Pod>::may_adopt(&sync.rs.metadata, fresh)
+                }) {
+                    return ReconcilePlan::retry();
                 }
-                let calls = claims.patches(O::KIND, &look.rs.metadata);
-                look.doing = Phase::Claim(claims);
-                Plan::then(calls, look)
+                let calls = claims.patches(O::KIND, &sync.rs.metadata);
+                sync.phase = ReplicaSetPhase::Claim(claims);
+                ReconcilePlan::then(calls, sync)
             }
-            Phase::Claim(claims) => self.claimed(view, look, claims, &answers),
-            Phase::Create(batch) => self.created(view, key, (look, batch), answers),
-            Phase::Delete(pods) => self.deleted(view, key, (look, pods), answers),
-            Phase::Report(again) => Self::reported(view, look, again, &answers),
-            Phase::Reread => Self::reread(view, look, &answers),
+            ReplicaSetPhase::Claim(claims) => self.on_pods_claimed(view, sync, claims, &results),
+            ReplicaSetPhase::Create(batch) => {
+                self.on_pods_created(view, key, (sync, batch), results)
+            }
+            ReplicaSetPhase::Delete(pods) => self.on_pods_deleted(view, key, (sync, pods), results),
+            ReplicaSetPhase::UpdateStatus(is_retry) => {
+                Self::on_status_updated(view, sync, is_retry, &results)
+            }
+            ReplicaSetPhase::Reread => Self::on_refetched(view, sync, &results),
         }
     }
 }
 
-impl<O: Replicated> ReplicaSetController<O> {
-    fn pod_changed(
+impl<O: ReplicaSetLike> ReplicaSetController<O> {
+    fn on_pod_changed(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         old: Option<&Arc<Pod>>,
         new: Option<&Arc<Pod>>,
-        queue: &mut Queue<'_, ObjectKey>,
+        queue: &mut QueueHandle<'_, ObjectKey>,
     ) {
         if let (Some(old), Some(new)) = (old, new)
-            && !counts_otherwise(old, new)
+            && !affects_replica_set(old, new)
         {
             return;
         }
-        let of = |pod: Option<&Arc<Pod>>| pod.and_then(|pod| owner_of::<O>(view, &pod.metadata));
-        let (old_owner, new_owner) = (of(old), of(new));
-        let ends = |pod: &Arc<Pod>| pod.metadata.is_terminating();
-        let (Some(pod), false) = (new, new.is_some_and(ends)) else {
-            // It is gone, or about to go: from now on it does not count.
+        let owner_key =
+            |pod: Option<&Arc<Pod>>| pod.and_then(|pod| owner_of::<O>(view, &pod.metadata));
+        let (old_owner, new_owner) = (owner_key(old), owner_key(new));
+        let is_terminating = |pod: &Arc<Pod>| pod.metadata.is_terminating();
+        let (Some(pod), false) = (new, new.is_some_and(is_terminating)) else {
+            // A deleted or terminating pod no longer counts.
             if let (Some(pod), Some(key)) = (new.or(old), new_owner.or(old_owner)) {
                 self.expectations.deletion_observed(&key, pod.metadata.uid);
-                if new.is_none() || !old.is_some_and(ends) {
+                if new.is_none() || !old.is_some_and(is_terminating) {
                     queue.add(key);
                 }
             }
@@ -240,122 +257,128 @@ impl<O: Replicated> ReplicaSetController<O> {
         }
     }
 
-    /// Adopts and releases, or goes on at once when there is nothing of that.
-    fn claim(
+    /// Adopts and releases pods if needed, then manages the replicas.
+    fn claim_pods(
         &mut self,
-        view: &View<'_>,
-        mut look: SyncState,
-        claims: Claims<Pod>,
-    ) -> Plan<SyncState> {
+        view: &ControllerView<'_>,
+        mut sync: ReplicaSetSync,
+        claims: OwnershipClaims<Pod>,
+    ) -> ReconcilePlan<ReplicaSetSync> {
         if claims.is_settled() {
-            look.pods = Pods::Listed(claims.owned);
-            return self.manage(view, look);
+            sync.pods = ActivePods::Listed(claims.owned);
+            return self.manage_replicas(view, sync);
         }
-        let owner = &look.rs.metadata;
+        let owner = &sync.rs.metadata;
         match claims.recheck(O::KIND, owner) {
             Some(call) => {
-                look.doing = Phase::Recheck(claims);
-                Plan::then(vec![call], look)
+                sync.phase = ReplicaSetPhase::Recheck(claims);
+                ReconcilePlan::then(vec![call], sync)
             }
             None => {
                 let calls = claims.patches(O::KIND, owner);
-                look.doing = Phase::Claim(claims);
-                Plan::then(calls, look)
+                sync.phase = ReplicaSetPhase::Claim(claims);
+                ReconcilePlan::then(calls, sync)
             }
         }
     }
 
-    fn claimed(
+    fn on_pods_claimed(
         &mut self,
-        view: &View<'_>,
-        mut look: SyncState,
-        claims: Claims<Pod>,
-        answers: &[Answer],
-    ) -> Plan<SyncState> {
-        if answers.iter().any(is_failure) {
-            return Plan::retry();
+        view: &ControllerView<'_>,
+        mut sync: ReplicaSetSync,
+        claims: OwnershipClaims<Pod>,
+        results: &[CallResult],
+    ) -> ReconcilePlan<ReplicaSetSync> {
+        if results.iter().any(is_failure) {
+            return ReconcilePlan::retry();
         }
         let mut pods = claims.owned;
-        let adopted = answers.iter().take(claims.adopt.len()).filter_map(answered_object);
+        let adopted = results.iter().take(claims.adopt.len()).filter_map(response_object);
         pods.extend(adopted.filter_map(Object::as_kind::<Pod>).cloned());
-        look.pods = Pods::Listed(pods);
-        self.manage(view, look)
+        sync.pods = ActivePods::Listed(pods);
+        self.manage_replicas(view, sync)
     }
 
-    /// Writes the status if it says something new.
-    fn report(view: &View<'_>, mut look: SyncState, again: bool) -> Plan<SyncState> {
-        let counts = look.pods.counts(&look.rs, view.now);
-        let status = status::calculate(&look.rs, counts, look.failure.clone(), view.now);
-        if status == look.rs.status {
-            return Self::finish(view, &look);
+    /// Writes the status if it changed.
+    fn update_status(
+        view: &ControllerView<'_>,
+        mut sync: ReplicaSetSync,
+        is_retry: bool,
+    ) -> ReconcilePlan<ReplicaSetSync> {
+        let counts = sync.pods.counts(&sync.rs, view.now);
+        let status = status::calculate_status(&sync.rs, counts, sync.failure.clone(), view.now);
+        if status == sync.rs.status {
+            return Self::finish(view, &sync);
         }
-        let mut rs = ReplicaSet::clone(&look.rs);
+        let mut rs = ReplicaSet::clone(&sync.rs);
         rs.status = status;
-        look.doing = Phase::Report(again);
-        let call = ApiCall::Update { object: O::of_set(rs), part: Part::Status };
-        Plan::then(vec![call], look)
+        sync.phase = ReplicaSetPhase::UpdateStatus(is_retry);
+        let call = ApiCall::Update { object: O::of_set(rs), part: ObjectPart::Status };
+        ReconcilePlan::then(vec![call], sync)
     }
 
-    fn reported(
-        view: &View<'_>,
-        mut look: SyncState,
-        again: bool,
-        answers: &[Answer],
-    ) -> Plan<SyncState> {
-        if answers.iter().all(Result::is_ok) {
-            return Self::finish(view, &look);
+    fn on_status_updated(
+        view: &ControllerView<'_>,
+        mut sync: ReplicaSetSync,
+        is_retry: bool,
+        results: &[CallResult],
+    ) -> ReconcilePlan<ReplicaSetSync> {
+        if results.iter().all(Result::is_ok) {
+            return Self::finish(view, &sync);
         }
-        if again {
-            return Plan::retry();
+        if is_retry {
+            return ReconcilePlan::retry();
         }
-        let call = ApiCall::Get { kind: O::KIND, key: look.rs.key() };
-        look.doing = Phase::Reread;
-        Plan::then(vec![call], look)
+        let call = ApiCall::Get { kind: O::KIND, key: sync.rs.key() };
+        sync.phase = ReplicaSetPhase::Reread;
+        ReconcilePlan::then(vec![call], sync)
     }
 
-    fn reread(view: &View<'_>, mut look: SyncState, answers: &[Answer]) -> Plan<SyncState> {
+    fn on_refetched(
+        view: &ControllerView<'_>,
+        mut sync: ReplicaSetSync,
+        results: &[CallResult],
+    ) -> ReconcilePlan<ReplicaSetSync> {
         let fresh =
-            answers.first().and_then(answered_object).and_then(Object::as_kind::<O>).map(O::as_set);
-        let Some(fresh) = fresh.filter(|rs| rs.metadata.uid == look.rs.metadata.uid) else {
-            return Plan::retry();
+            results.first().and_then(response_object).and_then(Object::as_kind::<O>).map(O::as_set);
+        let Some(fresh) = fresh.filter(|rs| rs.metadata.uid == sync.rs.metadata.uid) else {
+            return ReconcilePlan::retry();
         };
-        // The numbers are those of the generation that was looked at, not of a newer one.
+        // The counts belong to the generation that was synced, not to a newer one.
         let mut rs = ReplicaSet::clone(&fresh);
-        rs.metadata.generation = look.rs.metadata.generation;
-        look.rs = Arc::new(rs);
-        Self::report(view, look, true)
+        rs.metadata.generation = sync.rs.metadata.generation;
+        sync.rs = Arc::new(rs);
+        Self::update_status(view, sync, true)
     }
 
-    /// Fails if pods could not be made; else comes back when a ready pod becomes available.
-    fn finish(view: &View<'_>, look: &SyncState) -> Plan<SyncState> {
-        if look.failure.is_some() {
-            return Plan::retry();
+    /// Retries after a failure. Otherwise requeues for when the next ready pod becomes available.
+    fn finish(view: &ControllerView<'_>, sync: &ReplicaSetSync) -> ReconcilePlan<ReplicaSetSync> {
+        if sync.failure.is_some() {
+            return ReconcilePlan::retry();
         }
-        let least = look.rs.spec.min_ready_seconds;
-        let waits = |pod: &Arc<Pod>| status::available_in(pod, least, view.now);
-        // Without a least time of being ready nobody waits for it.
-        let pods = if least > 0 { look.pods.listed() } else { &[] };
+        let min_ready = sync.rs.spec.min_ready_seconds;
+        let waits = |pod: &Arc<Pod>| status::time_until_available(pod, min_ready, view.now);
+        // Without `minReadySeconds`, ready pods are available immediately.
+        let pods = if min_ready > 0 { sync.pods.listed() } else { &[] };
         let after = pods.iter().filter_map(waits).filter(|span| *span > Span::ZERO).min();
-        Plan { calls: Vec::new(), events: Vec::new(), next: Next::Done { after } }
+        ReconcilePlan { calls: Vec::new(), events: Vec::new(), next: NextStep::Done { after } }
     }
 }
 
-/// The counts that the caches keep, if a look needs no more: every pod is selected, no orphan is to
-/// be adopted, and none is too many.
-fn counts_suffice(view: &View<'_>, look: &SyncState) -> Option<Counts> {
-    let (meta, spec) = (&look.rs.metadata, &look.rs.spec);
-    let counts = Counts::kept(&look.rs, view.caches.pod_counts(meta.uid))?;
+/// The cached counts, if the sync needs no pod list because there is nothing to adopt, release or delete.
+fn cached_counts(view: &ControllerView<'_>, sync: &ReplicaSetSync) -> Option<ReplicaCounts> {
+    let (meta, spec) = (&sync.rs.metadata, &sync.rs.spec);
+    let counts = ReplicaCounts::kept(&sync.rs, view.caches.pod_counts(meta.uid))?;
     let mut orphans = view.caches.adoptable::<Pod>(&meta.namespace, &spec.selector);
     let claims = !meta.is_terminating() && orphans.any(|pod| is_active(pod));
-    let too_many = look.may_manage && counts.replicas > spec.replicas;
+    let too_many = sync.may_manage && counts.replicas > spec.replicas;
     (!claims && !too_many).then_some(counts)
 }
 
-/// Whether a change of a pod can change anything that its ReplicaSet counts or claims.
+/// Whether a pod update can affect its ReplicaSet's counts or ownership.
 ///
-/// Upstream looks at the ReplicaSet after every change of a pod; a look after any other change
-/// finds nothing to do, and with 150,000 pods those looks are most of the work.
-fn counts_otherwise(old: &Pod, new: &Pod) -> bool {
+/// Upstream syncs after every pod update. With 150,000 pods, those no-op syncs would be most of the work.
+fn affects_replica_set(old: &Pod, new: &Pod) -> bool {
     let ready = |pod: &Pod| {
         let ready = pod.status.conditions.get(&READY);
         ready.map(|ready| (ready.status, ready.last_transition_time))

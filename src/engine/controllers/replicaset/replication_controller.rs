@@ -10,21 +10,21 @@ use crate::api::{LabelSelector, Object, ReplicaSet, ReplicationController};
 use super::super::config::Config;
 use super::super::informers::Cached;
 
-/// A kind whose objects keep a number of equal pods.
-pub trait Replicated: Cached {
+/// A kind that maintains a number of identical pods.
+pub trait ReplicaSetLike: Cached {
     /// The name of its controller.
     const CONTROLLER: &'static str;
     /// The name under which its controller records Events.
     const EVENT_SOURCE: &'static str;
-    /// How many are worked on at once.
+    /// The number of workers.
     fn workers(config: &Config) -> u32;
-    /// As a ReplicaSet.
+    /// Converts to a ReplicaSet.
     fn as_set(this: &Arc<Self>) -> Arc<ReplicaSet>;
-    /// Back again, to write its status.
+    /// Converts back from a ReplicaSet, for status updates.
     fn of_set(set: ReplicaSet) -> Object;
 }
 
-impl Replicated for ReplicaSet {
+impl ReplicaSetLike for ReplicaSet {
     const CONTROLLER: &'static str = "replicaset-controller";
     const EVENT_SOURCE: &'static str = Self::CONTROLLER;
 
@@ -41,7 +41,7 @@ impl Replicated for ReplicaSet {
     }
 }
 
-impl Replicated for ReplicationController {
+impl ReplicaSetLike for ReplicationController {
     const CONTROLLER: &'static str = "replicationcontroller-controller";
     const EVENT_SOURCE: &'static str = "replication-controller";
 

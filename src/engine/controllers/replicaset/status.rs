@@ -9,51 +9,53 @@ use crate::api::well_known_constants::{READY, REPLICA_FAILURE};
 use crate::api::{Condition, Pod, ReplicaSet, Str, Time};
 use crate::kernel::Span;
 
-use super::super::pod_counts_by_owner::{Class, tells_apart};
+use super::super::pod_counts_by_owner::{PodGroupCounts, uses_per_pod_labels};
 
-/// Whether a ready pod has been so for `min_ready_seconds`.
+#[doc(hidden)]
+pub use crate::aliases::controllers_replicaset_status::*;
+
+/// Whether the pod has been ready for `min_ready_seconds`.
 #[must_use]
 pub fn is_available(pod: &Pod, min_ready_seconds: i32, now: Time) -> bool {
-    available_in(pod, min_ready_seconds, now) == Some(Span::ZERO)
+    time_until_available(pod, min_ready_seconds, now) == Some(Span::ZERO)
 }
 
-/// When a ready pod becomes available; none when it is not ready.
+/// The time until the pod becomes available, or `None` if it is not ready.
 #[must_use]
-pub fn available_in(pod: &Pod, min_ready_seconds: i32, now: Time) -> Option<Span> {
+pub fn time_until_available(pod: &Pod, min_ready_seconds: i32, now: Time) -> Option<Span> {
     if !pod.is_ready() {
         return None;
     }
-    let least = Span::secs(u64::try_from(min_ready_seconds).unwrap_or(0));
-    if least.is_zero() {
+    let min_ready = Span::secs(u64::try_from(min_ready_seconds).unwrap_or(0));
+    if min_ready.is_zero() {
         return Some(Span::ZERO);
     }
     let since = pod.status.conditions.get(&READY)?.last_transition_time?;
-    // A pod of a dump became ready before the run, at a time that the clock cannot express.
-    Some(if since.is_past() { Span::ZERO } else { least.saturating_sub(now.0.since(since.0)) })
+    // A pod imported from a dump became ready before the simulated clock started.
+    Some(if since.is_past() { Span::ZERO } else { min_ready.saturating_sub(now.0.since(since.0)) })
 }
 
-/// What is counted of the active pods of a ReplicaSet.
+/// Counts of a ReplicaSet's active pods.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Counts {
-    /// All of them.
+pub struct ReplicaCounts {
+    /// All active pods.
     pub replicas: i32,
-    /// Those with every label of the template.
+    /// Pods with every label of the template.
     pub fully_labeled: i32,
-    /// Those that are ready.
     pub ready: i32,
-    /// Those that have been ready long enough.
+    /// Pods that have been ready for `minReadySeconds`.
     pub available: i32,
 }
 
-impl Counts {
+impl ReplicaCounts {
     /// Counts the pods.
     #[must_use]
-    pub fn of(rs: &ReplicaSet, active: &[Arc<Pod>], now: Time) -> Counts {
-        let (labels, least) = (&rs.spec.template.metadata.labels, rs.spec.min_ready_seconds);
-        let mut counts = Counts::default();
+    pub fn of(rs: &ReplicaSet, active: &[Arc<Pod>], now: Time) -> ReplicaCounts {
+        let (labels, min_ready) = (&rs.spec.template.metadata.labels, rs.spec.min_ready_seconds);
+        let mut counts = ReplicaCounts::default();
         for pod in active {
             let ready = pod.is_ready();
-            let available = ready && (least <= 0 || is_available(pod, least, now));
+            let available = ready && (min_ready <= 0 || is_available(pod, min_ready, now));
             counts.replicas += 1;
             counts.fully_labeled += i32::from(pod.metadata.labels.contains_all(labels));
             counts.ready += i32::from(ready);
@@ -62,15 +64,18 @@ impl Counts {
         counts
     }
 
-    /// The same from the counts that the caches keep, if these can tell: every pod is selected,
-    /// and a ready one is available at once.
+    /// Derives the counts from the cache index. Requires that all pods match the selector and
+    /// `minReadySeconds` is zero.
     #[must_use]
-    pub fn kept(rs: &ReplicaSet, classes: &[Class]) -> Option<Counts> {
+    pub fn kept(rs: &ReplicaSet, classes: &[PodGroupCounts]) -> Option<ReplicaCounts> {
         let (labels, selector) = (&rs.spec.template.metadata.labels, &rs.spec.selector);
-        if rs.spec.min_ready_seconds > 0 || tells_apart(labels) || tells_apart(selector) {
+        if rs.spec.min_ready_seconds > 0
+            || uses_per_pod_labels(labels)
+            || uses_per_pod_labels(selector)
+        {
             return None;
         }
-        let mut counts = Counts::default();
+        let mut counts = ReplicaCounts::default();
         for class in classes {
             if !selector.matches(&class.labels) {
                 return None;
@@ -85,11 +90,11 @@ impl Counts {
     }
 }
 
-/// The status that follows. `failure` is what went wrong with making or deleting pods.
+/// Computes the status. `failure` is the error from creating or deleting pods.
 #[must_use]
-pub fn calculate(
+pub fn calculate_status(
     rs: &ReplicaSet,
-    counts: Counts,
+    counts: ReplicaCounts,
     failure: Option<Str>,
     now: Time,
 ) -> ReplicaSetStatus {
@@ -116,7 +121,7 @@ pub fn calculate(
     status
 }
 
-/// Reason: pods could not be made.
+/// Reason: pods could not be created.
 pub const FAILED_CREATE: Str = arcstr::literal!("FailedCreate");
 /// Reason: pods could not be deleted.
 pub const FAILED_DELETE: Str = arcstr::literal!("FailedDelete");

@@ -3,192 +3,196 @@
 use crate::api::well_known_constants::REPLICA_FAILURE;
 use crate::api::{Kind, PodPhase, ReplicationController};
 
-use super::super::test_harness::{Rig, key, make_ready, play_kubelet, replica_set};
+use super::super::test_harness::{Harness, key, make_ready, replica_set, simulate_kubelet};
 use super::*;
 
-fn rig() -> Rig {
-    Rig::of::<ReplicaSetController<ReplicaSet>>()
+fn harness() -> Harness {
+    Harness::with_controller::<ReplicaSetController<ReplicaSet>>()
 }
 
-fn get(rig: &Rig) -> Arc<ReplicaSet> {
-    rig.get::<ReplicaSet>(&key("web")).unwrap()
+fn get_replica_set(harness: &Harness) -> Arc<ReplicaSet> {
+    harness.get::<ReplicaSet>(&key("web")).unwrap()
 }
 
-fn scale(rig: &mut Rig, replicas: i32) {
-    rig.change::<ReplicaSet>(&key("web"), |rs| {
+fn scale(harness: &mut Harness, replicas: i32) {
+    harness.modify::<ReplicaSet>(&key("web"), |rs| {
         rs.spec.replicas = replicas;
         rs.metadata.generation += 1;
     });
 }
 
-fn counts(rig: &Rig) -> (i32, i32, i32) {
-    let status = &get(rig).status;
+fn counts(harness: &Harness) -> (i32, i32, i32) {
+    let status = &get_replica_set(harness).status;
     (status.replicas, status.ready_replicas, status.available_replicas)
 }
 
 #[test]
-fn pods_are_made_in_growing_batches_and_the_first_refusal_stops_them() {
-    let mut rig = rig();
-    let mut seen = None;
-    rig.store.failing.push(("create", Kind::Pod, 1));
-    rig.create(replica_set("web", 10));
-    rig.settle_with(&mut |rig| {
-        let failure = get(rig).status.conditions.get(&REPLICA_FAILURE).cloned();
-        seen = failure.map(|failure| (failure.reason, failure.message)).or(seen.take());
+fn slow_start_stops_at_the_first_failed_batch() {
+    let mut harness = harness();
+    let mut observed = None;
+    harness.store.failing.push(("create", Kind::Pod, 1));
+    harness.create(replica_set("web", 10));
+    harness.run_until_idle_with(&mut |harness| {
+        let failure = get_replica_set(harness).status.conditions.get(&REPLICA_FAILURE).cloned();
+        observed = failure.map(|failure| (failure.reason, failure.message)).or(observed.take());
     });
-    // One was tried, not ten. The report brings the next try at once.
-    assert_eq!(rig.take_writes()[..3], ["create Pod", "update ReplicaSet", "create Pod"]);
-    assert_eq!(rig.told()[0], "FailedCreate: Error creating: exceeded quota");
-    assert_eq!(seen, Some(("FailedCreate".into(), "exceeded quota".into())));
-    rig.pass(Span::secs(1));
-    assert_eq!(rig.all::<Pod>().len(), 10);
-    assert!(get(&rig).status.conditions.is_empty());
+    // Only one creation was attempted. The status update triggers the next attempt immediately.
+    assert_eq!(harness.take_writes()[..3], ["create Pod", "update ReplicaSet", "create Pod"]);
+    assert_eq!(harness.event_messages()[0], "FailedCreate: Error creating: exceeded quota");
+    assert_eq!(observed, Some(("FailedCreate".into(), "exceeded quota".into())));
+    harness.advance(Span::secs(1));
+    assert_eq!(harness.all::<Pod>().len(), 10);
+    assert!(get_replica_set(&harness).status.conditions.is_empty());
 }
 
 #[test]
-fn at_most_five_hundred_pods_are_made_at_a_time() {
-    let mut rig = rig();
-    rig.create(replica_set("web", 700));
-    rig.hear_one();
-    rig.watching = false;
-    rig.settle();
-    assert_eq!(rig.all::<Pod>().len(), 500);
-    rig.watching = true;
-    rig.settle();
-    assert_eq!(rig.all::<Pod>().len(), 700);
+fn one_sync_creates_at_most_500_pods() {
+    let mut harness = harness();
+    harness.create(replica_set("web", 700));
+    harness.deliver_one_change();
+    harness.watching = false;
+    harness.run_until_idle();
+    assert_eq!(harness.all::<Pod>().len(), 500);
+    harness.watching = true;
+    harness.run_until_idle();
+    assert_eq!(harness.all::<Pod>().len(), 700);
 }
 
 #[test]
-fn what_was_made_is_not_made_again_while_the_cache_lags() {
-    let mut rig = rig();
-    rig.create(replica_set("web", 3));
-    rig.hear_one();
-    rig.watching = false;
-    rig.settle();
-    assert_eq!(rig.all::<Pod>().len(), 3);
-    scale(&mut rig, 4);
-    rig.watching = true;
-    rig.hear_one(); // the first pod
-    rig.watching = false;
-    rig.settle();
-    assert_eq!(rig.all::<Pod>().len(), 3);
-    rig.watching = true;
-    rig.settle();
-    assert_eq!(rig.all::<Pod>().len(), 4);
+fn expectations_prevent_duplicate_pods_while_the_cache_lags() {
+    let mut harness = harness();
+    harness.create(replica_set("web", 3));
+    harness.deliver_one_change();
+    harness.watching = false;
+    harness.run_until_idle();
+    assert_eq!(harness.all::<Pod>().len(), 3);
+    scale(&mut harness, 4);
+    harness.watching = true;
+    harness.deliver_one_change(); // the first pod
+    harness.watching = false;
+    harness.run_until_idle();
+    assert_eq!(harness.all::<Pod>().len(), 3);
+    harness.watching = true;
+    harness.run_until_idle();
+    assert_eq!(harness.all::<Pod>().len(), 4);
 }
 
 #[test]
-fn what_is_missed_least_goes_first() {
-    let mut rig = rig();
-    rig.create(replica_set("web", 3));
-    rig.settle();
-    let pods = rig.all::<Pod>();
-    make_ready(&mut rig, &pods[0].key());
-    make_ready(&mut rig, &pods[2].key());
-    scale(&mut rig, 2);
-    rig.settle();
-    let left: Vec<_> = rig.all::<Pod>().iter().map(|pod| pod.key()).collect();
-    assert_eq!(left, [pods[0].key(), pods[2].key()]);
+fn scale_down_deletes_unready_pods_first() {
+    let mut harness = harness();
+    harness.create(replica_set("web", 3));
+    harness.run_until_idle();
+    let pods = harness.all::<Pod>();
+    make_ready(&mut harness, &pods[0].key());
+    make_ready(&mut harness, &pods[2].key());
+    scale(&mut harness, 2);
+    harness.run_until_idle();
+    let remaining: Vec<_> = harness.all::<Pod>().iter().map(|pod| pod.key()).collect();
+    assert_eq!(remaining, [pods[0].key(), pods[2].key()]);
     assert_eq!(
-        rig.told().last().unwrap(),
+        harness.event_messages().last().unwrap(),
         &format!("SuccessfulDelete: Deleted pod: {}", pods[1].metadata.name)
     );
 }
 
 #[test]
 fn a_pod_counts_as_available_after_min_ready_seconds() {
-    let mut rig = rig();
+    let mut harness = harness();
     let mut rs = replica_set("web", 2);
     rs.spec.min_ready_seconds = 10;
-    rig.create(rs);
-    rig.settle();
-    let pods = rig.all::<Pod>();
-    make_ready(&mut rig, &pods[0].key());
-    rig.pass(Span::secs(4));
-    make_ready(&mut rig, &pods[1].key());
-    rig.settle();
-    assert_eq!(counts(&rig), (2, 2, 0));
-    rig.pass(Span::secs(6));
-    assert_eq!(counts(&rig), (2, 2, 1));
-    rig.pass(Span::secs(4));
-    assert_eq!(counts(&rig), (2, 2, 2));
+    harness.create(rs);
+    harness.run_until_idle();
+    let pods = harness.all::<Pod>();
+    make_ready(&mut harness, &pods[0].key());
+    harness.advance(Span::secs(4));
+    make_ready(&mut harness, &pods[1].key());
+    harness.run_until_idle();
+    assert_eq!(counts(&harness), (2, 2, 0));
+    harness.advance(Span::secs(6));
+    assert_eq!(counts(&harness), (2, 2, 1));
+    harness.advance(Span::secs(4));
+    assert_eq!(counts(&harness), (2, 2, 2));
 }
 
 #[test]
-fn an_ended_pod_is_replaced_and_a_deleted_one_too() {
-    let mut rig = rig();
-    rig.create(replica_set("web", 2));
-    rig.settle();
-    play_kubelet(&mut rig);
-    rig.settle();
-    let pods = rig.all::<Pod>();
-    rig.change::<Pod>(&pods[0].key(), |pod| pod.status.phase = PodPhase::Failed);
-    rig.remove(Kind::Pod, &pods[1].key());
-    rig.settle();
-    assert_eq!(rig.all::<Pod>().len(), 3);
-    assert_eq!(counts(&rig), (2, 0, 0));
+fn failed_and_deleted_pods_are_replaced() {
+    let mut harness = harness();
+    harness.create(replica_set("web", 2));
+    harness.run_until_idle();
+    simulate_kubelet(&mut harness);
+    harness.run_until_idle();
+    let pods = harness.all::<Pod>();
+    harness.modify::<Pod>(&pods[0].key(), |pod| pod.status.phase = PodPhase::Failed);
+    harness.remove(Kind::Pod, &pods[1].key());
+    harness.run_until_idle();
+    assert_eq!(harness.all::<Pod>().len(), 3);
+    assert_eq!(counts(&harness), (2, 0, 0));
 }
 
 #[test]
-fn orphans_are_adopted_and_strangers_released() {
-    let mut rig = rig();
-    rig.create(replica_set("web", 1));
-    rig.settle();
-    let own = rig.all::<Pod>()[0].key();
-    rig.change::<Pod>(&own, |pod| pod.metadata.labels = pod.metadata.labels.with("app", "debug"));
-    rig.settle();
-    // Released for somebody to look into, and replaced.
-    assert!(rig.get::<Pod>(&own).unwrap().metadata.owner_references.is_empty());
-    assert_eq!(rig.all::<Pod>().len(), 2);
-    rig.change::<Pod>(&own, |pod| pod.metadata.labels = pod.metadata.labels.with("app", "web"));
-    rig.settle();
-    // Adopted again, and one too many.
-    assert_eq!(rig.all::<Pod>().len(), 1);
+fn matching_orphans_are_adopted_and_relabeled_pods_released() {
+    let mut harness = harness();
+    harness.create(replica_set("web", 1));
+    harness.run_until_idle();
+    let pod_key = harness.all::<Pod>()[0].key();
+    harness.modify::<Pod>(&pod_key, |pod| {
+        pod.metadata.labels = pod.metadata.labels.with("app", "debug")
+    });
+    harness.run_until_idle();
+    // The pod is released and replaced.
+    assert!(harness.get::<Pod>(&pod_key).unwrap().metadata.owner_references.is_empty());
+    assert_eq!(harness.all::<Pod>().len(), 2);
+    harness.modify::<Pod>(&pod_key, |pod| {
+        pod.metadata.labels = pod.metadata.labels.with("app", "web")
+    });
+    harness.run_until_idle();
+    // The pod is adopted again, so one pod is deleted.
+    assert_eq!(harness.all::<Pod>().len(), 1);
 }
 
 #[test]
-fn a_replica_set_that_is_being_deleted_neither_makes_nor_adopts() {
-    let mut rig = rig();
+fn terminating_replica_set_creates_no_pods() {
+    let mut harness = harness();
     let mut rs = replica_set("web", 2);
     rs.metadata.finalizers.push("test/keep".into());
-    rig.create(rs);
-    rig.settle();
-    let now = crate::api::Time(rig.now);
-    rig.change::<ReplicaSet>(&key("web"), |rs| rs.metadata.deletion_timestamp = Some(now));
-    let pods = rig.all::<Pod>();
-    rig.remove(Kind::Pod, &pods[0].key());
-    rig.settle();
-    assert_eq!(rig.all::<Pod>().len(), 1);
+    harness.create(rs);
+    harness.run_until_idle();
+    let now = crate::api::Time(harness.now);
+    harness.modify::<ReplicaSet>(&key("web"), |rs| rs.metadata.deletion_timestamp = Some(now));
+    let pods = harness.all::<Pod>();
+    harness.remove(Kind::Pod, &pods[0].key());
+    harness.run_until_idle();
+    assert_eq!(harness.all::<Pod>().len(), 1);
 }
 
 #[test]
-fn a_replication_controller_is_looked_after_in_the_same_way() {
-    let mut rig = Rig::of::<ReplicaSetController<ReplicationController>>();
-    let mut old = ReplicationController::default();
-    old.metadata.name = "web".into();
-    old.metadata.namespace = "default".into();
-    old.spec.replicas = 2;
-    old.spec.selector = [("app", "web")].into_iter().collect();
-    old.spec.template.metadata.labels = old.spec.selector.clone();
-    rig.create(old);
-    rig.settle();
-    play_kubelet(&mut rig);
-    rig.settle();
-    let pods = rig.all::<Pod>();
+fn replication_controller_behaves_like_a_replica_set() {
+    let mut harness = Harness::with_controller::<ReplicaSetController<ReplicationController>>();
+    let mut rc = ReplicationController::default();
+    rc.metadata.name = "web".into();
+    rc.metadata.namespace = "default".into();
+    rc.spec.replicas = 2;
+    rc.spec.selector = [("app", "web")].into_iter().collect();
+    rc.spec.template.metadata.labels = rc.spec.selector.clone();
+    harness.create(rc);
+    harness.run_until_idle();
+    simulate_kubelet(&mut harness);
+    harness.run_until_idle();
+    let pods = harness.all::<Pod>();
     let owner = pods[0].metadata.controller().unwrap();
     assert_eq!((pods.len(), owner.kind), (2, Kind::ReplicationController));
-    let now = rig.get::<ReplicationController>(&key("web")).unwrap();
-    assert_eq!((now.status.replicas, now.status.ready_replicas), (2, 2));
-    assert_eq!(now.spec.selector.get("app").unwrap(), "web");
+    let updated = harness.get::<ReplicationController>(&key("web")).unwrap();
+    assert_eq!((updated.status.replicas, updated.status.ready_replicas), (2, 2));
+    assert_eq!(updated.spec.selector.get("app").unwrap(), "web");
 }
 
 #[test]
-fn pods_whose_order_runs_in_a_circle_are_chosen_all_the_same() {
-    use super::deletion_order::{Ranking, pods_to_delete};
+fn non_transitive_deletion_order_does_not_panic() {
+    use super::deletion_order::{DeletionOrder, pods_to_delete};
     use crate::api::pod::ContainerStatus;
     use crate::api::{Time, Uid};
     use crate::kernel::SimTime;
-    // Three moments within one bucket of ages, restarts and uids crosswise.
+    // Three creation times in one age bucket, with restart counts and UIDs in conflicting orders.
     let pods: Vec<Arc<Pod>> = (0..90_u64)
         .map(|n| {
             let mut pod = Pod::default();
@@ -200,6 +204,6 @@ fn pods_whose_order_runs_in_a_circle_are_chosen_all_the_same() {
             Arc::new(pod)
         })
         .collect();
-    let ranking = Ranking::at(Time(SimTime::from_secs(1_100)));
+    let ranking = DeletionOrder::at(Time(SimTime::from_secs(1_100)));
     assert_eq!(pods_to_delete(&pods, pods.iter(), 80, ranking).len(), 80);
 }

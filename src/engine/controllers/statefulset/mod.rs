@@ -1,9 +1,9 @@
 //! StatefulSet controller: manages ordered pods with stable names and their own claims.
 //!
-//! One look: claim pods and revisions, find the revision of the template, decide ([`plan_pod_changes`]), do
-//! it phase by phase, report, delete old revisions.
+//! A sync claims pods and revisions, finds the template's revision, plans the changes ([`plan_pod_changes`]),
+//! executes them phase by phase, updates the status and prunes old revisions.
 //!
-//! Soft state: which pods need nothing. What was made has a name, so nothing is made twice.
+//! Soft state: the pods that need no action. Pod names are deterministic, so no pod is created twice.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -33,12 +33,12 @@ use crate::kernel::OrderedMap;
 use crate::wire::api::{ApiCall, Spelling};
 
 use super::config::Config;
-use super::controller_trait::{Answer, Controller, Plan, Queue, View};
-use super::informers::Change;
-use super::pod_control::{concerned, matters};
+use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
+use super::informers::InformerEvent;
+use super::pod_control::{affected_owners, is_relevant_pod_change};
 use settled_pods::SettledPods;
 
-pub use sync::{SyncState, superfluous};
+pub use sync::{StatefulSetSync, truncate_history};
 
 /// The StatefulSet controller.
 #[derive(Clone, Debug, Default)]
@@ -53,7 +53,7 @@ impl StatefulSetController {
 
 impl Controller for StatefulSetController {
     type Key = ObjectKey;
-    type Progress = Box<SyncState>;
+    type Progress = Box<StatefulSetSync>;
 
     const NAME: &'static str = "statefulset-controller";
     const KINDS: &'static [Kind] = &[Kind::StatefulSet, Kind::Pod, Kind::PersistentVolumeClaim];
@@ -67,20 +67,27 @@ impl Controller for StatefulSetController {
     }
 
     fn spelled(call: &ApiCall) -> Option<Spelling> {
-        super::as_update(call).filter(|_| call.kind() == Kind::PersistentVolumeClaim)
+        super::patch_as_update(call).filter(|_| call.kind() == Kind::PersistentVolumeClaim)
     }
 
-    fn observe(&mut self, view: &View<'_>, change: &Change, queue: &mut Queue<'_, ObjectKey>) {
+    fn observe(
+        &mut self,
+        view: &ControllerView<'_>,
+        change: &InformerEvent,
+        queue: &mut QueueHandle<'_, ObjectKey>,
+    ) {
         if let Some((old, new)) = change.of::<Pod>() {
             for meta in old.into_iter().chain(new).map(|pod| &pod.metadata) {
                 let owner = meta.controller().filter(|owner| owner.kind == Kind::StatefulSet);
-                let key = owner.map(|it| ObjectKey::new(meta.namespace.clone(), it.name.clone()));
-                if let Some(known) = key.and_then(|key| self.settled.get_mut(&key)) {
-                    known.touch(&meta.name);
+                let key =
+                    owner.map(|owner| ObjectKey::new(meta.namespace.clone(), owner.name.clone()));
+                if let Some(settled) = key.and_then(|key| self.settled.get_mut(&key)) {
+                    settled.invalidate_pod(&meta.name);
                 }
             }
-            if matters(old, new) {
-                let keys = concerned::<StatefulSet>(view, (old, new), |set| &set.spec.selector);
+            if is_relevant_pod_change(old, new) {
+                let keys =
+                    affected_owners::<StatefulSet>(view, (old, new), |set| &set.spec.selector);
                 keys.into_iter().for_each(|key| queue.add(key));
             }
         } else if let Some((_, new)) = change.of::<PersistentVolumeClaim>() {
@@ -91,10 +98,10 @@ impl Controller for StatefulSetController {
                 parent.match_indices('-').map(|(dash, _)| &parent[dash + 1..]).collect();
             sets.sort_unstable();
             for key in sets.into_iter().map(|set| ObjectKey::new(namespace.clone(), set)) {
-                if let Some(known) = self.settled.get_mut(&key) {
-                    known.unsettle(ordinal);
+                if let Some(settled) = self.settled.get_mut(&key) {
+                    settled.invalidate_ordinal(ordinal);
                 }
-                // A pod may wait until the claim of the one before it is gone.
+                // A new pod may be waiting for its predecessor's claim to be deleted.
                 if new.is_none() && view.caches.get::<StatefulSet>(&key).is_some() {
                     queue.add(key);
                 }
@@ -104,26 +111,30 @@ impl Controller for StatefulSetController {
         }
     }
 
-    fn looks_through(&self, view: &View<'_>, key: &ObjectKey) -> usize {
+    fn looks_through(&self, view: &ControllerView<'_>, key: &ObjectKey) -> usize {
         let set = view.caches.get::<StatefulSet>(key);
         set.map_or(0, |set| view.caches.count_controlled_by::<Pod>(set.metadata.uid))
     }
 
-    fn reconcile(&mut self, view: &View<'_>, key: &ObjectKey) -> Plan<Box<SyncState>> {
-        let mut known = self.settled.remove(key);
-        let Some(set) = view.caches.get::<StatefulSet>(key) else { return Plan::done() };
-        let plan = SyncState::begin(view, set, &mut known);
-        self.settled.extend(known.map(|known| (key.clone(), known)));
+    fn reconcile(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ObjectKey,
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
+        let mut settled = self.settled.remove(key);
+        let Some(set) = view.caches.get::<StatefulSet>(key) else { return ReconcilePlan::done() };
+        let plan = StatefulSetSync::begin(view, set, &mut settled);
+        self.settled.extend(settled.map(|settled| (key.clone(), settled)));
         plan
     }
 
     fn resume(
         &mut self,
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         _key: &ObjectKey,
-        look: Box<SyncState>,
-        answers: Vec<Answer>,
-    ) -> Plan<Box<SyncState>> {
-        look.answered(view, answers)
+        sync: Box<StatefulSetSync>,
+        answers: Vec<CallResult>,
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
+        sync.resume(view, answers)
     }
 }

@@ -13,13 +13,16 @@ use crate::api::{Kind, Object, ObjectMeta, Pod, PodTemplateSpec, StatefulSet, St
 use super::super::controller_ref_manager::owner_reference;
 use super::super::controller_revisions::LABEL_REVISION;
 
+#[doc(hidden)]
+pub use crate::aliases::controllers_statefulset_pod_identity::*;
+
 /// Label: the pod's own name, so that a Service can select one pod.
 /// Source: kubernetes/api:apps/v1/types.go `StatefulSetPodNameLabel`.
 pub const LABEL_POD_NAME: Str = arcstr::literal!("statefulset.kubernetes.io/pod-name");
-/// Label: the pod's number. Source: as above, `PodIndexLabel`.
+/// Label: the pod's ordinal. Source: as above, `PodIndexLabel`.
 pub const LABEL_POD_INDEX: Str = arcstr::literal!("apps.kubernetes.io/pod-index");
 
-/// The set and the number that a pod's name speaks of; an empty name and -1 when it has no number.
+/// Splits a pod name into StatefulSet name and ordinal. Returns `("", -1)` if there is no ordinal.
 #[must_use]
 pub fn parent_and_ordinal(name: &str) -> (&str, i32) {
     match name.rsplit_once('-') {
@@ -32,26 +35,26 @@ pub fn parent_and_ordinal(name: &str) -> (&str, i32) {
     }
 }
 
-/// A pod's number, or -1.
+/// The pod's ordinal, or -1.
 #[must_use]
 pub fn ordinal(pod: &Pod) -> i32 {
     parent_and_ordinal(&pod.metadata.name).1
 }
 
-/// Whether a pod's name makes it one of the set.
+/// Whether the pod's name belongs to the StatefulSet.
 #[must_use]
 pub fn is_member_of(set: &StatefulSet, pod: &Pod) -> bool {
     parent_and_ordinal(&pod.metadata.name).0 == set.metadata.name
 }
 
-/// Whether the set wants a pod of this number.
+/// Whether `ordinal` is within the desired range.
 #[must_use]
 pub fn is_in_range(spec: &StatefulSetSpec, ordinal: i32) -> bool {
     let start = spec.start();
     ordinal >= start && ordinal - start < spec.replicas
 }
 
-/// Whether a pod's name and label are those of a member.
+/// Whether the pod's name, namespace and name label match the StatefulSet.
 #[must_use]
 pub fn identity_matches(set: &StatefulSet, pod: &Pod) -> bool {
     let meta = &pod.metadata;
@@ -63,7 +66,6 @@ pub fn identity_matches(set: &StatefulSet, pod: &Pod) -> bool {
         && meta.labels.get(&LABEL_POD_NAME) == Some(&meta.name)
 }
 
-/// The name in a claim template.
 fn template_name(template: &Value) -> &str {
     template["metadata"]["name"].as_str().unwrap_or_default()
 }
@@ -75,11 +77,10 @@ fn claim_name(set: &StatefulSet, template: &Value, ordinal: i32) -> Str {
 
 /// The names of a pod's claims.
 pub(super) fn claim_names(set: &StatefulSet, ordinal: i32) -> impl Iterator<Item = Str> {
-    set.spec.volume_claim_templates.iter().map(move |of| claim_name(set, of, ordinal))
+    set.spec.volume_claim_templates.iter().map(move |template| claim_name(set, template, ordinal))
 }
 
-/// The claims that a pod gets, as they are made.
-pub(super) fn claims_of(set: &StatefulSet, ordinal: i32) -> Vec<Object> {
+pub(super) fn build_claims(set: &StatefulSet, ordinal: i32) -> Vec<Object> {
     let claim = |template: &Value| {
         let mut json = template.clone();
         let name = claim_name(set, template, ordinal);
@@ -96,7 +97,7 @@ pub(super) fn claims_of(set: &StatefulSet, ordinal: i32) -> Vec<Object> {
     set.spec.volume_claim_templates.iter().filter_map(claim).collect()
 }
 
-/// Whether a pod mounts the claims that are its own.
+/// Whether the pod has a volume for each of its claims.
 #[must_use]
 pub fn storage_matches(set: &StatefulSet, pod: &Pod) -> bool {
     let ordinal = ordinal(pod);
@@ -109,7 +110,7 @@ pub fn storage_matches(set: &StatefulSet, pod: &Pod) -> bool {
     ordinal >= 0 && set.spec.volume_claim_templates.iter().all(has)
 }
 
-/// Gives a pod the labels of its name and number.
+/// Sets the pod's name, namespace and identity labels.
 pub fn update_identity(set: &StatefulSet, pod: &mut Pod) {
     let ordinal = ordinal(pod);
     let name: Str = format!("{}-{ordinal}", set.metadata.name).into();
@@ -120,14 +121,14 @@ pub fn update_identity(set: &StatefulSet, pod: &mut Pod) {
     meta.namespace = set.metadata.namespace.clone();
 }
 
-/// Gives a pod the volumes of its claims, in the place of others of the same names.
+/// Adds a volume for each claim, replacing volumes of the same name.
 pub fn update_storage(set: &StatefulSet, pod: &mut Pod) {
     let templates = &set.spec.volume_claim_templates;
     if templates.is_empty() {
         return;
     }
     let ordinal = ordinal(pod);
-    let of_claim = |template: &Value| {
+    let claim_volume = |template: &Value| {
         let claim_name = claim_name(set, template, ordinal);
         let claim = PersistentVolumeClaimVolumeSource { claim_name, read_only: false };
         Volume {
@@ -136,23 +137,29 @@ pub fn update_storage(set: &StatefulSet, pod: &mut Pod) {
             ..Volume::default()
         }
     };
-    let mut volumes: Vec<Volume> = templates.iter().map(of_claim).collect();
-    // What is not simulated of the others moves with them.
-    let left = pod.spec.rest.get("volumes").and_then(Value::as_array).cloned();
+    let mut volumes: Vec<Volume> = templates.iter().map(claim_volume).collect();
+    // Keep the untyped fields of the other volumes aligned with their new positions.
+    let untyped = pod.spec.rest.get("volumes").and_then(Value::as_array).cloned();
     let mut rest = vec![Value::Null; volumes.len()];
-    for (place, volume) in pod.spec.volumes.iter().enumerate() {
+    for (index, volume) in pod.spec.volumes.iter().enumerate() {
         if !templates.iter().any(|template| volume.name == *template_name(template)) {
             volumes.push(volume.clone());
-            rest.push(left.as_ref().and_then(|left| left.get(place)).cloned().unwrap_or_default());
+            rest.push(
+                untyped
+                    .as_ref()
+                    .and_then(|untyped| untyped.get(index))
+                    .cloned()
+                    .unwrap_or_default(),
+            );
         }
     }
     pod.spec.volumes = volumes.into();
-    if left.is_some() {
+    if untyped.is_some() {
         pod.spec.rest.set("volumes", Some(Value::Array(rest)));
     }
 }
 
-/// A new pod with this number, from `template`.
+/// Builds the pod for `ordinal` from `template`.
 #[must_use]
 pub fn new_pod(set: &StatefulSet, template: &PodTemplateSpec, ordinal: i32) -> Pod {
     let metadata = ObjectMeta {
@@ -175,36 +182,35 @@ pub fn new_pod(set: &StatefulSet, template: &PodTemplateSpec, ordinal: i32) -> P
 
 /// A template with the name of its revision.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Version {
+pub struct TemplateRevision {
     /// The name of the ControllerRevision, which pods carry as a label.
     pub revision: Str,
-    /// The template.
     pub template: PodTemplateSpec,
 }
 
-/// A new pod of the version that its number gets now.
+/// Builds a pod from the current or the update revision, depending on its ordinal.
 #[must_use]
 pub fn new_versioned_pod(
     set: &StatefulSet,
-    (current, update): (&Version, &Version),
+    (current, update): (&TemplateRevision, &TemplateRevision),
     ordinal: i32,
 ) -> Pod {
     let spec = &set.spec;
     let strategy = &spec.update_strategy;
-    let keeps = match &strategy.rolling_update {
+    let keeps_current = match &strategy.rolling_update {
         Some(bounds) => ordinal < spec.start().saturating_add(bounds.partition),
         None => {
             strategy.kind == UpdateStrategyType::RollingUpdate
                 && ordinal < spec.start().saturating_add(set.status.current_replicas)
         }
     };
-    let version = if keeps { current } else { update };
+    let version = if keeps_current { current } else { update };
     let mut pod = new_pod(set, &version.template, ordinal);
     pod.metadata.labels = pod.metadata.labels.with(LABEL_REVISION, version.revision.clone());
     pod
 }
 
-/// The revision that a pod was made from; empty when it says none.
+/// The pod's revision label, or an empty string.
 #[must_use]
 pub fn revision_of(pod: &Pod) -> &str {
     pod.metadata.labels.get(&LABEL_REVISION).map_or("", Str::as_str)

@@ -1,8 +1,8 @@
 //! The PVC retention policy: sets owner references so that claims are deleted with their pod or
 //! set.
 //!
-//! A claim that shall go with the set is owned by the set; one that shall go when the set shrinks
-//! is owned by its pod, as soon as that pod is too many. The garbage collector does the rest.
+//! With `whenDeleted: Delete` the StatefulSet owns the claim. With `whenScaled: Delete` the pod owns it once
+//! the pod is scaled away. The garbage collector does the deletion.
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set_utils.go
 //! (`isClaimOwnerUpToDate`, `updateClaimOwnerRefForSetAndPod`).
@@ -16,8 +16,11 @@ use crate::wire::api::{ApiCall, Patch};
 use super::super::controller_ref_manager::owner_reference;
 use super::pod_identity;
 
-/// Whether the reference is to the object of this kind and name, be it this one or an older one.
-fn names(reference: &OwnerReference, kind: Kind, owner: &ObjectMeta) -> bool {
+#[doc(hidden)]
+pub use crate::aliases::controllers_statefulset_pvc_retention::*;
+
+/// Compares kind and name, but not UID.
+fn refers_to(reference: &OwnerReference, kind: Kind, owner: &ObjectMeta) -> bool {
     reference.kind == kind && reference.name == owner.name
 }
 
@@ -25,30 +28,32 @@ fn names(reference: &OwnerReference, kind: Kind, owner: &ObjectMeta) -> bool {
 #[must_use]
 pub fn is_stale(claim: &PersistentVolumeClaim, kind: Kind, owner: &ObjectMeta) -> bool {
     let mut owners = claim.metadata.owner_references.iter();
-    owners.any(|reference| names(reference, kind, owner) && reference.uid != owner.uid)
+    owners.any(|reference| refers_to(reference, kind, owner) && reference.uid != owner.uid)
 }
 
-/// The writes that make a claim belong to whom the policy says; none when it does.
+/// The patches that make a claim's owner references match the retention policy.
 #[must_use]
-pub fn patches(claim: &PersistentVolumeClaim, set: &StatefulSet, pod: &Pod) -> Vec<ApiCall> {
-    let (of_set, of_pod) = (&set.metadata, &pod.metadata);
-    if is_stale(claim, Kind::StatefulSet, of_set) || is_stale(claim, Kind::Pod, of_pod) {
+pub fn owner_patches(claim: &PersistentVolumeClaim, set: &StatefulSet, pod: &Pod) -> Vec<ApiCall> {
+    let (set_meta, pod_meta) = (&set.metadata, &pod.metadata);
+    if is_stale(claim, Kind::StatefulSet, set_meta) || is_stale(claim, Kind::Pod, pod_meta) {
         return Vec::new();
     }
     let policy = set.spec.persistent_volume_claim_retention_policy;
-    let is_too_many = !pod_identity::is_in_range(&set.spec, pod_identity::ordinal(pod));
-    let goes_with_pod = policy.when_scaled == ClaimRetention::Delete && is_too_many;
-    let goes_with_set = policy.when_deleted == ClaimRetention::Delete && !goes_with_pod;
+    let is_condemned = !pod_identity::is_in_range(&set.spec, pod_identity::ordinal(pod));
+    let pod_owns = policy.when_scaled == ClaimRetention::Delete && is_condemned;
+    let set_owns = policy.when_deleted == ClaimRetention::Delete && !pod_owns;
     let owners = &claim.metadata.owner_references;
-    let is_ours = |owner: &OwnerReference| owner.uid == of_set.uid || owner.uid == of_pod.uid;
-    let taken = owners.iter().any(|owner| owner.controller && !is_ours(owner));
+    let is_ours = |owner: &OwnerReference| owner.uid == set_meta.uid || owner.uid == pod_meta.uid;
+    let has_other_controller = owners.iter().any(|owner| owner.controller && !is_ours(owner));
     let mut patches = Vec::new();
-    for (kind, owner, wanted) in
-        [(Kind::StatefulSet, of_set, goes_with_set), (Kind::Pod, of_pod, goes_with_pod)]
+    for (kind, owner, should_own) in
+        [(Kind::StatefulSet, set_meta, set_owns), (Kind::Pod, pod_meta, pod_owns)]
     {
-        let known = owners.iter().find(|known| known.uid == owner.uid);
-        let adopt = wanted && !taken;
-        if adopt == known.is_some_and(|known| known.controller) && (adopt || known.is_none()) {
+        let existing = owners.iter().find(|existing| existing.uid == owner.uid);
+        let adopt = should_own && !has_other_controller;
+        if adopt == existing.is_some_and(|existing| existing.controller)
+            && (adopt || existing.is_none())
+        {
             continue;
         }
         let owner = owner_reference(kind, owner);
@@ -57,7 +62,7 @@ pub fn patches(claim: &PersistentVolumeClaim, set: &StatefulSet, pod: &Pod) -> V
         let kind = Kind::PersistentVolumeClaim;
         patches.push(ApiCall::Patch { kind, key, patch: Box::new(patch) });
     }
-    // A claim has one controller at a time: the old one goes first.
+    // A claim can have only one controller, so remove the old reference first.
     let adopts = |call: &ApiCall| matches!(call, ApiCall::Patch { patch, .. } if matches!(**patch, Patch::Owner { adopt: true, .. }));
     patches.sort_by_key(adopts);
     patches

@@ -11,9 +11,12 @@ use crate::api::{Pod, PodPhase, StatefulSet, Str, Time};
 use super::super::replicaset::status::is_available;
 use super::pod_identity::revision_of;
 
-/// Counts the pods.
+#[doc(hidden)]
+pub use crate::aliases::controllers_statefulset_status::*;
+
+/// Computes the status from the pods.
 #[must_use]
-pub fn calculate(
+pub fn calculate_status(
     set: &StatefulSet,
     pods: &[Arc<Pod>],
     (current, update, collisions): (&Str, &Str, i32),
@@ -42,12 +45,11 @@ pub fn calculate(
     status
 }
 
-/// When all pods have the newest template and are ready, it is the current one, whether a rolling
-/// update or somebody else replaced them (`OnDelete`).
-pub fn complete(set: &StatefulSet, status: &mut StatefulSetStatus) {
-    let wanted = set.spec.replicas;
-    let all = [status.updated_replicas, status.ready_replicas, status.replicas];
-    if all == [wanted; 3] {
+/// Makes the update revision current once all pods are updated and ready, also with `OnDelete`.
+pub fn complete_update(set: &StatefulSet, status: &mut StatefulSetStatus) {
+    let desired = set.spec.replicas;
+    let counts = [status.updated_replicas, status.ready_replicas, status.replicas];
+    if counts == [desired; 3] {
         status.current_replicas = status.updated_replicas;
         status.current_revision = status.update_revision.clone();
     }

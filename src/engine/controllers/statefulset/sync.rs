@@ -12,63 +12,67 @@ use crate::api::{
     Str,
 };
 use crate::kernel::{OrderedSet, Span};
-use crate::wire::api::{ApiCall, DeleteOptions, Part, Status, StatusReason};
+use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, Status, StatusReason};
 
-use super::super::controller_ref_manager::claim;
-use super::super::controller_revisions::{self, History, Search, Searched, Subject};
-use super::super::controller_trait::{Answer, Next, Plan, View, Voice, is_failure, same_object};
-use super::super::pod_control::{Claimed, Claiming};
-use super::super::replicaset::status::available_in;
-use super::plan_pod_changes::{self, Act, BATCH_SIZE_MAX, Deed, Situation};
-use super::pod_identity::{self, Version, revision_of};
+use super::super::controller_ref_manager::claim_objects;
+use super::super::controller_revisions::{
+    self, RevisionHistory, RevisionOwner, RevisionSearch, RevisionSearchStep,
+};
+use super::super::controller_trait::{
+    CallResult, ControllerView, EventBuilder, NextStep, ReconcilePlan, is_failure, refetched_object,
+};
+use super::super::pod_control::{AdoptionProgress, AdoptionState};
+use super::super::replicaset::status::time_until_available;
+use super::plan_pod_changes::{
+    self, MAX_BATCH_SIZE, PodOperation, PodOperationKind, StatefulSetSnapshot,
+};
+use super::pod_identity::{self, TemplateRevision, revision_of};
 use super::settled_pods::SettledPods;
 use super::status;
 
-/// One look at a StatefulSet.
+/// The state of one StatefulSet sync.
 #[derive(Clone, Debug)]
-pub struct SyncState {
+pub struct StatefulSetSync {
     set: Arc<StatefulSet>,
-    /// Its pods; the settled ones may be left out.
+    /// The StatefulSet's pods. Settled pods may be omitted.
     pods: Vec<Arc<Pod>>,
-    /// The history, the oldest first; the revisions of settled pods may be left out.
+    /// The revision history, oldest first. Revisions used by settled pods may be omitted.
     revisions: Vec<Arc<ControllerRevision>>,
-    /// What is still to be done, phase by phase.
-    phases: VecDeque<VecDeque<Deed>>,
-    /// How many deeds of a phase are done at once.
+    /// The remaining operations, grouped by phase.
+    phases: VecDeque<VecDeque<PodOperation>>,
+    /// The slow-start batch size.
     batch: usize,
     status: StatefulSetStatus,
-    /// The revisions that this look began with.
+    /// The current and update revisions at the start of the sync.
     live: [Str; 2],
     /// Pods that were deleted for an update.
     replaced: i32,
     failed: bool,
-    voice: Voice,
-    doing: Phase,
+    events: EventBuilder,
+    phase: StatefulSetPhase,
 }
 
-/// What the calls under way are for.
+/// The purpose of the in-flight calls.
 #[derive(Clone, Debug)]
-enum Phase {
-    Pods(Claiming<Pod>),
-    Revisions(Search),
-    /// Claims for these deeds are made.
-    Claims(Vec<Deed>),
-    /// These deeds are done.
-    Deeds(Vec<Deed>),
-    /// The status is written; whether for the second time.
-    Report(bool),
+enum StatefulSetPhase {
+    ClaimPods(AdoptionState<Pod>),
+    FindRevision(RevisionSearch),
+    CreatePvcs(Vec<PodOperation>),
+    ApplyOperations(Vec<PodOperation>),
+    /// Holds `true` on the second attempt.
+    UpdateStatus(bool),
     Reread,
     CleanUp,
-    Nothing,
+    Idle,
 }
 
-impl SyncState {
+impl StatefulSetSync {
     pub(super) fn begin(
-        view: &View<'_>,
+        view: &ControllerView<'_>,
         set: &Arc<StatefulSet>,
-        memory: &mut Option<SettledPods>,
-    ) -> Plan<Box<SyncState>> {
-        let mut look = Box::new(SyncState {
+        cache: &mut Option<SettledPods>,
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
+        let mut sync = Box::new(StatefulSetSync {
             set: set.clone(),
             pods: Vec::new(),
             revisions: Vec::new(),
@@ -78,145 +82,180 @@ impl SyncState {
             live: [Str::new(), Str::new()],
             replaced: 0,
             failed: false,
-            voice: Voice::about(Kind::StatefulSet, &set.metadata),
-            doing: Phase::Nothing,
+            events: EventBuilder::about(Kind::StatefulSet, &set.metadata),
+            phase: StatefulSetPhase::Idle,
         });
         let meta = &set.metadata;
         let orphans = view.caches.adoptable::<Pod>(&meta.namespace, &set.spec.selector);
         let mut orphans = orphans.filter(|pod| pod_identity::is_member_of(set, pod)).peekable();
-        if orphans.peek().is_none() && look.plan_unsettled(view, memory).is_some() {
-            return look.work(view);
+        if orphans.peek().is_none() && sync.plan_unsettled(view, cache).is_some() {
+            return sync.run_next_batch(view);
         }
         let owned = view.caches.controlled_by::<Pod>(meta.uid);
-        let claims = claim(meta, &set.spec.selector, owned, orphans);
-        let claimed = Claiming::begin(claims, (Kind::StatefulSet, meta));
-        look.pods_claimed(view, claimed)
+        let claims = claim_objects(meta, &set.spec.selector, owned, orphans);
+        let claimed = AdoptionState::begin(claims, (Kind::StatefulSet, meta));
+        sync.on_pods_claimed(view, claimed)
     }
 
-    /// Plans from the unsettled pods alone. None: revisions must be written or a pod released, so
-    /// the sync must see all pods.
-    fn plan_unsettled(&mut self, view: &View<'_>, memory: &mut Option<SettledPods>) -> Option<()> {
+    /// Plans from the unsettled pods only. Returns `None` if a full sync is needed to write revisions or
+    /// release a pod.
+    fn plan_unsettled(
+        &mut self,
+        view: &ControllerView<'_>,
+        cache: &mut Option<SettledPods>,
+    ) -> Option<()> {
         let set = &self.set;
-        let Searched::There(history) = Search::begin(view, &subject(set)) else { return None };
-        let [current, update] = versions(set, &history);
+        let RevisionSearchStep::There(history) = RevisionSearch::begin(view, &revision_owner(set))
+        else {
+            return None;
+        };
+        let [current, update] = current_and_update_revisions(set, &history);
         let live = [current.revision.clone(), update.revision.clone()];
-        memory.take_if(|known| !known.is_of(set, &live));
-        let known = memory.get_or_insert_with(|| SettledPods::new(view, set, &live));
+        cache.take_if(|settled| !settled.is_valid_for(set, &live));
+        let settled = cache.get_or_insert_with(|| SettledPods::new(view, set, &live));
         let claim = claim_finder(view, set);
-        let without_pods = situation(view, set, (&current, &update), &claim);
-        let pods = known.refresh(view, &without_pods)?;
-        let mut deciding = known.deciding_update(&without_pods, &pods);
-        deciding.extend(pods.iter().cloned());
-        let of = Situation { pods: &deciding, ..without_pods };
-        let phases = plan_pod_changes::next_among(&of, &mut known.open_ordinals());
+        let without_pods = snapshot_without_pods(view, set, (&current, &update), &claim);
+        let pods = settled.refresh(view, &without_pods)?;
+        let mut candidates = settled.rolling_update_candidates(&without_pods, &pods);
+        candidates.extend(pods.iter().cloned());
+        let state = StatefulSetSnapshot { pods: &candidates, ..without_pods };
+        let phases = plan_pod_changes::plan_for_ordinals(&state, &mut settled.unsettled_ordinals());
         self.phases = phases.into_iter().map(VecDeque::from).collect();
         let names = (&current.revision, &update.revision, history.collisions);
-        self.status = status::calculate(set, &pods, names, view.now);
-        known.add_to(&mut self.status);
+        self.status = status::calculate_status(set, &pods, names, view.now);
+        settled.add_to_status(&mut self.status);
         (self.live, self.pods, self.revisions) = (live, pods, history.revisions);
-        self.revisions.retain(|revision| !known.uses(&revision.metadata.name));
+        self.revisions.retain(|revision| !settled.uses_revision(&revision.metadata.name));
         Some(())
     }
 
-    fn ask(mut self: Box<Self>, calls: Vec<ApiCall>, doing: Phase) -> Plan<Box<SyncState>> {
-        self.doing = doing;
-        let said = self.voice.take();
-        Plan::then(calls, self).saying(said)
+    fn send_calls(
+        mut self: Box<Self>,
+        calls: Vec<ApiCall>,
+        phase: StatefulSetPhase,
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
+        self.phase = phase;
+        let events = self.events.take();
+        ReconcilePlan::then(calls, self).saying(events)
     }
 
-    pub(super) fn answered(
+    pub(super) fn resume(
         mut self: Box<Self>,
-        view: &View<'_>,
-        answers: Vec<Answer>,
-    ) -> Plan<Box<SyncState>> {
+        view: &ControllerView<'_>,
+        results: Vec<CallResult>,
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
         let set = self.set.clone();
         let owner = (Kind::StatefulSet, &set.metadata);
-        match std::mem::replace(&mut self.doing, Phase::Nothing) {
-            Phase::Pods(claiming) => self.pods_claimed(view, claiming.answered(owner, &answers)),
-            Phase::Revisions(search) => {
-                self.searched(view, search.answered(&subject(&set), &answers))
+        match std::mem::replace(&mut self.phase, StatefulSetPhase::Idle) {
+            StatefulSetPhase::ClaimPods(claiming) => {
+                self.on_pods_claimed(view, claiming.answered(owner, &results))
             }
-            Phase::Claims(deeds) => self.claims_made(view, deeds, &answers),
-            Phase::Deeds(deeds) => self.deeds_done(view, &deeds, answers),
-            Phase::Report(again) => self.reported(view, again, &answers),
-            Phase::Reread => self.reread(view, &answers),
-            Phase::CleanUp | Phase::Nothing => {
-                self.failed |= answers.iter().any(is_failure);
+            StatefulSetPhase::FindRevision(search) => {
+                self.on_revision_step(view, search.answered(&revision_owner(&set), &results))
+            }
+            StatefulSetPhase::CreatePvcs(operations) => {
+                self.on_pvcs_created(view, operations, &results)
+            }
+            StatefulSetPhase::ApplyOperations(operations) => {
+                self.on_operations_done(view, &operations, results)
+            }
+            StatefulSetPhase::UpdateStatus(is_retry) => {
+                self.on_status_updated(view, is_retry, &results)
+            }
+            StatefulSetPhase::Reread => self.on_refetched(view, &results),
+            StatefulSetPhase::CleanUp | StatefulSetPhase::Idle => {
+                self.failed |= results.iter().any(is_failure);
                 self.finish(view)
             }
         }
     }
 
-    fn pods_claimed(
+    fn on_pods_claimed(
         mut self: Box<Self>,
-        view: &View<'_>,
-        claimed: Claimed<Pod>,
-    ) -> Plan<Box<SyncState>> {
+        view: &ControllerView<'_>,
+        claimed: AdoptionProgress<Pod>,
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
         match claimed {
-            Claimed::Failed => return Plan::retry(),
-            Claimed::Asks(calls, claiming) => return self.ask(calls, Phase::Pods(claiming)),
-            Claimed::Owned(pods) => self.pods = pods,
+            AdoptionProgress::Failed => return ReconcilePlan::retry(),
+            AdoptionProgress::Asks(calls, claiming) => {
+                return self.send_calls(calls, StatefulSetPhase::ClaimPods(claiming));
+            }
+            AdoptionProgress::Owned(pods) => self.pods = pods,
         }
-        let searched = Search::begin(view, &subject(&self.set));
-        self.searched(view, searched)
+        let step = RevisionSearch::begin(view, &revision_owner(&self.set));
+        self.on_revision_step(view, step)
     }
 
-    /// When the revision of the template is there: decides what to do.
-    fn searched(mut self: Box<Self>, view: &View<'_>, of: Searched) -> Plan<Box<SyncState>> {
-        let history = match of {
-            Searched::Failed => return Plan::retry(),
-            Searched::Asks(calls, search) => return self.ask(calls, Phase::Revisions(search)),
-            Searched::There(history) => history,
+    /// Plans the pod operations once the update revision exists.
+    fn on_revision_step(
+        mut self: Box<Self>,
+        view: &ControllerView<'_>,
+        step: RevisionSearchStep,
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
+        let history = match step {
+            RevisionSearchStep::Failed => return ReconcilePlan::retry(),
+            RevisionSearchStep::Asks(calls, search) => {
+                return self.send_calls(calls, StatefulSetPhase::FindRevision(search));
+            }
+            RevisionSearchStep::There(history) => history,
         };
         let set = self.set.clone();
-        let [current, update] = versions(&set, &history);
+        let [current, update] = current_and_update_revisions(&set, &history);
         let names = (&current.revision, &update.revision, history.collisions);
-        self.status = status::calculate(&set, &self.pods, names, view.now);
+        self.status = status::calculate_status(&set, &self.pods, names, view.now);
         let claim = claim_finder(view, &set);
-        let without_pods = situation(view, &set, (&current, &update), &claim);
-        let phases = plan_pod_changes::next(&Situation { pods: &self.pods, ..without_pods });
+        let without_pods = snapshot_without_pods(view, &set, (&current, &update), &claim);
+        let phases = plan_pod_changes::plan_operations(&StatefulSetSnapshot {
+            pods: &self.pods,
+            ..without_pods
+        });
         self.phases = phases.into_iter().map(VecDeque::from).collect();
         self.live = [current.revision, update.revision];
         self.revisions = history.revisions;
-        self.work(view)
+        self.run_next_batch(view)
     }
 
-    /// Takes the next batch, or reports.
-    fn work(mut self: Box<Self>, view: &View<'_>) -> Plan<Box<SyncState>> {
+    /// Runs the next batch, or updates the status if none remains.
+    fn run_next_batch(
+        mut self: Box<Self>,
+        view: &ControllerView<'_>,
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
         while self.phases.front().is_some_and(VecDeque::is_empty) {
             self.phases.pop_front();
             self.batch = 1;
         }
-        let Some(phase) = self.phases.front_mut().filter(|_| !self.failed) else {
+        let Some(pending) = self.phases.front_mut().filter(|_| !self.failed) else {
             self.status.current_replicas -= self.replaced;
-            status::complete(&self.set, &mut self.status);
-            return self.report(view, false);
+            status::complete_update(&self.set, &mut self.status);
+            return self.update_status(view, false);
         };
-        let deeds: Vec<Deed> = phase.drain(..self.batch.min(phase.len())).collect();
-        self.batch = (self.batch * 2).min(BATCH_SIZE_MAX);
+        let operations: Vec<PodOperation> =
+            pending.drain(..self.batch.min(pending.len())).collect();
+        self.batch = (self.batch * 2).min(MAX_BATCH_SIZE);
         let create = |object: &Object| ApiCall::Create { object: object.clone() };
-        let claims: Vec<ApiCall> = deeds.iter().flat_map(|it| &it.claims).map(create).collect();
+        let claims: Vec<ApiCall> =
+            operations.iter().flat_map(|operation| &operation.claims).map(create).collect();
         if claims.is_empty() {
-            self.act(view, deeds)
+            self.apply_operations(view, operations)
         } else {
-            self.ask(claims, Phase::Claims(deeds))
+            self.send_calls(claims, StatefulSetPhase::CreatePvcs(operations))
         }
     }
 
-    fn claims_made(
+    fn on_pvcs_created(
         mut self: Box<Self>,
-        view: &View<'_>,
-        deeds: Vec<Deed>,
-        answers: &[Answer],
-    ) -> Plan<Box<SyncState>> {
-        let mut answers = answers.iter();
-        let mut ready = Vec::with_capacity(deeds.len());
-        for deed in deeds {
+        view: &ControllerView<'_>,
+        operations: Vec<PodOperation>,
+        results: &[CallResult],
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
+        let mut results = results.iter();
+        let mut ready = Vec::with_capacity(operations.len());
+        for operation in operations {
             let mut errors = Vec::new();
-            for claim in &deed.claims {
-                let (pod, set) = (&deed.pod.metadata.name, &self.set.metadata.name);
+            for claim in &operation.claims {
+                let (pod, set) = (&operation.pod.metadata.name, &self.set.metadata.name);
                 let name = &claim.meta().name;
-                match answers.next() {
+                match results.next() {
                     Some(Err(error)) => {
                         errors.push(format!("failed to create PVC {name}: {}", error.message));
                         if error.reason != StatusReason::AlreadyExists {
@@ -224,169 +263,196 @@ impl SyncState {
                                 "create Claim {name} for Pod {pod} in StatefulSet {set} failed error: {}",
                                 error.message
                             );
-                            self.voice.warn("FailedCreate", text);
+                            self.events.warn("FailedCreate", text);
                         }
                     }
                     Some(Ok(_)) | None => {
                         let text =
                             format!("create Claim {name} Pod {pod} in StatefulSet {set} success");
-                        self.voice.say("SuccessfulCreate", text);
+                        self.events.say("SuccessfulCreate", text);
                     }
                 }
             }
             if errors.is_empty() {
-                ready.push(deed);
+                ready.push(operation);
                 continue;
             }
             self.failed = true;
-            if matches!(deed.act, Act::Create) {
-                self.tell(&deed, Err(&errors.join(", ")));
+            if matches!(operation.act, PodOperationKind::Create) {
+                self.record_operation_event(&operation, Err(&errors.join(", ")));
             }
         }
-        self.act(view, ready)
+        self.apply_operations(view, ready)
     }
 
-    /// Does the deeds whose claims are there.
-    fn act(self: Box<Self>, view: &View<'_>, deeds: Vec<Deed>) -> Plan<Box<SyncState>> {
-        let calls: Vec<ApiCall> = deeds.iter().flat_map(calls_of).collect();
-        if calls.is_empty() { self.work(view) } else { self.ask(calls, Phase::Deeds(deeds)) }
+    /// Applies operations whose claims already exist.
+    fn apply_operations(
+        self: Box<Self>,
+        view: &ControllerView<'_>,
+        operations: Vec<PodOperation>,
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
+        let calls: Vec<ApiCall> = operations.iter().flat_map(operation_calls).collect();
+        if calls.is_empty() {
+            self.run_next_batch(view)
+        } else {
+            self.send_calls(calls, StatefulSetPhase::ApplyOperations(operations))
+        }
     }
 
-    fn deeds_done(
+    fn on_operations_done(
         mut self: Box<Self>,
-        view: &View<'_>,
-        deeds: &[Deed],
-        answers: Vec<Answer>,
-    ) -> Plan<Box<SyncState>> {
-        let mut answers = answers.into_iter();
-        for deed in deeds {
-            let own = answers.by_ref().take(calls_of(deed).len());
-            let errors: Vec<Status> = own.filter_map(Result::err).collect();
-            let deletes = matches!(deed.act, Act::Delete(_));
-            let gone = |error: &Status| deletes && error.reason == StatusReason::NotFound;
-            let error = errors.into_iter().find(|error| !gone(error));
-            self.replaced += i32::from(matches!(deed.act, Act::Delete(true)) && error.is_none());
+        view: &ControllerView<'_>,
+        operations: &[PodOperation],
+        results: Vec<CallResult>,
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
+        let mut results = results.into_iter();
+        for operation in operations {
+            let responses = results.by_ref().take(operation_calls(operation).len());
+            let errors: Vec<Status> = responses.filter_map(Result::err).collect();
+            let deletes = matches!(operation.act, PodOperationKind::Delete(_));
+            let already_deleted =
+                |error: &Status| deletes && error.reason == StatusReason::NotFound;
+            let error = errors.into_iter().find(|error| !already_deleted(error));
+            self.replaced += i32::from(
+                matches!(operation.act, PodOperationKind::Delete(true)) && error.is_none(),
+            );
             match error {
-                None => self.tell(deed, Ok(())),
+                None => self.record_operation_event(operation, Ok(())),
                 Some(error) => {
                     self.failed = true;
-                    // Somebody was faster, or the cache is late; the next look will see it.
+                    // `AlreadyExists` means a race or a stale cache; the next sync sees the pod.
                     if error.reason != StatusReason::AlreadyExists {
-                        self.tell(deed, Err(&error.message));
+                        self.record_operation_event(operation, Err(&error.message));
                     }
                 }
             }
         }
-        self.work(view)
+        self.run_next_batch(view)
     }
 
-    /// The Event about a deed.
-    fn tell(&mut self, deed: &Deed, outcome: Result<(), &str>) {
-        let (verb, good, bad) = match deed.act {
-            Act::Nothing => return,
-            Act::Create => ("create", "SuccessfulCreate", "FailedCreate"),
-            Act::Delete(_) => ("delete", "SuccessfulDelete", "FailedDelete"),
-            Act::Update(_) => ("update", "SuccessfulUpdate", "FailedUpdate"),
+    fn record_operation_event(&mut self, operation: &PodOperation, outcome: Result<(), &str>) {
+        let (verb, success, failure) = match operation.act {
+            PodOperationKind::Nothing => return,
+            PodOperationKind::Create => ("create", "SuccessfulCreate", "FailedCreate"),
+            PodOperationKind::Delete(_) => ("delete", "SuccessfulDelete", "FailedDelete"),
+            PodOperationKind::Update(_) => ("update", "SuccessfulUpdate", "FailedUpdate"),
         };
-        let what = format!(
+        let subject = format!(
             "{verb} Pod {} in StatefulSet {}",
-            deed.pod.metadata.name, self.set.metadata.name
+            operation.pod.metadata.name, self.set.metadata.name
         );
         match outcome {
-            Ok(()) => self.voice.say(good, format!("{what} successful")),
-            Err(error) => self.voice.warn(bad, format!("{what} failed error: {error}")),
+            Ok(()) => self.events.say(success, format!("{subject} successful")),
+            Err(error) => self.events.warn(failure, format!("{subject} failed error: {error}")),
         }
     }
 
-    /// Writes the status if it says something new.
-    fn report(self: Box<Self>, view: &View<'_>, again: bool) -> Plan<Box<SyncState>> {
+    /// Writes the status if it changed.
+    fn update_status(
+        self: Box<Self>,
+        view: &ControllerView<'_>,
+        is_retry: bool,
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
         if self.status == self.set.status {
             return self.clean_up(view);
         }
         let mut set = StatefulSet::clone(&self.set);
         set.status = self.status.clone();
-        let call = ApiCall::Update { object: set.into(), part: Part::Status };
-        self.ask(vec![call], Phase::Report(again))
+        let call = ApiCall::Update { object: set.into(), part: ObjectPart::Status };
+        self.send_calls(vec![call], StatefulSetPhase::UpdateStatus(is_retry))
     }
 
-    fn reported(
+    fn on_status_updated(
         mut self: Box<Self>,
-        view: &View<'_>,
-        again: bool,
-        answers: &[Answer],
-    ) -> Plan<Box<SyncState>> {
-        if answers.iter().all(Result::is_ok) {
+        view: &ControllerView<'_>,
+        is_retry: bool,
+        results: &[CallResult],
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
+        if results.iter().all(Result::is_ok) {
             return self.clean_up(view);
         }
-        if again {
+        if is_retry {
             self.failed = true;
             return self.finish(view);
         }
         let call = ApiCall::Get { kind: Kind::StatefulSet, key: self.set.key() };
-        self.ask(vec![call], Phase::Reread)
+        self.send_calls(vec![call], StatefulSetPhase::Reread)
     }
 
-    fn reread(mut self: Box<Self>, view: &View<'_>, answers: &[Answer]) -> Plan<Box<SyncState>> {
-        let Some(fresh) = same_object(answers, self.set.as_ref()) else {
-            return Plan::retry().saying(self.voice.said);
+    fn on_refetched(
+        mut self: Box<Self>,
+        view: &ControllerView<'_>,
+        results: &[CallResult],
+    ) -> ReconcilePlan<Box<StatefulSetSync>> {
+        let Some(fresh) = refetched_object(results, self.set.as_ref()) else {
+            return ReconcilePlan::retry().saying(self.events.said);
         };
         self.set = fresh.clone();
-        self.report(view, true)
+        self.update_status(view, true)
     }
 
-    /// Deletes the revisions that nobody uses, beyond the limit.
-    fn clean_up(self: Box<Self>, view: &View<'_>) -> Plan<Box<SyncState>> {
+    /// Deletes unused revisions beyond the history limit.
+    fn clean_up(self: Box<Self>, view: &ControllerView<'_>) -> ReconcilePlan<Box<StatefulSetSync>> {
         let live = [self.live[0].as_str(), self.live[1].as_str()];
-        let calls = superfluous(&self.set, &self.revisions, &self.pods, live);
-        if calls.is_empty() { self.finish(view) } else { self.ask(calls, Phase::CleanUp) }
+        let calls = truncate_history(&self.set, &self.revisions, &self.pods, live);
+        if calls.is_empty() {
+            self.finish(view)
+        } else {
+            self.send_calls(calls, StatefulSetPhase::CleanUp)
+        }
     }
 
-    /// Fails if something failed; else comes back when a ready pod becomes available.
-    fn finish(self: Box<Self>, view: &View<'_>) -> Plan<Box<SyncState>> {
+    /// Retries after a failure. Otherwise requeues for when the next ready pod becomes available.
+    fn finish(self: Box<Self>, view: &ControllerView<'_>) -> ReconcilePlan<Box<StatefulSetSync>> {
         if self.failed {
-            return Plan::retry().saying(self.voice.said);
+            return ReconcilePlan::retry().saying(self.events.said);
         }
-        let least = self.set.spec.min_ready_seconds;
-        let waits = |pod: &Arc<Pod>| available_in(pod, least, view.now);
-        let pods = if least > 0 { self.pods.as_slice() } else { &[] };
+        let min_ready = self.set.spec.min_ready_seconds;
+        let waits = |pod: &Arc<Pod>| time_until_available(pod, min_ready, view.now);
+        let pods = if min_ready > 0 { self.pods.as_slice() } else { &[] };
         let after = pods.iter().filter_map(waits).filter(|span| *span > Span::ZERO).min();
-        Plan { calls: Vec::new(), events: self.voice.said, next: Next::Done { after } }
+        ReconcilePlan {
+            calls: Vec::new(),
+            events: self.events.said,
+            next: NextStep::Done { after },
+        }
     }
 }
 
-/// The template before the update, and that of the update.
-fn versions(set: &StatefulSet, history: &History) -> [Version; 2] {
+fn current_and_update_revisions(
+    set: &StatefulSet,
+    history: &RevisionHistory,
+) -> [TemplateRevision; 2] {
     let is_current =
-        |it: &&Arc<ControllerRevision>| it.metadata.name == set.status.current_revision;
+        |revision: &&Arc<ControllerRevision>| revision.metadata.name == set.status.current_revision;
     let current = history.revisions.iter().find(is_current).unwrap_or(&history.present);
-    [current, &history.present].map(|of| Version {
-        revision: of.metadata.name.clone(),
-        template: of.kept_template().unwrap_or_else(|| set.spec.template.clone()),
+    [current, &history.present].map(|revision| TemplateRevision {
+        revision: revision.metadata.name.clone(),
+        template: revision.kept_template().unwrap_or_else(|| set.spec.template.clone()),
     })
 }
 
 /// Finds the claims of the set's namespace by name.
 fn claim_finder<'v>(
-    view: &View<'v>,
+    view: &ControllerView<'v>,
     set: &StatefulSet,
 ) -> impl Fn(&str) -> Option<Arc<PersistentVolumeClaim>> + use<'v> {
     let (caches, namespace) = (view.caches, set.metadata.namespace.clone());
     move |name| caches.get(&ObjectKey::new(namespace.clone(), name)).cloned()
 }
 
-/// The situation of a set, without its pods.
-fn situation<'a>(
-    view: &View<'_>,
+fn snapshot_without_pods<'a>(
+    view: &ControllerView<'_>,
     set: &'a StatefulSet,
-    versions: (&'a Version, &'a Version),
+    versions: (&'a TemplateRevision, &'a TemplateRevision),
     claim: &'a dyn Fn(&str) -> Option<Arc<PersistentVolumeClaim>>,
-) -> Situation<'a> {
+) -> StatefulSetSnapshot<'a> {
     let max_unavailable = view.config.max_unavailable_stateful_set;
-    Situation { set, versions, pods: &[], claim, now: view.now, max_unavailable }
+    StatefulSetSnapshot { set, versions, pods: &[], claim, now: view.now, max_unavailable }
 }
 
-fn subject(set: &StatefulSet) -> Subject<'_> {
-    Subject {
+fn revision_owner(set: &StatefulSet) -> RevisionOwner<'_> {
+    RevisionOwner {
         kind: Kind::StatefulSet,
         meta: &set.metadata,
         selector: &set.spec.selector,
@@ -396,25 +462,25 @@ fn subject(set: &StatefulSet) -> Subject<'_> {
     }
 }
 
-/// The calls of a deed, but for those that make claims.
-fn calls_of(deed: &Deed) -> Vec<ApiCall> {
-    match &deed.act {
-        Act::Nothing => Vec::new(),
-        Act::Create => vec![ApiCall::Create { object: deed.pod.clone().into() }],
-        Act::Delete(_) => {
-            let (kind, key) = (Kind::Pod, deed.pod.key());
+/// The API calls of an operation, excluding claim creation.
+fn operation_calls(operation: &PodOperation) -> Vec<ApiCall> {
+    match &operation.act {
+        PodOperationKind::Nothing => Vec::new(),
+        PodOperationKind::Create => vec![ApiCall::Create { object: operation.pod.clone().into() }],
+        PodOperationKind::Delete(_) => {
+            let (kind, key) = (Kind::Pod, operation.pod.key());
             vec![ApiCall::Delete { kind, key, options: DeleteOptions::default() }]
         }
-        Act::Update(calls) => calls.clone(),
+        PodOperationKind::Update(calls) => calls.clone(),
     }
 }
 
-/// Deletions of the oldest revisions beyond the limit; those in use count for nothing.
+/// Deletes the oldest revisions beyond the limit. Revisions in use are not counted.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set_control.go
 /// (`truncateHistory`).
 #[must_use]
-pub fn superfluous(
+pub fn truncate_history(
     set: &StatefulSet,
     revisions: &[Arc<ControllerRevision>],
     pods: &[Arc<Pod>],
@@ -424,10 +490,11 @@ pub fn superfluous(
     if revisions.len() <= limit {
         return Vec::new();
     }
-    let of_pods = pods.iter().map(|pod| revision_of(pod));
-    let live: OrderedSet<&str> = live.into_iter().chain(of_pods).collect();
-    let is_old = |it: &&Arc<ControllerRevision>| !live.contains(Str::as_str(&it.metadata.name));
+    let in_use = pods.iter().map(|pod| revision_of(pod));
+    let live: OrderedSet<&str> = live.into_iter().chain(in_use).collect();
+    let is_old =
+        |revision: &&Arc<ControllerRevision>| !live.contains(Str::as_str(&revision.metadata.name));
     let old: Vec<_> = revisions.iter().filter(is_old).collect();
-    let over = old.len().saturating_sub(limit);
-    old[..over].iter().map(|revision| controller_revisions::delete(revision)).collect()
+    let excess = old.len().saturating_sub(limit);
+    old[..excess].iter().map(|revision| controller_revisions::delete_revision(revision)).collect()
 }

@@ -8,50 +8,51 @@ use crate::api::{
 };
 use crate::kernel::{OrderedMap, SimTime};
 use crate::wire::api::{
-    ApiCall, ApiOk, DeleteOptions, Part, Patch, Propagation, Status, StatusReason, WatchChange,
+    ApiCall, ApiOk, DeleteOptions, ObjectPart, Patch, Propagation, Status, StatusReason,
+    WatchChange,
 };
 
-use super::super::controller_trait::Answer;
+use super::super::controller_trait::CallResult;
 use super::super::garbage_collector::{FINALIZER_FOREGROUND, FINALIZER_ORPHAN};
 
-/// An API server that is a map.
+/// An in-memory API server.
 #[derive(Clone, Debug, Default)]
-pub(in super::super) struct Store {
+pub(in super::super) struct FakeApiServer {
     pub(in super::super) objects: OrderedMap<(Kind, ObjectKey), Object>,
     version: u64,
-    /// What the watches have not shown yet.
+    /// Undelivered watch events.
     pub(super) changes: VecDeque<WatchChange>,
-    /// Calls that fail: how many of this verb and kind.
+    /// Injected failures: verb, kind and remaining count.
     pub(in super::super) failing: Vec<(&'static str, Kind, usize)>,
 }
 
-impl Store {
+impl FakeApiServer {
     fn next_version(&mut self) -> u64 {
         self.version += 1;
         self.version
     }
 
     pub(in super::super) fn replace(&mut self, mut object: Object) -> Object {
-        let known = self.objects.get(&(object.kind(), object.key()));
-        // A write that changes nothing is none, as in the real store.
-        if let Some(known) = known.filter(|known| **known == object) {
-            return known.clone();
+        let existing = self.objects.get(&(object.kind(), object.key()));
+        // As in the real API server, a no-op write is skipped.
+        if let Some(existing) = existing.filter(|existing| **existing == object) {
+            return existing.clone();
         }
         object.meta_mut().resource_version = self.next_version();
-        let place = (object.kind(), object.key());
-        let gone = object.meta().is_terminating()
+        let id = (object.kind(), object.key());
+        let finalized = object.meta().is_terminating()
             && object.meta().finalizers.is_empty()
             && !matches!(object, Object::Pod(_))
             && Namespace::of(&object).is_none_or(|ns| ns.spec.finalizers.is_empty());
-        if gone {
-            self.remove(place.0, &place.1);
+        if finalized {
+            self.remove(id.0, &id.1);
             return object;
         }
-        let known = self.objects.insert(place, object.clone());
-        let shown = object.clone();
-        self.changes.push_back(match known {
-            Some(_) => WatchChange::Modified(shown),
-            None => WatchChange::Added(shown),
+        let existing = self.objects.insert(id, object.clone());
+        let copy = object.clone();
+        self.changes.push_back(match existing {
+            Some(_) => WatchChange::Modified(copy),
+            None => WatchChange::Added(copy),
         });
         object
     }
@@ -63,23 +64,23 @@ impl Store {
         }
     }
 
-    pub(super) fn call(&mut self, call: ApiCall, now: SimTime) -> Answer {
+    pub(super) fn call(&mut self, call: ApiCall, now: SimTime) -> CallResult {
         let (verb, kind) = (call.verb(), call.kind());
-        for (failing, of, left) in &mut self.failing {
-            if (*failing, *of) == (verb, kind) && *left > 0 {
-                *left -= 1;
-                return refused(StatusReason::Forbidden, "exceeded quota");
+        for (failing, failing_kind, remaining) in &mut self.failing {
+            if (*failing, *failing_kind) == (verb, kind) && *remaining > 0 {
+                *remaining -= 1;
+                return api_error(StatusReason::Forbidden, "exceeded quota");
             }
         }
         match call {
             ApiCall::Get { kind, key } => self.find(kind, &key).map(ApiOk::Object),
             ApiCall::List { kind, scope } => {
-                let of = |object: &&Object| {
+                let in_scope = |object: &&Object| {
                     let namespace = scope.namespace.as_ref();
                     object.kind() == kind
                         && namespace.is_none_or(|ns| *ns == object.meta().namespace)
                 };
-                let items = self.objects.values().filter(of).cloned().collect();
+                let items = self.objects.values().filter(in_scope).cloned().collect();
                 Ok(ApiOk::List { items, version: self.version })
             }
             ApiCall::Create { object } => self.create(object, now),
@@ -93,18 +94,18 @@ impl Store {
                 self.delete(object, options, now)
             }
             ApiCall::Bind { .. } | ApiCall::Evict { .. } | ApiCall::Token { .. } => {
-                refused(StatusReason::BadRequest, "nobody binds or evicts here")
+                api_error(StatusReason::BadRequest, "nobody binds or evicts here")
             }
         }
     }
 
     fn find(&self, kind: Kind, key: &ObjectKey) -> Result<Object, Status> {
-        let why = || format!("{} \"{}\" not found", kind.plural(), key.name);
-        let missing = || Status::new(StatusReason::NotFound, why());
+        let message = || format!("{} \"{}\" not found", kind.plural(), key.name);
+        let missing = || Status::new(StatusReason::NotFound, message());
         self.objects.get(&(kind, key.clone())).cloned().ok_or_else(missing)
     }
 
-    fn create(&mut self, mut object: Object, now: SimTime) -> Answer {
+    fn create(&mut self, mut object: Object, now: SimTime) -> CallResult {
         let version = self.next_version();
         let meta = object.meta_mut();
         if meta.name.is_empty() {
@@ -114,47 +115,47 @@ impl Store {
         meta.generation = 1;
         meta.creation_timestamp = Some(Time(now));
         if self.objects.contains_key(&(object.kind(), object.key())) {
-            return refused(StatusReason::AlreadyExists, "already exists");
+            return api_error(StatusReason::AlreadyExists, "already exists");
         }
         Ok(ApiOk::Object(self.replace(object)))
     }
 
-    fn update(&mut self, object: Object, part: Part) -> Answer {
-        let known = self.find(object.kind(), &object.key())?;
-        if known.meta().resource_version != object.meta().resource_version {
-            return refused(StatusReason::Conflict, "the object has been modified");
+    fn update(&mut self, object: Object, part: ObjectPart) -> CallResult {
+        let existing = self.find(object.kind(), &object.key())?;
+        if existing.meta().resource_version != object.meta().resource_version {
+            return api_error(StatusReason::Conflict, "the object has been modified");
         }
         let mut new = object;
-        match (&mut new, &known, part) {
-            (Object::Deployment(new), Object::Deployment(known), Part::Status) => {
-                Arc::make_mut(new).spec = known.spec.clone();
+        match (&mut new, &existing, part) {
+            (Object::Deployment(new), Object::Deployment(existing), ObjectPart::Status) => {
+                Arc::make_mut(new).spec = existing.spec.clone();
             }
-            (Object::ReplicaSet(new), Object::ReplicaSet(known), Part::Status) => {
-                Arc::make_mut(new).spec = known.spec.clone();
-                Arc::make_mut(new).metadata = known.metadata.clone();
+            (Object::ReplicaSet(new), Object::ReplicaSet(existing), ObjectPart::Status) => {
+                Arc::make_mut(new).spec = existing.spec.clone();
+                Arc::make_mut(new).metadata = existing.metadata.clone();
             }
-            (Object::ReplicaSet(new), Object::ReplicaSet(known), _) => {
+            (Object::ReplicaSet(new), Object::ReplicaSet(existing), _) => {
                 let new = Arc::make_mut(new);
-                new.status = known.status.clone();
-                new.metadata.generation += i64::from(new.spec != known.spec);
+                new.status = existing.status.clone();
+                new.metadata.generation += i64::from(new.spec != existing.spec);
             }
-            // Controllers write the other kinds whole.
+            // Other kinds are replaced entirely.
             (_, _, _) => {}
         }
         Ok(ApiOk::Object(self.replace(new)))
     }
 
-    fn patch(&mut self, mut object: Object, patch: Patch) -> Answer {
+    fn patch(&mut self, mut object: Object, patch: Patch) -> CallResult {
         let meta = object.meta_mut();
         match patch {
             Patch::Owner { uid, .. } if uid != meta.uid => {
-                return refused(StatusReason::Conflict, "another uid");
+                return api_error(StatusReason::Conflict, "another uid");
             }
             Patch::Owner { owner, adopt, finalizer, .. } => {
                 if let Some(finalizer) = finalizer {
                     meta.set_finalizer(&finalizer, adopt);
                 }
-                meta.owner_references.retain(|known| known.uid != owner.uid);
+                meta.owner_references.retain(|existing| existing.uid != owner.uid);
                 meta.owner_references.extend(adopt.then_some(owner));
             }
             Patch::RemoveFinalizers(done) => {
@@ -175,8 +176,8 @@ impl Store {
                 let taints = &mut Arc::make_mut(node).spec.taints;
                 let same = |a: &Taint, b: &Taint| a.key == b.key && a.effect == b.effect;
                 let replaced =
-                    |known: &Taint| remove.iter().chain(&add).any(|other| same(known, other));
-                taints.retain(|known| !replaced(known));
+                    |existing: &Taint| remove.iter().chain(&add).any(|other| same(existing, other));
+                taints.retain(|existing| !replaced(existing));
                 taints.extend(add);
             }
             Patch::Scale(replicas) => patch_scale(&mut object, replicas),
@@ -189,9 +190,9 @@ impl Store {
         Ok(ApiOk::Object(self.replace(object)))
     }
 
-    fn delete(&mut self, mut object: Object, options: DeleteOptions, now: SimTime) -> Answer {
+    fn delete(&mut self, mut object: Object, options: DeleteOptions, now: SimTime) -> CallResult {
         if options.uid.is_some_and(|uid| uid != object.meta().uid) {
-            return refused(StatusReason::Conflict, "another uid");
+            return api_error(StatusReason::Conflict, "another uid");
         }
         let graceful = Pod::of(&object).is_some_and(|pod| !pod.spec.node_name.is_empty())
             && options.grace_period_seconds != Some(0);
@@ -225,10 +226,10 @@ fn patch_scale(object: &mut Object, replicas: i32) {
     object.meta_mut().generation += 1;
 }
 
-fn unknown_patch() -> Answer {
-    refused(StatusReason::BadRequest, "no controller patches so")
+fn unknown_patch() -> CallResult {
+    api_error(StatusReason::BadRequest, "no controller patches so")
 }
 
-fn refused(reason: StatusReason, message: &'static str) -> Answer {
+fn api_error(reason: StatusReason, message: &'static str) -> CallResult {
     Err(Status::new(reason, message))
 }

@@ -1,17 +1,17 @@
 //! Tests of binding claims to volumes.
 
-use super::super::test_harness::{Rig, key};
+use super::super::test_harness::{Harness, key};
 use super::*;
 use serde_json::{Value, json};
 
-fn made(kind: Kind, json: Value) -> Object {
+fn object_from_json(kind: Kind, json: Value) -> Object {
     let mut object = Object::from_json(kind, json).expect("an object");
     object.complete();
     object
 }
 
 fn claim(name: &str, class: Option<&str>) -> Object {
-    made(
+    object_from_json(
         Kind::PersistentVolumeClaim,
         json!({
             "metadata": {"name": name, "namespace": "default"},
@@ -24,59 +24,62 @@ fn claim(name: &str, class: Option<&str>) -> Object {
 fn volume(name: &str, size: &str) -> Object {
     let spec = json!({"capacity": {"storage": size}, "accessModes": ["ReadWriteOnce"],
         "hostPath": {"path": "/data"}});
-    made(Kind::PersistentVolume, json!({"metadata": {"name": name}, "spec": spec}))
+    object_from_json(Kind::PersistentVolume, json!({"metadata": {"name": name}, "spec": spec}))
 }
 
 #[test]
-fn a_claim_gets_the_smallest_volume_that_fits_and_leaves_it_released() {
-    let mut rig = Rig::of::<VolumeBinderController>();
+fn claim_binds_the_smallest_matching_volume_and_releases_it_on_deletion() {
+    let mut harness = Harness::with_controller::<VolumeBinderController>();
     for (name, size) in [("large", "9Gi"), ("small", "1Gi"), ("fits", "3Gi")] {
-        rig.create(volume(name, size));
+        harness.create(volume(name, size));
     }
-    rig.settle();
-    rig.create(claim("data", Some("")));
-    rig.settle();
-    let phase = |rig: &Rig, name: &str| {
-        let volume = rig.get::<PersistentVolume>(&ObjectKey::new("", name)).expect("there");
+    harness.run_until_idle();
+    harness.create(claim("data", Some("")));
+    harness.run_until_idle();
+    let phase = |harness: &Harness, name: &str| {
+        let volume = harness.get::<PersistentVolume>(&ObjectKey::new("", name)).expect("there");
         volume.status.phase.to_string()
     };
-    let own = rig.get::<PersistentVolumeClaim>(&key("data")).expect("the claim");
-    assert!(own.is_bound());
-    assert_eq!((own.spec.volume_name.as_str(), phase(&rig, "fits").as_str()), ("fits", "Bound"));
-    assert_eq!(phase(&rig, "large"), "Available");
-    rig.remove(Kind::PersistentVolumeClaim, &key("data"));
-    rig.settle();
-    assert_eq!(phase(&rig, "fits"), "Released");
-    // Nobody gets what another one has left behind.
-    rig.create(claim("other", Some("")));
-    rig.settle();
-    let own = rig.get::<PersistentVolumeClaim>(&key("other")).expect("the claim");
-    assert_eq!(own.spec.volume_name, "large");
+    let bound = harness.get::<PersistentVolumeClaim>(&key("data")).expect("the claim");
+    assert!(bound.is_bound());
+    assert_eq!(
+        (bound.spec.volume_name.as_str(), phase(&harness, "fits").as_str()),
+        ("fits", "Bound")
+    );
+    assert_eq!(phase(&harness, "large"), "Available");
+    harness.remove(Kind::PersistentVolumeClaim, &key("data"));
+    harness.run_until_idle();
+    assert_eq!(phase(&harness, "fits"), "Released");
+    // A Released volume is not bound again.
+    harness.create(claim("other", Some("")));
+    harness.run_until_idle();
+    let bound = harness.get::<PersistentVolumeClaim>(&key("other")).expect("the claim");
+    assert_eq!(bound.spec.volume_name, "large");
 }
 
 #[test]
-fn a_claim_in_vain_says_why() {
-    let mut rig = Rig::of::<VolumeBinderController>();
+fn unbound_claim_records_the_reason_in_an_event() {
+    let mut harness = Harness::with_controller::<VolumeBinderController>();
     let class = |name: &str, provisioner: &str, mode: &str| {
         let json = json!({"metadata": {"name": name}, "provisioner": provisioner,
             "volumeBindingMode": mode});
-        made(Kind::StorageClass, json)
+        object_from_json(Kind::StorageClass, json)
     };
-    rig.create(class("by-hand", "kubernetes.io/no-provisioner", "Immediate"));
-    rig.create(class("waits", "disk.example.com", "WaitForFirstConsumer"));
+    harness.create(class("by-hand", "kubernetes.io/no-provisioner", "Immediate"));
+    harness.create(class("waits", "disk.example.com", "WaitForFirstConsumer"));
     for (name, class) in
         [("a", Some("")), ("b", Some("none")), ("c", Some("by-hand")), ("d", Some("waits"))]
     {
-        rig.create(claim(name, class));
+        harness.create(claim(name, class));
     }
-    rig.settle();
-    let told = rig.told().join("\n");
+    harness.run_until_idle();
+    let events = harness.event_messages().join("\n");
     for part in [
         "FailedBinding: no persistent volumes available",
         "ProvisioningFailed: storageclass.storage.k8s.io \"none\" not found",
         "ProvisioningFailed: no volume plugin matched name: kubernetes.io/no-provisioner",
         "WaitForFirstConsumer: waiting for first consumer to be created before binding",
     ] {
-        assert!(told.contains(part), "{part} is missing in\n{told}");
+        assert!(events.contains(part), "{part} is missing in\n{events}");
     }
 }

@@ -1,6 +1,6 @@
 //! Tests of dynamic provisioning.
 
-use super::super::test_harness::{Rig, key};
+use super::super::test_harness::{Harness, key};
 use super::super::volume_binder::VolumeBinderController;
 use super::super::work_queue_runner::Runner;
 use super::*;
@@ -8,71 +8,78 @@ use crate::api::Object;
 use crate::api::storage_class::LOCAL_PATH;
 use serde_json::{Value, json};
 
-fn make(rig: &mut Rig, kind: Kind, json: Value) {
+fn create(harness: &mut Harness, kind: Kind, json: Value) {
     let mut object = Object::from_json(kind, json).expect("an object");
     object.complete();
-    rig.create(object);
+    harness.create(object);
 }
 
-/// A cluster with a class, and a claim of it.
-fn rig(provisioner: &str, mode: &str, access: &str) -> Rig {
-    rig_with(provisioner, mode, &json!({"accessModes": [access]}))
+/// A harness with one StorageClass and one claim that uses it.
+fn harness(provisioner: &str, mode: &str, access: &str) -> Harness {
+    harness_with(provisioner, mode, &json!({"accessModes": [access]}))
 }
 
-/// The same, with further fields in the `spec` of the claim.
-fn rig_with(provisioner: &str, mode: &str, wanted: &Value) -> Rig {
-    let mut rig =
-        Rig::new(&[Runner::<VolumeBinderController>::ENTRY, Runner::<VolumeProvisioner>::ENTRY]);
+/// Like `harness`, with extra fields in the claim's `spec`.
+fn harness_with(provisioner: &str, mode: &str, overrides: &Value) -> Harness {
+    let mut harness = Harness::new(&[
+        Runner::<VolumeBinderController>::ENTRY,
+        Runner::<VolumeProvisioner>::ENTRY,
+    ]);
     let labels = json!({"kubernetes.io/hostname": "n1", "topology.kubernetes.io/zone": "a"});
-    make(&mut rig, Kind::Node, json!({"metadata": {"name": "n1", "labels": labels}}));
+    create(&mut harness, Kind::Node, json!({"metadata": {"name": "n1", "labels": labels}}));
     let class = json!({"metadata": {"name": "fast"}, "provisioner": provisioner,
         "volumeBindingMode": mode});
-    make(&mut rig, Kind::StorageClass, class);
+    create(&mut harness, Kind::StorageClass, class);
     let mut spec = json!({"accessModes": ["ReadWriteOnce"], "storageClassName": "fast",
         "resources": {"requests": {"storage": "2Gi"}}});
-    for (field, value) in wanted.as_object().into_iter().flatten() {
+    for (field, value) in overrides.as_object().into_iter().flatten() {
         spec[field.as_str()] = value.clone();
     }
     let meta = json!({"name": "data", "namespace": "default"});
-    make(&mut rig, Kind::PersistentVolumeClaim, json!({"metadata": meta, "spec": spec}));
-    rig.pass(WORK_TIME * 3);
-    rig
+    create(&mut harness, Kind::PersistentVolumeClaim, json!({"metadata": meta, "spec": spec}));
+    harness.advance(PROVISION_DURATION * 3);
+    harness
 }
 
-fn near(rig: &Rig) -> String {
-    let all = rig.all::<PersistentVolume>();
-    let near = all.first().and_then(|own| own.spec.node_affinity.clone());
-    serde_json::to_string(&near).expect("JSON")
+fn node_affinity_json(harness: &Harness) -> String {
+    let volumes = harness.all::<PersistentVolume>();
+    let affinity = volumes.first().and_then(|volume| volume.spec.node_affinity.clone());
+    serde_json::to_string(&affinity).expect("JSON")
 }
 
 #[test]
-fn a_volume_is_made_near_the_pod_and_goes_with_its_claim() {
-    let mut rig = rig(&LOCAL_PATH, "WaitForFirstConsumer", "ReadWriteOnce");
-    assert!(rig.all::<PersistentVolume>().is_empty(), "it waits for its pod");
-    rig.change::<PersistentVolumeClaim>(&key("data"), |own| {
-        own.metadata.annotations = own.metadata.annotations.with(SELECTED_NODE, "n1");
+fn volume_is_provisioned_on_the_selected_node_and_deleted_with_its_claim() {
+    let mut harness = harness(&LOCAL_PATH, "WaitForFirstConsumer", "ReadWriteOnce");
+    assert!(harness.all::<PersistentVolume>().is_empty(), "it waits for its pod");
+    harness.modify::<PersistentVolumeClaim>(&key("data"), |claim| {
+        claim.metadata.annotations = claim.metadata.annotations.with(SELECTED_NODE, "n1");
     });
-    rig.pass(WORK_TIME * 3);
-    assert!(rig.get::<PersistentVolumeClaim>(&key("data")).is_some_and(|own| own.is_bound()));
-    assert!(near(&rig).contains("hostname"), "{}", near(&rig));
-    rig.remove(Kind::PersistentVolumeClaim, &key("data"));
-    rig.pass(WORK_TIME * 3);
-    assert!(rig.all::<PersistentVolume>().is_empty());
+    harness.advance(PROVISION_DURATION * 3);
+    assert!(
+        harness.get::<PersistentVolumeClaim>(&key("data")).is_some_and(|claim| claim.is_bound())
+    );
+    assert!(node_affinity_json(&harness).contains("hostname"), "{}", node_affinity_json(&harness));
+    harness.remove(Kind::PersistentVolumeClaim, &key("data"));
+    harness.advance(PROVISION_DURATION * 3);
+    assert!(harness.all::<PersistentVolume>().is_empty());
 }
 
 #[test]
-fn a_disk_belongs_to_a_zone_a_server_to_none_and_a_folder_to_one_machine() {
-    let disk = rig("disk.example.com", "Immediate", "ReadWriteOnce");
-    assert!(near(&disk).contains("zone"), "{}", near(&disk));
-    let server = rig("nfs.example.com", "Immediate", "ReadWriteMany");
-    assert_eq!((near(&server).as_str(), server.all::<PersistentVolume>().len()), ("null", 1));
-    let shared = rig("ebs.csi.aws.com", "Immediate", "ReadWriteMany");
+fn disks_are_zonal_and_single_node_while_nfs_is_not() {
+    let disk = harness("disk.example.com", "Immediate", "ReadWriteOnce");
+    assert!(node_affinity_json(&disk).contains("zone"), "{}", node_affinity_json(&disk));
+    let server = harness("nfs.example.com", "Immediate", "ReadWriteMany");
+    assert_eq!(
+        (node_affinity_json(&server).as_str(), server.all::<PersistentVolume>().len()),
+        ("null", 1)
+    );
+    let shared = harness("ebs.csi.aws.com", "Immediate", "ReadWriteMany");
     assert!(shared.all::<PersistentVolume>().is_empty());
-    assert!(shared.told().iter().any(|told| told.starts_with("ProvisioningFailed")));
+    assert!(shared.event_messages().iter().any(|event| event.starts_with("ProvisioningFailed")));
 }
 
 #[test]
-fn provisioners_with_a_slash_make_volumes_of_other_kinds_or_are_gone() {
+fn legacy_provisioners_map_to_csi_or_nfs_or_fail() {
     let rows = [
         ("kubernetes.io/aws-ebs", r#""driver":"ebs.csi.aws.com""#),
         ("kubernetes.io/azure-file", r#""driver":"file.csi.azure.com""#),
@@ -83,11 +90,14 @@ fn provisioners_with_a_slash_make_volumes_of_other_kinds_or_are_gone() {
         ("kubernetes.io/glusterfs", ""),
     ];
     for (provisioner, source) in rows {
-        let rig = rig(provisioner, "Immediate", "ReadWriteOnce");
-        let volumes = rig.all::<PersistentVolume>();
+        let harness = harness(provisioner, "Immediate", "ReadWriteOnce");
+        let volumes = harness.all::<PersistentVolume>();
         let Some(volume) = volumes.first() else {
-            let gone = format!("no volume plugin matched name: {provisioner}");
-            assert!(source.is_empty() && rig.told().iter().any(|own| own.contains(&gone)));
+            let message = format!("no volume plugin matched name: {provisioner}");
+            assert!(
+                source.is_empty()
+                    && harness.event_messages().iter().any(|event| event.contains(&message))
+            );
             continue;
         };
         let json = Object::from(PersistentVolume::clone(volume));
@@ -96,12 +106,12 @@ fn provisioners_with_a_slash_make_volumes_of_other_kinds_or_are_gone() {
         let json = json.to_json().to_string();
         assert!(!source.is_empty() && json.contains(source), "{provisioner}: {json}");
     }
-    let shared = rig("kubernetes.io/aws-ebs", "Immediate", "ReadWriteMany");
+    let shared = harness("kubernetes.io/aws-ebs", "Immediate", "ReadWriteMany");
     assert!(shared.all::<PersistentVolume>().is_empty());
 }
 
 #[test]
-fn drivers_make_only_what_they_can() {
+fn drivers_reject_unsupported_claims() {
     let (local, minikube) = ("rancher.io/local-path", "k8s.io/minikube-hostpath");
     let (disk, server) = ("disk.example.com", "nfs.example.com");
     let plain = json!({});
@@ -119,22 +129,30 @@ fn drivers_make_only_what_they_can() {
         (server, &plain, ""),
         (server, &block, "block volume capability not supported"),
     ];
-    for (driver, wanted, why) in rows {
-        let rig = rig_with(driver, "Immediate", wanted);
-        let mut told = rig.told().into_iter();
-        let found = told.find(|own| own.starts_with("ProvisioningFailed")).unwrap_or_default();
-        let is_made = !rig.all::<PersistentVolume>().is_empty();
-        assert_eq!(is_made, why.is_empty(), "{driver} {wanted}");
-        assert!(found.contains(why) && found.is_empty() == is_made, "{driver} {wanted}: {found}");
+    for (driver, overrides, expected) in rows {
+        let harness = harness_with(driver, "Immediate", overrides);
+        let mut events = harness.event_messages().into_iter();
+        let failure =
+            events.find(|event| event.starts_with("ProvisioningFailed")).unwrap_or_default();
+        let provisioned = !harness.all::<PersistentVolume>().is_empty();
+        assert_eq!(provisioned, expected.is_empty(), "{driver} {overrides}");
+        assert!(
+            failure.contains(expected) && failure.is_empty() == provisioned,
+            "{driver} {overrides}: {failure}"
+        );
     }
 }
 
 #[test]
-fn who_fails_waits_longer_each_time() {
-    let mut shared = rig("ebs.csi.aws.com", "Immediate", "ReadWriteMany");
+fn failed_provisioning_is_retried_with_backoff() {
+    let mut shared = harness("ebs.csi.aws.com", "Immediate", "ReadWriteMany");
     let mut failures = |after: Span| -> usize {
-        shared.pass(after);
-        shared.told().iter().filter(|told| told.starts_with("ProvisioningFailed")).count()
+        shared.advance(after);
+        shared
+            .event_messages()
+            .iter()
+            .filter(|event| event.starts_with("ProvisioningFailed"))
+            .count()
     };
     let soon = failures(Span::mins(2));
     assert!((5..=7).contains(&soon), "{soon}");
@@ -143,13 +161,13 @@ fn who_fails_waits_longer_each_time() {
 }
 
 #[test]
-fn a_volume_grows_with_its_claim() {
-    let mut rig = rig("disk.example.com", "Immediate", "ReadWriteOnce");
-    rig.change::<PersistentVolumeClaim>(&key("data"), |own| {
+fn volume_is_expanded_when_its_claim_grows() {
+    let mut harness = harness("disk.example.com", "Immediate", "ReadWriteOnce");
+    harness.modify::<PersistentVolumeClaim>(&key("data"), |claim| {
         let size = "5Gi".parse().expect("a size");
-        own.spec.resources.requests.insert(arcstr::literal!("storage"), size);
+        claim.spec.resources.requests.insert(arcstr::literal!("storage"), size);
     });
-    rig.pass(WORK_TIME * 3);
-    let claim = rig.get::<PersistentVolumeClaim>(&key("data")).expect("the claim");
+    harness.advance(PROVISION_DURATION * 3);
+    let claim = harness.get::<PersistentVolumeClaim>(&key("data")).expect("the claim");
     assert_eq!(claim.status.capacity.get("storage").map(ToString::to_string), Some("5Gi".into()));
 }

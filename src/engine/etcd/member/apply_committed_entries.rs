@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use super::membership_changes::is_change;
-use super::{Member, send_watch, timer};
+use super::membership_changes::is_member_change;
+use super::{Member, send_watch_responses, timer};
 use crate::etcd::lease::{LEASE_CHECK_INTERVAL, LEASE_REVOKE_RATE};
 use crate::raft::{Entry, Index, Payload, ProgressState, Snapshot};
 use crate::wire::Cx;
@@ -14,30 +14,30 @@ use crate::wire::etcd::{
 };
 use crate::wire::observer_notes::{AppliedRevision, Note, RaftNote};
 
-/// After so many entries the log in memory is cut.
+/// The number of applied entries between compactions of the in-memory log.
 ///
 /// Source: etcd-io/etcd:server/etcdserver/server.go, `memorySnapshotCount`.
 const MEMORY_SNAPSHOT_COUNT: Index = 100;
 
 impl Member {
-    /// Applies entries in order, and answers those who wait for them here.
+    /// Applies entries in order and responds to the clients waiting for them.
     pub(super) fn apply(&mut self, cx: &mut Cx<'_>, entries: Vec<Entry<Arc<Command>>>) {
         let Some(last) = entries.last().map(|entry| entry.index) else { return };
-        if let Some(under_way) = &mut self.defragmentation {
-            return under_way.committed.extend(entries);
+        if let Some(defrag) = &mut self.defragmentation {
+            return defrag.committed.extend(entries);
         }
         let mut entries = entries.into_iter().peekable();
         while let Some(Entry { index, term, payload }) = entries.next() {
             let member = self.id.0;
             let note = || Note::Raft(RaftNote::AppliedEntry { member, index, term });
-            // The last entry of a term speaks for those before it: equal there, equal before.
+            // By log matching, the last entry of a term implies all earlier ones.
             if entries.peek().is_none_or(|next| next.term != term) {
                 cx.note(note);
             } else {
                 cx.note_in_detail(note);
             }
             match payload {
-                Payload::Empty => self.begin_term(cx),
+                Payload::Empty => self.on_term_started(cx),
                 Payload::Normal(command) => self.apply_command(cx, &command),
             }
         }
@@ -49,33 +49,33 @@ impl Member {
     fn apply_command(&mut self, cx: &mut Cx<'_>, command: &Command) {
         let applied = self.store.apply(&command.mutation, self.now(cx));
         if applied.has_no_space() && !self.store.has_alarm(AlarmType::NoSpace) {
-            self.raise_no_space();
+            self.raise_no_space_alarm();
         }
         let events = applied.events();
         if !events.is_empty() {
             let revision = self.store.revision();
-            let member = self.number();
-            // The observers want to know what is stored, not who stores it.
+            let member = self.host_number();
+            // Report each revision once, not once per member.
             if applied.is_first() {
                 cx.note(|| {
-                    let changes = events.iter().map(change).collect();
+                    let changes = events.iter().map(key_change).collect();
                     Note::Applied(Arc::new(AppliedRevision { member, revision, changes }))
                 });
             }
-            let out = self.hub.notify(revision, events);
-            send_watch(cx, &mut self.hub, out);
+            let out = self.watch_hub.notify(revision, events);
+            send_watch_responses(cx, &mut self.watch_hub, out);
         }
-        if let Some(client) = self.requests.answered(command.id) {
+        if let Some(client) = self.requests.take_client(command.id) {
             self.reply(cx, client, applied.result());
         }
-        if is_change(command) {
-            self.members_changed();
+        if is_member_change(command) {
+            self.on_members_changed();
         }
     }
 
-    /// The leader has applied everything from before its term: now its clock ends leases, all of
-    /// which get their full life and an election time-out on top.
-    fn begin_term(&mut self, cx: &mut Cx<'_>) {
+    /// Once the leader has applied all earlier terms, it takes over lease expiry and extends every lease by
+    /// one election timeout.
+    fn on_term_started(&mut self, cx: &mut Cx<'_>) {
         if !self.is_leader() {
             return;
         }
@@ -88,37 +88,36 @@ impl Member {
         self.send_forwards(cx);
     }
 
-    /// Proposes the end of leases that nobody renewed.
+    /// Proposes the revocation of expired leases.
     ///
-    /// The lessor hears of a new leader only once the disk is free. Until then it misses the renewals,
-    /// so Raft is asked whether this member still leads.
-    /// Simplified: Raft goes on ticking during an fsync here, so it knows without a linearizable read.
+    /// The lessor learns of a new leader only when the disk is idle, and misses renewals until then. So also
+    /// check with Raft that this member is still the leader.
+    /// Simplified: Raft keeps ticking during an fsync, so no linearizable read is needed.
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `ensureLeadership`.
-    pub(super) fn end_leases(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn revoke_expired_leases(&mut self, cx: &mut Cx<'_>) {
         if !(self.store.lessor().is_primary() && self.is_leader()) {
             self.lease_timer = false;
             return;
         }
         cx.after(LEASE_CHECK_INTERVAL, timer(EtcdTimer::Leases));
-        // Two looks a second share the rate.
+        // Two checks per second share the rate limit.
         let now = self.now(cx);
         let expired = self.store.lessor_mut().take_expired(now, LEASE_REVOKE_RATE / 2);
         for id in expired {
-            self.propose_own(Mutation::LeaseRevoke(id));
+            self.propose_internal(Mutation::LeaseRevoke(id));
         }
     }
 
-    /// Tells all members that this one is full.
-    pub(super) fn raise_no_space(&mut self) {
-        self.propose_own(Mutation::Alarm(AlarmRequest {
+    pub(super) fn raise_no_space_alarm(&mut self) {
+        self.propose_internal(Mutation::Alarm(AlarmRequest {
             action: AlarmAction::Activate,
-            member_id: self.number(),
+            member_id: self.host_number(),
             alarm: Some(AlarmType::NoSpace),
         }));
     }
 
-    /// Marks a place in the log from time to time, and forgets the entries far before it: often in
-    /// memory, which decides who needs a snapshot, and seldom on the disk.
+    /// Snapshots and compacts the log: frequently in memory, which determines the followers that need a
+    /// snapshot, and rarely on disk.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `snapshotIfNeededAndCompactRaftLog`.
     fn snapshot_if_due(&mut self) {
@@ -136,16 +135,16 @@ impl Member {
             self.disk.log_mut().save_snapshot(snapshot.clone());
             self.disk.log_mut().compact(keep_from);
         }
-        // Who receives a snapshot needs the entries behind it next.
+        // A follower receiving a snapshot needs the entries that follow it.
         let mut followers = self.node.progress().iter();
-        if !followers.any(|(_, it)| matches!(it.state, ProgressState::Snapshot { .. })) {
+        if !followers.any(|(_, progress)| matches!(progress.state, ProgressState::Snapshot { .. }))
+        {
             self.node.compact(keep_from);
         }
     }
 }
 
-/// A change as observers are told of it.
-fn change(event: &Event) -> (Key, Option<Value>) {
+fn key_change(event: &Event) -> (Key, Option<Value>) {
     let value = (!event.kv.is_tombstone()).then(|| event.kv.value.clone());
     (event.kv.key.clone(), value)
 }

@@ -1,94 +1,104 @@
-//! The wrong code behind the member's [`Bug`]s. Nothing in this file is etcd.
+//! Implements the member's injectable [`Bug`]s. None of this is etcd behavior.
 //!
-//! The correct code calls a `bug_` function, which changes nothing while its switch is off.
+//! The correct code calls the `bug_` functions, which do nothing unless their bug is enabled.
 
 use std::sync::Arc;
 
 use super::Member;
-use super::pending_requests::Wait;
-use crate::etcd::Bug;
+use super::pending_requests::PendingRequestId;
+use crate::etcd::EtcdBug;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::raft::{self, Body, Index};
 use crate::wire::Cx;
 use crate::wire::etcd::{Command, LeaseId, Mutation, PeerMessage, WatchCreate};
 
-/// After how long an unanswered request is proposed again.
+/// The delay before an unanswered request is proposed again.
 const RETRY_AFTER: Span = Span::millis(500);
 
-/// What only the wrong code remembers.
+/// State used only by the injected bugs.
 #[derive(Debug, Clone, Default)]
 pub(super) struct BugState {
     /// The applied index as it was saved at the last tick.
     saved_index: Index,
-    /// Proposals, each with the time of its next try.
+    /// Proposals and their next retry times.
     proposed: Vec<(SimTime, Arc<Command>)>,
-    /// When each lease ends by this follower's clock.
+    /// When each lease expires by this follower's clock.
     expiries: OrderedMap<LeaseId, SimTime>,
 }
 
 impl Member {
-    fn has_bug(&self, bug: Bug) -> bool {
+    fn has_bug(&self, bug: EtcdBug) -> bool {
         self.config.bug == Some(bug)
     }
 
     pub(super) fn bug_tick(&mut self, now: SimTime) {
         self.bugs.saved_index = self.disk.consistent_index();
-        if self.has_bug(Bug::RetryWithoutId) {
+        if self.has_bug(EtcdBug::RetryWithoutId) {
             self.propose_again(now);
         }
-        if self.has_bug(Bug::FollowerExpiresLeases) {
+        if self.has_bug(EtcdBug::FollowerExpiresLeases) {
             self.expire_leases_as_follower(now);
         }
     }
 
-    /// The data is on the disk, and the index that says so is not.
+    /// Rolls the applied index back to its last saved value, but keeps the data.
     pub(super) fn bug_crash(&mut self) {
-        if self.has_bug(Bug::AppliedIndexNotAtomic) {
-            let snapshot = self.disk.log().snapshot().map_or(0, |it| it.position.index);
+        if self.has_bug(EtcdBug::AppliedIndexNotAtomic) {
+            let snapshot = self.disk.log().snapshot().map_or(0, |snapshot| snapshot.position.index);
             let saved = self.bugs.saved_index.max(snapshot);
             self.disk.set_consistent_index(saved.min(self.disk.consistent_index()));
         }
         self.bugs = BugState { saved_index: self.disk.consistent_index(), ..BugState::default() };
     }
 
-    pub(super) fn bug_acknowledge_early(&mut self, cx: &mut Cx<'_>, held: &mut Vec<PeerMessage>) {
-        if self.has_bug(Bug::AckBeforeFsync) {
-            let accepts = |it: &mut PeerMessage| matches!(it.body, Body::AppendAccepted { .. });
-            let early = held.extract_if(.., accepts).collect();
+    pub(super) fn bug_acknowledge_early(
+        &mut self,
+        cx: &mut Cx<'_>,
+        deferred: &mut Vec<PeerMessage>,
+    ) {
+        if self.has_bug(EtcdBug::AckBeforeFsync) {
+            let accepts =
+                |message: &mut PeerMessage| matches!(message.body, Body::AppendAccepted { .. });
+            let early = deferred.extract_if(.., accepts).collect();
             self.send_all(cx, early);
         }
     }
 
     pub(super) fn bug_remember_proposal(&mut self, command: &Arc<Command>, now: SimTime) {
-        if self.has_bug(Bug::RetryWithoutId) && !matches!(command.mutation, Mutation::Member(_)) {
+        if self.has_bug(EtcdBug::RetryWithoutId) && !matches!(command.mutation, Mutation::Member(_))
+        {
             self.bugs.proposed.push((now + RETRY_AFTER, Arc::clone(command)));
         }
     }
 
-    pub(super) fn bug_skip_revision(&self, wish: WatchCreate) -> WatchCreate {
-        let skips = self.has_bug(Bug::WatchSkipsRevision) && wish.start_revision > 0;
-        WatchCreate { start_revision: wish.start_revision.saturating_add(skips.into()), ..wish }
+    pub(super) fn bug_skip_revision(&self, request: WatchCreate) -> WatchCreate {
+        let skips = self.has_bug(EtcdBug::WatchSkipsRevision) && request.start_revision > 0;
+        WatchCreate {
+            start_revision: request.start_revision.saturating_add(skips.into()),
+            ..request
+        }
     }
 
-    /// The member's half of [`raft::Bug::ReusedReadContext`]: a retry has the name of the first try.
+    /// The member's part of [`raft::Bug::ReusedReadContext`]: a retry reuses the first attempt's context.
     pub(super) fn bug_reuses_read_context(&self) -> bool {
-        self.has_bug(Bug::Raft(raft::Bug::ReusedReadContext))
+        self.has_bug(EtcdBug::Raft(raft::Bug::ReusedReadContext))
     }
 
-    /// Whether any of `peers`, however old its list, says that this member has never started.
-    pub(in crate::etcd) fn bug_trusts<'a>(
+    /// Whether any peer, however stale, lists this member as never started.
+    pub(in crate::etcd) fn bug_trusts_stale_peer<'a>(
         &self,
         mut peers: impl Iterator<Item = &'a Member>,
     ) -> bool {
-        self.has_bug(Bug::JoinTrustsDeadMember)
+        self.has_bug(EtcdBug::JoinTrustsDeadMember)
             && peers.any(|peer| {
-                peer.id != self.id && peer.store.member(self.id.0).is_some_and(|it| !it.started)
+                peer.id != self.id
+                    && peer.store.member(self.id.0).is_some_and(|member| !member.started)
             })
     }
 
     fn propose_again(&mut self, now: SimTime) {
         let mut proposed = std::mem::take(&mut self.bugs.proposed);
-        proposed.retain(|(_, command)| self.is_pending(Wait::Proposal(command.id)));
+        proposed.retain(|(_, command)| self.is_pending(PendingRequestId::Proposal(command.id)));
         for (at, command) in proposed.iter_mut().filter(|(at, _)| *at <= now) {
             *at = now + RETRY_AFTER;
             let _tried_again_later = self.node.propose(Arc::clone(command));
@@ -101,12 +111,12 @@ impl Member {
         if self.is_leader() {
             return;
         }
-        let leases: Vec<(LeaseId, i64)> = self.store.lessor().lives().collect();
+        let leases: Vec<(LeaseId, i64)> = self.store.lessor().ttls().collect();
         for (id, ttl) in leases {
-            let life = Span::secs(1).saturating_mul(ttl.unsigned_abs());
-            let expiry = before.get(&id).copied().unwrap_or(now + life);
+            let duration = Span::secs(1).saturating_mul(ttl.unsigned_abs());
+            let expiry = before.get(&id).copied().unwrap_or(now + duration);
             if expiry <= now {
-                self.propose_own(Mutation::LeaseRevoke(id));
+                self.propose_internal(Mutation::LeaseRevoke(id));
             } else {
                 self.bugs.expiries.insert(id, expiry);
             }

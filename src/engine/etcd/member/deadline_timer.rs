@@ -1,7 +1,6 @@
-//! Drives Raft with ticks of a microsecond and one timer, where the election time-out is a range.
+//! Drives Raft with microsecond ticks and a single timer when the election timeout is a range.
 //!
-//! The ticks that have passed are handed to the node before each event, and the timer is set for
-//! the node's next deadline after it.
+//! Elapsed ticks are delivered before each event. Afterwards the timer is set to the node's next deadline.
 
 use super::{ELECTION, Member, timer};
 use crate::etcd::timing::{FINE_TICK, fine_ticks};
@@ -9,42 +8,41 @@ use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::etcd::EtcdTimer;
 
-/// The state of the timer.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Deadline {
-    /// Up to when the node has had its ticks, by the member's clock.
+pub(super) struct RaftDeadlineTimer {
+    /// The member clock time up to which ticks were delivered.
     ticked: SimTime,
-    /// The true time at which the earliest timer rings. Later ones ring without effect.
-    rings: SimTime,
+    /// When the earliest timer fires, in simulation time. Later timers have no effect.
+    fires_at: SimTime,
 }
 
-impl Deadline {
-    pub(super) fn beginning_at(ticked: SimTime) -> Self {
-        Deadline { ticked, rings: SimTime::ZERO }
+impl RaftDeadlineTimer {
+    pub(super) fn starting_at(ticked: SimTime) -> Self {
+        RaftDeadlineTimer { ticked, fires_at: SimTime::ZERO }
     }
 }
 
-/// Draws a part of an election time-out, in ticks.
+/// The random part of an election timeout, in ticks.
 pub(super) fn jitter(cx: &mut Cx<'_>, bound: u32) -> u32 {
-    let drawn = cx.chance(ELECTION).below(u64::from(bound));
-    u32::try_from(drawn).expect("a draw is below its bound")
+    let value = cx.chance(ELECTION).below(u64::from(bound));
+    u32::try_from(value).expect("a draw is below its bound")
 }
 
 impl Member {
     pub(super) fn catch_up_ticks(&mut self, cx: &mut Cx<'_>) {
         let Some(deadline) = &mut self.deadline else { return };
-        let passed = self.clock.at(cx.now()).since(deadline.ticked);
-        deadline.ticked += FINE_TICK * (passed.as_nanos() / FINE_TICK.as_nanos());
-        self.node.advance(fine_ticks(passed), |bound| jitter(cx, bound));
+        let elapsed = self.clock.monotonic_at(cx.now()).since(deadline.ticked);
+        deadline.ticked += FINE_TICK * (elapsed.as_nanos() / FINE_TICK.as_nanos());
+        self.node.advance(fine_ticks(elapsed), |bound| jitter(cx, bound));
     }
 
     pub(super) fn set_deadline(&mut self, cx: &mut Cx<'_>) {
         let Some(deadline) = &mut self.deadline else { return };
         let ticks = self.node.ticks_until_due(|bound| jitter(cx, bound));
         let due = deadline.ticked + FINE_TICK * u64::from(ticks);
-        let wait = self.clock.until(due, cx.now(), Span::mins(1));
-        if deadline.rings <= cx.now() || cx.now() + wait < deadline.rings {
-            deadline.rings = cx.now() + wait;
+        let wait = self.clock.time_until(due, cx.now(), Span::mins(1));
+        if deadline.fires_at <= cx.now() || cx.now() + wait < deadline.fires_at {
+            deadline.fires_at = cx.now() + wait;
             cx.after(wait, timer(EtcdTimer::Deadline));
         }
     }

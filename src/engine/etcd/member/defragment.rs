@@ -1,59 +1,63 @@
-//! Defragmentation: while its file is rewritten, a member neither reads nor writes data. Raft goes on, so
-//! that a leader stays one, and the other members serve their clients.
+//! Defragmentation. While its database is rewritten, a member serves no reads or writes. Raft keeps running,
+//! so a leader stays leader and the other members keep serving.
 //!
-//! Simplified: a client's write waits before it is proposed, where the real one waits to be applied.
+//! Simplified: a write blocks before it is proposed; in etcd it blocks before it is applied.
 //! Source: etcd.io/docs/v3.6/op-guide/maintenance, "Defragmentation";
 //! etcd-io/etcd:server/storage/backend/backend.go `defrag`.
 
 use std::sync::Arc;
 
-use super::pending_requests::Client;
+use super::pending_requests::ReplyAddress;
 use super::{FSYNC, Member, timer};
 use crate::kernel::{Slot, Span};
 use crate::raft::Entry;
 use crate::wire::Cx;
 use crate::wire::etcd::{Command, EtcdIn, EtcdResponse, EtcdTimer, ResponseHeader};
 
-/// How long copying one byte takes: ten seconds for a gigabyte.
+/// Ten seconds per gigabyte.
 ///
 /// Simplified: one figure for all disks.
-const PER_BYTE: Span = Span::nanos(10);
+const COPY_TIME_PER_BYTE: Span = Span::nanos(10);
 
-/// A defragmentation under way, and what waits for its end.
+/// A defragmentation in progress and the work that it blocks.
 #[derive(Debug, Clone)]
 pub(super) struct Defragmentation {
-    client: Client,
-    /// What clients have said meanwhile.
-    pub(super) said: Vec<(Slot, EtcdIn)>,
-    /// What was committed meanwhile.
+    client: ReplyAddress,
+    /// Client messages received in the meantime.
+    pub(super) queued_messages: Vec<(Slot, EtcdIn)>,
+    /// Entries committed in the meantime.
     pub(super) committed: Vec<Entry<Arc<Command>>>,
 }
 
 impl Member {
-    /// Begins to copy what is in use; the old file and the new one are synced.
-    pub(super) fn defragment(&mut self, cx: &mut Cx<'_>, client: Client) {
+    /// Starts copying the live data. Both the old and the new file are synced.
+    pub(super) fn defragment(&mut self, cx: &mut Cx<'_>, client: ReplyAddress) {
         let fsync = self.disk.fsync();
         let syncs = fsync.draw(cx.chance(FSYNC)) + fsync.draw(cx.chance(FSYNC));
-        cx.after(syncs + PER_BYTE * self.store.db_size_in_use(), timer(EtcdTimer::Defragmented));
+        cx.after(
+            syncs + COPY_TIME_PER_BYTE * self.store.db_size_in_use(),
+            timer(EtcdTimer::Defragmented),
+        );
         self.defragmentation =
-            Some(Defragmentation { client, said: Vec::new(), committed: Vec::new() });
+            Some(Defragmentation { client, queued_messages: Vec::new(), committed: Vec::new() });
     }
 
-    /// The new file takes the place of the old one, and everything goes on.
-    pub(super) fn defragmented(&mut self, cx: &mut Cx<'_>) {
-        let Some(Defragmentation { client, said, mut committed }) = self.defragmentation.take()
+    /// Switches to the new file and resumes the blocked work.
+    pub(super) fn finish_defragmentation(&mut self, cx: &mut Cx<'_>) {
+        let Some(Defragmentation { client, queued_messages, mut committed }) =
+            self.defragmentation.take()
         else {
             return;
         };
         self.store.defragment();
         let header = ResponseHeader::at(self.store.revision());
         self.reply(cx, client, Ok(EtcdResponse::Defragment(header)));
-        // A leader's snapshot may have brought some of it.
+        // A snapshot from the leader may already cover some entries.
         committed.retain(|entry| entry.index > self.disk.consistent_index());
         self.apply(cx, committed);
-        self.release_reads(cx);
-        for (from, message) in said {
-            self.take(cx, from, message);
+        self.serve_ready_reads(cx);
+        for (from, message) in queued_messages {
+            self.dispatch(cx, from, message);
         }
     }
 }

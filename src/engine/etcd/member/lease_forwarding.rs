@@ -1,79 +1,84 @@
-//! Forwards what only the leader can answer: the life of a lease, its renewal, and a promotion.
+//! Forwards leader-only requests: lease TTL queries, lease renewals and learner promotions.
 //!
-//! A follower passes them on, as often as it takes, until the request's time is over.
+//! A follower retries until the request times out.
 //! Source: etcd-io/etcd:server/etcdserver/v3_server.go `LeaseRenew`, `LeaseTimeToLive`; server.go
 //! `PromoteMember`.
 
 use super::Member;
-use super::pending_requests::{Client, Wait};
+use super::pending_requests::{PendingRequestId, ReplyAddress};
 use crate::kernel::OrderedMap;
 use crate::raft::NodeId;
 use crate::wire::Cx;
 use crate::wire::etcd::{EtcdError, EtcdIn, EtcdRequest, EtcdResult};
 
-/// The questions of this member's clients that are not answered yet.
+/// This member's pending leader-only requests.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Forwards {
-    open: OrderedMap<u64, Forward>,
+pub(super) struct ForwardedRequests {
+    pending: OrderedMap<u64, ForwardedRequest>,
 }
 
 #[derive(Debug, Clone)]
-struct Forward {
-    client: Client,
+struct ForwardedRequest {
+    client: ReplyAddress,
     request: EtcdRequest,
-    /// The leader that was asked, until it refuses.
-    asked: Option<NodeId>,
+    /// The leader that the request was sent to. Cleared on `NotLeader`.
+    sent_to: Option<NodeId>,
 }
 
-impl Forwards {
-    pub(super) fn waiting(&self) -> usize {
-        self.open.len()
+impl ForwardedRequests {
+    pub(super) fn pending_count(&self) -> usize {
+        self.pending.len()
     }
 
     pub(super) fn is_pending(&self, id: u64) -> bool {
-        self.open.contains_key(&id)
+        self.pending.contains_key(&id)
     }
 
-    pub(super) fn remove(&mut self, id: u64) -> Option<Client> {
-        self.open.remove(&id).map(|forward| forward.client)
+    pub(super) fn remove(&mut self, id: u64) -> Option<ReplyAddress> {
+        self.pending.remove(&id).map(|forward| forward.client)
     }
 }
 
 impl Member {
-    pub(super) fn forward(&mut self, cx: &mut Cx<'_>, client: Client, request: EtcdRequest) {
-        let id = self.requests.number();
-        self.forwards.open.insert(id, Forward { client, request, asked: None });
-        self.expect(cx, Wait::Forward(id));
+    pub(super) fn forward_to_leader(
+        &mut self,
+        cx: &mut Cx<'_>,
+        client: ReplyAddress,
+        request: EtcdRequest,
+    ) {
+        let id = self.requests.next_id();
+        self.forwards.pending.insert(id, ForwardedRequest { client, request, sent_to: None });
+        self.set_request_deadline(cx, PendingRequestId::Forward(id));
         self.send_forwards(cx);
     }
 
-    /// Asks the present leader what it has not been asked yet.
+    /// Sends the current leader the requests that it has not received yet.
     pub(super) fn send_forwards(&mut self, cx: &mut Cx<'_>) {
-        if self.forwards.open.is_empty() {
+        if self.forwards.pending.is_empty() {
             return;
         }
         if self.store.lessor().is_primary() && self.is_leader() {
-            return self.answer_own(cx);
+            return self.serve_forwards_locally(cx);
         }
         let Some(leader) = self.node.leader().filter(|leader| *leader != self.id) else { return };
         let Some(slot) = self.slot_of(leader) else { return };
-        for (id, forward) in &mut self.forwards.open {
-            if forward.asked != Some(leader) {
-                forward.asked = Some(leader);
+        for (id, forward) in &mut self.forwards.pending {
+            if forward.sent_to != Some(leader) {
+                forward.sent_to = Some(leader);
                 let request = Box::new(forward.request.clone());
                 cx.stream(slot, EtcdIn::Forward { id: *id, request });
             }
         }
     }
 
-    /// This member leads: it answers its own clients.
-    fn answer_own(&mut self, cx: &mut Cx<'_>) {
-        for forward in std::mem::take(&mut self.forwards.open).into_values() {
-            self.answer_as_leader(cx, forward.client, &forward.request);
+    /// Serves the pending requests when this member is the leader.
+    fn serve_forwards_locally(&mut self, cx: &mut Cx<'_>) {
+        for forward in std::mem::take(&mut self.forwards.pending).into_values() {
+            self.serve_as_leader(cx, forward.client, &forward.request);
         }
     }
 
-    fn answer_as_leader(&mut self, cx: &mut Cx<'_>, client: Client, request: &EtcdRequest) {
+    fn serve_as_leader(&mut self, cx: &mut Cx<'_>, client: ReplyAddress, request: &EtcdRequest) {
         if let EtcdRequest::Member(change) = request {
             self.change_members(cx, client, *change);
         } else if let Some(result) = self.store.answer(request, self.now(cx)) {
@@ -81,21 +86,24 @@ impl Member {
         }
     }
 
-    /// Answers another member, if this one leads.
-    pub(super) fn answer_forward(&mut self, cx: &mut Cx<'_>, peer: Client, request: &EtcdRequest) {
+    pub(super) fn on_forwarded_request(
+        &mut self,
+        cx: &mut Cx<'_>,
+        peer: ReplyAddress,
+        request: &EtcdRequest,
+    ) {
         if self.store.lessor().is_primary() && self.is_leader() {
-            self.answer_as_leader(cx, peer, request);
+            self.serve_as_leader(cx, peer, request);
         } else {
             self.reply(cx, peer, Err(EtcdError::NotLeader));
         }
     }
 
-    /// The leader has answered. If it does not lead (yet, or any more), it is asked again at the
-    /// next tick.
-    pub(super) fn take_forwarded(&mut self, cx: &mut Cx<'_>, id: u64, result: EtcdResult) {
+    /// After `NotLeader`, the request is resent at the next tick.
+    pub(super) fn on_forwarded_response(&mut self, cx: &mut Cx<'_>, id: u64, result: EtcdResult) {
         if result == Err(EtcdError::NotLeader) {
-            if let Some(forward) = self.forwards.open.get_mut(&id) {
-                forward.asked = None;
+            if let Some(forward) = self.forwards.pending.get_mut(&id) {
+                forward.sent_to = None;
             }
         } else if let Some(client) = self.forwards.remove(id) {
             self.reply(cx, client, result);

@@ -1,35 +1,34 @@
-//! Linearizable reads: in batches, one at a time.
+//! Linearizable reads, processed one batch at a time.
 //!
-//! While one batch waits for the leader's word, the reads that come gather in the next one, so
-//! that a thousand reads cost one round of heartbeats.
+//! While one batch waits for its read index, new reads collect in the next, so a thousand reads cost one
+//! round of heartbeats.
 //! Source: etcd-io/etcd:server/etcdserver/read/read.go `LinearizableReadLoop`.
 
-use super::pending_requests::{Client, Wait};
+use super::pending_requests::{PendingRequestId, ReplyAddress};
 use super::{Member, timer};
 use crate::raft::{Index, ReadContext, ReadState};
 use crate::wire::Cx;
 use crate::wire::etcd::{EtcdError, EtcdRequest, EtcdTimer};
 
-/// The reads of a member's clients.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Reads {
-    batch: Option<Batch>,
-    next: Vec<(Client, EtcdRequest)>,
+pub(super) struct LinearizableReads {
+    batch: Option<ReadBatch>,
+    next: Vec<(ReplyAddress, EtcdRequest)>,
 }
 
-/// Reads that wait for one answer of the leader.
+/// Reads that share one read index.
 #[derive(Debug, Clone)]
-struct Batch {
+struct ReadBatch {
     number: u64,
-    /// The context of each request to the leader so far; the answer to any of them will do.
-    tries: Vec<ReadContext>,
-    /// What must be applied here before they are answered, once the leader has said so.
+    /// The contexts of all ReadIndex attempts. A response to any of them suffices.
+    contexts: Vec<ReadContext>,
+    /// The read index from the leader, which must be applied before responding.
     index: Option<Index>,
-    reads: Vec<(Client, EtcdRequest)>,
+    reads: Vec<(ReplyAddress, EtcdRequest)>,
 }
 
-impl Reads {
-    pub(super) fn waiting(&self) -> usize {
+impl LinearizableReads {
+    pub(super) fn pending_count(&self) -> usize {
         self.next.len() + self.batch.as_ref().map_or(0, |batch| batch.reads.len())
     }
 
@@ -39,88 +38,93 @@ impl Reads {
 }
 
 impl Member {
-    pub(super) fn read(&mut self, cx: &mut Cx<'_>, client: Client, request: EtcdRequest) {
+    pub(super) fn queue_read(
+        &mut self,
+        cx: &mut Cx<'_>,
+        client: ReplyAddress,
+        request: EtcdRequest,
+    ) {
         self.reads.next.push((client, request));
-        self.begin_batch(cx);
+        self.start_read_batch(cx);
     }
 
-    /// Asks the leader for all reads that have gathered, unless it is being asked already.
+    /// Requests a read index for the queued reads, unless a batch is in flight.
     ///
-    /// A member that does not serve yet asks for its own sake, without any read.
-    pub(super) fn begin_batch(&mut self, cx: &mut Cx<'_>) {
-        let idle = self.reads.next.is_empty() && self.lobby.is_none();
+    /// A member that is not serving yet sends an empty batch to check its readiness.
+    pub(super) fn start_read_batch(&mut self, cx: &mut Cx<'_>) {
+        let idle = self.reads.next.is_empty() && self.startup_queue.is_none();
         if self.reads.batch.is_some() || idle {
             return;
         }
-        let number = self.requests.number();
+        let number = self.requests.next_id();
         let reads = std::mem::take(&mut self.reads.next);
-        self.reads.batch = Some(Batch { number, tries: Vec::new(), index: None, reads });
-        self.expect(cx, Wait::Read(number));
-        self.ask_for_index(cx, number);
+        self.reads.batch = Some(ReadBatch { number, contexts: Vec::new(), index: None, reads });
+        self.set_request_deadline(cx, PendingRequestId::Read(number));
+        self.request_read_index(cx, number);
     }
 
-    /// Every try has a fresh context, so that nothing said about one is taken for another.
+    /// Each attempt uses a new context, so that responses cannot be confused.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/read/read.go `RequestCurrentIndex`.
-    fn ask_for_index(&mut self, cx: &mut Cx<'_>, number: u64) {
+    fn request_read_index(&mut self, cx: &mut Cx<'_>, number: u64) {
         let reuses = self.bug_reuses_read_context();
         let Some(batch) = &mut self.reads.batch else { return };
         cx.after(self.config.read_index_retry, timer(EtcdTimer::ReadRetry(number)));
-        let is_first = batch.tries.is_empty() || reuses;
-        let context = ReadContext(if is_first { number } else { self.requests.number() });
+        let is_first = batch.contexts.is_empty() || reuses;
+        let context = ReadContext(if is_first { number } else { self.requests.next_id() });
         // Without a leader nothing is sent, and the timer tries again.
         if self.node.read_index(context).is_ok() {
-            batch.tries.push(context);
+            batch.contexts.push(context);
         }
     }
 
-    /// No word of the leader yet: the question or its answer may be lost.
+    /// Retries an unanswered ReadIndex request, which may have been lost.
     pub(super) fn retry_read(&mut self, cx: &mut Cx<'_>, number: u64) {
-        let open = |batch: &Batch| batch.number == number && batch.index.is_none();
-        if self.reads.batch.as_ref().is_some_and(open) {
-            self.ask_for_index(cx, number);
+        let unconfirmed = |batch: &ReadBatch| batch.number == number && batch.index.is_none();
+        if self.reads.batch.as_ref().is_some_and(unconfirmed) {
+            self.request_read_index(cx, number);
         }
     }
 
-    pub(super) fn read_confirmed(&mut self, state: ReadState) {
+    pub(super) fn on_read_index(&mut self, state: ReadState) {
         if let Some(batch) = &mut self.reads.batch
-            && batch.tries.contains(&state.context)
+            && batch.contexts.contains(&state.context)
         {
             batch.index.get_or_insert(state.index);
         }
     }
 
-    /// Answers the batch if everything it must see is applied; the next one can begin.
-    pub(super) fn release_reads(&mut self, cx: &mut Cx<'_>) {
+    /// Serves the batch once its read index is applied, and starts the next.
+    pub(super) fn serve_ready_reads(&mut self, cx: &mut Cx<'_>) {
         let applied = self.node.applied_index();
-        let seen = |batch: &mut Batch| batch.index.is_some_and(|index| index <= applied);
-        let Some(batch) = self.reads.batch.take_if(seen) else { return };
+        let is_applied = |batch: &mut ReadBatch| batch.index.is_some_and(|index| index <= applied);
+        let Some(batch) = self.reads.batch.take_if(is_applied) else { return };
         for (client, request) in batch.reads {
             if let Some(result) = self.store.answer(&request, self.now(cx)) {
                 self.reply(cx, client, result);
             }
         }
-        self.serve(cx);
-        self.begin_batch(cx);
+        self.start_serving(cx);
+        self.start_read_batch(cx);
     }
 
-    /// Another leader: its predecessor's word is worth nothing, and the clients ask again.
+    /// Fails the unconfirmed reads after a leader change, so that clients retry.
     pub(super) fn fail_reads(&mut self, cx: &mut Cx<'_>) {
         if let Some(batch) = self.reads.batch.take_if(|batch| batch.index.is_none()) {
-            self.refuse(cx, batch, EtcdError::LeaderChanged);
+            self.fail_read_batch(cx, batch, EtcdError::LeaderChanged);
         }
     }
 
     pub(super) fn expire_read(&mut self, cx: &mut Cx<'_>, number: u64) {
         if let Some(batch) = self.reads.batch.take_if(|batch| batch.number == number) {
-            self.refuse(cx, batch, EtcdError::Timeout);
+            self.fail_read_batch(cx, batch, EtcdError::Timeout);
         }
     }
 
-    fn refuse(&mut self, cx: &mut Cx<'_>, batch: Batch, error: EtcdError) {
+    fn fail_read_batch(&mut self, cx: &mut Cx<'_>, batch: ReadBatch, error: EtcdError) {
         for (client, _) in batch.reads {
             self.reply(cx, client, Err(error));
         }
-        self.begin_batch(cx);
+        self.start_read_batch(cx);
     }
 }

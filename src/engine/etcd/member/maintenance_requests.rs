@@ -3,17 +3,22 @@
 //! Source: etcd-io/etcd:server/etcdserver/api/v3rpc/maintenance.go.
 
 use super::Member;
-use super::pending_requests::Client;
+use super::pending_requests::ReplyAddress;
 use crate::raft::NodeId;
 use crate::wire::Cx;
 use crate::wire::etcd::{EtcdRequest, EtcdResponse, ResponseHeader, StatusResponse, member_number};
 
 impl Member {
-    pub(super) fn operate(&mut self, cx: &mut Cx<'_>, client: Client, request: &EtcdRequest) {
+    pub(super) fn handle_maintenance_request(
+        &mut self,
+        cx: &mut Cx<'_>,
+        client: ReplyAddress,
+        request: &EtcdRequest,
+    ) {
         if let EtcdRequest::Member(change) = request {
             self.change_members(cx, client, *change);
         } else if let EtcdRequest::MoveLeader(to) = request {
-            self.transfer(cx, client, NodeId(self.store.id_of(*to)));
+            self.transfer_leadership(cx, client, NodeId(self.store.raft_id_for_host(*to)));
         } else if matches!(request, EtcdRequest::Defragment) {
             self.defragment(cx, client);
         } else {
@@ -22,7 +27,7 @@ impl Member {
         }
     }
 
-    pub(super) fn reply_transferred(&mut self, cx: &mut Cx<'_>, client: Client) {
+    pub(super) fn reply_transferred(&mut self, cx: &mut Cx<'_>, client: ReplyAddress) {
         let header = ResponseHeader::at(self.store.revision());
         self.reply(cx, client, Ok(EtcdResponse::MoveLeader(header)));
     }

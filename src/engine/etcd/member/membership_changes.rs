@@ -4,7 +4,7 @@
 //! `mayPromoteMember`, `isLearnerReady`), with `--strict-reconfig-check`, which is on by default.
 
 use super::Member;
-use super::pending_requests::Client;
+use super::pending_requests::ReplyAddress;
 use crate::kernel::{SimTime, Slot, Span};
 use crate::raft::NodeId;
 use crate::wire::Cx;
@@ -12,27 +12,27 @@ use crate::wire::etcd::{
     Command, EtcdError, EtcdIn, EtcdRequest, MemberChange, MemberInfo, Mutation, member_number,
 };
 
-/// For how long the others must have been heard before a voter may be added or removed.
+/// How long peers must have been connected before a voter may be added or removed.
 ///
 /// Source: etcd-io/etcd:server/etcdserver/server.go, `HealthInterval`.
 const HEALTH_INTERVAL: Span = Span::secs(5);
 
-/// How much of the leader's log a learner must have [percent].
+/// The percentage of the leader's log that a learner needs for promotion.
 ///
 /// Source: etcd-io/etcd:server/etcdserver/server.go, `readyPercentThreshold`.
 const READY_PERCENT: u64 = 90;
 
 impl Member {
-    /// A client wants to change who belongs to the cluster.
+    /// Handles a client's membership change request.
     pub(super) fn change_members(
         &mut self,
         cx: &mut Cx<'_>,
-        client: Client,
+        client: ReplyAddress,
         request: MemberChange,
     ) {
-        // Only the leader knows how far a learner is.
+        // Only the leader knows a learner's progress.
         if matches!(request, MemberChange::Promote(_)) && !self.is_leader() {
-            return self.forward(cx, client, EtcdRequest::Member(request));
+            return self.forward_to_leader(cx, client, EtcdRequest::Member(request));
         }
         let change = if let MemberChange::Add { id: 0, learner } = request {
             let last = self.store.members().map(|member| member_number(member.id)).max();
@@ -40,39 +40,43 @@ impl Member {
         } else {
             request
         };
-        match self.may_change(change, self.now(cx)) {
+        match self.check_member_change(change, self.now(cx)) {
             Ok(()) => self.propose(cx, client, Mutation::Member(change)),
             Err(error) => self.reply(cx, client, Err(error)),
         }
     }
 
-    fn may_change(&self, change: MemberChange, now: SimTime) -> Result<(), EtcdError> {
+    fn check_member_change(&self, change: MemberChange, now: SimTime) -> Result<(), EtcdError> {
         match change {
             MemberChange::Add { learner, .. } => {
-                if !learner && !self.enough_started(None, (1, 0)) {
+                if !learner && !self.has_started_quorum(None, (1, 0)) {
                     return Err(EtcdError::NotEnoughStarted);
                 }
                 let (active, voters) = self.active_voters(now);
-                // A majority of the enlarged cluster, which a lone member can never be.
+                // Require a quorum of the enlarged cluster, which is impossible for a single member.
                 // Source: etcd-io/etcd:server/etcdserver/util.go,
                 // `isConnectedToQuorumAfterAddingNewMemberSince`.
                 let is_healthy = voters == 1 || 2 * active > voters + 1;
                 if is_healthy { Ok(()) } else { Err(EtcdError::Unhealthy) }
             }
-            MemberChange::Remove(number) => self.may_remove(self.store.id_of(number), now),
-            MemberChange::Promote(number) => self.may_promote(self.store.id_of(number)),
+            MemberChange::Remove(number) => {
+                self.check_remove(self.store.raft_id_for_host(number), now)
+            }
+            MemberChange::Promote(number) => {
+                self.check_promote(self.store.raft_id_for_host(number))
+            }
             MemberChange::Publish(_) => Ok(()),
         }
     }
 
-    fn may_remove(&self, id: u64, now: SimTime) -> Result<(), EtcdError> {
+    fn check_remove(&self, id: u64, now: SimTime) -> Result<(), EtcdError> {
         if self.store.member(id).is_some_and(|member| member.learner) {
             return Ok(());
         }
-        if !self.enough_started(Some(id), (0, 0)) {
+        if !self.has_started_quorum(Some(id), (0, 0)) {
             return Err(EtcdError::NotEnoughStarted);
         }
-        // One that is down is no part of the active quorum.
+        // A member that is down is not part of the active quorum.
         if id != self.id.0 && self.connections.active_since(id, now).is_none() {
             return Ok(());
         }
@@ -81,33 +85,36 @@ impl Member {
         if active < 1 + needed { Err(EtcdError::Unhealthy) } else { Ok(()) }
     }
 
-    fn may_promote(&self, id: u64) -> Result<(), EtcdError> {
-        let matched = |wanted: NodeId| {
-            let mut all = self.node.progress().iter();
-            all.find(|(id, _)| *id == wanted).map(|(_, progress)| progress.matched)
+    fn check_promote(&self, id: u64) -> Result<(), EtcdError> {
+        let matched = |target: NodeId| {
+            let mut followers = self.node.progress().iter();
+            followers.find(|(id, _)| *id == target).map(|(_, progress)| progress.matched)
         };
         let learner = matched(NodeId(id)).ok_or(EtcdError::MemberNotFound)?;
         let leader = matched(self.id).unwrap_or(0);
         if learner * 100 < leader * READY_PERCENT {
             return Err(EtcdError::LearnerNotReady);
         }
-        if self.enough_started(None, (1, 1)) { Ok(()) } else { Err(EtcdError::NotEnoughStarted) }
+        if self.has_started_quorum(None, (1, 1)) {
+            Ok(())
+        } else {
+            Err(EtcdError::NotEnoughStarted)
+        }
     }
 
-    /// Whether a majority of the voters has ever started, without one of them, and with others that
-    /// are to come, some of which have started.
-    fn enough_started(&self, without: Option<u64>, (more, started): (usize, usize)) -> bool {
+    /// Whether a majority of voters has started, after removing `without` and adding `more` voters, `started`
+    /// of which have started.
+    fn has_started_quorum(&self, without: Option<u64>, (more, started): (usize, usize)) -> bool {
         let voters = self.store.members().filter(|member| !member.learner);
         let voters: Vec<&MemberInfo> = voters.filter(|member| Some(member.id) != without).collect();
         let started = started + voters.iter().filter(|member| member.started).count();
         let count = voters.len() + more;
-        // A second member for a cluster of one: that is how a lost cluster is built up again.
+        // Allow a single-member cluster to add a second member, as needed after a restore.
         let second = without.is_none() && (started, count) == (1, 2);
         second || started > count / 2
     }
 
-    /// How many voters have been connected for long enough, this one among them, and how many
-    /// there are.
+    /// The number of voters connected for the health interval, including this member, and the total.
     fn active_voters(&self, now: SimTime) -> (usize, usize) {
         let since = now.saturating_sub(HEALTH_INTERVAL);
         (self.connected_since(self.voter_ids(), since, now), self.voter_ids().count())
@@ -117,24 +124,23 @@ impl Member {
         self.store.members().filter(|member| !member.learner).map(|member| member.id)
     }
 
-    /// A change came out of the log.
-    pub(super) fn members_changed(&mut self) {
+    /// Reconfigures Raft after a membership change was applied.
+    pub(super) fn on_members_changed(&mut self) {
         self.node.reconfigure(self.store.voters());
         self.removed |= self.store.was_removed(self.id.0);
     }
 
-    /// A new member that the others know of makes itself known, as soon as somebody leads.
+    /// Proposes marking this new member as started, once there is a leader.
     pub(super) fn publish(&mut self) {
-        let known = self.store.member(self.id.0).copied();
-        if known.is_some_and(|member| member.started) {
+        let entry = self.store.member(self.id.0).copied();
+        if entry.is_some_and(|member| member.started) {
             self.is_new = false;
-        } else if known.is_some() && self.node.leader().is_some() {
-            self.propose_own(Mutation::Member(MemberChange::Publish(self.id.0)));
+        } else if entry.is_some() && self.node.leader().is_some() {
+            self.propose_internal(Mutation::Member(MemberChange::Publish(self.id.0)));
         }
     }
 
-    /// Whether a client's request is one that a learner cannot serve.
-    pub(super) fn is_beyond_a_learner(&self, request: &EtcdRequest) -> bool {
+    pub(super) fn is_unsupported_on_learner(&self, request: &EtcdRequest) -> bool {
         let reads = matches!(request, EtcdRequest::Range(range) if range.serializable);
         !reads && *request != EtcdRequest::Status && self.is_learner()
     }
@@ -143,56 +149,62 @@ impl Member {
         self.store.member(self.id.0).is_some_and(|member| member.learner)
     }
 
-    /// Who was removed and still speaks is told so. The answer goes to the process that spoke: by
-    /// now a new member may run on its machine. A peer that only passes its read on is not meant.
-    pub(super) fn is_outsider(&self, cx: &mut Cx<'_>, (slot, from): (Slot, NodeId)) -> bool {
-        let outside = self.store.was_removed(from.0);
-        if outside && self.slot_of(from) == Some(slot) {
+    /// Returns whether `from` was removed, and if so notifies it. The reply goes to the sending process,
+    /// since a new member may now run on that host. A peer that only relays its read is not notified.
+    pub(super) fn reject_removed_peer(
+        &self,
+        cx: &mut Cx<'_>,
+        (slot, from): (Slot, NodeId),
+    ) -> bool {
+        let removed = self.store.was_removed(from.0);
+        if removed && self.slot_of(from) == Some(slot) {
             cx.reply(EtcdIn::Removed);
         }
-        outside
+        removed
     }
 
-    /// Whether it has never written anything, and so has promised nobody anything.
-    pub(in crate::etcd) fn is_blank(&self) -> bool {
+    /// Whether the member has never persisted a term or an entry.
+    pub(in crate::etcd) fn has_empty_log(&self) -> bool {
         let log = self.disk.log();
         log.hard_state().term == 0 && log.last_index() == 0
     }
 
-    /// Whether the cluster has removed this member: its process ends, and starts no more.
+    /// Whether this member was removed from the cluster. Its process exits and does not restart.
     #[must_use]
     pub fn is_removed(&self) -> bool {
         self.removed
     }
 
-    /// Puts the log behind a snapshot, so that a new member gets the store and not the past.
+    /// Snapshots and compacts the whole log, so that a new member receives a snapshot.
     #[doc(hidden)]
     pub fn cut_log(&mut self) {
         let applied = self.disk.consistent_index();
         self.node.create_snapshot(applied, None);
-        if let Some(snapshot) = self.node.snapshot().filter(|it| it.position.index == applied) {
+        if let Some(snapshot) =
+            self.node.snapshot().filter(|snapshot| snapshot.position.index == applied)
+        {
             self.disk.log_mut().save_snapshot(snapshot.clone());
         }
         self.node.compact(applied);
         self.disk.log_mut().compact(applied);
     }
 
-    /// A member in the place of this one, with an empty data directory, that joins a cluster which
-    /// knows of it as `id`.
+    /// A replacement for this member that joins as `id` with an empty data directory.
     #[doc(hidden)]
     #[must_use]
     pub fn joining(&self, id: NodeId) -> Self {
-        let mut member = self.anew();
+        let mut member = self.with_empty_data_dir();
         member.id = id;
-        member.disk = crate::etcd::Disk::new(crate::raft::VoterSet::default(), self.disk.fsync());
+        member.disk =
+            crate::etcd::MemberDisk::new(crate::raft::VoterSet::default(), self.disk.fsync());
         member.store.know_members([]);
-        (member.node, member.exit) = super::boot(&member.config, id, &member.disk, &member.store);
+        (member.node, member.exit) =
+            super::restart_raft_node(&member.config, id, &member.disk, &member.store);
         member.is_new = true;
         member
     }
 }
 
-/// A change is a command like others; this names the ones that concern the members.
-pub(super) fn is_change(command: &Command) -> bool {
+pub(super) fn is_member_change(command: &Command) -> bool {
     matches!(command.mutation, Mutation::Member(_))
 }

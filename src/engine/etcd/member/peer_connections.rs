@@ -1,17 +1,17 @@
-//! The streams between members: who is connected to whom, and since when.
+//! Tracks which peers are connected to a member, and since when.
 //!
-//! Every member keeps a stream to every other one, whoever leads, and link heartbeats keep it open.
+//! Every member keeps a stream to every peer, kept alive by link heartbeats.
 //!
-//! Simplified: a peer counts as connected while it is heard, even if it hears nothing in return.
+//! Simplified: a peer counts as connected while its messages arrive, even if the reverse direction is broken.
 //! Source: etcd-io/etcd:server/etcdserver/api/rafthttp/{stream,peer_status,probing_status}.go.
 
-use super::{Member, place_of, timer};
+use super::{Member, host_index, timer};
 use crate::kernel::{SimTime, Slot, Span};
 use crate::raft::{NodeId, ReadOnly};
 use crate::wire::etcd::{EtcdIn, EtcdTimer};
 use crate::wire::{Cx, FaultEffect};
 
-/// A stream that is silent for so long is closed.
+/// A stream is closed after this long without a message.
 ///
 /// Source: etcd-io/etcd:server/etcdserver/api/rafthttp/peer.go, `DefaultConnReadTimeout`.
 const READ_TIMEOUT: Span = Span::secs(5);
@@ -21,60 +21,59 @@ const READ_TIMEOUT: Span = Span::secs(5);
 /// Source: etcd-io/etcd:server/etcdserver/api/rafthttp/stream.go, `streamWriter.run`.
 const LINK_HEARTBEAT_INTERVAL: Span = Span::millis(1667);
 
-/// How often a member that starts looks whether its peers are connected.
+/// How often a starting member checks whether its peers are connected.
 ///
 /// Source: etcd-io/etcd:server/etcdserver/server.go, `adjustTicks`.
 const PEER_CHECK_INTERVAL: Span = Span::millis(50);
 
-/// A greater difference between two wall clocks is worth a warning. Unit: milliseconds.
+/// The wall clock difference between members that triggers a warning.
 ///
 /// Source: etcd-io/etcd:server/etcdserver/api/rafthttp/probing_status.go, `monitorProbingStatus`.
-const CLOCK_DIFFERENCE_MAX_MS: u64 = 1000;
+const MAX_CLOCK_SKEW_MS: u64 = 1000;
 
-/// Since when a member hears each other one.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Connections {
-    /// By place: since when, and when last; none while there is no stream.
-    heard: Vec<Option<(SimTime, SimTime)>>,
+pub(super) struct PeerConnections {
+    /// By host index, the times of the first and the latest message. `None` if disconnected.
+    streams: Vec<Option<(SimTime, SimTime)>>,
     started: SimTime,
     has_warned: bool,
 }
 
-impl Connections {
-    fn place(&mut self, id: NodeId) -> Option<&mut Option<(SimTime, SimTime)>> {
-        self.heard.get_mut(place_of(id)?)
+impl PeerConnections {
+    fn stream_mut(&mut self, id: NodeId) -> Option<&mut Option<(SimTime, SimTime)>> {
+        self.streams.get_mut(host_index(id)?)
     }
 
-    pub(super) fn heard(&mut self, id: NodeId, now: SimTime) {
-        let Some(place) = self.place(id) else { return };
-        match place {
+    pub(super) fn record_activity(&mut self, id: NodeId, now: SimTime) {
+        let Some(stream) = self.stream_mut(id) else { return };
+        match stream {
             Some((_, last)) if now.since(*last) < READ_TIMEOUT => *last = now,
-            Some(_) | None => *place = Some((now, now)),
+            Some(_) | None => *stream = Some((now, now)),
         }
     }
 
-    pub(super) fn refused(&mut self, id: NodeId) {
-        if let Some(place) = self.place(id) {
-            *place = None;
+    pub(super) fn mark_disconnected(&mut self, id: NodeId) {
+        if let Some(stream) = self.stream_mut(id) {
+            *stream = None;
         }
     }
 
-    /// Since when the member with this id is connected; none if it is not.
+    /// When the peer connected, or `None` if it is disconnected.
     pub(super) fn active_since(&self, id: u64, now: SimTime) -> Option<SimTime> {
-        let (since, last) = (*self.heard.get(place_of(NodeId(id))?)?)?;
+        let (since, last) = (*self.streams.get(host_index(NodeId(id))?)?)?;
         (now.since(last) < READ_TIMEOUT).then_some(since)
     }
 }
 
 impl Member {
-    /// A member that starts dials its peers.
+    /// Dials the peers at startup.
     pub(super) fn connect(&mut self, cx: &mut Cx<'_>) {
-        let (heard, started) = (vec![None; self.peers.len()], self.now(cx));
-        self.connections = Connections { heard, started, ..self.connections };
+        let (streams, started) = (vec![None; self.peers.len()], self.now(cx));
+        self.connections = PeerConnections { streams, started, ..self.connections };
         if self.peers.len() > 1 {
             self.send_link_heartbeats(cx, true);
         }
-        // Before its restart it may have promised a leader to elect nobody for a whole timeout.
+        // A leader's read lease may rely on this member not voting for a full timeout.
         let may_owe_lease =
             self.config.raft_options().read_only == ReadOnly::Lease && self.node.term() > 0;
         if self.store.members().count() == 1 {
@@ -84,8 +83,8 @@ impl Member {
         }
     }
 
-    /// A member that starts need not wait its whole first time-out once it has two peers: the leader,
-    /// if there is one, speaks within a tick, and two are left to hear it.
+    /// Once two peers are connected, fast-forwards the first election timeout to two ticks. That is enough to
+    /// receive an existing leader's heartbeat.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `adjustTicks`.
     pub(super) fn advance_if_connected(&mut self, cx: &mut Cx<'_>) {
@@ -98,18 +97,20 @@ impl Member {
         }
     }
 
-    fn advance_ticks(&mut self, cx: &mut Cx<'_>, left: u32) {
-        for _ in left..self.config.election_ticks() {
+    fn advance_ticks(&mut self, cx: &mut Cx<'_>, remaining: u32) {
+        for _ in remaining..self.config.election_ticks() {
             self.tick(cx);
         }
     }
 
     pub(super) fn send_link_heartbeats(&mut self, cx: &mut Cx<'_>, dials: bool) {
         cx.after(LINK_HEARTBEAT_INTERVAL, timer(EtcdTimer::LinkHeartbeat));
-        // One that joins has no list of members yet, only the addresses in its flags.
-        let knows_nobody = self.store.members().next().is_none();
+        // A joining member has no member list yet, only the addresses from its flags.
+        let has_no_members = self.store.members().next().is_none();
         for (number, peer) in (1..).zip(self.peers.iter()) {
-            if number != self.number() && (knows_nobody || self.store.member_on(number).is_some()) {
+            if number != self.host_number()
+                && (has_no_members || self.store.member_on_host(number).is_some())
+            {
                 cx.stream(*peer, self.link_heartbeat(cx.now(), dials));
             }
         }
@@ -119,30 +120,34 @@ impl Member {
         EtcdIn::LinkHeartbeat { from: self.id.0, skew_ms: self.clock.skew_ms(now), dials }
     }
 
-    pub(super) fn take_link_heartbeat(
+    pub(super) fn on_link_heartbeat(
         &mut self,
         cx: &mut Cx<'_>,
         (slot, id): (Slot, NodeId),
         skew_ms: i64,
         dials: bool,
     ) {
-        if self.is_outsider(cx, (slot, id)) {
+        if self.reject_removed_peer(cx, (slot, id)) {
             return;
         }
-        self.connections.heard(id, self.now(cx));
+        self.connections.record_activity(id, self.now(cx));
         if dials {
             cx.stream(slot, self.link_heartbeat(cx.now(), false));
         }
-        // Simplified: both sides warn, again and again; here the one whose clock is worse, once.
-        let own = self.clock.skew_ms(cx.now());
-        let is_off = own.abs_diff(skew_ms) > CLOCK_DIFFERENCE_MAX_MS;
-        if is_off && own.unsigned_abs() > skew_ms.unsigned_abs() && !self.connections.has_warned {
+        // Simplified: only the member with the larger skew warns, and only once. In etcd both warn
+        // repeatedly.
+        let local_skew = self.clock.skew_ms(cx.now());
+        let is_off = local_skew.abs_diff(skew_ms) > MAX_CLOCK_SKEW_MS;
+        if is_off
+            && local_skew.unsigned_abs() > skew_ms.unsigned_abs()
+            && !self.connections.has_warned
+        {
             self.connections.has_warned = true;
-            self.tell(cx, ("clock_warning", FaultEffect::Changes), None);
+            self.report_fault(cx, ("clock_warning", FaultEffect::Changes), None);
         }
     }
 
-    /// How many of these members have been connected since before `since`; this one always has.
+    /// How many of `members` connected before `since`. This member always counts.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/util.go, `numConnectedSince`.
     pub(super) fn connected_since(

@@ -1,160 +1,169 @@
 //! Pending client requests: the condition that each waits for, and its timeout.
 //!
-//! A change is proposed and answered when it comes out of the log here. Without a leader it waits
-//! outside Raft until there is one; a proposal that was forwarded to a leader that died is simply
-//! lost, and its client hears nothing until the time-out. Source: etcd-io/etcd:
+//! A write is proposed, and answered when this member applies it. Without a leader it is queued outside Raft.
+//! A proposal forwarded to a leader that then fails is lost, and its client times out. Source: etcd-io/etcd:
 //! server/etcdserver/v3_server.go `processInternalRaftRequestOnce`, etcd-io/raft:node.go `run`.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::{Member, timer};
-use crate::etcd::request_routing::Route;
+use crate::etcd::request_routing::RequestRoute;
 use crate::kernel::{FixedMap, SimTime, Slot};
 use crate::raft::{NodeId, ProposalDropped};
 use crate::wire::Cx;
 use crate::wire::etcd::{Command, EtcdError, EtcdRequest, EtcdTimer, LeaseId, Mutation};
 
-/// Who waits: a client and its own number for the request.
-pub(super) type Client = (Slot, u64);
+/// A client and its request ID.
+pub(super) type ReplyAddress = (Slot, u64);
 
-/// What a deadline is for.
+/// The request that a deadline belongs to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Wait {
-    /// A proposal, by the number of its command.
+pub(super) enum PendingRequestId {
+    /// A proposal, by command ID.
     Proposal(u64),
     /// A batch of reads, by its number.
     Read(u64),
     /// A request that only the leader answers.
     Forward(u64),
-    /// A hand-over of leadership.
+    /// A leadership transfer.
     Transfer(u64),
 }
 
-/// The requests that wait for the log, and all deadlines.
+/// The pending proposals and transfers, and the deadlines of all requests.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Requests {
+pub(super) struct PendingRequests {
     next: u64,
-    proposals: FixedMap<u64, Client>,
-    /// Changes that no leader has been told of yet.
-    held: VecDeque<Arc<Command>>,
-    /// All requests have the same time, so the first to come is the first to end.
-    deadlines: VecDeque<(SimTime, Wait)>,
-    transfers: Vec<(u64, Client, NodeId)>,
+    proposals: FixedMap<u64, ReplyAddress>,
+    /// Proposals queued until there is a leader.
+    awaiting_leader: VecDeque<Arc<Command>>,
+    /// All requests have the same timeout, so they expire in FIFO order.
+    deadlines: VecDeque<(SimTime, PendingRequestId)>,
+    transfers: Vec<(u64, ReplyAddress, NodeId)>,
 }
 
-impl Requests {
-    /// Numbers never come twice, over all members and restarts: member, start, count.
+impl PendingRequests {
+    /// IDs combine member, start time and a counter, so they are unique across members and restarts.
     ///
     /// Source: etcd-io/etcd:pkg/idutil/id.go.
-    pub(super) fn begin(&mut self, member: NodeId, now: SimTime) {
+    pub(super) fn init_ids(&mut self, member: NodeId, now: SimTime) {
         let start_ms = (now.as_nanos() / 1_000_000) & 0xff_ffff_ffff;
         self.next = (member.0 & 0x7fff) << 48 | start_ms << 8;
     }
 
-    pub(super) fn number(&mut self) -> u64 {
+    pub(super) fn next_id(&mut self) -> u64 {
         self.next += 1;
         self.next
     }
 
-    pub(super) fn waiting(&self) -> usize {
+    pub(super) fn pending_count(&self) -> usize {
         self.proposals.len() + self.transfers.len()
     }
 
-    /// The client whose command has come out of the log.
-    pub(super) fn answered(&mut self, command: u64) -> Option<Client> {
+    /// Removes and returns the client waiting for `command`.
+    pub(super) fn take_client(&mut self, command: u64) -> Option<ReplyAddress> {
         self.proposals.remove(&command)
     }
 }
 
 impl Member {
-    /// Takes a client's request on its way.
-    pub(super) fn request(&mut self, cx: &mut Cx<'_>, client: Client, request: EtcdRequest) {
-        if self.is_beyond_a_learner(&request) {
+    /// Validates and routes a client request.
+    pub(super) fn handle_request(
+        &mut self,
+        cx: &mut Cx<'_>,
+        client: ReplyAddress,
+        request: EtcdRequest,
+    ) {
+        if self.is_unsupported_on_learner(&request) {
             return self.reply(cx, client, Err(EtcdError::NotSupportedForLearner));
         }
         if let Err(error) = self.config.limits.check(&request) {
             return self.reply(cx, client, Err(error));
         }
         let requests = &mut self.requests;
-        let lease_id = || LeaseId::try_from(requests.number()).unwrap_or(LeaseId::MAX);
-        match Route::of(request, lease_id) {
-            Route::Log(mutation) => self.propose(cx, client, mutation),
-            Route::Linearizable(read) => self.read(cx, client, read),
-            Route::Local(read) => {
+        let lease_id = || LeaseId::try_from(requests.next_id()).unwrap_or(LeaseId::MAX);
+        match RequestRoute::of(request, lease_id) {
+            RequestRoute::Log(mutation) => self.propose(cx, client, mutation),
+            RequestRoute::Linearizable(read) => self.queue_read(cx, client, read),
+            RequestRoute::Local(read) => {
                 if let Some(result) = self.store.answer(&read, self.now(cx)) {
                     self.reply(cx, client, result);
                 }
             }
-            Route::Leader(request) => self.forward(cx, client, request),
-            Route::Member(request) => self.operate(cx, client, &request),
+            RequestRoute::Leader(request) => self.forward_to_leader(cx, client, request),
+            RequestRoute::Member(request) => self.handle_maintenance_request(cx, client, &request),
         }
     }
 
-    pub(super) fn propose(&mut self, cx: &mut Cx<'_>, client: Client, mutation: Mutation) {
-        if let Err(error) = self.admit(&mutation) {
+    pub(super) fn propose(&mut self, cx: &mut Cx<'_>, client: ReplyAddress, mutation: Mutation) {
+        if let Err(error) = self.check_proposal(&mutation) {
             return self.reply(cx, client, Err(error));
         }
-        let id = self.requests.number();
+        let id = self.requests.next_id();
         let command = Arc::new(Command::new(id, mutation));
         self.bug_remember_proposal(&command, self.now(cx));
         match self.node.propose(Arc::clone(&command)) {
             Ok(_) => {}
-            Err(ProposalDropped::NoLeader) => self.requests.held.push_back(command),
+            Err(ProposalDropped::NoLeader) => self.requests.awaiting_leader.push_back(command),
             Err(ProposalDropped::TransferInProgress | ProposalDropped::UncommittedLimit) => {
                 return self.reply(cx, client, Err(EtcdError::ProposalDropped));
             }
         }
         self.requests.proposals.insert(id, client);
-        self.expect(cx, Wait::Proposal(id));
+        self.set_request_deadline(cx, PendingRequestId::Proposal(id));
     }
 
-    /// Refuses a change before it costs a log entry.
-    fn admit(&mut self, mutation: &Mutation) -> Result<(), EtcdError> {
+    /// Rejects a write before it is appended to the log.
+    fn check_proposal(&mut self, mutation: &Mutation) -> Result<(), EtcdError> {
         let gap = self.node.commit().saturating_sub(self.node.applied_index());
         if gap > self.config.apply_gap_max {
             return Err(EtcdError::TooManyRequests);
         }
         self.config.limits.check_size(mutation)?;
         if !self.store.fits(mutation) {
-            self.raise_no_space();
+            self.raise_no_space_alarm();
             return Err(EtcdError::NoSpace);
         }
         Ok(())
     }
 
-    /// Proposes something that no client waits for; without a leader it is dropped.
-    pub(super) fn propose_own(&mut self, mutation: Mutation) {
-        let id = self.requests.number();
-        let _tried_again_by_its_cause = self.node.propose(Arc::new(Command::new(id, mutation)));
+    /// Proposes a command on the member's own behalf. It is dropped if there is no leader.
+    pub(super) fn propose_internal(&mut self, mutation: Mutation) {
+        let id = self.requests.next_id();
+        let _retried_by_caller = self.node.propose(Arc::new(Command::new(id, mutation)));
     }
 
-    /// There is a leader: tell it what waited for one.
-    pub(super) fn propose_held(&mut self) {
-        while let Some(command) = self.requests.held.pop_front() {
+    /// Proposes the commands that were waiting for a leader.
+    pub(super) fn propose_queued(&mut self) {
+        while let Some(command) = self.requests.awaiting_leader.pop_front() {
             if self.node.propose(Arc::clone(&command)) == Err(ProposalDropped::NoLeader) {
-                self.requests.held.push_front(command);
+                self.requests.awaiting_leader.push_front(command);
                 return;
             }
         }
     }
 
-    /// Hands leadership over, on the wish of a client.
-    pub(super) fn transfer(&mut self, cx: &mut Cx<'_>, client: Client, to: NodeId) {
+    /// Handles a `MoveLeader` request.
+    pub(super) fn transfer_leadership(
+        &mut self,
+        cx: &mut Cx<'_>,
+        client: ReplyAddress,
+        to: NodeId,
+    ) {
         if !self.is_leader() {
             return self.reply(cx, client, Err(EtcdError::NotLeader));
         }
         if !self.node.voters().contains(to) {
             return self.reply(cx, client, Err(EtcdError::BadLeaderTransferee));
         }
-        let number = self.requests.number();
+        let number = self.requests.next_id();
         self.requests.transfers.push((number, client, to));
-        self.expect(cx, Wait::Transfer(number));
+        self.set_request_deadline(cx, PendingRequestId::Transfer(number));
         self.node.transfer_leader(to);
         self.finish_transfers(cx);
     }
 
-    /// Tells those who wished for the present leader.
+    /// Responds to the transfer requests whose target is now the leader.
     pub(super) fn finish_transfers(&mut self, cx: &mut Cx<'_>) {
         let leader = self.node.leader();
         let transfers = std::mem::take(&mut self.requests.transfers);
@@ -167,49 +176,53 @@ impl Member {
         }
     }
 
-    /// Starts the clock of a request.
-    pub(super) fn expect(&mut self, cx: &mut Cx<'_>, wait: Wait) {
+    pub(super) fn set_request_deadline(&mut self, cx: &mut Cx<'_>, pending: PendingRequestId) {
         let timeout = self.config.request_timeout();
         let deadline = self.now(cx) + timeout;
         if self.requests.deadlines.is_empty() {
-            cx.after(self.clock.until(deadline, cx.now(), timeout), timer(EtcdTimer::Requests));
+            cx.after(
+                self.clock.time_until(deadline, cx.now(), timeout),
+                timer(EtcdTimer::Requests),
+            );
         }
-        self.requests.deadlines.push_back((deadline, wait));
+        self.requests.deadlines.push_back((deadline, pending));
     }
 
-    /// Ends the requests whose time is over.
+    /// Fails the requests whose deadline has passed.
     pub(super) fn expire_requests(&mut self, cx: &mut Cx<'_>) {
         let (now, timeout) = (self.now(cx), self.config.request_timeout());
-        while let Some((at, wait)) = self.requests.deadlines.front().copied() {
-            if at > now && self.is_pending(wait) {
-                // The timer runs as long as there is a deadline, so it is set anew here.
-                cx.after(self.clock.until(at, cx.now(), timeout), timer(EtcdTimer::Requests));
+        while let Some((at, pending)) = self.requests.deadlines.front().copied() {
+            if at > now && self.is_pending(pending) {
+                // Re-arm the timer for the next deadline.
+                cx.after(self.clock.time_until(at, cx.now(), timeout), timer(EtcdTimer::Requests));
                 return;
             }
             self.requests.deadlines.pop_front();
             if at <= now {
-                self.expire(cx, wait);
+                self.expire(cx, pending);
             }
         }
     }
 
-    pub(super) fn is_pending(&self, wait: Wait) -> bool {
-        match wait {
-            Wait::Proposal(id) => self.requests.proposals.contains(&id),
-            Wait::Read(batch) => self.reads.is_pending(batch),
-            Wait::Forward(id) => self.forwards.is_pending(id),
-            Wait::Transfer(number) => self.requests.transfers.iter().any(|t| t.0 == number),
+    pub(super) fn is_pending(&self, pending: PendingRequestId) -> bool {
+        match pending {
+            PendingRequestId::Proposal(id) => self.requests.proposals.contains(&id),
+            PendingRequestId::Read(batch) => self.reads.is_pending(batch),
+            PendingRequestId::Forward(id) => self.forwards.is_pending(id),
+            PendingRequestId::Transfer(number) => {
+                self.requests.transfers.iter().any(|t| t.0 == number)
+            }
         }
     }
 
-    fn expire(&mut self, cx: &mut Cx<'_>, wait: Wait) {
-        match wait {
-            Wait::Proposal(id) => {
+    fn expire(&mut self, cx: &mut Cx<'_>, pending: PendingRequestId) {
+        match pending {
+            PendingRequestId::Proposal(id) => {
                 if let Some(client) = self.requests.proposals.remove(&id) {
-                    let held = self.requests.held.len();
-                    self.requests.held.retain(|command| command.id != id);
-                    // What no leader was ever told of ends with the request's own time.
-                    let never_proposed = self.requests.held.len() < held;
+                    let queued = self.requests.awaiting_leader.len();
+                    self.requests.awaiting_leader.retain(|command| command.id != id);
+                    // A request that was never proposed fails with `DeadlineExceeded`.
+                    let never_proposed = self.requests.awaiting_leader.len() < queued;
                     let error = if never_proposed {
                         EtcdError::DeadlineExceeded
                     } else {
@@ -218,8 +231,8 @@ impl Member {
                     self.reply(cx, client, Err(error));
                 }
             }
-            Wait::Read(batch) => self.expire_read(cx, batch),
-            Wait::Forward(id) => {
+            PendingRequestId::Read(batch) => self.expire_read(cx, batch),
+            PendingRequestId::Forward(id) => {
                 if let Some(client) = self.forwards.remove(id) {
                     // Source: etcd-io/etcd:server/etcdserver/v3_server.go, `waitLeader`.
                     let error =
@@ -227,34 +240,34 @@ impl Member {
                     self.reply(cx, client, Err(error));
                 }
             }
-            Wait::Transfer(number) => {
+            PendingRequestId::Transfer(number) => {
                 let transfers = &mut self.requests.transfers;
-                if let Some(place) = transfers.iter().position(|t| t.0 == number) {
-                    let (_, client, _) = transfers.remove(place);
+                if let Some(index) = transfers.iter().position(|t| t.0 == number) {
+                    let (_, client, _) = transfers.remove(index);
                     self.reply(cx, client, Err(EtcdError::TimeoutLeaderTransfer));
                 }
             }
         }
     }
 
-    /// Why a proposal did not come back, as far as this member can tell.
+    /// The most likely reason that a proposal timed out.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `parseProposeCtxErr`.
     fn timeout_error(&self, cx: &Cx<'_>) -> EtcdError {
         let now = self.now(cx);
-        let asked = now.saturating_sub(self.config.request_timeout());
+        let started = now.saturating_sub(self.config.request_timeout());
         let two_elections = self.config.election_timeout + self.config.election_timeout;
-        let lost = self.lead_since.saturating_sub(two_elections);
-        if lost < asked && asked < self.lead_since {
+        let lost = self.leader_since.saturating_sub(two_elections);
+        if lost < started && started < self.leader_since {
             return EtcdError::TimeoutDueToLeaderFail;
         }
-        let all = || self.store.members().map(|member| member.id);
+        let members = || self.store.members().map(|member| member.id);
         let was_connected = match self.node.leader() {
             None => true,
             Some(_) if self.is_leader() => {
-                2 * self.connected_since(all(), asked, now) > all().count()
+                2 * self.connected_since(members(), started, now) > members().count()
             }
-            Some(leader) => self.connected_since([leader.0].into_iter(), asked, now) == 1,
+            Some(leader) => self.connected_since([leader.0].into_iter(), started, now) == 1,
         };
         if was_connected { EtcdError::Timeout } else { EtcdError::TimeoutDueToConnectionLost }
     }

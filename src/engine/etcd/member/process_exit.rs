@@ -1,6 +1,6 @@
-//! How a member's process ends by itself: in order, at a fatal error, or where upstream panics.
+//! Exits of a member's process: graceful shutdown, fatal errors and panics.
 //!
-//! Nobody starts it again: that takes a step of the scenario.
+//! The process is not restarted automatically; that needs a scenario step.
 
 use super::{Member, timer};
 use crate::kernel::KernelNote;
@@ -8,56 +8,61 @@ use crate::raft::NodeId;
 use crate::wire::etcd::EtcdTimer;
 use crate::wire::{Cx, FaultEffect, Note};
 
-/// Why the process ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Exit {
-    /// It was asked to.
+pub(super) enum MemberExitReason {
+    /// A requested shutdown.
     Stopped,
     /// The power failed in the middle of a write.
-    Torn,
-    /// It is the leader of an election trial.
+    TornWrite,
+    /// The planned crash of an election trial.
     Trial,
-    /// Its disk or its flags do not let it go on.
+    /// A fatal disk or configuration error.
     Fatal(&'static str),
-    /// It met a state that correct members on sound disks cannot reach.
+    /// A state that is unreachable with correct members and intact disks.
     Panic(&'static str),
 }
 
 impl Member {
-    /// SIGTERM: a leader first hands over to the voter that has been connected longest.
+    /// Handles SIGTERM. A leader first transfers leadership to the longest-connected voter.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `TryTransferLeadershipOnShutdown`.
     pub(super) fn stop(&mut self, cx: &mut Cx<'_>) {
         let now = self.now(cx);
         let since = |id| Some((self.connections.active_since(id, now)?, NodeId(id)));
-        let heir = self.voter_ids().filter_map(since).min().map(|(_, id)| id);
-        match heir.filter(|_| self.is_leader() && self.heir.is_none()) {
-            Some(heir) => {
-                self.heir = Some(heir);
-                self.node.transfer_leader(heir);
-                // The same timer ends a hand-over that takes too long.
+        let transferee = self.voter_ids().filter_map(since).min().map(|(_, id)| id);
+        match transferee.filter(|_| self.is_leader() && self.transferee.is_none()) {
+            Some(transferee) => {
+                self.transferee = Some(transferee);
+                self.node.transfer_leader(transferee);
+                // The same timer aborts a transfer that takes too long.
                 cx.after(self.config.request_timeout(), timer(EtcdTimer::Stop));
             }
-            None => self.exit = Some(Exit::Stopped),
+            None => self.exit = Some(MemberExitReason::Stopped),
         }
     }
 
-    /// Ends the process if it has a reason; says whether it has ended.
+    /// Exits if there is a reason to, and returns whether it did.
     pub(super) fn exit_if_due(&mut self, cx: &mut Cx<'_>) -> bool {
-        let has_handed_over = self.heir.is_some() && self.node.leader() == self.heir;
-        let exit = self.exit.or(self.node.failure().map(Exit::Panic));
-        let Some(exit) = exit.or(has_handed_over.then_some(Exit::Stopped)) else { return false };
+        let transferred = self.transferee.is_some() && self.node.leader() == self.transferee;
+        let exit = self.exit.or(self.node.failure().map(MemberExitReason::Panic));
+        let Some(exit) = exit.or(transferred.then_some(MemberExitReason::Stopped)) else {
+            return false;
+        };
         let (name, reason) = match exit {
-            Exit::Stopped => ("member_stopped", None),
-            Exit::Trial => ("trial_crash", None),
-            Exit::Torn => ("write_torn", None),
-            // In a term of which an old disk has lost promises, that is the fault's doing, and no bug.
-            Exit::Panic(reason) if Some(self.node.term()) > self.faults.forgotten_term => {
+            MemberExitReason::Stopped => ("member_stopped", None),
+            MemberExitReason::Trial => ("trial_crash", None),
+            MemberExitReason::TornWrite => ("write_torn", None),
+            // A panic in a term affected by an old disk restore is caused by the fault, not by a bug.
+            MemberExitReason::Panic(reason)
+                if Some(self.node.term()) > self.faults.forgotten_term =>
+            {
                 ("member_panicked", Some(reason))
             }
-            Exit::Fatal(reason) | Exit::Panic(reason) => ("member_exited", Some(reason)),
+            MemberExitReason::Fatal(reason) | MemberExitReason::Panic(reason) => {
+                ("member_exited", Some(reason))
+            }
         };
-        self.tell(cx, (name, FaultEffect::Silences), reason);
+        self.report_fault(cx, (name, FaultEffect::Silences), reason);
         let slot = cx.me();
         cx.note(|| KernelNote::Crashed(slot).into());
         cx.switch(slot, false);
@@ -67,19 +72,19 @@ impl Member {
     /// The member has learned of its removal, from the log or from a peer: its process exits.
     pub(super) fn stop_as_removed(&mut self, cx: &mut Cx<'_>) {
         self.crash();
-        self.tell(cx, ("member_removed", FaultEffect::Silences), None);
+        self.report_fault(cx, ("member_removed", FaultEffect::Silences), None);
         let slot = cx.me();
         cx.note(|| KernelNote::Crashed(slot).into());
     }
 
-    /// Tells observers what has happened to this member, with the line that etcd logs.
-    pub(super) fn tell(
+    /// Reports a fault to the observers, with etcd's log message as `reason`.
+    pub(super) fn report_fault(
         &self,
         cx: &mut Cx<'_>,
         (name, effect): (&'static str, FaultEffect),
         reason: Option<&str>,
     ) {
-        let (slot, number) = (cx.me(), self.number());
+        let (slot, number) = (cx.me(), self.host_number());
         cx.note(|| Note::Fault {
             name,
             effect,
@@ -93,10 +98,10 @@ impl Member {
         });
     }
 
-    /// Whether it was asked to stop and is still handing over.
+    /// Whether the member is transferring leadership before shutdown.
     #[doc(hidden)]
     #[must_use]
     pub fn is_stopping(&self) -> bool {
-        self.heir.is_some()
+        self.transferee.is_some()
     }
 }

@@ -1,13 +1,12 @@
 //! Processes Raft's output: messages to peers, disk writes, facts for observers.
 //!
-//! A leader's messages leave while its own disk still works; everything that another member
-//! says waits until its fsync is done. That is how etcd does it, and it matters: a vote takes a
-//! disk's time.
+//! As in etcd, a leader sends messages in parallel with its fsync, while other members send only after theirs
+//! completes. A vote therefore costs one fsync.
 //! Source: etcd-io/etcd:server/etcdserver/raft.go `start`; dissertation 10.2.1.
 
 use std::sync::Arc;
 
-use super::{Exit, FSYNC, Member, send_watch, timer};
+use super::{FSYNC, Member, MemberExitReason, send_watch_responses, timer};
 use crate::kernel::Slot;
 use crate::raft::{Body, Fact, Index, NodeId, ProgressState, Ready, Role, Snapshot};
 use crate::wire::Cx;
@@ -15,8 +14,8 @@ use crate::wire::etcd::{Command, EtcdTimer, Image, PeerMessage};
 use crate::wire::observer_notes::{Note, RaftNote, RaftRole};
 
 impl Member {
-    /// Does what Raft asks for, until it has no more wishes or the disk is at work.
-    pub(super) fn drive(&mut self, cx: &mut Cx<'_>) {
+    /// Handles Raft's `Ready` batches until there are none or the disk is busy.
+    pub(super) fn process_ready(&mut self, cx: &mut Cx<'_>) {
         while self.exit.is_none() && !self.disk.is_busy() && self.node.has_ready() {
             let ready = self.node.ready();
             self.handle_ready(cx, ready);
@@ -27,7 +26,7 @@ impl Member {
     }
 
     fn handle_ready(&mut self, cx: &mut Cx<'_>, ready: Ready<Arc<Command>, Image>) {
-        self.note_facts(cx, &ready.facts);
+        self.report_raft_facts(cx, &ready.facts);
         let mut after = ready.messages_after_write;
         if self.is_leader() {
             self.send_all(cx, ready.messages);
@@ -36,7 +35,7 @@ impl Member {
         }
         match ready.write {
             Some(write) if !self.disk.can_append(&write) => {
-                self.exit = Some(Exit::Panic("missing log entry"));
+                self.exit = Some(MemberExitReason::Panic("missing log entry"));
                 return;
             }
             Some(write) if write.must_sync => {
@@ -44,7 +43,7 @@ impl Member {
                     return;
                 }
                 self.bug_acknowledge_early(cx, &mut after);
-                let span = self.disk.begin(write, after, cx.chance(FSYNC));
+                let span = self.disk.begin_fsync(write, after, cx.chance(FSYNC));
                 cx.after(span, timer(EtcdTimer::Synced));
             }
             Some(write) => {
@@ -55,26 +54,26 @@ impl Member {
             None => self.send_all(cx, after),
         }
         for read in ready.reads {
-            self.read_confirmed(read);
+            self.on_read_index(read);
         }
         self.apply(cx, ready.committed);
-        self.notice_leader(cx);
-        self.release_reads(cx);
+        self.handle_leader_change(cx);
+        self.serve_ready_reads(cx);
     }
 
-    /// The disk has finished: promises leave, a leader's snapshot replaces the store.
-    pub(super) fn synced(&mut self, cx: &mut Cx<'_>) {
-        if self.tears_write(cx) {
+    /// Installs any received snapshot and sends the messages that waited for the fsync.
+    pub(super) fn on_fsync_done(&mut self, cx: &mut Cx<'_>) {
+        if self.inject_torn_write(cx) {
             return;
         }
-        let Some(flushed) = self.disk.end() else { return };
+        let Some(flushed) = self.disk.finish_fsync() else { return };
         if let Some((index, image)) = flushed.snapshot {
             let image = image.expect("a snapshot on its way carries the store");
             self.store.restore(&image);
             self.node.reconfigure(self.store.voters());
             self.disk.set_consistent_index(index);
-            let out = self.hub.resync(&self.store);
-            send_watch(cx, &mut self.hub, out);
+            let out = self.watch_hub.resync(&self.store);
+            send_watch_responses(cx, &mut self.watch_hub, out);
         }
         self.node.persisted(flushed.number);
         self.node.applied(self.disk.consistent_index());
@@ -89,7 +88,7 @@ impl Member {
     }
 
     pub(super) fn send_all(&mut self, cx: &mut Cx<'_>, mut messages: Vec<PeerMessage>) {
-        self.hold_back_for_trial(cx, &mut messages);
+        self.filter_trial_messages(cx, &mut messages);
         for mut message in messages {
             let Some(to) = self.slot_of(message.to) else { continue };
             if let Body::Snapshot(snapshot) = &mut message.body {
@@ -100,8 +99,7 @@ impl Member {
         }
     }
 
-    /// The store as it is now travels, not as it was when the log was cut: it is at hand, and
-    /// the follower has less to catch up.
+    /// Sends the current store rather than its state at compaction, so the follower has less to catch up.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `createMergedSnapshotMessage`.
     fn fill_snapshot(&self, snapshot: &mut Snapshot<Image>) {
@@ -114,15 +112,15 @@ impl Member {
         snapshot.data = Some(Arc::new(self.store.image()));
     }
 
-    /// No answer to a snapshot: it counts as lost, and the next one may be sent.
-    pub(super) fn snapshot_overdue(&mut self, to: NodeId) {
+    /// Treats an unanswered snapshot as lost, so that another can be sent.
+    pub(super) fn on_snapshot_timeout(&mut self, to: NodeId) {
         self.node.report_snapshot(to, false);
     }
 
-    /// Nobody listens at the peer's address: it need not be flooded.
-    pub(super) fn peer_refused(&mut self, slot: Slot) {
+    /// Reports the peer as unreachable, so that Raft throttles messages to it.
+    pub(super) fn on_peer_refused(&mut self, slot: Slot) {
         if let Some(id) = self.peer_at(slot) {
-            self.connections.refused(id);
+            self.connections.mark_disconnected(id);
             self.node.report_unreachable(id);
             let in_snapshot = self.node.progress().iter().any(|(other, progress)| {
                 *other == id && matches!(progress.state, ProgressState::Snapshot { .. })
@@ -133,43 +131,43 @@ impl Member {
         }
     }
 
-    /// Another leader, or none: leases, waiting proposals, reads and hand-overs depend on it.
-    fn notice_leader(&mut self, cx: &mut Cx<'_>) {
+    /// Updates leases, queued proposals, reads and transfers if the leader changed.
+    fn handle_leader_change(&mut self, cx: &mut Cx<'_>) {
         let leader = self.node.leader();
         if leader == self.leader {
             return;
         }
         self.leader = leader;
         if self.is_leader() {
-            self.lead_since = self.now(cx);
+            self.leader_since = self.now(cx);
         } else {
             self.store.lessor_mut().demote();
         }
         if leader.is_some() {
             self.fail_reads(cx);
-            self.propose_held();
+            self.propose_queued();
             self.finish_transfers(cx);
         }
         self.send_forwards(cx);
     }
 
-    /// Tells the observers what happened inside Raft. Without observers nothing is made.
-    fn note_facts(&self, cx: &mut Cx<'_>, facts: &[Fact]) {
-        let mut cut = None;
-        let mut told = None;
+    /// Reports Raft state changes to the observers, if there are any.
+    fn report_raft_facts(&self, cx: &mut Cx<'_>, facts: &[Fact]) {
+        let mut truncation = None;
+        let mut reported = None;
         for fact in facts {
             if let Fact::Truncated { from } = fact {
-                cut = Some(*from);
+                truncation = Some(*from);
                 continue;
             }
             if matches!(fact, Fact::BecameRole { .. } | Fact::LeaderChanged { .. }) {
-                let now = self.standing(*fact);
-                if told.replace(now) == Some(now) {
+                let state = self.role_state(*fact);
+                if reported.replace(state) == Some(state) {
                     continue;
                 }
             }
             let truncated_from =
-                if matches!(fact, Fact::Appended { .. }) { cut.take() } else { None };
+                if matches!(fact, Fact::Appended { .. }) { truncation.take() } else { None };
             cx.note(|| Note::Raft(self.raft_note(*fact, truncated_from)));
         }
     }
@@ -178,7 +176,7 @@ impl Member {
         let member = self.id.0;
         match fact {
             Fact::BecameRole { .. } | Fact::LeaderChanged { .. } => {
-                let (term, role, leader) = self.standing(fact);
+                let (term, role, leader) = self.role_state(fact);
                 RaftNote::Role { member, term, role, leader }
             }
             Fact::Voted { candidate, term } => {
@@ -201,7 +199,7 @@ impl Member {
     }
 
     /// Term, role and leader after a fact that changed one of them.
-    fn standing(&self, fact: Fact) -> (u64, RaftRole, u64) {
+    fn role_state(&self, fact: Fact) -> (u64, RaftRole, u64) {
         let (role, term) = if let Fact::BecameRole { role, term } = fact {
             (role, term)
         } else {

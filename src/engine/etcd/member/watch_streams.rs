@@ -1,53 +1,60 @@
-//! The watch streams of a member's clients, and their end when it has no leader.
+//! A member's watch streams, and their cancellation when there is no leader.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/api/v3rpc/{watch,interceptor}.go.
 
 use std::sync::Arc;
 
 use super::Member;
-use crate::etcd::watch::{Outgoing, WatchHub};
+use crate::etcd::watch::{WatchHub, WatchResponses};
 use crate::kernel::Slot;
 use crate::wire::Cx;
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::etcd::{EtcdReply, WatchRequest};
 
-/// After so many election time-outs without a leader, watches that require one are cancelled.
+/// The number of election timeouts without a leader after which watches that require one are cancelled.
 ///
 /// Source: etcd-io/etcd:server/etcdserver/api/v3rpc/interceptor.go, `maxNoLeaderCnt`.
-const NO_LEADER_COUNT_MAX: u32 = 3;
+const MAX_NO_LEADER_COUNT: u32 = 3;
 
-/// Looks for a leader once in each election time-out.
+/// Checks for a leader once per election timeout.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct LeaderMonitor {
     ticks: u32,
-    /// How many looks in a row have found none.
+    /// The number of consecutive checks without a leader.
     misses: u32,
 }
 
 impl Member {
-    pub(super) fn watch(&mut self, cx: &mut Cx<'_>, client: Slot, request: WatchRequest) {
+    pub(super) fn handle_watch_request(
+        &mut self,
+        cx: &mut Cx<'_>,
+        client: Slot,
+        request: WatchRequest,
+    ) {
         if self.is_learner() {
             return cx.stream(client, ApiServerIn::Etcd(EtcdReply::Refused));
         }
         let out = match request {
-            WatchRequest::Create(wish) if wish.require_leader && self.node.leader().is_none() => {
-                self.hub.refuse_without_leader(&self.store, client, &wish)
+            WatchRequest::Create(create)
+                if create.require_leader && self.node.leader().is_none() =>
+            {
+                self.watch_hub.refuse_without_leader(&self.store, client, &create)
             }
-            WatchRequest::Create(wish) => {
-                let wish = self.bug_skip_revision(wish);
-                self.hub.create(&self.store, client, wish)
+            WatchRequest::Create(create) => {
+                let create = self.bug_skip_revision(create);
+                self.watch_hub.create(&self.store, client, create)
             }
-            WatchRequest::Cancel(id) => self.hub.cancel(&self.store, client, id),
-            WatchRequest::Progress => self.hub.progress(&self.store, client),
+            WatchRequest::Cancel(id) => self.watch_hub.cancel(&self.store, client, id),
+            WatchRequest::Progress => self.watch_hub.progress(&self.store, client),
             WatchRequest::CloseStream => {
-                self.hub.close(client);
+                self.watch_hub.close(client);
                 Vec::new()
             }
         };
-        send_watch(cx, &mut self.hub, out);
+        send_watch_responses(cx, &mut self.watch_hub, out);
     }
 
-    /// A member that is cut off would leave its watchers in silence, as if nothing happened.
+    /// Cancels watches on a partitioned member, which would otherwise silently miss events.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/api/v3rpc/interceptor.go, `monitorLeader`.
     pub(super) fn monitor_leader(&mut self, cx: &mut Cx<'_>) {
@@ -57,21 +64,25 @@ impl Member {
             return;
         }
         let misses = if self.node.leader().is_none() { monitor.misses + 1 } else { 0 };
-        *monitor = LeaderMonitor { ticks: 0, misses: misses.min(NO_LEADER_COUNT_MAX) };
-        if misses >= NO_LEADER_COUNT_MAX {
-            let out = self.hub.cancel_without_leader(&self.store);
-            send_watch(cx, &mut self.hub, out);
+        *monitor = LeaderMonitor { ticks: 0, misses: misses.min(MAX_NO_LEADER_COUNT) };
+        if misses >= MAX_NO_LEADER_COUNT {
+            let out = self.watch_hub.cancel_without_leader(&self.store);
+            send_watch_responses(cx, &mut self.watch_hub, out);
         }
     }
 }
 
-/// Sends what the hub hands out, each response with its place on its stream. Who speaks on a
-/// stream that this life of the member does not know is refused, as TCP's reset would do it.
-pub(super) fn send_watch(cx: &mut Cx<'_>, hub: &mut WatchHub<Slot>, out: Outgoing<Slot>) {
+/// Sends each response with its sequence number. A stream unknown to this process is refused, like a TCP
+/// reset.
+pub(super) fn send_watch_responses(
+    cx: &mut Cx<'_>,
+    worker_cx: &mut WatchHub<Slot>,
+    out: WatchResponses<Slot>,
+) {
     for (client, mut response) in out {
-        let reply = match hub.next_place(client) {
-            Some(place) => {
-                Arc::make_mut(&mut response).place = place;
+        let reply = match worker_cx.next_place(client) {
+            Some(sequence) => {
+                Arc::make_mut(&mut response).place = sequence;
                 EtcdReply::Watch(response)
             }
             None => EtcdReply::Refused,

@@ -1,7 +1,7 @@
 //! The store's changes in revision order, which serve watches from past revisions.
 //!
-//! The log is cut into chunks behind `Arc`s. A full chunk never changes again, so a clone of the
-//! world shares it, and compaction drops whole chunks at a time.
+//! The history is stored in shared chunks. Full chunks are immutable, so clones of the simulation share them,
+//! and compaction drops whole chunks.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -9,29 +9,29 @@ use std::sync::Arc;
 use crate::kernel::Shared;
 use crate::wire::etcd::{KeyValue, Revision};
 
-/// How many changes a chunk holds. Unit: changes.
-const CHUNK: usize = 256;
+/// The number of changes per chunk.
+const CHUNK_SIZE: usize = 256;
 
 /// Every change from some revision on, ordered by revision, then by operation.
 #[derive(Debug, Clone, Default)]
-pub(super) struct History {
+pub(super) struct ChangeHistory {
     chunks: VecDeque<Shared<Vec<Arc<KeyValue>>>>,
 }
 
-impl History {
+impl ChangeHistory {
     /// Adds a change. Its revision is the newest one or the next.
     pub(super) fn push(&mut self, kv: Arc<KeyValue>) {
         match self.chunks.back_mut() {
-            Some(chunk) if chunk.len() < CHUNK => chunk.push(kv),
+            Some(chunk) if chunk.len() < CHUNK_SIZE => chunk.push(kv),
             Some(_) | None => {
-                let mut chunk = Vec::with_capacity(CHUNK);
+                let mut chunk = Vec::with_capacity(CHUNK_SIZE);
                 chunk.push(kv);
                 self.chunks.push_back(Shared::new(chunk));
             }
         }
     }
 
-    /// The changes at `revision` and later that are still there.
+    /// The retained changes at `revision` or later.
     pub(super) fn since(&self, revision: Revision) -> impl Iterator<Item = &Arc<KeyValue>> {
         let ends_before = |chunk: &Shared<Vec<Arc<KeyValue>>>| {
             chunk.last().is_none_or(|kv| kv.mod_revision < revision)
@@ -44,8 +44,8 @@ impl History {
         self.chunks.range(first..).flat_map(|chunk| chunk.iter()).skip(skip)
     }
 
-    /// Forgets changes below `revision`, as far as whole chunks of them go. What is left below it
-    /// is never asked for again, because no watch may start there.
+    /// Drops the chunks entirely below `revision`. Any older changes that remain are unreachable, because no
+    /// watch can start there.
     pub(super) fn compact(&mut self, revision: Revision) {
         while self
             .chunks
@@ -67,7 +67,7 @@ mod tests {
 
     #[test]
     fn since_finds_the_first_change_of_a_revision_in_any_chunk() {
-        let mut history = History::default();
+        let mut history = ChangeHistory::default();
         for revision in 2..1002 {
             history.push(change(revision));
             history.push(change(revision));
@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn compaction_keeps_everything_from_its_revision_on() {
-        let mut history = History::default();
+        let mut history = ChangeHistory::default();
         (2..2000).for_each(|revision| history.push(change(revision)));
         history.compact(1500);
         assert_eq!(history.since(1500).count(), 500);

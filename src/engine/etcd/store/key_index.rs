@@ -1,9 +1,8 @@
 //! The key index: every key with its uncompacted versions.
 //!
-//! A hash table finds a key at once, which is what writes need; a sorted map beside it serves
-//! intervals. Both lead to a place in one table of entries. Keys are added and removed rarely
-//! compared with how often they are written, so the sorted map is seldom touched. Everything
-//! large lies in shared blocks, so that a clone is cheap.
+//! A hash table serves point lookups and a sorted map serves ranges; both point into one slab of entries.
+//! Keys are updated far more often than added or removed, so the sorted map rarely changes. Large data is
+//! stored in shared blocks to make clones cheap.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -13,28 +12,28 @@ use rustc_hash::FxHasher;
 use crate::kernel::{Few, FixedMap, Shared, SortedMap};
 use crate::wire::etcd::{Key, KeyRange, KeyValue, RangeEnd, Revision};
 
-/// How many entries a block holds. Unit: entries.
-const BLOCK: usize = 64;
+/// The number of entries per block.
+const BLOCK_SIZE: usize = 64;
 
-/// Where an entry lies.
-type Place = u32;
+/// An index into the entry slab.
+type EntryId = u32;
 
-/// One key: its newest version apart, because nearly all reads want that one.
+/// The versions of one key. The newest is stored separately, because most reads need it.
 #[derive(Debug, Clone)]
-struct Entry {
-    /// The key, here too, so that a search need not go on to a version.
+struct KeyEntry {
+    /// Duplicated here so that lookups need not dereference a version.
     key: Key,
     /// The newest version; a tombstone once the key is deleted.
     latest: Arc<KeyValue>,
-    /// Earlier versions that compaction has not taken, tombstones included, oldest first.
+    /// Uncompacted earlier versions, including tombstones, oldest first.
     older: Few<Arc<KeyValue>>,
-    /// Another key with the same hash.
-    next: Option<Place>,
+    /// The next entry with the same hash.
+    next: Option<EntryId>,
 }
 
-impl Entry {
+impl KeyEntry {
     /// The version that was visible at `revision`.
-    fn at(&self, revision: Revision) -> Option<&Arc<KeyValue>> {
+    fn version_at(&self, revision: Revision) -> Option<&Arc<KeyValue>> {
         let found = if self.latest.mod_revision <= revision {
             &self.latest
         } else {
@@ -44,9 +43,9 @@ impl Entry {
         (!found.is_tombstone()).then_some(found)
     }
 
-    /// How many of the older versions cannot be seen at `floor` or later: of those up to the
-    /// floor only the last can, if it is not a tombstone.
-    fn unseen(&self, floor: Revision) -> usize {
+    /// The number of older versions that are invisible at `floor` or later: all up to `floor` except the
+    /// last, unless that is a tombstone.
+    fn compactable_count(&self, floor: Revision) -> usize {
         if self.latest.mod_revision <= floor {
             return self.older.len();
         }
@@ -56,28 +55,28 @@ impl Entry {
     }
 }
 
-/// Every key the store knows, alive or deleted but not yet compacted.
+/// All keys, including deleted ones that are not yet compacted.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Index {
-    entries: Entries,
-    /// By the hash of its key, the place of the first entry with that hash.
-    places: FixedMap<u64, Place>,
-    order: SortedMap<Key, Place>,
+pub(super) struct KeyIndex {
+    entries: EntrySlab,
+    /// The head of the collision chain for each hash.
+    by_hash: FixedMap<u64, EntryId>,
+    order: SortedMap<Key, EntryId>,
 }
 
-impl Index {
-    /// The pair as it is now, unless it is deleted.
-    pub(super) fn live(&self, key: &str) -> Option<&Arc<KeyValue>> {
+impl KeyIndex {
+    /// The key's latest version, unless it is deleted.
+    pub(super) fn get_live(&self, key: &str) -> Option<&Arc<KeyValue>> {
         let latest = &self.entries.get(self.find(key)?).latest;
         (!latest.is_tombstone()).then_some(latest)
     }
 
-    /// The pair as it was at `revision`.
-    pub(super) fn at(&self, key: &str, revision: Revision) -> Option<&Arc<KeyValue>> {
-        self.entries.get(self.find(key)?).at(revision)
+    /// The key's version at `revision`.
+    pub(super) fn get_at(&self, key: &str, revision: Revision) -> Option<&Arc<KeyValue>> {
+        self.entries.get(self.find(key)?).version_at(revision)
     }
 
-    /// The pairs of an interval as they were at `revision`, in key order.
+    /// The key-value pairs in `range` at `revision`, in key order.
     pub(super) fn range<'a>(
         &'a self,
         range: &'a KeyRange,
@@ -85,118 +84,116 @@ impl Index {
     ) -> impl Iterator<Item = &'a Arc<KeyValue>> {
         let single = if range.is_single() { self.find(&range.key) } else { None };
         let many = (!range.is_single()).then(|| self.order.from(&range.key));
-        let inside = move |key: &str| match &range.end {
+        let in_range = move |key: &str| match &range.end {
             RangeEnd::Single | RangeEnd::FromKey => true,
             RangeEnd::Until(end) => *key < **end,
             RangeEnd::Prefix => key.starts_with(&*range.key),
         };
-        let many = many.into_iter().flatten().take_while(move |(key, _)| inside(key));
-        let places = single.into_iter().chain(many.map(|(_, place)| *place));
-        places.filter_map(move |place| self.entries.get(place).at(revision))
+        let many = many.into_iter().flatten().take_while(move |(key, _)| in_range(key));
+        let ids = single.into_iter().chain(many.map(|(_, id)| *id));
+        ids.filter_map(move |id| self.entries.get(id).version_at(revision))
     }
 
-    /// Writes a new version of `key`: `make` gets the key's text, shared by all its versions, and
-    /// the newest version so far (a tombstone, if the key is deleted). Returns the new version and
-    /// the one it replaces.
+    /// Writes a new version of `key`. `build` receives the shared key string and the latest version, which
+    /// may be a tombstone. Returns the new and the previous version.
     pub(super) fn write(
         &mut self,
         key: &Key,
-        make: impl FnOnce(Key, Option<&KeyValue>) -> KeyValue,
+        build: impl FnOnce(Key, Option<&KeyValue>) -> KeyValue,
     ) -> (Arc<KeyValue>, Option<Arc<KeyValue>>) {
-        let Some(place) = self.find(key) else {
-            let kv = Arc::new(make(key.clone(), None));
+        let Some(id) = self.find(key) else {
+            let kv = Arc::new(build(key.clone(), None));
             self.insert(kv.clone());
             return (kv, None);
         };
-        let entry = self.entries.get_mut(place);
-        let kv = Arc::new(make(entry.key.clone(), Some(&entry.latest)));
+        let entry = self.entries.get_mut(id);
+        let kv = Arc::new(build(entry.key.clone(), Some(&entry.latest)));
         assert!(entry.latest.mod_revision <= kv.mod_revision, "revisions only grow");
         let before = std::mem::replace(&mut entry.latest, kv.clone());
         entry.older.push(before.clone());
         (kv, Some(before))
     }
 
-    /// Takes over a version from an image; the versions of a key come oldest first.
+    /// Adds a version from a snapshot. A key's versions must arrive oldest first.
     pub(super) fn restore(&mut self, kv: Arc<KeyValue>) {
-        let Some(place) = self.find(&kv.key) else { return self.insert(kv) };
-        let entry = self.entries.get_mut(place);
+        let Some(id) = self.find(&kv.key) else { return self.insert(kv) };
+        let entry = self.entries.get_mut(id);
         let before = std::mem::replace(&mut entry.latest, kv);
         entry.older.push(before);
     }
 
-    /// Forgets what cannot be seen at `floor` or later. Calls `forgotten` for each such version.
-    pub(super) fn compact(&mut self, floor: Revision, mut forgotten: impl FnMut(&KeyValue)) {
-        for place in 0..self.entries.places() {
-            let Some(entry) = self.entries.used(place) else { continue };
-            let unseen = entry.unseen(floor);
+    /// Removes the versions invisible at `floor` or later, calling `on_removed` for each.
+    pub(super) fn compact(&mut self, floor: Revision, mut on_removed: impl FnMut(&KeyValue)) {
+        for id in 0..self.entries.id_limit() {
+            let Some(entry) = self.entries.try_get(id) else { continue };
+            let obsolete = entry.compactable_count(floor);
             let dead = entry.latest.mod_revision <= floor && entry.latest.is_tombstone();
-            if unseen > 0 {
-                let entry = self.entries.get_mut(place);
-                entry.older.drain(..unseen).for_each(|kv| forgotten(&kv));
+            if obsolete > 0 {
+                let entry = self.entries.get_mut(id);
+                entry.older.drain(..obsolete).for_each(|kv| on_removed(&kv));
                 if entry.older.is_empty() {
                     entry.older = Few::default();
                 }
             }
             if dead {
-                forgotten(&self.entries.get(place).latest);
-                self.remove(place);
+                on_removed(&self.entries.get(id).latest);
+                self.remove(id);
             }
         }
     }
 
     /// Every known version of every key, in key order, oldest first.
     pub(super) fn versions(&self) -> impl Iterator<Item = &Arc<KeyValue>> {
-        self.order.iter().flat_map(|(_, place)| {
-            let entry = self.entries.get(*place);
+        self.order.iter().flat_map(|(_, id)| {
+            let entry = self.entries.get(*id);
             entry.older.iter().chain(std::iter::once(&entry.latest))
         })
     }
 
-    /// How many keys there are, the deleted ones not yet compacted included.
+    /// The number of keys, including deleted ones that are not yet compacted.
     pub(super) fn len(&self) -> usize {
         self.order.len()
     }
 
-    /// Where a key lies.
-    fn find(&self, key: &str) -> Option<Place> {
-        let mut place = self.places.get(&hash(key)).copied();
-        while let Some(here) = place {
-            let entry = self.entries.get(here);
-            // Nearly always it is the very same text in memory, which need not be read.
+    fn find(&self, key: &str) -> Option<EntryId> {
+        let mut id = self.by_hash.get(&hash(key)).copied();
+        while let Some(current) = id {
+            let entry = self.entries.get(current);
+            // Fast path: the strings are usually the same allocation.
             if std::ptr::eq(entry.key.as_str(), key) || *entry.key == *key {
                 break;
             }
-            place = entry.next;
+            id = entry.next;
         }
-        place
+        id
     }
 
     fn insert(&mut self, kv: Arc<KeyValue>) {
         let key = kv.key.clone();
-        let entry = Entry { key: key.clone(), latest: kv, older: Few::default(), next: None };
-        let place = self.entries.add(entry);
-        let same_hash = self.places.insert(hash(&key), place);
-        self.entries.get_mut(place).next = same_hash;
-        self.order.add(key, place);
+        let entry = KeyEntry { key: key.clone(), latest: kv, older: Few::default(), next: None };
+        let id = self.entries.add(entry);
+        let same_hash = self.by_hash.insert(hash(&key), id);
+        self.entries.get_mut(id).next = same_hash;
+        self.order.add(key, id);
     }
 
-    fn remove(&mut self, place: Place) {
-        let entry = self.entries.take(place);
+    fn remove(&mut self, id: EntryId) {
+        let entry = self.entries.take(id);
         let key = &entry.key;
         self.order.remove(key);
-        let first = self.places.get(&hash(key)).copied();
-        let mut before = first.filter(|first| *first != place);
+        let first = self.by_hash.get(&hash(key)).copied();
+        let mut before = first.filter(|first| *first != id);
         match (before, entry.next) {
             (None, None) => {
-                self.places.remove(&hash(key));
+                self.by_hash.remove(&hash(key));
             }
             (None, Some(next)) => {
-                self.places.insert(hash(key), next);
+                self.by_hash.insert(hash(key), next);
             }
             (Some(_), _) => {
-                while let Some(here) = before {
-                    let other = self.entries.get_mut(here);
-                    before = other.next.filter(|next| *next != place);
+                while let Some(current) = before {
+                    let other = self.entries.get_mut(current);
+                    before = other.next.filter(|next| *next != id);
                     if before.is_none() {
                         other.next = entry.next;
                     }
@@ -206,59 +203,58 @@ impl Index {
     }
 }
 
-/// A key's hash. It only finds entries; no order follows from it. In unit tests it is so short
-/// that keys do collide.
+/// The hash is used only for lookup, never for ordering. Unit tests shorten it to force collisions.
 fn hash(key: &str) -> u64 {
     let mut hasher = FxHasher::default();
     key.hash(&mut hasher);
     if cfg!(test) { hasher.finish() % 4096 } else { hasher.finish() }
 }
 
-/// The table of entries, in blocks that clones share until one of them writes.
+/// The entries, stored in copy-on-write blocks.
 #[derive(Debug, Clone, Default)]
-struct Entries {
-    blocks: Vec<Shared<[Option<Entry>; BLOCK]>>,
-    free: Vec<Place>,
+struct EntrySlab {
+    blocks: Vec<Shared<[Option<KeyEntry>; BLOCK_SIZE]>>,
+    free: Vec<EntryId>,
     used: usize,
 }
 
-impl Entries {
-    /// One more than the highest place.
-    fn places(&self) -> Place {
-        Place::try_from(self.used).expect("fewer than 2^32 keys")
+impl EntrySlab {
+    /// One more than the highest entry ID.
+    fn id_limit(&self) -> EntryId {
+        EntryId::try_from(self.used).expect("fewer than 2^32 keys")
     }
 
-    fn used(&self, place: Place) -> Option<&Entry> {
-        self.blocks[place as usize / BLOCK][place as usize % BLOCK].as_ref()
+    fn try_get(&self, id: EntryId) -> Option<&KeyEntry> {
+        self.blocks[id as usize / BLOCK_SIZE][id as usize % BLOCK_SIZE].as_ref()
     }
 
-    fn get(&self, place: Place) -> &Entry {
-        self.used(place).expect("a place in use holds an entry")
+    fn get(&self, id: EntryId) -> &KeyEntry {
+        self.try_get(id).expect("a place in use holds an entry")
     }
 
-    fn slot(&mut self, place: Place) -> &mut Option<Entry> {
-        &mut self.blocks[place as usize / BLOCK][place as usize % BLOCK]
+    fn slot(&mut self, id: EntryId) -> &mut Option<KeyEntry> {
+        &mut self.blocks[id as usize / BLOCK_SIZE][id as usize % BLOCK_SIZE]
     }
 
-    fn get_mut(&mut self, place: Place) -> &mut Entry {
-        self.slot(place).as_mut().expect("a place in use holds an entry")
+    fn get_mut(&mut self, id: EntryId) -> &mut KeyEntry {
+        self.slot(id).as_mut().expect("a place in use holds an entry")
     }
 
-    fn add(&mut self, entry: Entry) -> Place {
-        let place = self.free.pop().unwrap_or_else(|| {
-            if self.used.is_multiple_of(BLOCK) {
-                self.blocks.push(Shared::new([const { None }; BLOCK]));
+    fn add(&mut self, entry: KeyEntry) -> EntryId {
+        let id = self.free.pop().unwrap_or_else(|| {
+            if self.used.is_multiple_of(BLOCK_SIZE) {
+                self.blocks.push(Shared::new([const { None }; BLOCK_SIZE]));
             }
             self.used += 1;
-            Place::try_from(self.used - 1).expect("fewer than 2^32 keys")
+            EntryId::try_from(self.used - 1).expect("fewer than 2^32 keys")
         });
-        *self.slot(place) = Some(entry);
-        place
+        *self.slot(id) = Some(entry);
+        id
     }
 
-    fn take(&mut self, place: Place) -> Entry {
-        self.free.push(place);
-        self.slot(place).take().expect("a place in use holds an entry")
+    fn take(&mut self, id: EntryId) -> KeyEntry {
+        self.free.push(id);
+        self.slot(id).take().expect("a place in use holds an entry")
     }
 }
 
@@ -268,7 +264,7 @@ mod tests {
 
     const KEYS: Revision = 20_000;
 
-    fn write(index: &mut Index, key: Revision, revision: Revision, version: i64) {
+    fn write(index: &mut KeyIndex, key: Revision, revision: Revision, version: i64) {
         index.write(&format!("{key}").as_str().into(), |key, _| KeyValue {
             version,
             ..KeyValue::tombstone(key, revision)
@@ -276,18 +272,18 @@ mod tests {
     }
 
     #[test]
-    fn keys_with_the_same_hash_do_not_disturb_each_other() {
-        let mut index = Index::default();
+    fn hash_collisions_are_resolved_correctly() {
+        let mut index = KeyIndex::default();
         (0..KEYS).for_each(|n| write(&mut index, n, n, 1));
-        assert!(index.places.len() < 4097 && index.len() == 20_000);
+        assert!(index.by_hash.len() < 4097 && index.len() == 20_000);
         let dead = |n: Revision| n % 3 == 0 || n % 7 == 0;
         (0..KEYS).filter(|n| dead(*n)).for_each(|n| write(&mut index, n, KEYS + n, 0));
-        let mut forgotten = 0;
-        index.compact(2 * KEYS, |_| forgotten += 1);
+        let mut removed = 0;
+        index.compact(2 * KEYS, |_| removed += 1);
         let alive = (0..KEYS).filter(|n| !dead(*n)).count();
-        assert_eq!((index.len(), forgotten), (alive, 2 * (20_000 - alive)));
+        assert_eq!((index.len(), removed), (alive, 2 * (20_000 - alive)));
         for n in 0..KEYS {
-            let found = index.live(&format!("{n}")).map(|kv| kv.mod_revision);
+            let found = index.get_live(&format!("{n}")).map(|kv| kv.mod_revision);
             assert_eq!(found, (!dead(n)).then_some(n));
         }
         (0..KEYS).for_each(|n| write(&mut index, n, 3 * KEYS, 2));

@@ -1,7 +1,7 @@
 //! The store's lease operations.
 
-use super::Store;
-use super::shared_key_versions::Step;
+use super::MvccStore;
+use super::shared_key_versions::CommandResult;
 use super::write::WriteTxn;
 use crate::kernel::{Chunks, SimTime};
 use crate::wire::etcd::{
@@ -9,7 +9,7 @@ use crate::wire::etcd::{
     LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, ResponseHeader,
 };
 
-impl Store {
+impl MvccStore {
     pub(super) fn lease_grant(&mut self, id: LeaseId, ttl: i64, now: SimTime) -> EtcdResult {
         let ttl = self.lessor.grant(id, ttl, now)?;
         Ok(EtcdResponse::LeaseGrant(LeaseGrantResponse {
@@ -19,31 +19,31 @@ impl Store {
         }))
     }
 
-    /// Ends a lease: all its keys go in one revision, in key order.
-    pub(super) fn lease_revoke(&mut self, id: LeaseId) -> Step {
+    /// Revokes a lease and deletes its keys in one revision, in key order.
+    pub(super) fn lease_revoke(&mut self, id: LeaseId) -> CommandResult {
         if let Err(error) = self.lessor.revoke(id) {
-            return Step::quiet(Err(error));
+            return CommandResult::without_events(Err(error));
         }
         let keys = self.lease_keys(id);
-        self.versions.held.remove(&id);
+        self.versions.lease_keys.remove(&id);
         let mut write = WriteTxn::new(self);
         write.delete_keys(keys);
         let events = write.finish();
         let header = ResponseHeader::at(self.revision);
-        Step::new(Ok(EtcdResponse::LeaseRevoke(header)), events)
+        CommandResult::new(Ok(EtcdResponse::LeaseRevoke(header)), events)
     }
 
-    /// The keys that a lease holds, in order.
+    /// The keys attached to a lease, sorted.
     fn lease_keys(&self, id: LeaseId) -> Vec<Key> {
-        let held = self.versions.held.get(&id).into_iter().flat_map(Chunks::iter);
-        let holds = |key: &&Key| self.get(key).is_some_and(|kv| kv.lease == id);
-        let mut keys: Vec<Key> = held.filter(holds).cloned().collect();
+        let attached = self.versions.lease_keys.get(&id).into_iter().flat_map(Chunks::iter);
+        let is_attached = |key: &&Key| self.get(key).is_some_and(|kv| kv.lease == id);
+        let mut keys: Vec<Key> = attached.filter(is_attached).cloned().collect();
         keys.sort_unstable();
         keys.dedup();
         keys
     }
 
-    /// How long a lease still lives, by this member's clock. Only the leader's answer counts.
+    /// A lease's remaining TTL by this member's clock. Accurate only on the leader.
     #[must_use]
     pub fn lease_time_to_live(
         &self,
@@ -67,7 +67,7 @@ impl Store {
         })
     }
 
-    /// All leases, the first to end first.
+    /// All leases, earliest expiry first.
     #[must_use]
     pub fn lease_leases(&self) -> LeaseLeasesResponse {
         LeaseLeasesResponse {

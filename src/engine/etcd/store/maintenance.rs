@@ -1,34 +1,34 @@
 //! The store's maintenance operations: compaction, alarms, hash, size and defragmentation.
 
-use super::Store;
-use super::shared_key_versions::Step;
+use super::MvccStore;
+use super::shared_key_versions::CommandResult;
 use crate::kernel::fnv;
 use crate::wire::etcd::{
     AlarmAction, AlarmMember, AlarmRequest, AlarmResponse, AlarmType, EtcdError, EtcdResponse,
     EtcdResult, HashKvResponse, ResponseHeader, Revision,
 };
 
-impl Store {
-    /// Raises the floor of history.
+impl MvccStore {
+    /// Discards the history before `revision`.
     ///
-    /// Simplified: the real one frees the space in the background, a thousand versions at a time.
-    pub(super) fn compact(&mut self, revision: Revision) -> Step {
+    /// Simplified: etcd frees the space in the background, a thousand versions at a time.
+    pub(super) fn compact(&mut self, revision: Revision) -> CommandResult {
         if revision <= self.compacted {
-            return Step::quiet(Err(EtcdError::Compacted));
+            return CommandResult::without_events(Err(EtcdError::Compacted));
         }
         if revision > self.revision {
-            return Step::quiet(Err(EtcdError::FutureRev));
+            return CommandResult::without_events(Err(EtcdError::FutureRev));
         }
         self.compacted = revision;
-        let freed = self.versions.compact(revision, self.slowest);
+        let freed = self.versions.compact(revision, self.min_peer_revision);
         self.space.free(freed);
-        let done = Ok(EtcdResponse::Compact(ResponseHeader::at(self.revision)));
-        Step { freed, ..Step::quiet(done) }
+        let result = Ok(EtcdResponse::Compact(ResponseHeader::at(self.revision)));
+        CommandResult { freed, ..CommandResult::without_events(result) }
     }
 
     /// Lists, raises or clears alarms.
     pub(super) fn alarm(&mut self, request: &AlarmRequest) -> EtcdResult {
-        let concerns = |alarm: &AlarmMember| {
+        let matches = |alarm: &AlarmMember| {
             request.alarm.is_none_or(|kind| kind == alarm.alarm)
                 && (request.member_id == 0 || request.member_id == alarm.member_id)
         };
@@ -43,7 +43,7 @@ impl Store {
                 self.alarms.iter().filter(|a| kind.is_none_or(|k| k == a.alarm)).copied().collect()
             }
             (AlarmAction::Deactivate, _) => {
-                let cleared: Vec<_> = self.alarms.iter().copied().filter(concerns).collect();
+                let cleared: Vec<_> = self.alarms.iter().copied().filter(matches).collect();
                 cleared.iter().for_each(|alarm| {
                     self.alarms.remove(alarm);
                 });
@@ -64,48 +64,47 @@ impl Store {
         self.alarms.iter().any(|alarm| alarm.alarm == kind)
     }
 
-    /// A fingerprint of every version up to `revision` (0: the current one) that compaction left.
-    /// Members at the same floor must agree on it.
+    /// A hash of all uncompacted versions up to `revision` (0 means current). Members with the same compact
+    /// revision must agree on it.
     ///
-    /// # Errors
-    /// The revision lies in the future or below the floor of history.
+    /// Errors: the revision is in the future or has been compacted.
     pub fn hash_kv(&self, revision: Revision) -> Result<HashKvResponse, EtcdError> {
-        let at = self.readable(revision, self.revision)?;
+        let at = self.resolve_revision(revision, self.revision)?;
         let mut hash = Fnv::default();
         for kv in self.versions.index.versions().filter(|kv| kv.mod_revision <= at) {
-            hash.feed(kv.key.as_bytes());
-            kv.value.feed(&mut |bytes| hash.feed(bytes));
+            hash.write_field(kv.key.as_bytes());
+            kv.value.feed(&mut |bytes| hash.write_field(bytes));
             for number in [kv.create_revision, kv.mod_revision, kv.version, kv.lease] {
-                hash.feed(&number.to_le_bytes());
+                hash.write_field(&number.to_le_bytes());
             }
         }
         Ok(HashKvResponse {
             header: ResponseHeader::at(self.revision),
-            hash: hash.folded(),
+            hash: hash.fold_to_u32(),
             compact_revision: self.compacted(),
         })
     }
 
-    /// The size of the store's file. Unit: bytes.
+    /// The size of the database file in bytes.
     #[must_use]
     pub fn db_size(&self) -> u64 {
         self.space.size()
     }
 
-    /// How much of the file is in use. Unit: bytes.
+    /// The bytes of the database file that are in use.
     #[must_use]
     pub fn db_size_in_use(&self) -> u64 {
         self.space.in_use()
     }
 
-    /// Makes the file as small as what is in it.
+    /// Shrinks the database file to the size in use.
     pub fn defragment(&mut self) {
         self.space.defragment();
     }
 }
 
-/// The FNV-1a hash: the same on every platform. (etcd uses a CRC over its pages, which are not
-/// modelled; only whether two hashes are equal means anything.)
+/// A platform-independent FNV-1a hash. etcd uses a CRC over its pages, which are not modelled, so only
+/// equality of hashes is meaningful.
 struct Fnv(u64);
 
 impl Default for Fnv {
@@ -115,13 +114,13 @@ impl Default for Fnv {
 }
 
 impl Fnv {
-    /// Takes in bytes and, so that two neighbours cannot trade bytes, the end of them.
-    fn feed(&mut self, bytes: &[u8]) {
+    /// Hashes `bytes` and a terminator, so that field boundaries affect the hash.
+    fn write_field(&mut self, bytes: &[u8]) {
         self.0 = fnv::extend_64(fnv::extend_64(self.0, bytes), &[0xff]);
     }
 
-    /// Both halves over each other.
-    fn folded(&self) -> u32 {
+    /// XORs the high and low halves.
+    fn fold_to_u32(&self) -> u32 {
         let low = self.0 & u64::from(u32::MAX);
         u32::try_from(low ^ (self.0 >> 32)).expect("both are halves of a word")
     }
@@ -136,7 +135,7 @@ mod tests {
     use crate::kernel::SimTime;
     use crate::wire::etcd::{DeleteRangeRequest, KeyRange, Mutation, PutRequest};
 
-    fn apply(store: &mut Store, mutation: Mutation) -> EtcdResult {
+    fn apply(store: &mut MvccStore, mutation: Mutation) -> EtcdResult {
         store.apply(&mutation, SimTime::ZERO).result()
     }
 
@@ -149,9 +148,9 @@ mod tests {
     }
 
     #[test]
-    fn a_full_store_takes_only_what_frees_space_until_somebody_made_room() {
+    fn no_space_alarm_rejects_puts_until_space_is_freed() {
         let config = StoreConfig { quota_bytes: 2000, ..StoreConfig::default() };
-        let mut store = Store::new(config);
+        let mut store = MvccStore::new(config);
         let large = "x".repeat(1000);
         assert!(apply(&mut store, put("a", &large)).is_ok());
         assert!(!store.fits(&put("b", &large)));
@@ -168,17 +167,17 @@ mod tests {
     }
 
     #[test]
-    fn a_corrupt_cluster_takes_nothing() {
-        let mut store = Store::new(StoreConfig::default());
+    fn corrupt_alarm_rejects_all_writes() {
+        let mut store = MvccStore::new(StoreConfig::default());
         assert!(apply(&mut store, alarm(AlarmAction::Activate, AlarmType::Corrupt)).is_ok());
         assert_eq!(apply(&mut store, put("a", "")), Err(EtcdError::Corrupt));
         assert_eq!(apply(&mut store, Mutation::LeaseRevoke(1)), Err(EtcdError::Corrupt));
     }
 
     #[test]
-    fn the_hash_sees_a_value_move_from_one_key_to_its_neighbour() {
+    fn hash_changes_when_bytes_move_between_values() {
         let hash = |pairs: [(&str, &str); 2]| {
-            let mut store = Store::new(StoreConfig::default());
+            let mut store = MvccStore::new(StoreConfig::default());
             for (key, value) in pairs {
                 assert!(apply(&mut store, put(key, value)).is_ok());
             }
@@ -189,8 +188,8 @@ mod tests {
     }
 
     #[test]
-    fn a_lease_keeps_the_key_it_is_given_anew_and_loses_the_one_that_moves_on() {
-        let mut store = Store::new(StoreConfig::default());
+    fn key_belongs_to_the_lease_of_its_latest_put() {
+        let mut store = MvccStore::new(StoreConfig::default());
         for id in [1, 2] {
             assert!(apply(&mut store, Mutation::LeaseGrant { id, ttl: 10 }).is_ok());
         }

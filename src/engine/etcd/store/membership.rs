@@ -2,7 +2,7 @@
 //!
 //! Source: etcd-io/etcd:server/etcdserver/api/membership/cluster.go.
 
-use super::Store;
+use super::MvccStore;
 use crate::kernel::OrderedMap;
 use crate::raft::{NodeId, VoterSet};
 use crate::wire::etcd::{
@@ -10,7 +10,7 @@ use crate::wire::etcd::{
     admitted_after, member_id, member_number,
 };
 
-/// How many learners there may be.
+/// The maximum number of learners.
 ///
 /// Source: etcd-io/etcd:server/etcdserver/api/membership/cluster.go, `maxLearners`.
 const MAX_LEARNERS: usize = 1;
@@ -19,16 +19,17 @@ const MAX_LEARNERS: usize = 1;
 #[derive(Debug, Clone, Default)]
 pub(super) struct Membership {
     members: OrderedMap<u64, MemberInfo>,
-    /// The highest id of a founding member.
-    founders: u64,
+    /// The highest ID among the initial members.
+    max_initial_id: u64,
 }
 
-impl Store {
-    /// The members with which a cluster begins, or that another member tells of.
+impl MvccStore {
+    /// Sets the member list, at bootstrap or from a snapshot.
     pub fn know_members(&mut self, members: impl IntoIterator<Item = MemberInfo>) {
         self.members.members = members.into_iter().map(|member| (member.id, member)).collect();
-        let founders = self.members().map(|member| member.id).filter(|id| admitted_after(*id) == 0);
-        self.members.founders = founders.fold(self.members.founders, u64::max);
+        let initial_ids =
+            self.members().map(|member| member.id).filter(|id| admitted_after(*id) == 0);
+        self.members.max_initial_id = initial_ids.fold(self.members.max_initial_id, u64::max);
     }
 
     /// The members in ascending order.
@@ -36,51 +37,51 @@ impl Store {
         self.members.members.values()
     }
 
-    /// One of them.
+    /// The member with this Raft ID.
     #[must_use]
     pub fn member(&self, id: u64) -> Option<&MemberInfo> {
         self.members.members.get(&id)
     }
 
-    /// The member on the machine with this number.
-    pub(crate) fn member_on(&self, number: u64) -> Option<&MemberInfo> {
+    pub(crate) fn member_on_host(&self, number: u64) -> Option<&MemberInfo> {
         self.members().find(|member| member_number(member.id) == number)
     }
 
-    /// The Raft id that a client means by the number of a machine; anything else stays as it is.
-    pub(crate) fn id_of(&self, number: u64) -> u64 {
-        self.member_on(number).map_or(number, |member| member.id)
+    /// Maps a host number to its member's Raft ID. Other values are returned unchanged.
+    pub(crate) fn raft_id_for_host(&self, number: u64) -> u64 {
+        self.member_on_host(number).map_or(number, |member| member.id)
     }
 
-    /// Whether the member with this Raft id was removed, which is for good.
+    /// Whether the member with this Raft ID was removed. Removal is permanent.
     ///
-    /// An id tells when it was admitted, so a store that came from a snapshot knows this, too.
+    /// An ID encodes when it was added, so this also works after restoring a snapshot.
     #[must_use]
     pub fn was_removed(&self, id: u64) -> bool {
         let was_admitted = match admitted_after(id) {
-            0 => (1..=self.members.founders).contains(&id),
+            0 => (1..=self.members.max_initial_id).contains(&id),
             applied => applied < self.applied,
         };
-        // A store that waits for its first snapshot knows nobody.
+        // A store that awaits its first snapshot has no member list.
         was_admitted && !self.members.members.is_empty() && self.member(id).is_none()
     }
 
-    /// The members as Raft counts them.
+    /// The voters and learners for Raft.
     #[must_use]
     pub fn voters(&self) -> VoterSet {
-        let of = |learner: bool| {
+        let ids = |learner: bool| {
             let members = self.members().filter(move |member| member.learner == learner);
             members.map(|member| NodeId(member.id))
         };
-        VoterSet::new(of(false)).with_learners(of(true))
+        VoterSet::new(ids(false)).with_learners(ids(true))
     }
 
-    /// Everybody, as an answer.
+    /// The `MemberList` response.
     #[must_use]
     pub fn member_list(&self) -> EtcdResponse {
         let header = ResponseHeader::at(self.revision);
-        let named = |member: &MemberInfo| MemberInfo { id: member_number(member.id), ..*member };
-        let mut members: Vec<MemberInfo> = self.members().map(named).collect();
+        let with_host_id =
+            |member: &MemberInfo| MemberInfo { id: member_number(member.id), ..*member };
+        let mut members: Vec<MemberInfo> = self.members().map(with_host_id).collect();
         members.sort_by_key(|member| member.id);
         EtcdResponse::Members(MembersResponse { header, members })
     }
@@ -89,8 +90,8 @@ impl Store {
     /// `ValidateConfigurationChange`.
     pub(super) fn change_members(&mut self, change: MemberChange) -> EtcdResult {
         let change = match change {
-            MemberChange::Remove(number) => MemberChange::Remove(self.id_of(number)),
-            MemberChange::Promote(number) => MemberChange::Promote(self.id_of(number)),
+            MemberChange::Remove(number) => MemberChange::Remove(self.raft_id_for_host(number)),
+            MemberChange::Promote(number) => MemberChange::Promote(self.raft_id_for_host(number)),
             MemberChange::Add { .. } | MemberChange::Publish(_) => change,
         };
         let members = &mut self.members.members;
@@ -135,36 +136,36 @@ mod tests {
     use crate::wire::etcd::Mutation;
 
     #[test]
-    fn members_come_learn_vote_and_go_with_etcds_own_refusals() {
-        let mut store = Store::new(StoreConfig::default());
+    fn member_changes_return_etcd_errors() {
+        let mut store = MvccStore::new(StoreConfig::default());
         store.know_members((1..=3).map(|id| MemberInfo { id, learner: false, started: true }));
-        let mut ask = |change| store.change_members(change).err();
+        let mut apply = |change| store.change_members(change).err();
         let learner = |id| MemberChange::Add { id, learner: true };
-        assert_eq!(ask(learner(2)), Some(EtcdError::PeerUrlExists));
-        assert_eq!(ask(MemberChange::Remove(9)), Some(EtcdError::MemberNotFound));
-        assert_eq!(ask(learner(4)), None);
-        assert_eq!(ask(learner(5)), Some(EtcdError::TooManyLearners));
-        assert_eq!(ask(MemberChange::Promote(1)), Some(EtcdError::NotLearner));
-        assert_eq!(ask(MemberChange::Promote(4)), None);
-        assert_eq!(ask(MemberChange::Remove(2)), None);
+        assert_eq!(apply(learner(2)), Some(EtcdError::PeerUrlExists));
+        assert_eq!(apply(MemberChange::Remove(9)), Some(EtcdError::MemberNotFound));
+        assert_eq!(apply(learner(4)), None);
+        assert_eq!(apply(learner(5)), Some(EtcdError::TooManyLearners));
+        assert_eq!(apply(MemberChange::Promote(1)), Some(EtcdError::NotLearner));
+        assert_eq!(apply(MemberChange::Promote(4)), None);
+        assert_eq!(apply(MemberChange::Remove(2)), None);
         assert_eq!(store.voters(), VoterSet::new([1, 3, 4].map(NodeId)));
         assert!(store.was_removed(2) && !store.was_removed(3));
     }
 
     #[test]
-    fn a_removed_id_never_comes_back_and_a_snapshot_knows_it() {
-        let mut store = Store::new(StoreConfig::default());
+    fn removed_id_is_never_reused_and_stays_removed_after_restore() {
+        let mut store = MvccStore::new(StoreConfig::default());
         store.know_members((1..=3).map(|id| MemberInfo { id, learner: false, started: true }));
         let mut ids = Vec::new();
         for _ in 0..3 {
-            ids.push(store.id_of(3));
+            ids.push(store.raft_id_for_host(3));
             for change in [MemberChange::Remove(3), MemberChange::Add { id: 3, learner: false }] {
                 assert!(store.apply(&Mutation::Member(change), SimTime::ZERO).result().is_ok());
             }
         }
-        let newest = store.id_of(3);
+        let newest = store.raft_id_for_host(3);
         assert!(ids.is_sorted_by(|a, b| a < b) && !ids.contains(&newest), "{ids:?} {newest}");
-        let mut lagging = Store::new(StoreConfig::default());
+        let mut lagging = MvccStore::new(StoreConfig::default());
         lagging.know_members((1..=3).map(|id| MemberInfo { id, learner: false, started: true }));
         assert!(!lagging.was_removed(newest), "an id from its future is not a removed one");
         lagging.restore(&store.image());

@@ -1,9 +1,8 @@
 //! The multi-version (MVCC) store of one member: the state machine behind the Raft log.
 //!
-//! It is a pure function of the commands applied to it: [`Store::apply`] takes a command and
-//! gives the answer and the events, and members that applied the same commands are equal (their
-//! [hashes](Store::hash_kv) say so). Only one thing here looks at a clock, the end of leases,
-//! and that counts on the leader alone and comes back as a command.
+//! The store is a pure function of the applied commands. [`MvccStore::apply`] returns the response and the
+//! events, and members that applied the same commands have equal [hashes](MvccStore::hash_kv). Only lease
+//! expiry uses a clock; it runs on the leader and takes effect through the log.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -32,11 +31,11 @@ mod write;
 
 use std::sync::Arc;
 
-pub use self::shared_key_versions::Versions;
+pub use self::shared_key_versions::KeyVersions;
 
 use self::membership::Membership;
-use self::shared_key_versions::Step;
-use self::space_quota::Space;
+use self::shared_key_versions::CommandResult;
+use self::space_quota::SpaceUsage;
 use self::write::WriteTxn;
 use crate::etcd::lease::Lessor;
 use crate::kernel::{OrderedSet, Shared, SimTime};
@@ -45,177 +44,176 @@ use crate::wire::etcd::{
     Mutation, Revision,
 };
 
-/// The revision of a store that nobody has written to.
+#[doc(hidden)]
+pub use crate::aliases::etcd_store::*;
+
+/// The revision of an empty store.
 ///
 /// Source: etcd-io/etcd:server/storage/mvcc/kvstore.go, `NewStore`.
 pub const FIRST_REVISION: Revision = 1;
 
-/// The floor of a history that was never compacted.
+/// The compact revision of a store that was never compacted.
 ///
 /// Source: etcd-io/etcd:server/storage/mvcc/kvstore.go, `NewStore`.
 pub const NEVER_COMPACTED: Revision = -1;
 
-/// The settings that decide what a store accepts. They must be the same on all members.
+/// The store's limits. They must be the same on all members.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct StoreConfig {
-    /// The size at which the store takes no more writes. Unit: bytes. Default, and what 0 means: 2 GiB.
+    /// The size in bytes at which writes are rejected. 0 means the default of 2 GiB.
     pub quota_bytes: u64,
-    /// The shortest life of a lease. Unit: seconds. Default: 2, which is one and a half election
-    /// timeouts of 1 s, rounded up.
+    /// The minimum lease TTL in seconds. Default: 2, which is 1.5 election timeouts of 1 s, rounded up.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `minTTL`.
     pub min_lease_ttl: i64,
 }
 
 /// Source: etcd-io/etcd:server/storage/quota.go, `DefaultQuotaBytes`.
-const QUOTA_BYTES: u64 = 2 * 1024 * 1024 * 1024;
+const DEFAULT_QUOTA_BYTES: u64 = 2 * 1024 * 1024 * 1024;
 
 impl Default for StoreConfig {
     fn default() -> Self {
-        StoreConfig { quota_bytes: QUOTA_BYTES, min_lease_ttl: 2 }
+        StoreConfig { quota_bytes: DEFAULT_QUOTA_BYTES, min_lease_ttl: 2 }
     }
 }
 
 impl StoreConfig {
     /// Source: etcd-io/etcd:server/storage/quota.go, `NewBackendQuota`: 0 asks for the default.
     const fn quota(self) -> u64 {
-        if self.quota_bytes == 0 { QUOTA_BYTES } else { self.quota_bytes }
+        if self.quota_bytes == 0 { DEFAULT_QUOTA_BYTES } else { self.quota_bytes }
     }
 }
 
-/// What applying a command gave.
+/// The outcome of applying a command on one member.
 #[derive(Debug, Clone)]
-pub struct Applied {
-    /// The command's step, which all members share.
-    step: Arc<Step>,
-    /// Whether this member's store had room for it.
+pub struct ApplyOutcome {
+    /// The command's result, shared by all members.
+    outcome: Arc<CommandResult>,
+    /// Whether the command fit within this member's quota.
     fits: bool,
-    /// Whether no other member had applied it to the versions that they share.
+    /// Whether this member was the first to apply the command to the shared versions.
     first: bool,
 }
 
-impl Applied {
-    /// The answer for the client.
+impl ApplyOutcome {
+    /// The response for the client.
     pub fn result(&self) -> EtcdResult {
-        match &self.step.result {
+        match &self.outcome.result {
             Ok(_) if !self.fits => Err(EtcdError::NoSpace),
             result => result.clone(),
         }
     }
 
-    /// Whether nobody has applied the command to these versions before.
+    /// Whether this member was the first to apply the command to the shared versions.
     #[must_use]
     pub fn is_first(&self) -> bool {
         self.first
     }
 
-    /// Whether the store had no room.
+    /// Whether the quota was exceeded.
     #[must_use]
     pub fn has_no_space(&self) -> bool {
-        match &self.step.result {
+        match &self.outcome.result {
             Ok(_) => !self.fits,
             Err(error) => *error == EtcdError::NoSpace,
         }
     }
 
-    /// What changed, all at the one revision the command made; empty if nothing did. Each event
-    /// carries what was there before.
+    /// The command's changes, all at one revision. Each event includes the previous value.
     #[must_use]
     pub fn events(&self) -> &[Event] {
-        &self.step.events
+        &self.outcome.events
     }
 }
 
 /// The store of one member. A clone is independent of the original and shares all values with it.
 #[derive(Debug, Clone)]
-pub struct Store {
+pub struct MvccStore {
     config: StoreConfig,
-    /// How many commands it has applied.
+    /// The number of commands applied.
     applied: u64,
     revision: Revision,
     compacted: Revision,
-    /// May belong to several members, some of which are ahead of this one: whoever reads says at
-    /// which revision.
-    versions: Shared<Versions>,
+    /// May be shared with members that are ahead of this one, so every read specifies a revision.
+    versions: Shared<KeyVersions>,
     /// The lowest revision at which another member reads these versions.
-    slowest: Revision,
+    min_peer_revision: Revision,
     lessor: Lessor,
-    space: Space,
+    space: SpaceUsage,
     alarms: OrderedSet<AlarmMember>,
     members: Membership,
 }
 
-impl Store {
-    /// A store that nobody has written to.
+impl MvccStore {
+    /// Creates an empty store.
     #[must_use]
     pub fn new(config: StoreConfig) -> Self {
-        Store {
+        MvccStore {
             config,
             applied: 0,
             revision: FIRST_REVISION,
             compacted: NEVER_COMPACTED,
             versions: Shared::default(),
-            slowest: Revision::MAX,
+            min_peer_revision: Revision::MAX,
             lessor: Lessor::new(config.min_lease_ttl),
-            space: Space::default(),
+            space: SpaceUsage::default(),
             alarms: OrderedSet::new(),
             members: Membership::default(),
         }
     }
 
-    /// Applies one command of the log. `now` is the member's own clock; it decides nothing but
-    /// when the leases of this member's lessor end.
-    pub fn apply(&mut self, mutation: &Mutation, now: SimTime) -> Applied {
-        // The quota is judged before the command, but the command is applied all the same: that
-        // is how far beyond its quota a store can come.
+    /// Applies one command from the log. `now` is the member's clock and only affects lease expiry.
+    pub fn apply(&mut self, mutation: &Mutation, now: SimTime) -> ApplyOutcome {
+        // The command is applied even if it does not fit, so a store can exceed its quota.
         let fits = self.fits(mutation);
-        let known = self.versions.step(self.applied);
-        let first = known.is_none();
-        let step = if let Some(step) = known {
-            self.follow(mutation, &step, now);
-            step
+        let cached = self.versions.cached_result(self.applied);
+        let first = cached.is_none();
+        let outcome = if let Some(outcome) = cached {
+            self.apply_cached_result(mutation, &outcome, now);
+            outcome
         } else {
-            let step = Arc::new(self.write(mutation, now));
-            if self.versions.keeps_steps() {
-                self.versions.keep(&step);
+            let outcome = Arc::new(self.execute(mutation, now));
+            if self.versions.caches_results() {
+                self.versions.cache_result(&outcome);
             }
-            step
+            outcome
         };
         self.applied += 1;
-        Applied { step, fits, first }
+        ApplyOutcome { outcome, fits, first }
     }
 
-    fn write(&mut self, mutation: &Mutation, now: SimTime) -> Step {
-        if let Some(error) = self.refusal(mutation) {
-            return Step::quiet(Err(error));
+    fn execute(&mut self, mutation: &Mutation, now: SimTime) -> CommandResult {
+        if let Some(error) = self.alarm_error(mutation) {
+            return CommandResult::without_events(Err(error));
         }
         match mutation {
             Mutation::Put(put) => {
                 let mut write = WriteTxn::new(self);
                 let result = write.put(put).map(EtcdResponse::Put);
-                Step::new(result, write.finish())
+                CommandResult::new(result, write.finish())
             }
             Mutation::DeleteRange(delete) => {
                 let mut write = WriteTxn::new(self);
                 let response = write.delete_range(delete);
-                Step::new(Ok(EtcdResponse::DeleteRange(response)), write.finish())
+                CommandResult::new(Ok(EtcdResponse::DeleteRange(response)), write.finish())
             }
             Mutation::Txn(txn) => {
                 let (result, events) = self.txn(txn);
-                Step::new(result.map(EtcdResponse::Txn), events)
+                CommandResult::new(result.map(EtcdResponse::Txn), events)
             }
             Mutation::Compact(compact) => self.compact(compact.revision),
-            Mutation::LeaseGrant { id, ttl } => Step::quiet(self.lease_grant(*id, *ttl, now)),
+            Mutation::LeaseGrant { id, ttl } => {
+                CommandResult::without_events(self.lease_grant(*id, *ttl, now))
+            }
             Mutation::LeaseRevoke(id) => self.lease_revoke(*id),
-            Mutation::Alarm(alarm) => Step::quiet(self.alarm(alarm)),
-            Mutation::Member(change) => Step::quiet(self.change_members(*change)),
+            Mutation::Alarm(alarm) => CommandResult::without_events(self.alarm(alarm)),
+            Mutation::Member(change) => CommandResult::without_events(self.change_members(*change)),
         }
     }
 
-    /// Another member has written already what this command changes: what is left is each
-    /// member's own.
-    fn follow(&mut self, mutation: &Mutation, step: &Step, now: SimTime) {
-        if step.result.is_err() {
+    /// Updates only the per-member state, because another member already wrote the shared versions.
+    fn apply_cached_result(&mut self, mutation: &Mutation, outcome: &CommandResult, now: SimTime) {
+        if outcome.result.is_err() {
             return;
         }
         match mutation {
@@ -226,16 +224,16 @@ impl Store {
             Mutation::Member(change) => drop(self.change_members(*change)),
             Mutation::Put(_) | Mutation::DeleteRange(_) | Mutation::Txn(_) => {}
         }
-        self.revision = step.revision.unwrap_or(self.revision);
-        self.space.add_bytes(step.added);
-        self.space.free(step.freed);
+        self.revision = outcome.revision.unwrap_or(self.revision);
+        self.space.add_bytes(outcome.added);
+        self.space.free(outcome.freed);
     }
 
-    /// Why the raised alarms forbid a command.
+    /// The error with which an active alarm rejects the command, if any.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/apply/apply.go, `applierV3Capped`, and
     /// apply/corrupt.go.
-    fn refusal(&self, mutation: &Mutation) -> Option<EtcdError> {
+    fn alarm_error(&self, mutation: &Mutation) -> Option<EtcdError> {
         if matches!(mutation, Mutation::Alarm(_)) {
             None
         } else if self.has_alarm(AlarmType::Corrupt) {
@@ -247,12 +245,12 @@ impl Store {
         }
     }
 
-    /// Whether the store has room for a command. The member asks before it proposes one, and
-    /// raises [`AlarmType::NoSpace`] if not.
+    /// Whether a command fits within the quota. The member checks this before proposing, and raises
+    /// [`AlarmType::NoSpace`] if not.
     #[must_use]
     pub fn fits(&self, mutation: &Mutation) -> bool {
-        // Far below the quota nobody need weigh the command.
-        if self.space.size().saturating_add(space_quota::COST_MAX) < self.config.quota() {
+        // Skip computing the cost when far below the quota.
+        if self.space.size().saturating_add(space_quota::MAX_COST) < self.config.quota() {
             return true;
         }
         let cost = space_quota::cost(mutation);
@@ -265,22 +263,21 @@ impl Store {
         self.revision
     }
 
-    /// The floor of history: the oldest revision that can be read. [`NEVER_COMPACTED`] at first.
+    /// The compact revision, which is the oldest readable one. Initially [`NEVER_COMPACTED`].
     ///
-    /// Simplified: a committed compaction counts as soon as any member that shares the versions has
-    /// applied it, because the history is gone then.
+    /// Simplified: a compaction takes effect as soon as any member that shares the versions applies it.
     #[must_use]
     pub fn compacted(&self) -> Revision {
-        self.versions.floor.map_or(self.compacted, |floor| floor.max(self.compacted))
+        self.versions.compact_revision.map_or(self.compacted, |floor| floor.max(self.compacted))
     }
 
-    /// The pair under a key, now.
+    /// The current version of a key.
     #[must_use]
     pub fn get(&self, key: &str) -> Option<&Arc<KeyValue>> {
-        self.versions.index.at(key, self.revision)
+        self.versions.index.get_at(key, self.revision)
     }
 
-    /// How many commands it has applied.
+    /// The number of commands applied.
     #[must_use]
     pub fn applied(&self) -> u64 {
         self.applied
@@ -288,50 +285,49 @@ impl Store {
 
     /// Every version of every key.
     #[must_use]
-    pub fn versions(&self) -> &Versions {
+    pub fn versions(&self) -> &KeyVersions {
         &self.versions
     }
 
-    pub(in crate::etcd) fn versions_mut(&mut self) -> &mut Shared<Versions> {
+    pub(in crate::etcd) fn versions_mut(&mut self) -> &mut Shared<KeyVersions> {
         &mut self.versions
     }
 
     /// The lowest revision at which another member reads the same versions.
-    pub(in crate::etcd) fn set_slowest(&mut self, revision: Revision) {
-        self.slowest = revision;
+    pub(in crate::etcd) fn set_min_peer_revision(&mut self, revision: Revision) {
+        self.min_peer_revision = revision;
     }
 
-    /// How many keys are known, deleted ones included until compaction takes them.
+    /// The number of keys, including deleted ones that are not yet compacted.
     #[must_use]
     pub fn known_keys(&self) -> usize {
         self.versions.index.len()
     }
 
-    /// The leases, and this member's idea of when they end.
+    /// The leases and their expiry times on this member.
     #[must_use]
     pub fn lessor(&self) -> &Lessor {
         &self.lessor
     }
 
-    /// The leases, for the member to renew them, and to take over or give up their clock.
+    /// The lessor, for renewals, promotion and demotion.
     pub fn lessor_mut(&mut self) -> &mut Lessor {
         &mut self.lessor
     }
 
-    /// What happened in an interval at `revision` and later, with what was there before each
-    /// change unless that lies below the floor.
+    /// The events in `range` from `revision` on. Each includes the previous value unless that was compacted.
     pub fn events_since<'a>(
         &'a self,
         revision: Revision,
         range: &'a KeyRange,
     ) -> impl Iterator<Item = Event> + 'a {
-        let known = self.versions.history.since(revision);
-        let known = known.take_while(|kv| kv.mod_revision <= self.revision);
-        known.filter(|kv| range.contains(&kv.key)).map(|kv| {
+        let changes = self.versions.history.since(revision);
+        let changes = changes.take_while(|kv| kv.mod_revision <= self.revision);
+        changes.filter(|kv| range.contains(&kv.key)).map(|kv| {
             let prev_kv = self
-                .readable(kv.mod_revision - 1, self.revision)
+                .resolve_revision(kv.mod_revision - 1, self.revision)
                 .ok()
-                .and_then(|before| self.versions.index.at(&kv.key, before).cloned());
+                .and_then(|before| self.versions.index.get_at(&kv.key, before).cloned());
             Event { kv: kv.clone(), prev_kv }
         })
     }

@@ -5,29 +5,27 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-use super::Store;
+use super::MvccStore;
 use crate::wire::etcd::{
     EtcdError, KeyRange, KeyValue, RangeFilter, RangeRequest, RangeResponse, ResponseHeader,
     Revision, SortOrder, SortTarget, Value,
 };
 
-impl Store {
-    /// Reads an interval.
+impl MvccStore {
+    /// Reads a key range.
     ///
-    /// # Errors
-    /// The revision lies in the future or below the floor of history.
+    /// Errors: the revision is in the future or has been compacted.
     pub fn range(&self, request: &RangeRequest) -> Result<RangeResponse, EtcdError> {
         self.range_at(request, self.revision)
     }
 
-    /// Reads an interval when the current revision is `current`: inside a transaction that has
-    /// written, that is the revision it is about to make.
+    /// Reads a key range as of `current`, which inside a write transaction is the pending revision.
     pub(super) fn range_at(
         &self,
         request: &RangeRequest,
         current: Revision,
     ) -> Result<RangeResponse, EtcdError> {
-        let at = self.readable(request.revision, current)?;
+        let at = self.resolve_revision(request.revision, current)?;
         let mut response =
             RangeResponse { header: ResponseHeader::at(current), ..RangeResponse::default() };
         if request.count_only {
@@ -35,13 +33,12 @@ impl Store {
             return Ok(response);
         }
         let limit = usize::try_from(request.limit).unwrap_or(0);
-        // Sorting and filtering need everything; otherwise one pair more than the limit is
-        // enough to know whether there is more.
-        let everything = request.sort_order != SortOrder::None || !request.filter.is_none();
-        let fetch = if limit == 0 || everything { usize::MAX } else { limit.saturating_add(1) };
-        let (mut kvs, total) = self.pairs(&request.range, at, fetch);
+        // Sorting and filtering need all pairs. Otherwise one extra pair is enough to set `more`.
+        let needs_all = request.sort_order != SortOrder::None || !request.filter.is_none();
+        let fetch = if limit == 0 || needs_all { usize::MAX } else { limit.saturating_add(1) };
+        let (mut kvs, total) = self.fetch_range(&request.range, at, fetch);
         response.count = count(total);
-        kvs.retain(|kv| admits(&request.filter, kv));
+        kvs.retain(|kv| matches_filter(&request.filter, kv));
         sort(&mut kvs, request.sort_order, request.sort_target);
         if limit > 0 && kvs.len() > limit {
             kvs.truncate(limit);
@@ -54,16 +51,21 @@ impl Store {
         Ok(response)
     }
 
-    /// The first `fetch` pairs of an interval at a revision, and how many there are in all.
-    fn pairs(&self, range: &KeyRange, at: Revision, fetch: usize) -> (Vec<Arc<KeyValue>>, usize) {
-        let mut found = self.versions.index.range(range, at);
-        let kvs: Vec<_> = found.by_ref().take(fetch).cloned().collect();
-        let total = kvs.len() + found.count();
+    /// The first `fetch` pairs in a range at a revision, and the total count.
+    fn fetch_range(
+        &self,
+        range: &KeyRange,
+        at: Revision,
+        fetch: usize,
+    ) -> (Vec<Arc<KeyValue>>, usize) {
+        let mut matches = self.versions.index.range(range, at);
+        let kvs: Vec<_> = matches.by_ref().take(fetch).cloned().collect();
+        let total = kvs.len() + matches.count();
         (kvs, total)
     }
 
-    /// The revision a request means, if history still and already has it.
-    pub(super) fn readable(
+    /// Resolves a requested revision, and checks that it is neither compacted nor in the future.
+    pub(super) fn resolve_revision(
         &self,
         revision: Revision,
         current: Revision,
@@ -80,7 +82,7 @@ impl Store {
 }
 
 /// Whether the pair's revisions lie within the filter's bounds.
-fn admits(filter: &RangeFilter, kv: &KeyValue) -> bool {
+fn matches_filter(filter: &RangeFilter, kv: &KeyValue) -> bool {
     let within = |value: Revision, min: Revision, max: Revision| {
         (min == 0 || value >= min) && (max == 0 || value <= max)
     };
@@ -88,9 +90,9 @@ fn admits(filter: &RangeFilter, kv: &KeyValue) -> bool {
         && within(kv.create_revision, filter.min_create_revision, filter.max_create_revision)
 }
 
-/// Sorts pairs that come in key order; ties stay in that order.
+/// Stably sorts pairs that are in key order.
 ///
-/// Simplified: for ties etcd's order is that of an unstable sort.
+/// Simplified: etcd's sort is unstable.
 fn sort(kvs: &mut [Arc<KeyValue>], order: SortOrder, target: SortTarget) {
     let compare: fn(&KeyValue, &KeyValue) -> Ordering = match target {
         SortTarget::Key => |a, b| a.key.cmp(&b.key),

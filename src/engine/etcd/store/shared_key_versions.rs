@@ -1,173 +1,168 @@
 //! The bulk of a store's data: every version of every key, and their order.
 //!
-//! Members that have applied the same commands have the same versions, so a cluster keeps them once
-//! (see `etcd::members_with_shared_versions`). Whoever comes to a command first writes; what it gave is kept as a
-//! [`Step`] until the others have come there too, a moment later. Until then they read the
-//! versions as these were at their own revision.
+//! Members that applied the same commands have the same versions, so a cluster stores them once (see
+//! `etcd::member_set`). The first member to apply a command writes the versions, and its [`CommandResult`] is
+//! cached until the others have applied it too. Each member reads at its own revision.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::change_history::History;
-use super::key_index::Index;
+use super::change_history::ChangeHistory;
+use super::key_index::KeyIndex;
 use super::space_quota::version_size;
 use crate::kernel::{Chunks, OrderedMap, Shared};
 use crate::wire::etcd::{EtcdResult, Event, Key, KeyRange, KeyValue, LeaseId, NO_LEASE, Revision};
 
-/// What one command gave.
 #[derive(Debug)]
-pub(super) struct Step {
-    /// The answer, of a store that has room.
+pub(super) struct CommandResult {
+    /// The response, assuming that the quota is not exceeded.
     pub(super) result: EtcdResult,
     pub(super) events: Vec<Event>,
-    /// The revision that it made, if it changed anything.
+    /// The new revision, if any key changed.
     pub(super) revision: Option<Revision>,
-    /// What the new versions take. Unit: bytes.
+    /// The size of the new versions in bytes.
     pub(super) added: u64,
-    /// How much a compaction made free. Unit: bytes.
+    /// The bytes freed by a compaction.
     pub(super) freed: u64,
 }
 
-impl Step {
+impl CommandResult {
     pub(super) fn new(result: EtcdResult, events: Vec<Event>) -> Self {
         let revision = events.last().map(|event| event.kv.mod_revision);
         let added = events.iter().map(|event| version_size(&event.kv)).sum();
-        Step { result, events, revision, added, freed: 0 }
+        CommandResult { result, events, revision, added, freed: 0 }
     }
 
-    /// Of a command that changes no key.
-    pub(super) fn quiet(result: EtcdResult) -> Self {
-        Step::new(result, Vec::new())
+    pub(super) fn without_events(result: EtcdResult) -> Self {
+        CommandResult::new(result, Vec::new())
     }
 }
 
 /// Every version of every key, and their history.
 #[derive(Debug, Clone, Default)]
-pub struct Versions {
-    pub(super) index: Index,
-    pub(super) history: History,
-    /// The keys that each lease was given, in that order. Some of them may be gone since, or held
-    /// by another lease.
-    pub(super) held: OrderedMap<LeaseId, Chunks<Key>>,
-    /// Where they were last compacted, perhaps by a member that is ahead of the reader.
-    pub(super) floor: Option<Revision>,
-    steps: Option<Steps>,
+pub struct KeyVersions {
+    pub(super) index: KeyIndex,
+    pub(super) history: ChangeHistory,
+    /// The keys attached to each lease, in attachment order. Some may since have been deleted or moved to
+    /// another lease.
+    pub(super) lease_keys: OrderedMap<LeaseId, Chunks<Key>>,
+    /// May have been set by a member that is ahead of the reader.
+    pub(super) compact_revision: Option<Revision>,
+    log: Option<ResultLog>,
 }
 
-/// The steps that not all members have taken yet.
+/// The results of the commands that some member has not applied yet.
 #[derive(Debug, Clone)]
-struct Steps {
-    /// The number of the first one that is kept.
+struct ResultLog {
+    /// The command number of the first cached result.
     first: u64,
-    kept: VecDeque<Arc<Step>>,
-    /// The versions before a compaction that took some which a slower member still reads.
-    before: Option<Shared<Versions>>,
+    results: VecDeque<Arc<CommandResult>>,
+    /// A copy from before a compaction that removed versions that a slower member still reads.
+    pre_compaction: Option<Shared<KeyVersions>>,
 }
 
-impl Versions {
-    /// Versions for several members, none of which has applied anything.
+impl KeyVersions {
+    /// Empty versions to be shared by several members.
     #[must_use]
-    pub(in crate::etcd) fn for_several() -> Self {
-        let steps = Steps { first: 0, kept: VecDeque::new(), before: None };
-        Versions { steps: Some(steps), ..Versions::default() }
+    pub(in crate::etcd) fn new_shared() -> Self {
+        let log = ResultLog { first: 0, results: VecDeque::new(), pre_compaction: None };
+        KeyVersions { log: Some(log), ..KeyVersions::default() }
     }
 
-    /// The same versions for several members, each of which has them before any command.
+    /// A copy to be shared by several members as their initial state.
     #[must_use]
-    pub(in crate::etcd) fn for_all(&self) -> Self {
-        let steps = Steps { first: 0, kept: VecDeque::new(), before: None };
-        Versions { steps: Some(steps), ..self.clone() }
+    pub(in crate::etcd) fn to_shared(&self) -> Self {
+        let log = ResultLog { first: 0, results: VecDeque::new(), pre_compaction: None };
+        KeyVersions { log: Some(log), ..self.clone() }
     }
 
-    /// A lease holds a key from now on; [`NO_LEASE`] holds none.
-    pub(super) fn hold(&mut self, lease: LeaseId, key: &Key) {
+    /// Does nothing for [`NO_LEASE`].
+    pub(super) fn attach_to_lease(&mut self, lease: LeaseId, key: &Key) {
         if lease != NO_LEASE {
-            self.held.entry(lease).or_default().push(key.clone());
+            self.lease_keys.entry(lease).or_default().push(key.clone());
         }
     }
 
-    pub(super) fn keeps_steps(&self) -> bool {
-        self.steps.is_some()
+    pub(super) fn caches_results(&self) -> bool {
+        self.log.is_some()
     }
 
-    /// What command `number` gave, if another member has applied it.
-    pub(super) fn step(&self, number: u64) -> Option<Arc<Step>> {
-        let steps = self.steps.as_ref()?;
-        let place = number.checked_sub(steps.first).expect("steps are kept until all took them");
-        steps.kept.get(usize::try_from(place).ok()?).cloned()
+    /// The result of command `number`, if another member has applied it.
+    pub(super) fn cached_result(&self, number: u64) -> Option<Arc<CommandResult>> {
+        let log = self.log.as_ref()?;
+        let offset = number.checked_sub(log.first).expect("steps are kept until all took them");
+        log.results.get(usize::try_from(offset).ok()?).cloned()
     }
 
-    pub(super) fn keep(&mut self, step: &Arc<Step>) {
-        if let Some(steps) = &mut self.steps {
-            steps.kept.push_back(Arc::clone(step));
+    pub(super) fn cache_result(&mut self, result: &Arc<CommandResult>) {
+        if let Some(log) = &mut self.log {
+            log.results.push_back(Arc::clone(result));
         }
     }
 
-    /// Whether they contain what a store contains that has applied so many commands.
-    pub(super) fn reach(&self, applied: u64) -> bool {
-        self.steps.as_ref().is_some_and(|steps| steps.first <= applied && applied <= steps.end())
+    /// Whether these versions can serve a store that has applied `applied` commands.
+    pub(super) fn covers(&self, applied: u64) -> bool {
+        self.log.as_ref().is_some_and(|log| log.first <= applied && applied <= log.end())
     }
 
-    /// How many commands were applied to them, if they are for several members.
+    /// The number of commands applied, if the versions are shared.
     #[must_use]
     pub(in crate::etcd) fn applied(&self) -> Option<u64> {
-        self.steps.as_ref().map(Steps::end)
+        self.log.as_ref().map(ResultLog::end)
     }
 
-    /// How many steps are kept.
     #[must_use]
-    pub(in crate::etcd) fn steps(&self) -> usize {
-        self.steps.as_ref().map_or(0, |steps| steps.kept.len())
+    pub(in crate::etcd) fn cached_count(&self) -> usize {
+        self.log.as_ref().map_or(0, |log| log.results.len())
     }
 
-    /// Every member has applied so many commands: their steps are needed no more.
-    pub(in crate::etcd) fn all_have_applied(&mut self, applied: u64) {
-        if let Some(steps) = &mut self.steps {
-            while steps.first < applied && steps.kept.pop_front().is_some() {
-                steps.first += 1;
+    /// Call once every member has applied `applied` commands.
+    pub(in crate::etcd) fn drop_results_before(&mut self, applied: u64) {
+        if let Some(log) = &mut self.log {
+            while log.first < applied && log.results.pop_front().is_some() {
+                log.first += 1;
             }
         }
     }
 
-    /// The first command whose step is kept.
+    /// The command number of the first cached result.
     #[must_use]
-    pub(in crate::etcd) fn first_step(&self) -> Option<u64> {
-        self.steps.as_ref().map(|steps| steps.first)
+    pub(in crate::etcd) fn first_cached(&self) -> Option<u64> {
+        self.log.as_ref().map(|log| log.first)
     }
 
-    /// Whether a compaction took what slower members read.
+    /// Whether a compaction removed versions that slower members still read.
     #[must_use]
-    pub(in crate::etcd) fn were_compacted(&self) -> bool {
-        self.steps.as_ref().is_some_and(|steps| steps.before.is_some())
+    pub(in crate::etcd) fn has_pre_compaction_copy(&self) -> bool {
+        self.log.as_ref().is_some_and(|log| log.pre_compaction.is_some())
     }
 
-    /// The versions as they were before that compaction.
-    pub(in crate::etcd) fn take_before(&mut self) -> Option<Shared<Versions>> {
-        self.steps.as_mut()?.before.take()
+    pub(in crate::etcd) fn take_pre_compaction_copy(&mut self) -> Option<Shared<KeyVersions>> {
+        self.log.as_mut()?.pre_compaction.take()
     }
 
-    /// Forgets what cannot be seen at `floor` or later; returns how many bytes that frees.
-    /// `slowest` is the lowest revision at which another member reads.
+    /// Removes the versions invisible at `floor` or later and returns the bytes freed. `slowest` is the
+    /// lowest revision of any other member.
     pub(super) fn compact(&mut self, floor: Revision, slowest: Revision) -> u64 {
-        if slowest < floor && self.steps.is_some() {
-            let before = Shared::new(self.clone());
-            if let Some(steps) = &mut self.steps {
-                steps.before = Some(before);
+        if slowest < floor && self.log.is_some() {
+            let pre_compaction = Shared::new(self.clone());
+            if let Some(log) = &mut self.log {
+                log.pre_compaction = Some(pre_compaction);
             }
         }
-        self.floor = Some(floor);
+        self.compact_revision = Some(floor);
         self.history.compact(floor);
         let mut freed = 0;
         self.index.compact(floor, |kv| freed += version_size(kv));
         freed
     }
 
-    /// The newest pairs of an interval, in key order.
+    /// The latest key-value pairs in `range`, in key order.
     pub fn newest<'a>(&'a self, range: &'a KeyRange) -> impl Iterator<Item = &'a Arc<KeyValue>> {
         self.index.range(range, Revision::MAX)
     }
 
-    /// The pairs of an interval at a revision that is not compacted, in key order.
+    /// The key-value pairs in `range` at an uncompacted revision, in key order.
     #[doc(hidden)]
     pub fn range_at<'a>(
         &'a self,
@@ -177,22 +172,22 @@ impl Versions {
         self.index.range(range, revision)
     }
 
-    /// The pair under a key at a revision that is not compacted.
+    /// A key's version at an uncompacted revision.
     #[doc(hidden)]
     #[must_use]
     pub fn get_at(&self, key: &str, revision: Revision) -> Option<&Arc<KeyValue>> {
-        self.index.at(key, revision)
+        self.index.get_at(key, revision)
     }
 
-    /// Every change from a revision that is not compacted, in order; a deletion is a tombstone.
+    /// All changes since an uncompacted revision, in order. Deletions appear as tombstones.
     #[doc(hidden)]
     pub fn changes_since(&self, revision: Revision) -> impl Iterator<Item = &Arc<KeyValue>> {
         self.history.since(revision)
     }
 }
 
-impl Steps {
+impl ResultLog {
     fn end(&self) -> u64 {
-        self.first + self.kept.len() as u64
+        self.first + self.results.len() as u64
     }
 }

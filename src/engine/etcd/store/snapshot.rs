@@ -4,29 +4,29 @@
 
 use std::sync::Arc;
 
-use super::space_quota::Space;
-use super::{Store, StoreConfig, Versions};
+use super::space_quota::SpaceUsage;
+use super::{KeyVersions, MvccStore, StoreConfig};
 use crate::etcd::lease::Lessor;
 use crate::kernel::{Shared, SimTime};
 use crate::wire::etcd::{Key, KeyValue, Mutation, PutRequest, Revision, StoreImage, Value};
 
-impl Versions {
-    /// The versions in an image, for one member alone.
-    pub(in crate::etcd) fn of(image: &StoreImage) -> Self {
-        let mut versions = Versions::default();
+impl KeyVersions {
+    /// Builds unshared versions from a snapshot.
+    pub(in crate::etcd) fn from_image(image: &StoreImage) -> Self {
+        let mut versions = KeyVersions::default();
         image.versions.iter().for_each(|kv| versions.index.restore(Arc::clone(kv)));
         image.history.iter().for_each(|kv| versions.history.push(Arc::clone(kv)));
-        image.versions.iter().for_each(|kv| versions.hold(kv.lease, &kv.key));
-        versions.floor = Some(image.compacted);
+        image.versions.iter().for_each(|kv| versions.attach_to_lease(kv.lease, &kv.key));
+        versions.compact_revision = Some(image.compacted);
         versions
     }
 }
 
-impl Store {
-    /// The image of a store in which these pairs stood before the first command of the log.
+impl MvccStore {
+    /// A snapshot of a store that contains `pairs` and has applied no log entries.
     #[must_use]
     pub fn beginning(pairs: impl IntoIterator<Item = (Key, Value)>) -> StoreImage {
-        let mut store = Store::new(StoreConfig::default());
+        let mut store = MvccStore::new(StoreConfig::default());
         for (key, value) in pairs {
             let put = Arc::new(PutRequest::new(key, value));
             store.apply(&Mutation::Put(put), SimTime::ZERO);
@@ -34,9 +34,8 @@ impl Store {
         StoreImage { applied: 0, ..store.image() }
     }
 
-    /// What a snapshot becomes in the data directory of a new cluster. With a `bump`, the store
-    /// begins so many revisions later and calls everything before compacted, so that whoever
-    /// watches from a revision of the lost cluster is told to list anew.
+    /// Converts a snapshot for use in a new cluster. A nonzero `bump` advances the revision and marks all
+    /// earlier ones as compacted, which forces watchers of the old cluster to relist.
     ///
     /// Source: etcd-io/etcd:etcdutl/snapshot/v3_snapshot.go (`modifyLatestRevision`), for the
     /// flags `--bump-revision` and `--mark-compacted`, which go together.
@@ -47,11 +46,11 @@ impl Store {
             return image;
         }
         let revision = image.revision.saturating_add(bump);
-        let follows = image.versions.iter().skip(1).map(Some).chain([None]);
+        let successors = image.versions.iter().skip(1).map(Some).chain([None]);
         let last = |next: Option<&Arc<KeyValue>>, kv: &KeyValue| {
             !kv.is_tombstone() && next.is_none_or(|next| next.key != kv.key)
         };
-        let pairs = image.versions.iter().zip(follows);
+        let pairs = image.versions.iter().zip(successors);
         let versions = pairs.filter(|(kv, next)| last(*next, kv)).map(|(kv, _)| Arc::clone(kv));
         StoreImage {
             versions: versions.collect(),
@@ -62,36 +61,41 @@ impl Store {
         }
     }
 
-    /// Takes an image; all versions are shared with the store.
+    /// Takes a snapshot that shares all versions with the store.
     #[must_use]
     pub fn image(&self) -> StoreImage {
-        let known = |kv: &&Arc<KeyValue>| kv.mod_revision <= self.revision;
+        let is_visible = |kv: &&Arc<KeyValue>| kv.mod_revision <= self.revision;
         StoreImage {
             applied: self.applied,
             revision: self.revision,
             compacted: self.compacted(),
-            versions: self.versions.index.versions().filter(known).cloned().collect(),
-            history: self.versions.history.since(self.compacted).filter(known).cloned().collect(),
-            leases: self.lessor.lives().collect(),
+            versions: self.versions.index.versions().filter(is_visible).cloned().collect(),
+            history: self
+                .versions
+                .history
+                .since(self.compacted)
+                .filter(is_visible)
+                .cloned()
+                .collect(),
+            leases: self.lessor.ttls().collect(),
             alarms: self.alarms.iter().copied().collect(),
             members: self.members().copied().collect(),
             file_bytes: self.space.size(),
         }
     }
 
-    /// Makes a store from an image. Its leases end by nobody's clock until it leads.
+    /// Creates a store from a snapshot. Its leases do not expire until the member becomes leader.
     #[must_use]
     pub fn from_image(config: StoreConfig, image: &StoreImage) -> Self {
-        let mut store = Store::new(config);
+        let mut store = MvccStore::new(config);
         store.restore(image);
         store
     }
 
-    /// Becomes the store of an image. Versions that this member shares with others are there
-    /// already, unless it was left behind by them.
+    /// Replaces the contents with a snapshot. Shared versions are reused if they already cover it.
     pub fn restore(&mut self, image: &StoreImage) {
-        if !self.versions.reach(image.applied) {
-            self.versions = Shared::new(Versions::of(image));
+        if !self.versions.covers(image.applied) {
+            self.versions = Shared::new(KeyVersions::from_image(image));
         }
         (self.applied, self.revision) = (image.applied, image.revision);
         self.compacted = image.compacted;
@@ -103,7 +107,7 @@ impl Store {
         for (id, ttl) in &image.leases {
             self.lessor.restore(*id, *ttl);
         }
-        self.space = Space::default();
+        self.space = SpaceUsage::default();
         for kv in &image.versions {
             self.space.add(kv);
         }
@@ -119,7 +123,7 @@ mod tests {
         LeaseTimeToLiveRequest,
     };
 
-    fn apply(store: &mut Store, mutation: &Mutation) {
+    fn apply(store: &mut MvccStore, mutation: &Mutation) {
         let applied = store.apply(mutation, SimTime::ZERO);
         assert!(applied.result().is_ok(), "{mutation:?}");
     }
@@ -129,18 +133,18 @@ mod tests {
     }
 
     #[test]
-    fn a_new_cluster_begins_later_and_knows_no_history() {
-        let mut store = Store::new(StoreConfig::default());
+    fn revision_bump_advances_the_revision_and_drops_history() {
+        let mut store = MvccStore::new(StoreConfig::default());
         for (key, value) in [("a", "1"), ("a", "2"), ("b", "1")] {
             apply(&mut store, &put(key, value, 0));
         }
         let delete = DeleteRangeRequest::new(KeyRange::single("b"));
         apply(&mut store, &Mutation::DeleteRange(Arc::new(delete)));
         let image = store.image();
-        let same = Store::for_new_cluster(&image, 0);
+        let same = MvccStore::for_new_cluster(&image, 0);
         assert_eq!(same, StoreImage { applied: 0, ..image.clone() });
-        let bumped = Store::for_new_cluster(&image, 1_000);
-        let mut copy = Store::from_image(StoreConfig::default(), &bumped);
+        let bumped = MvccStore::for_new_cluster(&image, 1_000);
+        let mut copy = MvccStore::from_image(StoreConfig::default(), &bumped);
         assert_eq!((copy.revision(), copy.compacted()), (1_005, 1_005));
         assert_eq!(
             copy.get("a").map(|kv| (kv.value.clone(), kv.mod_revision)),
@@ -152,8 +156,8 @@ mod tests {
     }
 
     #[test]
-    fn a_store_from_an_image_is_the_same_store() {
-        let mut store = Store::new(StoreConfig::default());
+    fn store_round_trips_through_a_snapshot() {
+        let mut store = MvccStore::new(StoreConfig::default());
         apply(&mut store, &Mutation::LeaseGrant { id: 7, ttl: 60 });
         for round in 0..3 {
             for key in ["b", "a", "c"] {
@@ -170,11 +174,11 @@ mod tests {
         };
         apply(&mut store, &Mutation::Alarm(alarm));
 
-        let copy = Store::from_image(StoreConfig::default(), &store.image());
+        let copy = MvccStore::from_image(StoreConfig::default(), &store.image());
         assert_eq!(copy.image(), store.image());
         assert_eq!(copy.hash_kv(0), store.hash_kv(0));
         let all = KeyRange::from_key("\0");
-        let events = |store: &Store| store.events_since(6, &all).collect::<Vec<_>>();
+        let events = |store: &MvccStore| store.events_since(6, &all).collect::<Vec<_>>();
         assert_eq!(events(&copy), events(&store));
         let request = LeaseTimeToLiveRequest { id: 7, keys: true };
         let lease = copy.lease_time_to_live(request, SimTime::ZERO);

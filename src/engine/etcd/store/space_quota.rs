@@ -2,58 +2,52 @@
 
 use crate::wire::etcd::{KeyValue, Mutation, PutRequest, RequestOp, TxnRequest};
 
-/// What a version takes beside its key and value: its revision as the key of a B+tree page, the
-/// page's header for it, and the numbers of the pair. Unit: bytes.
+/// The bytes per version besides key and value: the B+tree key, its page header and the metadata.
 ///
-/// Simplified: one figure for all; the real one depends on how the pages of bbolt fill.
+/// Simplified: a constant; in etcd it depends on how full the bbolt pages are.
 const VERSION_OVERHEAD: u64 = 64;
 
-/// What a put may add beside its key and value. Unit: bytes.
+/// The estimated bytes of a put besides key and value.
 ///
 /// Source: etcd-io/etcd:server/storage/quota.go, `kvOverhead`.
 const PUT_OVERHEAD: u64 = 256;
 
-/// What a lease may add. Unit: bytes.
+/// The estimated bytes of a lease.
 ///
 /// Source: etcd-io/etcd:server/storage/quota.go, `leaseOverhead`.
 const LEASE_OVERHEAD: u64 = 64;
 
-/// More than any command can add: requests of hundreds of megabytes never enter the log. Unit: bytes.
-pub(super) const COST_MAX: u64 = 512 * 1024 * 1024;
+/// An upper bound in bytes on any command's cost, since requests this large never enter the log.
+pub(super) const MAX_COST: u64 = 512 * 1024 * 1024;
 
-/// The size of the store's file. Unit: bytes.
+/// The size of the database file in bytes.
 ///
-/// Compaction makes room inside of the file, but only a defragmentation makes it smaller; the
-/// quota looks at the file.
+/// Compaction frees space inside the file, but only defragmentation shrinks it. The quota applies to the file
+/// size.
 #[derive(Debug, Clone, Copy, Default)]
-pub(super) struct Space {
+pub(super) struct SpaceUsage {
     file: u64,
     in_use: u64,
 }
 
-impl Space {
-    /// A version is kept.
+impl SpaceUsage {
     pub(super) fn add(&mut self, kv: &KeyValue) {
         self.add_bytes(version_size(kv));
     }
 
-    /// So many bytes of versions are kept.
     pub(super) fn add_bytes(&mut self, bytes: u64) {
         self.in_use += bytes;
         self.file = self.file.max(self.in_use);
     }
 
-    /// So many bytes of versions are forgotten.
     pub(super) fn free(&mut self, bytes: u64) {
         self.in_use = self.in_use.saturating_sub(bytes);
     }
 
-    /// The file is at least this large.
     pub(super) fn grow_to(&mut self, file: u64) {
         self.file = self.file.max(file);
     }
 
-    /// The file becomes as small as what is in it.
     pub(super) fn defragment(&mut self) {
         self.file = self.in_use;
     }
@@ -63,7 +57,6 @@ impl Space {
         self.file
     }
 
-    /// How much of it is in use.
     pub(super) fn in_use(&self) -> u64 {
         self.in_use
     }
@@ -73,13 +66,13 @@ pub(super) fn version_size(kv: &KeyValue) -> u64 {
     VERSION_OVERHEAD + (kv.key.len() + kv.value.size()) as u64
 }
 
-/// The most a command can add to the store; 0 for one that is welcome even when the store is full.
+/// The maximum bytes that a command can add. Commands that cost 0 are allowed even when the store is full.
 ///
 /// Source: etcd-io/etcd:server/storage/quota.go, `Cost`.
 pub(super) fn cost(mutation: &Mutation) -> u64 {
     match mutation {
-        Mutation::Put(request) => put(request),
-        Mutation::Txn(request) => txn(request),
+        Mutation::Put(request) => put_cost(request),
+        Mutation::Txn(request) => txn_cost(request),
         Mutation::LeaseGrant { .. } => LEASE_OVERHEAD,
         Mutation::DeleteRange(_)
         | Mutation::Compact(_)
@@ -89,17 +82,17 @@ pub(super) fn cost(mutation: &Mutation) -> u64 {
     }
 }
 
-fn put(request: &PutRequest) -> u64 {
+fn put_cost(request: &PutRequest) -> u64 {
     PUT_OVERHEAD + (request.key.len() + request.value.size()) as u64
 }
 
-/// The dearer of the two branches.
-fn txn(request: &TxnRequest) -> u64 {
+/// The cost of the more expensive branch.
+fn txn_cost(request: &TxnRequest) -> u64 {
     let branch = |ops: &[RequestOp]| {
         ops.iter()
             .map(|op| match op {
-                RequestOp::Put(request) => put(request),
-                RequestOp::Txn(request) => txn(request),
+                RequestOp::Put(request) => put_cost(request),
+                RequestOp::Txn(request) => txn_cost(request),
                 RequestOp::Range(_) | RequestOp::DeleteRange(_) => 0,
             })
             .sum::<u64>()

@@ -1,27 +1,27 @@
 //! Transactions: evaluates the comparisons, chooses and checks the branches, then applies
 //! atomically.
 //!
-//! All guards, also those of nested transactions, see the state before the transaction. A check
-//! that fails fails the whole: nothing is applied.
+//! All comparisons, including nested ones, see the state before the transaction. If any check fails, nothing
+//! is applied.
 //!
 //! Source: etcd-io/etcd:server/etcdserver/txn/txn.go.
 
 use std::cmp::Ordering;
 
-use super::Store;
+use super::MvccStore;
 use super::write::WriteTxn;
 use crate::wire::etcd::{
     Compare, CompareOp, CompareTarget, EtcdError, Event, KeyValue, NO_LEASE, PutRequest, RequestOp,
     ResponseHeader, ResponseOp, TxnRequest, TxnResponse,
 };
 
-impl Store {
+impl MvccStore {
     /// Runs a transaction that [only reads](TxnRequest::is_read_only).
     ///
     /// # Errors
     /// A read's revision is not readable.
     pub fn txn_read(&self, request: &TxnRequest) -> Result<TxnResponse, EtcdError> {
-        let path = self.choose(request);
+        let path = self.compare_to_path(request);
         self.check_branch(request, &path)?;
         let succeeded = path.first().copied().unwrap_or(true);
         let mut responses = Vec::new();
@@ -36,12 +36,12 @@ impl Store {
         Ok(TxnResponse { header: ResponseHeader::at(self.revision), succeeded, responses })
     }
 
-    /// Runs a transaction. Returns the answer and what changed.
+    /// Runs a transaction and returns the response and the events.
     pub(super) fn txn(
         &mut self,
         request: &TxnRequest,
     ) -> (Result<TxnResponse, EtcdError>, Vec<Event>) {
-        let path = self.choose(request);
+        let path = self.compare_to_path(request);
         if let Err(error) = self.check_branch(request, &path) {
             return (Err(error), Vec::new());
         }
@@ -51,26 +51,26 @@ impl Store {
         (Ok(response), write.finish())
     }
 
-    /// The outcomes of the guards of the transaction and of those nested in the chosen branches,
-    /// in the order in which [`branch`] walks through them.
-    fn choose(&self, request: &TxnRequest) -> Vec<bool> {
+    /// The comparison results of the transaction and of those nested in the chosen branches, in execution
+    /// order.
+    fn compare_to_path(&self, request: &TxnRequest) -> Vec<bool> {
         let mut path = Vec::with_capacity(1);
-        self.choose_into(request, &mut path);
+        self.extend_path(request, &mut path);
         path
     }
 
-    fn choose_into(&self, request: &TxnRequest, path: &mut Vec<bool>) {
-        let holds = request.compare.iter().all(|compare| self.holds(compare));
-        path.push(holds);
-        for op in branch(request, holds) {
+    fn extend_path(&self, request: &TxnRequest, path: &mut Vec<bool>) {
+        let succeeded = request.compare.iter().all(|compare| self.evaluate_compare(compare));
+        path.push(succeeded);
+        for op in branch(request, succeeded) {
             if let RequestOp::Txn(nested) = op {
-                self.choose_into(nested, path);
+                self.extend_path(nested, path);
             }
         }
     }
 
-    /// Whether a guard holds for every key of its interval.
-    fn holds(&self, compare: &Compare) -> bool {
+    /// Whether a comparison holds for every key in its range.
+    fn evaluate_compare(&self, compare: &Compare) -> bool {
         if compare.range.is_single() {
             return satisfies(compare, self.get(&compare.range.key).map(AsRef::as_ref));
         }
@@ -81,16 +81,15 @@ impl Store {
         keys.all(|kv| satisfies(compare, Some(kv)))
     }
 
-    /// Finds what would make an operation of the chosen branches fail: first among the writes of
-    /// them all, then among the reads.
+    /// Validates the operations of the chosen branches: first all writes, then all reads.
     fn check_branch(&self, request: &TxnRequest, path: &[bool]) -> Result<(), EtcdError> {
-        each_op(request, &mut path.iter().copied(), &mut |op| match op {
+        for_each_op(request, &mut path.iter().copied(), &mut |op| match op {
             RequestOp::Put(put) => self.check_put(put),
             RequestOp::Range(_) | RequestOp::DeleteRange(_) | RequestOp::Txn(_) => Ok(()),
         })?;
-        each_op(request, &mut path.iter().copied(), &mut |op| match op {
+        for_each_op(request, &mut path.iter().copied(), &mut |op| match op {
             RequestOp::Range(read) if read.revision != 0 => {
-                self.readable(read.revision, self.revision).map(drop)
+                self.resolve_revision(read.revision, self.revision).map(drop)
             }
             RequestOp::Range(_)
             | RequestOp::Put(_)
@@ -111,7 +110,7 @@ impl Store {
 }
 
 impl WriteTxn<'_> {
-    /// Does the operations of the chosen branches. The path has been checked.
+    /// Executes the chosen branches, which must have been validated.
     fn run(&mut self, request: &TxnRequest, path: &mut dyn Iterator<Item = bool>) -> TxnResponse {
         let succeeded = path.next().expect("the path has a step for every transaction on it");
         let ops = branch(request, succeeded);
@@ -120,12 +119,14 @@ impl WriteTxn<'_> {
             responses.push(match op {
                 RequestOp::Range(read) => {
                     let current = self.revision();
-                    let found = self.store.range_at(read, current);
-                    ResponseOp::Range(found.expect("reads were checked before anything was done"))
+                    let response = self.store.range_at(read, current);
+                    ResponseOp::Range(
+                        response.expect("reads were checked before anything was done"),
+                    )
                 }
                 RequestOp::Put(put) => {
-                    let done = self.put(put);
-                    ResponseOp::Put(done.expect("writes were checked before anything was done"))
+                    let response = self.put(put);
+                    ResponseOp::Put(response.expect("writes were checked before anything was done"))
                 }
                 RequestOp::DeleteRange(delete) => {
                     ResponseOp::DeleteRange(self.delete_range(delete))
@@ -142,8 +143,8 @@ fn branch(request: &TxnRequest, succeeded: bool) -> &[RequestOp] {
     if succeeded { &request.success } else { &request.failure }
 }
 
-/// Visits the operations of the chosen branches, those of nested transactions in their place.
-fn each_op(
+/// Visits the operations of the chosen branches, depth first.
+fn for_each_op(
     request: &TxnRequest,
     path: &mut dyn Iterator<Item = bool>,
     visit: &mut dyn FnMut(&RequestOp) -> Result<(), EtcdError>,
@@ -151,24 +152,24 @@ fn each_op(
     let succeeded = path.next().expect("the path has a step for every transaction on it");
     for op in branch(request, succeeded) {
         match op {
-            RequestOp::Txn(nested) => each_op(nested, path, visit)?,
+            RequestOp::Txn(nested) => for_each_op(nested, path, visit)?,
             RequestOp::Range(_) | RequestOp::Put(_) | RequestOp::DeleteRange(_) => visit(op)?,
         }
     }
     Ok(())
 }
 
-/// Whether one key, or its absence, satisfies a guard.
+/// Whether a key, which may be absent, satisfies a comparison.
 fn satisfies(compare: &Compare, kv: Option<&KeyValue>) -> bool {
     let number = |field: fn(&KeyValue) -> i64| kv.map_or(0, field);
     let ordering = match &compare.target {
-        CompareTarget::Version(wanted) => number(|kv| kv.version).cmp(wanted),
-        CompareTarget::Create(wanted) => number(|kv| kv.create_revision).cmp(wanted),
-        CompareTarget::Mod(wanted) => number(|kv| kv.mod_revision).cmp(wanted),
-        CompareTarget::Lease(wanted) => number(|kv| kv.lease).cmp(wanted),
-        CompareTarget::Value(wanted) => match kv {
-            Some(kv) => kv.value.cmp(wanted),
-            // A key that is not there has no value that could be compared.
+        CompareTarget::Version(expected) => number(|kv| kv.version).cmp(expected),
+        CompareTarget::Create(expected) => number(|kv| kv.create_revision).cmp(expected),
+        CompareTarget::Mod(expected) => number(|kv| kv.mod_revision).cmp(expected),
+        CompareTarget::Lease(expected) => number(|kv| kv.lease).cmp(expected),
+        CompareTarget::Value(expected) => match kv {
+            Some(kv) => kv.value.cmp(expected),
+            // A value comparison on a missing key always fails.
             None => return false,
         },
     };
@@ -194,36 +195,36 @@ mod tests {
         RequestOp::DeleteRange(DeleteRangeRequest::new(KeyRange::single(key)))
     }
 
-    fn always(success: Vec<RequestOp>) -> TxnRequest {
+    fn unconditional(success: Vec<RequestOp>) -> TxnRequest {
         TxnRequest { success, ..TxnRequest::default() }
     }
 
-    fn run(store: &mut Store, txn: TxnRequest) -> (Result<TxnResponse, EtcdError>, Vec<Event>) {
+    fn run(store: &mut MvccStore, txn: TxnRequest) -> (Result<TxnResponse, EtcdError>, Vec<Event>) {
         store.txn(&txn)
     }
 
-    fn write(store: &mut Store, ops: Vec<RequestOp>) {
-        assert!(run(store, always(ops)).0.is_ok());
+    fn write(store: &mut MvccStore, ops: Vec<RequestOp>) {
+        assert!(run(store, unconditional(ops)).0.is_ok());
     }
 
     #[test]
-    fn the_guards_of_a_nested_transaction_see_the_state_before_the_whole() {
-        let mut store = Store::new(StoreConfig::default());
+    fn nested_comparisons_see_the_state_before_the_transaction() {
+        let mut store = MvccStore::new(StoreConfig::default());
         let absent = Compare::new("a", CompareOp::Equal, CompareTarget::Version(0));
         let nested = TxnRequest { compare: vec![absent], success: vec![put("b")], failure: vec![] };
-        let (result, _) = run(&mut store, always(vec![put("a"), RequestOp::Txn(nested)]));
+        let (result, _) = run(&mut store, unconditional(vec![put("a"), RequestOp::Txn(nested)]));
         let inner = result.map(|response| response.responses[1].clone());
         assert!(matches!(inner, Ok(ResponseOp::Txn(TxnResponse { succeeded: true, .. }))));
         assert!(store.get("b").is_some());
     }
 
     #[test]
-    fn a_key_written_and_deleted_by_nested_siblings_passes_through_both() {
-        // etcd's check of shapes lets this pass, so the store must bear it.
-        let mut store = Store::new(StoreConfig::default());
+    fn sibling_transactions_can_put_and_delete_the_same_key() {
+        // etcd's validation allows this, so the store must handle it.
+        let mut store = MvccStore::new(StoreConfig::default());
         write(&mut store, vec![put("a")]);
-        let siblings = [put("a"), delete("a")].map(|op| RequestOp::Txn(always(vec![op])));
-        let (_, events) = run(&mut store, always(siblings.to_vec()));
+        let siblings = [put("a"), delete("a")].map(|op| RequestOp::Txn(unconditional(vec![op])));
+        let (_, events) = run(&mut store, unconditional(siblings.to_vec()));
         assert_eq!(events.len(), 2);
         let before = events.iter().map(|e| e.prev_kv.as_ref().map(|kv| kv.mod_revision));
         assert_eq!(before.collect::<Vec<_>>(), [Some(2), Some(2)], "before the revision");
@@ -233,18 +234,18 @@ mod tests {
     }
 
     #[test]
-    fn one_bad_operation_leaves_everything_as_it_was() {
-        let mut store = Store::new(StoreConfig::default());
+    fn invalid_operation_aborts_the_whole_transaction() {
+        let mut store = MvccStore::new(StoreConfig::default());
         write(&mut store, vec![put("a")]);
         let mut orphan = PutRequest::new("c", "v");
         orphan.lease = 7;
-        let mut keeper = PutRequest::new("c", "");
-        keeper.ignore_value = true;
+        let mut ignoring = PutRequest::new("c", "");
+        ignoring.ignore_value = true;
         for (bad, error) in [
             (RequestOp::Put(orphan), EtcdError::LeaseNotFound),
-            (RequestOp::Put(keeper), EtcdError::KeyNotFound),
+            (RequestOp::Put(ignoring), EtcdError::KeyNotFound),
         ] {
-            let (result, events) = run(&mut store, always(vec![put("b"), delete("a"), bad]));
+            let (result, events) = run(&mut store, unconditional(vec![put("b"), delete("a"), bad]));
             assert_eq!(result.err(), Some(error));
             assert!(events.is_empty() && store.revision() == 2);
             assert!(store.get("a").is_some() && store.get("b").is_none());
@@ -252,18 +253,18 @@ mod tests {
     }
 
     #[test]
-    fn a_guard_on_an_interval_holds_for_every_key_of_it() {
-        let mut store = Store::new(StoreConfig::default());
+    fn range_comparison_must_hold_for_every_key() {
+        let mut store = MvccStore::new(StoreConfig::default());
         write(&mut store, vec![put("k1"), put("k2")]);
         write(&mut store, vec![put("k2")]);
         let guard = |prefix: &str, op, target| TxnRequest {
             compare: vec![Compare { range: KeyRange::prefix(prefix), op, target }],
             ..TxnRequest::default()
         };
-        let mut holds = |txn| run(&mut store, txn).0.is_ok_and(|response| response.succeeded);
-        assert!(holds(guard("k", CompareOp::Greater, CompareTarget::Version(0))));
-        assert!(!holds(guard("k", CompareOp::Equal, CompareTarget::Version(1))));
-        assert!(holds(guard("none", CompareOp::Equal, CompareTarget::Version(0))));
-        assert!(!holds(guard("none", CompareOp::NotEqual, CompareTarget::Value("v".into()))));
+        let mut succeeds = |txn| run(&mut store, txn).0.is_ok_and(|response| response.succeeded);
+        assert!(succeeds(guard("k", CompareOp::Greater, CompareTarget::Version(0))));
+        assert!(!succeeds(guard("k", CompareOp::Equal, CompareTarget::Version(1))));
+        assert!(succeeds(guard("none", CompareOp::Equal, CompareTarget::Version(0))));
+        assert!(!succeeds(guard("none", CompareOp::NotEqual, CompareTarget::Value("v".into()))));
     }
 }

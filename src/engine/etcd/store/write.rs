@@ -4,135 +4,129 @@
 
 use std::sync::Arc;
 
-use super::Store;
+use super::MvccStore;
 use crate::wire::etcd::{
     DeleteRangeRequest, DeleteRangeResponse, EtcdError, Event, Key, KeyRange, KeyValue, LeaseId,
     NO_LEASE, PutRequest, PutResponse, ResponseHeader, Revision, Value,
 };
 
-/// A change under way. It writes at the revision after the one it began at; the store takes that
-/// revision when the change is [finished](Self::finish), and only if something did change.
+/// A write transaction. It writes at the next revision, which the store adopts on [finish](Self::finish) if
+/// anything changed.
 pub(super) struct WriteTxn<'a> {
-    pub(super) store: &'a mut Store,
-    begin: Revision,
+    pub(super) store: &'a mut MvccStore,
+    start_revision: Revision,
     events: Vec<Event>,
 }
 
 impl<'a> WriteTxn<'a> {
-    pub(super) fn new(store: &'a mut Store) -> Self {
-        let begin = store.revision;
-        WriteTxn { store, begin, events: Vec::new() }
+    pub(super) fn new(store: &'a mut MvccStore) -> Self {
+        let start_revision = store.revision;
+        WriteTxn { store, start_revision, events: Vec::new() }
     }
 
-    /// The revision a read inside the change sees: the new one as soon as there is a write.
+    /// The revision that reads in the transaction see: the new one after the first write.
     pub(super) fn revision(&self) -> Revision {
-        if self.events.is_empty() { self.begin } else { self.begin + 1 }
+        if self.events.is_empty() { self.start_revision } else { self.start_revision + 1 }
     }
 
-    /// Ends the change: what happened, in order of operation.
+    /// Commits the transaction and returns its events in operation order.
     pub(super) fn finish(self) -> Vec<Event> {
         if !self.events.is_empty() {
-            self.store.revision = self.begin + 1;
+            self.store.revision = self.start_revision + 1;
         }
         self.events
     }
 
     /// Writes one key.
     ///
-    /// # Errors
-    /// The key to keep something of is not there, or the lease is not.
+    /// Errors: the lease does not exist, or the key is missing with `ignore_value` or `ignore_lease`.
     pub(super) fn put(&mut self, request: &PutRequest) -> Result<PutResponse, EtcdError> {
         if request.lease != NO_LEASE && !self.store.lessor.contains(request.lease) {
             return Err(EtcdError::LeaseNotFound);
         }
         let (mut value, mut lease) = (request.value.clone(), request.lease);
         if request.ignore_value || request.ignore_lease {
-            let kept =
-                self.store.versions.index.live(&request.key).ok_or(EtcdError::KeyNotFound)?;
+            let existing =
+                self.store.versions.index.get_live(&request.key).ok_or(EtcdError::KeyNotFound)?;
             if request.ignore_value {
-                value = kept.value.clone();
+                value = existing.value.clone();
             }
             if request.ignore_lease {
-                lease = kept.lease;
+                lease = existing.lease;
             }
         }
         let before = self.write(&request.key, value, lease);
         Ok(PutResponse {
-            header: ResponseHeader::at(self.begin + 1),
+            header: ResponseHeader::at(self.start_revision + 1),
             prev_kv: if request.prev_kv { before } else { None },
         })
     }
 
-    /// Deletes the keys of an interval.
+    /// Deletes the keys in a range.
     pub(super) fn delete_range(&mut self, request: &DeleteRangeRequest) -> DeleteRangeResponse {
-        let doomed = self.doomed(&request.range);
-        doomed.iter().for_each(|kv| self.delete(kv));
+        let kvs = self.live_in_range(&request.range);
+        kvs.iter().for_each(|kv| self.delete(kv));
         DeleteRangeResponse {
-            deleted: i64::try_from(doomed.len()).expect("fewer than 2^63 keys"),
+            deleted: i64::try_from(kvs.len()).expect("fewer than 2^63 keys"),
             header: ResponseHeader::at(self.revision()),
-            prev_kvs: if request.prev_kv { doomed } else { Vec::new() },
+            prev_kvs: if request.prev_kv { kvs } else { Vec::new() },
         }
     }
 
-    /// Deletes the given keys, as far as they are there: what the end of a lease does.
+    /// Deletes those of `keys` that exist, for a lease revocation.
     pub(super) fn delete_keys(&mut self, keys: impl IntoIterator<Item = Key>) {
         for key in keys {
-            if let Some(kv) = self.store.versions.index.live(&key).cloned() {
+            if let Some(kv) = self.store.versions.index.get_live(&key).cloned() {
                 self.delete(&kv);
             }
         }
     }
 
-    /// The pairs that a deletion of the interval takes.
-    fn doomed(&self, range: &KeyRange) -> Vec<Arc<KeyValue>> {
+    fn live_in_range(&self, range: &KeyRange) -> Vec<Arc<KeyValue>> {
         self.store.versions.index.range(range, self.revision()).cloned().collect()
     }
 
-    /// Writes a version, moves the key from its old lease to the new one, and tells what was
-    /// there before, if it was alive.
+    /// Writes a version, attaches the key to `lease`, and returns the previous live version.
     fn write(&mut self, key: &Key, value: Value, lease: LeaseId) -> Option<Arc<KeyValue>> {
-        let revision = self.begin + 1;
+        let revision = self.start_revision + 1;
         let value = value.written_at(revision);
         let (kv, before) = self.store.versions.index.write(key, |key, before| {
-            let alive = before.filter(|kv| !kv.is_tombstone());
+            let live = before.filter(|kv| !kv.is_tombstone());
             KeyValue {
                 key,
                 value,
-                create_revision: alive.map_or(revision, |kv| kv.create_revision),
+                create_revision: live.map_or(revision, |kv| kv.create_revision),
                 mod_revision: revision,
-                version: alive.map_or(0, |kv| kv.version) + 1,
+                version: live.map_or(0, |kv| kv.version) + 1,
                 lease,
             }
         });
-        let alive = before.clone().filter(|kv| !kv.is_tombstone());
-        let old_lease = alive.as_ref().map_or(NO_LEASE, |kv| kv.lease);
+        let live = before.clone().filter(|kv| !kv.is_tombstone());
+        let old_lease = live.as_ref().map_or(NO_LEASE, |kv| kv.lease);
         if old_lease != lease {
-            self.store.versions.hold(lease, &kv.key);
+            self.store.versions.attach_to_lease(lease, &kv.key);
         }
         self.record(kv, before);
-        alive
+        live
     }
 
-    /// Ends one key that is alive.
-    fn delete(&mut self, alive: &Arc<KeyValue>) {
-        let revision = self.begin + 1;
-        let (kv, _) = self
-            .store
-            .versions
-            .index
-            .write(&alive.key, |key, _| KeyValue::tombstone(key, revision));
-        self.record(kv, Some(alive.clone()));
+    /// Writes a tombstone for a live key.
+    fn delete(&mut self, live: &Arc<KeyValue>) {
+        let revision = self.start_revision + 1;
+        let (kv, _) =
+            self.store.versions.index.write(&live.key, |key, _| KeyValue::tombstone(key, revision));
+        self.record(kv, Some(live.clone()));
     }
 
-    /// Books a change. `before` is the last version of the key, also if that is its end.
+    /// Records a change. `before` is the key's previous version, possibly a tombstone.
     fn record(&mut self, kv: Arc<KeyValue>, before: Option<Arc<KeyValue>>) {
         self.store.space.add(&kv);
         self.store.versions.history.push(kv.clone());
-        // One transaction can write a key twice in a revision, or delete and write it; a watcher is told
-        // what was there before the revision.
+        // A transaction can modify a key twice in one revision. Watchers get the value from before that
+        // revision.
         let prev_kv = match before {
-            Some(kv) if kv.mod_revision > self.begin => {
-                self.store.versions.index.at(&kv.key, self.begin).cloned()
+            Some(kv) if kv.mod_revision > self.start_revision => {
+                self.store.versions.index.get_at(&kv.key, self.start_revision).cloned()
             }
             before => before.filter(|kv| !kv.is_tombstone()),
         };

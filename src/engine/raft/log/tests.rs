@@ -2,29 +2,33 @@
 
 use super::*;
 
-fn log(terms: &[Term]) -> Log<u64, ()> {
+fn log(terms: &[Term]) -> RaftLog<u64, ()> {
     let entries = (1..).zip(terms).map(|(index, term)| entry(index, *term)).collect();
-    Log::restart(None, entries, 0, 0).unwrap()
+    RaftLog::restart(None, entries, 0, 0).unwrap()
 }
 
 fn entry(index: Index, term: Term) -> Entry<u64> {
     Entry { term, index, payload: Payload::Normal(index) }
 }
 
-fn terms(log: &Log<u64, ()>) -> Vec<Term> {
+fn terms(log: &RaftLog<u64, ()>) -> Vec<Term> {
     log.entries().map(|entry| entry.term).collect()
 }
 
-fn append(log: &mut Log<u64, ()>, prev: (Index, Term), terms: &[Term]) -> Option<Extension> {
+fn append(
+    log: &mut RaftLog<u64, ()>,
+    prev: (Index, Term),
+    terms: &[Term],
+) -> Option<AppendOutcome> {
     let entries = (prev.0 + 1..).zip(terms).map(|(index, term)| entry(index, *term)).collect();
     log.try_append(Position { index: prev.0, term: prev.1 }, &entries)
 }
 
 #[test]
 fn an_append_needs_its_predecessor_and_truncates_only_at_a_conflict() {
-    type Row<'a> =
+    type Case<'a> =
         (&'a [Term], (Index, Term), &'a [Term], Option<(Index, Option<Index>)>, &'a [Term]);
-    let rows: [Row<'_>; 7] = [
+    let rows: [Case<'_>; 7] = [
         (&[1, 1], (2, 1), &[2], Some((3, None)), &[1, 1, 2]),
         (&[1, 1], (3, 1), &[2], None, &[1, 1]),
         (&[1, 1], (2, 2), &[2], None, &[1, 1]),
@@ -33,24 +37,24 @@ fn an_append_needs_its_predecessor_and_truncates_only_at_a_conflict() {
         (&[1, 1, 1], (1, 1), &[], Some((1, None)), &[1, 1, 1]),
         (&[1, 1, 2, 2], (1, 1), &[1, 2, 3], Some((4, Some(4))), &[1, 1, 2, 3]),
     ];
-    for (own, prev, new, expect, after) in rows {
-        let mut log = log(own);
+    for (initial, prev, new, expect, after) in rows {
+        let mut log = log(initial);
         let got = append(&mut log, prev, new);
-        assert_eq!(got.map(|e| (e.matched, e.truncated)), expect, "{own:?} {prev:?} {new:?}");
-        assert_eq!(terms(&log), after, "{own:?} {prev:?} {new:?}");
+        assert_eq!(got.map(|e| (e.matched, e.truncated)), expect, "{initial:?} {prev:?} {new:?}");
+        assert_eq!(terms(&log), after, "{initial:?} {prev:?} {new:?}");
     }
 }
 
 #[test]
 #[should_panic(expected = "a committed entry is never truncated")]
-fn a_conflict_with_a_committed_entry_is_a_broken_invariant() {
+fn conflict_with_a_committed_entry_panics() {
     let mut log = log(&[1, 1]);
     log.commit_to(2);
     append(&mut log, (1, 1), &[2]);
 }
 
 #[test]
-fn the_later_term_wins_and_then_the_longer_log() {
+fn is_up_to_date_compares_term_then_length() {
     let log = log(&[1, 2, 2]);
     let rows = [((3, 2), true), ((2, 2), false), ((4, 2), true), ((9, 1), false), ((1, 3), true)];
     for ((index, term), expect) in rows {
@@ -62,8 +66,8 @@ fn the_later_term_wins_and_then_the_longer_log() {
 fn the_hint_skips_terms_that_cannot_match() {
     let log = log(&[1, 3, 3, 4, 4, 5]);
     let rows = [((6, 3), (3, 3)), ((6, 2), (1, 1)), ((5, 9), (5, 4)), ((6, 0), (0, 0))];
-    for ((index, term), (at, own)) in rows {
-        assert_eq!(log.last_not_above(index, term), Position { index: at, term: own });
+    for ((index, term), (at, expected)) in rows {
+        assert_eq!(log.find_conflict_by_term(index, term), Position { index: at, term: expected });
     }
 }
 
@@ -79,7 +83,7 @@ fn a_truncated_entry_is_written_again_before_it_counts_as_stable() {
 }
 
 #[test]
-fn committed_entries_leave_once_and_only_from_the_own_disk() {
+fn committed_entries_are_delivered_once_and_only_when_stable() {
     let mut log = log(&[1]);
     append(&mut log, (1, 1), &[1, 1]);
     log.commit_to(3);
@@ -92,7 +96,7 @@ fn committed_entries_leave_once_and_only_from_the_own_disk() {
 }
 
 #[test]
-fn compaction_stops_at_the_snapshot_and_keeps_the_term_below() {
+fn compaction_stops_at_the_snapshot_and_keeps_the_last_compacted_term() {
     let mut log = log(&[1, 2, 3]);
     log.commit_to(3);
     log.take_committed(Bytes::MAX);
@@ -105,16 +109,16 @@ fn compaction_stops_at_the_snapshot_and_keeps_the_term_below() {
 }
 
 #[test]
-fn a_restart_takes_old_entries_below_the_snapshot_as_its_floor() {
+fn restart_keeps_entries_older_than_the_snapshot() {
     let snapshot = Snapshot {
         position: Position { index: 3, term: 2 },
         voters: VoterSet::default(),
         data: (),
     };
     let entries = VecDeque::from([entry(2, 1), entry(3, 2), entry(4, 2)]);
-    let log = Log::restart(Some(snapshot.clone()), entries, 4, 0).unwrap();
+    let log = RaftLog::restart(Some(snapshot.clone()), entries, 4, 0).unwrap();
     assert_eq!((log.first_index(), log.applied(), log.committed()), (3, 3, 4));
     let gap = VecDeque::from([entry(5, 2)]);
-    assert!(Log::<u64, ()>::restart(Some(snapshot), gap, 0, 0).is_err());
-    assert!(Log::<u64, ()>::restart(None, VecDeque::new(), 1, 0).is_err());
+    assert!(RaftLog::<u64, ()>::restart(Some(snapshot), gap, 0, 0).is_err());
+    assert!(RaftLog::<u64, ()>::restart(None, VecDeque::new(), 1, 0).is_err());
 }

@@ -1,9 +1,9 @@
-//! The wrong code behind each [`Bug`]. Nothing in this file is Raft.
+//! The deliberately incorrect code for each [`Bug`].
 //!
 //! The correct code asks `has_bug` to skip a check, or calls a `bug_` function, which changes
 //! nothing while its switch is off.
 
-use super::{Node, State};
+use super::{Node, RoleState};
 use crate::raft::bugs::Bug;
 use crate::raft::log_value_types::{Data, HardState, Index, Position};
 use crate::raft::message::ReadContext;
@@ -24,18 +24,18 @@ impl<D: Data, S: Clone> Node<D, S> {
             let from = prev.index + 1;
             self.log.truncate(from);
             self.writes.truncate(from);
-            self.note(Fact::Truncated { from });
+            self.record_fact(Fact::Truncated { from });
         }
     }
 
-    /// The leader's half: a heartbeat tells the whole commit index to every follower.
+    /// Leader side: heartbeats carry the uncapped commit index.
     pub(super) fn bug_announce_commit(&self, correct: Index) -> Index {
         if self.has_bug(Bug::CommitBeyondMatch) { self.log.committed() } else { correct }
     }
 
-    /// The follower's half: it commits as far as its own log reaches.
-    pub(super) fn bug_commit_own_tail(&self, correct: Index, leaders: Index) -> Index {
-        let wrong = leaders.min(self.log.last().index);
+    /// Follower side: commits up to the end of its log, whether or not it matches.
+    pub(super) fn bug_commit_own_tail(&self, correct: Index, leader_commit: Index) -> Index {
+        let wrong = leader_commit.min(self.log.last().index);
         if self.has_bug(Bug::CommitBeyondMatch) { wrong } else { correct }
     }
 
@@ -45,20 +45,20 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
     }
 
-    /// A heartbeat names the newest read as its caller did.
+    /// Heartbeats carry the caller's context of the newest read.
     pub(super) fn bug_send_context(&self, correct: Option<ReadContext>) -> Option<ReadContext> {
         if self.has_bug(Bug::ReusedReadContext)
-            && let State::Leader(lead) = &self.state
+            && let RoleState::Leader(lead) = &self.state
         {
             return lead.reads.confirming.last().map(|read| read.context);
         }
         correct
     }
 
-    /// An answer counts for the waiting read of that name, whenever the heartbeat was sent.
+    /// A response confirms the pending read with that context, however old the heartbeat is.
     pub(super) fn bug_match_context(&self, answered: ReadContext) -> ReadContext {
         if self.has_bug(Bug::ReusedReadContext)
-            && let State::Leader(lead) = &self.state
+            && let RoleState::Leader(lead) = &self.state
         {
             let read = lead.reads.confirming.iter().rfind(|read| read.context == answered);
             return ReadContext(read.map_or(0, |read| read.position));

@@ -1,6 +1,6 @@
 //! The candidate role: pre-vote, then the election.
 
-use super::{Node, State};
+use super::{Node, RoleState};
 use crate::raft::log_value_types::Data;
 use crate::raft::log_value_types::NodeId;
 use crate::raft::message::{Body, VoteKind};
@@ -8,15 +8,15 @@ use crate::raft::quorum::{Tally, Votes};
 use crate::raft::ready::Fact;
 
 impl<D: Data, S: Clone> Node<D, S> {
-    /// Stands for election now, as if the election time-out had passed.
+    /// Starts an election, as if the election timeout had expired.
     pub fn campaign(&mut self) {
         let kind = if self.config.pre_vote { VoteKind::PreVote } else { VoteKind::Vote };
         self.campaign_as(kind, false);
     }
 
-    /// `transfer` tells the voters that the leader itself wishes this election.
+    /// `transfer` marks an election requested by the current leader.
     pub(super) fn campaign_as(&mut self, kind: VoteKind, transfer: bool) {
-        if matches!(self.state, State::Leader(_))
+        if matches!(self.state, RoleState::Leader(_))
             || !self.is_promotable()
             || self.has_unapplied_change()
         {
@@ -30,51 +30,51 @@ impl<D: Data, S: Clone> Node<D, S> {
         let last = self.log.last();
         for to in self.voters.all_voters() {
             if to != self.config.id {
-                self.send_at(term, to, Body::Vote { kind, last, transfer });
+                self.send_with_term(term, to, Body::Vote { kind, last, transfer });
             }
         }
-        self.poll();
+        self.tally_votes();
     }
 
-    /// A trial changes neither term nor vote nor timers, so it can do no harm.
+    /// Leaves the term, vote and timers unchanged.
     fn become_pre_candidate(&mut self) {
         let (role, leader, term) = (self.role(), self.leader(), self.term);
         let mut votes = Votes::default();
         votes.record(self.config.id, true);
-        self.state = State::PreCandidate(votes);
-        self.note_change(role, leader, term);
+        self.state = RoleState::PreCandidate(votes);
+        self.record_role_change(role, leader, term);
     }
 
-    /// The own vote counts once it is on disk; see `persisted`.
+    /// The candidate's own vote counts once it is on disk; see `persisted`.
     fn become_candidate(&mut self) {
         let (id, term) = (self.config.id, self.term + 1);
-        self.enter(term, State::Candidate(Votes::default()));
+        self.enter_role(term, RoleState::Candidate(Votes::default()));
         self.vote = Some(id);
-        self.note(Fact::Voted { candidate: id, term });
+        self.record_fact(Fact::Voted { candidate: id, term });
     }
 
-    /// Counts an answer, if it answers what this member asks now.
-    pub(super) fn count_vote(&mut self, from: NodeId, asked: VoteKind, granted: bool) {
-        match (&mut self.state, asked) {
-            (State::PreCandidate(votes), VoteKind::PreVote)
-            | (State::Candidate(votes), VoteKind::Vote) => votes.record(from, granted),
-            (State::PreCandidate(_), VoteKind::Vote)
-            | (State::Candidate(_), VoteKind::PreVote)
-            | (State::Follower { .. } | State::Leader(_), _) => return,
+    /// Records a vote response if its kind matches the current campaign.
+    pub(super) fn count_vote(&mut self, from: NodeId, kind: VoteKind, granted: bool) {
+        match (&mut self.state, kind) {
+            (RoleState::PreCandidate(votes), VoteKind::PreVote)
+            | (RoleState::Candidate(votes), VoteKind::Vote) => votes.record(from, granted),
+            (RoleState::PreCandidate(_), VoteKind::Vote)
+            | (RoleState::Candidate(_), VoteKind::PreVote)
+            | (RoleState::Follower { .. } | RoleState::Leader(_), _) => return,
         }
-        self.poll();
+        self.tally_votes();
     }
 
-    fn poll(&mut self) {
+    fn tally_votes(&mut self) {
         let (votes, kind) = match &self.state {
-            State::PreCandidate(votes) => (votes, VoteKind::PreVote),
-            State::Candidate(votes) => (votes, VoteKind::Vote),
-            State::Follower { .. } | State::Leader(_) => return,
+            RoleState::PreCandidate(votes) => (votes, VoteKind::PreVote),
+            RoleState::Candidate(votes) => (votes, VoteKind::Vote),
+            RoleState::Follower { .. } | RoleState::Leader(_) => return,
         };
-        let own_is_durable = votes.get(self.config.id).is_some();
+        let vote_persisted = votes.get(self.config.id).is_some();
         match self.voters.tally(|id| votes.get(id)) {
             Tally::Won if kind == VoteKind::PreVote => self.campaign_as(VoteKind::Vote, false),
-            Tally::Won if own_is_durable => self.become_leader(),
+            Tally::Won if vote_persisted => self.become_leader(),
             Tally::Lost => self.become_follower(self.term, None),
             Tally::Won | Tally::Pending => {}
         }

@@ -1,33 +1,33 @@
-//! Lets many ticks pass at once, for a caller whose ticks are too fine to be played one by one.
+//! Advances many ticks at once, for callers whose ticks are too short to simulate individually.
 
-use super::{Node, State};
+use super::{Node, RoleState};
 use crate::raft::log_value_types::Data;
 
 impl<D: Data, S: Clone> Node<D, S> {
     /// In how many ticks a timer is due, at least one. `jitter` is that of [`Node::tick`].
     pub(crate) fn ticks_until_due(&mut self, jitter: impl FnOnce(u32) -> u32) -> u32 {
-        let left = if matches!(self.state, State::Leader(_)) {
+        let left = if matches!(self.state, RoleState::Leader(_)) {
             let heartbeat = self.config.heartbeat_tick.saturating_sub(self.clock.heartbeat_elapsed);
             heartbeat.min(self.config.election_tick.saturating_sub(self.clock.election_elapsed))
         } else if self.is_promotable() {
-            self.drawn_timeout(jitter).saturating_sub(self.clock.election_elapsed)
+            self.randomized_election_timeout(jitter).saturating_sub(self.clock.election_elapsed)
         } else {
             self.config.election_tick
         };
         left.max(1)
     }
 
-    /// Lets `ticks` pass, but none beyond the first timer that is due: a paused process misses them.
+    /// Advances by `ticks`, but not past the first due timer, as a paused process would.
     ///
     /// Invariant: not for lease reads, which record every single tick.
     pub(crate) fn advance(&mut self, ticks: u32, mut jitter: impl FnMut(u32) -> u32) {
         let Some(idle) = ticks.min(self.ticks_until_due(&mut jitter)).checked_sub(1) else {
             return;
         };
-        // The timer of a member that cannot stand for election runs on without end.
+        // The timer of a member that cannot campaign never resets, so saturate.
         self.clock.election_elapsed =
             self.clock.election_elapsed.saturating_add(idle).min(u32::MAX - 1);
-        if matches!(self.state, State::Leader(_)) {
+        if matches!(self.state, RoleState::Leader(_)) {
             self.clock.heartbeat_elapsed += idle;
         }
         self.lease_promised = self.lease_promised.saturating_sub(idle);

@@ -1,35 +1,35 @@
 //! The follower role: follows the leader, appends its entries, and answers vote requests.
 
-use super::{Node, State};
+use super::{Node, RoleState};
 use crate::raft::bugs::Bug;
-use crate::raft::log::Extension;
+use crate::raft::log::AppendOutcome;
 use crate::raft::log_value_types::{Data, Entries, Index, NodeId, Position, Snapshot, Term};
 use crate::raft::message::{Body, VoteKind};
 use crate::raft::options::ReadOnly;
 use crate::raft::ready::Fact;
 
 impl<D: Data, S: Clone> Node<D, S> {
-    /// Accepts `from` as this term's leader; answers whether its message may be handled.
-    pub(super) fn follow(&mut self, from: NodeId) -> bool {
+    /// Accepts `from` as this term's leader. Returns whether to process its message.
+    pub(super) fn accept_leader(&mut self, from: NodeId) -> bool {
         self.lease_promised = self.config.election_tick;
         match &mut self.state {
-            State::Follower { leader } => {
+            RoleState::Follower { leader } => {
                 let before = leader.replace(from);
                 self.restart_election_timer();
                 let (role, term) = (self.role(), self.term);
-                self.note_change(role, before, term);
+                self.record_role_change(role, before, term);
                 true
             }
-            State::PreCandidate(_) | State::Candidate(_) => {
+            RoleState::PreCandidate(_) | RoleState::Candidate(_) => {
                 self.become_follower(self.term, Some(from));
                 true
             }
-            // Two leaders in one term cannot be; what claims to come from one is ignored.
-            State::Leader(_) => false,
+            // A term has only one leader, so ignore the message.
+            RoleState::Leader(_) => false,
         }
     }
 
-    /// Takes entries if the log has the leader's predecessor, else says where to look next.
+    /// Appends the entries if the log contains `prev`, otherwise rejects with a hint.
     pub(super) fn handle_append(
         &mut self,
         from: NodeId,
@@ -41,24 +41,24 @@ impl<D: Data, S: Clone> Node<D, S> {
         let committed = self.log.committed();
         if prev.index < committed {
             self.send(from, Body::AppendAccepted { index: committed });
-        } else if let Some(extension) = self.log.try_append(prev, entries) {
-            self.note_extension(extension, entries);
+        } else if let Some(outcome) = self.log.try_append(prev, entries) {
+            self.record_append(outcome, entries);
             // The rest of this log may be a deposed leader's: only what matches is committed.
-            self.commit_to(self.bug_commit_own_tail(commit.min(extension.matched), commit));
-            self.send(from, Body::AppendAccepted { index: extension.matched });
+            self.commit_to(self.bug_commit_own_tail(commit.min(outcome.matched), commit));
+            self.send(from, Body::AppendAccepted { index: outcome.matched });
         } else {
             let index = prev.index.min(self.log.last().index);
-            let hint = self.log.last_not_above(index, prev.term);
+            let hint = self.log.find_conflict_by_term(index, prev.term);
             self.send(from, Body::AppendRejected { rejected: prev.index, hint });
         }
     }
 
-    fn note_extension(&mut self, extension: Extension, entries: &Entries<D>) {
-        if let Some(from) = extension.truncated {
+    fn record_append(&mut self, outcome: AppendOutcome, entries: &Entries<D>) {
+        if let Some(from) = outcome.truncated {
             self.writes.truncate(from);
-            self.note(Fact::Truncated { from });
+            self.record_fact(Fact::Truncated { from });
         }
-        let Some(first_new) = extension.first_new else { return };
+        let Some(first_new) = outcome.first_new else { return };
         let new = entries.iter().skip_while(|entry| entry.index < first_new);
         // One fact per run of equal terms.
         let mut run: Option<(Index, Index, Term)> = None;
@@ -74,7 +74,7 @@ impl<D: Data, S: Clone> Node<D, S> {
             }
         }
         if let Some((first, last, term)) = run {
-            self.note(Fact::Appended { first, last, term });
+            self.record_fact(Fact::Appended { first, last, term });
         }
     }
 
@@ -82,33 +82,31 @@ impl<D: Data, S: Clone> Node<D, S> {
         if index > self.log.last().index {
             self.fail("the leader commits entries that this member acknowledged and no longer has");
         } else if self.log.commit_to(index) {
-            self.note(Fact::Committed { to: index });
+            self.record_fact(Fact::Committed { to: index });
         }
     }
 
-    /// Takes a snapshot if it is ahead of what this log can reach alone.
+    /// Restores from a snapshot unless the log already contains its position.
     pub(super) fn handle_snapshot(&mut self, from: NodeId, snapshot: Snapshot<S>) {
         let position = snapshot.position;
         let is_known = position.index <= self.log.committed() || self.log.matches(position);
         if is_known && !self.has_bug(Bug::SnapshotOverwritesLog) {
-            // The entries are here; the snapshot only tells that they are committed.
+            // The log has these entries, so only advance the commit index.
             self.commit_to(position.index);
         } else if snapshot.voters.is_member(self.config.id) {
             self.voters = snapshot.voters.clone();
             self.log.restore(snapshot);
             self.writes.truncate(0);
-            self.note(Fact::Restored { index: position.index, term: position.term });
-            self.note(Fact::Committed { to: position.index });
+            self.record_fact(Fact::Restored { index: position.index, term: position.term });
+            self.record_fact(Fact::Committed { to: position.index });
         }
         self.send(from, Body::AppendAccepted { index: self.log.committed() });
     }
 
-    /// Gives or refuses a vote.
-    ///
     /// Source: Raft paper 5.2 (one vote per term, first come first served) and 5.4.1 (only to a
     /// log at least as up to date). A granted answer carries the term that was asked about,
     /// since a pre-vote is about a term this member is not in.
-    pub(super) fn answer_vote(
+    pub(super) fn handle_vote_request(
         &mut self,
         from: NodeId,
         (kind, term): (VoteKind, Term),
@@ -125,27 +123,27 @@ impl<D: Data, S: Clone> Node<D, S> {
             self.send(from, Body::VoteResponse { kind, granted: false });
             return;
         }
-        self.send_at(term, from, Body::VoteResponse { kind, granted: true });
+        self.send_with_term(term, from, Body::VoteResponse { kind, granted: true });
         if kind == VoteKind::Vote {
             self.restart_election_timer();
             if self.vote.replace(from).is_none() {
-                self.note(Fact::Voted { candidate: from, term });
+                self.record_fact(Fact::Voted { candidate: from, term });
             }
         }
     }
 
-    /// Stops believing in the leader, so that votes may be given before the time-out.
+    /// Forgets the current leader, so that votes can be granted before the timeout.
     ///
-    /// For a caller that knows better than the timers that the leader is gone. The election
-    /// timer runs on. With lease reads it does nothing, since the leader counts on being believed.
+    /// For callers that know the leader is down. The election timer keeps running. Does nothing with lease
+    /// reads, since the leader relies on the lease.
     /// Source: etcd-io/raft `MsgForgetLeader`.
     pub fn forget_leader(&mut self) {
         if self.options.read_only == ReadOnly::Safe
-            && let State::Follower { leader } = &mut self.state
+            && let RoleState::Follower { leader } = &mut self.state
         {
             let before = leader.take();
             let (role, term) = (self.role(), self.term);
-            self.note_change(role, before, term);
+            self.record_role_change(role, before, term);
         }
     }
 }

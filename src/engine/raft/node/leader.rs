@@ -1,8 +1,8 @@
 //! The leader role: orders proposals, counts replicas, and detects the loss of its quorum.
 
-use super::{Node, ProposalDropped, State};
+use super::{Node, ProposalDropped, RoleState};
 use crate::raft::bugs::Bug;
-use crate::raft::follower_progress::{Due, Progress};
+use crate::raft::follower_progress::{AppendDue, Progress};
 use crate::raft::log_value_types::{Bytes, Data, Entry, Index, NodeId, Payload};
 use crate::raft::message::Body;
 use crate::raft::quorum::VoterSet;
@@ -10,22 +10,22 @@ use crate::raft::ready::Fact;
 
 use super::read_index::ReadQueue;
 
-/// What only a leader has, for one term.
+/// The state that a leader keeps for one term.
 #[derive(Debug, Clone)]
-pub(super) struct Leadership {
-    /// In ascending order of members; the leader itself is one of them.
+pub(super) struct LeaderState {
+    /// Sorted by member ID, and including the leader.
     pub(super) progress: Vec<(NodeId, Progress)>,
     pub(super) reads: ReadQueue,
-    /// The member that shall lead next; proposals are dropped meanwhile.
+    /// The target of a leadership transfer. Proposals are dropped while it is set.
     pub(super) transferee: Option<NodeId>,
     pub(super) uncommitted: Bytes,
     /// The last index that may hold a membership change; at first, the end of the inherited log.
     pub(super) pending_conf: Index,
-    /// Whether any progress is owed an append, so that an idle `ready` costs nothing.
+    /// Whether any append is scheduled, so that an idle `ready` is cheap.
     pub(super) due: bool,
 }
 
-impl Leadership {
+impl LeaderState {
     fn new(voters: &VoterSet, last: Index, inflight_max: usize) -> Self {
         let progress = |id: &NodeId| (*id, Progress::new(last, inflight_max));
         Self {
@@ -38,56 +38,56 @@ impl Leadership {
         }
     }
 
-    pub(super) fn get(&mut self, id: NodeId) -> Option<&mut Progress> {
+    pub(super) fn progress_mut(&mut self, id: NodeId) -> Option<&mut Progress> {
         self.progress.iter_mut().find(|(other, _)| *other == id).map(|(_, progress)| progress)
     }
 
     fn matched(&self, id: NodeId) -> Index {
-        let of = self.progress.iter().find(|(other, _)| *other == id);
-        of.map_or(0, |(_, progress)| progress.matched)
+        let entry = self.progress.iter().find(|(other, _)| *other == id);
+        entry.map_or(0, |(_, progress)| progress.matched)
     }
 
-    pub(super) fn owe_all(&mut self, due: Due) {
+    pub(super) fn schedule_append_to_all(&mut self, due: AppendDue) {
         self.due = true;
         for (_, progress) in &mut self.progress {
-            progress.owe(due);
+            progress.schedule_append(due);
         }
     }
 
-    pub(super) fn owe(&mut self, id: NodeId, due: Due) {
+    pub(super) fn schedule_append(&mut self, id: NodeId, due: AppendDue) {
         self.due = true;
-        if let Some(progress) = self.get(id) {
-            progress.owe(due);
+        if let Some(progress) = self.progress_mut(id) {
+            progress.schedule_append(due);
         }
     }
 }
 
 impl<D: Data, S: Clone> Node<D, S> {
-    /// Takes office: knows nobody's log yet, and appends an empty entry at once.
+    /// Resets all progress and appends an empty entry.
     ///
     /// Entries of former terms are committed only through it. Source: Raft paper 5.4.2 and 8.
     pub(super) fn become_leader(&mut self) {
         let last = self.log.last().index;
-        let mut lead = Leadership::new(&self.voters, last, self.config.max_inflight_msgs);
+        let mut lead = LeaderState::new(&self.voters, last, self.config.max_inflight_msgs);
         let stable = self.log.stable();
-        if let Some(own) = lead.get(self.config.id) {
-            own.matched = stable;
-            own.become_replicate();
-            own.recent_active = true;
+        if let Some(progress) = lead.progress_mut(self.config.id) {
+            progress.matched = stable;
+            progress.become_replicate();
+            progress.recent_active = true;
         }
-        self.enter(self.term, State::Leader(lead));
-        let empty = self.append_own(Payload::Empty);
+        self.enter_role(self.term, RoleState::Leader(lead));
+        let empty = self.append_entry(Payload::Empty);
         assert!(empty.is_ok(), "an empty entry fits under every limit");
     }
 
-    /// Appends an entry that the state machine ignores; answers whether the node could.
+    /// Appends a no-op entry. Returns whether it succeeded.
     pub(crate) fn append_empty(&mut self) -> bool {
-        self.append_own(Payload::Empty).is_ok()
+        self.append_entry(Payload::Empty).is_ok()
     }
 
-    /// Appends to the leader's own log and owes the entry to everybody.
-    pub(super) fn append_own(&mut self, payload: Payload<D>) -> Result<Index, ProposalDropped> {
-        let State::Leader(lead) = &mut self.state else {
+    /// Appends to the leader's log and schedules replication to all members.
+    pub(super) fn append_entry(&mut self, payload: Payload<D>) -> Result<Index, ProposalDropped> {
+        let RoleState::Leader(lead) = &mut self.state else {
             return Err(ProposalDropped::NoLeader);
         };
         if lead.transferee.is_some() {
@@ -102,44 +102,44 @@ impl<D: Data, S: Clone> Node<D, S> {
             return Err(ProposalDropped::UncommittedLimit);
         }
         lead.uncommitted = total;
-        lead.owe_all(Due::Surely);
+        lead.schedule_append_to_all(AppendDue::Always);
         let index = self.log.append(self.term, payload);
-        self.note(Fact::Appended { first: index, last: index, term: self.term });
+        self.record_fact(Fact::Appended { first: index, last: index, term: self.term });
         Ok(index)
     }
 
-    /// Forgets the size of entries that are on their way to the state machine.
+    /// Subtracts newly committed entries from the uncommitted size.
     pub(super) fn release_uncommitted(&mut self, committed: &[Entry<D>]) {
-        if let State::Leader(lead) = &mut self.state {
+        if let RoleState::Leader(lead) = &mut self.state {
             let size = committed.iter().map(Entry::size).fold(0, Bytes::saturating_add);
             lead.uncommitted = lead.uncommitted.saturating_sub(size);
         }
     }
 
-    /// Commits what a majority has on disk, if it is of the leader's own term.
+    /// Commits the highest index persisted by a majority, if it is from the current term.
     ///
     /// Counting replicas of an older entry would be wrong: figure 8 of the paper shows how such
     /// an entry can still be overwritten. Source: Raft paper 5.4.2.
-    pub(super) fn commit_by_majority(&mut self) -> bool {
+    pub(super) fn maybe_commit(&mut self) -> bool {
         let any_term = self.has_bug(Bug::CommitOldTerm);
-        let State::Leader(lead) = &mut self.state else { return false };
+        let RoleState::Leader(lead) = &mut self.state else { return false };
         let index = self.voters.committed(|id| lead.matched(id));
-        let counts = self.log.term(index).is_some_and(|term| term == self.term || any_term);
-        if !counts || !self.log.commit_to(index) {
+        let can_commit = self.log.term(index).is_some_and(|term| term == self.term || any_term);
+        if !can_commit || !self.log.commit_to(index) {
             return false;
         }
-        lead.owe_all(Due::Surely);
-        self.note(Fact::Committed { to: index });
+        lead.schedule_append_to_all(AppendDue::Always);
+        self.record_fact(Fact::Committed { to: index });
         self.release_waiting_reads();
         true
     }
 
-    /// The leader's own disk has caught up: its word counts like a follower's.
-    pub(super) fn acknowledge_own(&mut self) {
+    /// Counts the leader's persisted entries like a follower's acknowledgement.
+    pub(super) fn acknowledge_local_write(&mut self) {
         let stable = self.log.stable();
-        let State::Leader(lead) = &mut self.state else { return };
-        if lead.get(self.config.id).is_some_and(|own| own.accepted(stable)) {
-            self.commit_by_majority();
+        let RoleState::Leader(lead) = &mut self.state else { return };
+        if lead.progress_mut(self.config.id).is_some_and(|progress| progress.maybe_update(stable)) {
+            self.maybe_commit();
         }
     }
 
@@ -152,7 +152,7 @@ impl<D: Data, S: Clone> Node<D, S> {
                 self.become_follower(self.term, None);
                 return;
             }
-            // A transfer that took an election time-out has failed: lead on.
+            // Abort a transfer that did not finish within an election timeout.
             self.abort_transfer();
         }
         self.leave_joint_if_due();
@@ -162,31 +162,31 @@ impl<D: Data, S: Clone> Node<D, S> {
         }
     }
 
-    /// Tells whether a majority was heard since the last check, and starts counting anew.
+    /// Whether a majority was active since the last check. Resets the activity flags.
     fn check_quorum(&mut self) -> bool {
-        let State::Leader(lead) = &mut self.state else { return false };
-        let heard = |id| lead.progress.iter().any(|(other, p)| *other == id && p.recent_active);
-        let active = self.voters.is_quorum(heard);
+        let RoleState::Leader(lead) = &mut self.state else { return false };
+        let is_active = |id| lead.progress.iter().any(|(other, p)| *other == id && p.recent_active);
+        let active = self.voters.is_quorum(is_active);
         for (id, progress) in &mut lead.progress {
             progress.recent_active = *id == self.config.id;
         }
         active
     }
 
-    /// Says "I lead" to everybody, with the count of read requests so far.
+    /// Sends a heartbeat with the current read count to every member.
     pub(super) fn broadcast_heartbeat(&mut self) {
-        let State::Leader(lead) = &self.state else { return };
+        let RoleState::Leader(lead) = &self.state else { return };
         let context = self.bug_send_context(lead.reads.latest());
-        for place in 0..lead.progress.len() {
-            let State::Leader(lead) = &mut self.state else { return };
-            let (to, progress) = &mut lead.progress[place];
+        for index in 0..lead.progress.len() {
+            let RoleState::Leader(lead) = &mut self.state else { return };
+            let (to, progress) = &mut lead.progress[index];
             let to = *to;
             if to == self.config.id {
                 continue;
             }
-            // Not more than the follower surely has: its tail may be a deposed leader's.
+            // Cap at the match index: the follower's later entries may be from a deposed leader.
             let commit = progress.matched.min(self.log.committed());
-            progress.commit_sent(commit);
+            progress.record_sent_commit(commit);
             self.send(to, Body::Heartbeat { commit: self.bug_announce_commit(commit), context });
         }
     }

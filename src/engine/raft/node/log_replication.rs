@@ -1,45 +1,45 @@
 //! Log replication from the leader to one follower: appends, responses, snapshots.
 
-use super::{Node, State};
-use crate::raft::follower_progress::{Due, ProgressState};
+use super::{Node, RoleState};
+use crate::raft::follower_progress::{AppendDue, ProgressState};
 use crate::raft::log_value_types::{Data, Entries, Index, NodeId, Position};
 use crate::raft::message::{Body, ReadContext};
 
 /// A run of entries that the next follower may be able to share.
-type Shared<D> = Option<(Index, Entries<D>)>;
+type SharedBatch<D> = Option<(Index, Entries<D>)>;
 
 impl<D: Data, S: Clone> Node<D, S> {
-    /// Sends the appends that are owed. Followers at the same point share one run of entries.
+    /// Sends the scheduled appends. Followers at the same index share one batch.
     pub(super) fn flush_appends(&mut self) {
-        let State::Leader(lead) = &mut self.state else { return };
+        let RoleState::Leader(lead) = &mut self.state else { return };
         if !std::mem::take(&mut lead.due) {
             return;
         }
-        let mut shared: Shared<D> = None;
-        for place in 0..lead.progress.len() {
-            let State::Leader(lead) = &mut self.state else { return };
-            let (to, progress) = &mut lead.progress[place];
-            let mut due = std::mem::replace(&mut progress.due, Due::No);
+        let mut shared: SharedBatch<D> = None;
+        for peer in 0..lead.progress.len() {
+            let RoleState::Leader(lead) = &mut self.state else { return };
+            let (to, progress) = &mut lead.progress[peer];
+            let mut due = std::mem::replace(&mut progress.due, AppendDue::No);
             if *to == self.config.id {
                 continue;
             }
-            while due != Due::No && self.send_append(place, due, &mut shared) {
-                due = Due::IfEntries;
+            while due != AppendDue::No && self.send_append(peer, due, &mut shared) {
+                due = AppendDue::IfEntries;
             }
         }
     }
 
-    /// Sends one append, or a snapshot if the log no longer reaches back; tells whether it did.
-    fn send_append(&mut self, place: usize, due: Due, shared: &mut Shared<D>) -> bool {
-        let State::Leader(lead) = &mut self.state else { return false };
-        let (to, progress) = &mut lead.progress[place];
+    /// Sends one append, or a snapshot if the entries were compacted. Returns whether anything was sent.
+    fn send_append(&mut self, peer: usize, due: AppendDue, shared: &mut SharedBatch<D>) -> bool {
+        let RoleState::Leader(lead) = &mut self.state else { return false };
+        let (to, progress) = &mut lead.progress[peer];
         let to = *to;
         if progress.is_paused() {
             return false;
         }
         let index = progress.next - 1;
         let Some(term) = self.log.term(index) else {
-            return self.send_snapshot(place);
+            return self.send_snapshot(peer);
         };
         let full = progress.state == ProgressState::Replicate && progress.is_inflight_full();
         let entries = match shared {
@@ -52,20 +52,20 @@ impl<D: Data, S: Clone> Node<D, S> {
                 entries
             }
         };
-        if entries.is_empty() && due != Due::Surely {
+        if entries.is_empty() && due != AppendDue::Always {
             return false;
         }
         let commit = self.log.committed();
-        progress.sent(entries.len() as Index, commit);
+        progress.record_sent_entries(entries.len() as Index, commit);
         self.send(to, Body::Append { prev: Position { index, term }, entries, commit });
         true
     }
 
-    fn send_snapshot(&mut self, place: usize) -> bool {
-        let State::Leader(lead) = &mut self.state else { return false };
-        let (to, progress) = &mut lead.progress[place];
+    fn send_snapshot(&mut self, peer: usize) -> bool {
+        let RoleState::Leader(lead) = &mut self.state else { return false };
+        let (to, progress) = &mut lead.progress[peer];
         let to = *to;
-        // A dead member would only lose the expensive message.
+        // Do not send an expensive snapshot to an inactive member.
         if !progress.recent_active {
             return false;
         }
@@ -76,23 +76,23 @@ impl<D: Data, S: Clone> Node<D, S> {
         true
     }
 
-    /// A follower has everything up to `index` on disk.
+    /// Handles a follower's acknowledgement of the entries up to `index`.
     pub(super) fn handle_accepted(&mut self, from: NodeId, index: Index) {
         let first = self.log.first_index();
-        let State::Leader(lead) = &mut self.state else { return };
-        let Some(progress) = lead.get(from) else { return };
+        let RoleState::Leader(lead) = &mut self.state else { return };
+        let Some(progress) = lead.progress_mut(from) else { return };
         if index > self.log.last().index {
             return self.fail("a follower acknowledges entries that its leader does not have");
         }
         progress.recent_active = true;
-        let news = progress.accepted(index);
+        let updated = progress.maybe_update(index);
         let ends_probing = progress.state == ProgressState::Probe && progress.matched == index;
-        if !(news || ends_probing) {
+        if !(updated || ends_probing) {
             return;
         }
         match progress.state {
             ProgressState::Probe => progress.become_replicate(),
-            // Whatever snapshot it was: once the log reaches on from there, appends go on.
+            // Resume appends once the follower is within the log, whichever snapshot it applied.
             ProgressState::Snapshot { .. } if progress.matched + 1 >= first => {
                 progress.become_probe();
                 progress.become_replicate();
@@ -100,67 +100,71 @@ impl<D: Data, S: Clone> Node<D, S> {
             ProgressState::Snapshot { .. } => {}
             ProgressState::Replicate => progress.free_inflight(index),
         }
-        let committed = self.commit_by_majority();
+        let committed = self.maybe_commit();
         let commit = self.log.committed();
-        let State::Leader(lead) = &mut self.state else { return };
-        let lacks = lead.get(from).is_some_and(|progress| progress.lacks_commit(commit));
-        lead.owe(from, if lacks && !committed { Due::Surely } else { Due::IfEntries });
+        let RoleState::Leader(lead) = &mut self.state else { return };
+        let can_bump =
+            lead.progress_mut(from).is_some_and(|progress| progress.can_bump_commit(commit));
+        lead.schedule_append(
+            from,
+            if can_bump && !committed { AppendDue::Always } else { AppendDue::IfEntries },
+        );
         self.continue_transfer(from);
     }
 
-    /// A follower lacks the predecessor: look further back, skipping terms that cannot match.
+    /// Probes an earlier index after a rejection, skipping terms that cannot match.
     pub(super) fn handle_rejected(&mut self, from: NodeId, rejected: Index, hint: Position) {
-        let State::Leader(lead) = &mut self.state else { return };
-        let Some(progress) = lead.get(from) else { return };
+        let RoleState::Leader(lead) = &mut self.state else { return };
+        let Some(progress) = lead.progress_mut(from) else { return };
         progress.recent_active = true;
         let next = match hint.term {
             0 => hint.index,
-            term => self.log.last_not_above(hint.index, term).index,
+            term => self.log.find_conflict_by_term(hint.index, term).index,
         };
-        if progress.rejected(rejected, next) {
+        if progress.maybe_decrement(rejected, next) {
             if progress.state == ProgressState::Replicate {
                 progress.become_probe();
             }
-            lead.owe(from, Due::Surely);
+            lead.schedule_append(from, AppendDue::Always);
         }
     }
 
-    /// A follower lives; if it lags, try again what may have been lost.
+    /// Marks the follower as active, and resends if it lags.
     pub(super) fn handle_heartbeat_response(&mut self, from: NodeId, context: Option<ReadContext>) {
         let last = self.log.last().index;
-        let State::Leader(lead) = &mut self.state else { return };
-        let Some(progress) = lead.get(from) else { return };
+        let RoleState::Leader(lead) = &mut self.state else { return };
+        let Some(progress) = lead.progress_mut(from) else { return };
         progress.recent_active = true;
         progress.resume();
         if progress.matched < last || progress.state == ProgressState::Probe {
-            lead.owe(from, Due::Surely);
+            lead.schedule_append(from, AppendDue::Always);
         }
         if let Some(context) = context {
             self.confirm_reads(from, self.bug_match_context(context));
         }
     }
 
-    /// The caller could not deliver to `to`: stop running ahead.
+    /// Reports that `to` is unreachable, which stops pipelining to it.
     pub fn report_unreachable(&mut self, to: NodeId) {
-        let State::Leader(lead) = &mut self.state else { return };
-        if let Some(progress) = lead.get(to)
+        let RoleState::Leader(lead) = &mut self.state else { return };
+        if let Some(progress) = lead.progress_mut(to)
             && progress.state == ProgressState::Replicate
         {
             progress.become_probe();
         }
     }
 
-    /// The caller knows how the sending of a snapshot to `to` ended.
+    /// Reports whether a snapshot was delivered to `to`.
     ///
-    /// A delivered snapshot is not yet an applied one: appends go on when the follower speaks.
+    /// A delivered snapshot may not be applied yet, so appends resume only when the follower responds.
     pub fn report_snapshot(&mut self, to: NodeId, delivered: bool) {
-        let State::Leader(lead) = &mut self.state else { return };
-        let Some(progress) = lead.get(to) else { return };
+        let RoleState::Leader(lead) = &mut self.state else { return };
+        let Some(progress) = lead.progress_mut(to) else { return };
         if matches!(progress.state, ProgressState::Snapshot { .. }) {
             if delivered {
-                progress.snapshot_arrived();
+                progress.on_snapshot_delivered();
             } else {
-                progress.snapshot_failed();
+                progress.on_snapshot_failed();
             }
         }
     }

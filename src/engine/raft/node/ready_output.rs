@@ -2,25 +2,25 @@
 
 use std::collections::VecDeque;
 
-use super::{Node, State};
+use super::{Node, RoleState};
 use crate::raft::log_value_types::{Data, HardState, Index, NodeId, Snapshot, Term};
 use crate::raft::message::VoteKind;
 use crate::raft::quorum::VoterSet;
 use crate::raft::ready::{Ready, Write, WriteNumber};
 
-/// What was handed out to be written, and how far it is known to be durable.
+/// Tracks the writes issued to the caller and which of them are durable.
 #[derive(Debug, Clone)]
-pub(super) struct Writes {
+pub(super) struct WriteTracker {
     issued: WriteNumber,
-    /// The hard state as it was last handed out.
-    handed: HardState,
+    /// The hard state of the last issued write.
+    last_issued: HardState,
     /// The vote that is on disk, with its term.
     durable_vote: (Term, Option<NodeId>),
-    under_way: VecDeque<UnderWay>,
+    in_flight: VecDeque<InFlightWrite>,
 }
 
 #[derive(Debug, Clone)]
-struct UnderWay {
+struct InFlightWrite {
     number: WriteNumber,
     /// The last index that is durable with this write and still in the log.
     last: Index,
@@ -28,44 +28,45 @@ struct UnderWay {
     vote: (Term, Option<NodeId>),
 }
 
-impl Writes {
+impl WriteTracker {
     pub(super) fn new(hard_state: HardState) -> Self {
         Self {
             issued: 0,
-            handed: hard_state,
+            last_issued: hard_state,
             durable_vote: (hard_state.term, hard_state.vote),
-            under_way: VecDeque::new(),
+            in_flight: VecDeque::new(),
         }
     }
 
-    /// Entries from `from` on have left the log: writes under way no longer vouch for them.
+    /// Excludes the truncated entries, starting at `from`, from in-flight writes.
     ///
-    /// Without this, the late answer to a write of a truncated entry could vouch for another
-    /// entry at the same index (etcd-io/raft calls it the ABA problem).
+    /// Otherwise a late acknowledgement could mark a different entry at the same index as stable
+    /// (etcd-io/raft's ABA problem).
     pub(super) fn truncate(&mut self, from: Index) {
-        for write in &mut self.under_way {
+        for write in &mut self.in_flight {
             write.last = write.last.min(from.saturating_sub(1));
         }
     }
 }
 
 impl<D: Data, S: Clone> Node<D, S> {
-    /// Tells whether `ready` would hand out anything.
+    /// Whether `ready` would return any work.
     pub fn has_ready(&self) -> bool {
         if self.failure.is_some() {
             return false;
         }
-        let owed = if let State::Leader(lead) = &self.state { lead.due } else { false };
-        owed || !self.out.messages.is_empty()
-            || !self.out.promises.is_empty()
+        let append_due = if let RoleState::Leader(lead) = &self.state { lead.due } else { false };
+        append_due
+            || !self.out.messages.is_empty()
+            || !self.out.after_write.is_empty()
             || !self.out.reads.is_empty()
             || !self.out.facts.is_empty()
-            || self.hard_state() != self.writes.handed
+            || self.hard_state() != self.writes.last_issued
             || self.log.has_unwritten()
             || self.log.has_committed()
     }
 
-    /// Hands out everything that has to be done now; see [`Ready`] for the order of work.
+    /// Returns all pending work; see [`Ready`] for the required order.
     pub fn ready(&mut self) -> Ready<D, S> {
         self.flush_appends();
         let write = self.take_write();
@@ -75,13 +76,13 @@ impl<D: Data, S: Clone> Node<D, S> {
             number: self.writes.issued,
             write,
             messages: std::mem::take(&mut self.out.messages),
-            messages_after_write: std::mem::take(&mut self.out.promises),
+            messages_after_write: std::mem::take(&mut self.out.after_write),
             committed,
             reads: std::mem::take(&mut self.out.reads),
             facts: std::mem::take(&mut self.out.facts),
         };
-        if self.writes.under_way.is_empty() {
-            // Everything promised is durable already.
+        if self.writes.in_flight.is_empty() {
+            // No write is in flight, so these messages need not wait.
             ready.messages.append(&mut ready.messages_after_write);
         }
         ready
@@ -89,15 +90,15 @@ impl<D: Data, S: Clone> Node<D, S> {
 
     fn take_write(&mut self) -> Option<Write<D, S>> {
         let hard_state = self.hard_state();
-        let changed = hard_state != self.writes.handed;
+        let changed = hard_state != self.writes.last_issued;
         if !changed && !self.log.has_unwritten() {
             return None;
         }
-        let handed = std::mem::replace(&mut self.writes.handed, hard_state);
+        let previous = std::mem::replace(&mut self.writes.last_issued, hard_state);
         let (snapshot, entries) = self.log.take_unwritten();
-        let voted = (hard_state.term, hard_state.vote) != (handed.term, handed.vote);
+        let voted = (hard_state.term, hard_state.vote) != (previous.term, previous.vote);
         self.writes.issued += 1;
-        self.writes.under_way.push_back(UnderWay {
+        self.writes.in_flight.push_back(InFlightWrite {
             number: self.writes.issued,
             last: self.log.last().index,
             snapshot: snapshot.as_ref().map(|snapshot| snapshot.position.index),
@@ -112,26 +113,26 @@ impl<D: Data, S: Clone> Node<D, S> {
         })
     }
 
-    /// The disk has made every write up to `number` durable.
+    /// Reports that all writes up to `number` are durable.
     ///
-    /// Only now does the member's own vote count, and its own copy of an entry.
+    /// The member's own vote and entries count toward a quorum only after this.
     pub fn persisted(&mut self, number: WriteNumber) {
-        while self.writes.under_way.front().is_some_and(|write| write.number <= number) {
-            let Some(write) = self.writes.under_way.pop_front() else { break };
+        while self.writes.in_flight.front().is_some_and(|write| write.number <= number) {
+            let Some(write) = self.writes.in_flight.pop_front() else { break };
             if let Some(index) = write.snapshot {
                 self.log.snapshot_stable(index);
             }
             self.log.stable_to(write.last);
             self.writes.durable_vote = write.vote;
         }
-        let own = (self.term, Some(self.config.id));
-        if matches!(self.state, State::Candidate(_)) && self.writes.durable_vote == own {
+        let self_vote = (self.term, Some(self.config.id));
+        if matches!(self.state, RoleState::Candidate(_)) && self.writes.durable_vote == self_vote {
             self.count_vote(self.config.id, VoteKind::Vote, true);
         }
-        self.acknowledge_own();
+        self.acknowledge_local_write();
     }
 
-    /// The state machine has applied everything up to `index`.
+    /// Reports that the state machine has applied the entries up to `index`.
     pub fn applied(&mut self, index: Index) {
         if index > self.log.delivered() {
             return self
@@ -141,25 +142,25 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.leave_joint_if_due();
     }
 
-    /// Keeps the state machine's image at `index`, to be sent to members that lag too far.
+    /// Stores a snapshot of the state machine at `index`, for members that fall too far behind.
     ///
-    /// Answers the snapshot for the disk, or nothing when `index` is not applied yet, not newer
-    /// than the last one, or a leader's snapshot is just arriving.
+    /// Returns the snapshot to persist, or `None` if `index` is unapplied, is not newer than the last
+    /// snapshot, or a leader's snapshot is pending.
     pub fn create_snapshot(&mut self, index: Index, data: S) -> Option<&Snapshot<S>> {
         let voters: VoterSet = self.voters.clone();
         self.log.create_snapshot(index, voters, data)
     }
 
-    /// Forgets what the entries after `from` and up to `to` say; their places and terms stay.
+    /// Drops the payloads of the entries after `from` and up to `to`, keeping their indexes and terms.
     ///
-    /// Only for entries that every member has applied: nobody will ever ask for their content again.
+    /// Only use this for entries that every member has applied.
     pub fn forget_content(&mut self, from: Index, to: Index) {
-        self.log.forget_content(from, to);
+        self.log.drop_payloads(from, to);
     }
 
     /// Drops entries up to `index`, at most up to the latest snapshot.
     ///
-    /// Answers whether anything was dropped.
+    /// Returns whether anything was dropped.
     pub fn compact(&mut self, index: Index) -> bool {
         self.log.compact(index)
     }

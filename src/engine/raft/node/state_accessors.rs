@@ -1,6 +1,6 @@
 //! Read-only accessors of a node's state, for observers.
 
-use super::{Node, State};
+use super::{Node, RoleState};
 use crate::raft::config::Config;
 use crate::raft::follower_progress::Progress;
 use crate::raft::log_value_types::{
@@ -16,17 +16,18 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.config.id
     }
 
-    /// The settings it runs with.
+    /// The node's configuration.
     pub fn config(&self) -> &Config {
         &self.config
     }
 
-    /// The options it runs with.
+    /// The node's options.
     pub fn options(&self) -> &Options {
         &self.options
     }
 
-    /// Why it has stopped, if it has: it met a state that correct members on sound disks cannot reach.
+    /// The reason why the node stopped, if it reached a state that is impossible with correct members and
+    /// disks.
     ///
     /// From then on it ignores ticks and messages, and `has_ready` is false. Upstream panics in
     /// these states, so the caller should end the member's process.
@@ -44,32 +45,32 @@ impl<D: Data, S: Clone> Node<D, S> {
         &self.voters
     }
 
-    /// The term it is in.
+    /// The current term.
     pub fn term(&self) -> Term {
         self.term
     }
 
-    /// Whom it voted for in this term.
+    /// The candidate voted for in the current term.
     pub fn vote(&self) -> Option<NodeId> {
         self.vote
     }
 
-    /// The part it plays.
+    /// The current role.
     pub fn role(&self) -> Role {
         match &self.state {
-            State::Follower { .. } => Role::Follower,
-            State::PreCandidate(_) => Role::PreCandidate,
-            State::Candidate(_) => Role::Candidate,
-            State::Leader(_) => Role::Leader,
+            RoleState::Follower { .. } => Role::Follower,
+            RoleState::PreCandidate(_) => Role::PreCandidate,
+            RoleState::Candidate(_) => Role::Candidate,
+            RoleState::Leader(_) => Role::Leader,
         }
     }
 
-    /// The leader it believes in; itself when it leads.
+    /// The current leader, if known. May be this node.
     pub fn leader(&self) -> Option<NodeId> {
         match &self.state {
-            State::Follower { leader } => *leader,
-            State::PreCandidate(_) | State::Candidate(_) => None,
-            State::Leader(_) => Some(self.config.id),
+            RoleState::Follower { leader } => *leader,
+            RoleState::PreCandidate(_) | RoleState::Candidate(_) => None,
+            RoleState::Leader(_) => Some(self.config.id),
         }
     }
 
@@ -93,12 +94,12 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.log.first_index()
     }
 
-    /// The end of its log.
+    /// The position of the last log entry.
     pub fn last(&self) -> Position {
         self.log.last()
     }
 
-    /// The term of the entry at `index`, as long as the log knows it.
+    /// The term of the entry at `index`, unless it is compacted or missing.
     pub fn term_at(&self, index: Index) -> Option<Term> {
         self.log.term(index)
     }
@@ -113,35 +114,35 @@ impl<D: Data, S: Clone> Node<D, S> {
         self.log.snapshot()
     }
 
-    /// What a restart would need to know beside the log.
+    /// The current term, vote and commit index.
     pub fn hard_state(&self) -> HardState {
         HardState { term: self.term, vote: self.vote, commit: self.log.committed() }
     }
 
-    /// What this leader knows of each member, itself included; empty for others.
+    /// The replication progress of each member, including the leader. Empty unless this node is the leader.
     pub fn progress(&self) -> &[(NodeId, Progress)] {
-        if let State::Leader(lead) = &self.state { &lead.progress } else { &[] }
+        if let RoleState::Leader(lead) = &self.state { &lead.progress } else { &[] }
     }
 
-    /// The answers this candidate has got, in the order of their arrival; empty for others.
+    /// The votes received, in arrival order. Empty unless this node is campaigning.
     pub fn votes(&self) -> &[(NodeId, bool)] {
         match &self.state {
-            State::PreCandidate(votes) | State::Candidate(votes) => votes.answers(),
-            State::Follower { .. } | State::Leader(_) => &[],
+            RoleState::PreCandidate(votes) | RoleState::Candidate(votes) => votes.answers(),
+            RoleState::Follower { .. } | RoleState::Leader(_) => &[],
         }
     }
 
-    /// The member this leader is handing its office to.
+    /// The target of the current leadership transfer.
     pub fn transferee(&self) -> Option<NodeId> {
-        if let State::Leader(lead) = &self.state { lead.transferee } else { None }
+        if let RoleState::Leader(lead) = &self.state { lead.transferee } else { None }
     }
 
-    /// Ticks since the leader was heard, or since the last campaign or quorum check.
+    /// Ticks since the last leader contact, campaign or quorum check.
     pub fn election_elapsed(&self) -> u32 {
         self.clock.election_elapsed
     }
 
-    /// The randomised election time-out \[ticks\]; nothing until the first tick after a reset.
+    /// The randomized election timeout \[ticks\]; `None` until the first tick after a reset.
     pub fn election_timeout(&self) -> Option<u32> {
         self.clock.timeout
     }

@@ -11,13 +11,13 @@ use crate::api::resource_claims::DeviceId;
 use crate::api::{Object, Str};
 
 use super::Device;
-use super::requests::{Alternative, Count, Request, attribute_of};
+use super::requests::{Alternative, DeviceCount, DeviceRequest, attribute_of};
 
-/// Most devices of one claim.
+/// The maximum number of devices per claim.
 /// Source: kubernetes/api:resource/v1/types.go `AllocationResultsMaxSize`.
 const DEVICES_MAX: usize = 32;
 
-/// After so many attempts nothing is found.
+/// The search gives up after this many attempts.
 ///
 /// Simplified: upstream gives up after ten seconds.
 const ATTEMPTS_MAX: usize = 20_000;
@@ -31,27 +31,29 @@ pub struct Pick {
     pub(super) tolerations: Vec<DeviceToleration>,
 }
 
-/// All devices of these requests (none: of all) have the same value of an attribute, or each another.
+/// Requires the devices of these requests (all, if empty) to have equal or distinct values of an attribute.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
-struct Constraint {
+#[serde(rename = "Constraint")]
+struct DeviceConstraint {
     requests: Vec<Str>,
     match_attribute: Option<Str>,
     distinct_attribute: Option<Str>,
 }
 
-impl Constraint {
-    fn concerns(&self, request: &str) -> bool {
-        let whole = request.split('/').next().unwrap_or_default();
-        self.requests.is_empty() || self.requests.iter().any(|own| own == request || own == whole)
+impl DeviceConstraint {
+    fn applies_to(&self, request: &str) -> bool {
+        let parent = request.split('/').next().unwrap_or_default();
+        self.requests.is_empty()
+            || self.requests.iter().any(|name| name == request || name == parent)
     }
 
-    /// Whether `new` can stand beside those that were picked.
+    /// Whether `new` is compatible with the devices already picked.
     fn allows(&self, picked: &[(Str, &Device)], (request, new): (&Str, &Device)) -> bool {
-        if !self.concerns(request) {
+        if !self.applies_to(request) {
             return true;
         }
-        let mut others = picked.iter().filter(|(request, _)| self.concerns(request));
+        let mut others = picked.iter().filter(|(request, _)| self.applies_to(request));
         if let Some(name) = &self.match_attribute {
             let Some(value) = attribute_of(new, name) else { return false };
             return others.all(|(_, device)| attribute_of(device, name).as_ref() == Some(&value));
@@ -63,88 +65,90 @@ impl Constraint {
 }
 
 /// The search for the devices of one claim.
-struct Search<'d> {
+struct DeviceSearch<'d> {
     devices: &'d [Device],
-    constraints: Vec<Constraint>,
+    constraints: Vec<DeviceConstraint>,
     picked: Vec<(Str, &'d Device)>,
     picks: Vec<Pick>,
     attempts: usize,
 }
 
-/// What a claim gets of these devices; none: not all that it asks for is there.
+/// Allocates devices for a claim. Returns `None` if its requests cannot all be satisfied.
 ///
-/// Errors: an expression cannot be worked out, in Kubernetes' words.
+/// Errors: upstream's message if a CEL expression fails.
 pub(super) fn search(
     claim: &Object,
-    requests: &[Request],
+    requests: &[DeviceRequest],
     devices: &[Device],
 ) -> Result<Option<Vec<Pick>>, String> {
     let constraints = claim.meta().rest.at("/spec/devices/constraints").cloned();
-    let constraints = constraints.and_then(|own: Value| serde_json::from_value(own).ok());
+    let constraints = constraints.and_then(|json: Value| serde_json::from_value(json).ok());
     let constraints = constraints.unwrap_or_default();
     let mut search =
-        Search { devices, constraints, picked: Vec::new(), picks: Vec::new(), attempts: 0 };
-    let found = search.serve(requests).map_err(|why| {
+        DeviceSearch { devices, constraints, picked: Vec::new(), picks: Vec::new(), attempts: 0 };
+    let found = search.allocate_requests(requests).map_err(|error| {
         let meta = claim.meta();
-        format!("claim {}/{}: CEL runtime error: {why}", meta.namespace, meta.name)
+        format!("claim {}/{}: CEL runtime error: {error}", meta.namespace, meta.name)
     })?;
     Ok(found.then_some(search.picks))
 }
 
-impl<'d> Search<'d> {
-    /// Serves these requests, the first one first.
-    fn serve(&mut self, requests: &[Request]) -> Result<bool, String> {
+impl<'d> DeviceSearch<'d> {
+    /// Satisfies the requests in order, with backtracking.
+    fn allocate_requests(&mut self, requests: &[DeviceRequest]) -> Result<bool, String> {
         let Some((first, rest)) = requests.split_first() else { return Ok(true) };
-        for own in &first.alternatives {
-            let mut meant = Vec::new();
+        for alternative in &first.alternatives {
+            let mut matching = Vec::new();
             for device in self.devices {
-                if own.means(device)? {
-                    meant.push(device);
+                if alternative.matches(device)? {
+                    matching.push(device);
                 }
             }
-            let count = match own.count {
-                Count::Exactly(count) => count,
-                Count::All if meant.is_empty() => continue,
-                Count::All => meant.len(),
+            let count = match alternative.count {
+                DeviceCount::Exactly(count) => count,
+                DeviceCount::All if matching.is_empty() => continue,
+                DeviceCount::All => matching.len(),
             };
-            if self.pick((own, count), &meant, rest)? {
+            if self.pick((alternative, count), &matching, rest)? {
                 return Ok(true);
             }
         }
         Ok(false)
     }
 
-    /// Picks `count` of the devices that are meant, and then serves the rest.
+    /// Picks `count` matching devices, then allocates the remaining requests.
     fn pick(
         &mut self,
-        (own, count): (&Alternative, usize),
-        meant: &[&'d Device],
-        rest: &[Request],
+        (alternative, count): (&Alternative, usize),
+        matching: &[&'d Device],
+        rest: &[DeviceRequest],
     ) -> Result<bool, String> {
         if count == 0 {
-            return self.serve(rest);
+            return self.allocate_requests(rest);
         }
-        for (place, device) in meant.iter().enumerate() {
+        for (index, device) in matching.iter().enumerate() {
             self.attempts += 1;
             let too_many = self.attempts > ATTEMPTS_MAX || self.picks.len() >= DEVICES_MAX;
-            if too_many || meant.len() - place < count {
+            if too_many || matching.len() - index < count {
                 return Ok(false);
             }
-            let is_free = own.is_admin
+            let is_free = alternative.is_admin
                 || !device.is_taken && !self.picked.iter().any(|(_, other)| other.id == device.id);
-            let fits = |all: &Constraint| all.allows(&self.picked, (&own.name, device));
-            let is_borne = can_be_allocated(&device.taints, &own.tolerations);
-            if !is_free || !is_borne || !self.constraints.iter().all(fits) {
+            let fits = |constraint: &DeviceConstraint| {
+                constraint.allows(&self.picked, (&alternative.name, device))
+            };
+            let is_tolerated = can_be_allocated(&device.taints, &alternative.tolerations);
+            if !is_free || !is_tolerated || !self.constraints.iter().all(fits) {
                 continue;
             }
-            self.picked.push((own.name.clone(), device));
+            self.picked.push((alternative.name.clone(), device));
             self.picks.push(Pick {
-                request: own.name.clone(),
+                request: alternative.name.clone(),
                 id: device.id.clone(),
-                is_admin: own.is_admin,
-                tolerations: own.tolerations.clone(),
+                is_admin: alternative.is_admin,
+                tolerations: alternative.tolerations.clone(),
             });
-            if self.pick((own, count - 1), &meant[place + 1..], rest)? {
+            if self.pick((alternative, count - 1), &matching[index + 1..], rest)? {
                 return Ok(true);
             }
             self.picked.pop();

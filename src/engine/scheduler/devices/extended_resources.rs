@@ -13,55 +13,56 @@ use crate::api::resource_claims::{EXTENDED_CLAIM, is_extended_claim_of};
 use crate::api::{Kind, Object, OwnerReference, Pod, Str};
 use crate::scheduler::resource_amounts::{Resources, is_extended};
 
-use super::requests::Request;
-use super::{Devices, Wishes};
+use super::requests::DeviceRequest;
+use super::{DeviceCache, DeviceRequirements};
 
-/// Every class serves a resource that is called after it.
+/// The prefix of the implicit extended resource that every DeviceClass provides.
 const BY_CLASS_NAME: &str = "deviceclass.resource.kubernetes.io/";
 
-/// The longest part of a name before its five random letters.
+/// The maximum length of the name before its random suffix.
 const NAME_MAX: usize = 57;
 
-/// What one container asks of one such resource.
+/// One container's request for one extended resource.
 #[derive(Clone, Debug)]
-pub(super) struct Extended {
+pub(super) struct ExtendedRequest {
     resource: Str,
-    /// The request, as a claim has it.
-    written: Value,
-    request: Request,
+    /// The request as it appears in a ResourceClaim.
+    json: Value,
+    request: DeviceRequest,
 }
 
-/// The resources of a pod that a class might serve, each with the place of its container, its own place
-/// there, and its amount.
-fn asked(pod: &Pod) -> impl Iterator<Item = (&Str, (usize, usize), i64)> {
+/// The requests that a DeviceClass might serve: name, container and request indexes, and amount.
+fn extended_requests(pod: &Pod) -> impl Iterator<Item = (&Str, (usize, usize), i64)> {
     let containers = pod.spec.init_containers.iter().chain(&*pod.spec.containers).enumerate();
-    let all = containers.flat_map(|(container, own)| {
-        let requests = own.resources.requests.iter().enumerate();
-        requests.map(move |(place, (name, amount))| (name, (container, place), amount))
+    let all = containers.flat_map(|(container, spec)| {
+        let requests = spec.resources.requests.iter().enumerate();
+        requests.map(move |(index, (name, amount))| (name, (container, index), amount))
     });
     let served = all.filter(|(name, ..)| is_extended(name) || name.starts_with(BY_CLASS_NAME));
     served
-        .map(|(name, place, amount)| (name, place, amount.value()))
+        .map(|(name, index, amount)| (name, index, amount.value()))
         .filter(|(.., count)| *count > 0)
 }
 
 /// Whether a pod asks for a resource that a class might serve.
-pub(in crate::scheduler) fn asks_for_extended(pod: &Pod) -> bool {
-    asked(pod).next().is_some()
+pub(in crate::scheduler) fn requests_extended_resources(pod: &Pod) -> bool {
+    extended_requests(pod).next().is_some()
 }
 
-impl Devices {
-    /// The class that serves a resource; of several the youngest.
+impl DeviceCache {
+    /// The newest DeviceClass that serves a resource.
     ///
     /// Source: kubernetes/api:resource/v1/types.go `DeviceClassSpec.ExtendedResourceName`.
     fn class_of(&self, resource: &str) -> Option<&Str> {
         let serves = |class: &&Object| {
             let meta = class.meta();
             resource.strip_prefix(BY_CLASS_NAME) == Some(meta.name.as_str())
-                || meta.rest.at("/spec/extendedResourceName").is_some_and(|own| own == resource)
+                || meta.rest.at("/spec/extendedResourceName").is_some_and(|name| name == resource)
         };
         let classes = self.all(Kind::DeviceClass).filter(serves).map(Object::meta);
-        classes.max_by_key(|own| (own.creation_timestamp, Reverse(&own.name))).map(|own| &own.name)
+        classes
+            .max_by_key(|meta| (meta.creation_timestamp, Reverse(&meta.name)))
+            .map(|meta| &meta.name)
     }
 
     /// The resources of a pod that some class serves.
@@ -70,31 +71,32 @@ impl Devices {
         if self.ignores_extended || !self.objects.has_listed(&[Kind::DeviceClass]) {
             return Vec::new();
         }
-        let names = asked(pod).map(|(name, ..)| name);
+        let names = extended_requests(pod).map(|(name, ..)| name);
         names.filter(|name| self.class_of(name).is_some()).cloned().collect()
     }
 
-    /// Adds what a pod wants of the resources `served` to its wishes.
-    pub(super) fn wish_extended(
+    /// Adds the pod's requests for the `served` resources.
+    pub(super) fn add_extended_requests(
         &self,
         pod: &Pod,
         served: &[Str],
-        wishes: &mut Wishes,
+        needs: &mut DeviceRequirements,
     ) -> Result<(), String> {
-        if let Some(made) = self.all(Kind::ResourceClaim).find(|own| is_extended_claim_of(own, pod))
+        if let Some(existing) =
+            self.all(Kind::ResourceClaim).find(|claim| is_extended_claim_of(claim, pod))
         {
-            return self.wish(made, pod, wishes);
+            return self.add_claim(existing, pod, needs);
         }
-        for (resource, (container, place), count) in
-            asked(pod).filter(|(name, ..)| served.contains(name))
+        for (resource, (container, index), count) in
+            extended_requests(pod).filter(|(name, ..)| served.contains(name))
         {
             let exactly = json!({"deviceClassName": self.class_of(resource), "allocationMode": "ExactCount", "count": count});
-            let written = json!({"name": format!("container-{container}-request-{place}"), "exactly": exactly});
-            let Some(alone) = with_requests(pod, &[&written]) else { continue };
-            for request in self.requests(&alone)? {
-                wishes.extended.push(Extended {
+            let json = json!({"name": format!("container-{container}-request-{index}"), "exactly": exactly});
+            let Some(single) = claim_with_requests(pod, &[&json]) else { continue };
+            for request in self.requests(&single)? {
+                needs.extended.push(ExtendedRequest {
                     resource: resource.clone(),
-                    written: written.clone(),
+                    json: json.clone(),
                     request,
                 });
             }
@@ -103,22 +105,22 @@ impl Devices {
     }
 }
 
-/// The claim that a pod needs on a machine that `has` so much by itself; none: it has all of them.
-pub(super) fn claim(
+/// The claim for the resources missing from the node's `allocatable`, if any.
+pub(super) fn implicit_claim(
     pod: &Pod,
-    wanted: &[Extended],
-    has: &Resources,
-) -> Option<(Object, Vec<Request>)> {
-    let lacking = wanted.iter().filter(|own| has.amount(&own.resource) == 0);
-    let (written, requests): (Vec<&Value>, Vec<Request>) =
-        lacking.map(|own| (&own.written, own.request.clone())).unzip();
-    if written.is_empty() {
+    extended: &[ExtendedRequest],
+    allocatable: &Resources,
+) -> Option<(Object, Vec<DeviceRequest>)> {
+    let missing = extended.iter().filter(|entry| allocatable.amount(&entry.resource) == 0);
+    let (json, requests): (Vec<&Value>, Vec<DeviceRequest>) =
+        missing.map(|entry| (&entry.json, entry.request.clone())).unzip();
+    if json.is_empty() {
         return None;
     }
-    Some((with_requests(pod, &written)?, requests))
+    Some((claim_with_requests(pod, &json)?, requests))
 }
 
-fn with_requests(pod: &Pod, requests: &[&Value]) -> Option<Object> {
+fn claim_with_requests(pod: &Pod, requests: &[&Value]) -> Option<Object> {
     let json = json!({"spec": {"devices": {"requests": requests}}});
     let mut claim = Object::from_json(Kind::ResourceClaim, json).ok()?;
     let (meta, owner) = (claim.meta_mut(), &pod.metadata);

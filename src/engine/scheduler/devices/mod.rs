@@ -31,26 +31,28 @@ use crate::api::resource_claims::{
 use crate::api::{Kind, Labels, Object, ObjectKey, Pod, Str};
 use crate::kernel::OrderedSet;
 
-use super::lazy_watch_cache::Followed;
+use super::lazy_watch_cache::LazyWatchCache;
 use super::resource_amounts::Resources;
 use allocator::Pick;
-use extended_resources::Extended;
-pub(super) use extended_resources::asks_for_extended;
-use requests::Request;
+use extended_resources::ExtendedRequest;
+pub(super) use extended_resources::requests_extended_resources;
+use requests::DeviceRequest;
 
-/// The kinds that say which devices there are, and whose.
+#[doc(hidden)]
+pub use crate::aliases::scheduler_devices::*;
+
+/// The kinds that describe devices and their allocation.
 pub(super) const KINDS: [Kind; 4] =
     [Kind::DeviceClass, Kind::ResourceClaim, Kind::ResourceSlice, Kind::DeviceTaintRule];
 
-/// Most choices of one request. Source: kubernetes/api:resource/v1/types.go
+/// The maximum number of alternatives per request. Source: kubernetes/api:resource/v1/types.go
 /// `FirstAvailableDeviceRequestMaxSize`.
 const ALTERNATIVES_MAX: i64 = 8;
 
-/// What the scheduler knows of devices.
 #[derive(Clone, Debug, Default)]
-pub struct Devices {
+pub struct DeviceCache {
     /// Classes, claims, slices and the rules that taint devices.
-    pub objects: Followed,
+    pub objects: LazyWatchCache,
     /// Whether classes serve no extended resources, as before 1.36.
     pub(super) ignores_extended: bool,
 }
@@ -59,7 +61,7 @@ pub struct Devices {
 #[derive(Clone, Debug)]
 pub(super) struct Device {
     id: DeviceId,
-    /// The machine that it is in; none: every machine reaches it.
+    /// The device's node, or `None` if it is reachable from all nodes.
     node: Option<Str>,
     /// Its entry in the slice.
     entry: Value,
@@ -67,20 +69,19 @@ pub(super) struct Device {
     is_taken: bool,
 }
 
-/// What a pod wants of devices.
+/// A pod's device claims and extended resource requests.
 #[derive(Clone, Debug, Default)]
-pub struct Wishes {
-    /// Claims that have their devices, with the place of those.
-    settled: Vec<(Object, AllocationResult)>,
-    /// Claims that get theirs with the pod.
-    open: Vec<(Object, Vec<Request>)>,
-    /// Extended resources that devices serve where a machine has none of its own.
-    extended: Vec<Extended>,
+pub struct DeviceRequirements {
+    /// Claims that are already allocated.
+    allocated: Vec<(Object, AllocationResult)>,
+    /// Claims to allocate when the pod is scheduled.
+    unallocated: Vec<(Object, Vec<DeviceRequest>)>,
+    /// Extended resources that DRA provides on nodes that do not advertise them.
+    extended: Vec<ExtendedRequest>,
     devices: Arc<[Device]>,
 }
 
-impl Devices {
-    /// A claim.
+impl DeviceCache {
     #[must_use]
     pub fn claim(&self, key: &ObjectKey) -> Option<&Object> {
         self.objects.get(Kind::ResourceClaim, key)
@@ -90,14 +91,18 @@ impl Devices {
         self.objects.all(kind)
     }
 
-    fn requests(&self, claim: &Object) -> Result<Vec<Request>, String> {
-        Request::all(claim, |class| {
+    fn requests(&self, claim: &Object) -> Result<Vec<DeviceRequest>, String> {
+        DeviceRequest::from_claim(claim, |class| {
             self.objects.get(Kind::DeviceClass, &ObjectKey::new("", class.clone()))
         })
     }
 
-    /// Adds a claim of a pod to its wishes.
-    fn wish(&self, claim: &Object, pod: &Pod, wishes: &mut Wishes) -> Result<(), String> {
+    fn add_claim(
+        &self,
+        claim: &Object,
+        pod: &Pod,
+        needs: &mut DeviceRequirements,
+    ) -> Result<(), String> {
         if claim.meta().is_terminating() {
             return Err(format!("resourceclaim \"{}\" is being deleted", claim.meta().name));
         }
@@ -107,35 +112,36 @@ impl Devices {
             {
                 return Err("resourceclaim in use".to_owned());
             }
-            Some(allocation) => wishes.settled.push((claim.clone(), allocation)),
-            None => wishes.open.push((claim.clone(), self.requests(claim)?)),
+            Some(allocation) => needs.allocated.push((claim.clone(), allocation)),
+            None => needs.unallocated.push((claim.clone(), self.requests(claim)?)),
         }
         Ok(())
     }
 
-    /// What a pod wants of devices; none: nothing.
+    /// A pod's device requirements, or `None` if it has none.
     ///
-    /// Errors: no machine could give it, in Kubernetes' words.
-    pub fn wishes(&self, pod: &Pod) -> Result<Option<Wishes>, String> {
-        let wanted = pod_claims(pod);
+    /// Errors: upstream's message if no node could satisfy them.
+    pub fn wishes(&self, pod: &Pod) -> Result<Option<DeviceRequirements>, String> {
+        let pod_entries = pod_claims(pod);
         let served = self.served_by_classes(pod);
-        if wanted.is_empty() && served.is_empty() {
+        if pod_entries.is_empty() && served.is_empty() {
             return Ok(None);
         }
-        let mut wishes = Wishes::default();
+        let mut needs = DeviceRequirements::default();
         let meta = &pod.metadata;
         if !self.objects.has_listed(&KINDS) {
             return Err("the device claims of the cluster are not known yet".to_owned());
         }
-        for wish in &wanted {
-            let claim = match referenced_claim(pod, wish) {
+        for entry in &pod_entries {
+            let claim = match referenced_claim(pod, entry) {
                 Some(key) => self.claim(&key).ok_or_else(|| {
                     format!("resourceclaim.resource.k8s.io \"{}\" not found", key.name)
                 })?,
                 None => {
-                    let made =
-                        self.all(Kind::ResourceClaim).find(|own| is_generated_for(own, pod, wish));
-                    made.ok_or_else(|| {
+                    let generated = self
+                        .all(Kind::ResourceClaim)
+                        .find(|claim| is_generated_for(claim, pod, entry));
+                    generated.ok_or_else(|| {
                         format!(
                             "pod \"{}/{}\": ResourceClaim not created yet",
                             meta.namespace, meta.name
@@ -143,26 +149,26 @@ impl Devices {
                     })?
                 }
             };
-            self.wish(claim, pod, &mut wishes)?;
+            self.add_claim(claim, pod, &mut needs)?;
         }
         if !served.is_empty() {
-            self.wish_extended(pod, &served, &mut wishes)?;
+            self.add_extended_requests(pod, &served, &mut needs)?;
         }
-        if !wishes.open.is_empty() || !wishes.extended.is_empty() {
-            let mut devices = self.offered();
-            // Those that every machine reaches come first, then those of one machine after the other.
-            devices.sort_by(|one, other| one.node.cmp(&other.node));
-            wishes.devices = devices.into();
+        if !needs.unallocated.is_empty() || !needs.extended.is_empty() {
+            let mut devices = self.published_devices();
+            // Devices reachable from all nodes come first, then the rest grouped by node.
+            devices.sort_by(|left, other| left.node.cmp(&other.node));
+            needs.devices = devices.into();
         }
-        Ok(Some(wishes))
+        Ok(Some(needs))
     }
 
     /// Every device that drivers offer.
-    fn offered(&self) -> Vec<Device> {
+    fn published_devices(&self) -> Vec<Device> {
         let mut taken = OrderedSet::new();
         for allocation in self.all(Kind::ResourceClaim).filter_map(claim_allocation) {
             let results = allocation.devices.results.into_iter();
-            taken.extend(results.filter(|own| !own.admin_access).map(|own| own.id));
+            taken.extend(results.filter(|result| !result.admin_access).map(|result| result.id));
         }
         let rules: Vec<&Object> = self.all(Kind::DeviceTaintRule).collect();
         let mut devices = Vec::new();
@@ -186,97 +192,107 @@ impl Devices {
     }
 }
 
-impl Wishes {
-    /// Whether the devices that the pod's claims have can be reached from a machine.
+impl DeviceRequirements {
+    /// Whether the already allocated devices are reachable from a node.
     #[must_use]
     pub fn are_near(&self, node: &str, labels: &Labels) -> bool {
-        self.settled.iter().all(|(_, own)| {
-            own.node_selector.as_ref().is_none_or(|selector| selector.matches(node, labels))
+        self.allocated.iter().all(|(_, allocation)| {
+            allocation.node_selector.as_ref().is_none_or(|selector| selector.matches(node, labels))
         })
     }
 
-    /// What each claim without devices gets on a machine; none: one of them gets nothing.
+    /// Allocates the unallocated claims on a node. Returns `None` if any cannot be satisfied.
     ///
-    /// Errors: an expression cannot be worked out, in Kubernetes' words.
+    /// Errors: upstream's message if a CEL expression fails.
     pub fn choose(&self, node: &str) -> Result<Option<Vec<Vec<Pick>>>, String> {
         let (all, bound) =
-            self.devices.split_at(self.devices.partition_point(|own| own.node.is_none()));
-        let first = bound.partition_point(|own| own.node.as_deref() < Some(node));
-        let here = bound[first..].iter().take_while(|own| own.node.as_deref() == Some(node));
-        let mut near: Vec<Device> = all.iter().chain(here).cloned().collect();
-        let mut all = Vec::with_capacity(self.open.len());
-        for (claim, requests) in &self.open {
-            let Some(picks) = allocator::search(claim, requests, &near)? else { return Ok(None) };
+            self.devices.split_at(self.devices.partition_point(|device| device.node.is_none()));
+        let first = bound.partition_point(|device| device.node.as_deref() < Some(node));
+        let local = bound[first..].iter().take_while(|device| device.node.as_deref() == Some(node));
+        let mut reachable: Vec<Device> = all.iter().chain(local).cloned().collect();
+        let mut all = Vec::with_capacity(self.unallocated.len());
+        for (claim, requests) in &self.unallocated {
+            let Some(picks) = allocator::search(claim, requests, &reachable)? else {
+                return Ok(None);
+            };
             for pick in picks.iter().filter(|pick| !pick.is_admin) {
-                near.iter_mut().filter(|own| own.id == pick.id).for_each(|own| own.is_taken = true);
+                reachable
+                    .iter_mut()
+                    .filter(|device| device.id == pick.id)
+                    .for_each(|device| device.is_taken = true);
             }
             all.push(picks);
         }
         Ok(Some(all))
     }
 
-    /// The same wishes on a machine that `has` so much by itself: the extended resources that it lacks are a
-    /// claim, the last one, which is not made yet.
+    /// The requirements on a specific node: extended resources missing from `allocatable` are appended as a
+    /// claim that does not exist yet.
     #[must_use]
-    pub fn on(&self, pod: &Pod, has: &Resources) -> Cow<'_, Wishes> {
-        let Some(claim) = extended_resources::claim(pod, &self.extended, has) else {
+    pub fn on(&self, pod: &Pod, allocatable: &Resources) -> Cow<'_, DeviceRequirements> {
+        let Some(claim) = extended_resources::implicit_claim(pod, &self.extended, allocatable)
+        else {
             return Cow::Borrowed(self);
         };
-        let mut wishes = self.clone();
-        wishes.open.push(claim);
-        Cow::Owned(wishes)
+        let mut needs = self.clone();
+        needs.unallocated.push(claim);
+        Cow::Owned(needs)
     }
 
-    /// Whether some request has a second choice.
+    /// Whether any request has more than one alternative.
     #[must_use]
     pub fn have_alternatives(&self) -> bool {
-        self.open.iter().flat_map(|(_, requests)| requests).any(|own| own.alternatives.len() > 1)
+        self.unallocated
+            .iter()
+            .flat_map(|(_, requests)| requests)
+            .any(|request| request.alternatives.len() > 1)
     }
 
-    /// How good the choices are that the claims get on a machine: the earlier in its list, the more.
+    /// Scores a node: earlier alternatives score higher.
     ///
     /// Source: dynamicresources.go `computeScore`.
     #[must_use]
     pub fn rank(&self, node: &str) -> i64 {
         let chosen = self.choose(node).ok().flatten().unwrap_or_default();
         let mut rank = 0;
-        for ((_, requests), picks) in self.open.iter().zip(&chosen) {
-            let listed = requests.iter().flat_map(|own| own.alternatives.iter().zip(0..));
-            let met = listed.filter(|(own, _)| {
-                own.name.contains('/') && picks.iter().any(|pick| pick.request == own.name)
+        for ((_, requests), picks) in self.unallocated.iter().zip(&chosen) {
+            let listed = requests.iter().flat_map(|request| request.alternatives.iter().zip(0..));
+            let met = listed.filter(|(alternative, _)| {
+                alternative.name.contains('/')
+                    && picks.iter().any(|pick| pick.request == alternative.name)
             });
-            rank += met.map(|(_, place)| ALTERNATIVES_MAX - place).sum::<i64>();
+            rank += met.map(|(_, index)| ALTERNATIVES_MAX - index).sum::<i64>();
         }
         rank
     }
 
-    /// The claims as they must be written before the pod is bound: with their devices, and kept for it.
+    /// The claims to write before binding, allocated and reserved for the pod.
     #[must_use]
     pub fn reserved(&self, pod: &Pod, node: &str, chosen: &[Vec<Pick>]) -> Vec<Object> {
-        let keep = |claim: &Object, allocation: Option<Value>| {
+        let reserve = |claim: &Object, allocation: Option<Value>| {
             let status = claim.meta().rest.get("status");
             let mut status = status.cloned().unwrap_or_else(|| json!({}));
             if let Some(allocation) = allocation {
                 status["allocation"] = allocation;
             }
-            let kept = status["reservedFor"].as_array().cloned().unwrap_or_default();
-            status["reservedFor"] = kept.into_iter().chain([reservation(pod)]).collect();
+            let consumers = status["reservedFor"].as_array().cloned().unwrap_or_default();
+            status["reservedFor"] = consumers.into_iter().chain([reservation(pod)]).collect();
             with_status(claim, Some(status))
         };
         let is_new = |claim: &Object| !reserved_for(claim).contains(&pod.metadata.uid);
-        let settled = self.settled.iter().filter(|(claim, _)| is_new(claim));
-        let settled = settled.map(|(claim, _)| keep(claim, None));
-        let new = self.open.iter().zip(chosen).map(|((claim, _), picks)| {
-            let bound = picks.iter().any(|pick| self.is_in(&pick.id, node));
-            keep(claim, Some(allocation(picks, bound.then_some(node))))
+        let settled = self.allocated.iter().filter(|(claim, _)| is_new(claim));
+        let settled = settled.map(|(claim, _)| reserve(claim, None));
+        let new = self.unallocated.iter().zip(chosen).map(|((claim, _), picks)| {
+            let bound = picks.iter().any(|pick| self.is_local_to(&pick.id, node));
+            reserve(claim, Some(allocation(picks, bound.then_some(node))))
         });
         settled.chain(new).collect()
     }
 
-    fn is_in(&self, id: &DeviceId, node: &str) -> bool {
+    fn is_local_to(&self, id: &DeviceId, node: &str) -> bool {
         self.devices
             .iter()
-            .any(|own| own.id == *id && own.node.as_ref().is_some_and(|it| it == node))
+            .any(|device| device.id == *id && device.node.as_ref().is_some_and(|name| name == node))
     }
 }
 

@@ -11,96 +11,98 @@ use crate::kernel::OrderedMap;
 
 use super::Device;
 
-/// One request; the first of its alternatives that can be had counts.
+/// A device request. The first alternative that can be satisfied is used.
 #[derive(Clone, Debug)]
-pub(in crate::scheduler) struct Request {
+pub(in crate::scheduler) struct DeviceRequest {
     pub(super) alternatives: Vec<Alternative>,
 }
 
-/// Devices of a class that all these expressions hold for.
+/// Selects the devices of a class that match all the CEL selectors.
 #[derive(Clone, Debug)]
 pub(super) struct Alternative {
     /// `gpu`, or `gpu/large` for one of several.
     pub(super) name: Str,
     selectors: Vec<Expression>,
-    pub(super) count: Count,
+    pub(super) count: DeviceCount,
     pub(super) is_admin: bool,
     pub(super) tolerations: Vec<DeviceToleration>,
 }
 
-/// How many devices.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Count {
+pub(super) enum DeviceCount {
     Exactly(usize),
-    /// Every one that the machine has; at least one.
+    /// All matching devices on the node, and at least one.
     All,
 }
 
-impl Request {
+impl DeviceRequest {
     /// The requests of a claim; `class` finds a DeviceClass.
     ///
-    /// Errors: what keeps the claim from getting anything, in Kubernetes' words.
-    pub(super) fn all<'o>(
+    /// Errors: upstream's message if the claim cannot be allocated.
+    pub(super) fn from_claim<'o>(
         claim: &Object,
         class: impl Fn(&Str) -> Option<&'o Object>,
-    ) -> Result<Vec<Request>, String> {
+    ) -> Result<Vec<DeviceRequest>, String> {
         let requests = claim.meta().rest.at("/spec/devices/requests").and_then(Json::as_array);
         let mut all = Vec::new();
-        for own in requests.into_iter().flatten() {
-            let name = own["name"].as_str().unwrap_or_default();
-            let several = own["firstAvailable"].as_array().map(Vec::as_slice).unwrap_or_default();
+        for json in requests.into_iter().flatten() {
+            let name = json["name"].as_str().unwrap_or_default();
+            let subrequests =
+                json["firstAvailable"].as_array().map(Vec::as_slice).unwrap_or_default();
             let mut alternatives = Vec::new();
-            if !own["exactly"].is_null() {
-                alternatives.push(Alternative::read(name.into(), &own["exactly"], &class)?);
+            if !json["exactly"].is_null() {
+                alternatives.push(Alternative::from_json(name.into(), &json["exactly"], &class)?);
             }
-            for part in several {
+            for part in subrequests {
                 let name = format!("{name}/{}", part["name"].as_str().unwrap_or_default());
-                alternatives.push(Alternative::read(name.into(), part, &class)?);
+                alternatives.push(Alternative::from_json(name.into(), part, &class)?);
             }
-            all.push(Request { alternatives });
+            all.push(DeviceRequest { alternatives });
         }
         Ok(all)
     }
 }
 
 impl Alternative {
-    fn read<'o>(
+    fn from_json<'o>(
         name: Str,
-        own: &Json,
+        json: &Json,
         class: &impl Fn(&Str) -> Option<&'o Object>,
     ) -> Result<Alternative, String> {
-        let of: Str = own["deviceClassName"].as_str().unwrap_or_default().into();
-        let class = class(&of)
-            .ok_or_else(|| format!("request {name}: device class {of} does not exist"))?;
+        let class_name: Str = json["deviceClassName"].as_str().unwrap_or_default().into();
+        let class = class(&class_name)
+            .ok_or_else(|| format!("request {name}: device class {class_name} does not exist"))?;
         let of_class = class.meta().rest.at("/spec/selectors");
         let mut selectors = Vec::new();
-        for selector in [of_class, own.get("selectors")].into_iter().flatten() {
+        for selector in [of_class, json.get("selectors")].into_iter().flatten() {
             for selector in selector.as_array().into_iter().flatten() {
                 let text = selector.pointer("/cel/expression").and_then(Json::as_str);
                 let expression = Expression::read(text.unwrap_or_default())?;
-                if let Some(lacking) = expression.lacks().first() {
-                    return Err(format!("request {name}: {lacking} is not simulated in selectors"));
+                if let Some(unsupported) = expression.lacks().first() {
+                    return Err(format!(
+                        "request {name}: {unsupported} is not simulated in selectors"
+                    ));
                 }
                 selectors.push(expression);
             }
         }
-        let count = own["count"].as_u64().and_then(|count| usize::try_from(count).ok());
-        let count = if own["allocationMode"] == "All" {
-            Count::All
+        let count = json["count"].as_u64().and_then(|count| usize::try_from(count).ok());
+        let count = if json["allocationMode"] == "All" {
+            DeviceCount::All
         } else {
-            Count::Exactly(count.unwrap_or(1))
+            DeviceCount::Exactly(count.unwrap_or(1))
         };
-        let (is_admin, tolerations) = (own["adminAccess"] == true, DeviceToleration::of(own));
+        let (is_admin, tolerations) = (json["adminAccess"] == true, DeviceToleration::of(json));
         Ok(Alternative { name, selectors, count, is_admin, tolerations })
     }
 
-    /// Whether a device is meant.
+    /// Whether a device matches all selectors.
     ///
-    /// Errors: an expression cannot be worked out.
-    pub(super) fn means(&self, device: &Device) -> Result<bool, String> {
-        let seen = Seen(device_value(device));
+    /// Errors: a CEL expression fails to evaluate.
+    pub(super) fn matches(&self, device: &Device) -> Result<bool, String> {
+        let variables = DeviceVariables(device_value(device));
         for selector in &self.selectors {
-            if selector.evaluate(&seen)?.as_bool() != Some(true) {
+            if selector.evaluate(&variables)?.as_bool() != Some(true) {
                 return Ok(false);
             }
         }
@@ -108,10 +110,10 @@ impl Alternative {
     }
 }
 
-/// What expressions can name: `device`.
-struct Seen(Value);
+/// The CEL variables of a selector: only `device`.
+struct DeviceVariables(Value);
 
-impl Variables for Seen {
+impl Variables for DeviceVariables {
     fn get(&self, name: &str) -> Option<Result<Value, String>> {
         (name == "device").then(|| Ok(self.0.clone()))
     }
@@ -122,15 +124,15 @@ fn map(pairs: impl IntoIterator<Item = (String, Value)>) -> Value {
     Value::Map(Arc::new(pairs.collect()))
 }
 
-/// A device as expressions see it: attributes and capacities by their domain, which is the driver's
-/// where the name says none.
+/// A device as a CEL value. Attributes and capacities are grouped by domain, which defaults to the driver
+/// name.
 ///
 /// Source: kubernetes/dynamic-resource-allocation:cel/compile.go `DeviceMatches`.
 fn device_value(device: &Device) -> Value {
     let driver = device.id.driver.as_str();
     let by_domain = |field: &str, read: fn(&Json) -> Option<Value>| {
         let mut domains: OrderedMap<String, OrderedMap<String, Value>> = OrderedMap::new();
-        // A domain that nobody has written is an empty map.
+        // The driver's domain exists even if it is empty.
         domains.entry(driver.to_owned()).or_default();
         for (name, value) in device.entry[field].as_object().into_iter().flatten() {
             let (domain, name) = name.split_once('/').unwrap_or((driver, name));
@@ -161,7 +163,8 @@ fn capacity(value: &Json) -> Option<Value> {
 
 /// An attribute by its full name, `gpu.example.com/model`.
 pub(super) fn attribute_of(device: &Device, name: &str) -> Option<Json> {
-    let own = name.strip_prefix(device.id.driver.as_str()).and_then(|it| it.strip_prefix('/'));
+    let short =
+        name.strip_prefix(device.id.driver.as_str()).and_then(|rest| rest.strip_prefix('/'));
     let attributes = &device.entry["attributes"];
-    attributes.get(name).or_else(|| attributes.get(own?)).cloned()
+    attributes.get(name).or_else(|| attributes.get(short?)).cloned()
 }

@@ -8,8 +8,8 @@ fn object(kind: Kind, json: Value) -> Object {
     Object::from_json(kind, json).expect("an object")
 }
 
-/// Two machines: `a` has two small cards and a large one, `b` a large one.
-fn known(claims: &[Value]) -> Devices {
+/// Two nodes: `a` has two small GPUs and a large one, `b` has a large one.
+fn cache_with(claims: &[Value]) -> DeviceCache {
     let card = |name: &str, memory: &str, bus: i64| {
         json!({"name": name, "attributes": {"bus": {"int": bus}, "model": {"string": memory}},
             "capacity": {"memory": {"value": memory}}})
@@ -23,7 +23,7 @@ fn known(claims: &[Value]) -> Devices {
     };
     let expression = json!({"cel": {"expression": "device.driver == 'gpu.example.com'"}});
     let class = json!({"metadata": {"name": "gpu"}, "spec": {"selectors": [expression]}});
-    let mut devices = Devices::default();
+    let mut devices = DeviceCache::default();
     devices.objects.replace(Kind::DeviceClass, &[object(Kind::DeviceClass, class)]);
     devices.objects.replace(Kind::DeviceTaintRule, &[]);
     let small = [card("gpu-0", "16Gi", 1), card("gpu-1", "16Gi", 2), card("gpu-2", "40Gi", 2)];
@@ -42,81 +42,84 @@ fn known(claims: &[Value]) -> Devices {
 }
 
 fn pod(claims: usize) -> Pod {
-    let wishes = (1..=claims).map(
+    let needs = (1..=claims).map(
         |number| json!({"name": format!("w{number}"), "resourceClaimName": format!("c{number}")}),
     );
-    let wishes: Vec<Value> = wishes.collect();
+    let needs: Vec<Value> = needs.collect();
     let pod = json!({"metadata": {"name": "p", "namespace": "default"},
-        "spec": {"containers": [], "resourceClaims": wishes}});
+        "spec": {"containers": [], "resourceClaims": needs}});
     object(Kind::Pod, pod).as_kind::<Pod>().expect("a pod").as_ref().clone()
 }
 
-/// What the claims of a pod get on a machine: `gpu=gpu-0 gpu=gpu-1`.
-fn given(claims: &[Value], node: &str) -> String {
-    let wishes = known(claims).wishes(&pod(claims.len()));
-    let wishes = match wishes {
-        Ok(wishes) => wishes.expect("the pod has claims"),
-        Err(why) => return why,
+/// The allocation on a node, formatted as `gpu=gpu-0 gpu=gpu-1`.
+fn allocate(claims: &[Value], node: &str) -> String {
+    let needs = cache_with(claims).wishes(&pod(claims.len()));
+    let needs = match needs {
+        Ok(needs) => needs.expect("the pod has claims"),
+        Err(error) => return error,
     };
-    match wishes.choose(node) {
+    match needs.choose(node) {
         Ok(None) => "nothing".to_owned(),
         Ok(Some(all)) => {
             let all = all.iter().flatten();
-            all.map(|own| format!("{}={}", own.request, own.id.device))
+            all.map(|pick| format!("{}={}", pick.request, pick.id.device))
                 .collect::<Vec<_>>()
                 .join(" ")
         }
-        Err(why) => why,
+        Err(error) => error,
     }
 }
 
 #[test]
-fn a_claim_gets_the_first_devices_that_fit_all_its_wishes() {
+fn claim_gets_the_first_devices_that_satisfy_its_requests() {
     let exactly = |fields: Value| {
-        let mut own = json!({"deviceClassName": "gpu"});
-        own.as_object_mut().expect("fields").extend(fields.as_object().expect("fields").clone());
-        json!({"requests": [{"name": "gpu", "exactly": own}]})
+        let mut request = json!({"deviceClassName": "gpu"});
+        request
+            .as_object_mut()
+            .expect("fields")
+            .extend(fields.as_object().expect("fields").clone());
+        json!({"requests": [{"name": "gpu", "exactly": request}]})
     };
     let large = "device.capacity['gpu.example.com'].memory.compareTo(quantity('40Gi')) >= 0";
     let large = json!([{"cel": {"expression": large}}]);
     let two = exactly(json!({"count": 2}));
-    assert_eq!(given(std::slice::from_ref(&two), "a"), "gpu=gpu-0 gpu=gpu-1");
-    assert_eq!(given(std::slice::from_ref(&two), "b"), "nothing");
-    assert_eq!(given(&[exactly(json!({"selectors": large}))], "a"), "gpu=gpu-2");
+    assert_eq!(allocate(std::slice::from_ref(&two), "a"), "gpu=gpu-0 gpu=gpu-1");
+    assert_eq!(allocate(std::slice::from_ref(&two), "b"), "nothing");
+    assert_eq!(allocate(&[exactly(json!({"selectors": large}))], "a"), "gpu=gpu-2");
     assert_eq!(
-        given(&[exactly(json!({"allocationMode": "All"}))], "a"),
+        allocate(&[exactly(json!({"allocationMode": "All"}))], "a"),
         "gpu=gpu-0 gpu=gpu-1 gpu=gpu-2"
     );
-    // The second claim of the pod gets what the first has left.
-    assert_eq!(given(&[two.clone(), exactly(json!({}))], "a"), "gpu=gpu-0 gpu=gpu-1 gpu=gpu-2");
-    assert_eq!(given(&[two.clone(), two.clone()], "a"), "nothing");
+    // The second claim gets the remaining device.
+    assert_eq!(allocate(&[two.clone(), exactly(json!({}))], "a"), "gpu=gpu-0 gpu=gpu-1 gpu=gpu-2");
+    assert_eq!(allocate(&[two.clone(), two.clone()], "a"), "nothing");
 
     let mut same = two;
     same["constraints"] = json!([{"matchAttribute": "gpu.example.com/bus"}]);
-    assert_eq!(given(&[same], "a"), "gpu=gpu-1 gpu=gpu-2");
+    assert_eq!(allocate(&[same], "a"), "gpu=gpu-1 gpu=gpu-2");
 
     let large = json!({"name": "large", "deviceClassName": "gpu", "selectors": large, "count": 2});
     let small = json!({"name": "small", "deviceClassName": "gpu"});
     let either = json!({"requests": [{"name": "gpu", "firstAvailable": [large, small]}]});
-    assert_eq!(given(&[either], "a"), "gpu/small=gpu-0");
+    assert_eq!(allocate(&[either], "a"), "gpu/small=gpu-0");
 
     let absent = json!({"requests": [{"name": "gpu", "exactly": {"deviceClassName": "tpu"}}]});
-    assert_eq!(given(&[absent], "a"), "request gpu: device class tpu does not exist");
+    assert_eq!(allocate(&[absent], "a"), "request gpu: device class tpu does not exist");
     let wrong = json!([{"cel": {"expression": "device.attributes['gpu.example.com'].speed > 1"}}]);
     assert_eq!(
-        given(&[exactly(json!({"selectors": wrong}))], "a"),
+        allocate(&[exactly(json!({"selectors": wrong}))], "a"),
         "claim default/c1: CEL runtime error: no such key: speed"
     );
 }
 
 #[test]
-fn what_a_claim_has_nobody_else_gets_and_only_its_machine_reaches_it() {
-    let one = json!({"requests": [{"name": "gpu", "exactly": {"deviceClassName": "gpu"}}]});
-    let mut devices = known(&[one.clone(), one]);
+fn allocated_device_is_exclusive_and_local_to_its_node() {
+    let single = json!({"requests": [{"name": "gpu", "exactly": {"deviceClassName": "gpu"}}]});
+    let mut devices = cache_with(&[single.clone(), single]);
     let first = pod(1);
-    let wishes = devices.wishes(&first).expect("it can be had").expect("a claim");
-    let chosen = wishes.choose("b").expect("no error").expect("a device");
-    for claim in wishes.reserved(&first, "b", &chosen) {
+    let needs = devices.wishes(&first).expect("it can be had").expect("a claim");
+    let chosen = needs.choose("b").expect("no error").expect("a device");
+    for claim in needs.reserved(&first, "b", &chosen) {
         devices.objects.set(Kind::ResourceClaim, claim.key(), Some(claim));
     }
     let again = devices.wishes(&first).expect("it is there").expect("a claim");
@@ -126,26 +129,26 @@ fn what_a_claim_has_nobody_else_gets_and_only_its_machine_reaches_it() {
 }
 
 #[test]
-fn a_tainted_device_goes_only_to_a_request_that_bears_its_taint() {
+fn tainted_device_requires_a_toleration() {
     let first = |selector: Value, effect: &str, request: Value| {
-        let mut devices = known(&[json!({"requests": [{"name": "gpu", "exactly": request}]})]);
+        let mut devices = cache_with(&[json!({"requests": [{"name": "gpu", "exactly": request}]})]);
         let spec = json!({"deviceSelector": selector, "taint": {"key": "hot", "effect": effect}});
         let rule = object(Kind::DeviceTaintRule, json!({"metadata": {"name": "r"}, "spec": spec}));
         devices.objects.replace(Kind::DeviceTaintRule, &[rule]);
-        let wishes = devices.wishes(&pod(1)).expect("it can be had").expect("a claim");
-        let chosen = wishes.choose("a").expect("no error");
+        let needs = devices.wishes(&pod(1)).expect("it can be had").expect("a claim");
+        let chosen = needs.choose("a").expect("no error");
         chosen.map_or_else(|| "nothing".into(), |all| all[0][0].id.device.clone())
     };
     let plain = || json!({"deviceClassName": "gpu"});
-    let bearing = |key: &str| json!({"deviceClassName": "gpu", "tolerations": [{"key": key, "operator": "Exists"}]});
-    let one = || json!({"pool": "a", "device": "gpu-0"});
-    assert_eq!(first(one(), "NoSchedule", plain()), "gpu-1");
-    assert_eq!(first(one(), "NoExecute", bearing("cold")), "gpu-1");
-    assert_eq!(first(one(), "NoExecute", bearing("hot")), "gpu-0");
-    assert_eq!(first(one(), "None", plain()), "gpu-0");
+    let tolerating = |key: &str| json!({"deviceClassName": "gpu", "tolerations": [{"key": key, "operator": "Exists"}]});
+    let single = || json!({"pool": "a", "device": "gpu-0"});
+    assert_eq!(first(single(), "NoSchedule", plain()), "gpu-1");
+    assert_eq!(first(single(), "NoExecute", tolerating("cold")), "gpu-1");
+    assert_eq!(first(single(), "NoExecute", tolerating("hot")), "gpu-0");
+    assert_eq!(first(single(), "None", plain()), "gpu-0");
     assert_eq!(first(json!({"pool": "b"}), "NoSchedule", plain()), "gpu-0");
     assert_eq!(first(json!({}), "NoSchedule", plain()), "nothing");
     assert_eq!(first(Value::Null, "NoSchedule", plain()), "gpu-0");
     let all = json!({"deviceClassName": "gpu", "allocationMode": "All"});
-    assert_eq!(first(one(), "NoSchedule", all), "nothing");
+    assert_eq!(first(single(), "NoSchedule", all), "nothing");
 }

@@ -1,67 +1,66 @@
 //! `DynamicResources`: keeps a pod pending until its ResourceClaims exist and can be allocated,
 //! filters nodes by their devices, and prefers those that have its first choice.
 //!
-//! Simplified: upstream does not even try a pod whose claims are not made yet (`PreEnqueue`); here an
-//! Event says so.
+//! Simplified: upstream does not enqueue a pod whose claims do not exist yet (`PreEnqueue`); here it fails
+//! with an Event.
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go.
 
 use crate::api::resource_claims::pod_claims;
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::devices::{Wishes, asks_for_extended};
-use crate::scheduler::fit_error::{Reason, Rejection};
+use crate::scheduler::devices::{DeviceRequirements, requests_extended_resources};
+use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{
     FilterPlugin, PluginId, PreFiltered, ScorePlugin, default_normalize,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 
 /// The devices that a claim has cannot be reached from this machine.
-const FAR_AWAY: &str = "resourceclaim not available on the node";
+const UNREACHABLE: &str = "resourceclaim not available on the node";
 
 /// The machine has no such devices, or not enough of them free.
 const NO_DEVICE: &str = "cannot allocate all claims";
 
-/// The plugin.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct DynamicResources;
 
-fn refused(reason: Reason) -> Rejection {
-    Rejection::unresolvable(PluginId::DynamicResources, reason)
+fn rejection(reason: FilterReason) -> FilterRejection {
+    FilterRejection::unresolvable(PluginId::DynamicResources, reason)
 }
 
 impl FilterPlugin for DynamicResources {
-    type State = Wishes;
+    type State = DeviceRequirements;
 
     fn pre_filter(&self, info: &PodInfo, snapshot: &mut Snapshot) -> PreFiltered<Self::State> {
         match snapshot.devices.wishes(&info.pod) {
             Ok(None) => PreFiltered::Skip,
-            Ok(Some(wishes)) => PreFiltered::Ready(wishes),
-            Err(why) => PreFiltered::Rejected(refused(Reason::Text(why.into()))),
+            Ok(Some(needs)) => PreFiltered::Ready(needs),
+            Err(error) => PreFiltered::Rejected(rejection(FilterReason::Text(error.into()))),
         }
     }
 
     fn filter(
         &self,
-        wishes: &Self::State,
+        needs: &Self::State,
         pod: &PodInfo,
         info: &NodeInfo,
-    ) -> Result<(), Rejection> {
-        let Some(node) = &info.node else { return Err(refused(Reason::Plain(NO_DEVICE))) };
+    ) -> Result<(), FilterRejection> {
+        let Some(node) = &info.node else { return Err(rejection(FilterReason::Plain(NO_DEVICE))) };
         let meta = &node.metadata;
-        if !wishes.are_near(&meta.name, &meta.labels) {
-            return Err(refused(Reason::Plain(FAR_AWAY)));
+        if !needs.are_near(&meta.name, &meta.labels) {
+            return Err(rejection(FilterReason::Plain(UNREACHABLE)));
         }
-        match wishes.on(&pod.pod, &info.allocatable).choose(&meta.name) {
+        match needs.on(&pod.pod, &info.allocatable).choose(&meta.name) {
             Ok(Some(_)) => Ok(()),
-            Ok(None) => Err(refused(Reason::Plain(NO_DEVICE))),
-            Err(why) => Err(refused(Reason::Text(why.into()))),
+            Ok(None) => Err(rejection(FilterReason::Plain(NO_DEVICE))),
+            Err(error) => Err(rejection(FilterReason::Text(error.into()))),
         }
     }
 
     fn hint(&self, info: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
             ClusterEvent::Devices | ClusterEvent::Node { .. } => {
-                !pod_claims(&info.pod).is_empty() || asks_for_extended(&info.pod)
+                !pod_claims(&info.pod).is_empty() || requests_extended_resources(&info.pod)
             }
             ClusterEvent::Storage(_)
             | ClusterEvent::NodeDeleted(_)
@@ -74,18 +73,28 @@ impl FilterPlugin for DynamicResources {
 }
 
 impl ScorePlugin for DynamicResources {
-    type State = Wishes;
+    type State = DeviceRequirements;
 
-    fn pre_score(&self, info: &PodInfo, _: &[NodeId], snapshot: &mut Snapshot) -> Option<Wishes> {
+    fn pre_score(
+        &self,
+        info: &PodInfo,
+        _: &[NodeId],
+        snapshot: &mut Snapshot,
+    ) -> Option<DeviceRequirements> {
         info.pod.spec.rest.get("resourceClaims")?;
-        snapshot.devices.wishes(&info.pod).ok().flatten().filter(Wishes::have_alternatives)
+        snapshot
+            .devices
+            .wishes(&info.pod)
+            .ok()
+            .flatten()
+            .filter(DeviceRequirements::have_alternatives)
     }
 
-    fn score(&self, wishes: &Wishes, node: &NodeInfo, _: &Snapshot) -> i64 {
-        wishes.rank(&node.name)
+    fn score(&self, needs: &DeviceRequirements, node: &NodeInfo, _: &Snapshot) -> i64 {
+        needs.rank(&node.name)
     }
 
-    fn normalize(&self, _: &Wishes, scores: &mut [i64]) {
+    fn normalize(&self, _: &DeviceRequirements, scores: &mut [i64]) {
         default_normalize(scores, false);
     }
 }

@@ -8,34 +8,36 @@ use crate::scheduler::framework::{MAX_NODE_SCORE, ScorePlugin};
 use crate::scheduler::image_index::ImageState;
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 
-use super::{float, whole};
+use super::{to_f64, truncate_to_i64};
 
-/// Images smaller than this together do not matter \[bytes\].
+#[doc(hidden)]
+pub use crate::aliases::scheduler_plugins_image_locality::*;
+
+/// Total image sizes below this score 0 \[bytes\].
 const MIN_THRESHOLD: i64 = 23 * 1024 * 1024;
-/// A container's images matter up to this size \[bytes\].
+/// The image size per container that gets the maximum score \[bytes\].
 const MAX_CONTAINER_THRESHOLD: i64 = 1000 * 1024 * 1024;
 
-/// The plugin.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ImageLocality;
 
 /// The pod's images that are on some node.
 #[derive(Clone, Debug)]
-pub struct State {
-    /// Each with its size times the part of the nodes that have it, so that pods do not crowd on
-    /// the few nodes that have an image.
+pub struct ImageLocalityState {
+    /// Each image's size is scaled by the fraction of nodes that have it, so that pods do not crowd onto a
+    /// few nodes.
     images: Vec<(ImageState, i64)>,
     containers: i64,
 }
 
-/// The name with a tag.
-fn normalized(image: &Str) -> Str {
+/// Appends `:latest` to an untagged image.
+fn normalized_image_name(image: &Str) -> Str {
     let tagged = image.rfind(':') > image.rfind('/') && image.contains(':');
     if tagged { image.clone() } else { format!("{image}:latest").into() }
 }
 
 impl ScorePlugin for ImageLocality {
-    type State = State;
+    type State = ImageLocalityState;
 
     fn pre_score(
         &self,
@@ -46,15 +48,15 @@ impl ScorePlugin for ImageLocality {
         let spec = &pod.pod.spec;
         let containers = spec.init_containers.iter().chain(spec.containers.iter());
         let nodes = i64::try_from(snapshot.listed().len()).unwrap_or(i64::MAX);
-        let known = containers.filter_map(|container| {
-            let state = snapshot.images().get(&normalized(&container.image))?;
-            let part = float(i64::from(state.nodes)) / float(nodes);
-            Some((state.clone(), whole(float(state.size) * part)))
+        let present = containers.filter_map(|container| {
+            let state = snapshot.images().get(&normalized_image_name(&container.image))?;
+            let part = to_f64(i64::from(state.nodes)) / to_f64(nodes);
+            Some((state.clone(), truncate_to_i64(to_f64(state.size) * part)))
         });
-        let images: Vec<_> = known.collect();
+        let images: Vec<_> = present.collect();
         let count = spec.init_containers.len() + spec.containers.len();
         let containers = i64::try_from(count).unwrap_or(i64::MAX);
-        (!images.is_empty()).then_some(State { images, containers })
+        (!images.is_empty()).then_some(ImageLocalityState { images, containers })
     }
 
     fn score(&self, state: &Self::State, node: &NodeInfo, _: &Snapshot) -> i64 {
@@ -77,13 +79,13 @@ impl ScorePlugin for ImageLocality {
     }
 }
 
-impl State {
+impl ImageLocalityState {
     fn score(&self, node: NodeId) -> i64 {
-        let here = self.images.iter().filter(|(image, _)| image.is_on(node));
-        let sum: i64 = here.map(|(_, scaled)| scaled).sum();
-        let most = MAX_CONTAINER_THRESHOLD * self.containers;
-        let sum = sum.clamp(MIN_THRESHOLD, most);
-        MAX_NODE_SCORE * (sum - MIN_THRESHOLD) / (most - MIN_THRESHOLD)
+        let local = self.images.iter().filter(|(image, _)| image.is_on(node));
+        let sum: i64 = local.map(|(_, scaled)| scaled).sum();
+        let max = MAX_CONTAINER_THRESHOLD * self.containers;
+        let sum = sum.clamp(MIN_THRESHOLD, max);
+        MAX_NODE_SCORE * (sum - MIN_THRESHOLD) / (max - MIN_THRESHOLD)
     }
 }
 
@@ -92,13 +94,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_image_without_a_tag_means_the_latest() {
-        for (name, wanted) in [
+    fn untagged_image_defaults_to_latest() {
+        for (name, expected) in [
             ("nginx", "nginx:latest"),
             ("nginx:1.27", "nginx:1.27"),
             ("registry:5000/nginx", "registry:5000/nginx:latest"),
         ] {
-            assert_eq!(normalized(&name.into()), wanted);
+            assert_eq!(normalized_image_name(&name.into()), expected);
         }
     }
 }

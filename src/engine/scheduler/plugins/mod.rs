@@ -23,14 +23,14 @@ pub mod volume_zone;
 #[doc(hidden)]
 pub use crate::aliases::scheduler_plugins::*;
 
-/// The whole part of a float that is small, as Go's `int64(x)` takes it.
+/// Truncates like Go's `int64(x)`.
 #[expect(clippy::cast_possible_truncation, reason = "cutting the fraction off is the purpose")]
-pub(crate) fn whole(value: f64) -> i64 {
+pub(crate) fn truncate_to_i64(value: f64) -> i64 {
     value as i64
 }
 
 /// An amount as a float, for ratios; amounts beyond 2^53 lose digits there, as upstream's do.
 #[expect(clippy::cast_precision_loss, reason = "a ratio needs no more digits")]
-pub(crate) fn float(amount: i64) -> f64 {
+pub(crate) fn to_f64(amount: i64) -> f64 {
     amount as f64
 }

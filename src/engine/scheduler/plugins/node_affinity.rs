@@ -9,7 +9,7 @@ use crate::api::pod::{NodeAffinity as Affinity, PreferredSchedulingTerm};
 use crate::api::{Node, Pod};
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::fit_error::{Reason, Rejection};
+use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{
     FilterPlugin, PluginId, PreFiltered, ScorePlugin, default_normalize,
 };
@@ -22,7 +22,6 @@ pub const NO_MATCH_ENFORCED: &str = "node(s) didn't match scheduler-enforced nod
 /// The terms name different nodes at once.
 pub const CONFLICT: &str = "pod affinity terms conflict";
 
-/// The plugin.
 #[derive(Clone, Debug, Default)]
 pub struct NodeAffinity {
     /// Rules for every pod on top of its own (`addedAffinity`). Default: none.
@@ -37,15 +36,15 @@ impl NodeAffinity {
         required.is_none_or(|rule| rule.matches(&node.metadata.name, &node.metadata.labels))
     }
 
-    /// Whether the change of a node (`old` missing: it is new) may make a refused pod fit.
+    /// Whether a node update (or addition, if `old` is `None`) may make a rejected pod fit.
     #[must_use]
     pub fn node_change_helps(&self, pod: &Pod, old: Option<&Node>, new: &Node) -> bool {
         let required = RequiredNodeAffinity::of(&pod.spec);
-        let suits = |node: &Node| {
+        let matches = |node: &Node| {
             self.enforced_matches(node)
                 && required.matches(&node.metadata.name, &node.metadata.labels)
         };
-        suits(new) && old.is_none_or(|old| !suits(old))
+        matches(new) && old.is_none_or(|old| !matches(old))
     }
 }
 
@@ -59,11 +58,14 @@ impl FilterPlugin for NodeAffinity {
         }
         let Some(names) = required.named_nodes() else { return PreFiltered::Ready(required) };
         if names.is_empty() {
-            let reason = Reason::Plain(CONFLICT);
-            return PreFiltered::Rejected(Rejection::unresolvable(PluginId::NodeAffinity, reason));
+            let reason = FilterReason::Plain(CONFLICT);
+            return PreFiltered::Rejected(FilterRejection::unresolvable(
+                PluginId::NodeAffinity,
+                reason,
+            ));
         }
-        let known = names.iter().filter_map(|name| snapshot.find(name)).map(|node| node.id);
-        PreFiltered::Only(required, known.collect())
+        let ids = names.iter().filter_map(|name| snapshot.find(name)).map(|node| node.id);
+        PreFiltered::Only(required, ids.collect())
     }
 
     fn filter(
@@ -71,17 +73,17 @@ impl FilterPlugin for NodeAffinity {
         required: &Self::State,
         _: &PodInfo,
         node: &NodeInfo,
-    ) -> Result<(), Rejection> {
-        let refused = |text| {
-            let reason = Reason::Plain(text);
-            Err(Rejection::unresolvable(PluginId::NodeAffinity, reason))
+    ) -> Result<(), FilterRejection> {
+        let reject = |text| {
+            let reason = FilterReason::Plain(text);
+            Err(FilterRejection::unresolvable(PluginId::NodeAffinity, reason))
         };
-        let Some(object) = &node.node else { return refused(NO_MATCH) };
+        let Some(object) = &node.node else { return reject(NO_MATCH) };
         if self.added.is_some() && !self.enforced_matches(object) {
-            return refused(NO_MATCH_ENFORCED);
+            return reject(NO_MATCH_ENFORCED);
         }
         if !required.matches(&node.name, &object.metadata.labels) {
-            return refused(NO_MATCH);
+            return reject(NO_MATCH);
         }
         Ok(())
     }
@@ -97,9 +99,9 @@ impl ScorePlugin for NodeAffinity {
     type State = Vec<PreferredSchedulingTerm>;
 
     fn pre_score(&self, pod: &PodInfo, _: &[NodeId], _: &mut Snapshot) -> Option<Self::State> {
-        let own =
+        let affinity =
             pod.pod.spec.affinity.as_ref().and_then(|affinity| affinity.node_affinity.as_ref());
-        let all = own.into_iter().chain(self.added.as_deref());
+        let all = affinity.into_iter().chain(self.added.as_deref());
         let terms: Vec<_> = all
             .flat_map(|rule| &rule.preferred_during_scheduling_ignored_during_execution)
             .filter(|term| term.counts())

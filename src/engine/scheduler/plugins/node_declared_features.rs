@@ -7,14 +7,12 @@ use crate::api::Str;
 use crate::api::declared_features::required_features;
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::fit_error::{Reason, Rejection};
+use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
 
-/// The refusal.
 const UNDECLARED: &str = "node(s) didn't match Pod's required features";
 
-/// The plugin.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct NodeDeclaredFeatures;
 
@@ -31,12 +29,20 @@ impl FilterPlugin for NodeDeclaredFeatures {
         }
     }
 
-    fn filter(&self, needed: &Self::State, _: &PodInfo, info: &NodeInfo) -> Result<(), Rejection> {
+    fn filter(
+        &self,
+        needed: &Self::State,
+        _: &PodInfo,
+        info: &NodeInfo,
+    ) -> Result<(), FilterRejection> {
         let declared = info.node.as_ref().map_or(&[][..], |node| &node.status.declared_features);
-        if needed.iter().all(|own| declared.contains(own)) {
+        if needed.iter().all(|feature| declared.contains(feature)) {
             return Ok(());
         }
-        Err(Rejection::unresolvable(PluginId::NodeDeclaredFeatures, Reason::Plain(UNDECLARED)))
+        Err(FilterRejection::unresolvable(
+            PluginId::NodeDeclaredFeatures,
+            FilterReason::Plain(UNDECLARED),
+        ))
     }
 
     fn hint(&self, _: &PodInfo, event: &ClusterEvent) -> bool {

@@ -4,14 +4,12 @@
 
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::fit_error::{Reason, Rejection};
+use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
 
-/// The refusal.
 pub const OTHER_NODE: &str = "node(s) didn't match the requested node name";
 
-/// The plugin.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct NodeName;
 
@@ -22,11 +20,11 @@ impl FilterPlugin for NodeName {
         if pod.pod.spec.node_name.is_empty() { PreFiltered::Skip } else { PreFiltered::Ready(()) }
     }
 
-    fn filter(&self, (): &(), pod: &PodInfo, node: &NodeInfo) -> Result<(), Rejection> {
+    fn filter(&self, (): &(), pod: &PodInfo, node: &NodeInfo) -> Result<(), FilterRejection> {
         if pod.pod.spec.node_name == node.name {
             return Ok(());
         }
-        Err(Rejection::unresolvable(PluginId::NodeName, Reason::Plain(OTHER_NODE)))
+        Err(FilterRejection::unresolvable(PluginId::NodeName, FilterReason::Plain(OTHER_NODE)))
     }
 
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool {

@@ -4,14 +4,12 @@
 
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::fit_error::{Reason, Rejection};
+use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
 
-/// The refusal.
 pub const NO_FREE_PORTS: &str = "node(s) didn't have free ports for the requested pod ports";
 
-/// The plugin.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct NodePorts;
 
@@ -22,18 +20,18 @@ impl FilterPlugin for NodePorts {
         if pod.ports.is_empty() { PreFiltered::Skip } else { PreFiltered::Ready(()) }
     }
 
-    fn filter(&self, (): &(), pod: &PodInfo, node: &NodeInfo) -> Result<(), Rejection> {
+    fn filter(&self, (): &(), pod: &PodInfo, node: &NodeInfo) -> Result<(), FilterRejection> {
         if node.has_free(&pod.ports) {
             return Ok(());
         }
-        Err(Rejection::unschedulable(PluginId::NodePorts, Reason::Plain(NO_FREE_PORTS)))
+        Err(FilterRejection::unschedulable(PluginId::NodePorts, FilterReason::Plain(NO_FREE_PORTS)))
     }
 
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
             ClusterEvent::Node { old, .. } => old.is_none(),
-            ClusterEvent::PodDeleted(gone) => {
-                gone.ports.iter().any(|freed| pod.ports.iter().any(|port| port.conflicts(freed)))
+            ClusterEvent::PodDeleted(deleted) => {
+                deleted.ports.iter().any(|freed| pod.ports.iter().any(|port| port.conflicts(freed)))
             }
             ClusterEvent::NodeDeleted(_)
             | ClusterEvent::PodAdded(_)

@@ -7,14 +7,13 @@ use crate::scheduler::framework::{MAX_NODE_SCORE, ScorePlugin};
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 
 use super::resource_scoring_inputs::{
-    Asked, ConfigError, WeightedResource, asked, default_resources,
+    ConfigError, ScoredRequest, WeightedResource, default_resources, scored_requests,
 };
-use super::{float, whole};
+use super::{to_f64, truncate_to_i64};
 
-/// The plugin.
 #[derive(Clone, Debug)]
 pub struct NodeResourcesBalancedAllocation {
-    /// What must be in balance; every weight is 1.
+    /// The resources to balance. Every weight must be 1.
     pub resources: Vec<WeightedResource>,
 }
 
@@ -25,7 +24,7 @@ impl Default for NodeResourcesBalancedAllocation {
 }
 
 impl NodeResourcesBalancedAllocation {
-    /// What is wrong with the configuration.
+    /// Validates the configuration.
     #[must_use]
     pub fn config_errors(&self) -> Vec<ConfigError> {
         let resources = self.resources.iter().enumerate();
@@ -35,15 +34,15 @@ impl NodeResourcesBalancedAllocation {
             .collect()
     }
 
-    /// What the pod asks for; here a missing request is nothing at all.
+    /// The pod's requests, without non-zero defaults.
     #[must_use]
-    pub fn state_of(&self, pod: &PodInfo) -> Vec<Asked> {
-        asked(&self.resources, pod, false)
+    pub fn state_of(&self, pod: &PodInfo) -> Vec<ScoredRequest> {
+        scored_requests(&self.resources, pod, false)
     }
 }
 
 impl ScorePlugin for NodeResourcesBalancedAllocation {
-    type State = Vec<Asked>;
+    type State = Vec<ScoredRequest>;
 
     const OF_ONE_NODE: bool = true;
 
@@ -52,19 +51,19 @@ impl ScorePlugin for NodeResourcesBalancedAllocation {
     /// Source: resource_allocation.go, `isBestEffortPod`.
     fn pre_score(&self, pod: &PodInfo, _: &[NodeId], _: &mut Snapshot) -> Option<Self::State> {
         let state = self.state_of(pod);
-        state.iter().any(Asked::is_some).then_some(state)
+        state.iter().any(ScoredRequest::is_some).then_some(state)
     }
 
     /// One minus the standard deviation of the used fractions, times 100.
     #[inline]
     fn score(&self, state: &Self::State, node: &NodeInfo, _: &Snapshot) -> i64 {
-        let fraction = |asked: &Asked| {
-            let (has, taken) = asked.on(node, false)?;
-            Some((float(taken) / float(has)).min(1.0))
+        let fraction = |request: &ScoredRequest| {
+            let (capacity, used) = request.on(node, false)?;
+            Some((to_f64(used) / to_f64(capacity)).min(1.0))
         };
         let deviation = match state.as_slice() {
-            [one, two] => match (fraction(one), fraction(two)) {
-                (Some(one), Some(two)) => ((one - two) / 2.0).abs(),
+            [first, second] => match (fraction(first), fraction(second)) {
+                (Some(first), Some(second)) => ((first - second) / 2.0).abs(),
                 (Some(_) | None, None) | (None, Some(_)) => 0.0,
             },
             many => {
@@ -72,7 +71,7 @@ impl ScorePlugin for NodeResourcesBalancedAllocation {
                 standard_deviation(&fractions)
             }
         };
-        whole((1.0 - deviation) * float(MAX_NODE_SCORE))
+        truncate_to_i64((1.0 - deviation) * to_f64(MAX_NODE_SCORE))
     }
 }
 
@@ -80,9 +79,9 @@ impl ScorePlugin for NodeResourcesBalancedAllocation {
 fn standard_deviation(values: &[f64]) -> f64 {
     match values {
         [] | [_] => 0.0,
-        [one, two] => ((one - two) / 2.0).abs(),
+        [first, second] => ((first - second) / 2.0).abs(),
         many => {
-            let count = float(i64::try_from(many.len()).unwrap_or(i64::MAX));
+            let count = to_f64(i64::try_from(many.len()).unwrap_or(i64::MAX));
             let mean = many.iter().sum::<f64>() / count;
             let squares = many.iter().map(|value| (value - mean) * (value - mean)).sum::<f64>();
             (squares / count).sqrt()

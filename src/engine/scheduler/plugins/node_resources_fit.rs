@@ -7,8 +7,8 @@
 use crate::api::{Node, Str};
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::devices::asks_for_extended;
-use crate::scheduler::fit_error::{Reason, Rejection, Shortage};
+use crate::scheduler::devices::requests_extended_resources;
+use crate::scheduler::fit_error::{FilterReason, FilterRejection, InsufficientResources};
 use crate::scheduler::framework::{
     FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin,
 };
@@ -16,19 +16,20 @@ use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::scheduler::resource_amounts::{Resources, is_extended};
 
 use super::resource_scoring_inputs::{
-    Asked, ConfigError, WeightedResource, asked, default_resources,
+    ConfigError, ScoredRequest, WeightedResource, default_resources, scored_requests,
 };
 
-/// The plugin.
+#[doc(hidden)]
+pub use crate::aliases::scheduler_plugins_node_resources_fit::*;
+
 #[derive(Clone, Debug)]
 pub struct NodeResourcesFit {
     /// Extended resources that are not checked.
     pub ignored_resources: Vec<Str>,
     /// Domains of extended resources that are not checked (`example.com`).
     pub ignored_resource_groups: Vec<Str>,
-    /// How full a node should be.
-    pub strategy: Strategy,
-    /// What the strategy looks at.
+    pub strategy: ScoringStrategy,
+    /// The resources that are scored.
     pub resources: Vec<WeightedResource>,
 }
 
@@ -37,21 +38,21 @@ impl Default for NodeResourcesFit {
         NodeResourcesFit {
             ignored_resources: Vec::new(),
             ignored_resource_groups: Vec::new(),
-            strategy: Strategy::LeastAllocated,
+            strategy: ScoringStrategy::LeastAllocated,
             resources: default_resources(),
         }
     }
 }
 
-/// How full a node should be.
+/// How a node's resource allocation is scored.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub enum Strategy {
+pub enum ScoringStrategy {
     /// The emptier the better: spreads load.
     #[default]
     LeastAllocated,
     /// The fuller the better: packs nodes.
     MostAllocated,
-    /// As a curve says: points `(utilisation 0..=100, score 0..=10)`.
+    /// A piecewise linear function of `(utilization 0..=100, score 0..=10)` points.
     RequestedToCapacityRatio(Vec<(i64, i64)>),
 }
 
@@ -62,18 +63,14 @@ const MAX_CUSTOM_PRIORITY_SCORE: i64 = 10;
 /// One resource that is short on a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InsufficientResource {
-    /// Which.
     pub name: Str,
-    /// What the pod asks for.
     pub requested: i64,
-    /// What is taken.
     pub used: i64,
-    /// What there is.
     pub capacity: i64,
 }
 
 impl NodeResourcesFit {
-    /// What is wrong with the configuration.
+    /// Validates the configuration.
     #[must_use]
     pub fn config_errors(&self) -> Vec<ConfigError> {
         let weights = self.resources.iter().enumerate();
@@ -81,7 +78,7 @@ impl NodeResourcesFit {
             .filter(|(_, resource)| !(1..=100).contains(&resource.weight))
             .map(|(i, _)| ConfigError::invalid(format!("scoringStrategy.resources[{i}].weight")))
             .collect();
-        if let Strategy::RequestedToCapacityRatio(shape) = &self.strategy {
+        if let ScoringStrategy::RequestedToCapacityRatio(shape) = &self.strategy {
             errors.extend(shape_errors(shape));
         }
         errors
@@ -90,51 +87,54 @@ impl NodeResourcesFit {
     /// Every resource that is short, in the order in which they are checked.
     #[must_use]
     pub fn insufficient(&self, pod: &PodInfo, node: &NodeInfo) -> Vec<InsufficientResource> {
-        let short = self.shortage(pod, node);
-        let (asked, has, taken) = (&pod.requests.requested, &node.allocatable, &node.requested);
+        let short = self.insufficient_resources(pod, node);
+        let (request, available, taken) =
+            (&pod.requests.requested, &node.allocatable, &node.requested);
         let mut list = Vec::new();
-        let mut add = |is: bool, name: &str, requested, used, capacity| {
-            if is {
+        let mut add = |is_short: bool, name: &str, requested, used, capacity| {
+            if is_short {
                 list.push(InsufficientResource { name: name.into(), requested, used, capacity });
             }
         };
         add(short.pods, "pods", 1, node.pod_count(), node.allowed_pods);
-        for (is, name) in [
+        for (is_short, name) in [
             (short.cpu, "cpu"),
             (short.memory, "memory"),
             (short.ephemeral_storage, "ephemeral-storage"),
         ] {
-            add(is, name, asked.amount(name), taken.amount(name), has.amount(name));
+            add(is_short, name, request.amount(name), taken.amount(name), available.amount(name));
         }
         for name in short.scalar.iter().flat_map(|names| names.iter()) {
-            add(true, name, asked.amount(name), taken.amount(name), has.amount(name));
+            add(true, name, request.amount(name), taken.amount(name), available.amount(name));
         }
         list
     }
 
     #[inline]
-    fn shortage(&self, pod: &PodInfo, node: &NodeInfo) -> Shortage {
-        let (asked, has, taken) = (&pod.requests.requested, &node.allocatable, &node.requested);
-        let short = |asked: i64, has: i64, taken: i64| asked > 0 && asked > has - taken;
-        Shortage {
+    fn insufficient_resources(&self, pod: &PodInfo, node: &NodeInfo) -> InsufficientResources {
+        let (request, available, taken) =
+            (&pod.requests.requested, &node.allocatable, &node.requested);
+        let short =
+            |request: i64, available: i64, taken: i64| request > 0 && request > available - taken;
+        InsufficientResources {
             pods: node.pod_count() + 1 > node.allowed_pods,
-            cpu: short(asked.milli_cpu, has.milli_cpu, taken.milli_cpu),
-            memory: short(asked.memory, has.memory, taken.memory),
+            cpu: short(request.milli_cpu, available.milli_cpu, taken.milli_cpu),
+            memory: short(request.memory, available.memory, taken.memory),
             ephemeral_storage: short(
-                asked.ephemeral_storage,
-                has.ephemeral_storage,
+                request.ephemeral_storage,
+                available.ephemeral_storage,
                 taken.ephemeral_storage,
             ),
-            scalar: if asked.scalar.is_empty() {
+            scalar: if request.scalar.is_empty() {
                 None
             } else {
-                let missing: Vec<Str> = asked
+                let missing: Vec<Str> = request
                     .scalar
                     .iter()
                     .filter(|(name, amount)| {
-                        let (has, taken) = (has.scalar(name), taken.scalar(name));
+                        let (available, taken) = (available.scalar(name), taken.scalar(name));
                         !self.is_ignored(name)
-                            && short(*amount, has.unwrap_or(0), taken.unwrap_or(0))
+                            && short(*amount, available.unwrap_or(0), taken.unwrap_or(0))
                     })
                     .map(|(name, _)| name.clone())
                     .collect();
@@ -147,29 +147,34 @@ impl NodeResourcesFit {
         let group = name.split('/').next().unwrap_or_default();
         is_extended(name)
             && (self.ignored_resources.contains(name)
-                || self.ignored_resource_groups.iter().any(|known| known == group))
+                || self.ignored_resource_groups.iter().any(|ignored| ignored == group))
     }
 
-    /// Whether the pod asks for more than the whole node has: no eviction helps then.
-    fn exceeds(&self, pod: &PodInfo, has: &Resources, by_devices: &[&Str]) -> bool {
-        let asked = &pod.requests.requested;
-        asked.milli_cpu > has.milli_cpu
-            || asked.memory > has.memory
-            || asked.ephemeral_storage > has.ephemeral_storage
-            || asked.scalar.iter().any(|(name, amount)| {
+    /// Whether the requests exceed the node's total, in which case preemption cannot help.
+    fn exceeds_allocatable(
+        &self,
+        pod: &PodInfo,
+        available: &Resources,
+        by_devices: &[&Str],
+    ) -> bool {
+        let request = &pod.requests.requested;
+        request.milli_cpu > available.milli_cpu
+            || request.memory > available.memory
+            || request.ephemeral_storage > available.ephemeral_storage
+            || request.scalar.iter().any(|(name, amount)| {
                 !self.is_ignored(name)
                     && !by_devices.contains(&name)
-                    && *amount > has.scalar(name).unwrap_or(0)
+                    && *amount > available.scalar(name).unwrap_or(0)
             })
     }
 
-    /// Refuses a node for what is short, unless devices serve all of that.
-    fn refuse(
+    /// Rejects the node unless DRA devices provide all the insufficient resources.
+    fn reject_insufficient(
         &self,
         (pod, served): (&PodInfo, &[Str]),
         node: &NodeInfo,
-        mut short: Shortage,
-    ) -> Result<(), Rejection> {
+        mut short: InsufficientResources,
+    ) -> Result<(), FilterRejection> {
         let by_devices: Vec<&Str> =
             served.iter().filter(|name| node.allocatable.amount(name) == 0).collect();
         if let Some(names) = short.scalar.take_if(|_| !by_devices.is_empty()) {
@@ -180,33 +185,34 @@ impl NodeResourcesFit {
         if short.is_none() {
             return Ok(());
         }
-        let resolvable = !self.exceeds(pod, &node.allocatable, &by_devices);
-        let reason = Reason::Insufficient(short);
-        Err(Rejection { plugin: PluginId::NodeResourcesFit, resolvable, reason })
+        let resolvable = !self.exceeds_allocatable(pod, &node.allocatable, &by_devices);
+        let reason = FilterReason::Insufficient(short);
+        Err(FilterRejection { plugin: PluginId::NodeResourcesFit, resolvable, reason })
     }
 
     fn node_change_helps(&self, pod: &PodInfo, old: Option<&Node>, new: &Node) -> bool {
-        let has = Resources::of(&new.status.allocatable);
+        let available = Resources::of(&new.status.allocatable);
         let pods = |node: &Node| node.status.allocatable.get("pods").map_or(0, |p| p.value());
-        if self.exceeds(pod, &has, &[]) || pods(new) < 1 {
+        if self.exceeds_allocatable(pod, &available, &[]) || pods(new) < 1 {
             return false;
         }
         let Some(old) = old else { return true };
-        let had = Resources::of(&old.status.allocatable);
-        let asked = &pod.requests.requested;
-        (asked.milli_cpu > 0 && has.milli_cpu > had.milli_cpu)
-            || (asked.memory > 0 && has.memory > had.memory)
-            || (asked.ephemeral_storage > 0 && has.ephemeral_storage > had.ephemeral_storage)
-            || asked.scalar.iter().any(|(name, amount)| {
-                *amount > 0 && has.scalar(name).unwrap_or(0) > had.scalar(name).unwrap_or(0)
+        let previous = Resources::of(&old.status.allocatable);
+        let request = &pod.requests.requested;
+        (request.milli_cpu > 0 && available.milli_cpu > previous.milli_cpu)
+            || (request.memory > 0 && available.memory > previous.memory)
+            || (request.ephemeral_storage > 0
+                && available.ephemeral_storage > previous.ephemeral_storage)
+            || request.scalar.iter().any(|(name, amount)| {
+                *amount > 0
+                    && available.scalar(name).unwrap_or(0) > previous.scalar(name).unwrap_or(0)
             })
             || pods(new) > pods(old)
     }
 }
 
 impl FilterPlugin for NodeResourcesFit {
-    /// The extended resources that devices serve on a node that has none of its own. The requests were added
-    /// up when the pod came.
+    /// The extended resources that DRA provides on nodes that do not advertise them.
     type State = Vec<Str>;
 
     fn pre_filter(&self, pod: &PodInfo, snapshot: &mut Snapshot) -> PreFiltered<Vec<Str>> {
@@ -214,12 +220,17 @@ impl FilterPlugin for NodeResourcesFit {
     }
 
     #[inline]
-    fn filter(&self, served: &Vec<Str>, pod: &PodInfo, node: &NodeInfo) -> Result<(), Rejection> {
-        let short = self.shortage(pod, node);
+    fn filter(
+        &self,
+        served: &Vec<Str>,
+        pod: &PodInfo,
+        node: &NodeInfo,
+    ) -> Result<(), FilterRejection> {
+        let short = self.insufficient_resources(pod, node);
         if short.is_none() {
             return Ok(());
         }
-        self.refuse((pod, served), node, short)
+        self.reject_insufficient((pod, served), node, short)
     }
 
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool {
@@ -230,41 +241,41 @@ impl FilterPlugin for NodeResourcesFit {
             | ClusterEvent::PodAdded(_)
             | ClusterEvent::PodChanged { .. }
             | ClusterEvent::Storage(_) => false,
-            ClusterEvent::Devices => asks_for_extended(&pod.pod),
+            ClusterEvent::Devices => requests_extended_resources(&pod.pod),
         }
     }
 }
 
 impl ScorePlugin for NodeResourcesFit {
-    type State = Vec<Asked>;
+    type State = Vec<ScoredRequest>;
 
     const OF_ONE_NODE: bool = true;
 
     fn pre_score(&self, pod: &PodInfo, _: &[NodeId], _: &mut Snapshot) -> Option<Self::State> {
-        (!self.resources.is_empty()).then(|| asked(&self.resources, pod, true))
+        (!self.resources.is_empty()).then(|| scored_requests(&self.resources, pod, true))
     }
 
     #[inline]
     fn score(&self, state: &Self::State, node: &NodeInfo, _: &Snapshot) -> i64 {
         match &self.strategy {
-            Strategy::LeastAllocated => mean(state, node, |taken, has| {
-                if taken > has { 0 } else { (has - taken) * MAX_NODE_SCORE / has }
+            ScoringStrategy::LeastAllocated => weighted_mean(state, node, |taken, available| {
+                if taken > available { 0 } else { (available - taken) * MAX_NODE_SCORE / available }
             }),
-            Strategy::MostAllocated => {
-                mean(state, node, |taken, has| taken.min(has) * MAX_NODE_SCORE / has)
-            }
-            Strategy::RequestedToCapacityRatio(shape) => by_curve(state, node, shape),
+            ScoringStrategy::MostAllocated => weighted_mean(state, node, |taken, available| {
+                taken.min(available) * MAX_NODE_SCORE / available
+            }),
+            ScoringStrategy::RequestedToCapacityRatio(shape) => score_by_shape(state, node, shape),
         }
     }
 }
 
-/// The weighted mean over the resources that count, cut off.
+/// The weighted mean over the applicable resources, truncated.
 #[inline]
-fn mean(state: &[Asked], node: &NodeInfo, score: impl Fn(i64, i64) -> i64) -> i64 {
+fn weighted_mean(state: &[ScoredRequest], node: &NodeInfo, score: impl Fn(i64, i64) -> i64) -> i64 {
     let (mut sum, mut weights) = (0, 0);
     for resource in state {
-        if let Some((has, taken)) = resource.on(node, true) {
-            sum += score(taken, has) * resource.weight;
+        if let Some((available, taken)) = resource.on(node, true) {
+            sum += score(taken, available) * resource.weight;
             weights += resource.weight;
         }
     }
@@ -272,11 +283,11 @@ fn mean(state: &[Asked], node: &NodeInfo, score: impl Fn(i64, i64) -> i64) -> i6
 }
 
 /// The weighted mean of the curve's values over the resources that score at all, rounded.
-fn by_curve(state: &[Asked], node: &NodeInfo, shape: &[(i64, i64)]) -> i64 {
+fn score_by_shape(state: &[ScoredRequest], node: &NodeInfo, shape: &[(i64, i64)]) -> i64 {
     let (mut sum, mut weights) = (0, 0);
     for resource in state {
-        let Some((has, taken)) = resource.on(node, true) else { continue };
-        let utilization = if taken > has { 100 } else { taken * 100 / has };
+        let Some((available, taken)) = resource.on(node, true) else { continue };
+        let utilization = if taken > available { 100 } else { taken * 100 / available };
         let score = broken_linear(shape, utilization, MAX_NODE_SCORE / MAX_CUSTOM_PRIORITY_SCORE);
         if score > 0 {
             sum += score * resource.weight;
@@ -286,8 +297,8 @@ fn by_curve(state: &[Asked], node: &NodeInfo, shape: &[(i64, i64)]) -> i64 {
     if weights == 0 { 0 } else { (2 * sum + weights) / (2 * weights) }
 }
 
-/// The curve through `points` (with their values times `factor`) at `x`: straight between two
-/// points, level outside, whole numbers cut off.
+/// Interpolates `points`, scaled by `factor`, at `x`. The result is truncated, and constant outside their
+/// range.
 ///
 /// Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/helper/shape_score.go.
 #[must_use]

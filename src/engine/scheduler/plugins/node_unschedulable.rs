@@ -7,18 +7,16 @@ use crate::api::well_known_constants::TAINT_UNSCHEDULABLE;
 use crate::api::{Str, Taint, TaintEffect, Toleration};
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::fit_error::{Reason, Rejection};
+use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
 
-/// The refusal.
 pub const UNSCHEDULABLE: &str = "node(s) were unschedulable";
 
-/// The plugin.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct NodeUnschedulable;
 
-fn tolerates(tolerations: &[Toleration]) -> bool {
+fn tolerates_cordon(tolerations: &[Toleration]) -> bool {
     let cordon = Taint {
         key: TAINT_UNSCHEDULABLE,
         value: Str::new(),
@@ -32,17 +30,17 @@ impl FilterPlugin for NodeUnschedulable {
     type State = ();
 
     fn pre_filter(&self, pod: &PodInfo, _: &mut Snapshot) -> PreFiltered<()> {
-        if tolerates(&pod.pod.spec.tolerations) {
+        if tolerates_cordon(&pod.pod.spec.tolerations) {
             PreFiltered::Skip
         } else {
             PreFiltered::Ready(())
         }
     }
 
-    fn filter(&self, (): &(), _: &PodInfo, node: &NodeInfo) -> Result<(), Rejection> {
+    fn filter(&self, (): &(), _: &PodInfo, node: &NodeInfo) -> Result<(), FilterRejection> {
         if node.unschedulable {
-            let reason = Reason::Plain(UNSCHEDULABLE);
-            return Err(Rejection::unresolvable(PluginId::NodeUnschedulable, reason));
+            let reason = FilterReason::Plain(UNSCHEDULABLE);
+            return Err(FilterRejection::unresolvable(PluginId::NodeUnschedulable, reason));
         }
         Ok(())
     }

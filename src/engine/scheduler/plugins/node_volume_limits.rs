@@ -8,54 +8,53 @@ use crate::api::{Pod, Str};
 use crate::kernel::OrderedSet;
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::fit_error::{Reason, Rejection};
+use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::volume_binder::{Claims, claimed};
+use crate::scheduler::volume_binder::{StorageCache, claim_names};
 
-/// The machine has as many disks as it can have.
 const FULL: &str = "node(s) exceed max volume count";
 
-/// The plugin.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct NodeVolumeLimits;
 
-/// A disk: its driver, and what the driver calls it.
-type Disk = (Str, Str);
+/// A CSI driver name and volume handle.
+type AttachedDisk = (Str, Str);
 
-/// The disks of a pod; those that are not made yet by their claims.
-fn disks(claims: &Claims, pod: &Pod) -> OrderedSet<Disk> {
-    let there = claims.volumes_of(pod).filter_map(|own| match own.medium() {
+/// A pod's disks. Unprovisioned ones are identified by their claim.
+fn disks(claims: &StorageCache, pod: &Pod) -> OrderedSet<AttachedDisk> {
+    let existing = claims.volumes_of(pod).filter_map(|volume| match volume.medium() {
         StorageMedium::Disk { driver, handle } => Some((driver, handle)),
         StorageMedium::Machine(_) | StorageMedium::Server(_) => None,
     });
     let namespace = &pod.metadata.namespace;
-    let all = claimed(pod).filter_map(|name| claims.get(namespace, &name));
-    let to_come = all.filter(|own| own.spec.volume_name.is_empty()).filter_map(|own| {
-        let driver = claims.provisioner(own.class())?;
-        Some((driver, Str::from(format!("{}", own.metadata.key()))))
+    let all = claim_names(pod).filter_map(|name| claims.get(namespace, &name));
+    let unbound = all.filter(|claim| claim.spec.volume_name.is_empty()).filter_map(|claim| {
+        let driver = claims.provisioner(claim.class())?;
+        Some((driver, Str::from(format!("{}", claim.metadata.key()))))
     });
-    there.chain(to_come).collect()
+    existing.chain(unbound).collect()
 }
 
-/// Whether a machine cannot take all disks that are `wanted`; `limits`: the most of each driver.
+/// Whether attaching the required disks would exceed a driver's limit.
 fn is_full(
     snapshot: &Snapshot,
-    place: &NodeInfo,
-    wanted: &OrderedSet<Disk>,
+    node_info: &NodeInfo,
+    required: &OrderedSet<AttachedDisk>,
     limits: &[(&Str, usize)],
 ) -> bool {
-    // Nobody has more disks than claims, and few machines are nearly full: most need no count.
-    let at_most = place.claims + wanted.len();
-    if limits.iter().all(|(_, most)| at_most <= *most) {
+    // The claim count bounds the disk count, so most nodes need no exact count.
+    let at_most = node_info.claims + required.len();
+    if limits.iter().all(|(_, max)| at_most <= *max) {
         return false;
     }
-    let pods = place.pods.iter().filter_map(|uid| snapshot.pod(*uid));
-    let there: OrderedSet<Disk> = pods.flat_map(|own| disks(&snapshot.claims, &own.pod)).collect();
-    limits.iter().any(|(driver, most)| {
-        let new = wanted.difference(&there).filter(|(of, _)| of == *driver).count();
-        let old = there.iter().filter(|(of, _)| of == *driver).count();
-        new > 0 && old + new > *most
+    let pods = node_info.pods.iter().filter_map(|uid| snapshot.pod(*uid));
+    let existing: OrderedSet<AttachedDisk> =
+        pods.flat_map(|info| disks(&snapshot.claims, &info.pod)).collect();
+    limits.iter().any(|(driver, max)| {
+        let new = required.difference(&existing).filter(|(owner, _)| owner == *driver).count();
+        let old = existing.iter().filter(|(owner, _)| owner == *driver).count();
+        new > 0 && old + new > *max
     })
 }
 
@@ -65,37 +64,42 @@ impl FilterPlugin for NodeVolumeLimits {
 
     fn pre_filter(&self, info: &PodInfo, snapshot: &mut Snapshot) -> PreFiltered<Self::State> {
         let claims = &snapshot.claims;
-        if claims.drivers().is_empty() || claimed(&info.pod).next().is_none() {
+        if claims.drivers().is_empty() || claim_names(&info.pod).next().is_none() {
             return PreFiltered::Skip;
         }
-        let wanted = disks(claims, &info.pod);
+        let required = disks(claims, &info.pod);
         let mut full = OrderedSet::new();
         for (name, node) in claims.drivers() {
             let limited = node.spec.drivers.iter().filter_map(|driver| {
-                let most = driver.allocatable.as_ref()?.count?;
-                let adds = wanted.iter().any(|(of, _)| *of == driver.name);
-                adds.then_some((&driver.name, usize::try_from(most).unwrap_or(usize::MAX)))
+                let max = driver.allocatable.as_ref()?.count?;
+                let adds = required.iter().any(|(owner, _)| *owner == driver.name);
+                adds.then_some((&driver.name, usize::try_from(max).unwrap_or(usize::MAX)))
             });
             let limits: Vec<(&Str, usize)> = limited.collect();
-            let place = snapshot.find(name).filter(|_| !limits.is_empty());
-            if place.is_some_and(|place| is_full(snapshot, place, &wanted, &limits)) {
+            let node_info = snapshot.find(name).filter(|_| !limits.is_empty());
+            if node_info.is_some_and(|node_info| is_full(snapshot, node_info, &required, &limits)) {
                 full.insert(name.clone());
             }
         }
         if full.is_empty() { PreFiltered::Skip } else { PreFiltered::Ready(full) }
     }
 
-    fn filter(&self, full: &Self::State, _: &PodInfo, info: &NodeInfo) -> Result<(), Rejection> {
+    fn filter(
+        &self,
+        full: &Self::State,
+        _: &PodInfo,
+        info: &NodeInfo,
+    ) -> Result<(), FilterRejection> {
         if full.contains(&info.name) {
-            let reason = Reason::Plain(FULL);
-            return Err(Rejection::unschedulable(PluginId::NodeVolumeLimits, reason));
+            let reason = FilterReason::Plain(FULL);
+            return Err(FilterRejection::unschedulable(PluginId::NodeVolumeLimits, reason));
         }
         Ok(())
     }
 
     fn hint(&self, _: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
-            ClusterEvent::PodDeleted(gone) => claimed(&gone.pod).next().is_some(),
+            ClusterEvent::PodDeleted(deleted) => claim_names(&deleted.pod).next().is_some(),
             ClusterEvent::Storage(_) | ClusterEvent::Node { .. } => true,
             ClusterEvent::NodeDeleted(_)
             | ClusterEvent::Devices
@@ -118,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn a_machine_takes_as_many_disks_as_its_driver_says() {
+    fn node_is_rejected_at_the_driver_attach_limit() {
         let mut snapshot = Snapshot::default();
         let node: Node = read(serde_json::json!({"metadata": {"name": "n1"}}));
         snapshot.set_node(Arc::new(node));

@@ -7,10 +7,12 @@ use crate::api::well_known_constants;
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
 use crate::scheduler::resource_amounts::is_scalar;
 
-/// A resource that a score looks at, and how much it weighs.
+#[doc(hidden)]
+pub use crate::aliases::scheduler_plugins_resource_scoring_inputs::*;
+
+/// A scored resource and its weight.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WeightedResource {
-    /// The resource.
     pub name: Str,
     /// 1 ..= 100.
     pub weight: i64,
@@ -21,14 +23,13 @@ pub struct WeightedResource {
 /// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go `defaultResourceSpec`.
 #[must_use]
 pub fn default_resources() -> Vec<WeightedResource> {
-    let one = |name| WeightedResource { name, weight: 1 };
-    vec![one(well_known_constants::CPU), one(well_known_constants::MEMORY)]
+    let build = |name| WeightedResource { name, weight: 1 };
+    vec![build(well_known_constants::CPU), build(well_known_constants::MEMORY)]
 }
 
-/// A configuration that is not allowed.
+/// A configuration validation error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ConfigError {
-    /// The field.
     pub field: String,
     /// `Invalid`, `Required`, `Duplicate`.
     pub kind: &'static str,
@@ -40,9 +41,8 @@ impl ConfigError {
     }
 }
 
-/// How a resource is found on a node.
 #[derive(Clone, Debug)]
-enum Which {
+enum ScoredResource {
     Cpu,
     Memory,
     EphemeralStorage,
@@ -50,68 +50,72 @@ enum Which {
     Unknown,
 }
 
-/// A resource with what the pod asks of it.
+/// A pod's request for one scored resource.
 #[derive(Clone, Debug)]
-pub struct Asked {
-    which: Which,
+pub struct ScoredRequest {
+    kind: ScoredResource,
     amount: i64,
-    /// How much it weighs.
     pub weight: i64,
 }
 
-/// What the pod asks of each resource; `non_zero` counts containers without a request as if they
-/// had the default one.
+/// The pod's request for each resource. `non_zero` substitutes defaults for missing requests.
 #[must_use]
-pub fn asked(resources: &[WeightedResource], pod: &PodInfo, non_zero: bool) -> Vec<Asked> {
+pub fn scored_requests(
+    resources: &[WeightedResource],
+    pod: &PodInfo,
+    non_zero: bool,
+) -> Vec<ScoredRequest> {
     let requests = &pod.requests;
-    let one = |resource: &WeightedResource| {
-        let which = match resource.name.as_str() {
-            "cpu" => Which::Cpu,
-            "memory" => Which::Memory,
-            "ephemeral-storage" => Which::EphemeralStorage,
-            other if is_scalar(other) => Which::Scalar(resource.name.clone()),
-            _ => Which::Unknown,
+    let build = |resource: &WeightedResource| {
+        let kind = match resource.name.as_str() {
+            "cpu" => ScoredResource::Cpu,
+            "memory" => ScoredResource::Memory,
+            "ephemeral-storage" => ScoredResource::EphemeralStorage,
+            other if is_scalar(other) => ScoredResource::Scalar(resource.name.clone()),
+            _ => ScoredResource::Unknown,
         };
-        let amount = match &which {
-            Which::Cpu if non_zero => requests.non_zero_milli_cpu,
-            Which::Memory if non_zero => requests.non_zero_memory,
-            Which::Cpu
-            | Which::Memory
-            | Which::EphemeralStorage
-            | Which::Scalar(_)
-            | Which::Unknown => requests.requested.amount(&resource.name),
+        let amount = match &kind {
+            ScoredResource::Cpu if non_zero => requests.non_zero_milli_cpu,
+            ScoredResource::Memory if non_zero => requests.non_zero_memory,
+            ScoredResource::Cpu
+            | ScoredResource::Memory
+            | ScoredResource::EphemeralStorage
+            | ScoredResource::Scalar(_)
+            | ScoredResource::Unknown => requests.requested.amount(&resource.name),
         };
-        Asked { which, amount, weight: resource.weight }
+        ScoredRequest { kind, amount, weight: resource.weight }
     };
-    resources.iter().map(one).collect()
+    resources.iter().map(build).collect()
 }
 
-impl Asked {
-    /// Whether the pod asks for any of it.
+impl ScoredRequest {
+    /// Whether the request is non-zero.
     #[must_use]
     pub const fn is_some(&self) -> bool {
         self.amount != 0
     }
 
-    /// What the node has, and what would be taken of it with the pod there; none when the resource
-    /// does not count for this pod and node.
+    /// The node's allocatable amount and its usage including this pod, or `None` if the resource does not
+    /// apply.
     #[inline]
     #[must_use]
     pub fn on(&self, node: &NodeInfo, non_zero: bool) -> Option<(i64, i64)> {
-        let (allocatable, taken) = match &self.which {
-            Which::Cpu if non_zero => (node.allocatable.milli_cpu, node.non_zero_milli_cpu),
-            Which::Cpu => (node.allocatable.milli_cpu, node.requested.milli_cpu),
-            Which::Memory if non_zero => (node.allocatable.memory, node.non_zero_memory),
-            Which::Memory => (node.allocatable.memory, node.requested.memory),
-            Which::EphemeralStorage => {
+        let (allocatable, used) = match &self.kind {
+            ScoredResource::Cpu if non_zero => {
+                (node.allocatable.milli_cpu, node.non_zero_milli_cpu)
+            }
+            ScoredResource::Cpu => (node.allocatable.milli_cpu, node.requested.milli_cpu),
+            ScoredResource::Memory if non_zero => (node.allocatable.memory, node.non_zero_memory),
+            ScoredResource::Memory => (node.allocatable.memory, node.requested.memory),
+            ScoredResource::EphemeralStorage => {
                 (node.allocatable.ephemeral_storage, node.requested.ephemeral_storage)
             }
-            Which::Scalar(_) if self.amount == 0 => return None,
-            Which::Scalar(name) => {
+            ScoredResource::Scalar(_) if self.amount == 0 => return None,
+            ScoredResource::Scalar(name) => {
                 (node.allocatable.scalar(name)?, node.requested.scalar(name).unwrap_or(0))
             }
-            Which::Unknown => return None,
+            ScoredResource::Unknown => return None,
         };
-        (allocatable != 0).then_some((allocatable, taken + self.amount))
+        (allocatable != 0).then_some((allocatable, used + self.amount))
     }
 }

@@ -7,13 +7,12 @@ use crate::api::toleration::{find_untolerated, is_tolerated};
 use crate::api::{Node, TaintEffect, Toleration};
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::fit_error::{Reason, Rejection};
+use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{
     FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin, default_normalize,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 
-/// The plugin.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct TaintToleration {
     /// Whether `Gt` and `Lt` count (feature gate `TaintTolerationComparisonOperators`).
@@ -27,7 +26,7 @@ impl FilterPlugin for TaintToleration {
         PreFiltered::Ready(())
     }
 
-    fn filter(&self, (): &(), pod: &PodInfo, node: &NodeInfo) -> Result<(), Rejection> {
+    fn filter(&self, (): &(), pod: &PodInfo, node: &NodeInfo) -> Result<(), FilterRejection> {
         if !node.has_barring_taints {
             return Ok(());
         }
@@ -38,20 +37,20 @@ impl FilterPlugin for TaintToleration {
         });
         found.map_or(Ok(()), |taint| {
             let (key, value) = (taint.key.clone(), taint.value.clone());
-            let reason = Reason::Untolerated { key, value };
-            Err(Rejection::unresolvable(PluginId::TaintToleration, reason))
+            let reason = FilterReason::Untolerated { key, value };
+            Err(FilterRejection::unresolvable(PluginId::TaintToleration, reason))
         })
     }
 
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool {
         let ClusterEvent::Node { old, new } = event else { return false };
         let tolerations = &pod.pod.spec.tolerations;
-        let bars = |node: &Node| {
+        let blocks = |node: &Node| {
             let gate = self.comparison_operators;
             find_untolerated(&node.spec.taints, tolerations, gate, |t| t.effect.forbids_placing())
                 .is_some()
         };
-        !bars(new) && old.as_ref().is_none_or(|old| bars(old))
+        !blocks(new) && old.as_ref().is_none_or(|old| blocks(old))
     }
 }
 
@@ -62,19 +61,19 @@ impl ScorePlugin for TaintToleration {
     const OF_ONE_NODE: bool = true;
 
     fn pre_score(&self, pod: &PodInfo, _: &[NodeId], _: &mut Snapshot) -> Option<Self::State> {
-        let mild = |toleration: &&Toleration| {
+        let soft = |toleration: &&Toleration| {
             toleration.effect.is_none_or(|effect| effect == TaintEffect::PreferNoSchedule)
         };
-        Some(pod.pod.spec.tolerations.iter().filter(mild).cloned().collect())
+        Some(pod.pod.spec.tolerations.iter().filter(soft).cloned().collect())
     }
 
     fn score(&self, tolerations: &Self::State, node: &NodeInfo, _: &Snapshot) -> i64 {
         if !node.has_mild_taints {
             return 0;
         }
-        let mild = node.taints().iter().filter(|t| t.effect == TaintEffect::PreferNoSchedule);
+        let soft = node.taints().iter().filter(|t| t.effect == TaintEffect::PreferNoSchedule);
         let counted =
-            mild.filter(|taint| !is_tolerated(taint, tolerations, self.comparison_operators));
+            soft.filter(|taint| !is_tolerated(taint, tolerations, self.comparison_operators));
         i64::try_from(counted.count()).unwrap_or(i64::MAX)
     }
 

@@ -6,67 +6,64 @@
 
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::fit_error::{Reason, Rejection};
+use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{
     FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin,
 };
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
-use crate::scheduler::volume_binder::{Obstacle, Wishes, claimed};
+use crate::scheduler::volume_binder::{PodClaimError, VolumeRequirements, claim_names};
 
-/// A claim that no volume can be found for before the pod has a node.
 const UNBOUND: &str = "pod has unbound immediate PersistentVolumeClaims";
 
-/// The volume of a claim lies where this machine does not reach it.
-const FAR_AWAY: &str = "node(s) didn't match PersistentVolume's node affinity";
+const NODE_CONFLICT: &str = "node(s) didn't match PersistentVolume's node affinity";
 
-/// A claim would get no volume here.
 const NO_VOLUME: &str = "node(s) didn't find available persistent volumes to bind";
 
-/// The driver has no room for a new volume near this machine.
-const NO_ROOM: &str = "node(s) did not have enough free storage";
+const NO_SPACE: &str = "node(s) did not have enough free storage";
 
-/// A claim had a volume, and it is gone.
-const GONE: &str = "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)";
+const PV_MISSING: &str =
+    "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)";
 
-/// The plugin.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct VolumeBinding;
 
-fn refused(reason: Reason) -> Rejection {
-    Rejection::unresolvable(PluginId::VolumeBinding, reason)
+fn rejection(reason: FilterReason) -> FilterRejection {
+    FilterRejection::unresolvable(PluginId::VolumeBinding, reason)
 }
 
 impl FilterPlugin for VolumeBinding {
     /// Volumes that not every node can reach, and claims without one.
-    type State = Wishes;
+    type State = VolumeRequirements;
 
     fn pre_filter(&self, info: &PodInfo, snapshot: &mut Snapshot) -> PreFiltered<Self::State> {
-        if claimed(&info.pod).next().is_none() {
+        if claim_names(&info.pod).next().is_none() {
             return PreFiltered::Skip;
         }
-        let why = match snapshot.claims.wishes(&info.pod) {
-            Ok(mut wishes) => {
-                wishes.bound.retain(|own| own.spec.node_affinity.is_some());
+        let reason = match snapshot.claims.wishes(&info.pod) {
+            Ok(mut needs) => {
+                needs.bound.retain(|volume| volume.spec.node_affinity.is_some());
                 let free =
-                    wishes.bound.is_empty() && wishes.waiting.is_empty() && !wishes.misses_volume;
-                return if free { PreFiltered::Skip } else { PreFiltered::Ready(wishes) };
+                    needs.bound.is_empty() && needs.waiting.is_empty() && !needs.misses_volume;
+                return if free { PreFiltered::Skip } else { PreFiltered::Ready(needs) };
             }
-            Err(Obstacle::Unbound) => Reason::Plain(UNBOUND),
-            Err(Obstacle::Missing(name)) => {
-                Reason::Text(format!("persistentvolumeclaim \"{name}\" not found").into())
+            Err(PodClaimError::Unbound) => FilterReason::Plain(UNBOUND),
+            Err(PodClaimError::Missing(name)) => {
+                FilterReason::Text(format!("persistentvolumeclaim \"{name}\" not found").into())
             }
-            Err(Obstacle::Awaited(name)) => Reason::Text(
+            Err(PodClaimError::Awaited(name)) => FilterReason::Text(
                 format!(
                     "waiting for ephemeral volume controller to create the \
                      persistentvolumeclaim \"{name}\""
                 )
                 .into(),
             ),
-            Err(Obstacle::Foreign(name)) => Reason::Text(info.pod.foreign_claim(&name).into()),
-            Err(Obstacle::Leaving(name)) => {
-                Reason::Text(format!("persistentvolumeclaim \"{name}\" is being deleted").into())
+            Err(PodClaimError::Foreign(name)) => {
+                FilterReason::Text(info.pod.foreign_claim(&name).into())
             }
-            Err(Obstacle::Lost(name, volume)) => Reason::Text(
+            Err(PodClaimError::Leaving(name)) => FilterReason::Text(
+                format!("persistentvolumeclaim \"{name}\" is being deleted").into(),
+            ),
+            Err(PodClaimError::Lost(name, volume)) => FilterReason::Text(
                 format!(
                     "persistentvolumeclaim \"{name}\" bound to non-existent persistentvolume \
                      \"{volume}\""
@@ -74,33 +71,39 @@ impl FilterPlugin for VolumeBinding {
                 .into(),
             ),
         };
-        PreFiltered::Rejected(refused(why))
+        PreFiltered::Rejected(rejection(reason))
     }
 
-    fn filter(&self, wishes: &Self::State, _: &PodInfo, info: &NodeInfo) -> Result<(), Rejection> {
-        let Some(node) = &info.node else { return Err(refused(Reason::Plain(NO_VOLUME))) };
+    fn filter(
+        &self,
+        needs: &Self::State,
+        _: &PodInfo,
+        info: &NodeInfo,
+    ) -> Result<(), FilterRejection> {
+        let Some(node) = &info.node else { return Err(rejection(FilterReason::Plain(NO_VOLUME))) };
         let meta = &node.metadata;
-        let is_near = wishes.are_near(&meta.name, &meta.labels);
-        let choices = wishes.choose(&meta.name, &meta.labels);
-        let has_room = choices.as_ref().is_none_or(|own| wishes.have_room(own, &meta.labels));
+        let is_reachable = needs.are_near(&meta.name, &meta.labels);
+        let choices = needs.choose(&meta.name, &meta.labels);
+        let has_room =
+            choices.as_ref().is_none_or(|choices| needs.have_room(choices, &meta.labels));
         // Source: binder.go `FindPodVolumes`.
-        let reason = match (is_near, choices.is_some(), wishes.misses_volume) {
+        let reason = match (is_reachable, choices.is_some(), needs.misses_volume) {
             (true, true, false) if has_room => return Ok(()),
-            (true, true, false) => Reason::Plain(NO_ROOM),
-            (false, true, _) => Reason::Plain(FAR_AWAY),
-            (false, false, _) => Reason::Several(&[FAR_AWAY, NO_VOLUME]),
-            (true, false, false) => Reason::Plain(NO_VOLUME),
-            (true, false, true) => Reason::Several(&[NO_VOLUME, GONE]),
-            (true, true, true) => Reason::Plain(GONE),
+            (true, true, false) => FilterReason::Plain(NO_SPACE),
+            (false, true, _) => FilterReason::Plain(NODE_CONFLICT),
+            (false, false, _) => FilterReason::Several(&[NODE_CONFLICT, NO_VOLUME]),
+            (true, false, false) => FilterReason::Plain(NO_VOLUME),
+            (true, false, true) => FilterReason::Several(&[NO_VOLUME, PV_MISSING]),
+            (true, true, true) => FilterReason::Plain(PV_MISSING),
         };
-        Err(refused(reason))
+        Err(rejection(reason))
     }
 
     fn hint(&self, info: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
             ClusterEvent::Storage(Some(key)) => {
                 key.namespace == info.pod.metadata.namespace
-                    && claimed(&info.pod).any(|name| name == key.name)
+                    && claim_names(&info.pod).any(|name| name == key.name)
             }
             ClusterEvent::Storage(None) | ClusterEvent::Node { .. } => true,
             ClusterEvent::NodeDeleted(_)
@@ -114,26 +117,31 @@ impl FilterPlugin for VolumeBinding {
 }
 
 impl ScorePlugin for VolumeBinding {
-    type State = Wishes;
+    type State = VolumeRequirements;
 
-    fn pre_score(&self, info: &PodInfo, _: &[NodeId], snapshot: &mut Snapshot) -> Option<Wishes> {
-        claimed(&info.pod).next()?;
-        snapshot.claims.wishes(&info.pod).ok().filter(Wishes::can_be_weighed)
+    fn pre_score(
+        &self,
+        info: &PodInfo,
+        _: &[NodeId],
+        snapshot: &mut Snapshot,
+    ) -> Option<VolumeRequirements> {
+        claim_names(&info.pod).next()?;
+        snapshot.claims.wishes(&info.pod).ok().filter(VolumeRequirements::can_be_weighed)
     }
 
-    /// The part that stays free, as a mean over the classes.
+    /// The percentage of capacity left free, averaged over the storage classes.
     ///
     /// Source: scorer.go `buildScorerFunction`; the default shape is in
     /// kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go `SetDefaults_VolumeBindingArgs`.
-    fn score(&self, wishes: &Wishes, node: &NodeInfo, _: &Snapshot) -> i64 {
+    fn score(&self, needs: &VolumeRequirements, node: &NodeInfo, _: &Snapshot) -> i64 {
         let Some(labels) = node.labels() else { return 0 };
-        let free = |(asked, there): &(i64, i64)| {
-            let used = asked.saturating_mul(MAX_NODE_SCORE).checked_div(*there);
+        let free = |(requested, capacity): &(i64, i64)| {
+            let used = requested.saturating_mul(MAX_NODE_SCORE).checked_div(*capacity);
             used.map_or(0, |used| (MAX_NODE_SCORE - used).max(0))
         };
-        let classes = wishes.use_by_class(&node.name, labels);
+        let classes = needs.use_by_class(&node.name, labels);
         let (sum, count) =
-            classes.values().fold((0, 0), |(sum, count), own| (sum + free(own), count + 1));
+            classes.values().fold((0, 0), |(sum, count), usage| (sum + free(usage), count + 1));
         if count == 0 { 0 } else { (2 * sum + count) / (2 * count) }
     }
 }
@@ -163,11 +171,11 @@ mod tests {
     fn a_pod_waits_for_its_claim_and_for_its_volume() {
         let info = pod();
         let mut snapshot = Snapshot::default();
-        let why = |snapshot: &mut Snapshot| match VolumeBinding.pre_filter(&info, snapshot) {
+        let reason = |snapshot: &mut Snapshot| match VolumeBinding.pre_filter(&info, snapshot) {
             PreFiltered::Rejected(refusal) => refusal.reason.texts().join(""),
             PreFiltered::Skip | PreFiltered::Ready(_) | PreFiltered::Only(..) => String::new(),
         };
-        assert_eq!(why(&mut snapshot), "persistentvolumeclaim \"disk\" not found");
+        assert_eq!(reason(&mut snapshot), "persistentvolumeclaim \"disk\" not found");
         let key = ObjectKey::new("default", "disk");
         assert!(VolumeBinding.hint(&info, &ClusterEvent::Storage(Some(key.clone()))));
         let other = ObjectKey::new("default", "other");
@@ -177,15 +185,15 @@ mod tests {
             "spec": {"storageClassName": "", "resources": {"requests": {"storage": "1Gi"}}},
         }));
         snapshot.claims.set_claim(key.clone(), Some(Arc::new(claim.clone())));
-        assert_eq!(why(&mut snapshot), UNBOUND);
+        assert_eq!(reason(&mut snapshot), UNBOUND);
         claim.spec.volume_name = "disk-1".into();
         claim.status.phase = "Bound".into();
         snapshot.claims.set_claim(key, Some(Arc::new(claim)));
-        assert_eq!(why(&mut snapshot), "");
+        assert_eq!(reason(&mut snapshot), "");
     }
 
     #[test]
-    fn a_claim_that_waits_gets_a_near_volume_or_a_new_one_where_its_class_allows() {
+    fn delayed_claim_needs_a_reachable_volume_or_an_allowed_topology() {
         let info = pod();
         let class = |topologies: serde_json::Value, provisioner: &str| -> StorageClass {
             read(serde_json::json!({
@@ -215,19 +223,19 @@ mod tests {
             snapshot.claims.set_claim(claim.metadata.key(), Some(Arc::new(claim.clone())));
             snapshot.claims.set_volume(&"v".into(), Some(Arc::new(volume.clone())));
             snapshot.claims.set_class(&"zonal".into(), Some(Arc::new(class)));
-            let PreFiltered::Ready(wishes) = VolumeBinding.pre_filter(&info, &mut snapshot) else {
+            let PreFiltered::Ready(needs) = VolumeBinding.pre_filter(&info, &mut snapshot) else {
                 panic!("there is something to look at");
             };
             let mut node = Node::default();
             node.metadata.labels = Labels::default().with("zone", zone);
-            let mut place = NodeInfo::named(NodeId(0), "n".into());
-            place.set_node(Arc::new(node));
-            VolumeBinding.filter(&wishes, &info, &place).is_ok()
+            let mut node_info = NodeInfo::named(NodeId(0), "n".into());
+            node_info.set_node(Arc::new(node));
+            VolumeBinding.filter(&needs, &info, &node_info).is_ok()
         };
-        let (disk, nobody) = ("disk.example.com", "kubernetes.io/no-provisioner");
-        let told = ["a", "b", "c"].map(|zone| fits(class(only_a.clone(), disk), zone));
-        assert_eq!(told, [true, true, false]);
-        let told = ["a", "b"].map(|zone| fits(class(serde_json::json!([]), nobody), zone));
-        assert_eq!(told, [false, true]);
+        let (disk, manual) = ("disk.example.com", "kubernetes.io/no-provisioner");
+        let results = ["a", "b", "c"].map(|zone| fits(class(only_a.clone(), disk), zone));
+        assert_eq!(results, [true, true, false]);
+        let results = ["a", "b"].map(|zone| fits(class(serde_json::json!([]), manual), zone));
+        assert_eq!(results, [false, true]);
     }
 }

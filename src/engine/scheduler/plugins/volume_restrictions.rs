@@ -4,16 +4,14 @@
 
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::fit_error::{Reason, Rejection};
+use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::volume_binder::claimed;
+use crate::scheduler::volume_binder::claim_names;
 
-/// Another pod has the claim.
 const TAKEN: &str = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access \
                      mode already in-use by another pod";
 
-/// The plugin.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct VolumeRestrictions;
 
@@ -22,31 +20,35 @@ impl FilterPlugin for VolumeRestrictions {
 
     fn pre_filter(&self, info: &PodInfo, snapshot: &mut Snapshot) -> PreFiltered<Self::State> {
         let namespace = &info.pod.metadata.namespace;
-        let single = |name: &crate::api::Str| {
+        let exclusive = |name: &crate::api::Str| {
             let claim = snapshot.claims.get(namespace, name);
-            claim.is_some_and(|own| own.spec.access_modes.iter().any(|it| it == "ReadWriteOncePod"))
+            claim.is_some_and(|claim| {
+                claim.spec.access_modes.iter().any(|mode| mode == "ReadWriteOncePod")
+            })
         };
-        let single: Vec<_> = claimed(&info.pod).filter(single).collect();
+        let exclusive: Vec<_> = claim_names(&info.pod).filter(exclusive).collect();
         let nodes = || snapshot.present().filter(|node| node.claims > 0);
         let pods = || nodes().flat_map(|node| &node.pods);
         let has = |pod: &PodInfo| {
             pod.pod.metadata.namespace == *namespace
-                && claimed(&pod.pod).any(|name| single.contains(&name))
+                && claim_names(&pod.pod).any(|name| exclusive.contains(&name))
         };
-        let taken =
-            !single.is_empty() && pods().filter_map(|uid| snapshot.pod(*uid)).any(|pod| has(pod));
+        let taken = !exclusive.is_empty()
+            && pods().filter_map(|uid| snapshot.pod(*uid)).any(|pod| has(pod));
         if taken { PreFiltered::Ready(()) } else { PreFiltered::Skip }
     }
 
-    fn filter(&self, (): &Self::State, _: &PodInfo, _: &NodeInfo) -> Result<(), Rejection> {
-        Err(Rejection::unschedulable(PluginId::VolumeRestrictions, Reason::Plain(TAKEN)))
+    fn filter(&self, (): &Self::State, _: &PodInfo, _: &NodeInfo) -> Result<(), FilterRejection> {
+        Err(FilterRejection::unschedulable(
+            PluginId::VolumeRestrictions,
+            FilterReason::Plain(TAKEN),
+        ))
     }
 
     fn hint(&self, info: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
-            ClusterEvent::PodDeleted(gone) => {
-                claimed(&gone.pod).any(|name| claimed(&info.pod).any(|own| own == name))
-            }
+            ClusterEvent::PodDeleted(deleted) => claim_names(&deleted.pod)
+                .any(|name| claim_names(&info.pod).any(|other| other == name)),
             ClusterEvent::Storage(_) => true,
             ClusterEvent::Node { .. }
             | ClusterEvent::NodeDeleted(_)

@@ -1,19 +1,18 @@
 //! `VolumeZone`: restricts a pod to the zone that its volumes are labeled with.
 //!
-//! Volumes of today say it in `nodeAffinity`, which is `VolumeBinding`'s.
+//! Newer volumes use `nodeAffinity`, which `VolumeBinding` checks.
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/volumezone/volume_zone.go.
 
 use crate::api::Str;
 use crate::api::well_known_constants::{LABEL_REGION, LABEL_ZONE};
 use crate::scheduler::cluster_events::ClusterEvent;
 use crate::scheduler::cluster_snapshot::Snapshot;
-use crate::scheduler::fit_error::{Reason, Rejection};
+use crate::scheduler::fit_error::{FilterReason, FilterRejection};
 use crate::scheduler::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::scheduler::node_info::{NodeInfo, PodInfo};
-use crate::scheduler::volume_binder::claimed;
+use crate::scheduler::volume_binder::claim_names;
 
-/// The volume is in another zone.
-const ELSEWHERE: &str = "node(s) had no available volume zone";
+const ZONE_CONFLICT: &str = "node(s) had no available volume zone";
 
 /// The labels, each with its deprecated name, which older volumes still carry.
 const LABELS: [(Str, &str); 2] = [
@@ -21,45 +20,49 @@ const LABELS: [(Str, &str); 2] = [
     (LABEL_REGION, "failure-domain.beta.kubernetes.io/region"),
 ];
 
-/// Between the zones of a volume that is in several.
+/// Separates the zones of a multi-zone volume.
 const SEPARATOR: &str = "__";
 
-/// The plugin.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct VolumeZone;
 
 impl FilterPlugin for VolumeZone {
-    /// Labels that the node must have, each with the values that will do.
+    /// The required node labels and their allowed values.
     type State = Vec<(Str, Str)>;
 
     fn pre_filter(&self, info: &PodInfo, snapshot: &mut Snapshot) -> PreFiltered<Self::State> {
-        if claimed(&info.pod).next().is_none() {
+        if claim_names(&info.pod).next().is_none() {
             return PreFiltered::Skip;
         }
-        let labels = snapshot.claims.volumes_of(&info.pod).map(|own| &own.metadata.labels);
-        let places = labels.flat_map(|labels| {
+        let labels = snapshot.claims.volumes_of(&info.pod).map(|volume| &volume.metadata.labels);
+        let zones = labels.flat_map(|labels| {
             LABELS.into_iter().filter_map(|(key, old)| {
                 let value = labels.get(&key).or_else(|| labels.get(old))?.clone();
                 Some((key, value))
             })
         });
-        let places: Vec<(Str, Str)> = places.collect();
-        if places.is_empty() { PreFiltered::Skip } else { PreFiltered::Ready(places) }
+        let zones: Vec<(Str, Str)> = zones.collect();
+        if zones.is_empty() { PreFiltered::Skip } else { PreFiltered::Ready(zones) }
     }
 
-    fn filter(&self, places: &Self::State, _: &PodInfo, info: &NodeInfo) -> Result<(), Rejection> {
+    fn filter(
+        &self,
+        zones: &Self::State,
+        _: &PodInfo,
+        info: &NodeInfo,
+    ) -> Result<(), FilterRejection> {
         let fits = |(key, values): &(Str, Str)| {
-            let own = info.labels().and_then(|labels| labels.get(key));
-            own.is_some_and(|own| values.split(SEPARATOR).any(|value| own == value))
+            let label = info.labels().and_then(|labels| labels.get(key));
+            label.is_some_and(|label| values.split(SEPARATOR).any(|value| label == value))
         };
-        // Machines that tell no zone at all are one place.
-        let tells = info.labels().is_some_and(|labels| {
+        // A node without zone or region labels always passes.
+        let has_zone = info.labels().is_some_and(|labels| {
             [LABEL_ZONE, LABEL_REGION].iter().any(|key| labels.get(key).is_some())
         });
-        if !tells || places.iter().all(fits) {
+        if !has_zone || zones.iter().all(fits) {
             return Ok(());
         }
-        Err(Rejection::unresolvable(PluginId::VolumeZone, Reason::Plain(ELSEWHERE)))
+        Err(FilterRejection::unresolvable(PluginId::VolumeZone, FilterReason::Plain(ZONE_CONFLICT)))
     }
 
     fn hint(&self, _: &PodInfo, event: &ClusterEvent) -> bool {

@@ -21,21 +21,21 @@ fn refused_by_unschedulable() -> PluginSet {
     set
 }
 
-fn node_came() -> ClusterEvent {
+fn node_added() -> ClusterEvent {
     ClusterEvent::Node { old: None, new: Arc::new(Node::default()) }
 }
 
-fn popped(queue: &mut Queue) -> Option<u64> {
+fn pop_uid(queue: &mut SchedulingQueue) -> Option<u64> {
     queue.pop().map(|info| info.pod.metadata.uid.bits())
 }
 
 #[test]
 fn higher_priority_goes_first_then_longer_waiting() {
-    let mut queue = Queue::new(QueueConfig::default());
+    let mut queue = SchedulingQueue::new(QueueConfig::default());
     for (uid, priority, now) in [(1, 0, 0), (2, 5, 1), (3, 0, 0), (4, 5, 0)] {
         queue.add(pod(uid, priority), at(now));
     }
-    let order: Vec<_> = std::iter::from_fn(|| popped(&mut queue)).collect();
+    let order: Vec<_> = std::iter::from_fn(|| pop_uid(&mut queue)).collect();
     assert_eq!(order, [4, 2, 1, 3]);
 }
 
@@ -48,35 +48,35 @@ fn back_offs_double_up_to_the_limit() {
 }
 
 #[test]
-fn a_refused_pod_waits_for_an_event_that_helps() {
+fn unschedulable_pod_is_requeued_only_by_a_relevant_event() {
     let profile = Profile::default();
-    let mut queue = Queue::new(QueueConfig::default());
+    let mut queue = SchedulingQueue::new(QueueConfig::default());
     queue.add(pod(1, 0), at(0));
     queue.pop();
     queue.give_back(Uid::new(1), refused_by_unschedulable(), &profile, at(0));
     assert_eq!(queue.sizes().unschedulable, 1);
     queue.on_event(&ClusterEvent::PodAdded(Arc::new(Pod::default())), &profile, at(3));
     assert_eq!(queue.sizes().unschedulable, 1);
-    queue.on_event(&node_came(), &profile, at(3));
-    assert_eq!((queue.sizes().unschedulable, popped(&mut queue)), (0, Some(1)));
+    queue.on_event(&node_added(), &profile, at(3));
+    assert_eq!((queue.sizes().unschedulable, pop_uid(&mut queue)), (0, Some(1)));
 }
 
 #[test]
-fn an_event_during_the_flight_is_not_missed() {
+fn event_while_in_flight_is_not_missed() {
     let profile = Profile::default();
-    let mut queue = Queue::new(QueueConfig::default());
+    let mut queue = SchedulingQueue::new(QueueConfig::default());
     queue.add(pod(1, 0), at(0));
     queue.pop();
-    queue.on_event(&node_came(), &profile, at(0));
+    queue.on_event(&node_added(), &profile, at(0));
     queue.give_back(Uid::new(1), refused_by_unschedulable(), &profile, at(0));
     assert_eq!((queue.sizes().unschedulable, queue.sizes().backoff), (0, 1));
     assert!(queue.events.is_empty(), "nobody in flight needs the event any more");
 }
 
 #[test]
-fn errors_back_off_and_the_forgotten_come_back_after_five_minutes() {
+fn errors_back_off_and_unschedulable_pods_are_flushed_after_five_minutes() {
     let profile = Profile::default();
-    let mut queue = Queue::new(QueueConfig::default());
+    let mut queue = SchedulingQueue::new(QueueConfig::default());
     queue.add(pod(1, 0), at(0));
     queue.add(pod(2, 0), at(0));
     queue.pop();
@@ -86,8 +86,8 @@ fn errors_back_off_and_the_forgotten_come_back_after_five_minutes() {
     assert!(!queue.is_ready(), "an error's back-off is not cut short");
     assert_eq!(queue.next_flush(at(7)), Some(at(8)));
     queue.flush(at(8));
-    assert_eq!(popped(&mut queue), Some(1));
+    assert_eq!(pop_uid(&mut queue), Some(1));
     assert_eq!(queue.next_flush(at(8)), Some(at(330)));
     queue.flush(at(330));
-    assert_eq!(popped(&mut queue), Some(2));
+    assert_eq!(pop_uid(&mut queue), Some(2));
 }

@@ -12,19 +12,19 @@ fn pod(name: &str, owner: Option<&str>, spec: Value) -> Object {
     Object::from_json(Kind::Pod, json!({"metadata": meta, "spec": spec})).expect("a pod")
 }
 
-/// Plays a drain of these pods; `answer` answers evictions. Gives the outcome and how long it took.
-fn play(
+/// Drains `pods`, with `answer` responding to evictions. Returns the outcome and the elapsed seconds.
+fn run_drain(
     flags: DrainFlags,
     pods: Vec<Object>,
     answer: impl Fn(SimTime) -> Result<ApiOk, Status>,
 ) -> (Result<Str, Str>, u64) {
-    let (mut now, mut gone) = (SimTime::ZERO, Vec::new());
-    let (mut drain, mut next) = Drain::begin("n1".into(), flags);
+    let (mut now, mut evicted) = (SimTime::ZERO, Vec::new());
+    let (mut drain, mut next) = DrainCommand::begin("n1".into(), flags);
     for _ in 0..1_000 {
         let call = match next {
-            Next::Done(outcome) => return (outcome, now.as_secs()),
-            Next::Call(call) => call,
-            Next::CallLater(call, wait) => {
+            CommandAction::Done(outcome) => return (outcome, now.as_secs()),
+            CommandAction::Call(call) => call,
+            CommandAction::CallLater(call, wait) => {
                 now += wait;
                 call
             }
@@ -34,20 +34,20 @@ fn play(
             Ok(ApiOk::List { items: pods.clone().into(), version: 1 })
         } else if let ApiCall::Evict { pod, .. } = call {
             let answer = answer(now);
-            gone.extend(answer.is_ok().then_some(pod));
+            evicted.extend(answer.is_ok().then_some(pod));
             answer
-        } else if matches!(&call, ApiCall::Get { kind: Kind::Pod, key } if gone.contains(key)) {
+        } else if matches!(&call, ApiCall::Get { kind: Kind::Pod, key } if evicted.contains(key)) {
             Err(missing())
         } else {
             Ok(ApiOk::Object(Node::default().into()))
         };
-        next = drain.answered(result, now);
+        next = drain.on_response(result, now);
     }
     panic!("the drain does not end");
 }
 
 #[test]
-fn what_must_not_go_without_a_flag_keeps_all_pods_there() {
+fn pods_that_need_a_flag_block_the_whole_drain() {
     let local = json!({"volumes": [{"name": "tmp", "emptyDir": {}}]});
     let pods = || {
         vec![
@@ -57,7 +57,7 @@ fn what_must_not_go_without_a_flag_keeps_all_pods_there() {
             pod("cache", Some("ReplicaSet"), local.clone()),
         ]
     };
-    let (outcome, _) = play(DrainFlags::default(), pods(), |_| panic!("nobody may go"));
+    let (outcome, _) = run_drain(DrainFlags::default(), pods(), |_| panic!("nobody may go"));
     let text = outcome.expect_err("an error");
     for part in [
         "--ignore-daemonsets to ignore): default/log",
@@ -72,7 +72,7 @@ fn what_must_not_go_without_a_flag_keeps_all_pods_there() {
         delete_emptydir_data: true,
         ..DrainFlags::default()
     };
-    let (outcome, _) = play(flags, pods(), |_| Ok(ApiOk::Done));
+    let (outcome, _) = run_drain(flags, pods(), |_| Ok(ApiOk::Done));
     let text = outcome.expect("all may go");
     assert!(text.contains("Warning: deleting Pods that declare no controller: default/bare; ignoring DaemonSet-managed Pods: default/log"), "{text}");
     assert!(text.contains("pod/web evicted") && text.ends_with("node/n1 drained"), "{text}");
@@ -80,8 +80,8 @@ fn what_must_not_go_without_a_flag_keeps_all_pods_there() {
 }
 
 #[test]
-fn a_refused_eviction_is_tried_again_every_five_seconds_until_the_time_is_over() {
-    let held = |until: u64| {
+fn blocked_eviction_is_retried_every_five_seconds_until_the_timeout() {
+    let blocked_until = |until: u64| {
         move |now: SimTime| {
             if now.as_secs() >= until {
                 Ok(ApiOk::Done)
@@ -91,10 +91,10 @@ fn a_refused_eviction_is_tried_again_every_five_seconds_until_the_time_is_over()
         }
     };
     let pods = || vec![pod("web", Some("ReplicaSet"), json!({}))];
-    let (outcome, took) = play(DrainFlags::default(), pods(), held(12));
-    assert_eq!((outcome.is_ok(), took), (true, 15));
+    let (outcome, elapsed) = run_drain(DrainFlags::default(), pods(), blocked_until(12));
+    assert_eq!((outcome.is_ok(), elapsed), (true, 15));
     let flags = DrainFlags { timeout: Some(Span::secs(90)), ..DrainFlags::default() };
-    let (outcome, took) = play(flags, pods(), held(u64::MAX));
+    let (outcome, elapsed) = run_drain(flags, pods(), blocked_until(u64::MAX));
     assert!(outcome.expect_err("no end").ends_with("global timeout reached: 1m30s"));
-    assert_eq!(took, 90);
+    assert_eq!(elapsed, 90);
 }

@@ -1,4 +1,4 @@
-//! `etcdctl lease keep-alive`: renews a lease after each third of its life.
+//! `etcdctl lease keep-alive`: renews a lease after each third of its TTL.
 //!
 //! Source: etcd-io/etcd:client/v3/lease.go, `recvKeepAlive`, `sendKeepAliveLoop`, `deadlineLoop`.
 
@@ -9,20 +9,19 @@ use crate::wire::Cx;
 use crate::wire::etcd::{EtcdRequest, EtcdResponse, EtcdResult, LeaseId};
 use crate::wire::kubectl_messages::KubectlIn;
 
-/// How often it looks whether a renewal is due.
+/// How often to check whether a renewal is due.
 const INTERVAL: Span = Span::millis(500);
 
-/// One such command.
 #[derive(Clone, Debug)]
 pub(super) struct KeepAlive {
     id: u64,
     text: Str,
-    /// The one that is asked comes first.
+    /// The current endpoint is first.
     endpoints: Vec<Slot>,
     lease: LeaseId,
     next_renewal: SimTime,
     is_unanswered: bool,
-    /// Without an answer until then, the lease counts as gone.
+    /// The lease is considered expired if no response arrives by this time.
     deadline: SimTime,
     interrupted_at: Option<SimTime>,
 }
@@ -32,10 +31,10 @@ impl KeepAlive {
         cx: &mut Cx<'_>,
         (id, text): (u64, Str),
         (endpoints, lease): (Vec<Slot>, LeaseId),
-        lasting: Option<Span>,
+        duration: Option<Span>,
     ) -> Self {
         let now = cx.now();
-        let mut running = KeepAlive {
+        let mut keep_alive = KeepAlive {
             id,
             text,
             endpoints,
@@ -43,20 +42,20 @@ impl KeepAlive {
             next_renewal: now,
             is_unanswered: false,
             deadline: now + COMMAND_TIMEOUT,
-            interrupted_at: lasting.map(|span| now + span),
+            interrupted_at: duration.map(|span| now + span),
         };
-        running.wake(cx);
-        running
+        keep_alive.on_timer(cx);
+        keep_alive
     }
 
-    /// Its timer rings; says whether the command goes on.
-    pub(super) fn wake(&mut self, cx: &mut Cx<'_>) -> bool {
+    /// Returns whether the command keeps running.
+    pub(super) fn on_timer(&mut self, cx: &mut Cx<'_>) -> bool {
         let now = cx.now();
         if self.interrupted_at.is_some_and(|at| at <= now) {
             return false;
         }
         if self.deadline <= now {
-            return self.end(cx);
+            return self.report_expired(cx);
         }
         if self.next_renewal <= now && !self.endpoints.is_empty() {
             self.endpoints.rotate_left(self.is_unanswered.into());
@@ -67,20 +66,20 @@ impl KeepAlive {
         true
     }
 
-    /// A member answers; says whether the command goes on.
-    pub(super) fn hear(&mut self, cx: &mut Cx<'_>, result: &EtcdResult) -> bool {
+    /// Returns whether the command keeps running.
+    pub(super) fn on_response(&mut self, cx: &mut Cx<'_>, result: &EtcdResult) -> bool {
         let Ok(EtcdResponse::LeaseKeepAlive(renewed)) = result else { return true };
         if renewed.ttl <= 0 {
-            return self.end(cx);
+            return self.report_expired(cx);
         }
-        let life = Span::secs(1).saturating_mul(renewed.ttl.unsigned_abs());
-        (self.next_renewal, self.deadline) = (cx.now() + life.scaled(1, 3), cx.now() + life);
+        let ttl = Span::secs(1).saturating_mul(renewed.ttl.unsigned_abs());
+        (self.next_renewal, self.deadline) = (cx.now() + ttl.scaled(1, 3), cx.now() + ttl);
         self.is_unanswered = false;
-        print(cx, &self.text, Some(Ok(output::renewed(renewed).into())));
+        print(cx, &self.text, Some(Ok(output::format_keep_alive(renewed).into())));
         true
     }
 
-    fn end(&self, cx: &mut Cx<'_>) -> bool {
+    fn report_expired(&self, cx: &mut Cx<'_>) -> bool {
         let text = arcstr::format!("lease {:016x} expired or revoked.", self.lease);
         print(cx, &self.text, Some(Ok(text)));
         false

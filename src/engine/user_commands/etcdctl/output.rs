@@ -1,4 +1,4 @@
-//! What `etcdctl` prints, on one line: `; ` stands for a line break, and a key is beside its value.
+//! Formats `etcdctl` output on one line: `; ` replaces line breaks, and each key is followed by its value.
 //!
 //! Source: etcd-io/etcd:etcdctl/ctlv3/command/printer_simple.go.
 
@@ -11,26 +11,25 @@ use crate::wire::etcd::{
     PutResponse, ResponseOp, StatusResponse, TxnResponse, stored_bytes,
 };
 
-/// The answer to a request.
-pub(super) fn answer(request: &EtcdRequest, result: &EtcdResult) -> Result<Str, Str> {
-    let response = result.as_ref().map_err(|error| failure(request, *error))?;
+pub(super) fn format_response(request: &EtcdRequest, result: &EtcdResult) -> Result<Str, Str> {
+    let response = result.as_ref().map_err(|error| format_error(request, *error))?;
     let text = match response {
         EtcdResponse::Range(range) if range.kvs.is_empty() => format!("{} keys", range.count),
-        EtcdResponse::Range(range) => line(range.kvs.iter().map(pair)),
-        EtcdResponse::Put(done) => put(done),
-        EtcdResponse::DeleteRange(gone) => deleted(gone),
-        EtcdResponse::Txn(done) => txn(done),
+        EtcdResponse::Range(range) => join_lines(range.kvs.iter().map(format_key_value)),
+        EtcdResponse::Put(response) => format_put(response),
+        EtcdResponse::DeleteRange(response) => format_delete(response),
+        EtcdResponse::Txn(response) => format_txn(response),
         EtcdResponse::Compact(_) => {
             let revision =
-                if let EtcdRequest::Compact(asked) = request { asked.revision } else { 0 };
+                if let EtcdRequest::Compact(compact) = request { compact.revision } else { 0 };
             format!("compacted revision {revision}")
         }
-        EtcdResponse::Alarm(alarms) => line(alarms.alarms.iter().map(alarm)),
-        EtcdResponse::Status(status) => told_status(status),
+        EtcdResponse::Alarm(alarms) => join_lines(alarms.alarms.iter().map(format_alarm)),
+        EtcdResponse::Status(status) => format_status(status),
         EtcdResponse::Defragment(header) => {
             format!("Finished defragmenting etcd member[etcd-{}]", header.member_id)
         }
-        EtcdResponse::Members(found) => line(found.members.iter().map(member)),
+        EtcdResponse::Members(list) => join_lines(list.members.iter().map(format_member)),
         EtcdResponse::MoveLeader(header) => {
             let to = if let EtcdRequest::MoveLeader(to) = request { *to } else { 0 };
             format!("Leadership transferred from {} to {to}", header.member_id)
@@ -43,15 +42,16 @@ pub(super) fn answer(request: &EtcdRequest, result: &EtcdResult) -> Result<Str, 
             format!("lease {id:016x} revoked")
         }
         EtcdResponse::LeaseKeepAlive(lease) if lease.ttl <= 0 => {
-            return Err(failure(request, EtcdError::LeaseNotFound));
+            return Err(format_error(request, EtcdError::LeaseNotFound));
         }
-        EtcdResponse::LeaseKeepAlive(lease) => renewed(lease),
-        EtcdResponse::LeaseTimeToLive(lease) => {
-            time_to_live(lease, matches!(request, EtcdRequest::LeaseTimeToLive(it) if it.keys))
-        }
-        EtcdResponse::LeaseLeases(all) => {
-            let ids = all.leases.iter().map(|id| format!("{id:016x}"));
-            line([format!("found {} leases", all.leases.len())].into_iter().chain(ids))
+        EtcdResponse::LeaseKeepAlive(lease) => format_keep_alive(lease),
+        EtcdResponse::LeaseTimeToLive(lease) => format_time_to_live(
+            lease,
+            matches!(request, EtcdRequest::LeaseTimeToLive(query) if query.keys),
+        ),
+        EtcdResponse::LeaseLeases(list) => {
+            let ids = list.leases.iter().map(|id| format!("{id:016x}"));
+            join_lines([format!("found {} leases", list.leases.len())].into_iter().chain(ids))
         }
         EtcdResponse::HashKv(_) => "OK".to_owned(),
     };
@@ -59,7 +59,7 @@ pub(super) fn answer(request: &EtcdRequest, result: &EtcdResult) -> Result<Str, 
 }
 
 /// Source: etcd-io/etcd:etcdctl/ctlv3/command/lease_command.go.
-pub(super) fn failure(request: &EtcdRequest, error: EtcdError) -> Str {
+pub(super) fn format_error(request: &EtcdRequest, error: EtcdError) -> Str {
     if matches!(request, EtcdRequest::LeaseGrant(_)) {
         arcstr::format!("Error: failed to grant lease ({error})")
     } else if matches!(request, EtcdRequest::LeaseRevoke(_)) {
@@ -69,49 +69,55 @@ pub(super) fn failure(request: &EtcdRequest, error: EtcdError) -> Str {
     }
 }
 
-pub(super) fn events(events: &[Event]) -> String {
-    line(events.iter().flat_map(|event| {
+pub(super) fn format_events(events: &[Event]) -> String {
+    join_lines(events.iter().flat_map(|event| {
         let kind = if event.kind() == EventType::Put { "PUT" } else { "DELETE" };
-        [kind.to_owned()].into_iter().chain(event.prev_kv.iter().chain([&event.kv]).map(pair))
+        [kind.to_owned()]
+            .into_iter()
+            .chain(event.prev_kv.iter().chain([&event.kv]).map(format_key_value))
     }))
 }
 
-pub(super) fn renewed(lease: &LeaseKeepAliveResponse) -> String {
+pub(super) fn format_keep_alive(lease: &LeaseKeepAliveResponse) -> String {
     format!("lease {:016x} keepalived with TTL({})", lease.id, lease.ttl)
 }
 
-fn line(parts: impl Iterator<Item = String>) -> String {
+fn join_lines(parts: impl Iterator<Item = String>) -> String {
     parts.collect::<Vec<_>>().join("; ")
 }
 
-fn pair(pair: &Arc<KeyValue>) -> String {
+fn format_key_value(pair: &Arc<KeyValue>) -> String {
     match stored_bytes(pair) {
         bytes if bytes.is_empty() => pair.key.to_string(),
         bytes => format!("{}  {bytes}", pair.key),
     }
 }
 
-fn put(done: &PutResponse) -> String {
-    line(["OK".to_owned()].into_iter().chain(done.prev_kv.iter().map(pair)))
+fn format_put(response: &PutResponse) -> String {
+    join_lines(["OK".to_owned()].into_iter().chain(response.prev_kv.iter().map(format_key_value)))
 }
 
-fn deleted(gone: &DeleteRangeResponse) -> String {
-    line([gone.deleted.to_string()].into_iter().chain(gone.prev_kvs.iter().map(pair)))
+fn format_delete(response: &DeleteRangeResponse) -> String {
+    join_lines(
+        [response.deleted.to_string()]
+            .into_iter()
+            .chain(response.prev_kvs.iter().map(format_key_value)),
+    )
 }
 
-fn txn(done: &TxnResponse) -> String {
-    let verdict = if done.succeeded { "SUCCESS" } else { "FAILURE" };
-    let parts = done.responses.iter().map(|response| match response {
-        ResponseOp::Range(range) => line(range.kvs.iter().map(pair)),
-        ResponseOp::Put(done) => put(done),
-        ResponseOp::DeleteRange(gone) => deleted(gone),
+fn format_txn(response: &TxnResponse) -> String {
+    let verdict = if response.succeeded { "SUCCESS" } else { "FAILURE" };
+    let parts = response.responses.iter().map(|response| match response {
+        ResponseOp::Range(range) => join_lines(range.kvs.iter().map(format_key_value)),
+        ResponseOp::Put(response) => format_put(response),
+        ResponseOp::DeleteRange(response) => format_delete(response),
         // The tool cannot write a nested transaction.
         ResponseOp::Txn(_) => String::new(),
     });
-    line([verdict.to_owned()].into_iter().chain(parts.filter(|part| !part.is_empty())))
+    join_lines([verdict.to_owned()].into_iter().chain(parts.filter(|part| !part.is_empty())))
 }
 
-fn time_to_live(lease: &LeaseTimeToLiveResponse, with_keys: bool) -> String {
+fn format_time_to_live(lease: &LeaseTimeToLiveResponse, with_keys: bool) -> String {
     let LeaseTimeToLiveResponse { id, ttl, granted_ttl, keys, .. } = lease;
     if (*granted_ttl, *ttl) == (0, -1) {
         return format!("lease {id:016x} already expired");
@@ -121,7 +127,7 @@ fn time_to_live(lease: &LeaseTimeToLiveResponse, with_keys: bool) -> String {
     if with_keys { format!("{text}, attached keys([{}])", keys.join(" ")) } else { text }
 }
 
-fn alarm(alarm: &AlarmMember) -> String {
+fn format_alarm(alarm: &AlarmMember) -> String {
     let kind = match alarm.alarm {
         AlarmType::NoSpace => "NOSPACE",
         AlarmType::Corrupt => "CORRUPT",
@@ -129,19 +135,19 @@ fn alarm(alarm: &AlarmMember) -> String {
     format!("memberID:{} alarm:{kind}", alarm.member_id)
 }
 
-fn member(member: &MemberInfo) -> String {
+fn format_member(member: &MemberInfo) -> String {
     let started = if member.started { "started" } else { "unstarted" };
     format!("etcd-{}, {started}, learner={}", member.id, member.learner)
 }
 
-fn told_status(status: &StatusResponse) -> String {
+fn format_status(status: &StatusResponse) -> String {
     let StatusResponse { header, db_size, db_size_in_use, leader, raft_index, errors, .. } = status;
     let mut text = format!(
         "etcd-{}: revision {}, DB size {db_size} B, in use {db_size_in_use} B, leader etcd-{leader}, raft term {}, raft index {raft_index}",
         header.member_id, header.revision, header.raft_term
     );
     for error in errors {
-        text.push_str(&format!(", {}", alarm(error)));
+        text.push_str(&format!(", {}", format_alarm(error)));
     }
     text
 }

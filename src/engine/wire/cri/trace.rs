@@ -27,7 +27,7 @@ impl CriCall {
         }
     }
 
-    /// Folds what tells this call from another.
+    /// Adds this call to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         digest.fold(match self {
             CriCall::RunPodSandbox(pod) => pod.metadata.uid.bits() << 8 | 1,
@@ -88,7 +88,7 @@ impl RuntimeReply {
         }
     }
 
-    /// Folds what tells this message from another.
+    /// Adds this message to the run digest.
     pub fn digest(&self, digest: &mut Digest) {
         digest.fold(match self {
             RuntimeReply::Sandbox { sandbox, .. } => u64::from(sandbox.0) << 8 | 1,
@@ -117,13 +117,13 @@ impl RuntimeReply {
                 u64::from(container.0) << 16 | (*outcome as u64) << 8 | 8
             }
             RuntimeReply::HookEnded { container, hook, outcome, .. } => {
-                let what = (*hook as u64) << 4 | *outcome as u64;
-                u64::from(container.0) << 16 | what << 8 | 13
+                let bits = (*hook as u64) << 4 | *outcome as u64;
+                u64::from(container.0) << 16 | bits << 8 | 13
             }
             RuntimeReply::List(list) => (list.len() as u64) << 8 | 9,
             RuntimeReply::Stats(samples) => (samples.len() as u64) << 8 | 10,
             RuntimeReply::Scarce => 14,
-            RuntimeReply::NodeUse(found) => (found.memory.used ^ found.disk.used) << 8 | 15,
+            RuntimeReply::NodeUse(usage) => (usage.memory.used ^ usage.disk.used) << 8 | 15,
             RuntimeReply::Unavailable => 11,
             RuntimeReply::Available => 12,
             RuntimeReply::ProbeSteady { container, probe, .. } => {

@@ -9,19 +9,19 @@ use std::fmt;
 pub enum Code {
     /// The request is wrong whatever the state of the store.
     InvalidArgument,
-    /// A revision lies outside of the history that exists.
+    /// The revision is outside the stored history.
     OutOfRange,
-    /// The thing named is not there.
+    /// The requested entity does not exist.
     NotFound,
-    /// Something is exhausted: space, or patience with unapplied entries.
+    /// The storage quota or the limit on unapplied entries is exceeded.
     ResourceExhausted,
     /// The member is not in the state the request needs.
     FailedPrecondition,
     /// The cluster cannot serve now; a retry may work.
     Unavailable,
-    /// The operation was called off.
+    /// The operation was canceled.
     Canceled,
-    /// The time of the request is over.
+    /// The request timed out.
     DeadlineExceeded,
     /// Members disagree about the data.
     DataLoss,
@@ -56,7 +56,7 @@ impl Code {
 pub enum EtcdError {
     /// The key is empty.
     EmptyKey,
-    /// A put wanted to keep what is not there.
+    /// A put tried to keep the value or lease of a missing key.
     KeyNotFound,
     /// `ignore_value` together with a value.
     ValueProvided,
@@ -68,7 +68,7 @@ pub enum EtcdError {
     DuplicateKey,
     /// A sort field or direction that does not exist.
     InvalidSortOption,
-    /// The revision lies below the floor of history.
+    /// The revision has been compacted.
     Compacted,
     /// The revision is not there yet.
     FutureRev,
@@ -76,9 +76,9 @@ pub enum EtcdError {
     NoSpace,
     /// No such lease.
     LeaseNotFound,
-    /// The wanted lease id is taken.
+    /// The lease ID is already in use.
     LeaseExists,
-    /// The wanted life of a lease is beyond all measure.
+    /// The requested TTL exceeds the maximum.
     LeaseTtlTooLarge,
     /// The request is above 1.5 MiB.
     RequestTooLarge,
@@ -92,47 +92,47 @@ pub enum EtcdError {
     LeaderChanged,
     /// The member is stopping.
     Stopped,
-    /// The request did not come out of the log in time.
+    /// The request was not applied in time.
     Timeout,
     /// As `Timeout`, and a leader was lost meanwhile.
     TimeoutDueToLeaderFail,
     /// As `Timeout`, and the connection to the leader was lost meanwhile.
     TimeoutDueToConnectionLost,
-    /// The member that shall become leader has not in time.
+    /// The leadership transfer timed out.
     TimeoutLeaderTransfer,
-    /// The request found no leader in all its time.
+    /// No leader was available before the deadline.
     DeadlineExceeded,
     /// The cluster has not enough healthy members.
     Unhealthy,
     /// There is no such member.
     MemberNotFound,
-    /// The address of the new member belongs to one already.
+    /// The peer URL belongs to an existing member.
     PeerUrlExists,
     /// Too few members of the new cluster have ever started.
     NotEnoughStarted,
     /// Only a learner can be promoted.
     NotLearner,
-    /// The learner has not enough of the leader's log.
+    /// The learner has not caught up with the leader.
     LearnerNotReady,
-    /// There may be one learner.
+    /// Only one learner is allowed.
     TooManyLearners,
     /// Members disagree about the data.
     Corrupt,
     /// A learner serves only serializable reads.
     NotSupportedForLearner,
-    /// The member that shall become leader cannot.
+    /// The transfer target cannot become leader.
     BadLeaderTransferee,
-    /// Raft did not take the proposal: the leader hands over, or too much is uncommitted.
+    /// Raft dropped the proposal because of a leadership transfer or the uncommitted size limit.
     ProposalDropped,
-    /// The watcher's interval can hold no key.
+    /// The watch range is empty.
     EmptyWatcherRange,
-    /// The wanted watch id is taken on this stream.
+    /// The watch ID is already in use on this stream.
     DuplicateWatchId,
 }
 
 impl EtcdError {
     /// The gRPC code and etcd's text.
-    fn facts(self) -> (Code, &'static str) {
+    fn code_and_message(self) -> (Code, &'static str) {
         use Code::{
             DataLoss, DeadlineExceeded, FailedPrecondition, InvalidArgument, NotFound, OutOfRange,
             ResourceExhausted, Unavailable, Unknown,
@@ -208,10 +208,10 @@ impl EtcdError {
     /// The gRPC status code.
     #[must_use]
     pub fn code(self) -> Code {
-        self.facts().0
+        self.code_and_message().0
     }
 
-    /// Whether nothing is wrong with the request: the cluster, or this member, could not serve it.
+    /// Whether the error is due to unavailability rather than an invalid request.
     #[must_use]
     pub fn is_of_the_cluster(self) -> bool {
         matches!(self.code(), Code::Unavailable | Code::DeadlineExceeded)
@@ -220,7 +220,7 @@ impl EtcdError {
 
 impl fmt::Display for EtcdError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.facts().1)
+        f.write_str(self.code_and_message().1)
     }
 }
 

@@ -2,13 +2,13 @@
 
 use super::kv::Key;
 
-/// Where an interval that starts at a key ends.
+/// The end of a key range.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Default, Hash)]
 pub enum RangeEnd {
     /// The one key alone (an empty `range_end` on the wire).
     #[default]
     Single,
-    /// Every key from the start up to, not including, this one. Not above the start: no key.
+    /// An exclusive end. The range is empty unless it is greater than the start.
     Until(Key),
     /// Every key that begins with the start's text; the empty text means every key.
     Prefix,
@@ -21,7 +21,6 @@ pub enum RangeEnd {
 pub struct KeyRange {
     /// The first key of the interval.
     pub key: Key,
-    /// Where it ends.
     pub end: RangeEnd,
 }
 
@@ -50,7 +49,7 @@ impl KeyRange {
         KeyRange { key: key.into(), end: RangeEnd::Until(end.into()) }
     }
 
-    /// Every key there is.
+    /// All keys.
     #[must_use]
     pub fn all() -> Self {
         KeyRange::prefix("")
@@ -84,7 +83,7 @@ impl KeyRange {
         }
     }
 
-    /// Whether no key can lie inside, because the end is not above the start.
+    /// Whether the range is empty because its end is not after its start.
     #[must_use]
     pub fn is_void(&self) -> bool {
         match &self.end {
@@ -93,8 +92,8 @@ impl KeyRange {
         }
     }
 
-    /// Whether the key was forgotten: etcd refuses an empty key, unless the interval is one that
-    /// its clients write as starting at `\0`.
+    /// Whether a required key is empty. etcd rejects that, except for ranges that clients encode as starting
+    /// at `\0`.
     #[must_use]
     pub fn lacks_key(&self) -> bool {
         self.key.is_empty() && matches!(self.end, RangeEnd::Single | RangeEnd::Until(_))
@@ -126,14 +125,14 @@ mod tests {
     }
 
     #[test]
-    fn a_prefix_covers_what_begins_with_it_and_the_empty_one_covers_everything() {
+    fn prefix_range_matches_prefixed_keys_and_empty_prefix_matches_all() {
         assert!(KeyRange::prefix("k/").contains("k/1") && !KeyRange::prefix("k/").contains("k0"));
         assert!(KeyRange::all().contains("anything") && !KeyRange::all().lacks_key());
         assert!(KeyRange::single("").lacks_key() && KeyRange::until("", "z").lacks_key());
     }
 
     #[test]
-    fn the_wire_form_knows_two_magic_ends() {
+    fn from_wire_handles_empty_and_nul_range_ends() {
         assert_eq!(KeyRange::from_wire("a", ""), KeyRange::single("a"));
         assert_eq!(KeyRange::from_wire("a", "\0"), KeyRange::from_key("a"));
         assert_eq!(KeyRange::from_wire("a", "b"), KeyRange::until("a", "b"));

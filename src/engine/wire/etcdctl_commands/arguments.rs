@@ -173,17 +173,17 @@ pub(super) fn words(line: &str) -> Result<Vec<String>, Error> {
 
 /// The first word and what follows it. One without quotes ends before a character that `ends` it.
 pub(super) fn word(text: &str, ends: fn(char) -> bool) -> Result<(String, &str), Error> {
-    let mut letters = text.chars();
-    let Some(quote @ ('"' | '\'')) = letters.next() else {
+    let mut chars = text.chars();
+    let Some(quote @ ('"' | '\'')) = chars.next() else {
         let (word, rest) = text.split_at(text.find(ends).unwrap_or(text.len()));
         return Ok((word.to_owned(), rest));
     };
     let mut word = String::new();
     loop {
-        match letters.next().ok_or("a quote is not closed")? {
-            letter if letter == quote => return Ok((word, letters.as_str())),
-            '\\' if quote == '"' => word.extend(letters.next()),
-            letter => word.push(letter),
+        match chars.next().ok_or("a quote is not closed")? {
+            ch if ch == quote => return Ok((word, chars.as_str())),
+            '\\' if quote == '"' => word.extend(chars.next()),
+            ch => word.push(ch),
         }
     }
 }

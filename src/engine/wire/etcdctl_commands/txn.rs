@@ -21,15 +21,15 @@ pub(super) fn here_document(text: &str) -> Option<(&str, &str)> {
 /// The lines of the input, without the empty ones at its end.
 pub(super) fn lines(input: &str) -> Vec<&str> {
     let (mut quote, mut is_escaped, mut begins_word) = (None, false, true);
-    let ends_line = |letter: char| {
-        let ends = letter == '\n' || letter == ';' && quote.is_none();
-        if ends || quote == Some(letter) && !is_escaped {
+    let ends_line = |ch: char| {
+        let ends = ch == '\n' || ch == ';' && quote.is_none();
+        if ends || quote == Some(ch) && !is_escaped {
             quote = None;
-        } else if quote.is_none() && begins_word && matches!(letter, '"' | '\'') {
-            quote = Some(letter);
+        } else if quote.is_none() && begins_word && matches!(ch, '"' | '\'') {
+            quote = Some(ch);
         }
-        is_escaped = !is_escaped && letter == '\\' && quote == Some('"');
-        begins_word = ends || letter == '(' || letter.is_whitespace();
+        is_escaped = !is_escaped && ch == '\\' && quote == Some('"');
+        begins_word = ends || ch == '(' || ch.is_whitespace();
         ends
     };
     let mut lines: Vec<&str> = input.split(ends_line).map(str::trim).collect();
@@ -62,7 +62,7 @@ fn compare(line: &str) -> Result<Compare, Error> {
         );
     }
     let (field, rest) = line.split_once('(').ok_or(MALFORMED)?;
-    let (key, rest) = word(rest, |letter| letter == ')')?;
+    let (key, rest) = word(rest, |ch| ch == ')')?;
     let rest = words(rest.strip_prefix(')').ok_or(MALFORMED)?)?;
     let [relation, value] = rest.as_slice() else { return Err(MALFORMED) };
     let relation = match relation.as_str() {

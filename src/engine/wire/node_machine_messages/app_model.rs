@@ -6,37 +6,37 @@ use crate::kernel::Span;
 
 /// How the process in a container behaves.
 ///
-/// Prova does not run programs, so what an application does is a handful of numbers.
+/// Prova does not run programs, so an application is modeled by a few parameters.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AppModel {
-    /// From the start of the process until it listens on its port.
+    /// The time from process start until it listens on its port.
     pub listens_after: Span,
-    /// From the start of the process until it calls itself ready.
+    /// The time from process start until it reports ready.
     pub ready_after: Span,
-    /// From SIGTERM until the process ends by itself.
+    /// The time from SIGTERM until the process exits.
     pub stops_after: Span,
     /// Exit code after SIGTERM.
     pub stop_code: i32,
     /// CPU time for one request.
     pub cpu_per_request: Span,
-    /// Waiting (disks, other services) within one request.
+    /// I/O wait time per request (disks, other services).
     pub wait_per_request: Span,
-    /// What the process burns when it has nothing to do [thousandths of a CPU].
+    /// Idle CPU usage in millicores.
     pub idle_cpu_milli: u64,
-    /// What it holds \[bytes\]; none means a part of what the container asks for.
+    /// Memory usage in bytes; `None` means a fraction of the container's request.
     pub memory: Option<u64>,
-    /// The ports it listens on; none means those that the container's manifest names.
+    /// The listening ports; `None` means the ports in the container spec.
     pub ports: Option<Arc<[i32]>>,
-    /// How long it runs before it ends by itself; none means for ever.
+    /// The run time before the process exits; `None` means forever.
     pub runs_for: Option<Span>,
-    /// Exit code when it ends by itself.
+    /// The exit code when `runs_for` elapses.
     pub exit_code: i32,
     /// The signal handler is missing: SIGTERM does nothing (`sh -c` as process 1).
     pub ignores_sigterm: bool,
 }
 
 impl Default for AppModel {
-    /// A small server in a compiled language that behaves well.
+    /// A small, well-behaved server in a compiled language.
     fn default() -> Self {
         AppModel {
             listens_after: Span::millis(500),
@@ -55,53 +55,42 @@ impl Default for AppModel {
     }
 }
 
-/// What is said of the programs of one image; the rest is as usual at their place in a pod.
+/// Per-image overrides of an `AppModel`. Unset fields use the defaults for the container's role in the pod.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct AppSaid {
-    /// [`AppModel::listens_after`].
+pub struct AppModelOverrides {
     pub listens_after: Option<Span>,
-    /// [`AppModel::ready_after`].
     pub ready_after: Option<Span>,
-    /// [`AppModel::stops_after`].
     pub stops_after: Option<Span>,
-    /// [`AppModel::cpu_per_request`].
     pub cpu_per_request: Option<Span>,
-    /// [`AppModel::wait_per_request`].
     pub wait_per_request: Option<Span>,
-    /// [`AppModel::memory`].
     pub memory: Option<u64>,
-    /// [`AppModel::ports`].
     pub ports: Option<Arc<[i32]>>,
-    /// [`AppModel::runs_for`].
     pub runs_for: Option<Span>,
-    /// [`AppModel::exit_code`].
     pub exit_code: Option<i32>,
-    /// [`AppModel::ignores_sigterm`].
     pub ignores_sigterm: Option<bool>,
-    /// [`AppModel::idle_cpu_milli`].
     pub idle_cpu_milli: Option<u64>,
 }
 
-/// How long a program runs of which only the exit code is said.
-const AT_ONCE: Span = Span::secs(1);
+/// The run time of a program that specifies only an exit code.
+const DEFAULT_RUN_TIME: Span = Span::secs(1);
 
-impl AppSaid {
-    /// The behaviour `usual`, but for what is said.
+impl AppModelOverrides {
+    /// Returns `base` with these overrides applied.
     #[must_use]
-    pub fn over(&self, usual: &AppModel) -> AppModel {
+    pub fn over(&self, base: &AppModel) -> AppModel {
         AppModel {
-            listens_after: self.listens_after.unwrap_or(usual.listens_after),
-            ready_after: self.ready_after.or(self.listens_after).unwrap_or(usual.ready_after),
-            stops_after: self.stops_after.unwrap_or(usual.stops_after),
-            cpu_per_request: self.cpu_per_request.unwrap_or(usual.cpu_per_request),
-            wait_per_request: self.wait_per_request.unwrap_or(usual.wait_per_request),
-            memory: self.memory.or(usual.memory),
-            ports: self.ports.clone().or_else(|| usual.ports.clone()),
-            runs_for: self.runs_for.or(usual.runs_for).or(self.exit_code.map(|_| AT_ONCE)),
-            exit_code: self.exit_code.unwrap_or(usual.exit_code),
-            ignores_sigterm: self.ignores_sigterm.unwrap_or(usual.ignores_sigterm),
-            stop_code: usual.stop_code,
-            idle_cpu_milli: self.idle_cpu_milli.unwrap_or(usual.idle_cpu_milli),
+            listens_after: self.listens_after.unwrap_or(base.listens_after),
+            ready_after: self.ready_after.or(self.listens_after).unwrap_or(base.ready_after),
+            stops_after: self.stops_after.unwrap_or(base.stops_after),
+            cpu_per_request: self.cpu_per_request.unwrap_or(base.cpu_per_request),
+            wait_per_request: self.wait_per_request.unwrap_or(base.wait_per_request),
+            memory: self.memory.or(base.memory),
+            ports: self.ports.clone().or_else(|| base.ports.clone()),
+            runs_for: self.runs_for.or(base.runs_for).or(self.exit_code.map(|_| DEFAULT_RUN_TIME)),
+            exit_code: self.exit_code.unwrap_or(base.exit_code),
+            ignores_sigterm: self.ignores_sigterm.unwrap_or(base.ignores_sigterm),
+            stop_code: base.stop_code,
+            idle_cpu_milli: self.idle_cpu_milli.unwrap_or(base.idle_cpu_milli),
         }
     }
 }

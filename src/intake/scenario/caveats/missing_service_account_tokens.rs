@@ -7,7 +7,7 @@ use super::object_index::Objects;
 use super::{Caveat, Turn};
 use crate::api::{Kind, Object};
 use crate::scenario::steps::Action;
-use crate::wire::ingress_routing_table::controller_of;
+use crate::wire::ingress_routing_table::controller_for_image;
 
 /// The accounts in `kube-system` of kubeadm's add-ons.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/{proxy,dns}.
@@ -43,7 +43,7 @@ pub(super) fn without_token(all: &Objects<'_>) -> Vec<Caveat> {
         let account = || {
             all.named(Kind::ServiceAccount, (&object.meta().namespace, &spec.service_account_name))
         };
-        spec.containers.iter().any(|own| controller_of(&own.image).is_some())
+        spec.containers.iter().any(|own| controller_for_image(&own.image).is_some())
             && account().is_some_and(|own| own.to_json()[FIELD] == false)
     };
     let doubts =

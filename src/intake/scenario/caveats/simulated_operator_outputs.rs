@@ -7,8 +7,8 @@ use super::object_index::Objects;
 use super::{Caveat, Turn, predict_generated_secrets};
 use crate::api::rbac::RbacPolicy;
 use crate::api::{DaemonSet, Kind, Object, prometheus_operator};
-use crate::controllers::longhorn_pod_labels::own_labels;
-use crate::controllers::prometheus_operator::{operator_in, stateful_set, unknown_fields};
+use crate::controllers::longhorn_pod_labels::manager_pod_labels;
+use crate::controllers::prometheus_operator::{operator_container, stateful_set, unknown_fields};
 
 /// Parts of the names of the flags by which the Prometheus operator leaves some objects to others.
 /// Source: prometheus-operator/prometheus-operator:cmd/operator/main.go.
@@ -20,14 +20,14 @@ const WRITTEN: [Kind; 4] = [Kind::ConfigMap, Kind::Secret, Kind::Service, Kind::
 /// The workloads whose pods no manifest shows as they will be: the StatefulSets that an operator among the
 /// objects makes, and Longhorn's DaemonSet with the labels that its pods give themselves.
 pub(in crate::scenario) fn made(objects: &[&Object]) -> Vec<Object> {
-    let operator = objects.iter().find_map(|own| operator_in(own));
+    let operator = objects.iter().find_map(|own| operator_container(own));
     let owners = objects.iter().filter(|own| prometheus_operator::KINDS.contains(&own.kind()));
     let sets = owners.filter_map(|own| stateful_set(own, operator?)).map(Object::from);
     sets.chain(objects.iter().filter_map(|own| labelled(own))).collect()
 }
 
 fn labelled(object: &Object) -> Option<Object> {
-    let more = own_labels(object)?;
+    let more = manager_pod_labels(object)?;
     let mut set = DaemonSet::clone(object.as_kind::<DaemonSet>()?);
     let labels = &mut set.spec.template.metadata.labels;
     *labels =
@@ -44,12 +44,13 @@ pub(super) fn hindrances(all: &Objects<'_>) -> Vec<Caveat> {
             predict_generated_secrets::may_do(object, &policy, (verb, kind), namespace);
         (!is_allowed).then(|| Caveat::new(object, &field, Turn::Forbidden))
     };
-    let managers = all.of_kind(Kind::DaemonSet).filter(|own| own_labels(own).is_some());
+    let managers = all.of_kind(Kind::DaemonSet).filter(|own| manager_pod_labels(own).is_some());
     let mut doubts: Vec<Caveat> = managers
         .filter_map(|own| lacks(own, ("update", Kind::Pod), &own.meta().namespace))
         .collect();
     let owners = || prometheus_operator::KINDS.into_iter().flat_map(|kind| all.of_kind(kind));
-    let operator = all.of_kind(Kind::Deployment).find_map(|own| Some((own, operator_in(own)?)));
+    let operator =
+        all.of_kind(Kind::Deployment).find_map(|own| Some((own, operator_container(own)?)));
     let Some((object, operator)) = operator.filter(|_| owners().next().is_some()) else {
         return doubts;
     };

@@ -4,7 +4,7 @@ use super::first_count;
 use super::name_inventory::{NODES_REFUSED, machine_names, spare_names};
 use super::without_kubernetes::by_hand;
 use super::{Check, contradictions};
-use crate::cluster::Version;
+use crate::cluster::KubernetesVersion;
 use crate::kernel::{OrderedMap, SimTime};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
@@ -96,8 +96,9 @@ fn unique<'a>(all: impl Iterator<Item = &'a Spanned<String>>, list: &str, check:
 /// Checks the cluster: machines, links, settings.
 pub(crate) fn cluster(cluster: &Cluster, check: &mut Check<'_>) {
     let version = &cluster.kubernetes;
-    if version.value.parse::<Version>().is_err() {
-        let known: Vec<String> = Version::known().map(|version| version.to_string()).collect();
+    if version.value.parse::<KubernetesVersion>().is_err() {
+        let known: Vec<String> =
+            KubernetesVersion::known().map(|version| version.to_string()).collect();
         let found =
             Diagnostic::error(&unknown_names::KUBERNETES_VERSION, check.place(version.span))
                 .arg("found", version.value.as_str())

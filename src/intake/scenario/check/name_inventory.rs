@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use super::Names;
 use crate::api::{Kind, Object, Pod};
-use crate::cluster::{SYSTEM_PODS, Version, kube_system};
+use crate::cluster::{KubernetesVersion, SYSTEM_PODS, kube_system};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::caveats::missing_service_account_tokens::OF_ADD_ONS;
 use crate::scenario::caveats::simulated_operator_outputs;
@@ -123,7 +123,7 @@ impl World {
             world.objects.entry(Kind::Service).or_default().insert(first);
         }
         if scenario.before_kubernetes.is_none() && has_system_pods(&scenario.cluster) {
-            kube_system(Version::default()).iter().for_each(|object| world.add(object));
+            kube_system(KubernetesVersion::default()).iter().for_each(|object| world.add(object));
             let accounts = OF_ADD_ONS.map(|own| ("kube-system".to_owned(), own.to_owned()));
             world.objects.entry(Kind::ServiceAccount).or_default().extend(accounts);
         }

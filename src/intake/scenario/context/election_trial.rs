@@ -1,6 +1,6 @@
 //! Conducts an election trial: waits for a leader, lets it crash, and waits for the next one.
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::etcd::{Member, MemberFault};
 use crate::kernel::{ActorState, Slot};
 use crate::scenario::steps::Act as _;
@@ -17,7 +17,7 @@ impl StepContext<'_> {
         trial: ElectionTrial,
         mut victim: Option<(Slot, u64)>,
     ) {
-        let members = self.of_role(|role| matches!(role, Role::Etcd(_)));
+        let members = self.of_role(|role| matches!(role, ActorRole::Etcd(_)));
         let Some(first) = members.first().and_then(|slot| self.member(*slot)) else { return };
         let interval = first.config().heartbeat_interval;
         let has_crashed = victim.is_some_and(|(slot, term)| {
@@ -55,7 +55,7 @@ impl StepContext<'_> {
         let mut running = running.filter_map(|slot| self.member(*slot));
         let is_known = running.all(|member| {
             !leader.node().voters().is_member(member.id())
-                || member.noticed_leader() == Some(leader.id())
+                || member.reported_leader() == Some(leader.id())
         });
         is_known.then(|| (slot, leader.node().term()))
     }

@@ -1,6 +1,6 @@
 //! Starts a client load on etcd.
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::kernel::EventId;
 use crate::wire::etcd_load_messages::{Load, LoadIn};
 use crate::wire::kubectl_messages::KubectlIn;
@@ -10,7 +10,7 @@ use super::StepContext;
 impl StepContext<'_> {
     /// The clients run on the workstation.
     pub(in crate::scenario) fn start_etcd_load(&mut self, because: EventId, load: Load) {
-        let workstation = self.world().directory().slot(Role::Kubectl);
+        let workstation = self.world().directory().slot(ActorRole::Kubectl);
         let start = KubectlIn::EtcdLoad(LoadIn::Start(Box::new(load)));
         self.sim.inject_because(because, workstation, start);
     }

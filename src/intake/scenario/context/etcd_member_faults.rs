@@ -1,6 +1,6 @@
 //! Step operations on the machine of an etcd member: its clock, its disk, its messages.
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::etcd::{Member, MemberFault};
 use crate::kernel::{ActorState, Slot};
 use crate::scenario::faults::{heal, recover};
@@ -55,7 +55,9 @@ impl StepContext<'_> {
     }
 
     fn member_number(&self, slot: Slot) -> Option<usize> {
-        let Some(Role::Etcd(number)) = self.world().directory().role(slot) else { return None };
+        let Some(ActorRole::Etcd(number)) = self.world().directory().role(slot) else {
+            return None;
+        };
         usize::try_from(number).ok()
     }
 
@@ -85,7 +87,7 @@ impl StepContext<'_> {
         target: Option<&Target>,
         detail: &str,
     ) -> Vec<Slot> {
-        let all = || self.of_role(|role| matches!(role, Role::Etcd(_)));
+        let all = || self.of_role(|role| matches!(role, ActorRole::Etcd(_)));
         let slots = target.map_or_else(all, |target| self.processes(target));
         if let Some(target) = target.filter(|_| slots.is_empty()) {
             return self.strike(told, target);

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::api::Str;
-use crate::cluster::{Encryption, Role};
+use crate::cluster::{ActorRole, Encryption};
 use crate::kernel::{ActorState, OrderedSet, Slot};
 use crate::scenario::steps::Telling;
 use crate::wire::Note;
@@ -18,10 +18,10 @@ impl StepContext<'_> {
     /// Source: etcd-io/etcd:server/etcdserver/api/v3rpc/maintenance.go, `Snapshot`.
     pub fn save_snapshot(&mut self, name: &str) -> bool {
         let at = self.sim.now();
-        let members = self.of_role(|role| matches!(role, Role::Etcd(_)));
+        let members = self.of_role(|role| matches!(role, ActorRole::Etcd(_)));
         let member = members.into_iter().find(|slot| self.serves(*slot));
         let role = member.and_then(|slot| self.world().directory().role(slot));
-        let Some(Role::Etcd(member)) = role else { return false };
+        let Some(ActorRole::Etcd(member)) = role else { return false };
         let Some(backup) = self.sim.world_mut().save_snapshot(member, at) else { return false };
         self.active.backups.insert(name.to_owned(), backup);
         true
@@ -40,7 +40,7 @@ impl StepContext<'_> {
     /// A member of etcd dies, and its data directory with it.
     pub fn lose_disk(&mut self, slot: Slot) {
         self.crash(slot);
-        let Some(Role::Etcd(member)) = self.world().directory().role(slot) else { return };
+        let Some(ActorRole::Etcd(member)) = self.world().directory().role(slot) else { return };
         let number = usize::try_from(member).expect("a member has a small number");
         if let Some(member) = self.sim.world_mut().etcd_member_mut(number) {
             member.disk_mut().lose();
@@ -68,9 +68,9 @@ impl StepContext<'_> {
     ) -> (usize, usize) {
         let Some(backup) = self.active.backups.get(name).cloned() else { return (0, 0) };
         let up = |slot: &Slot| self.sim.state(*slot) != ActorState::Crashed;
-        let mut servers = self.of_role(|role| matches!(role, Role::ApiServer(_)));
+        let mut servers = self.of_role(|role| matches!(role, ActorRole::ApiServer(_)));
         servers.retain(up);
-        let all = self.of_role(|role| matches!(role, Role::Etcd(_)));
+        let all = self.of_role(|role| matches!(role, ActorRole::Etcd(_)));
         let mut members = all.clone();
         members.retain(|slot| up(slot) || self.has_machine(*slot));
         let counts = (members.len(), all.len());
@@ -95,7 +95,7 @@ impl StepContext<'_> {
         encryption: &Encryption,
     ) -> Result<(), OrderedSet<Str>> {
         self.sim.world_mut().set_encryption(encryption)?;
-        let mut servers = self.of_role(|role| matches!(role, Role::ApiServer(_)));
+        let mut servers = self.of_role(|role| matches!(role, ActorRole::ApiServer(_)));
         servers.retain(|slot| self.sim.state(*slot) != ActorState::Crashed);
         self.tell(told, target, &servers);
         servers.iter().for_each(|slot| self.crash(*slot));
@@ -111,7 +111,7 @@ impl StepContext<'_> {
     }
 
     /// Every process of a role, in the order of the machines.
-    pub fn of_role(&self, wanted: fn(Role) -> bool) -> Vec<Slot> {
+    pub fn of_role(&self, wanted: fn(ActorRole) -> bool) -> Vec<Slot> {
         let directory = self.world().directory();
         let slots = directory.machines().iter().flat_map(|machine| machine.slots.clone());
         slots.filter(|slot| directory.role(*slot).is_some_and(wanted)).collect()

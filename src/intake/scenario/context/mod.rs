@@ -19,9 +19,9 @@ use crate::api::Object;
 use crate::api::ObjectKey;
 use crate::api::Pod;
 use crate::api::Str;
+use crate::cluster::ActorRole;
 use crate::cluster::Backup;
 use crate::cluster::Cluster;
-use crate::cluster::Role;
 use crate::kernel::Dist;
 use crate::kernel::EventId;
 use crate::kernel::LinkSpec;
@@ -37,12 +37,12 @@ use crate::scenario::steps::etcdctl::STAYS_REMOVED;
 use crate::scenario::steps::{Action, Telling};
 use crate::scenario::target::Target;
 use crate::wire::Note;
-use crate::wire::apiserver_messages::{ApiServerIn, Outside};
+use crate::wire::apiserver_messages::{ApiServerIn, ExternalChange};
 use crate::wire::authorization_webhook_messages::AuthorizerIn;
-use crate::wire::kubectl_messages::{Command, KubectlIn};
+use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 use crate::wire::kubelet_messages::KubeletIn;
 use crate::wire::metrics_server_messages::MetricsIn;
-use crate::wire::node_machine_messages::{Behaviour, RuntimeFault, RuntimeIn};
+use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault, RuntimeIn};
 use crate::wire::traffic_client_messages::{RateCurve, TrafficIn};
 
 use deferred_actions::Off;
@@ -290,7 +290,7 @@ impl<'r> StepContext<'r> {
 
     /// Every sync of an etcd member's disk takes so long from now on; gives what it took before.
     pub fn set_fsync(&mut self, member: u32, fsync: Dist) -> Option<Dist> {
-        let slot = self.sim.world().directory().slot(Role::Etcd(member));
+        let slot = self.sim.world().directory().slot(ActorRole::Etcd(member));
         self.sim.intervene(slot, 21);
         let found = self.sim.world_mut().etcd_member_mut(member as usize)?;
         let before = found.config().fsync;
@@ -327,7 +327,7 @@ impl<'r> StepContext<'r> {
         told: &Telling,
         (of, pods): (&ObjectRef, Option<u32>),
         lasting: Option<Duration>,
-        (on, off): (Behaviour, Behaviour),
+        (on, off): (BehaviorChange, BehaviorChange),
     ) {
         let pods = self.pods(of, pods);
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
@@ -373,7 +373,7 @@ impl<'r> StepContext<'r> {
         let directory = self.world().directory();
         let role = self.world().runtime_of(node).and_then(|slot| directory.role(slot));
         let kubelet = match role {
-            Some(Role::Runtime(number)) => Some(directory.slot(Role::Kubelet(number))),
+            Some(ActorRole::Runtime(number)) => Some(directory.slot(ActorRole::Kubelet(number))),
             _ => None,
         };
         let patience = self.world().shutdown_grace_period();
@@ -398,16 +398,16 @@ impl<'r> StepContext<'r> {
 
     /// A custom or external metric has another value \[thousandths\].
     pub fn set_metric(&mut self, because: EventId, name: &str, milli: i64) {
-        let slot = self.sim.world().directory().slot(Role::Metrics);
+        let slot = self.sim.world().directory().slot(ActorRole::Metrics);
         self.sim.inject_because(because, slot, MetricsIn::Set { name: name.into(), milli });
     }
 
     /// Every API server hears of something that it depends on.
-    pub fn tell_api_servers(&mut self, news: Outside) {
+    pub fn tell_api_servers(&mut self, news: ExternalChange) {
         let directory = self.sim.world().directory();
         let servers = 0..directory.counts().control_planes;
         let servers: Vec<Slot> =
-            servers.map(|place| directory.slot(Role::ApiServer(place))).collect();
+            servers.map(|place| directory.slot(ActorRole::ApiServer(place))).collect();
         for server in servers {
             self.sim.inject(server, ApiServerIn::Outside(news));
         }
@@ -418,7 +418,7 @@ impl<'r> StepContext<'r> {
     pub fn set_authorizer(&mut self, latency: Option<Span>) {
         let counts = self.sim.world().directory().counts();
         if counts.authorizers > 0 {
-            self.sim.inject(counts.slot(Role::Authorizer), AuthorizerIn::SetLatency(latency));
+            self.sim.inject(counts.slot(ActorRole::Authorizer), AuthorizerIn::SetLatency(latency));
         }
     }
 
@@ -428,13 +428,17 @@ impl<'r> StepContext<'r> {
     }
 
     /// The person with kubectl types a command.
-    pub fn types(&mut self, command: Command) {
-        let kubectl = self.sim.world().directory().slot(Role::Kubectl);
+    pub fn types(&mut self, command: KubectlCommand) {
+        let kubectl = self.sim.world().directory().slot(ActorRole::Kubectl);
         self.sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
     }
 
     /// The person with kubectl types the same command for every object that a reference means.
-    pub fn type_for_each(&mut self, of: &ObjectRef, make: impl Fn(Kind, ObjectKey) -> Command) {
+    pub fn type_for_each(
+        &mut self,
+        of: &ObjectRef,
+        make: impl Fn(Kind, ObjectKey) -> KubectlCommand,
+    ) {
         let found = self.objects(of);
         if found.is_empty() && !of.is_pattern() {
             // Let the API server say that it is not there.

@@ -4,10 +4,10 @@ use crate::api::Kind;
 use crate::api::Object;
 use crate::api::ObjectKey;
 use crate::api::Pod;
+use crate::cluster::ActorRole;
 use crate::cluster::Cluster;
-use crate::cluster::Group;
+use crate::cluster::ElectionGroup;
 use crate::cluster::OUTSIDE_ZONE;
-use crate::cluster::Role;
 use crate::kernel::ActorState;
 use crate::kernel::Sim;
 use crate::kernel::SiteId;
@@ -18,10 +18,10 @@ use crate::scenario::target::{Election, Target};
 /// The processes that a target means now; none when a late target means nobody at present.
 pub(super) fn slots(sim: &Sim<Cluster>, target: &Target) -> Vec<Slot> {
     let directory = sim.world().directory();
-    let numbered = |role: fn(u32) -> Role, number: u32| {
+    let numbered = |role: fn(u32) -> ActorRole, number: u32| {
         number.checked_sub(1).map(|n| directory.slot(role(n))).into_iter().collect()
     };
-    let on_machine = |name: &str, wanted: fn(Role) -> bool| -> Vec<Slot> {
+    let on_machine = |name: &str, wanted: fn(ActorRole) -> bool| -> Vec<Slot> {
         let slots =
             directory.machine(name).map(|machine| machine.slots.clone()).unwrap_or_default();
         slots.into_iter().filter(|slot| directory.role(*slot).is_some_and(wanted)).collect()
@@ -33,7 +33,12 @@ pub(super) fn slots(sim: &Sim<Cluster>, target: &Target) -> Vec<Slot> {
             let is_worker = |slot: &Slot| {
                 matches!(
                     directory.role(*slot),
-                    Some(Role::Kubelet(_) | Role::Runtime(_) | Role::Proxy(_) | Role::Traffic(_))
+                    Some(
+                        ActorRole::Kubelet(_)
+                            | ActorRole::Runtime(_)
+                            | ActorRole::Proxy(_)
+                            | ActorRole::Traffic(_)
+                    )
                 )
             };
             let workers = inside.filter(|machine| machine.slots.iter().all(is_worker));
@@ -46,13 +51,17 @@ pub(super) fn slots(sim: &Sim<Cluster>, target: &Target) -> Vec<Slot> {
             let machine = place.and_then(|place| directory.machines().get(place));
             machine.map(|machine| machine.slots.clone()).unwrap_or_default()
         }
-        Target::Etcd(number) => numbered(Role::Etcd, number.value),
-        Target::Apiserver(number) => numbered(Role::ApiServer, number.value),
-        Target::Scheduler(number) => numbered(Role::Scheduler, number.value),
-        Target::ControllerManager(number) => numbered(Role::Controllers, number.value),
-        Target::Kubelet(name) => on_machine(&name.value, |role| matches!(role, Role::Kubelet(_))),
-        Target::Runtime(name) => on_machine(&name.value, |role| matches!(role, Role::Runtime(_))),
-        Target::Proxy(name) => on_machine(&name.value, |role| matches!(role, Role::Proxy(_))),
+        Target::Etcd(number) => numbered(ActorRole::Etcd, number.value),
+        Target::Apiserver(number) => numbered(ActorRole::ApiServer, number.value),
+        Target::Scheduler(number) => numbered(ActorRole::Scheduler, number.value),
+        Target::ControllerManager(number) => numbered(ActorRole::Controllers, number.value),
+        Target::Kubelet(name) => {
+            on_machine(&name.value, |role| matches!(role, ActorRole::Kubelet(_)))
+        }
+        Target::Runtime(name) => {
+            on_machine(&name.value, |role| matches!(role, ActorRole::Runtime(_)))
+        }
+        Target::Proxy(name) => on_machine(&name.value, |role| matches!(role, ActorRole::Proxy(_))),
         Target::Leader(election) => {
             let alive = |slot| sim.state(slot) == ActorState::Running;
             sim.world().leader(group(*election), alive).into_iter().collect()
@@ -105,11 +114,11 @@ pub(super) fn machines(sim: &Sim<Cluster>, slots: &[Slot]) -> Vec<crate::api::St
     names
 }
 
-fn group(election: Election) -> Group {
+fn group(election: Election) -> ElectionGroup {
     match election {
-        Election::Etcd => Group::Etcd,
-        Election::Scheduler => Group::Scheduler,
-        Election::ControllerManager => Group::Controllers,
+        Election::Etcd => ElectionGroup::Etcd,
+        Election::Scheduler => ElectionGroup::Scheduler,
+        Election::ControllerManager => ElectionGroup::Controllers,
     }
 }
 

@@ -7,7 +7,7 @@ use serde_json::Value as Json;
 
 use crate::api::{Kind, Quantity, Str, Time, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, Span};
-use crate::wire::node_machine_messages::AppSaid;
+use crate::wire::node_machine_messages::AppModelOverrides;
 
 /// Longer than any run.
 const NEVER: Span = Span::hours(24 * 365 * 50);
@@ -19,13 +19,13 @@ const SHORTEST_RUN: Span = Span::millis(10);
 const NO_IMAGE: [&str; 3] = ["ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull"];
 
 /// What is known of containers, by their pod or its controller.
-pub(super) type Habits = OrderedMap<(Uid, Str), AppSaid>;
+pub(super) type Habits = OrderedMap<(Uid, Str), AppModelOverrides>;
 
 /// What the objects of a dump have told so far.
 #[derive(Default)]
 pub(super) struct Observed {
     /// Containers that are not ordinary, each with the controller of its pod.
-    unusual: Vec<((Uid, Str), Option<Uid>, AppSaid)>,
+    unusual: Vec<((Uid, Str), Option<Uid>, AppModelOverrides)>,
     /// How long containers ran that succeeded, by the controller of their pod \[ns\].
     succeeded: Vec<((Uid, Str), u64)>,
     /// The number of pods of each controller.
@@ -79,7 +79,7 @@ impl Observed {
             *known = ran.max(*known);
         }
         let mut habits = Habits::new();
-        let mut crashes: OrderedMap<(Uid, Str), (usize, AppSaid)> = OrderedMap::new();
+        let mut crashes: OrderedMap<(Uid, Str), (usize, AppModelOverrides)> = OrderedMap::new();
         for ((uid, name), controller, mut said) in self.unusual {
             // Work that is under way takes as long as the same work took at most.
             if let Some(owner) = controller.filter(|_| said.runs_for == Some(NEVER))
@@ -112,7 +112,7 @@ fn time_to_succeed(status: &Json) -> Option<u64> {
 }
 
 /// What one container does that an ordinary one would not.
-fn habit(pod: &Json, status: &Json, taken: u64) -> Option<AppSaid> {
+fn habit(pod: &Json, status: &Json, taken: u64) -> Option<AppModelOverrides> {
     let ends = matches!(text(pod, &["spec", "restartPolicy"]), "Never" | "OnFailure");
     if at(status, &["state", "running"]).is_some_and(Json::is_object) {
         let since = moment(status, &["state", "running", "startedAt"]).unwrap_or_default();
@@ -121,7 +121,11 @@ fn habit(pod: &Json, status: &Json, taken: u64) -> Option<AppSaid> {
         let runs_for = ends.then_some(NEVER);
         let ready_after = stuck.then_some(NEVER);
         let any = ends || stuck;
-        return any.then(|| AppSaid { runs_for, ready_after, ..AppSaid::default() });
+        return any.then(|| AppModelOverrides {
+            runs_for,
+            ready_after,
+            ..AppModelOverrides::default()
+        });
     }
     let last = [&["state", "terminated"], &["lastState", "terminated"]];
     let end = last.into_iter().find_map(|path| at(status, path))?;
@@ -133,10 +137,10 @@ fn habit(pod: &Json, status: &Json, taken: u64) -> Option<AppSaid> {
     let ran = ran.map(|(finished, started)| finished.saturating_sub(started));
     let runs_for = Span::nanos(ran.or(backs_off.then_some(0))?).max(SHORTEST_RUN);
     let code = end.get("exitCode").and_then(Json::as_i64).unwrap_or_default();
-    let mut said = AppSaid {
+    let mut said = AppModelOverrides {
         runs_for: Some(runs_for),
         exit_code: i32::try_from(code).ok(),
-        ..AppSaid::default()
+        ..AppModelOverrides::default()
     };
     if text(end, &["reason"]) == "OOMKilled" {
         let limit = limit_of(pod, text(status, &["name"]));

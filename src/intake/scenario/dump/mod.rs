@@ -35,7 +35,7 @@ mod usage_from_hpa;
 use std::sync::Arc;
 
 use crate::api::{Kind, Object};
-use crate::cluster::{NodeSpec, Snapshot};
+use crate::cluster::{InitialSnapshot, NodeSpec};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::manifest::{Manifest, ManifestObject};
@@ -60,7 +60,7 @@ const NAMES_SHOWN: usize = 8;
 #[derive(Clone, Debug, Default)]
 pub struct Standing {
     /// Its objects, and what is known of its programs.
-    pub snapshot: Arc<Snapshot>,
+    pub snapshot: Arc<InitialSnapshot>,
     /// The machines of its control plane; those of a managed one are no nodes.
     pub control_plane: Vec<NodeSpec>,
     /// Members of etcd.
@@ -184,7 +184,7 @@ pub(crate) fn read(
     let idle = machines.filter(|own| own.known.is_some() && !own.registers);
     tell_without_kubelet(&idle.map(|own| own.name.to_string()).collect::<Vec<_>>(), place, found);
     standing.settings.insert("kube-controller-manager.wall-clock".to_owned(), shift.clock());
-    standing.snapshot = Arc::new(Snapshot { objects, habits, lost_images });
+    standing.snapshot = Arc::new(InitialSnapshot { objects, habits, lost_images });
     Reading { standing, clean, changes }
 }
 

@@ -10,7 +10,7 @@ use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::node_machine_messages::{Behaviour, RuntimeFault};
+use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
 
 /// `fill_inodes(of: "deployment/sessions", by: 6500000, over: "2m")`: the program makes so many empty files
 /// in its container. A disk has an inode for every 16 KiB; when fewer than 5 % of them are free, the node has
@@ -51,7 +51,7 @@ impl Act for FillInodes {
             &Self::TOLD[0],
             (&self.of.value, self.pods),
             (u64::from(self.by), over),
-            |pod, count| RuntimeFault::Behave { pod, change: Behaviour::MoreFiles(count) },
+            |pod, count| RuntimeFault::Behave { pod, change: BehaviorChange::MoreFiles(count) },
         );
     }
 

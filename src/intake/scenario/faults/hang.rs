@@ -9,7 +9,7 @@ use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::node_machine_messages::Behaviour;
+use crate::wire::node_machine_messages::BehaviorChange;
 
 /// `hang(of: "deployment/backend", pods: 1)`: a deadlock. Only a liveness probe cures it.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -46,7 +46,7 @@ impl Act for Hang {
     }
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let change = (Behaviour::Hang(true), Behaviour::Hang(false));
+        let change = (BehaviorChange::Hang(true), BehaviorChange::Hang(false));
         hands.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
     }
 

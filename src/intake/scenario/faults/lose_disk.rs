@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::kernel::Stream;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
@@ -55,7 +55,7 @@ impl Act for LoseDisk {
         let slots = if let Some(target) = &self.target {
             hands.strike(&Self::TOLD[0], &target.value)
         } else {
-            let slots = hands.of_role(|role| matches!(role, Role::Etcd(_)));
+            let slots = hands.of_role(|role| matches!(role, ActorRole::Etcd(_)));
             hands.tell(&Self::TOLD[0], EVERYBODY.to_owned(), &slots);
             slots
         };

@@ -10,7 +10,7 @@ use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::node_machine_messages::{Behaviour, RuntimeFault};
+use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
 
 /// `memory_leak(of: "deployment/report", by: "3Gi", over: "2m", pods: 1)`: the program holds so much
 /// more memory, a bit more every few seconds. A container above its limit is killed (OOMKilled); when
@@ -51,7 +51,7 @@ impl Act for MemoryLeak {
             &Self::TOLD[0],
             (&self.of.value, self.pods),
             (self.by.0, over),
-            |pod, bytes| RuntimeFault::Behave { pod, change: Behaviour::MoreMemory(bytes) },
+            |pod, bytes| RuntimeFault::Behave { pod, change: BehaviorChange::MoreMemory(bytes) },
         );
     }
 

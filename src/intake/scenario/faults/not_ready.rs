@@ -9,7 +9,7 @@ use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::node_machine_messages::Behaviour;
+use crate::wire::node_machine_messages::BehaviorChange;
 
 /// `not_ready(of: "deployment/backend", pods: 1, for: "1m")`: its readiness probe fails.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -46,7 +46,7 @@ impl Act for NotReady {
     }
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let change = (Behaviour::NotReady(true), Behaviour::NotReady(false));
+        let change = (BehaviorChange::NotReady(true), BehaviorChange::NotReady(false));
         hands.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
     }
 

@@ -10,7 +10,7 @@ use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::node_machine_messages::{Behaviour, RuntimeFault};
+use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
 
 /// `process_leak(of: "deployment/report", by: 60000, over: "2m")`: the program starts so many processes that
 /// never end. A machine has room for one in every 128 KiB of its memory. Only with
@@ -52,7 +52,7 @@ impl Act for ProcessLeak {
             &Self::TOLD[0],
             (&self.of.value, self.pods),
             (u64::from(self.by), over),
-            |pod, count| RuntimeFault::Behave { pod, change: Behaviour::MoreProcesses(count) },
+            |pod, count| RuntimeFault::Behave { pod, change: BehaviorChange::MoreProcesses(count) },
         );
     }
 

@@ -11,7 +11,7 @@ use crate::scenario::steps::{Act, Effect, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::node_machine_messages::Behaviour;
+use crate::wire::node_machine_messages::BehaviorChange;
 
 /// `slow_app(of: "deployment/database", by: "300ms", for: "2m")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -50,7 +50,7 @@ impl Act for SlowApp {
     }
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let change = (Behaviour::Slow(self.by.0), Behaviour::Slow(Span::ZERO));
+        let change = (BehaviorChange::Slow(self.by.0), BehaviorChange::Slow(Span::ZERO));
         hands.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
     }
 }

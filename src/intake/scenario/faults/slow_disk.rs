@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::kernel::{Dist, Span, Stream};
 use crate::scenario::check::Check;
 use crate::scenario::context::{Ending, StepContext};
@@ -59,7 +59,9 @@ impl Act for SlowDisk {
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
         for slot in hands.strike(&Self::TOLD[0], &self.target.value) {
-            let Some(Role::Etcd(member)) = hands.world().directory().role(slot) else { continue };
+            let Some(ActorRole::Etcd(member)) = hands.world().directory().role(slot) else {
+                continue;
+            };
             let before = hands.set_fsync(member, Dist::Constant(self.fsync.0));
             if let Some(before) = before {
                 hands.ends(self.lasting, &Self::TOLD[1], Ending::Disk(member, before));

@@ -2,7 +2,7 @@
 
 use super::{Loaded, Loading, Overrides};
 use crate::api::{Kind, Object};
-use crate::cluster::Snapshot;
+use crate::cluster::InitialSnapshot;
 use crate::scenario::caveats::{Caveat, unreadable_dump_objects};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::dump::{self, Standing, placeholder_objects};
@@ -57,7 +57,7 @@ impl LoadedDump {
 
     /// Its objects, and what is known of its programs.
     #[must_use]
-    pub fn snapshot(&self) -> &Snapshot {
+    pub fn snapshot(&self) -> &InitialSnapshot {
         &self.standing.snapshot
     }
 

@@ -4,7 +4,7 @@ use super::document_to_object::Manifest;
 use super::prerequisites::Definitions;
 use crate::api::kind_metadata::KindSupport;
 use crate::api::{Kind, gateway, prometheus_operator};
-use crate::controllers::prometheus_operator::operator_in;
+use crate::controllers::prometheus_operator::operator_container;
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::texts::diagnostics::schema_mismatch;
@@ -17,7 +17,7 @@ const AS_IN_LIFE: [Kind; 2] = [Kind::PodTemplate, Kind::RuntimeClass];
 pub(crate) fn note_stored_only(manifests: &[&Manifest], found: &mut Diagnostics) {
     let defined = Definitions::of(manifests.iter().copied());
     let all = || manifests.iter().flat_map(|manifest| &manifest.objects);
-    let has_operator = all().any(|item| operator_in(&item.object).is_some());
+    let has_operator = all().any(|item| operator_container(&item.object).is_some());
     let is_only_stored = |kind: Kind| {
         let is_acted_on = gateway::KINDS.contains(&kind)
             || has_operator && prometheus_operator::KINDS.contains(&kind);

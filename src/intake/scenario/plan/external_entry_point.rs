@@ -8,7 +8,7 @@ use crate::scenario::manifest::selects;
 use crate::scenario::schema::Traffic;
 use crate::scenario::target::Target;
 use crate::wire::gateway_routing_table::{Course, GatewayProgram, GatewayTable};
-use crate::wire::ingress_routing_table::{IngressTable, Url, controller_of};
+use crate::wire::ingress_routing_table::{IngressTable, Url, controller_for_image};
 
 use super::Plan;
 
@@ -121,7 +121,7 @@ fn opens(
     let behind = all.iter().filter(|own| selects(service, own));
     let containers =
         behind.filter_map(|own| own.pod_spec()).flat_map(|spec| spec.containers.iter());
-    let mut programs = containers.filter_map(|own| controller_of(&own.image));
+    let mut programs = containers.filter_map(|own| controller_for_image(&own.image));
     programs.any(|program| table.belongs(ingress, program))
 }
 

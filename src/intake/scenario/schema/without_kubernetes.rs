@@ -100,9 +100,9 @@ impl BeforeKubernetes {
 
     /// Every container on its machine; `machines` are all there are.
     #[must_use]
-    pub fn plan(&self, machines: &[String]) -> hosts::ByHand {
+    pub fn plan(&self, machines: &[String]) -> hosts::ManualDeployment {
         let all = self.containers.iter().flat_map(|run| {
-            run.names(machines).map(|(machine, name)| hosts::Container {
+            run.names(machines).map(|(machine, name)| hosts::ManualContainer {
                 name: name.into(),
                 service: run.name.value.as_str().into(),
                 image: run.image.as_str().into(),
@@ -111,13 +111,13 @@ impl BeforeKubernetes {
                 at: run.at.as_ref().map(|at| at.value.0),
             })
         });
-        hosts::ByHand {
+        hosts::ManualDeployment {
             containers: all.collect(),
             doors: Vec::new(),
             looks_every: self.looks_every.0.max(AT_MOST_EVERY),
             task_takes: self.task_takes.0,
             asleep: self.asleep.iter().map(|one| (one.from.value.0, one.until.value.0)).collect(),
-            script: self.script.as_ref().map(|script| hosts::Script {
+            script: self.script.as_ref().map(|script| hosts::RestartScript {
                 every: script.every.0.max(AT_MOST_EVERY),
                 starts: script.starts.iter().map(|name| name.value.as_str().into()).collect(),
             }),

@@ -70,7 +70,7 @@ fn matches(component: &str, name: &str, filter: &str) -> bool {
 
 /// The version of Kubernetes whose defaults are listed.
 pub fn version() -> String {
-    crate::cluster::Version::NEWEST.to_string()
+    crate::cluster::KubernetesVersion::NEWEST.to_string()
 }
 
 /// The simulated settings that have `filter` in one of their names.

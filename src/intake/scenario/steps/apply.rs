@@ -8,7 +8,7 @@ use crate::scenario::schema::Apply;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `apply("manifests/hpa.yaml")` or `apply(inline(r#"…"#))`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -23,6 +23,6 @@ impl Act for ApplyManifest {
     fn check(&self, _: &mut Check<'_>) {}
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.types(Command::Apply(hands.brought()));
+        hands.types(KubectlCommand::Apply(hands.brought()));
     }
 }

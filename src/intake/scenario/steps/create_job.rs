@@ -8,7 +8,7 @@ use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `create_job("cronjob/nightly")`: the work of tonight is done now, once. The Job is called
 /// `nightly-manual`.
@@ -27,7 +27,7 @@ impl Act for CreateJob {
     }
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.type_for_each(&self.from.value, |_, key| Command::CreateJob { from: key });
+        hands.type_for_each(&self.from.value, |_, key| KubectlCommand::CreateJob { from: key });
     }
 
     fn offers(on: &Chosen) -> Vec<Offer> {

@@ -10,7 +10,7 @@ use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
 use crate::wire::credentials::TokenRequest;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `create_token("serviceaccount/shop/robot", duration: "10m")`: asks for a token of this account, and the
 /// next commands are sent with it, until it is too old. Whoever asks must be allowed to.
@@ -49,6 +49,6 @@ impl Act for CreateToken {
             pod: self.pod.as_deref().map(Str::from),
         };
         let account = ObjectKey::new(namespace.as_str(), name.as_str());
-        hands.types(Command::CreateToken { account, request });
+        hands.types(KubectlCommand::CreateToken { account, request });
     }
 }

@@ -8,7 +8,7 @@ use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `delete("pod/web-*")`, `delete(of: "deployment/frontend", grace: "0s")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -34,7 +34,7 @@ impl Act for Delete {
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
         let grace = self.grace.map(|grace| i64::try_from(grace.0.as_secs()).unwrap_or(i64::MAX));
-        hands.type_for_each(&self.of.value, |kind, key| Command::Delete {
+        hands.type_for_each(&self.of.value, |kind, key| KubectlCommand::Delete {
             kind,
             key,
             grace_period_seconds: grace,

@@ -8,7 +8,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::{Command, DrainFlags};
+use crate::wire::kubectl_messages::{DrainFlags, KubectlCommand};
 
 /// `drain("n2")`: cordon, then evict every pod, as far as disruption budgets allow it; it waits for
 /// the rest. `uncordon` opens the node again.
@@ -63,7 +63,7 @@ impl Act for Drain {
             grace_period_seconds: grace,
             timeout: self.timeout.map(|timeout| timeout.0),
         };
-        hands.types(Command::Drain { node: self.node.value.as_str().into(), flags });
+        hands.types(KubectlCommand::Drain { node: self.node.value.as_str().into(), flags });
     }
 
     fn offers(on: &Chosen) -> Vec<Offer> {

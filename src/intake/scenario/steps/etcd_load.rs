@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::cluster::Role;
+use crate::cluster::ActorRole;
 use crate::kernel::Span;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
@@ -124,7 +124,7 @@ impl Act for EtcdLoad {
         let count = |said: &Option<Spanned<u32>>, usual| said.as_ref().map_or(usual, |it| it.value);
         let rate = self.rate.as_ref().map_or(20_000, |rate| rate.value.0.max(1));
         let load = Load {
-            members: hands.of_role(|role| matches!(role, Role::Etcd(_))),
+            members: hands.of_role(|role| matches!(role, ActorRole::Etcd(_))),
             clients: count(&self.clients, 6).max(1),
             watchers: count(&self.watchers, 2),
             keys: count(&self.keys, 8).max(1),

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::api::Str;
-use crate::cluster::{Group, Role};
+use crate::cluster::{ActorRole, ElectionGroup};
 use crate::etcd::Member;
 use crate::kernel::Slot;
 use crate::scenario::check::Check;
@@ -14,7 +14,7 @@ use crate::texts::Pair;
 use crate::wire::FaultEffect;
 use crate::wire::etcd::{CompactRequest, EtcdRequest};
 use crate::wire::etcdctl_commands::{self, Endpoints, EtcdctlRequest};
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `etcdctl("alarm list")`, `etcdctl("get /registry/pods --prefix --keys-only --consistency=s
 /// --endpoints=etcd-2")`: the words as one would type them. Known are `get`, `put`, `del`, `txn`, `watch`,
@@ -64,13 +64,13 @@ impl Act for Etcdctl {
         let Ok(etcdctl_commands::Etcdctl { text, endpoints, request }) = self.command.value.parse()
         else {
             // Without endpoints no request is sent, and the command prints its parse error.
-            return hands.types(Command::EtcdctlAt {
+            return hands.types(KubectlCommand::EtcdctlAt {
                 text: self.command.value.trim().trim_start_matches("etcdctl ").into(),
                 endpoints: Vec::new(),
                 request: Box::new(EtcdctlRequest::Plain(EtcdRequest::Status)),
             });
         };
-        let all = hands.of_role(|role| matches!(role, Role::Etcd(_)));
+        let all = hands.of_role(|role| matches!(role, ActorRole::Etcd(_)));
         let asked = match endpoints {
             Endpoints::All => all,
             Endpoints::Members(numbers) => {
@@ -84,7 +84,8 @@ impl Act for Etcdctl {
                     &request,
                     EtcdctlRequest::Plain(EtcdRequest::Member(_) | EtcdRequest::MoveLeader(_))
                 );
-                let leader = hands.world().leader(Group::Etcd, alive).filter(|_| needs_leader);
+                let leader =
+                    hands.world().leader(ElectionGroup::Etcd, alive).filter(|_| needs_leader);
                 let lives = all.iter().copied().filter(|slot| alive(*slot));
                 let waits = |slot: &Slot| !hands.member(*slot).is_some_and(Member::is_serving);
                 leader.or(lives.min_by_key(waits)).or(all.first().copied()).into_iter().collect()
@@ -106,7 +107,7 @@ impl Act for Etcdctl {
         let asked: Vec<(Slot, Str)> = asked.into_iter().map(named).collect();
         let request = Box::new(request);
         if !is_for_each || asked.len() == 1 {
-            return hands.types(Command::EtcdctlAt {
+            return hands.types(KubectlCommand::EtcdctlAt {
                 text: text.into(),
                 endpoints: asked,
                 request,
@@ -117,7 +118,7 @@ impl Act for Etcdctl {
         for endpoint in asked {
             let text = format!("{} --endpoints={}", words.join(" "), endpoint.1).into();
             let (endpoints, request) = (vec![endpoint], request.clone());
-            hands.types(Command::EtcdctlAt { text, endpoints, request });
+            hands.types(KubectlCommand::EtcdctlAt { text, endpoints, request });
         }
     }
 

@@ -9,7 +9,7 @@ use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::{self, Command};
+use crate::wire::kubectl_messages::{self, KubectlCommand};
 
 /// `flood(by: "serviceaccount/reports/robot", list: "pods", at_once: 400, duration: "3m")`: a program with this
 /// account lists all objects of a kind, and as soon as it has them, again. It comes again when the server
@@ -44,7 +44,7 @@ impl Act for Flood {
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
         let ObjectRef { namespace, name, .. } = &self.by.value;
-        hands.types(Command::Flood(kubectl_messages::Flood {
+        hands.types(KubectlCommand::Flood(kubectl_messages::ListFlood {
             user: format!("system:serviceaccount:{namespace}:{name}").into(),
             kind: self.list.value.parse().unwrap_or(Kind::Pod),
             at_once: u32::from(self.at_once),

@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Telling};
 use crate::texts::Pair;
 use crate::wire::FaultEffect;
-use crate::wire::apiserver_messages::Outside;
+use crate::wire::apiserver_messages::ExternalChange;
 
 /// `renew_certificates()`: `kubeadm certs renew all`, and the control plane starts anew with them. They
 /// hold for `certificateValidityPeriod` again, a year if nobody says otherwise.
@@ -29,6 +29,6 @@ impl Act for RenewCertificates {
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
         hands.tell(&Self::TOLD[0], "all".to_owned(), &[]);
-        hands.tell_api_servers(Outside::CertificatesRenewed);
+        hands.tell_api_servers(ExternalChange::CertificatesRenewed);
     }
 }

@@ -8,7 +8,7 @@ use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `replace("secret/*")`: `kubectl get … -o json | kubectl replace -f -`. Nothing changes but how the
 /// objects are stored: with the key that is the first one now.
@@ -31,6 +31,6 @@ impl Act for Replace {
     }
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.type_for_each(&self.object.value, |kind, key| Command::Replace { kind, key });
+        hands.type_for_each(&self.object.value, |kind, key| KubectlCommand::Replace { kind, key });
     }
 }

@@ -10,7 +10,7 @@ use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `resize("pod/db", requests: {"cpu": "500m"}, limits: {"memory": "1Gi"})`: what is not named stays
 /// as it is. Whoever makes the pods is not changed, so the next pod has the old resources again.
@@ -63,12 +63,12 @@ impl Act for Resize {
             let container = named.clone().unwrap_or_else(|| pod.name.clone());
             let (requests, limits) = (requests.clone(), limits.clone());
             let is_sidecar = false;
-            hands.types(Command::Resize { pod, container, is_sidecar, requests, limits });
+            hands.types(KubectlCommand::Resize { pod, container, is_sidecar, requests, limits });
         }
         for pod in pods {
             let first = || pod.spec.containers.first().map(|own| own.name.clone());
             let container = named.clone().or_else(first).unwrap_or_default();
-            hands.types(Command::Resize {
+            hands.types(KubectlCommand::Resize {
                 pod: pod.metadata.key(),
                 is_sidecar: pod.spec.init_containers.iter().any(|own| own.name == container),
                 container,

@@ -8,7 +8,7 @@ use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `restart("deployment/frontend")`: every pod is replaced, a few at a time.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -30,8 +30,9 @@ impl Act for Restart {
     }
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands
-            .type_for_each(&self.of.value, |kind, key| Command::RolloutRestart { of: (kind, key) });
+        hands.type_for_each(&self.of.value, |kind, key| KubectlCommand::RolloutRestart {
+            of: (kind, key),
+        });
     }
 
     fn offers(on: &Chosen) -> Vec<Offer> {

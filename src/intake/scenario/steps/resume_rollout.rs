@@ -8,7 +8,7 @@ use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `resume_rollout("deployment/frontend")`: the changes that waited go out.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -30,7 +30,7 @@ impl Act for ResumeRollout {
     }
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.type_for_each(&self.of.value, |_, deployment| Command::RolloutPause {
+        hands.type_for_each(&self.of.value, |_, deployment| KubectlCommand::RolloutPause {
             deployment,
             paused: false,
         });

@@ -8,7 +8,7 @@ use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `rollback("deployment/frontend")`: back to the revision before, or to `revision`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -34,7 +34,7 @@ impl Act for Rollback {
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
         let revision = i64::from(self.revision.unwrap_or(0));
-        hands.type_for_each(&self.of.value, |_, deployment| Command::RolloutUndo {
+        hands.type_for_each(&self.of.value, |_, deployment| KubectlCommand::RolloutUndo {
             deployment,
             revision,
         });

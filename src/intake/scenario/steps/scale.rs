@@ -8,7 +8,7 @@ use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `scale("deployment/frontend", 5)`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -33,7 +33,11 @@ impl Act for Scale {
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
         let replicas = i32::try_from(self.replicas).unwrap_or(i32::MAX);
-        hands.type_for_each(&self.of.value, |kind, key| Command::Scale { kind, key, replicas });
+        hands.type_for_each(&self.of.value, |kind, key| KubectlCommand::Scale {
+            kind,
+            key,
+            replicas,
+        });
     }
 
     fn offers(on: &Chosen) -> Vec<Offer> {

@@ -9,7 +9,7 @@ use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `set_image("deployment/frontend", "shop/frontend:v2")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -40,7 +40,7 @@ impl Act for SetImage {
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
         let container = self.container.as_ref().map(|name| Str::from(name.value.as_str()));
-        hands.type_for_each(&self.of.value, |kind, key| Command::SetImage {
+        hands.type_for_each(&self.of.value, |kind, key| KubectlCommand::SetImage {
             of: (kind, key),
             container: container.clone().unwrap_or_default(),
             image: self.image.as_str().into(),

@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `taint(node: "n2", key: "disk", value: "bad", effect: NoExecute)`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -45,6 +45,6 @@ impl Act for TaintNode {
             time_added: None,
         };
         let node = self.node.value.as_str().into();
-        hands.types(Command::Taint { node, taint, on: true });
+        hands.types(KubectlCommand::Taint { node, taint, on: true });
     }
 }

@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `uncordon("n2")`: pods may be placed there again.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -30,7 +30,7 @@ impl Act for Uncordon {
 
     fn carry_out(&self, hands: &mut StepContext<'_>) {
         let node = self.node.value.as_str().into();
-        hands.types(Command::Cordon { node, unschedulable: false });
+        hands.types(KubectlCommand::Cordon { node, unschedulable: false });
     }
 
     fn offers(on: &Chosen) -> Vec<Offer> {

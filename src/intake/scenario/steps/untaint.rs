@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Pair;
-use crate::wire::kubectl_messages::Command;
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `untaint("n2", "disk")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -37,7 +37,7 @@ impl Act for Untaint {
         let Some(Object::Node(object)) = found else { return };
         for taint in object.spec.taints.iter().filter(|taint| taint.key == self.key.value) {
             let node = self.node.value.as_str().into();
-            hands.types(Command::Taint { node, taint: taint.clone(), on: false });
+            hands.types(KubectlCommand::Taint { node, taint: taint.clone(), on: false });
         }
     }
 }

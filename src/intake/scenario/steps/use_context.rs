@@ -11,8 +11,8 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Effect};
 use crate::texts::Pair;
-use crate::wire::credentials::{ActsAs, CLUSTER_CA, Certificate, Claims, Credential, Login};
-use crate::wire::kubectl_messages::Command;
+use crate::wire::credentials::{ActsAs, CLUSTER_CA, Certificate, Credential, Login, TokenClaims};
+use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `use_context(user: "ayse", groups: ["dev"])`: from now on every command is sent with the certificate of
 /// this user. What he may do, roles and bindings say. `use_context("kubernetes-admin")` brings the
@@ -122,13 +122,13 @@ impl UseContext {
                     own.claims.iter().map(|(name, value)| (name.clone(), vec![value.into()]));
                 let groups = ("groups".to_owned(), self.groups());
                 let others = others.chain([groups]).map(|(name, values)| (name.into(), values));
-                Credential::Signed(Claims {
+                Credential::Signed(TokenClaims {
                     issuer: own.issuer.as_str().into(),
                     subject: user,
                     audiences: vec![own.audience.as_str().into()],
                     expires: end(own.expires, Span::hours(1)),
                     others: others.collect(),
-                    ..Claims::default()
+                    ..TokenClaims::default()
                 })
             }
             Some(Proof::Password) => Credential::Password(user),
@@ -149,9 +149,9 @@ impl Act for UseContext {
     fn carry_out(&self, hands: &mut StepContext<'_>) {
         let (user, groups) = (self.user.as_str().into(), self.groups());
         if self.with.is_none() && self.acts_as.is_none() {
-            return hands.types(Command::UseContext { user, groups });
+            return hands.types(KubectlCommand::UseContext { user, groups });
         }
         let login = Arc::new(self.login(hands.now()));
-        hands.types(Command::SignIn { user, groups, login });
+        hands.types(KubectlCommand::SignIn { user, groups, login });
     }
 }

@@ -1,7 +1,7 @@
 //! The baseline of a run that begins with a dump: what was unhealthy then may stay so, but not get worse.
 
 use crate::api::{Kind, Object, Pod, Resource as _, Uid};
-use crate::cluster::Snapshot;
+use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::Model;
 use crate::scenario::Plan;
@@ -56,7 +56,7 @@ fn is_serving(pod: &Pod) -> bool {
 }
 
 /// How many working pods each controller had, also through its ReplicaSets.
-fn working_pods(snapshot: &Snapshot) -> OrderedMap<Uid, i32> {
+fn working_pods(snapshot: &InitialSnapshot) -> OrderedMap<Uid, i32> {
     let dead: OrderedSet<_> = snapshot.silent().collect();
     let controller = |object: &Object| object.meta().controller().map(|owner| owner.uid);
     let sets = snapshot.objects.iter().filter(|object| object.kind() == Kind::ReplicaSet);

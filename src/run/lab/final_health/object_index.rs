@@ -1,7 +1,7 @@
 //! Indexes over the final state, so that no check walks all objects for each object.
 
 use crate::api::{Event, Job, Labels, Object, PersistentVolume, Pod, Service, Str, Uid};
-use crate::controllers::prometheus_operator::operator_in;
+use crate::controllers::prometheus_operator::operator_container;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::Model;
 
@@ -51,7 +51,7 @@ impl<'m> Index<'m> {
             has_free_volume: model.of::<PersistentVolume>().any(|own| own.spec.claim_ref.is_none()),
             operator: model
                 .all(crate::api::Kind::Deployment)
-                .find(|own| operator_in(own).is_some()),
+                .find(|own| operator_container(own).is_some()),
         }
     }
 

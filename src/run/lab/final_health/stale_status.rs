@@ -3,11 +3,11 @@
 use crate::api::pod::RestartPolicy;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, Object, Pod};
-use crate::cluster::{Group, Role};
+use crate::cluster::{ActorRole, ElectionGroup};
 use crate::kernel::{ActorState, OrderedMap, OrderedSet, Slot};
 use crate::lab::Run;
 use crate::observe::{Model, is_of_system};
-use crate::runtime::Life;
+use crate::runtime::PodActivity;
 use crate::wire::etcd::AlarmType;
 
 use super::Why;
@@ -31,17 +31,18 @@ pub fn halt(run: &Run) -> Option<Halt> {
     let runs = |slot: Slot| sim.state(slot) == ActorState::Running;
     let reaches = |from: Slot, to: Slot| runs(from) && !sim.links().severs(from, to);
     let serves = |leader: Slot| {
-        let members = (0..counts.etcd_members).map(|own| directory.slot(Role::Etcd(own)));
-        let servers = (0..counts.control_planes).map(|own| directory.slot(Role::ApiServer(own)));
+        let members = (0..counts.etcd_members).map(|own| directory.slot(ActorRole::Etcd(own)));
+        let servers =
+            (0..counts.control_planes).map(|own| directory.slot(ActorRole::ApiServer(own)));
         members
             .filter(|own| reaches(*own, leader))
             .any(|member| servers.clone().any(|own| reaches(own, member)))
     };
     let is_full = world.etcd().any(|member| member.store().has_alarm(AlarmType::NoSpace));
     let all = [
-        (Halt::Writes, !is_full && world.leader(Group::Etcd, runs).is_some_and(serves)),
-        (Halt::Controllers, world.leader(Group::Controllers, runs).is_some()),
-        (Halt::Scheduler, world.leader(Group::Scheduler, runs).is_some()),
+        (Halt::Writes, !is_full && world.leader(ElectionGroup::Etcd, runs).is_some_and(serves)),
+        (Halt::Controllers, world.leader(ElectionGroup::Controllers, runs).is_some()),
+        (Halt::Scheduler, world.leader(ElectionGroup::Scheduler, runs).is_some()),
     ];
     all.into_iter().find(|(_, works)| counts.control_planes > 0 && !works).map(|(halt, _)| halt)
 }
@@ -59,12 +60,13 @@ pub(super) fn pods<'m>(run: &Run, model: &'m Model) -> Vec<&'m Pod> {
         let Some(machine) = world.runtime_of(node) else { return Vec::new() };
         if sim.state(machine) == ActorState::Running {
             // A program that need not run for ever may have just begun its work, or done it.
-            let is_fine = |pod: &Pod, life: Life| match life {
-                Life::Hangs => false,
-                Life::Works(_) | Life::Lags => true,
-                Life::Fetches(_) | Life::Starts(_) | Life::Ends | Life::Rests => {
-                    pod.spec.restart_policy != RestartPolicy::Always
-                }
+            let is_fine = |pod: &Pod, life: PodActivity| match life {
+                PodActivity::Hangs => false,
+                PodActivity::Works(_) | PodActivity::Lags => true,
+                PodActivity::Fetches(_)
+                | PodActivity::Starts(_)
+                | PodActivity::Ends
+                | PodActivity::Rests => pod.spec.restart_policy != RestartPolicy::Always,
             };
             let aboard = world.aboard(node, run.now()).into_iter();
             let fine: OrderedSet<_> = aboard

@@ -18,7 +18,7 @@ mod running_pods;
 mod surplus_pods;
 
 use crate::api::{Kind, Object, ObjectKey, Pod, Str};
-use crate::cluster::{Cluster, Role};
+use crate::cluster::{ActorRole, Cluster};
 use crate::kernel::{Sim, SimTime};
 use crate::observe::invalidation_journal::Entry;
 use crate::observe::{Change, FactId, Model, Observation, What};
@@ -120,7 +120,7 @@ impl Guarantees {
             self.read_journal(seen, view(sim, seen));
         }
         let receiver = seen.last_receiver();
-        if let Some(Role::Runtime(_)) = seen.directory.role(receiver)
+        if let Some(ActorRole::Runtime(_)) = seen.directory.role(receiver)
             && let Some(machine) = seen.directory.machine_of(receiver)
         {
             let view = view(sim, seen);

@@ -6,7 +6,7 @@ use crate::api::well_known_constants::{CPU, MEMORY, PODS};
 use crate::api::{Kind, Node, ObjectKey, Pod, Quantity, Str, Uid};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{Change, Model};
-use crate::runtime::Life;
+use crate::runtime::PodActivity;
 
 use super::{Breach, View, names, pod_of};
 
@@ -94,7 +94,7 @@ pub(super) fn running_on<'r>(
     view: View<'r>,
 ) -> impl Iterator<Item = &'r Pod> + use<'r> {
     let all = view.world.runtime(node).into_iter().flat_map(move |own| own.aboard(view.now));
-    all.filter(|(_, life)| !matches!(life, Life::Rests | Life::Fetches(_)))
+    all.filter(|(_, life)| !matches!(life, PodActivity::Rests | PodActivity::Fetches(_)))
         .map(|(pod, _)| Arc::as_ref(pod))
 }
 

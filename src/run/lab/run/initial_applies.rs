@@ -3,9 +3,9 @@
 
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{EndpointSlice, Kind, Object, ObjectKey, Resource as _};
-use crate::cluster::{Cluster, Role};
+use crate::cluster::{ActorRole, Cluster};
 use crate::kernel::{SimTime, Span};
-use crate::wire::kubectl_messages::{Command, KubectlIn};
+use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 
 use super::scheduled_actions::Due;
 use super::{Run, is_registration};
@@ -34,8 +34,8 @@ impl Run {
         }
         let mut rest = plan.applies().skip(number);
         if let Some(objects) = rest.next() {
-            let kubectl = world.directory().slot(Role::Kubectl);
-            let command = Command::Apply(objects.to_vec());
+            let kubectl = world.directory().slot(ActorRole::Kubectl);
+            let command = KubectlCommand::Apply(objects.to_vec());
             self.sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
         }
         if rest.next().is_some() {

@@ -3,7 +3,7 @@
 use prova::api::Job;
 use prova::api::cron_schedule::Schedule;
 use prova::api::time_zone::{TimeZone, UnixSeconds, days};
-use prova::controllers::cronjob::{by_start, schedule_times};
+use prova::controllers::cronjob::{compare_by_start_time, schedule_times};
 use prova::kernel::Span;
 use serde_json::{Value, json};
 
@@ -29,7 +29,7 @@ pub(super) fn recent(input: &Value, expect: &Value) -> Result<(), String> {
     let (schedule, since, now) = schedule(input)?;
     let considered = input["deadline_considered"] != json!(false);
     let deadline = input["startingDeadlineSeconds"].as_i64().filter(|_| considered);
-    let starts = schedule_times::starts(&schedule, since, deadline, now);
+    let starts = schedule_times::due_schedules(&schedule, since, deadline, now);
     if expect["error"] == json!(true) || expect["error"].is_string() {
         return same("error", &starts.is_err(), &true);
     }
@@ -39,12 +39,16 @@ pub(super) fn recent(input: &Value, expect: &Value) -> Result<(), String> {
         same("recent", &starts.recent, &wanted.last().and_then(moment))?;
         return same(
             "several",
-            &(starts.missed != schedule_times::Missed::None),
+            &(starts.missed != schedule_times::MissedSchedules::None),
             &(wanted.len() > 1),
         );
     }
     if let Some(too_many) = expect["too_many"].as_bool() {
-        return same("too many", &(starts.missed == schedule_times::Missed::Many), &too_many);
+        return same(
+            "too many",
+            &(starts.missed == schedule_times::MissedSchedules::Many),
+            &too_many,
+        );
     }
     same("earliest", &Some(starts.earliest), &moment(&expect["earliest"]))?;
     same("recent", &starts.recent, &moment(&expect["most_recent"]))?;
@@ -54,10 +58,10 @@ pub(super) fn recent(input: &Value, expect: &Value) -> Result<(), String> {
 
 pub(super) fn next(input: &Value, expect: &Value) -> Result<(), String> {
     let (schedule, since, now) = schedule(input)?;
-    let wait = schedule_times::next(&schedule, since, now).map(|next| next - now);
+    let wait = schedule_times::next_schedule_time(&schedule, since, now).map(|next| next - now);
     same("wait", &wait, &expect["wait_s"].as_i64())?;
     let delta = expect["plus_delta_s"].as_f64().unwrap_or_default();
-    same("delta", &schedule_times::DELTA.as_secs_f64(), &delta)
+    same("delta", &schedule_times::NEXT_SCHEDULE_DELTA.as_secs_f64(), &delta)
 }
 
 pub(super) fn order(input: &Value, expect: &Value) -> Result<(), String> {
@@ -70,7 +74,7 @@ pub(super) fn order(input: &Value, expect: &Value) -> Result<(), String> {
             job
         })
         .collect();
-    jobs.sort_by(by_start);
+    jobs.sort_by(compare_by_start_time);
     let names: Vec<&str> = jobs.iter().map(|job| job.metadata.name.as_str()).collect();
     let wanted: Vec<&str> = list(&expect["sorted"]).filter_map(|of| of[0].as_str()).collect();
     same("sorted", &names, &wanted)

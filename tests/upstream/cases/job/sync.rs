@@ -5,8 +5,10 @@ use std::sync::Arc;
 use prova::api::job::{CompletionMode, JobStatus, PodReplacementPolicy};
 use prova::api::{Condition, Conditions, Job, Pod, PodPhase, Time, Uid};
 use prova::controllers::job::backoff_per_index;
-use prova::controllers::job::pod_failure_backoff::Failures;
-use prova::controllers::job::sync_plan::{Known, Outcome, SyncPlan, Work, is_tracked};
+use prova::controllers::job::pod_failure_backoff::BackoffRecord;
+use prova::controllers::job::sync_plan::{
+    JobAction, JobActionResult, JobSnapshot, SyncPlan, has_tracking_finalizer,
+};
 use prova::kernel::{OrderedSet, Span};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -155,26 +157,27 @@ fn number(count: usize) -> i32 {
 }
 
 /// Answers the calls of a look as the case says.
-fn answer(work: &Work, input: &Value) -> (Asked, Outcome) {
+fn answer(work: &JobAction, input: &Value) -> (Asked, JobActionResult) {
     let errors = input["pod_control_error"] == json!(true);
-    let (mut asked, mut outcome) = (Asked::default(), Outcome::default());
+    let (mut asked, mut outcome) = (Asked::default(), JobActionResult::default());
     match work {
-        Work::Nothing => {}
-        Work::Grow(indexes) => {
+        JobAction::Nothing => {}
+        JobAction::Grow(indexes) => {
             let limit = optional(&input["pod_create_limit"]).unwrap_or(i32::MAX);
             // After an error of the first one nothing more is tried.
             asked.creations = if errors { 1 } else { number(indexes.len()).min(limit) };
             outcome.made = if errors { 0 } else { asked.creations };
             asked.indexes = indexes.iter().flatten().copied().collect();
         }
-        Work::End(pods) | Work::Shrink(pods) => {
+        JobAction::End(pods) | JobAction::Shrink(pods) => {
             if !errors {
                 asked.deletions = number(pods.len());
                 outcome.deleted = asked.deletions;
                 outcome.deleted_ready = number(pods.iter().filter(|pod| pod.is_ready()).count());
             }
-            if let Work::Shrink(_) = work {
-                asked.patches = number(pods.iter().filter(|pod| is_tracked(pod)).count());
+            if let JobAction::Shrink(_) = work {
+                asked.patches =
+                    number(pods.iter().filter(|pod| has_tracking_finalizer(pod)).count());
             }
         }
     }
@@ -187,14 +190,14 @@ pub(super) fn sync(input: &Value, expect: &Value) -> Result<(), String> {
     let nobody = OrderedSet::new();
     let failures = &input["backoff"];
     let ago = Span::secs(failures["last_failure_s_ago"].as_u64().unwrap_or(0));
-    let failures = Failures {
+    let failures = BackoffRecord {
         count: failures["failures_after_last_success"]
             .as_u64()
             .map_or(0, |it| u32::try_from(it).unwrap_or(0)),
         last: (!failures.is_null()).then_some(Time(NOW.0.saturating_sub(ago))),
     };
     let seen = input["unsatisfied_expectation"] != json!(true);
-    let known = Known { job: &job, pods: &pods, handled: &nobody, seen, failures, now: NOW };
+    let known = JobSnapshot { job: &job, pods: &pods, handled: &nobody, seen, failures, now: NOW };
     let (mut course, work) = SyncPlan::begin(known);
     let (mut asked, outcome) = answer(&work, input);
     course.worked(&work, outcome);

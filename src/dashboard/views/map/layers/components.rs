@@ -1,7 +1,7 @@
 //! Builds the components layer: what the controller manager and the scheduler do now.
 
 use crate::api::{Kind, Object, ObjectKey};
-use crate::cluster::{Group, Role};
+use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
     Card, ClusterPicture, Components, ElementState, NodeView, PodStartup, StartupStep,
@@ -21,11 +21,14 @@ pub(super) fn build_components(cx: &ViewContext<'_>, cluster: &ClusterPicture) -
     let mut startup = pod_birth::tracked_startup(cx, cluster);
     let mut controllers = component_card(
         cx,
-        (Group::Controllers, Role::Controllers),
+        (ElectionGroup::Controllers, ActorRole::Controllers),
         (W::Controllers, "controller-manager"),
     );
-    let mut scheduler =
-        component_card(cx, (Group::Scheduler, Role::Scheduler), (W::Scheduler, "kube-scheduler"));
+    let mut scheduler = component_card(
+        cx,
+        (ElectionGroup::Scheduler, ActorRole::Scheduler),
+        (W::Scheduler, "kube-scheduler"),
+    );
     if let Some(startup) = &mut startup {
         let actor = match startup.current_step() {
             Some(StartupStep::Owner | StartupStep::Stored | StartupStep::Endpoint) => {
@@ -67,7 +70,7 @@ pub(super) fn build_components(cx: &ViewContext<'_>, cluster: &ClusterPicture) -
 /// Builds the card of a leader-elected component.
 fn component_card(
     cx: &ViewContext<'_>,
-    (group, role): (Group, fn(u32) -> Role),
+    (group, role): (ElectionGroup, fn(u32) -> ActorRole),
     (name, process): (W, &str),
 ) -> Card {
     let directory = &cx.seen.directory;

@@ -8,7 +8,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::{display_key, restart_count};
 use crate::observe::{Fact, What};
-use crate::runtime::Life;
+use crate::runtime::PodActivity;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::{LayerHeadline as Says, LayerLabel as W};
 use crate::wire::Note;
@@ -167,11 +167,15 @@ fn current_step(cx: &ViewContext<'_>, pod: &Pod) -> Option<Step> {
             || runtime.is_some_and(|runtime| !runtime.runs_of(pod).is_empty());
     Some(match state.map(|(_, state)| state) {
         None => Step::Kubelet,
-        Some(Life::Rests) if has_image => Step::Started,
-        Some(Life::Fetches(_) | Life::Rests) => Step::Pulled,
-        Some(Life::Starts(_) | Life::Works(_) | Life::Lags | Life::Hangs | Life::Ends) => {
-            Step::Ready
-        }
+        Some(PodActivity::Rests) if has_image => Step::Started,
+        Some(PodActivity::Fetches(_) | PodActivity::Rests) => Step::Pulled,
+        Some(
+            PodActivity::Starts(_)
+            | PodActivity::Works(_)
+            | PodActivity::Lags
+            | PodActivity::Hangs
+            | PodActivity::Ends,
+        ) => Step::Ready,
     })
 }
 

@@ -16,7 +16,7 @@ use crate::narration::number_format;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 use crate::texts::dashboard::views::map_layers::{LayerHeadline as Says, LayerLabel as W};
-use crate::traffic::Traffic;
+use crate::traffic::TrafficGenerator;
 
 use super::super::request_routes;
 use super::{HeadlineText, MACHINES_MAX, application_pods, pod_tile, target_pod};
@@ -166,7 +166,7 @@ fn service_chain(cx: &ViewContext<'_>, cluster: &ClusterPicture, service: &Servi
 }
 
 fn client_tiles(cx: &ViewContext<'_>, service: &ObjectKey) -> Vec<Tile> {
-    let tile = |traffic: &Traffic| {
+    let tile = |traffic: &TrafficGenerator| {
         let (name, state) = (&traffic.client().name, request_routes::client_state(cx, traffic));
         let note = if state >= ElementState::Degraded {
             let lost = cx.seen.metrics.requests_of(Some(name)).1;

@@ -9,11 +9,11 @@ use crate::api::cel::{
 };
 use crate::api::{Kind, Namespace, Object, ObjectKey, Str};
 
-use super::super::{Attributes, Operation, Stop};
+use super::super::{AdmissionStop, Attributes, Operation};
 
-/// One write, as expressions see it.
+/// A write, converted to CEL values.
 #[derive(Clone)]
-pub(in super::super) struct Input<'c> {
+pub(in super::super) struct AdmissionCelInput<'c> {
     call: Attributes<'c>,
     object: Value,
     old: Value,
@@ -21,75 +21,78 @@ pub(in super::super) struct Input<'c> {
     namespace: Value,
 }
 
-/// The same with a policy's parameters and variables.
-pub(in super::super) struct Seen<'a> {
-    input: &'a Input<'a>,
+/// The input together with a policy's parameters and variables.
+pub(in super::super) struct PolicyActivation<'a> {
+    input: &'a AdmissionCelInput<'a>,
     params: &'a Value,
     variables: &'a [(Str, Expression)],
-    /// What each variable comes to, as soon as somebody names it.
-    found: Vec<OnceCell<Result<Value, String>>>,
-    /// What that has cost and nobody has paid for yet.
-    owed: Cell<u64>,
+    /// The lazily evaluated value of each variable.
+    values: Vec<OnceCell<Result<Value, String>>>,
+    /// The evaluation cost not yet charged to a budget.
+    pending_cost: Cell<u64>,
 }
 
-/// What a variable can name: those that stand before it.
-struct Before<'a>(&'a Seen<'a>, usize);
+/// The scope of a variable's expression, which includes only earlier variables.
+struct VariableScope<'a>(&'a PolicyActivation<'a>, usize);
 
-impl<'c> Input<'c> {
-    /// Errors: the namespace has to be looked up first.
-    pub(in super::super) fn of(
+impl<'c> AdmissionCelInput<'c> {
+    /// Errors: the namespace must be read from etcd first.
+    pub(in super::super) fn new(
         call: &Attributes<'c>,
         object: Option<&Object>,
-    ) -> Result<Input<'c>, Stop> {
+    ) -> Result<AdmissionCelInput<'c>, AdmissionStop> {
         let namespace = if call.kind.is_namespaced() {
             let key = ObjectKey { namespace: Str::new(), name: call.key.namespace.clone() };
-            call.find::<Namespace>(key)?.map(|own| Object::Namespace(own).to_json())
+            call.find::<Namespace>(key)?.map(|namespace| Object::Namespace(namespace).to_json())
         } else {
             None
         };
-        let value = |own: Option<&Object>| own.map_or(Value::Null, |own| shown(call, own));
-        Ok(Input {
+        let value = |object: Option<&Object>| {
+            object.map_or(Value::Null, |object| to_cel_value(call, object))
+        };
+        Ok(AdmissionCelInput {
             call: *call,
             object: value(object),
             old: value(call.old),
-            request: request(call),
+            request: admission_request(call),
             namespace: namespace.as_ref().map_or(Value::Null, Value::from),
         })
     }
 
-    /// The same with parameters and variables; each variable is worked out once, when it is needed.
-    pub(in super::super) fn with<'a>(
+    /// Binds parameters and variables. Each variable is evaluated once, on first use.
+    pub(in super::super) fn bind<'a>(
         &'a self,
         params: &'a Value,
         variables: &'a [(Str, Expression)],
-    ) -> Seen<'a> {
-        let found = variables.iter().map(|_| OnceCell::new()).collect();
-        Seen { input: self, params, variables, found, owed: Cell::new(0) }
+    ) -> PolicyActivation<'a> {
+        let values = variables.iter().map(|_| OnceCell::new()).collect();
+        PolicyActivation { input: self, params, variables, values, pending_cost: Cell::new(0) }
     }
 }
 
-impl Seen<'_> {
-    /// What variables have cost since somebody asked last.
+impl PolicyActivation<'_> {
+    /// Returns and resets the accumulated cost of variable evaluation.
     ///
     /// Source: kubernetes/apiserver:pkg/admission/plugin/cel/composition.go `GetAndResetCost`.
-    pub(super) fn settle(&self) -> u64 {
-        self.owed.take()
+    pub(super) fn take_cost(&self) -> u64 {
+        self.pending_cost.take()
     }
 
-    /// One of the first `count` variables.
+    /// Evaluates `name` if it is among the first `count` variables.
     fn variable(&self, name: &str, count: usize) -> Option<Result<Value, String>> {
-        let place = self.variables[..count].iter().position(|(own, _)| own == name)?;
-        let worked_out = self.found[place].get_or_init(|| {
-            let (found, cost) = self.variables[place].1.count(&Before(self, place));
-            self.owed.set(self.owed.get().saturating_add(cost));
-            found.map_err(|why| format!("composited variable {name:?} fails to evaluate: {why}"))
+        let index = self.variables[..count].iter().position(|(declared, _)| declared == name)?;
+        let result = self.values[index].get_or_init(|| {
+            let (value, cost) = self.variables[index].1.count(&VariableScope(self, index));
+            self.pending_cost.set(self.pending_cost.get().saturating_add(cost));
+            value
+                .map_err(|error| format!("composited variable {name:?} fails to evaluate: {error}"))
         });
-        Some(worked_out.clone())
+        Some(result.clone())
     }
 
-    /// What can be named while the first `count` variables are known.
-    fn named(&self, name: &str, count: usize) -> Option<Result<Value, String>> {
-        let found = match name {
+    /// Resolves a built-in name or one of the first `count` variables.
+    fn resolve(&self, name: &str, count: usize) -> Option<Result<Value, String>> {
+        let value = match name {
             "object" => &self.input.object,
             "oldObject" => &self.input.old,
             "request" => &self.input.request,
@@ -110,15 +113,15 @@ impl Seen<'_> {
             }
             _ => return self.variable(name.strip_prefix("variables.")?, count),
         };
-        Some(Ok(found.clone()))
+        Some(Ok(value.clone()))
     }
 }
 
-/// An object in the version of the request; a scale has a form of its own.
-fn shown(call: &Attributes<'_>, object: &Object) -> Value {
+/// Converts an object to a CEL value. Requests to the `scale` subresource get a `Scale` object.
+fn to_cel_value(call: &Attributes<'_>, object: &Object) -> Value {
     if call.subresource != "scale" {
         let mut json = object.to_json();
-        complete(&mut json);
+        add_pod_defaults(&mut json);
         if object.kind() == Kind::Pod {
             // A default of pods, not of their templates. Source: `SetDefaults_Pod`.
             if let Some(spec) = json["spec"].as_object_mut() {
@@ -136,12 +139,12 @@ fn shown(call: &Attributes<'_>, object: &Object) -> Value {
     }))
 }
 
-/// Adds what the server fills in for pods and Prova does not keep: `has(spec.securityContext.runAsUser)`
-/// is false where nobody wrote a `securityContext`, and no failure.
+/// Adds the pod defaults that Prova does not store. For example, without a `securityContext`,
+/// `has(spec.securityContext.runAsUser)` must be false and not an error.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_PodSpec` `SetDefaults_Container`;
 /// a structure that is not behind a pointer is always there (kubernetes/apimachinery:pkg/runtime/converter.go).
-fn complete(json: &mut Json) {
+fn add_pod_defaults(json: &mut Json) {
     let Some(fields) = json.as_object_mut() else { return };
     if fields.get("containers").is_some_and(Json::is_array) {
         for (name, value) in [
@@ -154,22 +157,22 @@ fn complete(json: &mut Json) {
             fields.entry(name).or_insert(value);
         }
         for name in ["containers", "initContainers"] {
-            let all = fields.get_mut(name).and_then(Json::as_array_mut);
-            for own in all.into_iter().flatten().filter_map(Json::as_object_mut) {
-                own.entry("resources").or_insert_with(|| json!({}));
-                own.entry("terminationMessagePath").or_insert(json!("/dev/termination-log"));
-                own.entry("terminationMessagePolicy").or_insert(json!("File"));
+            let containers = fields.get_mut(name).and_then(Json::as_array_mut);
+            for container in containers.into_iter().flatten().filter_map(Json::as_object_mut) {
+                container.entry("resources").or_insert_with(|| json!({}));
+                container.entry("terminationMessagePath").or_insert(json!("/dev/termination-log"));
+                container.entry("terminationMessagePolicy").or_insert(json!("File"));
             }
         }
     }
     for name in ["spec", "template", "jobTemplate"] {
-        fields.get_mut(name).into_iter().for_each(complete);
+        fields.get_mut(name).into_iter().for_each(add_pod_defaults);
     }
 }
 
-/// By now each pod has a volume with the token of its account: `spec.volumes.all(…)` finds a list.
+/// Adds the service account token volume, so that `spec.volumes.all(…)` finds a list.
 ///
-/// Simplified: it is shown where a pod has no other volume, and its name does not end with five letters.
+/// Simplified: it is added only if the pod has no other volume, and its name has no random suffix.
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go `mountServiceAccountToken`.
 fn mount_token(spec: &mut Json) {
     const NAME: &str = "kube-api-access";
@@ -179,32 +182,32 @@ fn mount_token(spec: &mut Json) {
     }
     fields.entry("volumes").or_insert_with(|| json!([{"name": NAME, "projected": {}}]));
     for name in ["containers", "initContainers"] {
-        let all = fields.get_mut(name).and_then(Json::as_array_mut);
-        for own in all.into_iter().flatten().filter_map(Json::as_object_mut) {
+        let containers = fields.get_mut(name).and_then(Json::as_array_mut);
+        for container in containers.into_iter().flatten().filter_map(Json::as_object_mut) {
             let path = "/var/run/secrets/kubernetes.io/serviceaccount";
             let mount = json!([{"name": NAME, "readOnly": true, "mountPath": path}]);
-            own.entry("volumeMounts").or_insert(mount);
+            container.entry("volumeMounts").or_insert(mount);
         }
     }
 }
 
 /// Source: kubernetes/apiserver:pkg/admission/plugin/cel/condition.go `CreateAdmissionRequest`.
-fn request(call: &Attributes<'_>) -> Value {
+fn admission_request(call: &Attributes<'_>) -> Value {
     let Attributes { kind, key, subresource, .. } = *call;
     let version = kind.api_version().rsplit('/').next().unwrap_or_default();
-    let who = call.who.map(super::super::super::authenticate::Identity::caller);
+    let user = call.user.map(super::super::super::authenticate::UserIdentity::caller);
     let mut groups: Vec<&str> =
-        who.iter().flat_map(|who| who.groups.iter().map(Str::as_str)).collect();
-    // Those of components are left out where nobody asks for them.
+        user.iter().flat_map(|user| user.groups.iter().map(Str::as_str)).collect();
+    // Component identities omit their groups, so fill them in here.
     if groups.is_empty() {
-        let is_node = call.who.is_some_and(|who| who.node().is_some());
+        let is_node = call.user.is_some_and(|user| user.node().is_some());
         groups.extend(is_node.then_some("system:nodes"));
         groups.push("system:authenticated");
     }
-    // Simplified: a namespace is its own namespace upstream, too.
+    // Simplified: a Namespace's name is used as the request namespace, as upstream.
     let namespace = if kind == Kind::Namespace { &key.name } else { &key.namespace };
-    // Simplified: nobody asks by an older version of the kind, so both descriptions are the same.
-    let asked_kind = json!({"group": kind.group(), "version": version, "kind": kind.name()});
+    // Simplified: requests never use an older API version, so `kind` equals `requestKind`.
+    let request_kind = json!({"group": kind.group(), "version": version, "kind": kind.name()});
     let resource = json!({"group": kind.group(), "version": version, "resource": kind.plural()});
     let options = match call.operation {
         Operation::Create => "CreateOptions",
@@ -212,17 +215,17 @@ fn request(call: &Attributes<'_>) -> Value {
         Operation::Delete => "DeleteOptions",
     };
     Value::from(&json!({
-        "kind": asked_kind,
+        "kind": request_kind,
         "resource": resource,
         "subResource": subresource,
-        "requestKind": asked_kind,
+        "requestKind": request_kind,
         "requestResource": resource,
         "requestSubResource": subresource,
         "name": key.name.as_str(),
         "namespace": namespace.as_str(),
         "operation": call.operation.name(),
         "userInfo": {
-            "username": who.map_or("system:apiserver", |who| who.name), "groups": groups,
+            "username": user.map_or("system:apiserver", |user| user.name), "groups": groups,
             "uid": "", "extra": {},
         },
         "dryRun": false,
@@ -230,19 +233,19 @@ fn request(call: &Attributes<'_>) -> Value {
     }))
 }
 
-impl Variables for Seen<'_> {
+impl Variables for PolicyActivation<'_> {
     fn get(&self, name: &str) -> Option<Result<Value, String>> {
-        self.named(name, self.variables.len())
+        self.resolve(name, self.variables.len())
     }
 
     fn decide(&self, check: &AuthorizerCheck, verb: &str) -> AuthorizerDecision {
-        self.input.call.decide(check, verb)
+        self.input.call.check_access(check, verb)
     }
 }
 
-impl Variables for Before<'_> {
+impl Variables for VariableScope<'_> {
     fn get(&self, name: &str) -> Option<Result<Value, String>> {
-        self.0.named(name, self.1)
+        self.0.resolve(name, self.1)
     }
 
     fn decide(&self, check: &AuthorizerCheck, verb: &str) -> AuthorizerDecision {

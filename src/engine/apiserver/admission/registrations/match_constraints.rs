@@ -8,24 +8,25 @@ use serde_json::Value;
 
 use crate::api::{Kind, LabelSelector, Labels, Namespace, Object, ObjectKey, Str};
 
-use super::super::{Attributes, Operation, Stop};
+use super::super::{AdmissionStop, Attributes, Operation};
 
-/// What it is asked about.
+/// Selects the writes that a webhook or policy applies to.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub(in super::super) struct Constraints {
     #[serde(alias = "rules")]
-    resource_rules: Vec<Rule>,
-    exclude_resource_rules: Vec<Rule>,
+    resource_rules: Vec<ResourceMatchRule>,
+    exclude_resource_rules: Vec<ResourceMatchRule>,
     namespace_selector: Option<LabelSelector>,
     object_selector: Option<LabelSelector>,
     match_policy: Str,
 }
 
-/// Some writes.
+/// Matches writes by operation and resource.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-struct Rule {
+#[serde(rename = "Rule")]
+struct ResourceMatchRule {
     operations: Vec<Str>,
     api_groups: Vec<Str>,
     api_versions: Vec<Str>,
@@ -34,7 +35,7 @@ struct Rule {
     scope: Option<Str>,
 }
 
-/// Registrations themselves are never judged: nobody could take a broken one away.
+/// Admission configuration objects are exempt, because otherwise a broken one could not be deleted.
 ///
 /// Source: kubernetes/apiserver:pkg/admission/plugin/webhook/predicates/rules/rules.go
 /// `IsExemptAdmissionConfigurationResource`.
@@ -43,75 +44,85 @@ pub(in super::super) fn is_exempt(kind: Kind) -> bool {
 }
 
 impl Constraints {
-    pub(super) fn read(json: &Value) -> Constraints {
+    pub(super) fn from_json(json: &Value) -> Constraints {
         Constraints::deserialize(json).unwrap_or_default()
     }
 
-    /// Whether a write is meant; without rules every one that the selectors choose, as in a binding.
+    /// Whether a write matches. Without resource rules, as in a binding, only the selectors apply.
     ///
-    /// Errors: the namespace has to be looked up first.
-    pub(in super::super) fn match_write(
+    /// Errors: the namespace must be read from etcd first.
+    pub(in super::super) fn matches_write(
         &self,
         call: &Attributes<'_>,
         object: Option<&Object>,
-    ) -> Result<bool, Stop> {
+    ) -> Result<bool, AdmissionStop> {
         let is_exact = self.match_policy == "Exact";
-        let meant = |rules: &[Rule]| rules.iter().any(|rule| rule.matches(call, is_exact));
-        if !self.resource_rules.is_empty() && !meant(&self.resource_rules)
-            || meant(&self.exclude_resource_rules)
+        let any_matches =
+            |rules: &[ResourceMatchRule]| rules.iter().any(|rule| rule.matches(call, is_exact));
+        if !self.resource_rules.is_empty() && !any_matches(&self.resource_rules)
+            || any_matches(&self.exclude_resource_rules)
         {
             return Ok(false);
         }
-        let labels = |own: Option<&Object>| own.map(|own| own.meta().labels.clone());
-        if let Some(selector) = self.object_selector.as_ref().filter(|own| !own.is_empty()) {
+        let labels = |object: Option<&Object>| object.map(|object| object.meta().labels.clone());
+        if let Some(selector) =
+            self.object_selector.as_ref().filter(|selector| !selector.is_empty())
+        {
             let mut both = [labels(object), labels(call.old)].into_iter().flatten();
-            if !both.any(|own| selector.matches(&own)) {
+            if !both.any(|labels| selector.matches(&labels)) {
                 return Ok(false);
             }
         }
-        let Some(selector) = self.namespace_selector.as_ref().filter(|own| !own.is_empty()) else {
+        let Some(selector) =
+            self.namespace_selector.as_ref().filter(|selector| !selector.is_empty())
+        else {
             return Ok(true);
         };
-        // What lies in no namespace is always meant.
+        // Cluster-scoped objects always match.
         let labels = namespace_labels(call, object)?;
-        Ok(labels.is_none_or(|own| selector.matches(&own)))
+        Ok(labels.is_none_or(|labels| selector.matches(&labels)))
     }
 }
 
-/// The labels of the namespace that a write is about; none when it is about none.
+/// The labels of the write's namespace, or `None` for cluster-scoped objects.
 fn namespace_labels(
     call: &Attributes<'_>,
     object: Option<&Object>,
-) -> Result<Option<Labels>, Stop> {
+) -> Result<Option<Labels>, AdmissionStop> {
     if call.kind == Kind::Namespace {
-        return Ok(object.or(call.old).map(|own| own.meta().labels.clone()));
+        return Ok(object.or(call.old).map(|object| object.meta().labels.clone()));
     }
     if !call.kind.is_namespaced() {
         return Ok(None);
     }
     let key = ObjectKey { namespace: Str::new(), name: call.key.namespace.clone() };
     Ok(Some(
-        call.find::<Namespace>(key)?.map(|own| own.metadata.labels.clone()).unwrap_or_default(),
+        call.find::<Namespace>(key)?
+            .map(|namespace| namespace.metadata.labels.clone())
+            .unwrap_or_default(),
     ))
 }
 
-impl Rule {
-    /// Simplified: kinds have one version here, so an `Equivalent` rule means it by any version, and
-    /// never by an older group.
+impl ResourceMatchRule {
+    /// Simplified: each kind has one version, so an `Equivalent` rule matches any version but never an older
+    /// API group.
     fn matches(&self, call: &Attributes<'_>, is_exact: bool) -> bool {
-        let has = |all: &[Str], word: &str| all.iter().any(|own| own == "*" || own == word);
+        let has = |patterns: &[Str], value: &str| {
+            patterns.iter().any(|pattern| pattern == "*" || pattern == value)
+        };
         let kind = call.kind;
         let version = kind.api_version().rsplit('/').next().unwrap_or_default();
         let operation = call.operation.name();
-        let is_inside = kind.is_namespaced();
+        let is_namespaced = kind.is_namespaced();
         let in_scope = match self.scope.as_deref() {
-            Some("Namespaced") => is_inside,
-            Some("Cluster") => !is_inside,
+            Some("Namespaced") => is_namespaced,
+            Some("Cluster") => !is_namespaced,
             Some(_) | None => true,
         };
-        let resource = |own: &Str| {
-            let (name, part) = own.split_once('/').unwrap_or((own, ""));
-            (name == "*" || name == kind.plural()) && (part == "*" || part == call.subresource)
+        let resource = |pattern: &Str| {
+            let (name, subresource) = pattern.split_once('/').unwrap_or((pattern, ""));
+            (name == "*" || name == kind.plural())
+                && (subresource == "*" || subresource == call.subresource)
         };
         in_scope
             && has(&self.operations, operation)
@@ -123,7 +134,7 @@ impl Rule {
 }
 
 impl Operation {
-    /// As rules and requests name it.
+    /// The name used in rules and admission requests.
     pub(in super::super) const fn name(self) -> &'static str {
         match self {
             Operation::Create => "CREATE",

@@ -1,6 +1,6 @@
 //! The currently registered admission webhooks and policies.
 //!
-//! They are read anew when one of them changes, and never again until then.
+//! They are parsed again only when one of them changes.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -23,20 +23,20 @@ use serde_json::Value;
 use crate::api::cel::{BUDGET, CONDITIONS_BUDGET, Expression};
 use crate::api::{Kind, Object, Str, Unstructured};
 use crate::kernel::OrderedMap;
-use crate::wire::admission_webhook_messages::WebhookSaid;
+use crate::wire::admission_webhook_messages::WebhookResponseSpec;
 
 use super::super::watchcache::KindCache;
 
-pub(super) use cel_variables::Input;
-use cel_variables::Seen;
+pub(super) use cel_variables::AdmissionCelInput;
+use cel_variables::PolicyActivation;
 pub(super) use match_constraints::is_exempt;
-pub(super) use policy::{Binding, Mutation, Policy};
-pub(super) use webhook::{Answer, Webhook};
+pub(super) use policy::{AdmissionPolicy, AdmissionPolicyBinding, PolicyMutation};
+pub(super) use webhook::{RegisteredWebhook, WebhookResponse};
 
-/// The kinds that register somebody. The server keeps them in caches of its own from the moment that
-/// they play a role; clients are served from etcd.
+/// The admission configuration kinds. Once they are in use, the server caches them internally. Client reads
+/// go to etcd.
 ///
-/// Simplified: upstream always keeps them.
+/// Simplified: upstream always caches them.
 pub(in super::super) const KINDS: [Kind; 6] = [
     Kind::MutatingWebhookConfiguration,
     Kind::ValidatingWebhookConfiguration,
@@ -46,39 +46,44 @@ pub(in super::super) const KINDS: [Kind; 6] = [
     Kind::MutatingAdmissionPolicyBinding,
 ];
 
-/// Everybody who is asked.
 #[derive(Clone, Debug, Default)]
 pub(in super::super) struct Registrations {
-    pub(super) mutating_policies: Vec<Policy>,
-    pub(super) mutating_webhooks: Vec<Webhook>,
-    pub(super) validating_policies: Vec<Policy>,
-    pub(super) validating_webhooks: Vec<Webhook>,
+    pub(super) mutating_policies: Vec<AdmissionPolicy>,
+    pub(super) mutating_webhooks: Vec<RegisteredWebhook>,
+    pub(super) validating_policies: Vec<AdmissionPolicy>,
+    pub(super) validating_webhooks: Vec<RegisteredWebhook>,
 }
 
 impl Registrations {
-    /// Reads what the caches hold; `said` tells what webhooks answer, by name.
-    pub(in super::super) fn of(
+    /// Parses the cached configuration. `models` gives the simulated response of each webhook, by name.
+    pub(in super::super) fn from_caches(
         caches: &[KindCache],
-        said: &OrderedMap<Str, WebhookSaid>,
+        models: &OrderedMap<Str, WebhookResponseSpec>,
     ) -> Registrations {
         let objects = KINDS.into_iter().flat_map(|kind| caches[kind.index()].all());
-        Registrations::read(&objects.collect::<Vec<_>>(), said)
+        Registrations::parse(&objects.collect::<Vec<_>>(), models)
     }
 
     #[cfg(test)]
-    pub(super) fn of_objects(objects: &[Object]) -> Registrations {
-        Registrations::read(&objects.iter().collect::<Vec<_>>(), &OrderedMap::new())
+    pub(super) fn from_objects(objects: &[Object]) -> Registrations {
+        Registrations::parse(&objects.iter().collect::<Vec<_>>(), &OrderedMap::new())
     }
 
-    fn read(objects: &[&Object], said: &OrderedMap<Str, WebhookSaid>) -> Registrations {
-        let all = |kind: Kind| {
-            objects.iter().filter(move |own| own.kind() == kind).filter_map(|own| stored(own))
+    fn parse(objects: &[&Object], models: &OrderedMap<Str, WebhookResponseSpec>) -> Registrations {
+        let of_kind = |kind: Kind| {
+            objects
+                .iter()
+                .filter(move |object| object.kind() == kind)
+                .filter_map(|object| as_stored(object))
         };
         let policies = |kind: Kind, binding: Kind| {
-            let bindings: Vec<Binding> = all(binding).map(Binding::of).collect();
-            all(kind).map(|own| Policy::of(own, &bindings)).collect()
+            let bindings: Vec<AdmissionPolicyBinding> =
+                of_kind(binding).map(AdmissionPolicyBinding::parse).collect();
+            of_kind(kind).map(|object| AdmissionPolicy::parse(object, &bindings)).collect()
         };
-        let webhooks = |kind: Kind| all(kind).flat_map(|own| Webhook::all(own, said)).collect();
+        let webhooks = |kind: Kind| {
+            of_kind(kind).flat_map(|object| RegisteredWebhook::parse_all(object, models)).collect()
+        };
         Registrations {
             mutating_policies: policies(
                 Kind::MutatingAdmissionPolicy,
@@ -93,14 +98,13 @@ impl Registrations {
         }
     }
 
-    /// Whether somebody may change objects.
-    pub(super) fn may_change(&self) -> bool {
+    pub(super) fn has_mutators(&self) -> bool {
         !self.mutating_policies.is_empty() || !self.mutating_webhooks.is_empty()
     }
 }
 
-fn stored(object: &Object) -> Option<&Unstructured> {
-    if let Object::Stored(own) = object { Some(own) } else { None }
+fn as_stored(object: &Object) -> Option<&Unstructured> {
+    if let Object::Stored(stored) = object { Some(stored) } else { None }
 }
 
 /// The items of a list that may be missing.
@@ -108,76 +112,81 @@ fn items(list: Option<&Value>) -> impl Iterator<Item = &Value> {
     list.and_then(Value::as_array).into_iter().flatten()
 }
 
-fn text(value: &Value, field: &str) -> Str {
+fn string_field(value: &Value, field: &str) -> Str {
     value[field].as_str().unwrap_or_default().into()
 }
 
-/// The expression in a field. One that cannot be read was refused when it was written.
-fn expression(value: &Value, field: &str) -> Option<Expression> {
+/// Parses the CEL expression in a field. Invalid expressions were already rejected on write.
+fn expression_field(value: &Value, field: &str) -> Option<Expression> {
     Expression::read(value[field].as_str()?).ok()
 }
 
-/// Expressions with their names: `variables`, `matchConditions`.
-fn named(list: Option<&Value>) -> Vec<(Str, Expression)> {
+/// Parses a list of named expressions, such as `variables` or `matchConditions`.
+fn named_expressions(list: Option<&Value>) -> Vec<(Str, Expression)> {
     items(list)
-        .filter_map(|own| Some((text(own, "name"), expression(own, "expression")?)))
+        .filter_map(|entry| {
+            Some((string_field(entry, "name"), expression_field(entry, "expression")?))
+        })
         .collect()
 }
 
-/// What is said when expressions have cost more than they may together.
+/// The error message for an exhausted cost budget.
 /// Source: kubernetes/apiserver:pkg/admission/plugin/cel/activation.go `Evaluate`.
 const OUT_OF_BUDGET: &str =
     "validation failed due to running out of cost budget, no further validation rules will be run";
 
-/// What several expressions may still cost together; nothing when they have cost too much.
+/// The remaining CEL cost budget, or `None` if it was exceeded.
 pub(super) struct Budget(Option<u64>);
 
 impl Budget {
-    /// That of a policy.
+    /// The budget for one policy.
     pub(super) const fn new() -> Budget {
         Budget(Some(BUDGET))
     }
 
-    /// Whether it is used up, so that no further expression counts.
-    const fn is_spent(&self) -> bool {
+    const fn is_exhausted(&self) -> bool {
         self.0.is_none()
     }
 
-    /// What an expression comes to.
+    /// Evaluates an expression and charges its cost.
     ///
-    /// Errors: as the server words them.
+    /// Errors: evaluation failed or the budget is exhausted, with upstream's messages.
     /// Source: as above.
     pub(super) fn evaluate(
         &mut self,
         expression: &Expression,
-        seen: &Seen<'_>,
+        activation: &PolicyActivation<'_>,
     ) -> Result<crate::api::cel::Value, String> {
-        let (found, cost) = expression.count(seen);
-        let cost = cost.saturating_add(seen.settle());
+        let (result, cost) = expression.count(activation);
+        let cost = cost.saturating_add(activation.take_cost());
         self.0 = self.0.and_then(|left| left.checked_sub(cost));
-        if self.is_spent() {
+        if self.is_exhausted() {
             return Err(OUT_OF_BUDGET.to_owned());
         }
-        found.map_err(|why| format!("expression '{}' resulted in error: {why}", expression.text))
+        result
+            .map_err(|error| format!("expression '{}' resulted in error: {error}", expression.text))
     }
 }
 
-/// Whether all conditions hold. One that is false decides, even when others fail.
+/// Whether all match conditions are true. A false condition takes precedence over errors.
 ///
-/// One that needs what is not simulated counts as true, and the doubts of the run name it.
+/// A condition that uses an unsimulated feature counts as true and is listed in the run's caveats.
 ///
-/// Errors: the first that fails; together they cost too much.
+/// Errors: the first evaluation error, or an exhausted budget.
 /// Source: kubernetes/apiserver:pkg/admission/plugin/webhook/matchconditions/matcher.go.
-fn hold(conditions: &[(Str, Expression)], seen: &Seen<'_>) -> Result<bool, String> {
+fn conditions_match(
+    conditions: &[(Str, Expression)],
+    activation: &PolicyActivation<'_>,
+) -> Result<bool, String> {
     let mut budget = Budget(Some(CONDITIONS_BUDGET));
     let mut failed = None;
     let mut is_false = false;
-    for (_, condition) in conditions.iter().filter(|(_, own)| own.lacks().is_empty()) {
-        match budget.evaluate(condition, seen).map(|own| own.as_bool()) {
+    for (_, condition) in conditions.iter().filter(|(_, condition)| condition.lacks().is_empty()) {
+        match budget.evaluate(condition, activation).map(|value| value.as_bool()) {
             Ok(Some(true)) => {}
             Ok(Some(false) | None) => is_false = true,
-            Err(why) if budget.is_spent() => return Err(why),
-            Err(why) => failed = failed.or(Some(why)),
+            Err(error) if budget.is_exhausted() => return Err(error),
+            Err(error) => failed = failed.or(Some(error)),
         }
     }
     if is_false { Ok(false) } else { failed.map_or(Ok(true), Err) }

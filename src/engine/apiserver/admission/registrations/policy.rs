@@ -9,33 +9,32 @@ use crate::api::cel::{Expression, Value};
 use crate::api::{Kind, LabelSelector, ObjectKey, Str, Unstructured};
 use crate::wire::api::StatusReason;
 
-use super::super::{Attributes, Stop};
-use super::cel_variables::Seen;
+use super::super::{AdmissionStop, Attributes};
+use super::cel_variables::PolicyActivation;
 use super::match_constraints::Constraints;
-use super::{Budget, expression, hold, items, named, text};
+use super::{Budget, conditions_match, expression_field, items, named_expressions, string_field};
 
-/// Longer messages are not sent \[bytes\].
+/// The maximum length of an evaluated message, in bytes.
 /// Source: kubernetes/apiserver:pkg/apis/cel/config.go `MaxEvaluatedMessageExpressionSizeBytes`.
 const MESSAGE_MAX: usize = 5 * 1024;
 
-/// A policy.
+/// A validating or mutating admission policy.
 #[derive(Clone, Debug)]
-pub(in super::super) struct Policy {
+pub(in super::super) struct AdmissionPolicy {
     pub(in super::super) name: Str,
     pub(in super::super) constraints: Constraints,
-    /// Whether a write goes on when an expression fails.
+    /// Whether `failurePolicy` is `Ignore`.
     pub(in super::super) ignores_failures: bool,
-    /// Whether it is asked again when somebody behind it has changed the object.
+    /// Whether `reinvocationPolicy` is `IfNeeded`.
     pub(in super::super) is_reinvoked: bool,
     pub(in super::super) variables: Vec<(Str, Expression)>,
-    pub(in super::super) mutations: Vec<Mutation>,
-    pub(in super::super) bindings: Vec<Binding>,
+    pub(in super::super) mutations: Vec<PolicyMutation>,
+    pub(in super::super) bindings: Vec<AdmissionPolicyBinding>,
     conditions: Vec<(Str, Expression)>,
     validations: Vec<Validation>,
     params: Option<Kind>,
 }
 
-/// What must be true.
 #[derive(Clone, Debug)]
 struct Validation {
     expression: Expression,
@@ -44,27 +43,26 @@ struct Validation {
     reason: StatusReason,
 }
 
-/// What is to be changed.
 #[derive(Clone, Debug)]
-pub(in super::super) enum Mutation {
-    /// `ApplyConfiguration`: fields that the object shall have.
+pub(in super::super) enum PolicyMutation {
+    /// An expression that yields an `ApplyConfiguration`.
     Apply(Expression),
-    /// `JSONPatch`: single operations.
+    /// An expression that yields `JSONPatch` operations.
     Patch(Expression),
 }
 
-/// What makes a policy work, for some writes and with some parameters.
+/// Applies a policy to selected writes, with optional parameters.
 #[derive(Clone, Debug)]
-pub(in super::super) struct Binding {
+pub(in super::super) struct AdmissionPolicyBinding {
     pub(in super::super) name: Str,
     policy: Str,
     constraints: Option<Constraints>,
-    /// What follows from what is not true.
+    /// The `validationActions`: `Deny`, `Warn` or `Audit`.
     pub(in super::super) actions: Vec<Str>,
     params: Option<ParamRef>,
 }
 
-/// Which objects a policy is given.
+/// Selects a policy's parameter objects.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 struct ParamRef {
@@ -74,188 +72,217 @@ struct ParamRef {
     parameter_not_found_action: Str,
 }
 
-impl Binding {
-    pub(super) fn of(own: &Unstructured) -> Binding {
-        let spec = own.at("/spec").unwrap_or(&Json::Null);
-        let params = spec.get("paramRef").map(|own| ParamRef::deserialize(own).unwrap_or_default());
-        Binding {
-            name: own.metadata.name.clone(),
-            policy: text(spec, "policyName"),
-            constraints: spec.get("matchResources").map(Constraints::read),
+impl AdmissionPolicyBinding {
+    pub(super) fn parse(object: &Unstructured) -> AdmissionPolicyBinding {
+        let spec = object.at("/spec").unwrap_or(&Json::Null);
+        let params =
+            spec.get("paramRef").map(|json| ParamRef::deserialize(json).unwrap_or_default());
+        AdmissionPolicyBinding {
+            name: object.metadata.name.clone(),
+            policy: string_field(spec, "policyName"),
+            constraints: spec.get("matchResources").map(Constraints::from_json),
             actions: items(spec.get("validationActions"))
-                .filter_map(|own| own.as_str().map(Str::from))
+                .filter_map(|entry| entry.as_str().map(Str::from))
                 .collect(),
             params,
         }
     }
 
-    /// Whether `Deny`, `Warn` or `Audit` follows from what is not true.
-    pub(in super::super) fn does(&self, action: &str) -> bool {
-        self.actions.iter().any(|own| own == action)
+    pub(in super::super) fn has_action(&self, action: &str) -> bool {
+        self.actions.iter().any(|entry| entry == action)
     }
 
-    /// Whether it is for a write that its policy is for.
+    /// Whether the binding matches a write that its policy already matches.
     ///
-    /// Errors: the namespace has to be looked up first.
-    pub(in super::super) fn match_write(
+    /// Errors: the namespace must be read from etcd first.
+    pub(in super::super) fn matches_write(
         &self,
         call: &Attributes<'_>,
         object: Option<&crate::api::Object>,
-    ) -> Result<bool, Stop> {
-        self.constraints.as_ref().map_or(Ok(true), |own| own.match_write(call, object))
+    ) -> Result<bool, AdmissionStop> {
+        self.constraints
+            .as_ref()
+            .map_or(Ok(true), |constraints| constraints.matches_write(call, object))
     }
 }
 
-impl Policy {
-    pub(super) fn of(own: &Unstructured, bindings: &[Binding]) -> Policy {
-        let spec = own.at("/spec").unwrap_or(&Json::Null);
-        let name = own.metadata.name.clone();
-        let kind = |own: &Json| Kind::in_version(&text(own, "apiVersion"), &text(own, "kind"));
-        let mine = bindings.iter().filter(|own| own.policy == name).cloned();
-        Policy {
-            constraints: Constraints::read(&spec["matchConstraints"]),
+impl AdmissionPolicy {
+    pub(super) fn parse(
+        object: &Unstructured,
+        bindings: &[AdmissionPolicyBinding],
+    ) -> AdmissionPolicy {
+        let spec = object.at("/spec").unwrap_or(&Json::Null);
+        let name = object.metadata.name.clone();
+        let kind = |json: &Json| {
+            Kind::in_version(&string_field(json, "apiVersion"), &string_field(json, "kind"))
+        };
+        let bound = bindings.iter().filter(|binding| binding.policy == name).cloned();
+        AdmissionPolicy {
+            constraints: Constraints::from_json(&spec["matchConstraints"]),
             ignores_failures: spec["failurePolicy"] == "Ignore",
             is_reinvoked: spec["reinvocationPolicy"] == "IfNeeded",
-            variables: named(spec.get("variables")),
-            conditions: named(spec.get("matchConditions")),
-            validations: items(spec.get("validations")).filter_map(Validation::of).collect(),
-            mutations: items(spec.get("mutations")).filter_map(Mutation::of).collect(),
+            variables: named_expressions(spec.get("variables")),
+            conditions: named_expressions(spec.get("matchConditions")),
+            validations: items(spec.get("validations")).filter_map(Validation::parse).collect(),
+            mutations: items(spec.get("mutations")).filter_map(PolicyMutation::parse).collect(),
             params: spec.get("paramKind").map(kind),
-            bindings: mine.collect(),
+            bindings: bound.collect(),
             name,
         }
     }
 
-    /// Whether it needs functions that are not simulated before it has said anything. It lets all
-    /// pass then, and the doubts of the run name it.
-    pub(in super::super) fn is_beyond(&self) -> bool {
-        self.variables.iter().chain(&self.conditions).any(|(_, own)| !own.lacks().is_empty())
+    /// Whether a variable or match condition uses an unsimulated CEL function. Such a policy allows
+    /// everything and is listed in the run's caveats.
+    pub(in super::super) fn uses_unsupported_cel(&self) -> bool {
+        self.variables
+            .iter()
+            .chain(&self.conditions)
+            .any(|(_, expression)| !expression.lacks().is_empty())
     }
 
-    /// What the policy is given for a write: one value for each time that it is asked.
+    /// Resolves the parameter objects. The policy is evaluated once for each.
     ///
-    /// Errors: an object has to be looked up first. Inside: why the binding does not work.
-    pub(in super::super) fn params(
+    /// Errors: an object must be read from etcd first. The inner error reports a misconfigured binding.
+    pub(in super::super) fn resolve_params(
         &self,
         call: &Attributes<'_>,
-        binding: &Binding,
-    ) -> Result<Result<Vec<Value>, &'static str>, Stop> {
-        let (Some(kind), Some(wanted)) = (self.params, &binding.params) else {
+        binding: &AdmissionPolicyBinding,
+    ) -> Result<Result<Vec<Value>, &'static str>, AdmissionStop> {
+        let (Some(kind), Some(param_ref)) = (self.params, &binding.params) else {
             return Ok(Ok(vec![Value::Null]));
         };
         let namespace = if !kind.is_namespaced() {
             Str::new()
-        } else if !wanted.namespace.is_empty() {
-            wanted.namespace.clone()
+        } else if !param_ref.namespace.is_empty() {
+            param_ref.namespace.clone()
         } else if !call.key.namespace.is_empty() {
             call.key.namespace.clone()
         } else {
             return Ok(Err("cannot use namespaced paramRef in policy binding that matches \
                            cluster-scoped resources"));
         };
-        let found: Vec<Value> = if let Some(selector) = &wanted.selector {
-            let all = call.known.caches[kind.index()].all();
-            let chosen = all.filter(|own| {
-                own.meta().namespace == namespace && selector.matches(&own.meta().labels)
+        let found: Vec<Value> = if let Some(selector) = &param_ref.selector {
+            let objects = call.context.caches[kind.index()].all();
+            let selected = objects.filter(|object| {
+                object.meta().namespace == namespace && selector.matches(&object.meta().labels)
             });
-            chosen.map(|own| Value::from(&own.to_json())).collect()
+            selected.map(|object| Value::from(&object.to_json())).collect()
         } else {
-            let key = ObjectKey { namespace, name: wanted.name.clone() };
-            let own = call.find_object(kind, key)?;
-            own.iter().map(|own| Value::from(&own.to_json())).collect()
+            let key = ObjectKey { namespace, name: param_ref.name.clone() };
+            let object = call.find_object(kind, key)?;
+            object.iter().map(|object| Value::from(&object.to_json())).collect()
         };
-        if found.is_empty() && wanted.parameter_not_found_action == "Deny" {
+        if found.is_empty() && param_ref.parameter_not_found_action == "Deny" {
             return Ok(Err("no params found for policy binding with `Deny` \
                            parameterNotFoundAction"));
         }
         Ok(Ok(found))
     }
 
-    /// Whether the policy has anything to say of a write.
+    /// Evaluates the policy's match conditions.
     ///
     /// Errors: an expression fails.
-    pub(in super::super) fn holds_for(&self, seen: &Seen<'_>) -> Result<bool, String> {
-        hold(&self.conditions, seen)
+    pub(in super::super) fn matches_conditions(
+        &self,
+        activation: &PolicyActivation<'_>,
+    ) -> Result<bool, String> {
+        conditions_match(&self.conditions, activation)
     }
 
-    /// Everything that is not true of a write, with the place of its validation and its reason.
-    pub(in super::super) fn objections(
+    /// Returns the index, reason and message of each failed validation.
+    pub(in super::super) fn violations(
         &self,
-        seen: &Seen<'_>,
+        activation: &PolicyActivation<'_>,
     ) -> Vec<(usize, StatusReason, String)> {
-        match self.holds_for(seen) {
+        match self.matches_conditions(activation) {
             Ok(true) => {}
             Ok(false) => return Vec::new(),
             Err(_) if self.ignores_failures => return Vec::new(),
-            Err(why) => return vec![(0, StatusReason::Invalid, why)],
+            Err(error) => return vec![(0, StatusReason::Invalid, error)],
         }
         let mut budget = Budget::new();
-        let mut found = Vec::new();
-        let all = self.validations.iter().enumerate();
-        for (place, own) in all.filter(|(_, own)| own.expression.lacks().is_empty()) {
-            match budget.evaluate(&own.expression, seen) {
+        let mut failures = Vec::new();
+        let validations = self.validations.iter().enumerate();
+        for (index, validation) in
+            validations.filter(|(_, validation)| validation.expression.lacks().is_empty())
+        {
+            match budget.evaluate(&validation.expression, activation) {
                 Ok(Value::Bool(true)) => {}
-                Ok(_) => found.push((place, own.reason, Ok(own))),
-                // Nothing else counts then.
-                Err(why) if budget.is_spent() => {
-                    found = vec![(0, StatusReason::Invalid, Err(why))];
+                Ok(_) => failures.push((index, validation.reason, Ok(validation))),
+                // An exhausted budget replaces all other failures.
+                Err(error) if budget.is_exhausted() => {
+                    failures = vec![(0, StatusReason::Invalid, Err(error))];
                     break;
                 }
-                Err(why) => found.push((place, StatusReason::Invalid, Err(why))),
+                Err(error) => failures.push((index, StatusReason::Invalid, Err(error))),
             }
         }
-        let told =
-            |(place, reason, own): (usize, StatusReason, Result<&Validation, String>)| match own
-                .and_then(|own| own.message(seen, &mut budget))
-            {
-                Ok(why) => Some((place, reason, why)),
-                Err(why) => (!self.ignores_failures).then_some((place, StatusReason::Invalid, why)),
+        let with_message =
+            |(index, reason, result): (usize, StatusReason, Result<&Validation, String>)| {
+                match result
+                    .and_then(|validation| validation.failure_message(activation, &mut budget))
+                {
+                    Ok(message) => Some((index, reason, message)),
+                    Err(error) => {
+                        (!self.ignores_failures).then_some((index, StatusReason::Invalid, error))
+                    }
+                }
             };
-        found.into_iter().filter_map(told).collect()
+        failures.into_iter().filter_map(with_message).collect()
     }
 }
 
 impl Validation {
-    fn of(own: &Json) -> Option<Validation> {
-        let reason = match own["reason"].as_str() {
+    fn parse(json: &Json) -> Option<Validation> {
+        let reason = match json["reason"].as_str() {
             Some("Unauthorized") => StatusReason::Unauthorized,
             Some("Forbidden") => StatusReason::Forbidden,
-            // Simplified: `RequestEntityTooLarge` is no reason of its own here.
+            // Simplified: `RequestEntityTooLarge` is treated as `Invalid`.
             Some(_) | None => StatusReason::Invalid,
         };
         Some(Validation {
-            expression: expression(own, "expression")?,
-            message: text(own, "message"),
-            message_expression: expression(own, "messageExpression"),
+            expression: expression_field(json, "expression")?,
+            message: string_field(json, "message"),
+            message_expression: expression_field(json, "messageExpression"),
             reason,
         })
     }
 
-    /// What is said when it is not true.
+    /// The message to report when the validation fails.
     ///
-    /// Errors: working that out costs more than is left.
-    /// Simplified: upstream works out what would be said of those that are true, too.
+    /// Errors: evaluating the message exhausts the budget.
+    /// Simplified: upstream also evaluates the messages of validations that pass.
     /// Source: kubernetes/apiserver:pkg/admission/plugin/policy/validating/validator.go.
-    fn message(&self, seen: &Seen<'_>, budget: &mut Budget) -> Result<String, String> {
-        let worked_out = self.message_expression.as_ref().map(|own| budget.evaluate(own, seen));
-        if let (true, Some(Err(why))) = (budget.is_spent(), &worked_out) {
-            return Err(format!("failed messageExpression: {why}"));
+    fn failure_message(
+        &self,
+        activation: &PolicyActivation<'_>,
+        budget: &mut Budget,
+    ) -> Result<String, String> {
+        let evaluated = self
+            .message_expression
+            .as_ref()
+            .map(|expression| budget.evaluate(expression, activation));
+        if let (true, Some(Err(error))) = (budget.is_exhausted(), &evaluated) {
+            return Err(format!("failed messageExpression: {error}"));
         }
-        let worked_out = worked_out.and_then(Result::ok);
-        let worked_out = worked_out.as_ref().and_then(Value::as_text).map(str::trim);
-        let fits = |own: &&str| !own.is_empty() && !own.contains('\n') && own.len() <= MESSAGE_MAX;
-        Ok(match worked_out.filter(fits).unwrap_or(self.message.trim()) {
+        let evaluated = evaluated.and_then(Result::ok);
+        let evaluated = evaluated.as_ref().and_then(Value::as_text).map(str::trim);
+        let is_valid = |message: &&str| {
+            !message.is_empty() && !message.contains('\n') && message.len() <= MESSAGE_MAX
+        };
+        Ok(match evaluated.filter(is_valid).unwrap_or(self.message.trim()) {
             "" => format!("failed expression: {}", self.expression.text.trim()),
-            said => said.to_owned(),
+            message => message.to_owned(),
         })
     }
 }
 
-impl Mutation {
-    fn of(own: &Json) -> Option<Mutation> {
-        let of = |field: &str| own.get(field).and_then(|own| expression(own, "expression"));
-        of("applyConfiguration")
-            .map(Mutation::Apply)
-            .or_else(|| of("jsonPatch").map(Mutation::Patch))
+impl PolicyMutation {
+    fn parse(json: &Json) -> Option<PolicyMutation> {
+        let expression_in =
+            |field: &str| json.get(field).and_then(|json| expression_field(json, "expression"));
+        expression_in("applyConfiguration")
+            .map(PolicyMutation::Apply)
+            .or_else(|| expression_in("jsonPatch").map(PolicyMutation::Patch))
     }
 }

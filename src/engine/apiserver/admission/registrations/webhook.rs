@@ -1,11 +1,11 @@
 //! Registered admission webhooks and the responses that a scenario configures for them.
 //!
-//! A webhook is a program behind a Service: without a ready endpoint nobody answers. What it answers is
-//! for the scenario to say.
+//! A webhook is a program behind a Service, so calls fail without a ready endpoint. The scenario defines its
+//! responses.
 //!
-//! Simplified: certificates are valid. The server chooses an endpoint itself, as with
-//! `--enable-aggregator-routing`, and anew for each call: no connection is kept. A webhook that is called by
-//! its URL, or at an address that is no pod's, stands outside of the play: only its latency counts.
+//! Simplified: certificates are always valid. The server picks an endpoint for each call, as with
+//! `--enable-aggregator-routing`, and keeps no connections. A webhook at a URL or a non-pod address is
+//! outside the simulation, so only its latency is modeled.
 //! Source: kubernetes/apiserver:pkg/util/webhook/client.go; kubernetes/kube-aggregator:pkg/apiserver/resolvers.go.
 
 use serde_json::Value as Json;
@@ -16,133 +16,137 @@ use crate::api::{
     EndpointSlice, Kind, Object, ObjectKey, Resource as _, Service, Str, Unstructured,
 };
 use crate::kernel::{OrderedMap, Span};
-use crate::wire::admission_webhook_messages::{LATENCY, WebhookSaid};
-use crate::wire::node_machine_messages::Target;
+use crate::wire::admission_webhook_messages::{LATENCY, WebhookResponseSpec};
+use crate::wire::node_machine_messages::TargetEndpoint;
 
-use super::super::{Attributes, Stop};
-use super::cel_variables::Input;
+use super::super::{AdmissionStop, Attributes};
+use super::cel_variables::AdmissionCelInput;
 use super::match_constraints::Constraints;
-use super::{hold, items, named, text};
+use super::{conditions_match, items, named_expressions, string_field};
 
-/// A webhook.
 #[derive(Clone, Debug)]
-pub(in super::super) struct Webhook {
-    /// Its own name: `validate.shop.example`.
+pub(in super::super) struct RegisteredWebhook {
+    /// The webhook's name, such as `validate.shop.example`.
     pub(in super::super) name: Str,
-    /// Its configuration and its name.
+    /// A unique ID of the form `configuration/name`.
     pub(in super::super) id: Str,
-    /// Whether a write goes on when it does not answer.
+    /// Whether `failurePolicy` is `Ignore`.
     pub(in super::super) ignores_failures: bool,
-    /// Whether it is asked again when somebody behind it has changed the object.
+    /// Whether `reinvocationPolicy` is `IfNeeded`.
     pub(in super::super) is_reinvoked: bool,
     constraints: Constraints,
     conditions: Vec<(Str, Expression)>,
-    /// How long the server waits for it.
     pub(in super::super) timeout: Span,
-    client: Client,
-    said: WebhookSaid,
+    client: WebhookClientConfig,
+    model: WebhookResponseSpec,
     when: Option<Expression>,
 }
 
-/// Where it is reached.
 #[derive(Clone, Debug)]
-enum Client {
+enum WebhookClientConfig {
     Url(Str),
     Service { key: ObjectKey, port: i64, path: Str },
 }
 
-/// What a webhook answers.
-pub(in super::super) enum Answer<'a> {
+pub(in super::super) enum WebhookResponse<'a> {
     Allowed,
     Denied(&'a str),
     Patched(&'a Json),
 }
 
-impl Webhook {
-    /// All of a configuration.
-    pub(super) fn all(own: &Unstructured, said: &OrderedMap<Str, WebhookSaid>) -> Vec<Webhook> {
-        let configuration = &own.metadata.name;
+impl RegisteredWebhook {
+    /// Parses all webhooks of a configuration object.
+    pub(super) fn parse_all(
+        object: &Unstructured,
+        models: &OrderedMap<Str, WebhookResponseSpec>,
+    ) -> Vec<RegisteredWebhook> {
+        let configuration = &object.metadata.name;
         let read = |hook: &Json| {
-            let name = text(hook, "name");
-            let said = said.get(&name).cloned().unwrap_or_default();
+            let name = string_field(hook, "name");
+            let model = models.get(&name).cloned().unwrap_or_default();
             let seconds = hook["timeoutSeconds"].as_u64().unwrap_or(10);
-            Webhook {
+            RegisteredWebhook {
                 id: arcstr::format!("{configuration}/{name}"),
                 ignores_failures: hook["failurePolicy"] == "Ignore",
                 is_reinvoked: hook["reinvocationPolicy"] == "IfNeeded",
-                constraints: Constraints::read(hook),
-                conditions: named(hook.get("matchConditions")),
+                constraints: Constraints::from_json(hook),
+                conditions: named_expressions(hook.get("matchConditions")),
                 timeout: Span::secs(seconds),
-                client: Client::of(&hook["clientConfig"]),
-                when: said.when.as_ref().and_then(|own| Expression::read(own).ok()),
-                said,
+                client: WebhookClientConfig::parse(&hook["clientConfig"]),
+                when: model.when.as_ref().and_then(|source| Expression::read(source).ok()),
+                model,
                 name,
             }
         };
-        items(own.at("/webhooks")).map(read).collect()
+        items(object.at("/webhooks")).map(read).collect()
     }
 
-    /// Whether it is asked about a write.
+    /// Whether the webhook must be called for a write.
     ///
-    /// Errors: the namespace has to be looked up first; a condition fails.
-    pub(in super::super) fn is_asked(
+    /// Errors: the namespace must be read from etcd first, or a match condition fails to evaluate.
+    pub(in super::super) fn matches_write(
         &self,
         call: &Attributes<'_>,
         object: Option<&Object>,
-    ) -> Result<bool, Stop> {
-        if !self.constraints.match_write(call, object)? {
+    ) -> Result<bool, AdmissionStop> {
+        if !self.constraints.matches_write(call, object)? {
             return Ok(false);
         }
         if self.conditions.is_empty() {
             return Ok(true);
         }
-        let input = Input::of(call, object)?;
-        match hold(&self.conditions, &input.with(&Value::Null, &[])) {
-            Ok(holds) => Ok(holds),
+        let input = AdmissionCelInput::new(call, object)?;
+        match conditions_match(&self.conditions, &input.bind(&Value::Null, &[])) {
+            Ok(matches) => Ok(matches),
             Err(_) if self.ignores_failures => Ok(false),
-            Err(why) => {
-                Err(super::super::super::status_errors::forbidden(call.kind, &call.key.name, &why)
-                    .into())
-            }
+            Err(error) => Err(super::super::super::status_errors::forbidden(
+                call.kind,
+                &call.key.name,
+                &error,
+            )
+            .into()),
         }
     }
 
-    /// How long its program needs.
+    /// The webhook's processing time.
     pub(in super::super) fn latency(&self) -> Span {
-        self.said.latency.unwrap_or(LATENCY)
+        self.model.latency.unwrap_or(LATENCY)
     }
 
-    /// The ready endpoints behind its Service, each with its node; none for a URL.
+    /// The ready endpoints of the webhook's Service, with their nodes. Empty for a URL.
     ///
-    /// Errors: why there is nobody to call.
+    /// Errors: the Service or port does not exist, or no endpoint is ready.
     /// Source: kubernetes/apiserver:pkg/util/proxy/proxy.go `ResolveEndpoint`.
     pub(in super::super) fn endpoints(
         &self,
         call: &Attributes<'_>,
-    ) -> Result<Vec<(Target, Str)>, String> {
-        let Client::Service { key, port, .. } = &self.client else { return Ok(Vec::new()) };
+    ) -> Result<Vec<(TargetEndpoint, Str)>, String> {
+        let WebhookClientConfig::Service { key, port, .. } = &self.client else {
+            return Ok(Vec::new());
+        };
         let name = &key.name;
-        let Some(service) = call.cached::<Service>(key) else {
+        let Some(service) = call.get_cached::<Service>(key) else {
             return Err(format!("service {name:?} not found"));
         };
-        let Some(port) = service.spec.ports.iter().find(|own| i64::from(own.port) == *port) else {
+        let Some(port) = service.spec.ports.iter().find(|entry| i64::from(entry.port) == *port)
+        else {
             return Err(format!("no service port {port} found for service {name:?}"));
         };
-        let ends = ready(call, key, &port.name);
-        if ends.is_empty() {
+        let endpoints = ready_endpoints(call, key, &port.name);
+        if endpoints.is_empty() {
             return Err(format!("no endpoints available for service {name:?}"));
         }
-        Ok(ends)
+        Ok(endpoints)
     }
 
-    /// What stands before the reason when a call fails.
+    /// The prefix of the error message for a failed call.
     ///
     /// Source: kubernetes/apiserver:pkg/util/webhook/error.go,
     /// pkg/admission/plugin/webhook/validating/dispatcher.go.
-    pub(in super::super) fn failure(&self) -> Str {
+    pub(in super::super) fn error_prefix(&self) -> Str {
         let address = match &self.client {
-            Client::Url(url) => url.to_string(),
-            Client::Service { key: ObjectKey { namespace, name }, port, path } => {
+            WebhookClientConfig::Url(url) => url.to_string(),
+            WebhookClientConfig::Service { key: ObjectKey { namespace, name }, port, path } => {
                 format!("https://{name}.{namespace}.svc:{port}/{}", path.trim_start_matches('/'))
             }
         };
@@ -153,55 +157,65 @@ impl Webhook {
         )
     }
 
-    /// What it answers, once it is reached.
+    /// The webhook's response, assuming that the call succeeds.
     ///
-    /// Errors: the namespace has to be looked up first.
-    pub(in super::super) fn answer(
+    /// Errors: the namespace must be read from etcd first.
+    pub(in super::super) fn response(
         &self,
         call: &Attributes<'_>,
         object: Option<&Object>,
-    ) -> Result<Answer<'_>, Stop> {
+    ) -> Result<WebhookResponse<'_>, AdmissionStop> {
         if let Some(when) = &self.when {
-            let input = Input::of(call, object)?;
-            let holds = when.evaluate(&input.with(&Value::Null, &[]));
-            if holds.ok().and_then(|own| own.as_bool()) != Some(true) {
-                return Ok(Answer::Allowed);
+            let input = AdmissionCelInput::new(call, object)?;
+            let matches = when.evaluate(&input.bind(&Value::Null, &[]));
+            if matches.ok().and_then(|value| value.as_bool()) != Some(true) {
+                return Ok(WebhookResponse::Allowed);
             }
         }
-        Ok(match (&self.said.deny, &self.said.patch) {
-            (Some(why), _) => Answer::Denied(why),
-            (None, Some(patch)) => Answer::Patched(patch),
-            (None, None) => Answer::Allowed,
+        Ok(match (&self.model.deny, &self.model.patch) {
+            (Some(reason), _) => WebhookResponse::Denied(reason),
+            (None, Some(patch)) => WebhookResponse::Patched(patch),
+            (None, None) => WebhookResponse::Allowed,
         })
     }
 }
 
 /// The ready endpoints behind a port of a Service, each with its node.
-fn ready(call: &Attributes<'_>, service: &ObjectKey, port: &Str) -> Vec<(Target, Str)> {
-    let slices = call.known.caches[Kind::EndpointSlice.index()].in_namespace(&service.namespace);
+fn ready_endpoints(
+    call: &Attributes<'_>,
+    service: &ObjectKey,
+    port: &Str,
+) -> Vec<(TargetEndpoint, Str)> {
+    let slices = call.context.caches[Kind::EndpointSlice.index()].in_namespace(&service.namespace);
     let slices = slices
         .filter_map(EndpointSlice::of)
-        .filter(|own| own.metadata.labels.get(&SERVICE_NAME_LABEL) == Some(&service.name));
-    let mut all = Vec::new();
+        .filter(|slice| slice.metadata.labels.get(&SERVICE_NAME_LABEL) == Some(&service.name));
+    let mut endpoints = Vec::new();
     for slice in slices {
-        let Some(own) = slice.ports.iter().find(|own| own.name == *port) else { continue };
-        for end in slice.endpoints.iter().filter(|end| end.conditions.ready) {
-            let Some(address) = end.addresses.first().cloned() else { continue };
-            let pod = end.target_ref.as_ref().map(|pod| pod.key()).unwrap_or_default();
-            let target = Target { address, port: own.port, protocol: own.protocol.clone(), pod };
-            all.push((target, end.node_name.clone()));
+        let Some(entry) = slice.ports.iter().find(|entry| entry.name == *port) else { continue };
+        for endpoint in slice.endpoints.iter().filter(|endpoint| endpoint.conditions.ready) {
+            let Some(address) = endpoint.addresses.first().cloned() else { continue };
+            let pod = endpoint.target_ref.as_ref().map(|pod| pod.key()).unwrap_or_default();
+            let target =
+                TargetEndpoint { address, port: entry.port, protocol: entry.protocol.clone(), pod };
+            endpoints.push((target, endpoint.node_name.clone()));
         }
     }
-    all
+    endpoints
 }
 
-impl Client {
-    fn of(json: &Json) -> Client {
-        let Some(service) = json.get("service") else { return Client::Url(text(json, "url")) };
-        Client::Service {
-            key: ObjectKey { namespace: text(service, "namespace"), name: text(service, "name") },
+impl WebhookClientConfig {
+    fn parse(json: &Json) -> WebhookClientConfig {
+        let Some(service) = json.get("service") else {
+            return WebhookClientConfig::Url(string_field(json, "url"));
+        };
+        WebhookClientConfig::Service {
+            key: ObjectKey {
+                namespace: string_field(service, "namespace"),
+                name: string_field(service, "name"),
+            },
             port: service["port"].as_i64().unwrap_or(443),
-            path: text(service, "path"),
+            path: string_field(service, "path"),
         }
     }
 }

@@ -1,27 +1,27 @@
 //! `InterPodAffinity`: filters nodes by required pod affinity and anti-affinity, and scores the
 //! rest by the preferred terms.
 //!
-//! A rule against neighbours holds both ways: a pod that is already there keeps newcomers away, too.
-//! So do preferences: what the pods that are there would like counts as much as what the newcomer
-//! would.
+//! Both are symmetric: an existing pod's anti-affinity also rejects the incoming pod, and its preferences
+//! count as much as the incoming pod's.
 //!
 //! Source: kubernetes/kubernetes:pkg/scheduler/framework/plugins/interpodaffinity.
 
 mod filter;
 mod score;
 
-pub use filter::Neighbours;
-pub use score::Liking;
+pub use filter::AffinityFilterState;
+pub use score::AffinityScoreState;
 
 use crate::api::Pod;
 use crate::api::pod_affinity::{PodAffinity, PodAffinityTerm, WeightedPodAffinityTerm};
 use crate::scheduler::cluster_snapshot::Snapshot;
 
-/// The plugin.
+#[doc(hidden)]
+pub use crate::aliases::scheduler_plugins_inter_pod_affinity::*;
+
 #[derive(Clone, Copy, Debug)]
 pub struct InterPodAffinity {
-    /// What a rule of a pod that is already there counts when it must hold, and the newcomer meets
-    /// it. Default: 1.
+    /// The score weight of an existing pod's required term that matches the incoming pod. Default: 1.
     ///
     /// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go `HardPodAffinityWeight`.
     pub hard_pod_affinity_weight: i64,
@@ -33,55 +33,56 @@ impl Default for InterPodAffinity {
     }
 }
 
-/// The rules of a pod: for neighbours, and against them.
-fn rules(pod: &Pod) -> (Option<&PodAffinity>, Option<&PodAffinity>) {
+/// The pod's affinity and anti-affinity.
+fn affinity_rules(pod: &Pod) -> (Option<&PodAffinity>, Option<&PodAffinity>) {
     let affinity = pod.spec.affinity.as_deref();
-    let (near, away) = (
+    let (affine, anti) = (
         affinity.and_then(|affinity| affinity.pod_affinity.as_ref()),
         affinity.and_then(|affinity| affinity.pod_anti_affinity.as_ref()),
     );
-    (near, away)
+    (affine, anti)
 }
 
-/// The terms that must hold: for neighbours, and against them.
-fn terms(pod: &Pod) -> (&[PodAffinityTerm], &[PodAffinityTerm]) {
+/// The required affinity and anti-affinity terms.
+fn required_terms(pod: &Pod) -> (&[PodAffinityTerm], &[PodAffinityTerm]) {
     fn required(rule: Option<&PodAffinity>) -> &[PodAffinityTerm] {
-        rule.map_or(&[], |it| &it.required_during_scheduling_ignored_during_execution)
+        rule.map_or(&[], |rule| &rule.required_during_scheduling_ignored_during_execution)
     }
-    let (near, away) = rules(pod);
-    (required(near), required(away))
+    let (affine, anti) = affinity_rules(pod);
+    (required(affine), required(anti))
 }
 
-/// The terms that should hold: for neighbours, and against them.
-fn preferences(pod: &Pod) -> (&[WeightedPodAffinityTerm], &[WeightedPodAffinityTerm]) {
+/// The preferred affinity and anti-affinity terms.
+fn preferred_terms(pod: &Pod) -> (&[WeightedPodAffinityTerm], &[WeightedPodAffinityTerm]) {
     fn preferred(rule: Option<&PodAffinity>) -> &[WeightedPodAffinityTerm] {
-        rule.map_or(&[], |it| &it.preferred_during_scheduling_ignored_during_execution)
+        rule.map_or(&[], |rule| &rule.preferred_during_scheduling_ignored_during_execution)
     }
-    let (near, away) = rules(pod);
-    (preferred(near), preferred(away))
+    let (affine, anti) = affinity_rules(pod);
+    (preferred(affine), preferred(anti))
 }
 
 /// All terms of a pod, required and preferred.
 pub(in crate::scheduler) fn all_terms(pod: &Pod) -> impl Iterator<Item = &PodAffinityTerm> {
-    let ((near, away), (likes, dislikes)) = (terms(pod), preferences(pod));
-    let preferred = likes.iter().chain(dislikes).map(|it| &it.pod_affinity_term);
-    near.iter().chain(away).chain(preferred)
+    let ((affine, anti), (soft, soft_anti)) = (required_terms(pod), preferred_terms(pod));
+    let preferred = soft.iter().chain(soft_anti).map(|term| &term.pod_affinity_term);
+    affine.iter().chain(anti).chain(preferred)
 }
 
-/// Whether the pod keeps others away.
-pub fn keeps_others_away(pod: &Pod) -> bool {
-    !terms(pod).1.is_empty()
+pub fn has_required_anti_affinity(pod: &Pod) -> bool {
+    !required_terms(pod).1.is_empty()
 }
 
-/// Whether the pod likes or dislikes neighbours, so that a newcomer may suit it more or less.
-pub fn has_likings(pod: &Pod) -> bool {
-    let (near, away) = preferences(pod);
-    !terms(pod).0.is_empty() || !near.is_empty() || !away.is_empty()
+/// Whether the pod has terms that affect the score of an incoming pod.
+pub fn has_scored_affinity(pod: &Pod) -> bool {
+    let (affine, anti) = preferred_terms(pod);
+    !required_terms(pod).0.is_empty() || !affine.is_empty() || !anti.is_empty()
 }
 
-/// Whether the term of `owner` means `other`, with the namespaces as the scheduler knows them.
-fn means(snapshot: &Snapshot, term: &PodAffinityTerm, owner: &Pod, other: &Pod) -> bool {
+/// Whether a term of `owner` matches `other`, using the cached namespace labels.
+fn term_matches(snapshot: &Snapshot, term: &PodAffinityTerm, owner: &Pod, other: &Pod) -> bool {
     term.matches(owner, other, |selector| {
-        snapshot.namespace_labels(&other.metadata.namespace).is_some_and(|it| selector.matches(it))
+        snapshot
+            .namespace_labels(&other.metadata.namespace)
+            .is_some_and(|labels| selector.matches(labels))
     })
 }

@@ -2,27 +2,33 @@
 
 use crate::api::Pod;
 use crate::api::pod_affinity::PodAffinityTerm;
-use crate::scheduler::affinity_index::Class;
+use crate::scheduler::affinity_index::AffinityClass;
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::framework::{MAX_NODE_SCORE, ScorePlugin};
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
-use crate::scheduler::plugins::{float, whole};
+use crate::scheduler::plugins::{to_f64, truncate_to_i64};
 use crate::scheduler::topology_interning::{KeyId, ValueId};
 
-use super::{InterPodAffinity, means, preferences, terms};
+use super::{InterPodAffinity, preferred_terms, required_terms, term_matches};
 
-/// How much the neighbours speak for each value of the node labels that terms name.
+/// The accumulated score of each topology value.
 #[derive(Clone, Debug, Default)]
-pub struct Liking {
+pub struct AffinityScoreState {
     keys: Vec<(KeyId, Vec<i64>)>,
 }
 
-impl Liking {
-    /// A term between the newcomer and the pods of a class holds.
-    fn add(&mut self, snapshot: &mut Snapshot, class: &Class, term: &PodAffinityTerm, weight: i64) {
+impl AffinityScoreState {
+    /// Adds the weight of a matching term for each pod of `class`.
+    fn add(
+        &mut self,
+        snapshot: &mut Snapshot,
+        class: &AffinityClass,
+        term: &PodAffinityTerm,
+        weight: i64,
+    ) {
         let key = snapshot.topology_key(&term.topology_key);
-        let known = self.keys.iter().position(|(known, _)| *known == key);
-        let mut values = known.map(|place| self.keys.swap_remove(place).1).unwrap_or_default();
+        let existing = self.keys.iter().position(|(existing, _)| *existing == key);
+        let mut values = existing.map(|index| self.keys.swap_remove(index).1).unwrap_or_default();
         for (value, pods) in snapshot.values_of(class, key) {
             if values.len() <= value.index() {
                 values.resize(value.index() + 1, 0);
@@ -32,25 +38,25 @@ impl Liking {
         self.keys.extend((!values.is_empty()).then_some((key, values)));
     }
 
-    /// What the newcomer and the pods of a class think of each other; a rule of the latter that
-    /// must hold counts `hard`.
-    fn weigh(&mut self, snapshot: &mut Snapshot, pod: &Pod, class: &Class, hard: i64) {
+    /// Adds the matching terms in both directions. Required terms of the existing pods have the weight
+    /// `hard`.
+    fn add_class(&mut self, snapshot: &mut Snapshot, pod: &Pod, class: &AffinityClass, hard: i64) {
         let other = &*class.pod;
         let sides = [(pod, other), (other, pod)];
-        for (owner, meant) in sides {
-            let (likes, dislikes) = preferences(owner);
-            for (terms, sign) in [(likes, 1), (dislikes, -1)] {
+        for (owner, target) in sides {
+            let (affinity, anti) = preferred_terms(owner);
+            for (terms, sign) in [(affinity, 1), (anti, -1)] {
                 for preferred in terms {
                     let term = &preferred.pod_affinity_term;
-                    if means(snapshot, term, owner, meant) {
+                    if term_matches(snapshot, term, owner, target) {
                         self.add(snapshot, class, term, sign * i64::from(preferred.weight));
                     }
                 }
             }
         }
-        let required = if hard > 0 { terms(other).0 } else { &[] };
+        let required = if hard > 0 { required_terms(other).0 } else { &[] };
         for term in required {
-            if means(snapshot, term, other, pod) {
+            if term_matches(snapshot, term, other, pod) {
                 self.add(snapshot, class, term, hard);
             }
         }
@@ -58,7 +64,7 @@ impl Liking {
 }
 
 impl ScorePlugin for InterPodAffinity {
-    type State = Liking;
+    type State = AffinityScoreState;
 
     fn pre_score(
         &self,
@@ -66,30 +72,30 @@ impl ScorePlugin for InterPodAffinity {
         _: &[NodeId],
         snapshot: &mut Snapshot,
     ) -> Option<Self::State> {
-        let mut liking = Liking::default();
+        let mut state = AffinityScoreState::default();
         for class in snapshot.related_by_affinity(&info.pod) {
-            liking.weigh(snapshot, &info.pod, &class, self.hard_pod_affinity_weight);
+            state.add_class(snapshot, &info.pod, &class, self.hard_pod_affinity_weight);
         }
-        (!liking.keys.is_empty()).then_some(liking)
+        (!state.keys.is_empty()).then_some(state)
     }
 
-    fn score(&self, liking: &Self::State, node: &NodeInfo, _: &Snapshot) -> i64 {
-        let of = |(key, values): &(KeyId, Vec<i64>)| {
+    fn score(&self, state: &Self::State, node: &NodeInfo, _: &Snapshot) -> i64 {
+        let score_for = |(key, values): &(KeyId, Vec<i64>)| {
             let value = node.value(*key);
-            let known = values.get(value.index()).copied().unwrap_or(0);
-            if value == ValueId::MISSING { 0 } else { known }
+            let score = values.get(value.index()).copied().unwrap_or(0);
+            if value == ValueId::MISSING { 0 } else { score }
         };
-        liking.keys.iter().map(of).sum()
+        state.keys.iter().map(score_for).sum()
     }
 
     fn normalize(&self, _: &Self::State, scores: &mut [i64]) {
-        let least = scores.iter().copied().min().unwrap_or(0);
-        let span = scores.iter().copied().max().unwrap_or(0) - least;
+        let min = scores.iter().copied().min().unwrap_or(0);
+        let span = scores.iter().copied().max().unwrap_or(0) - min;
         for score in scores {
             *score = if span == 0 {
                 0
             } else {
-                whole(float(MAX_NODE_SCORE) * (float(*score - least) / float(span)))
+                truncate_to_i64(to_f64(MAX_NODE_SCORE) * (to_f64(*score - min) / to_f64(span)))
             };
         }
     }

@@ -12,25 +12,24 @@ use crate::scheduler::topology_interning::{KeyId, ValueId};
 
 use super::PodTopologySpread;
 
-/// What a constraint does when it is broken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Action {
+pub(super) enum WhenUnsatisfiable {
     DoNotSchedule,
     ScheduleAnyway,
 }
 
-impl Action {
+impl WhenUnsatisfiable {
     const fn name(self) -> &'static str {
         match self {
-            Action::DoNotSchedule => "DoNotSchedule",
-            Action::ScheduleAnyway => "ScheduleAnyway",
+            WhenUnsatisfiable::DoNotSchedule => "DoNotSchedule",
+            WhenUnsatisfiable::ScheduleAnyway => "ScheduleAnyway",
         }
     }
 }
 
-/// A constraint in numbers.
+/// A constraint with its topology key and selector resolved to IDs.
 #[derive(Clone, Debug)]
-pub(super) struct Constraint {
+pub(super) struct SpreadConstraint {
     pub(super) max_skew: i64,
     pub(super) key: KeyId,
     pub(super) is_hostname: bool,
@@ -52,34 +51,34 @@ pub(super) struct Domains {
 }
 
 impl PodTopologySpread {
-    /// The pod's constraints of one sort; the defaults, when it has none at all.
+    /// The pod's constraints for `action`, or the defaults if it has none.
     pub(super) fn constraints(
         &self,
         info: &PodInfo,
-        action: Action,
+        action: WhenUnsatisfiable,
         snapshot: &mut Snapshot,
-    ) -> Vec<Constraint> {
+    ) -> Vec<SpreadConstraint> {
         let pod = &info.pod;
-        let own = &pod.spec.topology_spread_constraints;
-        if own.is_empty() {
+        let declared = &pod.spec.topology_spread_constraints;
+        if declared.is_empty() {
             return self.default_constraints(pod, action, snapshot);
         }
-        let wanted = own.iter().filter(|c| c.when_unsatisfiable == action.name());
-        wanted.map(|constraint| read(constraint, pod, snapshot)).collect()
+        let matching = declared.iter().filter(|c| c.when_unsatisfiable == action.name());
+        matching.map(|constraint| parse_constraint(constraint, pod, snapshot)).collect()
     }
 
     fn default_constraints(
         &self,
         pod: &Pod,
-        action: Action,
+        action: WhenUnsatisfiable,
         snapshot: &mut Snapshot,
-    ) -> Vec<Constraint> {
-        if action == Action::DoNotSchedule || self.default_constraints.is_empty() {
+    ) -> Vec<SpreadConstraint> {
+        if action == WhenUnsatisfiable::DoNotSchedule || self.default_constraints.is_empty() {
             return Vec::new();
         }
         let Some(selector) = snapshot.selectors.default_selector(pod) else { return Vec::new() };
         let group = snapshot.spread_group(&pod.metadata.namespace, &selector);
-        let one = |(key, max_skew): &(Str, i32)| Constraint {
+        let build = |(key, max_skew): &(Str, i32)| SpreadConstraint {
             max_skew: i64::from(*max_skew),
             key: snapshot.topology_key(key),
             is_hostname: *key == LABEL_HOSTNAME,
@@ -89,23 +88,27 @@ impl PodTopologySpread {
             honors_affinity: true,
             honors_taints: false,
         };
-        self.default_constraints.iter().map(one).collect()
+        self.default_constraints.iter().map(build).collect()
     }
 }
 
-fn read(constraint: &TopologySpreadConstraint, pod: &Pod, snapshot: &mut Snapshot) -> Constraint {
+fn parse_constraint(
+    constraint: &TopologySpreadConstraint,
+    pod: &Pod,
+    snapshot: &mut Snapshot,
+) -> SpreadConstraint {
     let selector = merged_selector(constraint, pod);
     let labels = &pod.metadata.labels;
     let matches_itself = selector.as_ref().is_some_and(|selector| selector.matches(labels));
     let counting = selector.filter(|selector| !selector.is_empty());
-    let policy_is = |policy: &Option<Str>, word: &str, otherwise: bool| {
-        policy.as_ref().map_or(otherwise, |policy| policy == word)
+    let policy_is = |policy: &Option<Str>, expected: &str, otherwise: bool| {
+        policy.as_ref().map_or(otherwise, |policy| policy == expected)
     };
-    Constraint {
+    SpreadConstraint {
         max_skew: i64::from(constraint.max_skew),
         key: snapshot.topology_key(&constraint.topology_key),
         is_hostname: constraint.topology_key == LABEL_HOSTNAME,
-        group: counting.map(|wanted| snapshot.spread_group(&pod.metadata.namespace, &wanted)),
+        group: counting.map(|matching| snapshot.spread_group(&pod.metadata.namespace, &matching)),
         matches_itself,
         min_domains: i64::from(constraint.min_domains.unwrap_or(1)),
         honors_affinity: policy_is(&constraint.node_affinity_policy, "Honor", true),
@@ -120,34 +123,34 @@ fn merged_selector(constraint: &TopologySpreadConstraint, pod: &Pod) -> Option<L
         let Some(value) = pod.metadata.labels.get(key) else { continue };
         match selector.match_labels.get(key) {
             None => selector.match_labels = selector.match_labels.with(key.clone(), value.clone()),
-            Some(known) if known == value => {}
+            Some(existing) if existing == value => {}
             Some(_) => {
                 let (key, values) = (key.clone(), vec![value.clone()]);
-                let also = LabelRequirement { key, operator: Operator::In, values };
-                selector.match_expressions.push(also);
+                let requirement = LabelRequirement { key, operator: Operator::In, values };
+                selector.match_expressions.push(requirement);
             }
         }
     }
     Some(selector)
 }
 
-impl Constraint {
+impl SpreadConstraint {
     /// Whether the pods of a node count for this constraint of this pod.
-    fn counts(&self, pod: &Pod, required: &RequiredNodeAffinity, node: &NodeInfo) -> bool {
+    fn includes_node(&self, pod: &Pod, required: &RequiredNodeAffinity, node: &NodeInfo) -> bool {
         let Some(labels) = node.labels() else { return false };
         if self.honors_affinity && !required.matches(&node.name, labels) {
             return false;
         }
         let tolerations = &pod.spec.tolerations;
-        let barring = |t: &crate::api::Taint| t.effect.forbids_placing();
+        let is_blocking = |t: &crate::api::Taint| t.effect.forbids_placing();
         !self.honors_taints
-            || find_untolerated(node.taints(), tolerations, false, barring).is_none()
+            || find_untolerated(node.taints(), tolerations, false, is_blocking).is_none()
     }
 
     /// Matching pods by topology value. With `keys`, only nodes that have all of them count.
     ///
-    /// Most of the time every node counts, and the answer stands in the index already; only rules
-    /// about nodes make it necessary to walk over them.
+    /// Usually all nodes are included and the index has the result. Only node inclusion policies require a
+    /// scan.
     pub(super) fn domains(
         &self,
         pod: &Pod,
@@ -160,13 +163,13 @@ impl Constraint {
             && !self.honors_taints
             && keys.iter().all(everywhere);
         if all_count {
-            return self.indexed(snapshot);
+            return self.indexed_domains(snapshot);
         }
         let values = snapshot.topology().nodes_by_value(self.key).len();
         let mut domains = Domains { pods: vec![0; values], present: vec![false; values] };
         for node in snapshot.present() {
             let complete = keys.iter().all(|key| node.value(*key) != ValueId::MISSING);
-            if complete && self.counts(pod, required, node) {
+            if complete && self.includes_node(pod, required, node) {
                 let value = node.value(self.key).index();
                 domains.present[value] = true;
                 let pods = self.group.map_or(0, |group| snapshot.spread().on_node(group, node.id));
@@ -177,7 +180,7 @@ impl Constraint {
         domains
     }
 
-    fn indexed(&self, snapshot: &mut Snapshot) -> Domains {
+    fn indexed_domains(&self, snapshot: &mut Snapshot) -> Domains {
         let mut pods = match self.group {
             Some(group) => snapshot.spread_by_value(group, self.key).to_vec(),
             None => Vec::new(),

@@ -9,11 +9,14 @@ mod constraint;
 mod filter;
 mod score;
 
-pub use filter::{Counts, FilterState};
+pub use filter::{DomainCounts, FilterState};
 pub use score::ScoreState;
 
 use crate::api::Str;
 use crate::api::well_known_constants::{LABEL_HOSTNAME, LABEL_ZONE};
+
+#[doc(hidden)]
+pub use crate::aliases::scheduler_plugins_pod_topology_spread::*;
 
 /// A hard constraint is broken.
 pub const NO_MATCH: &str = "node(s) didn't match pod topology spread constraints";
@@ -21,7 +24,6 @@ pub const NO_MATCH: &str = "node(s) didn't match pod topology spread constraints
 pub const NO_LABEL: &str =
     "node(s) didn't match pod topology spread constraints (missing required label)";
 
-/// The plugin.
 #[derive(Clone, Debug)]
 pub struct PodTopologySpread {
     /// Constraints of pods that have none: `(topology key, maxSkew)`, all `ScheduleAnyway`.

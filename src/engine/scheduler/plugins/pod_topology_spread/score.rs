@@ -4,30 +4,30 @@ use crate::api::node_selector::RequiredNodeAffinity;
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::framework::{MAX_NODE_SCORE, ScorePlugin};
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
-use crate::scheduler::plugins::{float, whole};
+use crate::scheduler::plugins::{to_f64, truncate_to_i64};
 use crate::scheduler::topology_interning::{KeyId, ValueId};
 
 use super::PodTopologySpread;
-use super::constraint::{Action, Constraint};
+use super::constraint::{SpreadConstraint, WhenUnsatisfiable};
 
-/// The soft constraints of one pod, counted.
+/// A pod's soft constraints and their pod counts.
 #[derive(Clone, Debug)]
 pub struct ScoreState {
-    constraints: Vec<Weighed>,
+    constraints: Vec<WeightedConstraint>,
     /// Whether a node that lacks a topology key is left out.
     all_keys: bool,
 }
 
 #[derive(Clone, Debug)]
-struct Weighed {
-    constraint: Constraint,
+struct WeightedConstraint {
+    constraint: SpreadConstraint,
     /// Matching pods by topology value; empty for hostnames, which are counted on the node.
     pods: Vec<u32>,
     weight: f64,
 }
 
 /// The score of a node that does not take part.
-const LEFT_OUT: i64 = -1;
+const IGNORED: i64 = -1;
 
 impl ScorePlugin for PodTopologySpread {
     type State = ScoreState;
@@ -38,23 +38,23 @@ impl ScorePlugin for PodTopologySpread {
         nodes: &[NodeId],
         snapshot: &mut Snapshot,
     ) -> Option<ScoreState> {
-        let constraints = self.constraints(pod, Action::ScheduleAnyway, snapshot);
+        let constraints = self.constraints(pod, WhenUnsatisfiable::ScheduleAnyway, snapshot);
         if constraints.is_empty() {
             return None;
         }
-        let own = !pod.pod.spec.topology_spread_constraints.is_empty();
-        let all_keys = own || !self.system_defaulted;
+        let is_explicit = !pod.pod.spec.topology_spread_constraints.is_empty();
+        let all_keys = is_explicit || !self.system_defaulted;
         let keys: Vec<KeyId> = constraints.iter().map(|constraint| constraint.key).collect();
         let keys = if all_keys { &keys[..] } else { &[] };
         let required = RequiredNodeAffinity::of(&pod.pod.spec);
-        let weigh = |constraint: Constraint| {
-            let size = domains_among(&constraint, nodes, keys, snapshot);
+        let weigh = |constraint: SpreadConstraint| {
+            let size = count_domains(&constraint, nodes, keys, snapshot);
             let pods = if constraint.is_hostname {
                 Vec::new()
             } else {
                 constraint.domains(&pod.pod, &required, keys, snapshot).pods
             };
-            Weighed { constraint, pods, weight: natural_logarithm(size + 2) }
+            WeightedConstraint { constraint, pods, weight: natural_logarithm(size + 2) }
         };
         Some(ScoreState { constraints: constraints.into_iter().map(weigh).collect(), all_keys })
     }
@@ -73,65 +73,65 @@ impl ScorePlugin for PodTopologySpread {
         scores: &mut Vec<i64>,
     ) {
         let mut sums = vec![0.0; nodes.len()];
-        for weighed in &state.constraints {
-            weighed.add_to(&mut sums, (nodes, state.all_keys), snapshot);
+        for weighted in &state.constraints {
+            weighted.add_to(&mut sums, (nodes, state.all_keys), snapshot);
         }
-        scores.extend(sums.iter().map(|sum| if sum.is_nan() { LEFT_OUT } else { rounded(*sum) }));
+        scores.extend(sums.iter().map(|sum| if sum.is_nan() { IGNORED } else { rounded(*sum) }));
     }
 
     fn normalize(&self, _: &ScoreState, scores: &mut [i64]) {
-        let (mut least, mut most) = (i64::MAX, 0);
-        for score in scores.iter().filter(|score| **score != LEFT_OUT) {
-            (least, most) = (least.min(*score), most.max(*score));
+        let (mut min, mut max) = (i64::MAX, 0);
+        for score in scores.iter().filter(|score| **score != IGNORED) {
+            (min, max) = (min.min(*score), max.max(*score));
         }
         let scaled = |raw: i64| match raw {
-            LEFT_OUT => 0,
-            _ if most == 0 => MAX_NODE_SCORE,
-            raw => MAX_NODE_SCORE * (most + least - raw) / most,
+            IGNORED => 0,
+            _ if max == 0 => MAX_NODE_SCORE,
+            raw => MAX_NODE_SCORE * (max + min - raw) / max,
         };
-        // Hundreds of nodes have a handful of scores, and a division is dear.
-        let mut known = [(LEFT_OUT, 0); 16];
+        // Memoize the division, since hundreds of nodes share a few scores.
+        let mut memo = [(IGNORED, 0); 16];
         for score in scores {
-            let known = &mut known[usize::from(score.to_le_bytes()[0] % 16)];
-            if known.0 != *score {
-                *known = (*score, scaled(*score));
+            let memo = &mut memo[usize::from(score.to_le_bytes()[0] % 16)];
+            if memo.0 != *score {
+                *memo = (*score, scaled(*score));
             }
-            *score = known.1;
+            *score = memo.1;
         }
     }
 }
 
-impl Weighed {
-    /// Adds what the constraint says of each node to its sum; NaN leaves a node out.
+impl WeightedConstraint {
+    /// Adds this constraint's score to each node's sum. NaN marks an ignored node.
     fn add_to(&self, sums: &mut [f64], (nodes, all_keys): (&[NodeId], bool), snapshot: &Snapshot) {
-        let Constraint { key, is_hostname, group, max_skew, .. } = self.constraint;
+        let SpreadConstraint { key, is_hostname, group, max_skew, .. } = self.constraint;
         let values = snapshot.topology().values_by_node(key);
         let on_nodes = group.map_or(&[][..], |group| snapshot.spread().by_node(group));
         let counts = if is_hostname { on_nodes } else { &self.pods };
-        // `maxSkew - 1` waters differences down: a large skew is tolerated longer.
-        let tolerated = float(max_skew - 1);
+        // Adding `maxSkew - 1` dampens differences when a large skew is allowed.
+        let tolerated = to_f64(max_skew - 1);
         let without_key = if all_keys { f64::NAN } else { 0.0 };
         for (sum, node) in sums.iter_mut().zip(nodes) {
             let value = values.get(node.index()).copied().unwrap_or(ValueId::MISSING);
-            let place = if is_hostname { node.index() } else { value.index() };
-            let pods = counts.get(place).copied().unwrap_or(0);
-            let own = f64::from(pods) * self.weight + tolerated;
-            *sum += if value == ValueId::MISSING { without_key } else { own };
+            let index = if is_hostname { node.index() } else { value.index() };
+            let pods = counts.get(index).copied().unwrap_or(0);
+            let score = f64::from(pods) * self.weight + tolerated;
+            *sum += if value == ValueId::MISSING { without_key } else { score };
         }
     }
 }
 
-/// The nearest whole number of one that is not negative; halves go up.
+/// Rounds a non-negative number, half up.
 #[inline]
 fn rounded(score: f64) -> i64 {
-    let cut = whole(score);
-    cut + i64::from(score - float(cut) >= 0.5)
+    let cut = truncate_to_i64(score);
+    cut + i64::from(score - to_f64(cut) >= 0.5)
 }
 
-/// How many values of the constraint's key the candidates have; each host is one of its own. A
-/// missing label is a value too, where nodes without it take part.
-fn domains_among(
-    constraint: &Constraint,
+/// The number of topology domains among the candidates. A missing label is one more domain if such nodes are
+/// scored.
+fn count_domains(
+    constraint: &SpreadConstraint,
     nodes: &[NodeId],
     keys: &[KeyId],
     snapshot: &Snapshot,
@@ -178,13 +178,13 @@ mod tests {
 
     #[test]
     fn logarithms_agree_with_the_tables() {
-        for (number, wanted) in [
+        for (number, expected) in [
             (1, 0.0),
             (2, std::f64::consts::LN_2),
             (3, 1.098_612_288_668_109_8),
             (502, 6.218_600_119_691_729),
         ] {
-            assert!((natural_logarithm(number) - wanted).abs() < 1e-14, "{number}");
+            assert!((natural_logarithm(number) - expected).abs() < 1e-14, "{number}");
         }
     }
 }
