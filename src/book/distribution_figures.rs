@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use crate::figures::distribution::{Chart, Curve, Reference, svg};
+use crate::figures::distribution::{DistributionChart, ReferenceCurve, SampleCurve, render_svg};
 use crate::lab::{measure, sweep};
 use crate::texts::Lang;
 
@@ -131,11 +131,11 @@ pub(super) fn render_figure(
     values: &[Vec<u64>],
 ) -> String {
     let curves = spec.curves.iter().zip(values);
-    let curves =
-        curves.map(|(series, values)| Curve { label: series.label(), values: values.clone() });
+    let curves = curves
+        .map(|(series, values)| SampleCurve { label: series.label(), values: values.clone() });
     let published =
         spec.curves.iter().enumerate().filter(|(_, series)| !series.published.is_empty());
-    let references = published.map(|(index, series)| Reference {
+    let references = published.map(|(index, series)| ReferenceCurve {
         label: format!("{}, {}", series.label(), spec.published_in),
         quantiles: spec
             .percents
@@ -144,16 +144,16 @@ pub(super) fn render_figure(
             .map(f64::from)
             .zip(series.published.clone())
             .collect(),
-        beside: Some(index),
+        colour_index: Some(index),
     });
-    let chart = [Chart {
+    let chart = [DistributionChart {
         title: spec.measure.clone(),
         is_time: measure(&spec.measure).is_some_and(|measure| measure.unit == "ms"),
         curves: curves.collect(),
         references: references.collect(),
     }];
     // A blank line would end the HTML.
-    let draw = |narrow| svg(&spec.axis, &chart, narrow, lang).replace('\n', "");
+    let draw = |narrow| render_svg(&spec.axis, &chart, narrow, lang).replace('\n', "");
     format!(
         "{}<div class=\"wide\">{}</div><div class=\"narrow\">{}</div>\n<p class=\"kaynak\">{}</p></figure>\n\n",
         open_figure(("dagilim", &spec.id), "", &spec.title),

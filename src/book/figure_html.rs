@@ -53,7 +53,7 @@ pub(super) fn render_body(lang: Lang, figure: &LiveFigureSpec, stills: &Stills) 
 fn render_still(Still { at, wide, narrow }: &Still, is_main: bool) -> String {
     let class = if is_main { "still main\"" } else { "still\" aria-hidden=\"true\"" };
     let [headline, more, clock, text] =
-        [&wide.says, &wide.more, &wide.clock, &wide.text].map(|text| escape(text));
+        [&wide.headline, &wide.detail, &wide.clock, &wide.text].map(|text| escape(text));
     format!(
         "<div class=\"{class} data-at=\"{at}\"><p class=\"head\"><span class=\"clock\">{clock}</span> \
          <b>{headline}</b> <span class=\"more\">{more}</span></p>\
@@ -76,7 +76,7 @@ fn render_controls(lang: Lang, figure: &LiveFigureSpec, Still { at, wide, .. }: 
         // The stills were drawn before the labels of the switches were translated.
         let custom =
             figure.switches.iter().find(|switch| switch.id == *key).map(|switch| &switch.say);
-        let offered = wide.breaks.iter().find(|action| action.key == *key);
+        let offered = wide.toggles.iter().find(|action| action.key == *key);
         let label = custom.or(offered.map(|action| &action.label)).map_or("", String::as_str);
         let class =
             if offered.is_some_and(|action| action.repairs) { " class=\"repair\"" } else { "" };

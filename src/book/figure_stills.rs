@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::figures::{Frame, Player, Spec, Switch, TimedStep, View};
+use crate::figures::{FigureFrame, FigureSpec, Player, RenderOptions, Switch, TimedStep};
 use crate::scenario::scalar_types::Duration;
 use crate::texts::figures::FigureError;
 use crate::texts::{Key as _, Lang};
@@ -55,8 +55,8 @@ pub struct LiveFigureSpec {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Still {
     pub(super) at: u64,
-    pub(super) wide: Frame,
-    pub(super) narrow: Frame,
+    pub(super) wide: FigureFrame,
+    pub(super) narrow: FigureFrame,
 }
 
 /// The frames of a figure, in Turkish and in English.
@@ -65,8 +65,8 @@ pub(super) type Stills = [Vec<Still>; 2];
 impl LiveFigureSpec {
     /// The specification that is embedded in the page.
     #[must_use]
-    pub fn spec(&self) -> Spec {
-        Spec {
+    pub fn spec(&self) -> FigureSpec {
+        FigureSpec {
             scenario: self.run.clone(),
             kind: self.kind.clone(),
             layer: self.layer.clone(),
@@ -97,15 +97,19 @@ impl LiveFigureSpec {
         };
         let mut player =
             Player::new(load_plan(&scenario_file(&self.run), (None, &[]), disk)?, &spec, lang)?;
-        self.actions().iter().try_for_each(|action| player.act(action, lang))?;
+        self.actions().iter().try_for_each(|action| player.apply_step(action, lang))?;
         let mut stills = Stills::default();
         for at in moments.iter().map(|time| time.0.as_millis()) {
             for (lang, frames) in [Lang::Tr, Lang::En].into_iter().zip(&mut stills) {
-                let mut draw = |narrow, before: Option<&Frame>| {
+                let mut draw = |narrow, before: Option<&FigureFrame>| {
                     player.frame(
                         &spec,
                         at,
-                        View { lang, narrow, room: before.map_or(0, |frame| frame.room) },
+                        RenderOptions {
+                            lang,
+                            narrow,
+                            reserved_height: before.map_or(0, |frame| frame.reserved_height),
+                        },
                     )
                 };
                 let wide = draw(false, frames.last().map(|still| &still.wide))?;
@@ -122,7 +126,7 @@ impl LiveFigureSpec {
         let lang = Lang::Tr;
         let still = stills.iter().find(|still| still.at == self.still.0.as_millis());
         let keys =
-            still.iter().flat_map(|still| &still.wide.breaks).map(|action| action.key.as_str());
+            still.iter().flat_map(|still| &still.wide.toggles).map(|action| action.key.as_str());
         let keys: Vec<&str> = keys.collect();
         if let Some(name) = self.buttons.iter().find(|button| !keys.contains(&button.as_str())) {
             return Err(

@@ -1,4 +1,4 @@
-//! The architecture diagram: the components of the control plane and of each node, and who talks to whom.
+//! The architecture diagram: the control plane and node components, and their connections.
 
 use crate::cluster::ActorRole;
 use crate::dashboard::picture::{
@@ -9,97 +9,122 @@ use crate::dashboard::views::figure_models;
 use crate::texts::Key as _;
 use crate::texts::figures::FigureLabel as W;
 
-use super::canvas::{Canvas, Point, Rect, Tone};
-use super::{Drawn, Kind, Spec, fault_controls, machines, parts};
+use super::canvas::{Point, Rect, StatusColor, SvgCanvas};
+use super::{DrawResult, FigureKind, FigureSpec, fault_controls, machines, parts};
 
-pub(super) const KIND: Kind =
-    Kind { name: "architecture", view: "map", fits: machines::fits_with_one_control_plane, draw };
+pub(super) const KIND: FigureKind = FigureKind {
+    name: "architecture",
+    view: "map",
+    fits: machines::fits_with_one_control_plane,
+    draw,
+};
 
-/// The height of a process.
-const BOX: i32 = 38;
+const PROCESS_HEIGHT: i32 = 38;
 
-fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, spec: &Spec) -> Drawn {
-    let topic = spec.topic(scene.lang).ok().filter(|own| *own == LayerKind::Components);
-    let Some(cluster) = figure_models::cluster_model(scene, topic.unwrap_or_default()) else {
-        return Drawn::default();
+fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
+    let topic = spec.topic(cx.lang).ok().filter(|topic| *topic == LayerKind::Components);
+    let Some(cluster) = figure_models::cluster_model(cx, topic.unwrap_or_default()) else {
+        return DrawResult::default();
     };
-    let all = figure_models::processes(scene, spec.trail());
+    let processes = figure_models::processes(cx, spec.message_lifetime());
     let (lang, page) = (canvas.lang, canvas.page);
-    let inside = page.inset(if canvas.narrow { 4 } else { 10 });
-    let columns = machines::columns(canvas, &cluster, inside.row(260, 0));
+    let inner = page.inset(if canvas.narrow { 4 } else { 10 });
+    let columns = machines::columns(canvas, &cluster, inner.row(260, 0));
     let area = |column: &Rect| column.inset(5).row(column.y + 188, 0);
     let workers = || cluster.nodes().zip(&columns);
-    let ends = workers().map(|(node, own)| parts::pod_places(&cluster, node, area(own), lang).1);
-    let end = canvas.reserve(ends.max().unwrap_or(0).max(444) + 22);
+    let ends =
+        workers().map(|(node, column)| parts::layout_pods(&cluster, node, area(column), lang).1);
+    let end = canvas.reserve_height(ends.max().unwrap_or(0).max(444) + 22);
     canvas.rect("frame", page.row(44, end - 36));
     canvas.text("e q", (page.right() - 6, 38), 100, W::Cluster.text(lang));
-    let hub = control_plane(canvas, &all, inside.row(52, 176));
+    let api_rect = draw_control_plane(canvas, &processes, inner.row(52, 176));
     for (node, column) in workers() {
-        worker(canvas, scene, (node, &all), (column.row(column.y, end - column.y), hub));
-        parts::pods(canvas, scene, (&cluster, node), area(column));
-        machines::strike(canvas, node, column.row(column.y + 72, 64));
+        draw_worker_node(
+            canvas,
+            cx,
+            (node, &processes),
+            (column.row(column.y, end - column.y), api_rect),
+        );
+        parts::draw_pods(canvas, cx, (&cluster, node), area(column));
+        machines::draw_down_marker(canvas, node, column.row(column.y + 72, 64));
     }
-    let height = story(canvas, &cluster, end + 8);
-    let mut drawn = parts::described(Picture::Cluster(Box::new(cluster)), height, lang);
-    drawn.text.splice(..0, all.iter().filter_map(|own| sentence(canvas, own)));
+    let height = draw_pod_startup(canvas, &cluster, end + 8);
+    let mut drawn = parts::describe_picture(Picture::Cluster(Box::new(cluster)), height, lang);
+    drawn
+        .text
+        .splice(..0, processes.iter().filter_map(|process| describe_process(canvas, process)));
     drawn
 }
 
-fn story(canvas: &mut Canvas, cluster: &ClusterPicture, top: i32) -> i32 {
-    let birth =
-        if let Layer::Components(own) = &cluster.layer { own.startup.as_ref() } else { None };
-    let end = birth.map_or(top, |birth| parts::birth(canvas, birth, top));
-    parts::waiting(canvas, cluster, end)
+fn draw_pod_startup(canvas: &mut SvgCanvas, cluster: &ClusterPicture, top: i32) -> i32 {
+    let startup =
+        if let Layer::Components(layer) = &cluster.layer { layer.startup.as_ref() } else { None };
+    let end = startup.map_or(top, |startup| parts::draw_startup_steps(canvas, startup, top));
+    parts::draw_pending_pods(canvas, cluster, end)
 }
 
-/// A process of the control plane and its state.
-fn sentence(canvas: &Canvas, own: &ProcessView) -> Option<String> {
+fn describe_process(canvas: &SvgCanvas, process: &ProcessView) -> Option<String> {
     let is_central = matches!(
-        own.role,
+        process.role,
         ActorRole::ApiServer(_) | ActorRole::Scheduler(_) | ActorRole::Controllers(_)
     );
-    let state = if own.is_running { W::Runs } else { W::Stopped }.text(canvas.lang);
-    is_central.then(|| format!("{} ({}): {state}", parts::name_of(own, canvas.lang), own.machine))
+    let state = if process.is_running { W::Runs } else { W::Stopped }.text(canvas.lang);
+    is_central.then(|| {
+        format!("{} ({}): {state}", parts::display_name(process, canvas.lang), process.machine)
+    })
 }
 
-/// The connection from a process to its partner, with the last message in each direction.
-pub(super) fn wire(canvas: &mut Canvas, own: &ProcessView, is_open: bool, [from, to]: [Point; 2]) {
-    let works = own.is_running && is_open;
-    canvas.open(if works { Tone::Plain } else { Tone::Lost }, None);
-    canvas.line(if works { "wire" } else { "gap" }, from, to);
-    canvas.close();
-    let near = |one: Point, other: Point| (other.0, other.1 - 7 * (other.1 - one.1).signum());
-    for (at, from, to) in [(own.sent, from, to), (own.received, to, from)] {
-        if let Some(at) = at.filter(|_| works) {
-            let key = format!("{}{}@{}", own.name, to.1, at.as_nanos());
-            canvas.open_moving(Tone::Well, &key, from, near(from, to));
+/// Draws a connection with the last message in each direction.
+pub(super) fn draw_connection(
+    canvas: &mut SvgCanvas,
+    process: &ProcessView,
+    is_open: bool,
+    [from, to]: [Point; 2],
+) {
+    let is_up = process.is_running && is_open;
+    canvas.open_group(if is_up { StatusColor::Plain } else { StatusColor::Lost }, None);
+    canvas.line(if is_up { "wire" } else { "gap" }, from, to);
+    canvas.close_group();
+    let near = |start: Point, end: Point| (end.0, end.1 - 7 * (end.1 - start.1).signum());
+    for (at, from, to) in [(process.sent, from, to), (process.received, to, from)] {
+        if let Some(at) = at.filter(|_| is_up) {
+            let key = format!("{}{}@{}", process.name, to.1, at.as_nanos());
+            canvas.open_animated_group(StatusColor::Healthy, &key, from, near(from, to));
             canvas.circle("ink", (0, 0), 4);
-            canvas.close();
+            canvas.close_group();
         }
     }
 }
 
-/// kubectl and the control plane node; gives the API server's place, and whether it runs.
-fn control_plane(canvas: &mut Canvas, all: &[ProcessView], place: Rect) -> (Rect, bool) {
+/// Draws kubectl and the control plane node. Returns the API server's rectangle and whether it is running.
+fn draw_control_plane(
+    canvas: &mut SvgCanvas,
+    processes: &[ProcessView],
+    rect: Rect,
+) -> (Rect, bool) {
     let lang = canvas.lang;
-    let hub = place.inset(6).row(place.bottom() - 50, 42);
-    let Some(api) = parts::of_control_plane(all, |role| matches!(role, ActorRole::ApiServer(_)))
-    else {
-        return (hub, false);
+    let api_rect = rect.inset(6).row(rect.bottom() - 50, 42);
+    let Some(api) = parts::find_control_plane_process(processes, |role| {
+        matches!(role, ActorRole::ApiServer(_))
+    }) else {
+        return (api_rect, false);
     };
-    canvas.rect("card", place);
-    let (x, most) = (place.x + 26, place.w - 32);
+    canvas.rect("card", rect);
+    let (x, max_width) = (rect.x + 26, rect.w - 32);
     let title = W::ControlNode.fill(lang, &[("name", api.machine.as_str())]);
-    canvas.text("s", (x, place.y + 19), most, &title);
-    let also = all.iter().filter(|own| own.machine == api.machine && own.name.contains('@'));
-    let also = also.map(|own| parts::name_of(own, lang)).collect::<Vec<_>>().join(", ");
-    if !also.is_empty() {
+    canvas.text("s", (x, rect.y + 19), max_width, &title);
+    let others = processes
+        .iter()
+        .filter(|process| process.machine == api.machine && process.name.contains('@'));
+    let others =
+        others.map(|process| parts::display_name(process, lang)).collect::<Vec<_>>().join(", ");
+    if !others.is_empty() {
         let text = if canvas.narrow {
-            format!("+ {also}")
+            format!("+ {others}")
         } else {
-            W::Also.fill(lang, &[("names", also)])
+            W::Also.fill(lang, &[("names", others)])
         };
-        canvas.text("q", (x, place.y + 36), most, &text);
+        canvas.text("q", (x, rect.y + 36), max_width, &text);
     }
     type HasRole = fn(ActorRole) -> bool;
     let roles: [(HasRole, W); 3] = [
@@ -107,75 +132,86 @@ fn control_plane(canvas: &mut Canvas, all: &[ProcessView], place: Rect) -> (Rect
         (|role| matches!(role, ActorRole::Controllers(_)), W::Repairs),
         (|role| matches!(role, ActorRole::Etcd(_)), W::Stores),
     ];
-    let cells = Rect::new(x, place.y + 46, most, 42).columns(3, if canvas.narrow { 4 } else { 16 });
+    let cells =
+        Rect::new(x, rect.y + 46, max_width, 42).columns(3, if canvas.narrow { 4 } else { 16 });
     for ((role, note), cell) in roles.into_iter().zip(cells) {
-        let Some(own) = parts::of_control_plane(all, role) else { continue };
-        wire(canvas, own, api.is_running, [(cell.middle(), cell.bottom()), (cell.middle(), hub.y)]);
-        parts::process(canvas, cell, own, note.text(lang));
+        let Some(process) = parts::find_control_plane_process(processes, role) else { continue };
+        draw_connection(
+            canvas,
+            process,
+            api.is_running,
+            [(cell.center_x(), cell.bottom()), (cell.center_x(), api_rect.y)],
+        );
+        parts::draw_process(canvas, cell, process, note.text(lang));
     }
-    if let Some(kubectl) = all.iter().find(|own| own.role == ActorRole::Kubectl) {
-        let own = Rect::new(canvas.page.x, canvas.page.y, 84, 28);
-        wire(
+    if let Some(kubectl) = processes.iter().find(|process| process.role == ActorRole::Kubectl) {
+        let button = Rect::new(canvas.page.x, canvas.page.y, 84, 28);
+        draw_connection(
             canvas,
             kubectl,
             api.is_running,
-            [(place.x + 15, own.bottom()), (place.x + 15, hub.y)],
+            [(rect.x + 15, button.bottom()), (rect.x + 15, api_rect.y)],
         );
-        canvas.rect("box", own);
-        canvas.text("m", (own.middle(), own.y + 18), own.w, "kubectl");
+        canvas.rect("box", button);
+        canvas.text("m", (button.center_x(), button.y + 18), button.w, "kubectl");
     }
-    parts::process(canvas, hub, api, W::Hub.text(lang));
-    (hub, api.is_running)
+    parts::draw_process(canvas, api_rect, api, W::Hub.text(lang));
+    (api_rect, api.is_running)
 }
 
 /// A worker node: the kubelet and kube-proxy talk to the API server, and the kubelet to the runtime.
-fn worker(
-    canvas: &mut Canvas,
-    scene: &ViewContext<'_>,
-    (node, all): (&NodeView, &[ProcessView]),
-    (place, (hub, api_runs)): (Rect, (Rect, bool)),
+fn draw_worker_node(
+    canvas: &mut SvgCanvas,
+    cx: &ViewContext<'_>,
+    (node, processes): (&NodeView, &[ProcessView]),
+    (rect, (api_rect, api_runs)): (Rect, (Rect, bool)),
 ) {
     let is_special = machines::is_down(node) || node.fault == Some(MachineFault::Cut);
-    let status = machines::status(canvas, node);
+    let status = machines::status_text(canvas, node);
     let note = match status {
-        _ if is_special => machines::trouble(canvas, node),
+        _ if is_special => machines::problem_label(canvas, node),
         "Ready" => String::new(),
         _ => status.to_owned(),
     };
-    machines::machine(canvas, node, place, &note);
+    machines::draw_machine(canvas, node, rect, &note);
     if machines::is_down(node) {
         return;
     }
-    let inner = place.inset(5);
-    let find = |is_it: fn(ActorRole) -> bool| {
-        all.iter().find(|own| own.machine == node.name && is_it(own.role))
+    let inner = rect.inset(5);
+    let find = |has_role: fn(ActorRole) -> bool| {
+        processes.iter().find(|process| process.machine == node.name && has_role(process.role))
     };
     let is_open = api_runs && node.fault != Some(MachineFault::Cut);
-    let (left, right) = (place.x + 36, place.right() - 8);
+    let (left, right) = (rect.x + 36, rect.right() - 8);
     if !canvas.narrow {
-        canvas.text("q", (place.x + 46, place.y + 19), 100, W::Worker.text(canvas.lang));
+        canvas.text("q", (rect.x + 46, rect.y + 19), 100, W::Worker.text(canvas.lang));
     }
-    let kubelet = Rect { w: inner.w - 9, ..inner.row(place.y + 32, BOX) };
-    let runtime = Rect { w: inner.w - 9, ..inner.row(kubelet.bottom() + 22, BOX) };
-    let proxy = inner.row(runtime.bottom() + 12, BOX);
-    if let Some(own) = find(|role| matches!(role, ActorRole::Proxy(_))) {
-        wire(canvas, own, is_open, [(right + 1, proxy.y), (right + 1, hub.bottom())]);
-        parts::process(canvas, proxy, own, "");
+    let kubelet = Rect { w: inner.w - 9, ..inner.row(rect.y + 32, PROCESS_HEIGHT) };
+    let runtime = Rect { w: inner.w - 9, ..inner.row(kubelet.bottom() + 22, PROCESS_HEIGHT) };
+    let proxy = inner.row(runtime.bottom() + 12, PROCESS_HEIGHT);
+    if let Some(process) = find(|role| matches!(role, ActorRole::Proxy(_))) {
+        draw_connection(
+            canvas,
+            process,
+            is_open,
+            [(right + 1, proxy.y), (right + 1, api_rect.bottom())],
+        );
+        parts::draw_process(canvas, proxy, process, "");
     }
     let manager = find(|role| matches!(role, ActorRole::Kubelet(_)));
-    if let Some(own) = find(|role| matches!(role, ActorRole::Runtime(_))) {
-        let is_managed = manager.is_some_and(|own| own.is_running);
-        wire(canvas, own, is_managed, [(left, runtime.y), (left, kubelet.bottom())]);
-        parts::process(canvas, runtime, own, "");
+    if let Some(process) = find(|role| matches!(role, ActorRole::Runtime(_))) {
+        let is_managed = manager.is_some_and(|process| process.is_running);
+        draw_connection(canvas, process, is_managed, [(left, runtime.y), (left, kubelet.bottom())]);
+        parts::draw_process(canvas, runtime, process, "");
     }
-    if let Some(own) = manager {
-        wire(canvas, own, is_open, [(left, kubelet.y), (left, hub.bottom())]);
-        parts::process(canvas, kubelet, own, "");
+    if let Some(process) = manager {
+        draw_connection(canvas, process, is_open, [(left, kubelet.y), (left, api_rect.bottom())]);
+        parts::draw_process(canvas, kubelet, process, "");
     }
-    canvas.open(Tone::Warning, Some(fault_controls::uplink(canvas, scene, node)));
-    canvas.rect("hit", Rect::new(left - 22, place.y - 32, 44, 32));
+    canvas.open_group(StatusColor::Warning, Some(fault_controls::uplink_toggle(canvas, cx, node)));
+    canvas.rect("hit", Rect::new(left - 22, rect.y - 32, 44, 32));
     if node.fault == Some(MachineFault::Cut) {
-        canvas.scissors((left, place.y - 16));
+        canvas.scissors((left, rect.y - 16));
     }
-    canvas.close();
+    canvas.close_group();
 }

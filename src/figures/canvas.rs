@@ -6,25 +6,25 @@ use crate::dashboard::picture::ElementState;
 use crate::texts::Lang;
 pub(super) use crate::texts::escaping::escape_xml as escape;
 
-use super::fault_controls::Break;
-use super::player::View;
-use super::text_fit::{LINE, shortened, width, wrapped};
+use super::fault_controls::FaultToggle;
+use super::player::RenderOptions;
+use super::text_fit::{LINE_HEIGHT, text_width, truncate_text, wrap_text};
 
 /// The widths of the two layouts \[px\].
-const WIDE: i32 = 680;
-const NARROW: i32 = 330;
+const WIDE_WIDTH: i32 = 680;
+const NARROW_WIDTH: i32 = 330;
 
 pub(super) type Point = (i32, i32);
 
 /// A count as a number of pixels or rows.
-pub(super) fn int(count: impl TryInto<i32>) -> i32 {
+pub(super) fn to_i32(count: impl TryInto<i32>) -> i32 {
     count.try_into().unwrap_or(i32::MAX).min(100_000)
 }
 
 /// The share `part / whole` of `length`.
-pub(super) fn share(length: i32, part: u64, whole: u64) -> i32 {
+pub(super) fn scale_length(length: i32, part: u64, total: u64) -> i32 {
     let length = u128::from(length.unsigned_abs());
-    int(length * u128::from(part.min(whole)) / u128::from(whole.max(1)))
+    to_i32(length * u128::from(part.min(total)) / u128::from(total.max(1)))
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -40,7 +40,7 @@ impl Rect {
         Rect { x, y, w, h }
     }
 
-    pub(super) const fn middle(self) -> i32 {
+    pub(super) const fn center_x(self) -> i32 {
         self.x + self.w / 2
     }
 
@@ -52,7 +52,7 @@ impl Rect {
         self.y + self.h
     }
 
-    /// The same columns at another height.
+    /// A rectangle with the same `x` and width, and the given `y` and height.
     pub(super) const fn row(self, y: i32, h: i32) -> Rect {
         Rect { y, h, ..self }
     }
@@ -64,62 +64,73 @@ impl Rect {
 
     /// Equal columns with a gap between them.
     pub(super) fn columns(self, count: usize, gap: i32) -> impl Iterator<Item = Rect> {
-        let w = (self.w + gap) / int(count).max(1) - gap;
-        (0..int(count)).map(move |place| Rect { x: self.x + place * (w + gap), w, ..self })
+        let w = (self.w + gap) / to_i32(count).max(1) - gap;
+        (0..to_i32(count)).map(move |index| Rect { x: self.x + index * (w + gap), w, ..self })
     }
 }
 
-/// What a colour means. Each tone also has a sign and a kind of line, so colour is never alone.
+/// A semantic colour. Each also has an icon and a line style, so meaning never depends on colour alone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Tone {
+pub(super) enum StatusColor {
     Plain,
-    Well,
-    Coming,
+    Healthy,
+    Starting,
     Warning,
     Lost,
     Off,
 }
 
-impl Tone {
-    pub(super) const fn of(state: ElementState) -> Tone {
+impl StatusColor {
+    pub(super) const fn from_state(state: ElementState) -> StatusColor {
         match state {
-            ElementState::Well => Tone::Well,
-            ElementState::Idle => Tone::Off,
-            ElementState::Starting => Tone::Coming,
-            ElementState::Degraded => Tone::Warning,
-            ElementState::Broken | ElementState::Lost => Tone::Lost,
+            ElementState::Well => StatusColor::Healthy,
+            ElementState::Idle => StatusColor::Off,
+            ElementState::Starting => StatusColor::Starting,
+            ElementState::Degraded => StatusColor::Warning,
+            ElementState::Broken | ElementState::Lost => StatusColor::Lost,
         }
     }
 
     const fn class(self) -> &'static str {
         match self {
-            Tone::Plain => "pl",
-            Tone::Well => "ok",
-            Tone::Coming => "up",
-            Tone::Warning => "wa",
-            Tone::Lost => "lo",
-            Tone::Off => "of",
+            StatusColor::Plain => "pl",
+            StatusColor::Healthy => "ok",
+            StatusColor::Starting => "up",
+            StatusColor::Warning => "wa",
+            StatusColor::Lost => "lo",
+            StatusColor::Off => "of",
         }
     }
 }
 
-/// A picture that is being drawn, and what can be done in it.
-pub(super) struct Canvas {
+/// An SVG under construction, with its clickable fault toggles.
+pub(super) struct SvgCanvas {
     out: String,
     pub(super) lang: Lang,
     pub(super) narrow: bool,
     /// The whole width, less a margin for strokes and focus rings.
     pub(super) page: Rect,
-    pub(super) room: i32,
-    pub(super) breaks: Vec<Break>,
+    pub(super) reserved_height: i32,
+    pub(super) toggles: Vec<FaultToggle>,
     /// The reader's steps up to now.
-    pub(super) done: Vec<String>,
+    pub(super) applied_steps: Vec<String>,
 }
 
-impl Canvas {
-    pub(super) fn new(View { lang, narrow, room }: View, done: Vec<String>) -> Canvas {
-        let page = Rect::new(2, 2, if narrow { NARROW } else { WIDE } - 4, 0);
-        Canvas { out: String::new(), lang, narrow, page, room, breaks: Vec::new(), done }
+impl SvgCanvas {
+    pub(super) fn new(
+        RenderOptions { lang, narrow, reserved_height }: RenderOptions,
+        applied_steps: Vec<String>,
+    ) -> SvgCanvas {
+        let page = Rect::new(2, 2, if narrow { NARROW_WIDTH } else { WIDE_WIDTH } - 4, 0);
+        SvgCanvas {
+            out: String::new(),
+            lang,
+            narrow,
+            page,
+            reserved_height,
+            toggles: Vec::new(),
+            applied_steps,
+        }
     }
 
     pub(super) fn finish(self, height: i32) -> String {
@@ -128,34 +139,40 @@ impl Canvas {
         format!("<svg class=\"{class}\" viewBox=\"0 0 {w} {h}\">{}</svg>", self.out)
     }
 
-    /// What was drawn, for a document with a root element of its own.
+    /// The drawn elements, without an `<svg>` root.
     pub(super) fn into_elements(self) -> String {
         self.out
     }
 
-    /// The height of the part that grows and shrinks: it never shrinks while a figure plays.
-    pub(super) fn reserve(&mut self, height: i32) -> i32 {
-        self.room = self.room.max(height);
-        self.room
+    /// Returns the largest height requested so far, so that the figure never shrinks during playback.
+    pub(super) fn reserve_height(&mut self, height: i32) -> i32 {
+        self.reserved_height = self.reserved_height.max(height);
+        self.reserved_height
     }
 
-    /// Adds to what can be done; of two with one key the first counts.
-    pub(super) fn offer(&mut self, offered: Break) {
-        if self.breaks.iter().all(|own| own.key != offered.key) {
-            self.breaks.push(offered);
+    /// Adds a toggle unless one with the same key exists.
+    pub(super) fn add_toggle(&mut self, toggle: FaultToggle) {
+        if self.toggles.iter().all(|existing| existing.key != toggle.key) {
+            self.toggles.push(toggle);
         }
     }
 
-    /// Begins a group that a click breaks or repairs, if anything can be done to it.
-    pub(super) fn open(&mut self, tone: Tone, offered: Option<Break>) {
-        let key = offered.as_ref().map(|own| format!(" data-b=\"{}\"", escape(&own.key)));
+    /// Opens a `<g>` element, which is clickable if it has a toggle.
+    pub(super) fn open_group(&mut self, tone: StatusColor, toggle: Option<FaultToggle>) {
+        let key = toggle.as_ref().map(|toggle| format!(" data-b=\"{}\"", escape(&toggle.key)));
         // Writing to a String cannot fail.
         let _ = write!(self.out, "<g class=\"{}\"{}>", tone.class(), key.unwrap_or_default());
-        offered.into_iter().for_each(|own| self.offer(own));
+        toggle.into_iter().for_each(|toggle| self.add_toggle(toggle));
     }
 
-    /// Begins a group at `to` that comes from `from` when its key first appears.
-    pub(super) fn open_moving(&mut self, tone: Tone, key: &str, from: Point, to: Point) {
+    /// Opens a group that moves from `from` to `to` when its key first appears.
+    pub(super) fn open_animated_group(
+        &mut self,
+        tone: StatusColor,
+        key: &str,
+        from: Point,
+        to: Point,
+    ) {
         let _ = write!(
             self.out,
             "<g class=\"{} fly\" data-k=\"{}\" style=\"--x:{}px;--y:{}px;transform:translate({}px,{}px)\">",
@@ -168,7 +185,7 @@ impl Canvas {
         );
     }
 
-    pub(super) fn close(&mut self) {
+    pub(super) fn close_group(&mut self) {
         self.out.push_str("</g>");
     }
 
@@ -186,7 +203,7 @@ impl Canvas {
             write!(self.out, "<circle class=\"{class}\" cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>");
     }
 
-    /// The part of a circle that begins at its top \[thousandths\].
+    /// Draws `part` thousandths of a circle, starting at the top.
     pub(super) fn arc(&mut self, (x, y): Point, radius: i32, part: u64) {
         let _ = write!(
             self.out,
@@ -203,52 +220,59 @@ impl Canvas {
         self.path(class, &format!("M{} {}L{} {}", from.0, from.1, to.0, to.1));
     }
 
-    /// A bar that is filled to `part` of `whole`.
-    pub(super) fn bar(&mut self, place: Rect, part: u64, whole: u64) {
-        self.rect("track", place);
-        self.rect("ink", Rect { w: share(place.w, part, whole), ..place });
+    /// A bar that is filled to `part` of `total`.
+    pub(super) fn bar(&mut self, rect: Rect, part: u64, total: u64) {
+        self.rect("track", rect);
+        self.rect("ink", Rect { w: scale_length(rect.w, part, total), ..rect });
     }
 
-    /// One line, at most `most` wide. The classes are `m` (centred), `e` (ends at the point),
-    /// `s` (strong), `q` (quiet) and `c` (in the tone's colour).
-    pub(super) fn text(&mut self, class: &str, (x, y): Point, most: i32, text: &str) {
+    /// Draws one line of text. The classes are `m` (centred), `e` (right-aligned), `s` (bold), `q` (muted)
+    /// and `c` (status colour).
+    pub(super) fn text(&mut self, class: &str, (x, y): Point, max_width: i32, text: &str) {
         if text.is_empty() {
             return;
         }
-        let is_bold = class.split(' ').any(|own| own == "s");
+        let is_bold = class.split(' ').any(|name| name == "s");
         // Slightly condensed letters read better than a shortened word.
-        let shown = shortened(text, most * 6 / 5, is_bold);
+        let fitted = truncate_text(text, max_width * 6 / 5, is_bold);
         self.out.push_str("<text");
         if !class.is_empty() {
             let _ = write!(self.out, " class=\"{class}\"");
         }
-        if width(&shown, is_bold) > most {
-            let _ = write!(self.out, " textLength=\"{most}\" lengthAdjust=\"spacingAndGlyphs\"");
+        if text_width(&fitted, is_bold) > max_width {
+            let _ =
+                write!(self.out, " textLength=\"{max_width}\" lengthAdjust=\"spacingAndGlyphs\"");
         }
-        let _ = write!(self.out, " x=\"{x}\" y=\"{y}\">{}</text>", escape(&shown));
+        let _ = write!(self.out, " x=\"{x}\" y=\"{y}\">{}</text>", escape(&fitted));
     }
 
-    /// Wrapped text; gives the baseline of the line after it.
-    pub(super) fn lines(&mut self, class: &str, (x, mut y): Point, most: i32, text: &str) -> i32 {
-        for line in wrapped(text, most) {
-            self.text(class, (x, y), most, &line);
-            y += LINE;
+    /// Returns the baseline of the next line.
+    pub(super) fn wrapped_text(
+        &mut self,
+        class: &str,
+        (x, mut y): Point,
+        max_width: i32,
+        text: &str,
+    ) -> i32 {
+        for line in wrap_text(text, max_width) {
+            self.text(class, (x, y), max_width, &line);
+            y += LINE_HEIGHT;
         }
         y
     }
 
-    /// The sign of a tone, about 10 px across.
-    pub(super) fn sign(&mut self, tone: Tone, (x, y): Point) {
+    /// Draws an icon about 10 px wide.
+    pub(super) fn status_icon(&mut self, tone: StatusColor, (x, y): Point) {
         match tone {
-            Tone::Plain => {}
-            Tone::Well => self.circle("ink", (x, y), 4),
-            Tone::Off => self.circle("pen", (x, y), 4),
-            Tone::Coming => {
+            StatusColor::Plain => {}
+            StatusColor::Healthy => self.circle("ink", (x, y), 4),
+            StatusColor::Off => self.circle("pen", (x, y), 4),
+            StatusColor::Starting => {
                 self.circle("pen", (x, y), 4);
                 self.path("ink", &format!("M{x} {}a4 4 0 0 0 0 8", y - 4));
             }
-            Tone::Warning => self.path("ink", &format!("M{x} {}l6 10h-12z", y - 5)),
-            Tone::Lost => self.cross("pen", (x, y), 4),
+            StatusColor::Warning => self.path("ink", &format!("M{x} {}l6 10h-12z", y - 5)),
+            StatusColor::Lost => self.cross("pen", (x, y), 4),
         }
     }
 
@@ -257,7 +281,7 @@ impl Canvas {
         self.path(class, &format!("M{left} {top}l{side} {side}m0-{side}l-{side} {side}"));
     }
 
-    pub(super) fn tick(&mut self, class: &str, (x, y): Point) {
+    pub(super) fn check_mark(&mut self, class: &str, (x, y): Point) {
         self.path(class, &format!("M{} {y}l4 4 7-8", x - 5));
     }
 
@@ -265,7 +289,7 @@ impl Canvas {
         self.path("ink", &format!("M{x} {}l-5-5a3 3 0 0 1 5-4a3 3 0 0 1 5 4z", y + 5));
     }
 
-    /// The sign of a cut link, on a disc that hides the link.
+    /// Draws the icon of a cut link, on a disc that covers the link.
     pub(super) fn scissors(&mut self, (x, y): Point) {
         self.circle("box", (x, y), 15);
         self.path("pen", &format!("M{} {}l14 9m0-12l-14 9", x - 4, y - 3));

@@ -1,13 +1,13 @@
 //! Draws distributions: cumulative curves as SVG, and curves with histograms as lines of text.
 //!
-//! Both drawings are pure functions of a [`Chart`], and give the same bytes on every platform.
+//! Both drawings are pure functions of a [`DistributionChart`], and give the same bytes on every platform.
 
 mod axis;
 mod svg;
 mod terminal;
 
-pub use svg::{SVG_SIGNATURE, svg};
-pub use terminal::terminal;
+pub use svg::{SVG_SIGNATURE, render_svg};
+pub use terminal::render_terminal;
 
 use crate::lab::{Distribution, quantiles};
 use crate::texts::sweep_plots::Plots;
@@ -18,21 +18,20 @@ use axis::Axis;
 
 /// Distributions of one quantity, on one axis.
 #[derive(Clone, Debug, Default)]
-pub struct Chart {
-    /// What was measured.
+pub struct DistributionChart {
     pub title: String,
     /// Whether the values are milliseconds, and not counts.
     pub is_time: bool,
-    /// What was measured here.
-    pub curves: Vec<Curve>,
-    /// What was published elsewhere.
-    pub references: Vec<Reference>,
+    /// The measured distributions.
+    pub curves: Vec<SampleCurve>,
+    /// Published distributions, for comparison.
+    pub references: Vec<ReferenceCurve>,
 }
 
-/// A distribution of which every value is known.
+/// A distribution given by all its samples.
 #[derive(Clone, Debug, Default)]
-pub struct Curve {
-    /// Its name in the legend; a single curve needs none.
+pub struct SampleCurve {
+    /// The legend label; may be empty for a single curve.
     pub label: String,
     /// In any order.
     pub values: Vec<u64>,
@@ -40,32 +39,30 @@ pub struct Curve {
 
 /// A distribution of which only some quantiles are known.
 #[derive(Clone, Debug, Default)]
-pub struct Reference {
-    /// Its name in the legend.
+pub struct ReferenceCurve {
     pub label: String,
     /// Percent and value, ascending: `(50.0, 287.3)` is a median.
     pub quantiles: Vec<(f64, f64)>,
-    /// The number of the curve whose colour it shares.
-    pub beside: Option<usize>,
+    /// The index of the curve whose colour to use.
+    pub colour_index: Option<usize>,
 }
 
-/// A curve, ready to be drawn.
-struct Sorted<'a> {
+struct SortedCurve<'a> {
     label: &'a str,
     values: Vec<u64>,
-    shape: Option<Distribution>,
+    stats: Option<Distribution>,
 }
 
-impl Sorted<'_> {
-    /// The share of the values that lie in or before `cell`, on an axis of the cells 0 to `last`.
-    fn share(&self, axis: &Axis, cell: i32, last: i32) -> f64 {
+impl SortedCurve<'_> {
+    /// The fraction of values at or before `cell`, on an axis of cells `0..=last`.
+    fn cumulative_fraction(&self, axis: &Axis, cell: i32, last: i32) -> f64 {
         let edge = (f64::from(cell) + 0.5) / f64::from(last);
-        let below = self.values.partition_point(|value| axis.place(*value as f64) <= edge);
+        let below = self.values.partition_point(|value| axis.position(*value as f64) <= edge);
         below as f64 / self.values.len().max(1) as f64
     }
 }
 
-impl Reference {
+impl ReferenceCurve {
     fn points(&self) -> impl Iterator<Item = (f64, f64)> {
         let is_valid = |(percent, value): &(f64, f64)| {
             (0.0..=100.0).contains(percent) && (0.0..=u64::MAX as f64).contains(value)
@@ -73,33 +70,34 @@ impl Reference {
         self.quantiles.iter().copied().filter(is_valid)
     }
 
-    fn at(&self, percent: f64) -> Option<f64> {
-        self.points().find(|own| own.0 == percent).map(|own| own.1)
+    fn quantile(&self, percent: f64) -> Option<f64> {
+        self.points().find(|point| point.0 == percent).map(|point| point.1)
     }
 }
 
-impl Chart {
-    fn sorted(&self) -> Vec<Sorted<'_>> {
+impl DistributionChart {
+    fn sorted_curves(&self) -> Vec<SortedCurve<'_>> {
         let sorted = self.curves.iter().map(|curve| {
             let mut values = curve.values.clone();
             values.sort_unstable();
-            Sorted { label: &curve.label, shape: quantiles(&values), values }
+            SortedCurve { label: &curve.label, stats: quantiles(&values), values }
         });
         sorted.collect()
     }
 
     /// None if there is no value to draw.
-    fn axis(&self, curves: &[Sorted<'_>]) -> Option<Axis> {
-        let shapes = || curves.iter().filter_map(|curve| curve.shape.as_ref());
-        let given = || self.references.iter().flat_map(Reference::points).map(|own| own.1);
-        let min = shapes().map(|own| own.min).chain(given()).reduce(f64::min)?;
-        let max = shapes().map(|own| own.max).chain(given()).reduce(f64::max)?;
-        let medians = self.references.iter().filter_map(|own| own.at(50.0));
-        let median = shapes().map(|own| own.median).chain(medians).fold(max, f64::min);
+    fn axis(&self, curves: &[SortedCurve<'_>]) -> Option<Axis> {
+        let shapes = || curves.iter().filter_map(|curve| curve.stats.as_ref());
+        let published =
+            || self.references.iter().flat_map(ReferenceCurve::points).map(|point| point.1);
+        let min = shapes().map(|stats| stats.min).chain(published()).reduce(f64::min)?;
+        let max = shapes().map(|stats| stats.max).chain(published()).reduce(f64::max)?;
+        let medians = self.references.iter().filter_map(|curve| curve.quantile(50.0));
+        let median = shapes().map(|stats| stats.median).chain(medians).fold(max, f64::min);
         Some(Axis::new(min, median, max))
     }
 
-    /// The title, which says so if the axis is logarithmic.
+    /// The title, with a note if the axis is logarithmic.
     fn heading(&self, axis: Option<&Axis>, lang: Lang) -> String {
         match axis.filter(|axis| axis.is_logarithmic) {
             Some(_) => Plots::Logarithmic.fill(lang, &[("title", &self.title)]),
@@ -108,7 +106,7 @@ impl Chart {
     }
 
     /// A value with its unit: `287.3 ms`, `1.25 s`, `4`.
-    fn words(&self, value: f64, lang: Lang) -> String {
+    fn format_value(&self, value: f64, lang: Lang) -> String {
         let (number, unit) = match self.is_time {
             true if value >= 1_000.0 => (format!("{:.3}", value / 1_000.0), " s"),
             true => (format!("{value:.1}"), " ms"),
@@ -118,38 +116,52 @@ impl Chart {
     }
 
     /// The parts of a legend's entry: the label, the number of values and the marked quantiles.
-    fn legend(&self, curve: &Sorted<'_>, lang: Lang) -> Vec<String> {
-        let Some(shape) = &curve.shape else {
-            return self.entry(curve.label, Sweeps::NoValues.text(lang), [None; 3], lang);
+    fn legend(&self, curve: &SortedCurve<'_>, lang: Lang) -> Vec<String> {
+        let Some(stats) = &curve.stats else {
+            return self.legend_entry(curve.label, Sweeps::NoValues.text(lang), [None; 3], lang);
         };
-        let count = format!("{} {}", Sweeps::Count.text(lang), shape.n);
-        self.entry(curve.label, &count, [shape.median, shape.p90, shape.p99].map(Some), lang)
+        let count = format!("{} {}", Sweeps::Count.text(lang), stats.n);
+        self.legend_entry(curve.label, &count, [stats.median, stats.p90, stats.p99].map(Some), lang)
     }
 
-    fn reference_legend(&self, reference: &Reference, lang: Lang) -> Vec<String> {
-        self.entry(&reference.label, "", [50.0, 90.0, 99.0].map(|own| reference.at(own)), lang)
+    fn reference_legend(&self, reference: &ReferenceCurve, lang: Lang) -> Vec<String> {
+        self.legend_entry(
+            &reference.label,
+            "",
+            [50.0, 90.0, 99.0].map(|percent| reference.quantile(percent)),
+            lang,
+        )
     }
 
-    fn entry(&self, label: &str, count: &str, values: [Option<f64>; 3], lang: Lang) -> Vec<String> {
+    fn legend_entry(
+        &self,
+        label: &str,
+        count: &str,
+        values: [Option<f64>; 3],
+        lang: Lang,
+    ) -> Vec<String> {
         let named = [Sweeps::Median.text(lang), "p90", "p99"].into_iter().zip(values);
-        let named =
-            named.filter_map(|(name, value)| Some(format!("{name} {}", self.words(value?, lang))));
-        let first = [label, count].into_iter().filter(|own| !own.is_empty());
+        let named = named.filter_map(|(name, value)| {
+            Some(format!("{name} {}", self.format_value(value?, lang)))
+        });
+        let first = [label, count].into_iter().filter(|part| !part.is_empty());
         first.map(str::to_owned).chain(named).collect()
     }
 }
 
 /// The nearest whole number, without a cast that truncates.
-fn rounded(value: f64) -> i32 {
+fn round_to_i32(value: f64) -> i32 {
     format!("{:.0}", value.round()).parse().unwrap_or(0)
 }
 
 /// Joins the parts into as few lines as `fits` allows; a part is never split.
-fn packed(parts: &[String], between: &str, fits: impl Fn(&str) -> bool) -> Vec<String> {
+fn pack_lines(parts: &[String], separator: &str, fits: impl Fn(&str) -> bool) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for part in parts {
         match lines.last_mut() {
-            Some(line) if fits(&format!("{line}{between}{part}")) => line.extend([between, part]),
+            Some(line) if fits(&format!("{line}{separator}{part}")) => {
+                line.extend([separator, part])
+            }
             Some(_) | None => lines.push(part.clone()),
         }
     }

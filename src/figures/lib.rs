@@ -1,7 +1,7 @@
 //! The book's live figures: the dashboard's models drawn as SVG, and what a reader can break in them.
 //!
-//! A figure is a pure function of a scenario, the reader's actions and a time. The book's build draws
-//! its still, and the browser's module draws every later frame, with the same code.
+//! A figure is a pure function of a scenario, the reader's actions and a time. The same code draws the static
+//! image at build time and later frames in the browser.
 //!
 //! To add a kind: write its file with a `KIND`, and add it to `KINDS`.
 //!
@@ -46,35 +46,33 @@ mod spec;
 mod store;
 mod text_fit;
 
-pub use fault_controls::Break;
-pub use player::{Frame, Player, View};
+pub use fault_controls::FaultToggle;
+pub use player::{FigureFrame, Player, RenderOptions};
 pub use requests::Figures;
-pub use spec::{Spec, Switch, TimedStep};
+pub use spec::{FigureSpec, Switch, TimedStep};
 
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::scenario::plan::Plan;
 
-/// A kind of figure.
-struct Kind {
+struct FigureKind {
     name: &'static str,
-    /// The dashboard's view that shows the same.
+    /// The name of the corresponding dashboard view.
     view: &'static str,
     /// Whether a scenario's cluster can be drawn this way, on a phone too.
     fits: fn(&Plan) -> bool,
-    draw: fn(&mut canvas::Canvas, &ViewContext<'_>, &Spec) -> Drawn,
+    draw: fn(&mut canvas::SvgCanvas, &ViewContext<'_>, &FigureSpec) -> DrawResult,
 }
 
-/// What a kind says about the picture that it has drawn.
 #[derive(Default)]
-struct Drawn {
+struct DrawResult {
     height: i32,
     head: Headline,
-    /// The picture in sentences.
+    /// The text alternative of the picture.
     text: Vec<String>,
 }
 
-const KINDS: &[Kind] = &[
+const KINDS: &[FigureKind] = &[
     map::KIND,
     architecture::KIND,
     runtime::KIND,

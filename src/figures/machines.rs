@@ -1,4 +1,4 @@
-//! A node in a figure: what Kubernetes believes of it, its link to the control plane, and its machine.
+//! Draws a node: its reported status, its link to the control plane, and its machine.
 
 use crate::dashboard::picture::{ClusterPicture, MachineFault, NodeView, ReportedStatus};
 use crate::dashboard::view_context::ViewContext;
@@ -7,27 +7,25 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 use crate::texts::figures::FigureLabel as W;
 
-use super::canvas::{Canvas, Rect, Tone};
+use super::canvas::{Rect, StatusColor, SvgCanvas};
 use super::fault_controls;
-use super::text_fit::width;
+use super::text_fit::text_width;
 
-/// The height of what Kubernetes believes of a node.
-pub(super) const BELIEF: i32 = 58;
-/// The height of the link between a node and the control plane.
-pub(super) const UPLINK: i32 = 46;
+pub(super) const STATUS_HEIGHT: i32 = 58;
+pub(super) const UPLINK_HEIGHT: i32 = 46;
 
 /// Whether the nodes fit side by side on a phone.
-pub(super) fn fits(plan: &Plan) -> bool {
+pub(super) fn fits_narrow_layout(plan: &Plan) -> bool {
     (1..=3).contains(&plan.cluster.nodes.len()) && plan.cluster.groups.is_empty()
 }
 
-/// The same, with Kubernetes and one control plane node.
+/// Whether the nodes fit and the cluster runs Kubernetes with one control plane node.
 pub(super) fn fits_with_one_control_plane(plan: &Plan) -> bool {
-    fits(plan) && plan.by_hand.is_none() && plan.cluster.control_planes == 1
+    fits_narrow_layout(plan) && plan.by_hand.is_none() && plan.cluster.control_planes == 1
 }
 
 /// One column for each node.
-pub(super) fn columns(canvas: &Canvas, cluster: &ClusterPicture, area: Rect) -> Vec<Rect> {
+pub(super) fn columns(canvas: &SvgCanvas, cluster: &ClusterPicture, area: Rect) -> Vec<Rect> {
     area.columns(cluster.nodes().count(), if canvas.narrow { 6 } else { 16 }).collect()
 }
 
@@ -36,7 +34,7 @@ pub(super) fn is_down(node: &NodeView) -> bool {
 }
 
 /// The `STATUS` of `kubectl get nodes`, or `Unknown`.
-pub(super) fn status(canvas: &Canvas, node: &NodeView) -> &'static str {
+pub(super) fn status_text(canvas: &SvgCanvas, node: &NodeView) -> &'static str {
     match node.belief {
         ReportedStatus::Ready => "Ready",
         ReportedStatus::NotReady => "NotReady",
@@ -46,24 +44,29 @@ pub(super) fn status(canvas: &Canvas, node: &NodeView) -> &'static str {
     }
 }
 
-/// A node's condition, and the wait that runs for it: the grace period, then the toleration.
-pub(super) fn belief(canvas: &mut Canvas, cluster: &ClusterPicture, node: &NodeView, place: Rect) {
-    let is_well = node.belief == ReportedStatus::Ready && !node.is_late() && !is_down(node);
-    let (lang, place) = (canvas.lang, place.inset(8));
-    canvas.open(if is_well { Tone::Plain } else { Tone::Warning }, None);
-    let title = format!("{} {}", node.name, status(canvas, node));
+/// Draws a node's condition and its countdown: first the grace period, then the toleration.
+pub(super) fn draw_reported_status(
+    canvas: &mut SvgCanvas,
+    cluster: &ClusterPicture,
+    node: &NodeView,
+    rect: Rect,
+) {
+    let is_healthy = node.belief == ReportedStatus::Ready && !node.is_late() && !is_down(node);
+    let (lang, rect) = (canvas.lang, rect.inset(8));
+    canvas.open_group(if is_healthy { StatusColor::Plain } else { StatusColor::Warning }, None);
+    let title = format!("{} {}", node.name, status_text(canvas, node));
     canvas.text(
-        if is_well { "m" } else { "m s c" },
-        (place.middle(), place.y + 13),
-        place.w,
+        if is_healthy { "m" } else { "m s c" },
+        (rect.center_x(), rect.y + 13),
+        rect.w,
         &title,
     );
-    let (line, bar) = ((place.middle(), place.y + 30), place.row(place.y + 50, 4));
-    // What the bar counts down to stands directly above it.
-    let (caption, most) = ((place.middle(), place.y + 45), place.w + 12);
-    if let Some(wait) = cluster.countdowns.iter().find(|own| own.target == node.target) {
+    let (line, bar) = ((rect.center_x(), rect.y + 30), rect.row(rect.y + 50, 4));
+    // The countdown's caption is directly above its bar.
+    let (caption, max) = ((rect.center_x(), rect.y + 45), rect.w + 12);
+    if let Some(wait) = cluster.countdowns.iter().find(|wait| wait.target == node.target) {
         let text = format!("{} {} s", wait.timeout.label().text(lang), wait.secs());
-        canvas.text("m c", caption, most, &text);
+        canvas.text("m c", caption, max, &text);
         canvas.bar(bar, wait.remaining.as_millis(), wait.total.as_millis());
     } else if let Some(beat) = node.beat {
         let text = format!("{} s", beat.as_secs());
@@ -72,78 +75,91 @@ pub(super) fn belief(canvas: &mut Canvas, cluster: &ClusterPicture, node: &NodeV
         } else {
             format!("{}: {text}", W::NoHeartbeat.text(lang))
         };
-        canvas.heart((line.0 - width(&text, false) / 2 - 3, line.1 - 5));
-        canvas.text(if is_well { "m q" } else { "m c" }, (line.0 + 7, line.1), place.w - 14, &text);
+        canvas.heart((line.0 - text_width(&text, false) / 2 - 3, line.1 - 5));
+        canvas.text(
+            if is_healthy { "m q" } else { "m c" },
+            (line.0 + 7, line.1),
+            rect.w - 14,
+            &text,
+        );
         if (node.is_late() || is_down(node)) && node.belief != ReportedStatus::Unknown {
             let secs = node.grace.as_secs().saturating_sub(beat.as_secs()).to_string();
-            canvas.text("m c", caption, most, &W::UnknownIn.fill(lang, &[("secs", secs)]));
+            canvas.text("m c", caption, max, &W::UnknownIn.fill(lang, &[("secs", secs)]));
             canvas.bar(bar, node.left(), 1_000);
         }
     }
-    canvas.close();
+    canvas.close_group();
 }
 
-/// The link on which heartbeats climb from the machine at `place.bottom()`; a click cuts it.
-pub(super) fn uplink(canvas: &mut Canvas, scene: &ViewContext<'_>, node: &NodeView, place: Rect) {
-    let (x, y) = (place.middle(), place.y + place.h / 2);
-    let (top, bottom) = ((x, place.y), (x, place.bottom()));
+/// Draws the link that carries a node's heartbeats. Clicking it cuts the link.
+pub(super) fn draw_uplink(
+    canvas: &mut SvgCanvas,
+    cx: &ViewContext<'_>,
+    node: &NodeView,
+    rect: Rect,
+) {
+    let (x, y) = (rect.center_x(), rect.y + rect.h / 2);
+    let (top, bottom) = ((x, rect.y), (x, rect.bottom()));
     let is_silent = is_down(node)
         || matches!(node.fault, Some(MachineFault::KubeletDead | MachineFault::KubeletFrozen));
     let is_cut = node.fault == Some(MachineFault::Cut);
-    let tone = if is_cut || is_silent { Tone::Warning } else { Tone::Plain };
-    canvas.open(tone, (!is_down(node)).then(|| fault_controls::uplink(canvas, scene, node)));
-    canvas.rect("hit", Rect::new(x - 22, place.y, 44, place.h));
-    canvas.line(if tone == Tone::Plain { "wire" } else { "gap" }, top, bottom);
+    let tone = if is_cut || is_silent { StatusColor::Warning } else { StatusColor::Plain };
+    canvas.open_group(
+        tone,
+        (!is_down(node)).then(|| fault_controls::uplink_toggle(canvas, cx, node)),
+    );
+    canvas.rect("hit", Rect::new(x - 22, rect.y, 44, rect.h));
+    canvas.line(if tone == StatusColor::Plain { "wire" } else { "gap" }, top, bottom);
     if is_cut {
         canvas.scissors((x, y));
     }
-    canvas.close();
-    if let Some(beat) = node.beat.filter(|beat| tone == Tone::Plain && beat.as_secs() < 4) {
-        let key = format!("{}@{}", node.name, scene.run.now().saturating_sub(beat).as_nanos());
-        canvas.open_moving(Tone::Well, &key, bottom, (x, place.y + 10));
+    canvas.close_group();
+    if let Some(beat) = node.beat.filter(|beat| tone == StatusColor::Plain && beat.as_secs() < 4) {
+        let key = format!("{}@{}", node.name, cx.run.now().saturating_sub(beat).as_nanos());
+        canvas.open_animated_group(StatusColor::Healthy, &key, bottom, (x, rect.y + 10));
         canvas.heart((0, 0));
-        canvas.close();
+        canvas.close_group();
     }
 }
 
-/// What is wrong with a machine, or special about it, in a word.
-pub(super) fn trouble(canvas: &Canvas, node: &NodeView) -> String {
+/// A one-word label for a node's fault, cordon or pressure condition.
+pub(super) fn problem_label(canvas: &SvgCanvas, node: &NodeView) -> String {
     let label = node.label().or(node.cordoned.then_some(Label::Cordoned));
-    let word = label.map(|own| own.text(canvas.lang)).or(node.pressure.as_deref());
+    let word = label.map(|label| label.text(canvas.lang)).or(node.pressure.as_deref());
     word.unwrap_or_default().to_owned()
 }
 
-/// A machine with its name; a click kills it or powers it on. `note` stands beside the name, or
-/// at its foot where that is too narrow.
-pub(super) fn machine(canvas: &mut Canvas, node: &NodeView, place: Rect, note: &str) {
+/// Draws a machine; clicking it toggles its power. `note` goes next to the name, or at the bottom if it does
+/// not fit.
+pub(super) fn draw_machine(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect, note: &str) {
     let tone = match node.fault {
-        _ if is_down(node) => Tone::Lost,
-        _ if note.is_empty() => Tone::Plain,
-        Some(_) | None => Tone::Warning,
+        _ if is_down(node) => StatusColor::Lost,
+        _ if note.is_empty() => StatusColor::Plain,
+        Some(_) | None => StatusColor::Warning,
     };
-    canvas.open(tone, Some(fault_controls::node(canvas, node)));
-    canvas.rect(if tone == Tone::Lost { "box" } else { "card" }, place);
-    canvas.text("s", (place.x + 8, place.y + 19), place.w - 38, &node.name);
-    // The power symbol says that the machine can be switched.
-    let (x, y) = (place.right() - 19, place.y + 15);
+    canvas.open_group(tone, Some(fault_controls::node_toggle(canvas, node)));
+    canvas.rect(if tone == StatusColor::Lost { "box" } else { "card" }, rect);
+    canvas.text("s", (rect.x + 8, rect.y + 19), rect.w - 38, &node.name);
+    // The power icon shows that the machine is clickable.
+    let (x, y) = (rect.right() - 19, rect.y + 15);
     canvas.path("pen", &format!("M{} {}a6 6 0 1 0 8 0m-4-3v7", x - 4, y - 4));
-    let beside = place.x + 16 + width(&node.name, true);
-    if beside + width(note, true) <= x - 10 {
-        canvas.text("s c", (beside, place.y + 19), place.w, note);
+    let beside = rect.x + 16 + text_width(&node.name, true);
+    if beside + text_width(note, true) <= x - 10 {
+        canvas.text("s c", (beside, rect.y + 19), rect.w, note);
     } else if !note.is_empty() {
         // The line keeps the note from reading as the label of the pod above it.
-        let top = place.bottom() - 21;
-        canvas.line("wire", (place.x, top), (place.right(), top));
-        canvas.text("m s c", (place.middle(), place.bottom() - 6), place.w - 8, note);
+        let top = rect.bottom() - 21;
+        canvas.line("wire", (rect.x, top), (rect.right(), top));
+        canvas.text("m s c", (rect.center_x(), rect.bottom() - 6), rect.w - 8, note);
     }
-    canvas.close();
+    canvas.close_group();
 }
 
-/// The cross on a machine that is down; it fills the height of `place`, which is free of text.
-pub(super) fn strike(canvas: &mut Canvas, node: &NodeView, place: Rect) {
+/// Crosses out a machine that is down. `rect` must contain no text.
+pub(super) fn draw_down_marker(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect) {
     if is_down(node) {
-        canvas.open(Tone::Lost, None);
-        canvas.cross("strike", (place.middle(), place.y + place.h / 2), place.h / 2 - 3);
-        canvas.close();
+        canvas.open_group(StatusColor::Lost, None);
+        canvas.cross("strike", (rect.center_x(), rect.y + rect.h / 2), rect.h / 2 - 3);
+        canvas.close_group();
     }
 }

@@ -1,4 +1,5 @@
-//! The cluster map: what Kubernetes believes above, the machines and their pods below, then the clients.
+//! The cluster map. From top to bottom: the reported node status, the machines with their pods, and the
+//! clients.
 
 use crate::cluster::ActorRole;
 use crate::dashboard::picture::{
@@ -11,70 +12,77 @@ use crate::texts::dashboard::views::cluster_picture::Label;
 use crate::texts::dashboard::views::map_layers::LayerLabel;
 use crate::texts::figures::FigureLabel as W;
 
-use super::canvas::{Canvas, Rect, Tone, int};
-use super::machines::{self, BELIEF, UPLINK};
-use super::text_fit::{LINE, wrapped};
-use super::{Drawn, Kind, Spec, map_chains, parts};
+use super::canvas::{Rect, StatusColor, SvgCanvas, to_i32};
+use super::machines::{self, STATUS_HEIGHT, UPLINK_HEIGHT};
+use super::text_fit::{LINE_HEIGHT, wrap_text};
+use super::{DrawResult, FigureKind, FigureSpec, map_chains, parts};
 
-pub(super) const KIND: Kind = Kind { name: "map", view: "map", fits: machines::fits, draw };
+pub(super) const KIND: FigureKind =
+    FigureKind { name: "map", view: "map", fits: machines::fits_narrow_layout, draw };
 
 /// The height of the cross below the pods of a dead machine.
-const CROSS: i32 = 42;
+const CROSS_HEIGHT: i32 = 42;
 
-fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, spec: &Spec) -> Drawn {
-    let topic = spec.topic(scene.lang).unwrap_or_default();
-    let Some(cluster) = figure_models::cluster_model(scene, topic) else { return Drawn::default() };
-    let processes = figure_models::processes(scene, spec.trail());
-    let height = match &cluster.layer {
-        Layer::Chains(chains) => map_chains::draw(canvas, scene, (&cluster, chains), &processes),
-        Layer::Machines | Layer::Components(_) => nodes(canvas, scene, &cluster, &processes),
+fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
+    let topic = spec.topic(cx.lang).unwrap_or_default();
+    let Some(cluster) = figure_models::cluster_model(cx, topic) else {
+        return DrawResult::default();
     };
-    parts::described(Picture::Cluster(Box::new(cluster)), height, scene.lang)
+    let processes = figure_models::processes(cx, spec.message_lifetime());
+    let height = match &cluster.layer {
+        Layer::Chains(chains) => map_chains::draw(canvas, cx, (&cluster, chains), &processes),
+        Layer::Machines | Layer::Components(_) => draw_nodes(canvas, cx, &cluster, &processes),
+    };
+    parts::describe_picture(Picture::Cluster(Box::new(cluster)), height, cx.lang)
 }
 
-fn nodes(
-    canvas: &mut Canvas,
-    scene: &ViewContext<'_>,
+fn draw_nodes(
+    canvas: &mut SvgCanvas,
+    cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
     processes: &[ProcessView],
 ) -> i32 {
     let columns = machines::columns(canvas, cluster, canvas.page);
     let top = match &cluster.person {
-        Some(person) => on_duty(canvas, person, &columns) + 14,
+        Some(person) => draw_administrator(canvas, person, &columns) + 14,
         None => {
-            let end = control_plane(canvas, cluster, processes, &columns);
+            let end = draw_control_plane(canvas, cluster, processes, &columns);
             for (node, column) in cluster.nodes().zip(&columns) {
-                machines::uplink(canvas, scene, node, column.row(end, UPLINK));
+                machines::draw_uplink(canvas, cx, node, column.row(end, UPLINK_HEIGHT));
             }
-            end + UPLINK
+            end + UPLINK_HEIGHT
         }
     };
-    let components = if let Layer::Components(own) = &cluster.layer { Some(own) } else { None };
-    let birth = components.and_then(|own| own.startup.as_ref());
+    let components = if let Layer::Components(layer) = &cluster.layer { Some(layer) } else { None };
+    let startup = components.and_then(|layer| layer.startup.as_ref());
     let head = if components.is_some() { 84 } else { 28 };
     let area = |column: &Rect| column.inset(5).row(top + head, 0);
     let all = || cluster.nodes().zip(&columns);
-    let cross = |node| if machines::is_down(node) { CROSS } else { 0 };
-    let ends = all().map(|(node, own)| {
-        parts::pod_places(cluster, node, area(own), canvas.lang).1 + cross(node)
+    let cross = |node| if machines::is_down(node) { CROSS_HEIGHT } else { 0 };
+    let ends = all().map(|(node, column)| {
+        parts::layout_pods(cluster, node, area(column), canvas.lang).1 + cross(node)
     });
-    let h = canvas.reserve((ends.max().unwrap_or(top) - top + 22).max(128));
+    let h = canvas.reserve_height((ends.max().unwrap_or(top) - top + 22).max(128));
     for (node, column) in all() {
-        let place = column.row(top, h);
-        machines::machine(canvas, node, place, &machines::trouble(canvas, node));
+        let rect = column.row(top, h);
+        machines::draw_machine(canvas, node, rect, &machines::problem_label(canvas, node));
         if components.is_some() {
-            booking(canvas, node, birth, place.inset(7));
+            draw_cpu_requests(canvas, node, startup, rect.inset(7));
         }
-        parts::pods(canvas, scene, (cluster, node), area(column));
-        machines::strike(canvas, node, place.row(place.bottom() - 24 - CROSS, CROSS));
+        parts::draw_pods(canvas, cx, (cluster, node), area(column));
+        machines::draw_down_marker(
+            canvas,
+            node,
+            rect.row(rect.bottom() - 24 - CROSS_HEIGHT, CROSS_HEIGHT),
+        );
     }
-    let end = parts::requests(canvas, cluster, &columns, top + h);
-    parts::waiting(canvas, cluster, end)
+    let end = parts::draw_requests(canvas, cluster, &columns, top + h);
+    parts::draw_pending_pods(canvas, cluster, end)
 }
 
-/// The control plane's processes, and what it believes of each node; gives where it ends.
-fn control_plane(
-    canvas: &mut Canvas,
+/// Draws the control plane processes and each node's reported status. Returns the bottom y.
+fn draw_control_plane(
+    canvas: &mut SvgCanvas,
     cluster: &ClusterPicture,
     all: &[ProcessView],
     columns: &[Rect],
@@ -85,63 +93,77 @@ fn control_plane(
         |role| matches!(role, ActorRole::Scheduler(_)),
         |role| matches!(role, ActorRole::Controllers(_)),
     ];
-    let (lang, page, across) = (canvas.lang, canvas.page, if canvas.narrow { 2 } else { 4 });
-    let believed = page.y + 26 + 42 * int(4 / across);
-    let band = page.row(page.y, believed + 20 + BELIEF);
+    let (lang, page, per_row) = (canvas.lang, canvas.page, if canvas.narrow { 2 } else { 4 });
+    let status_y = page.y + 26 + 42 * to_i32(4 / per_row);
+    let band = page.row(page.y, status_y + 20 + STATUS_HEIGHT);
     canvas.rect("band", band);
     canvas.text("q", (band.x + 8, band.y + 18), band.w, W::ControlPlane.text(lang));
-    for (row, roles) in (0..).zip(roles.chunks(across)) {
-        let cells = band.inset(8).row(band.y + 26 + 42 * row, 37).columns(across, 6);
+    for (row, roles) in (0..).zip(roles.chunks(per_row)) {
+        let cells = band.inset(8).row(band.y + 26 + 42 * row, 37).columns(per_row, 6);
         for (role, cell) in roles.iter().zip(cells) {
-            if let Some(process) = parts::of_control_plane(all, *role) {
-                parts::process(canvas, cell, process, "");
+            if let Some(process) = parts::find_control_plane_process(all, *role) {
+                parts::draw_process(canvas, cell, process, "");
             }
         }
     }
-    canvas.text("q", (band.x + 8, believed + 13), band.w, Label::Believed.text(lang));
+    canvas.text("q", (band.x + 8, status_y + 13), band.w, Label::Believed.text(lang));
     for (node, column) in cluster.nodes().zip(columns) {
-        machines::belief(canvas, cluster, node, column.row(believed + 20, BELIEF));
+        machines::draw_reported_status(
+            canvas,
+            cluster,
+            node,
+            column.row(status_y + 20, STATUS_HEIGHT),
+        );
     }
     band.bottom()
 }
 
-/// The administrator of machines without Kubernetes; gives where that ends.
-fn on_duty(canvas: &mut Canvas, person: &AdministratorView, columns: &[Rect]) -> i32 {
+/// Draws the administrator of a deployment without Kubernetes. Returns the bottom y.
+fn draw_administrator(canvas: &mut SvgCanvas, person: &AdministratorView, columns: &[Rect]) -> i32 {
     let (lang, page) = (canvas.lang, canvas.page);
-    let does = format!("{}: {}", Label::Person.text(lang), person.does);
-    let known = page.y + 22 + LINE * int(wrapped(&does, page.w - 16).len());
-    let band = page.row(page.y, known + 42);
+    let activity = format!("{}: {}", Label::Person.text(lang), person.does);
+    let status_y = page.y + 22 + LINE_HEIGHT * to_i32(wrap_text(&activity, page.w - 16).len());
+    let band = page.row(page.y, status_y + 42);
     canvas.rect("band", band);
-    canvas.lines("", (band.x + 8, band.y + 20), band.w - 16, &does);
-    canvas.text("q", (band.x + 8, known), band.w, Label::Known.text(lang));
-    for (knows, column) in person.knows.iter().zip(columns) {
-        canvas.open(if knows.is_wrong { Tone::Warning } else { Tone::Plain }, None);
-        let class = if knows.is_wrong { "m s c" } else { "m" };
-        canvas.text(class, (column.middle(), known + 19), column.w - 8, &knows.saw);
-        canvas.text("m q", (column.middle(), known + 35), column.w - 8, &knows.ago);
-        canvas.close();
+    canvas.wrapped_text("", (band.x + 8, band.y + 20), band.w - 16, &activity);
+    canvas.text("q", (band.x + 8, status_y), band.w, Label::Known.text(lang));
+    for (status, column) in person.knows.iter().zip(columns) {
+        canvas.open_group(
+            if status.is_wrong { StatusColor::Warning } else { StatusColor::Plain },
+            None,
+        );
+        let class = if status.is_wrong { "m s c" } else { "m" };
+        canvas.text(class, (column.center_x(), status_y + 19), column.w - 8, &status.saw);
+        canvas.text("m q", (column.center_x(), status_y + 35), column.w - 8, &status.ago);
+        canvas.close_group();
     }
     band.bottom()
 }
 
-/// How much of a node's processors pods have requested, and the node's score for a new pod.
-fn booking(canvas: &mut Canvas, node: &NodeView, birth: Option<&PodStartup>, place: Rect) {
+/// Draws a node's requested CPU and its scheduler score for a new pod.
+fn draw_cpu_requests(
+    canvas: &mut SvgCanvas,
+    node: &NodeView,
+    startup: Option<&PodStartup>,
+    rect: Rect,
+) {
     let lang = canvas.lang;
-    let [taken, cpu] = [node.taken, node.cpu].map(|own| u64::try_from(own).unwrap_or(0));
+    let [taken, cpu] = [node.taken, node.cpu].map(|milli| u64::try_from(milli).unwrap_or(0));
     let cores = |milli| crate::narration::number_format::cores(lang, milli);
     let text = format!("{} {}/{}", W::Reserved.text(lang), cores(node.taken), cores(node.cpu));
-    canvas.open(Tone::Well, None);
-    canvas.text("q", (place.x, place.y + 41), place.w, &text);
-    canvas.bar(place.row(place.y + 47, 8), taken, cpu);
-    let score = birth.and_then(|own| own.scores.iter().find(|(name, _)| *name == node.name));
+    canvas.open_group(StatusColor::Healthy, None);
+    canvas.text("q", (rect.x, rect.y + 41), rect.w, &text);
+    canvas.bar(rect.row(rect.y + 47, 8), taken, cpu);
+    let score =
+        startup.and_then(|startup| startup.scores.iter().find(|(name, _)| *name == node.name));
     if let Some((_, score)) = score {
-        let is_picked = birth.is_some_and(|own| own.node.as_ref() == Some(&node.name));
+        let is_picked = startup.is_some_and(|startup| startup.node.as_ref() == Some(&node.name));
         let mut text = match score {
             Some(score) => LayerLabel::Score.fill(lang, &[("score", score.to_string())]),
             None => LayerLabel::Filtered.text(lang).to_owned(),
         };
         text.extend([" · ", LayerLabel::Picked.text(lang)].into_iter().filter(|_| is_picked));
-        canvas.text(if is_picked { "s c" } else { "q" }, (place.x, place.y + 74), place.w, &text);
+        canvas.text(if is_picked { "s c" } else { "q" }, (rect.x, rect.y + 74), rect.w, &text);
     }
-    canvas.close();
+    canvas.close_group();
 }

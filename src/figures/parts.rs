@@ -1,4 +1,4 @@
-//! What several kinds of figure draw: processes, pods, the birth of a pod, and the clients' requests.
+//! Shared drawing code: processes, pods, pod startup and client requests.
 
 use crate::cluster::ActorRole;
 use crate::dashboard::picture::{
@@ -13,287 +13,302 @@ use crate::texts::dashboard::views::map_layers::LayerLabel;
 use crate::texts::figures::FigureLabel as W;
 use crate::texts::{Key as _, Lang};
 
-use super::canvas::{Canvas, Rect, Tone, int, share};
-use super::text_fit::{LINE, width, wrapped};
-use super::{Drawn, fault_controls};
+use super::canvas::{Rect, StatusColor, SvgCanvas, scale_length, to_i32};
+use super::text_fit::{LINE_HEIGHT, text_width, wrap_text};
+use super::{DrawResult, fault_controls};
 
-/// The most pods that are drawn in one place.
 const PODS_MAX: usize = 8;
 
-/// The headline and the sentences of a picture, without the last step and the log, which no figure shows.
-pub(super) fn described(mut picture: Picture, height: i32, lang: Lang) -> Drawn {
+/// Extracts a picture's headline and text alternative. Omits the last step and the log, which figures do not
+/// show.
+pub(super) fn describe_picture(mut picture: Picture, height: i32, lang: Lang) -> DrawResult {
     let head = picture.head().clone();
     match &mut picture {
-        Picture::Cluster(own) => (own.head, own.log) = Default::default(),
-        Picture::Ballot(own) => (own.head, own.events) = Default::default(),
-        Picture::Chart(own) => own.head = Default::default(),
+        Picture::Cluster(cluster) => (cluster.head, cluster.log) = Default::default(),
+        Picture::Ballot(election) => (election.head, election.events) = Default::default(),
+        Picture::Chart(chart) => chart.head = Default::default(),
         Picture::Futures(_) => {}
     }
     let text = text_description::sentences(&picture, lang).into_iter().map(|(_, text)| text);
-    Drawn { height, head, text: text.collect() }
+    DrawResult { height, head, text: text.collect() }
 }
 
-/// What the book calls a process: `kubelet`, `scheduler`.
-pub(super) fn name_of(process: &ProcessView, lang: Lang) -> &str {
+/// The process name used in the book, such as `kubelet` or `scheduler`.
+pub(super) fn display_name(process: &ProcessView, lang: Lang) -> &str {
     let labels = [
         (matches!(process.role, ActorRole::ApiServer(_)), LayerLabel::ApiServer),
         (matches!(process.role, ActorRole::Scheduler(_)), LayerLabel::Scheduler),
         (matches!(process.role, ActorRole::Controllers(_)), LayerLabel::Controllers),
     ];
-    match labels.into_iter().find(|(is_it, _)| *is_it) {
+    match labels.into_iter().find(|(has_role, _)| *has_role) {
         Some((_, label)) => label.text(lang),
         None => process.name.split('@').next().unwrap_or_default(),
     }
 }
 
-/// A process as a box that a click stops or starts. While it runs, `note` is its second line.
-pub(super) fn process(canvas: &mut Canvas, place: Rect, process: &ProcessView, note: &str) {
-    let (lang, name) = (canvas.lang, name_of(process, canvas.lang));
-    let called = match process.name.split_once('@') {
+/// Draws a process; clicking it stops or starts it. `note` is shown only while it runs.
+pub(super) fn draw_process(canvas: &mut SvgCanvas, rect: Rect, process: &ProcessView, note: &str) {
+    let (lang, name) = (canvas.lang, display_name(process, canvas.lang));
+    let label = match process.name.split_once('@') {
         Some((_, machine)) => format!("{name} ({machine})"),
         None => name.to_owned(),
     };
-    let tone = if process.is_running { Tone::Plain } else { Tone::Lost };
-    canvas.open(tone, fault_controls::process(canvas, process, &called));
-    canvas.rect("box", place);
+    let tone = if process.is_running { StatusColor::Plain } else { StatusColor::Lost };
+    canvas.open_group(tone, fault_controls::process_toggle(canvas, process, &label));
+    canvas.rect("box", rect);
     let note = if process.is_running { note } else { W::Stopped.text(lang) };
-    let (x, y, most) = (place.middle(), place.y + place.h / 2, place.w - 6);
-    canvas.text("m", (x, if note.is_empty() { y + 4 } else { y - 3 }), most, name);
+    let (x, y, max_width) = (rect.center_x(), rect.y + rect.h / 2, rect.w - 6);
+    canvas.text("m", (x, if note.is_empty() { y + 4 } else { y - 3 }), max_width, name);
     if process.is_running {
-        canvas.text("m q", (x, y + 13), most, note);
+        canvas.text("m q", (x, y + 13), max_width, note);
     } else {
-        canvas.text("m s c", (x + 7, y + 13), most - 14, note);
-        canvas.sign(tone, (x - width(note, true).min(most - 14) / 2 - 2, y + 9));
+        canvas.text("m s c", (x + 7, y + 13), max_width - 14, note);
+        canvas.status_icon(tone, (x - text_width(note, true).min(max_width - 14) / 2 - 2, y + 9));
     }
-    canvas.close();
+    canvas.close_group();
 }
 
-/// The process of a role on the control plane: one that is down, if any is.
-pub(super) fn of_control_plane(
+/// Prefers a process that is down.
+pub(super) fn find_control_plane_process(
     all: &[ProcessView],
-    is_it: fn(ActorRole) -> bool,
+    has_role: fn(ActorRole) -> bool,
 ) -> Option<&ProcessView> {
-    all.iter().filter(|own| is_it(own.role)).min_by_key(|own| own.is_running)
+    all.iter().filter(|process| has_role(process.role)).min_by_key(|process| process.is_running)
 }
 
-/// The tone of a pod, and what is to be said below its name.
-fn pod_state(pod: &PodView, cluster: &ClusterPicture, lang: Lang) -> (Tone, String) {
+/// A pod's colour and status text.
+fn pod_state(pod: &PodView, cluster: &ClusterPicture, lang: Lang) -> (StatusColor, String) {
     let (tone, word) = match pod.look {
-        PodDisplayState::Works => (Tone::Well, ""),
-        PodDisplayState::Starts(_) => (Tone::Coming, W::Starting.text(lang)),
-        PodDisplayState::Full => (Tone::Warning, Label::Full.text(lang)),
+        PodDisplayState::Works => (StatusColor::Healthy, ""),
+        PodDisplayState::Starts(_) => (StatusColor::Starting, W::Starting.text(lang)),
+        PodDisplayState::Full => (StatusColor::Warning, Label::Full.text(lang)),
         PodDisplayState::Broken if pod.word == "Running" => {
-            (Tone::Lost, LayerLabel::NotReady.text(lang))
+            (StatusColor::Lost, LayerLabel::NotReady.text(lang))
         }
-        PodDisplayState::Broken => (Tone::Lost, pod.word.as_str()),
-        PodDisplayState::Ends => (Tone::Off, "Terminating"),
-        PodDisplayState::Gone if pod.word == "Terminating" => (Tone::Off, "Terminating"),
-        PodDisplayState::Gone => (Tone::Off, ""),
+        PodDisplayState::Broken => (StatusColor::Lost, pod.word.as_str()),
+        PodDisplayState::Ends => (StatusColor::Off, "Terminating"),
+        PodDisplayState::Gone if pod.word == "Terminating" => (StatusColor::Off, "Terminating"),
+        PodDisplayState::Gone => (StatusColor::Off, ""),
     };
     let (tone, word) = match (tone, pod.word.as_str()) {
-        // It is deleted, and nothing stops it.
-        (Tone::Well, "Terminating") => (Tone::Warning, "Terminating"),
+        // The pod is deleted but still running.
+        (StatusColor::Healthy, "Terminating") => (StatusColor::Warning, "Terminating"),
         _ => (tone, word),
     };
-    let wait = cluster.countdowns.iter().find(|own| own.target == pod.target);
-    let wait = wait.map(|own| format!(" · {} {} s", own.timeout.label().text(lang), own.secs()));
-    (tone, format!("{word}{}", wait.filter(|_| tone == Tone::Lost).unwrap_or_default()))
+    let wait = cluster.countdowns.iter().find(|wait| wait.target == pod.target);
+    let wait = wait.map(|wait| format!(" · {} {} s", wait.timeout.label().text(lang), wait.secs()));
+    (tone, format!("{word}{}", wait.filter(|_| tone == StatusColor::Lost).unwrap_or_default()))
 }
 
 /// The height of a box with a name and this note.
 pub(super) fn tile_height(note: &str, w: i32) -> i32 {
-    26 + LINE * int(wrapped(note, w - 10).len())
+    26 + LINE_HEIGHT * to_i32(wrap_text(note, w - 10).len())
 }
 
-/// The inside of a box with a sign, a name and a note.
-pub(super) fn tile(canvas: &mut Canvas, place: Rect, tone: Tone, [name, note]: [&str; 2]) {
-    canvas.rect("box", place);
-    canvas.sign(tone, (place.x + 11, place.y + 13));
-    canvas.text("", (place.x + 20, place.y + 18), place.w - 23, name);
-    let class = if matches!(tone, Tone::Warning | Tone::Lost) { "c" } else { "q" };
-    canvas.lines(class, (place.x + 6, place.y + 18 + LINE), place.w - 10, note);
+/// Draws a box with an icon, a name and a note.
+pub(super) fn draw_tile(
+    canvas: &mut SvgCanvas,
+    rect: Rect,
+    tone: StatusColor,
+    [name, note]: [&str; 2],
+) {
+    canvas.rect("box", rect);
+    canvas.status_icon(tone, (rect.x + 11, rect.y + 13));
+    canvas.text("", (rect.x + 20, rect.y + 18), rect.w - 23, name);
+    let class = if matches!(tone, StatusColor::Warning | StatusColor::Lost) { "c" } else { "q" };
+    canvas.wrapped_text(class, (rect.x + 6, rect.y + 18 + LINE_HEIGHT), rect.w - 10, note);
 }
 
-/// The places of a node's pods in `area`, and where they end.
-pub(super) fn pod_places(
+/// Returns the rectangles of a node's pods in `area`, and the bottom y.
+pub(super) fn layout_pods(
     cluster: &ClusterPicture,
     node: &NodeView,
     area: Rect,
     lang: Lang,
 ) -> (Vec<Rect>, i32) {
-    let across = usize::try_from(area.w / 96).unwrap_or(1).clamp(1, 4);
-    let (mut places, mut y) = (Vec::new(), area.y);
-    let shown = node.pods.get(..PODS_MAX).unwrap_or(&node.pods);
+    let per_row = usize::try_from(area.w / 96).unwrap_or(1).clamp(1, 4);
+    let (mut rects, mut y) = (Vec::new(), area.y);
+    let visible = node.pods.get(..PODS_MAX).unwrap_or(&node.pods);
     let is_long = |pod: &PodView| pod.version.is_some() || pod.look == PodDisplayState::Broken;
-    let across = if shown.iter().any(is_long) { across.div_ceil(2) } else { across };
-    for row in shown.chunks(across) {
-        let cells: Vec<Rect> = area.columns(across, 4).take(row.len()).collect();
+    let per_row = if visible.iter().any(is_long) { per_row.div_ceil(2) } else { per_row };
+    for row in visible.chunks(per_row) {
+        let cells: Vec<Rect> = area.columns(per_row, 4).take(row.len()).collect();
         let heights = row.iter().zip(&cells);
         let heights =
             heights.map(|(pod, cell)| tile_height(&pod_state(pod, cluster, lang).1, cell.w));
         let h = heights.max().unwrap_or(0);
-        places.extend(cells.iter().map(|cell| cell.row(y, h)));
+        rects.extend(cells.iter().map(|cell| cell.row(y, h)));
         y += h + 4;
     }
-    (places, y + if node.pods.len() > PODS_MAX { LINE } else { 0 })
+    (rects, y + if node.pods.len() > PODS_MAX { LINE_HEIGHT } else { 0 })
 }
 
-/// The pods of a node; a click deletes one.
-pub(super) fn pods(
-    canvas: &mut Canvas,
-    scene: &ViewContext<'_>,
+/// Draws a node's pods; clicking one deletes it.
+pub(super) fn draw_pods(
+    canvas: &mut SvgCanvas,
+    cx: &ViewContext<'_>,
     (cluster, node): (&ClusterPicture, &NodeView),
     area: Rect,
 ) {
-    let (places, end) = pod_places(cluster, node, area, canvas.lang);
-    for (pod, place) in node.pods.iter().zip(places) {
+    let (rects, end) = layout_pods(cluster, node, area, canvas.lang);
+    for (pod, rect) in node.pods.iter().zip(rects) {
         let (tone, note) = pod_state(pod, cluster, canvas.lang);
-        // On a dead machine a click is for the machine.
-        let offered = (pod.look != PodDisplayState::Gone)
-            .then(|| fault_controls::pod(canvas, scene, &pod.target));
-        canvas.open(tone, offered.flatten());
+        // On a dead machine, clicks go to the machine.
+        let toggle = (pod.look != PodDisplayState::Gone)
+            .then(|| fault_controls::delete_pod_toggle(canvas, cx, &pod.target));
+        canvas.open_group(tone, toggle.flatten());
         let name = match &pod.version {
             Some(version) if cluster.person.is_none() => format!("{version} {}", pod.name),
             Some(_) | None => pod.name.clone(),
         };
-        tile(canvas, place, tone, [&name, &note]);
+        draw_tile(canvas, rect, tone, [&name, &note]);
         if pod.new {
-            canvas.rect("pen", place);
+            canvas.rect("pen", rect);
         }
         if let PodDisplayState::Starts(part) = pod.look {
-            canvas.bar(place.inset(5).row(place.bottom() - 4, 3), part, 1_000);
+            canvas.bar(rect.inset(5).row(rect.bottom() - 4, 3), part, 1_000);
         }
-        canvas.close();
+        canvas.close_group();
     }
     if let Some(more) = node.pods.len().checked_sub(PODS_MAX).filter(|more| *more > 0) {
         canvas.text("q", (area.x + 4, end - 4), area.w, &format!("+{more} pod"));
     }
 }
 
-/// The pods that have no node, below `top`; gives where they end.
-pub(super) fn waiting(canvas: &mut Canvas, cluster: &ClusterPicture, top: i32) -> i32 {
+/// Draws the unscheduled pods below `top`. Returns the bottom y.
+pub(super) fn draw_pending_pods(canvas: &mut SvgCanvas, cluster: &ClusterPicture, top: i32) -> i32 {
     if cluster.waiting.is_empty() {
         return top;
     }
-    let (lang, across) = (canvas.lang, if canvas.narrow { 3 } else { 5 });
-    let note = |lack: PendingReason| match lack {
+    let (lang, per_row) = (canvas.lang, if canvas.narrow { 3 } else { 5 });
+    let note = |reason: PendingReason| match reason {
         PendingReason::Look => "Pending".to_owned(),
         PendingReason::Cpu | PendingReason::Memory => {
             format!("Pending: {}", Label::NoFit.text(lang))
         }
         PendingReason::Match => format!("Pending: {}", Label::NoMatch.text(lang)),
     };
-    let cells: Vec<Rect> = canvas.page.inset(6).columns(across, 5).collect();
-    let shown = || cluster.waiting.iter().zip(&cells);
-    let h = shown().map(|(pod, cell)| tile_height(&note(pod.lack), cell.w)).max().unwrap_or(0);
+    let cells: Vec<Rect> = canvas.page.inset(6).columns(per_row, 5).collect();
+    let visible = || cluster.waiting.iter().zip(&cells);
+    let h = visible().map(|(pod, cell)| tile_height(&note(pod.lack), cell.w)).max().unwrap_or(0);
     let tray = canvas.page.row(top + 8, h + 32);
-    canvas.open(Tone::Warning, None);
+    canvas.open_group(StatusColor::Warning, None);
     canvas.rect("frame", tray);
     let title = format!("{}: {}", W::Unplaced.text(lang), cluster.queue);
     canvas.text("s c", (tray.x + 8, tray.y + 18), tray.w - 16, &title);
-    for (pod, cell) in shown() {
-        tile(canvas, cell.row(tray.y + 26, h), Tone::Warning, [&pod.name, &note(pod.lack)]);
+    for (pod, cell) in visible() {
+        draw_tile(
+            canvas,
+            cell.row(tray.y + 26, h),
+            StatusColor::Warning,
+            [&pod.name, &note(pod.lack)],
+        );
     }
-    canvas.close();
+    canvas.close_group();
     tray.bottom()
 }
 
-/// The steps of a new pod, below `top`; gives where they end.
-pub(super) fn birth(canvas: &mut Canvas, birth: &PodStartup, top: i32) -> i32 {
-    let across = if canvas.narrow { 3 } else { birth.steps.len().clamp(1, 7) };
+/// Returns the bottom y.
+pub(super) fn draw_startup_steps(canvas: &mut SvgCanvas, startup: &PodStartup, top: i32) -> i32 {
+    let per_row = if canvas.narrow { 3 } else { startup.steps.len().clamp(1, 7) };
     let mut y =
-        canvas.lines("", (canvas.page.x + 2, top + 22), canvas.page.w - 4, &birth.summary) - 8;
-    let steps: Vec<_> = birth.steps.iter().enumerate().collect();
-    for row in steps.chunks(across) {
-        for ((place, (_, name)), cell) in row.iter().zip(canvas.page.row(y, 26).columns(across, 6))
+        canvas.wrapped_text("", (canvas.page.x + 2, top + 22), canvas.page.w - 4, &startup.summary)
+            - 8;
+    let steps: Vec<_> = startup.steps.iter().enumerate().collect();
+    for row in steps.chunks(per_row) {
+        for ((index, (_, name)), cell) in row.iter().zip(canvas.page.row(y, 26).columns(per_row, 6))
         {
-            let tone = match place.cmp(&birth.done) {
-                std::cmp::Ordering::Less => Tone::Plain,
-                std::cmp::Ordering::Equal if birth.is_stuck => Tone::Warning,
-                std::cmp::Ordering::Equal => Tone::Coming,
-                std::cmp::Ordering::Greater => Tone::Off,
+            let tone = match index.cmp(&startup.done) {
+                std::cmp::Ordering::Less => StatusColor::Plain,
+                std::cmp::Ordering::Equal if startup.is_stuck => StatusColor::Warning,
+                std::cmp::Ordering::Equal => StatusColor::Starting,
+                std::cmp::Ordering::Greater => StatusColor::Off,
             };
-            canvas.open(tone, None);
-            tile(canvas, cell, tone, [name, ""]);
-            if tone == Tone::Plain {
-                canvas.tick("pen", (cell.x + 10, cell.y + 13));
+            canvas.open_group(tone, None);
+            draw_tile(canvas, cell, tone, [name, ""]);
+            if tone == StatusColor::Plain {
+                canvas.check_mark("pen", (cell.x + 10, cell.y + 13));
             }
-            canvas.close();
+            canvas.close_group();
         }
         y += 31;
     }
     y - 5
 }
 
-/// The requests from the clients up to each node, below `top`; gives where they end.
-pub(super) fn requests(
-    canvas: &mut Canvas,
+/// Draws the request flow from the clients to each node. Returns the bottom y.
+pub(super) fn draw_requests(
+    canvas: &mut SvgCanvas,
     cluster: &ClusterPicture,
     columns: &[Rect],
     top: i32,
 ) -> i32 {
     let Some(customers) = cluster.customers else { return top };
     let (lang, page) = (canvas.lang, canvas.page);
-    let band = page.row(top + 46, 50 + 20 * int(cluster.routes.len().min(3)));
+    let band = page.row(top + 46, 50 + 20 * to_i32(cluster.routes.len().min(3)));
     for (node, column) in cluster.nodes().zip(columns).filter(|(node, _)| node.answers.all() > 0) {
-        let (x, is_lost) = (column.middle(), node.answers.lost > 0);
-        let from = page.middle() + (x - page.middle()) / 3;
-        let way =
+        let (x, is_lost) = (column.center_x(), node.answers.lost > 0);
+        let from = page.center_x() + (x - page.center_x()) / 3;
+        let path =
             format!("M{from} {}C{from} {} {x} {} {x} {}", band.y, top + 18, top + 34, top + 4);
-        canvas.open(if is_lost { Tone::Lost } else { Tone::Well }, None);
-        canvas.path("flow", &way);
+        canvas.open_group(if is_lost { StatusColor::Lost } else { StatusColor::Healthy }, None);
+        canvas.path("flow", &path);
         if is_lost {
             canvas.circle("box", (x, top + 13), 10);
             canvas.cross("pen", (x, top + 13), 4);
         }
-        canvas.close();
+        canvas.close_group();
     }
     canvas.rect("band", band);
     let rate = Label::Rate.fill(lang, &[("rate", number_format::rate(lang, customers.rate))]);
-    let words = if canvas.narrow { 170 } else { 220 };
+    let text_width = if canvas.narrow { 170 } else { 220 };
     let title = format!("{} · {rate}", Label::Customers.text(lang));
-    canvas.text("", (band.x + 8, band.y + 20), words, &title);
+    canvas.text("", (band.x + 8, band.y + 20), text_width, &title);
     let lost = Label::Lost.fill(lang, &[("count", number_format::count(lang, customers.lost))]);
-    canvas.open(if customers.lost > 0 { Tone::Lost } else { Tone::Plain }, None);
+    canvas
+        .open_group(if customers.lost > 0 { StatusColor::Lost } else { StatusColor::Plain }, None);
     canvas.text(
         if customers.lost > 0 { "s c" } else { "q" },
         (band.x + 8, band.y + 39),
-        words,
+        text_width,
         &lost,
     );
-    canvas.close();
-    history(canvas, cluster, Rect::new(band.x + words + 16, band.y + 6, band.w - words - 24, 38));
-    for (row, own) in (0..).zip(cluster.routes.iter().take(3)) {
-        route(canvas, own, band.inset(8).row(band.y + 46 + 20 * row, 20));
+    canvas.close_group();
+    draw_request_history(
+        canvas,
+        cluster,
+        Rect::new(band.x + text_width + 16, band.y + 6, band.w - text_width - 24, 38),
+    );
+    for (row, route) in (0..).zip(cluster.routes.iter().take(3)) {
+        draw_route(canvas, route, band.inset(8).row(band.y + 46 + 20 * row, 20));
     }
     band.bottom()
 }
 
-/// The last seconds: answered requests stand on the axis, lost ones hang below it.
-fn history(canvas: &mut Canvas, cluster: &ClusterPicture, place: Rect) {
-    let axis = place.y + 22;
-    let most = usize::try_from(place.w / 6).unwrap_or(0);
-    // The present second is not over.
-    let seconds: Vec<_> = cluster.seconds.iter().rev().skip(1).take(most).collect();
-    let peak = u64::from(seconds.iter().map(|own| own.all()).max().unwrap_or(0));
-    for (tone, way) in [(Tone::Well, -22), (Tone::Lost, 16)] {
-        let bar = |(back, own): (i32, &&crate::observe::Answers)| {
-            let count = if tone == Tone::Lost { own.lost } else { own.served };
-            let h = share(way, u64::from(count), peak).max(2) * i32::signum(way);
-            (count > 0).then(|| format!("M{} {axis}v{h}", place.right() - 3 - 6 * back))
+/// Draws one bar per second: served requests above the axis, failed ones below.
+fn draw_request_history(canvas: &mut SvgCanvas, cluster: &ClusterPicture, rect: Rect) {
+    let axis = rect.y + 22;
+    let max_bars = usize::try_from(rect.w / 6).unwrap_or(0);
+    // Skip the current, incomplete second.
+    let seconds: Vec<_> = cluster.seconds.iter().rev().skip(1).take(max_bars).collect();
+    let peak = u64::from(seconds.iter().map(|second| second.all()).max().unwrap_or(0));
+    for (tone, extent) in [(StatusColor::Healthy, -22), (StatusColor::Lost, 16)] {
+        let bar = |(back, second): (i32, &&crate::observe::Answers)| {
+            let count = if tone == StatusColor::Lost { second.lost } else { second.served };
+            let h = scale_length(extent, u64::from(count), peak).max(2) * i32::signum(extent);
+            (count > 0).then(|| format!("M{} {axis}v{h}", rect.right() - 3 - 6 * back))
         };
         let bars: String = (0..).zip(&seconds).filter_map(bar).collect();
         if !bars.is_empty() {
-            canvas.open(tone, None);
+            canvas.open_group(tone, None);
             canvas.path("bars", &bars);
-            canvas.close();
+            canvas.close_group();
         }
     }
-    canvas.line("wire", (place.x, axis), (place.right(), axis));
+    canvas.line("wire", (rect.x, axis), (rect.right(), axis));
 }
 
-/// One client, and whether its requests arrive.
-fn route(canvas: &mut Canvas, route: &ClientRoute, place: Rect) {
+fn draw_route(canvas: &mut SvgCanvas, route: &ClientRoute, rect: Rect) {
     let lang = canvas.lang;
     let hops: Vec<&str> = route.hops.iter().map(|(name, _)| name.as_str()).collect();
     let broken = route.breaks_at.and_then(|hop| hops.get(hop));
@@ -309,12 +324,12 @@ fn route(canvas: &mut Canvas, route: &ClientRoute, place: Rect) {
             LayerLabel::Served.text(lang).to_owned()
         }
     };
-    let way = if canvas.narrow { String::new() } else { format!(" → {}", hops.join(" → ")) };
-    let tone = Tone::of(route.state);
-    canvas.open(tone, None);
-    canvas.sign(tone, (place.x + 5, place.y + 9));
-    let text = format!("{}{way}: {state}", client_name(lang, &route.name));
+    let path = if canvas.narrow { String::new() } else { format!(" → {}", hops.join(" → ")) };
+    let tone = StatusColor::from_state(route.state);
+    canvas.open_group(tone, None);
+    canvas.status_icon(tone, (rect.x + 5, rect.y + 9));
+    let text = format!("{}{path}: {state}", client_name(lang, &route.name));
     let class = if route.state >= ElementState::Degraded { "c" } else { "q" };
-    canvas.text(class, (place.x + 16, place.y + 13), place.w - 16, &text);
-    canvas.close();
+    canvas.text(class, (rect.x + 16, rect.y + 13), rect.w - 16, &text);
+    canvas.close_group();
 }

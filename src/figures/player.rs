@@ -1,4 +1,4 @@
-//! The run behind a figure, with the reader's actions, and the frames that are drawn from it.
+//! Runs a figure's scenario with the reader's actions and renders its frames.
 
 use std::sync::Arc;
 
@@ -14,120 +14,113 @@ use crate::scenario::plan::Plan;
 use crate::texts::figures::FigureError;
 use crate::texts::{Key as _, Lang};
 
-use super::canvas::Canvas;
-use super::fault_controls::{self, Break};
-use super::spec::{Spec, TimedStep};
+use super::canvas::SvgCanvas;
+use super::fault_controls::{self, FaultToggle};
+use super::spec::{FigureSpec, TimedStep};
 
-/// The most actions of one figure, and the most bytes of one.
 const ACTIONS_MAX: usize = 100;
 const ACTION_BYTES_MAX: usize = 1_000;
-/// The most simulation steps of one seek.
+/// The maximum number of simulation steps per seek.
 const STEPS_MAX: u64 = 3_000_000;
 /// The steps that need no manifest and no file.
-const ALLOWED: &str = "crash recover pause resume partition heal slow_disk container_crash hang \
+const ALLOWED_STEPS: &str = "crash recover pause resume partition heal slow_disk container_crash hang \
     not_ready delete scale set_image rollback restart cordon uncordon drain load_change use_context request";
 
-/// A scenario that is being played.
 #[derive(Debug)]
 pub struct Player {
     timeline: Timeline,
     actions: Vec<TimedStep>,
-    /// This build, as links name it.
+    /// The build version used in links.
     version: String,
 }
 
-/// For whom a frame is drawn.
 #[derive(Clone, Copy, Debug)]
-pub struct View {
-    /// The language.
+pub struct RenderOptions {
     pub lang: Lang,
     /// The layout for a phone.
     pub narrow: bool,
-    /// The least height of the part that grows and shrinks, so that the page does not jump.
-    pub room: i32,
+    /// The minimum height of the variable part, so that the page does not jump.
+    pub reserved_height: i32,
 }
 
 /// A figure at one moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Frame {
-    /// The picture.
+pub struct FigureFrame {
     pub svg: String,
-    /// The headline.
-    pub says: String,
-    /// What follows from it.
-    pub more: String,
+    pub headline: String,
+    /// The text below the headline.
+    pub detail: String,
     /// The text alternative.
     pub text: String,
-    /// The time in words.
+    /// The formatted time.
     pub clock: String,
-    /// What can be done now.
-    pub breaks: Vec<Break>,
-    /// The value of [`View::room`] for the next frame.
-    pub room: i32,
+    pub toggles: Vec<FaultToggle>,
+    /// The value of [`RenderOptions::reserved_height`] for the next frame.
+    pub reserved_height: i32,
     /// The fragment of the dashboard's address that opens this moment.
     pub link: String,
     /// The reader's actions so far, which the page adds to the link.
     pub steps: Vec<String>,
 }
 
-/// Actions of one millisecond follow each other by a nanosecond; `order` is the place among them.
-fn moment(millis: u64, order: usize) -> SimTime {
+/// Actions in the same millisecond are one nanosecond apart; `order` is the index among them.
+fn action_time(millis: u64, order: usize) -> SimTime {
     SimTime::from_nanos(millis.saturating_mul(1_000_000).saturating_add(order as u64))
 }
 
 impl Player {
     /// Begins a run for a figure.
     ///
-    /// Errors: the figure names no kind or layer, or does not suit the scenario.
-    pub fn new(mut plan: Plan, spec: &Spec, lang: Lang) -> Result<Player, String> {
+    /// Errors: the kind or layer is unknown, or does not suit the scenario.
+    pub fn new(mut plan: Plan, spec: &FigureSpec, lang: Lang) -> Result<Player, String> {
         spec.topic(lang)?;
         if !(spec.kind(lang)?.fits)(&plan) {
             return Err(FigureError::TooLarge.text(lang).to_owned());
         }
-        // A figure shows no verdict, and judging takes time.
+        // Figures show no verdict, so skip the cost of checking expectations.
         plan.expect.clear();
         let timeline = Timeline::new(Arc::new(plan), Options::default());
-        let timeline = timeline.map_err(|why| why.to_string())?;
+        let timeline = timeline.map_err(|error| error.to_string())?;
         Ok(Player { timeline, actions: Vec::new(), version: link_version() })
     }
 
-    /// The last time that a figure can show \[ms\]: at the very end the views speak of the verdict.
+    /// The last displayable time in milliseconds. It excludes the final instant, where the views show the
+    /// verdict.
     #[must_use]
     pub fn end(&self) -> u64 {
         (self.timeline.end().as_nanos() / 1_000_000).saturating_sub(1)
     }
 
-    /// What was done so far.
     #[must_use]
     pub fn actions(&self) -> &[TimedStep] {
         &self.actions
     }
 
-    /// Does a step, after all that were done before.
+    /// Applies a step after all previous ones.
     ///
-    /// Errors: it is malformed, names what is not there, is out of order, or is one too many.
-    pub fn act(&mut self, (at, words): &TimedStep, lang: Lang) -> Result<(), String> {
-        if self.actions.len() >= ACTIONS_MAX || words.len() > ACTION_BYTES_MAX {
+    /// Errors: the step is malformed, has an unknown target, is out of order, or exceeds the limit.
+    pub fn apply_step(&mut self, (at, step): &TimedStep, lang: Lang) -> Result<(), String> {
+        if self.actions.len() >= ACTIONS_MAX || step.len() > ACTION_BYTES_MAX {
             return Err(FigureError::TooMany.text(lang).to_owned());
         }
         if *at > self.end() || self.actions.last().is_some_and(|(last, _)| last > at) {
-            return Err(self.bad_time(lang));
+            return Err(self.time_error(lang));
         }
-        let order = self.actions.iter().filter(|(own, _)| own == at).count();
-        self.seek(moment(*at, order), lang)?;
+        let order = self.actions.iter().filter(|(time, _)| time == at).count();
+        self.seek(action_time(*at, order), lang)?;
         let run = self.timeline.run();
         let done = run.actions().iter().map(|(_, action)| &action.action).collect();
         let now = Now { plan: run.plan(), done, cluster: run.sim().world() };
-        let action = action_now(words, &now, lang)?;
-        if !ALLOWED.split(' ').any(|word| word == action.word()) {
+        let action = action_now(step, &now, lang)?;
+        if !ALLOWED_STEPS.split(' ').any(|word| word == action.word()) {
             return Err(FigureError::Step.fill(lang, &[("name", action.word())]));
         }
-        self.timeline.act(UserAction::new(action, words));
-        self.actions.push((*at, words.clone()));
+        self.timeline.act(UserAction::new(action, step));
+        self.actions.push((*at, step.clone()));
         Ok(())
     }
 
-    fn bad_time(&self, lang: Lang) -> String {
+    fn time_error(&self, lang: Lang) -> String {
         FigureError::Time.fill(lang, &[("end", number_format::moment(lang, self.timeline.end()))])
     }
 
@@ -138,23 +131,28 @@ impl Player {
 
     /// Draws the figure at a time \[ms\].
     ///
-    /// Errors: the time lies outside the figure, or the figure outside the scenario.
-    pub fn frame(&mut self, spec: &Spec, at: u64, view: View) -> Result<Frame, String> {
+    /// Errors: the time is outside the figure's range, or that range is outside the scenario.
+    pub fn frame(
+        &mut self,
+        spec: &FigureSpec,
+        at: u64,
+        view: RenderOptions,
+    ) -> Result<FigureFrame, String> {
         let (lang, kind) = (view.lang, spec.kind(view.lang)?);
         if spec.from >= spec.until
             || spec.until > self.end()
             || !(spec.from..=spec.until).contains(&at)
         {
-            return Err(self.bad_time(lang));
+            return Err(self.time_error(lang));
         }
-        let done = self.actions.iter().filter(|(own, _)| *own == at).count();
-        self.seek(moment(at, done), lang)?;
+        let done = self.actions.iter().filter(|(time, _)| *time == at).count();
+        self.seek(action_time(at, done), lang)?;
         let run = self.timeline.run();
-        let seen = run.seen().ok_or_else(|| FigureError::TooLarge.text(lang).to_owned())?;
-        let scene = ViewContext {
+        let observation = run.seen().ok_or_else(|| FigureError::TooLarge.text(lang).to_owned())?;
+        let cx = ViewContext {
             run,
-            seen,
-            known: seen,
+            seen: observation,
+            known: observation,
             lang,
             ascii: false,
             tier: SizeTier::Wide,
@@ -164,36 +162,37 @@ impl Player {
             filter: &TextFilter::default(),
             asks: false,
         };
-        let past: Vec<&TimedStep> = self.actions.iter().filter(|(own, _)| *own <= at).collect();
-        let mut canvas = Canvas::new(view, past.iter().map(|(_, words)| words.clone()).collect());
+        let past: Vec<&TimedStep> = self.actions.iter().filter(|(time, _)| *time <= at).collect();
+        let mut canvas = SvgCanvas::new(view, past.iter().map(|(_, step)| step.clone()).collect());
         for switch in &spec.switches {
-            canvas.offer(fault_controls::switch(&canvas, switch));
+            canvas.add_toggle(fault_controls::custom_toggle(&canvas, switch));
         }
-        let drawn = (kind.draw)(&mut canvas, &scene, spec);
-        let (room, breaks) = (canvas.room, std::mem::take(&mut canvas.breaks));
-        Ok(Frame {
+        let drawn = (kind.draw)(&mut canvas, &cx, spec);
+        let (reserved_height, toggles) =
+            (canvas.reserved_height, std::mem::take(&mut canvas.toggles));
+        Ok(FigureFrame {
             svg: canvas.finish(drawn.height),
-            says: drawn.head.says,
-            more: drawn.head.more,
+            headline: drawn.head.says,
+            detail: drawn.head.more,
             text: drawn.text.join(". ").replace(".. ", ". ").replace(":. ", ": "),
-            clock: clock(lang, Span::millis(at), spec),
+            clock: format_clock(lang, Span::millis(at), spec),
             link: format!(
                 "scenario={}&seed={}&at={}&view={}&v={}",
                 spec.scenario,
                 run.sim().seed(),
-                seconds(run.now()),
+                format_seconds(run.now()),
                 kind.view,
                 self.version
             ),
-            steps: steps(run.actions(), run.now()),
-            breaks,
-            room,
+            steps: format_steps(run.actions(), run.now()),
+            toggles,
+            reserved_height,
         })
     }
 }
 
-/// A time with as many decimals as the pace lets a reader follow.
-fn clock(lang: Lang, at: Span, spec: &Spec) -> String {
+/// Slower playback shows more decimals.
+fn format_clock(lang: Lang, at: Span, spec: &FigureSpec) -> String {
     let (secs, millis) = (at.as_secs(), at.as_millis() % 1_000);
     let point = if lang == Lang::Tr { ',' } else { '.' };
     match spec.pace {
@@ -204,13 +203,14 @@ fn clock(lang: Lang, at: Span, spec: &Spec) -> String {
 }
 
 /// The actions as steps of a scenario, each at the nanosecond in which it took effect.
-fn steps(actions: &UserActions, until: SimTime) -> Vec<String> {
+fn format_steps(actions: &UserActions, until: SimTime) -> Vec<String> {
     let past = actions.iter().filter(|(at, _)| *at <= until);
-    past.map(|(at, own)| format!("(at: \"{}\", do: {})", seconds(at), own.words)).collect()
+    past.map(|(at, action)| format!("(at: \"{}\", do: {})", format_seconds(at), action.words))
+        .collect()
 }
 
-/// A time to the last nanosecond: `62.5s`.
-fn seconds(at: SimTime) -> String {
+/// Formats a time with nanosecond precision: `62.5s`.
+fn format_seconds(at: SimTime) -> String {
     let text = format!("{}.{:09}", at.as_secs(), at.as_nanos() % 1_000_000_000);
     format!("{}s", text.trim_end_matches('0').trim_end_matches('.'))
 }

@@ -8,64 +8,75 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 use crate::texts::figures::FigureLabel as W;
 
-use super::architecture::wire;
-use super::canvas::{Canvas, Rect, Tone};
-use super::machines::{self, BELIEF, UPLINK};
-use super::{Drawn, Kind, Spec, parts};
+use super::architecture::draw_connection;
+use super::canvas::{Rect, StatusColor, SvgCanvas};
+use super::machines::{self, STATUS_HEIGHT, UPLINK_HEIGHT};
+use super::{DrawResult, FigureKind, FigureSpec, parts};
 
-pub(super) const KIND: Kind =
-    Kind { name: "runtime", view: "map", fits: machines::fits_with_one_control_plane, draw };
+pub(super) const KIND: FigureKind =
+    FigureKind { name: "runtime", view: "map", fits: machines::fits_with_one_control_plane, draw };
 
 /// From the top of a machine to its containers.
-const STACK: i32 = 206;
+const STACK_HEIGHT: i32 = 206;
 
-fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, spec: &Spec) -> Drawn {
-    let Some(cluster) = figure_models::cluster_model(scene, LayerKind::Machines) else {
-        return Drawn::default();
+fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
+    let Some(cluster) = figure_models::cluster_model(cx, LayerKind::Machines) else {
+        return DrawResult::default();
     };
-    let all = figure_models::processes(scene, spec.trail());
+    let processes = figure_models::processes(cx, spec.message_lifetime());
     let (lang, page) = (canvas.lang, canvas.page);
-    let band = page.row(page.y, 28 + BELIEF);
+    let band = page.row(page.y, 28 + STATUS_HEIGHT);
     canvas.rect("band", band);
     canvas.text("q", (band.x + 8, band.y + 18), band.w, Label::Believed.text(lang));
-    let top = band.bottom() + UPLINK;
+    let top = band.bottom() + UPLINK_HEIGHT;
     let columns = machines::columns(canvas, &cluster, page);
-    let area = |column: &Rect| column.inset(5).row(top + STACK, 0);
+    let area = |column: &Rect| column.inset(5).row(top + STACK_HEIGHT, 0);
     let nodes = || cluster.nodes().zip(&columns);
-    let ends = nodes().map(|(node, own)| parts::pod_places(&cluster, node, area(own), lang).1);
-    let h = canvas.reserve((ends.max().unwrap_or(top) - top).max(STACK + 30) + 22);
+    let ends =
+        nodes().map(|(node, column)| parts::layout_pods(&cluster, node, area(column), lang).1);
+    let h = canvas.reserve_height((ends.max().unwrap_or(top) - top).max(STACK_HEIGHT + 30) + 22);
     for (node, column) in nodes() {
-        let place = column.row(top, h);
-        machines::belief(canvas, &cluster, node, column.row(band.y + 26, BELIEF));
-        machines::uplink(canvas, scene, node, column.row(band.bottom(), UPLINK));
-        machines::machine(canvas, node, place, &machines::trouble(canvas, node));
+        let rect = column.row(top, h);
+        machines::draw_reported_status(
+            canvas,
+            &cluster,
+            node,
+            column.row(band.y + 26, STATUS_HEIGHT),
+        );
+        machines::draw_uplink(canvas, cx, node, column.row(band.bottom(), UPLINK_HEIGHT));
+        machines::draw_machine(canvas, node, rect, &machines::problem_label(canvas, node));
         if !machines::is_down(node) {
-            stack(canvas, node, &all, place.inset(5));
+            draw_runtime_stack(canvas, node, &processes, rect.inset(5));
         }
-        parts::pods(canvas, scene, (&cluster, node), area(column));
-        machines::strike(canvas, node, place.row(top + 80, 64));
+        parts::draw_pods(canvas, cx, (&cluster, node), area(column));
+        machines::draw_down_marker(canvas, node, rect.row(top + 80, 64));
     }
-    let end = parts::requests(canvas, &cluster, &columns, top + h);
-    let height = parts::waiting(canvas, &cluster, end);
-    let mut drawn = parts::described(Picture::Cluster(Box::new(cluster)), height, lang);
+    let end = parts::draw_requests(canvas, &cluster, &columns, top + h);
+    let height = parts::draw_pending_pods(canvas, &cluster, end);
+    let mut drawn = parts::describe_picture(Picture::Cluster(Box::new(cluster)), height, lang);
     drawn.text.insert(0, "kubelet → CRI → containerd → shim → runc".to_owned());
     drawn
 }
 
-fn stack(canvas: &mut Canvas, node: &NodeView, all: &[ProcessView], place: Rect) {
-    let find = |is_it: fn(ActorRole) -> bool| {
-        all.iter().find(|own| own.machine == node.name && is_it(own.role))
+fn draw_runtime_stack(
+    canvas: &mut SvgCanvas,
+    node: &NodeView,
+    processes: &[ProcessView],
+    rect: Rect,
+) {
+    let find = |has_role: fn(ActorRole) -> bool| {
+        processes.iter().find(|process| process.machine == node.name && has_role(process.role))
     };
     let kubelet = find(|role| matches!(role, ActorRole::Kubelet(_)));
     let Some((kubelet, runtime)) = kubelet.zip(find(|role| matches!(role, ActorRole::Runtime(_))))
     else {
         return;
     };
-    let (upper, lower) = (place.row(place.y + 30, 38), place.row(place.y + 112, 38));
-    let (x, shim) = (place.middle(), place.row(place.y + 168, 24));
-    wire(canvas, runtime, kubelet.is_running, [(x, lower.y), (x, upper.bottom())]);
+    let (upper, lower) = (rect.row(rect.y + 30, 38), rect.row(rect.y + 112, 38));
+    let (x, shim) = (rect.center_x(), rect.row(rect.y + 168, 24));
+    draw_connection(canvas, runtime, kubelet.is_running, [(x, lower.y), (x, upper.bottom())]);
     let works = kubelet.is_running && runtime.is_running;
-    canvas.open(if works { Tone::Plain } else { Tone::Lost }, None);
+    canvas.open_group(if works { StatusColor::Plain } else { StatusColor::Lost }, None);
     canvas.text("e s c", (x - 13, upper.bottom() + 27), 32, "CRI");
     if !works {
         canvas.circle("box", (x, upper.bottom() + 22), 10);
@@ -73,12 +84,12 @@ fn stack(canvas: &mut Canvas, node: &NodeView, all: &[ProcessView], place: Rect)
     }
     if !runtime.is_running && !canvas.narrow {
         let text = W::Refused.text(canvas.lang);
-        canvas.text("c", (x + 15, upper.bottom() + 27), place.w / 2 - 15, text);
+        canvas.text("c", (x + 15, upper.bottom() + 27), rect.w / 2 - 15, text);
     }
-    canvas.close();
-    parts::process(canvas, upper, kubelet, "");
-    parts::process(canvas, lower, runtime, "");
-    // Simplified: one box stands for the shims, of which each pod has its own.
+    canvas.close_group();
+    parts::draw_process(canvas, upper, kubelet, "");
+    parts::draw_process(canvas, lower, runtime, "");
+    // Simplified: one box represents all shims; really each pod has its own.
     // Source: containerd/containerd:core/runtime/v2/README.md
     if !node.pods.is_empty() {
         canvas.line(
@@ -88,6 +99,6 @@ fn stack(canvas: &mut Canvas, node: &NodeView, all: &[ProcessView], place: Rect)
         );
         canvas.rect("box", shim);
         canvas.text("m q", (x, shim.y + 16), shim.w - 6, "shim → runc");
-        canvas.line("wire", (x, shim.bottom()), (x, place.y + STACK - 3));
+        canvas.line("wire", (x, shim.bottom()), (x, rect.y + STACK_HEIGHT - 3));
     }
 }

@@ -1,4 +1,4 @@
-//! What a figure shows, as its page carries it. All times are milliseconds of virtual time.
+//! The specification of a figure, embedded in its page. All times are milliseconds of virtual time.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,75 +7,71 @@ use crate::kernel::Span;
 use crate::texts::figures::FigureError;
 use crate::texts::{Key as _, Lang};
 
-use super::{KINDS, Kind};
+use super::{FigureKind, KINDS};
 
-/// A step in a scenario's words, and its time.
+/// A time and a step in scenario syntax.
 pub type TimedStep = (u64, String);
 
-/// A figure.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Spec {
+#[serde(rename = "Spec")]
+pub struct FigureSpec {
     /// The short name of a built-in scenario.
     pub scenario: String,
-    /// The kind of figure.
     pub kind: String,
     /// The map's layer; empty for the machines.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub layer: String,
     /// Where the time slider begins.
     pub from: u64,
-    /// Where it ends.
+    /// Where the time slider ends.
     pub until: u64,
     /// The virtual time that passes in one second of playing.
     pub pace: u64,
     /// The prefixes of the keys that a `store` shows.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub keys: Vec<String>,
-    /// The breaks that have a button, by key. Every repair has one.
+    /// The keys of the faults that get a button. Repairs always get one.
     pub buttons: Vec<String>,
-    /// Breaks of the author's own.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub switches: Vec<Switch>,
 }
 
-/// A break that an author writes, with its repair.
+/// An author-defined fault and its repair.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Switch {
-    /// Its key.
     pub id: String,
-    /// The label of its button.
+    /// The button label.
     pub say: String,
-    /// Its steps, in a scenario's words.
+    /// The steps, in scenario syntax.
     pub steps: Vec<String>,
-    /// The label of the repair; empty where the button can be pressed again and again.
+    /// The label of the repair button; empty if the action is repeatable.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub undo: String,
-    /// The steps of the repair.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub undo_steps: Vec<String>,
 }
 
-impl Spec {
-    pub(super) fn kind(&self, lang: Lang) -> Result<&'static Kind, String> {
+impl FigureSpec {
+    pub(super) fn kind(&self, lang: Lang) -> Result<&'static FigureKind, String> {
         KINDS.iter().find(|kind| kind.name == self.kind).ok_or_else(|| {
-            let all = KINDS.iter().map(|kind| kind.name).collect::<Vec<_>>().join(", ");
-            FigureError::NoKind.fill(lang, &[("name", &self.kind), ("all", &all)])
+            let names = KINDS.iter().map(|kind| kind.name).collect::<Vec<_>>().join(", ");
+            FigureError::NoKind.fill(lang, &[("name", &self.kind), ("all", &names)])
         })
     }
 
     pub(super) fn topic(&self, lang: Lang) -> Result<LayerKind, String> {
         let name = |topic: LayerKind| format!("{topic:?}").to_ascii_lowercase();
-        let is_it = |topic: &LayerKind| self.layer.is_empty() || name(*topic) == self.layer;
-        LayerKind::ALL.into_iter().find(is_it).ok_or_else(|| {
-            let all = LayerKind::ALL.map(name).join(", ");
-            FigureError::NoLayer.fill(lang, &[("name", &self.layer), ("all", &all)])
+        let matches = |topic: &LayerKind| self.layer.is_empty() || name(*topic) == self.layer;
+        LayerKind::ALL.into_iter().find(matches).ok_or_else(|| {
+            let names = LayerKind::ALL.map(name).join(", ");
+            FigureError::NoLayer.fill(lang, &[("name", &self.layer), ("all", &names)])
         })
     }
 
     /// How long a message stays in the picture: about as long as its animation takes.
-    pub(super) fn trail(&self) -> Span {
+    pub(super) fn message_lifetime(&self) -> Span {
         Span::millis(self.pace.clamp(2, 60_000) / 2)
     }
 }

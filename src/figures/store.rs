@@ -10,112 +10,120 @@ use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 use crate::texts::figures::FigureLabel as W;
 
-use super::canvas::{Canvas, Rect, Tone, int};
-use super::{Drawn, Kind, Spec, fault_controls, parts, raft};
+use super::canvas::{Rect, StatusColor, SvgCanvas, to_i32};
+use super::{DrawResult, FigureKind, FigureSpec, fault_controls, parts, raft};
 
-pub(super) const KIND: Kind = Kind { name: "store", view: "etcd", fits: raft::fits, draw };
+pub(super) const KIND: FigureKind =
+    FigureKind { name: "store", view: "etcd", fits: raft::fits, draw };
 
-/// The most keys that are shown.
 const KEYS_MAX: usize = 10;
 
-fn draw(canvas: &mut Canvas, scene: &ViewContext<'_>, spec: &Spec) -> Drawn {
-    let Some(cluster) = figure_models::cluster_model(scene, LayerKind::Machines) else {
-        return Drawn::default();
+fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
+    let Some(cluster) = figure_models::cluster_model(cx, LayerKind::Machines) else {
+        return DrawResult::default();
     };
-    let all = figure_models::processes(scene, spec.trail());
-    let keys = figure_models::stored_keys(scene, &spec.keys, KEYS_MAX);
+    let processes = figure_models::processes(cx, spec.message_lifetime());
+    let keys = figure_models::stored_keys(cx, &spec.keys, KEYS_MAX);
     let (lang, page) = (canvas.lang, canvas.page);
     let api = page.inset(page.w / 4).row(page.y, 38);
     let band = page.row(api.bottom() + 44, 118);
-    let shut = cluster.shut.map(|own| match own {
+    let outage = cluster.shut.map(|reason| match reason {
         WriteOutage::NoLeader => Label::NoLeader,
         WriteOutage::NoMajority => Label::NoMajority,
         WriteOutage::NoApi => Label::NoApi,
         WriteOutage::NoSpace => Label::NoSpace,
     });
-    let way = [(page.middle(), api.bottom()), (page.middle(), band.y)];
-    canvas.open(if shut.is_some() { Tone::Lost } else { Tone::Well }, None);
-    canvas.line(if shut.is_some() { "gap" } else { "flow" }, way[0], way[1]);
-    if let Some(label) = shut {
+    let link = [(page.center_x(), api.bottom()), (page.center_x(), band.y)];
+    canvas
+        .open_group(if outage.is_some() { StatusColor::Lost } else { StatusColor::Healthy }, None);
+    canvas.line(if outage.is_some() { "gap" } else { "flow" }, link[0], link[1]);
+    if let Some(label) = outage {
         let plate = page.inset(page.w / 2 - 140).row(api.bottom() + 9, 26);
-        parts::tile(canvas, plate, Tone::Lost, [label.text(lang), ""]);
+        parts::draw_tile(canvas, plate, StatusColor::Lost, [label.text(lang), ""]);
     }
-    canvas.close();
-    if let Some(own) = parts::of_control_plane(&all, |role| matches!(role, ActorRole::ApiServer(_)))
-    {
-        parts::process(canvas, api, own, "");
+    canvas.close_group();
+    if let Some(process) = parts::find_control_plane_process(&processes, |role| {
+        matches!(role, ActorRole::ApiServer(_))
+    }) {
+        parts::draw_process(canvas, api, process, "");
     }
-    let mut text = members(canvas, &cluster, &all, band);
-    let height = table(canvas, &keys, band.bottom() + 8);
-    text.extend(shut.map(|own| own.text(lang).to_owned()));
-    text.extend(keys.iter().map(|own| format!("{}: {} ({})", own.key, own.value, own.revision)));
-    Drawn { height, head: cluster.head, text }
+    let mut text = draw_members(canvas, &cluster, &processes, band);
+    let height = draw_key_table(canvas, &keys, band.bottom() + 8);
+    text.extend(outage.map(|label| label.text(lang).to_owned()));
+    text.extend(
+        keys.iter().map(|entry| format!("{}: {} ({})", entry.key, entry.value, entry.revision)),
+    );
+    DrawResult { height, head: cluster.head, text }
 }
 
-/// The members as disks; gives them in sentences.
-fn members(
-    canvas: &mut Canvas,
+/// Draws the members as disks and returns their text alternative.
+fn draw_members(
+    canvas: &mut SvgCanvas,
     cluster: &ClusterPicture,
-    all: &[ProcessView],
+    processes: &[ProcessView],
     band: Rect,
 ) -> Vec<String> {
     let (lang, (up, voters)) = (canvas.lang, EtcdMemberView::voters(&cluster.etcd));
     let counts = [("up", up), ("all", voters), ("need", voters / 2 + 1)];
-    let mut text = vec![W::Majority.fill(lang, &counts.map(|(name, own)| (name, own.to_string())))];
+    let mut text =
+        vec![W::Majority.fill(lang, &counts.map(|(name, count)| (name, count.to_string())))];
     canvas.rect("band", band);
-    canvas.text("m q", (band.middle(), band.bottom() - 9), band.w - 12, &text[0]);
+    canvas.text("m q", (band.center_x(), band.bottom() - 9), band.w - 12, &text[0]);
     let cells = band.inset(4).row(band.y + 6, 84).columns(cluster.etcd.len(), 2);
     for (member, cell) in cluster.etcd.iter().zip(cells) {
-        let (tone, word) = raft::standing(member.standing);
-        let word = if member.is_slow { Label::SlowDisk } else { word }.text(lang);
-        let process = all.iter().find(|own| own.name == member.name);
-        canvas
-            .open(tone, process.and_then(|own| fault_controls::process(canvas, own, &member.name)));
+        let (tone, label) = raft::role_style(member.standing);
+        let label = if member.is_slow { Label::SlowDisk } else { label }.text(lang);
+        let process = processes.iter().find(|process| process.name == member.name);
+        canvas.open_group(
+            tone,
+            process
+                .and_then(|process| fault_controls::process_toggle(canvas, process, &member.name)),
+        );
         canvas.rect("hit", cell);
-        let (x, y) = (cell.middle(), cell.y + 11);
+        let (x, y) = (cell.center_x(), cell.y + 11);
         canvas.path(
             "box",
             &format!("M{} {y}a22 7 0 0 1 44 0v28a22 7 0 0 1-44 0zm0 0a22 7 0 0 0 44 0", x - 22),
         );
         if member.standing == EtcdMemberState::Leader {
-            raft::star(canvas, (x, y + 20));
+            raft::draw_star(canvas, (x, y + 20));
         } else if member.standing.is_down() {
             canvas.cross("pen", (x, y + 20), 7);
         }
         canvas.text("m", (x, cell.y + 62), cell.w, &member.name);
         canvas.text(
-            if tone == Tone::Plain { "m q" } else { "m c" },
+            if tone == StatusColor::Plain { "m q" } else { "m c" },
             (x, cell.y + 78),
             cell.w,
-            word,
+            label,
         );
-        canvas.close();
-        text.push(format!("{}: {word}", member.name));
+        canvas.close_group();
+        text.push(format!("{}: {label}", member.name));
     }
     text
 }
 
-/// The keys, the one that was written last set apart; gives where they end.
-fn table(canvas: &mut Canvas, keys: &[StoredKey], top: i32) -> i32 {
+/// Highlights the most recently written key. Returns the bottom y.
+fn draw_key_table(canvas: &mut SvgCanvas, keys: &[StoredKey], top: i32) -> i32 {
     let (lang, page, h) = (canvas.lang, canvas.page, if canvas.narrow { 40 } else { 26 });
     canvas.text("q", (page.x + 8, top + 13), 200, W::Key.text(lang));
     canvas.text("e q", (page.right() - 8, top + 13), 100, W::Revision.text(lang));
-    let newest = keys.iter().map(|own| own.revision).max();
-    for (row, own) in (0..).zip(keys) {
-        let place = page.row(top + 20 + row * (h + 3), h);
-        let is_newest = Some(own.revision) == newest;
-        canvas.open(if is_newest { Tone::Well } else { Tone::Plain }, None);
-        canvas.rect(if is_newest { "box" } else { "band" }, place);
-        let (most, value) = if canvas.narrow {
-            (place.w - 12, (place.x + 8, place.y + 33))
+    let newest = keys.iter().map(|entry| entry.revision).max();
+    for (row, entry) in (0..).zip(keys) {
+        let rect = page.row(top + 20 + row * (h + 3), h);
+        let is_newest = Some(entry.revision) == newest;
+        canvas.open_group(if is_newest { StatusColor::Healthy } else { StatusColor::Plain }, None);
+        canvas.rect(if is_newest { "box" } else { "band" }, rect);
+        let (max_width, value) = if canvas.narrow {
+            (rect.w - 12, (rect.x + 8, rect.y + 33))
         } else {
-            (410, (place.x + 430, place.y + 17))
+            (410, (rect.x + 430, rect.y + 17))
         };
-        canvas.text("", (place.x + 6, place.y + 17), most, &own.key);
-        canvas.text("q", value, 180, &format!("→ {}", own.value));
+        canvas.text("", (rect.x + 6, rect.y + 17), max_width, &entry.key);
+        canvas.text("q", value, 180, &format!("→ {}", entry.value));
         let class = if is_newest { "e s" } else { "e q" };
-        canvas.text(class, (place.right() - 8, value.1), 50, &own.revision.to_string());
-        canvas.close();
+        canvas.text(class, (rect.right() - 8, value.1), 50, &entry.revision.to_string());
+        canvas.close_group();
     }
-    canvas.reserve(top + 18 + int(keys.len()) * (h + 3))
+    canvas.reserve_height(top + 18 + to_i32(keys.len()) * (h + 3))
 }

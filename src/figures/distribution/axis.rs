@@ -1,10 +1,10 @@
 //! The value axis of a distribution: linear or logarithmic, with round ends and ticks.
 
-use super::rounded;
+use super::round_to_i32;
 
-/// On a linear axis, half of a curve would lie in less than this part of the width.
-const LOGARITHMIC_FROM: f64 = 10.0;
-/// The most steps between the ticks of a linear axis, before its ends are rounded.
+/// The axis is logarithmic if the maximum exceeds the median by this factor.
+const LOG_SCALE_THRESHOLD: f64 = 10.0;
+/// The maximum number of tick intervals on a linear axis, before its ends are rounded.
 const STEPS_MAX: f64 = 7.0;
 
 pub(super) struct Axis {
@@ -15,28 +15,29 @@ pub(super) struct Axis {
 }
 
 impl Axis {
-    /// `median` is the smallest median of any curve. A logarithmic axis has no place for zero.
+    /// `median` is the smallest median of any curve. A logarithmic axis cannot show zero.
     pub(super) fn new(min: f64, median: f64, max: f64) -> Axis {
-        if min >= 1.0 && max > median * LOGARITHMIC_FROM {
-            let low = round_numbers().take_while(|own| *own <= min).last().unwrap_or(1.0);
-            let high = round_numbers().find(|own| *own >= max).unwrap_or(max);
+        if min >= 1.0 && max > median * LOG_SCALE_THRESHOLD {
+            let low = round_numbers().take_while(|value| *value <= min).last().unwrap_or(1.0);
+            let high = round_numbers().find(|value| *value >= max).unwrap_or(max);
             let every = if high / low > 500.0 { 3 } else { 1 };
-            let ticks = round_numbers().step_by(every).filter(|own| (low..=high).contains(own));
+            let ticks = round_numbers().step_by(every).filter(|value| (low..=high).contains(value));
             return Axis { low, high, is_logarithmic: true, ticks: ticks.collect() };
         }
         // The second bound keeps the ticks of huge values apart in an `f64`.
-        let least = ((max - min) / STEPS_MAX).max(max / 1e12);
-        let step = round_numbers().find(|own| *own >= least).unwrap_or(1.0);
+        let min_step = ((max - min) / STEPS_MAX).max(max / 1e12);
+        let step = round_numbers().find(|value| *value >= min_step).unwrap_or(1.0);
         let (mut low, mut high) = ((min / step).floor() * step, (max / step).ceil() * step);
         if low >= high {
             (low, high) = ((low - step).max(0.0), high + step);
         }
-        let ticks = (0..=rounded((high - low) / step)).map(|own| low + f64::from(own) * step);
+        let ticks =
+            (0..=round_to_i32((high - low) / step)).map(|index| low + f64::from(index) * step);
         Axis { low, high, is_logarithmic: false, ticks: ticks.collect() }
     }
 
-    /// Where a value lies, from 0 to 1.
-    pub(super) fn place(&self, value: f64) -> f64 {
+    /// The value's position on the axis, from 0 to 1.
+    pub(super) fn position(&self, value: f64) -> f64 {
         let value = value.clamp(self.low, self.high);
         if self.is_logarithmic {
             log2(value / self.low) / log2(self.high / self.low)
@@ -47,7 +48,7 @@ impl Axis {
 
     /// The cell of a value, on an axis of the cells 0 to `last`.
     pub(super) fn cell(&self, value: f64, last: i32) -> i32 {
-        rounded(self.place(value) * f64::from(last))
+        round_to_i32(self.position(value) * f64::from(last))
     }
 }
 
@@ -57,7 +58,7 @@ fn round_numbers() -> impl Iterator<Item = f64> {
     powers.take(21).flat_map(|power| [power, power * 2.0, power * 5.0])
 }
 
-/// The logarithm of a number from 1 on, bit by bit: `f64::log2` differs between platforms.
+/// Computes log2 of a value of at least 1 bit by bit, because `f64::log2` differs between platforms.
 fn log2(mut value: f64) -> f64 {
     let (mut sum, mut bit) = (0.0, 1.0);
     while value >= 2.0 {

@@ -1,4 +1,4 @@
-//! Cumulative curves as an SVG document that needs no other file, in the colours of the book's figures.
+//! Renders cumulative curves as a standalone SVG, in the colours of the book's figures.
 
 use std::fmt::Write as _;
 
@@ -6,19 +6,18 @@ use crate::texts::sweep_plots::Plots;
 use crate::texts::{Key as _, Lang};
 
 use super::axis::Axis;
-use super::{Chart, Reference, Sorted, packed, rounded};
-use crate::figures::canvas::{Canvas, Point, Rect, escape};
-use crate::figures::player::View;
-use crate::figures::text_fit::{LINE, width};
+use super::{DistributionChart, ReferenceCurve, SortedCurve, pack_lines, round_to_i32};
+use crate::figures::canvas::{Point, Rect, SvgCanvas, escape};
+use crate::figures::player::RenderOptions;
+use crate::figures::text_fit::{LINE_HEIGHT, text_width};
 
-/// How every document begins.
+/// The prefix of every generated document.
 pub const SVG_SIGNATURE: &str = "<svg class=\"prova-plot\"";
 
 const PLOT_HEIGHT: i32 = 240;
-/// The room of a line's sample in the legend.
-const SAMPLE: i32 = 44;
+const LEGEND_SAMPLE_WIDTH: i32 = 44;
 
-/// The colours of curves on a light and on a dark ground.
+/// Curve colours for light and dark backgrounds.
 const COLOURS: [[&str; 2]; 6] = [
     ["#0067a3", "#6cc0f0"],
     ["#a85a00", "#f7b955"],
@@ -30,15 +29,15 @@ const COLOURS: [[&str; 2]; 6] = [
 /// Curves differ without colour too. Five patterns and six colours give thirty kinds of line.
 const DASHES: [&str; 5] = ["none", "9 4", "2 3", "10 3 2 3", "5 5"];
 
-/// The charts below each other; `narrow` is the layout for a phone.
+/// Stacks the charts vertically. `narrow` selects the phone layout.
 #[must_use]
-pub fn svg(title: &str, charts: &[Chart], narrow: bool, lang: Lang) -> String {
-    let mut canvas = Canvas::new(View { lang, narrow, room: 0 }, Vec::new());
+pub fn render_svg(title: &str, charts: &[DistributionChart], narrow: bool, lang: Lang) -> String {
+    let mut canvas = SvgCanvas::new(RenderOptions { lang, narrow, reserved_height: 0 }, Vec::new());
     let page = canvas.page.inset(10);
-    let mut y = canvas.lines("s", (page.x, 24), page.w * 7 / 8, title);
+    let mut y = canvas.wrapped_text("s", (page.x, 24), page.w * 7 / 8, title);
     let mut sentences = vec![Plots::HowToRead.text(lang).to_owned()];
     for chart in charts {
-        y = panel(&mut canvas, chart, page.row(y + 10, 0), &mut sentences);
+        y = draw_panel(&mut canvas, chart, page.row(y + 10, 0), &mut sentences);
     }
     let (w, h) = (canvas.page.w + 4, y);
     format!(
@@ -53,18 +52,18 @@ pub fn svg(title: &str, charts: &[Chart], narrow: bool, lang: Lang) -> String {
     )
 }
 
-/// Plain rules, since converters such as librsvg know no custom properties.
+/// Avoids CSS custom properties, which converters such as librsvg do not support.
 fn style() -> String {
     let rule = |selector: &str, body: &str| format!(".prova-plot {selector}{{{body}}}");
-    let theme = |dark: usize, [ground, grid, wire, text, quiet]: [&str; 5]| {
+    let theme = |dark: usize, [background, grid, wire, text, quiet]: [&str; 5]| {
         let mut rules = vec![
-            rule(".ground", &format!("fill:{ground}")),
+            rule(".ground", &format!("fill:{background}")),
             rule("text", &format!("fill:{text}")),
             rule("text.q", &format!("fill:{quiet}")),
             rule(".grid", &format!("stroke:{grid}")),
             rule(".rule", &format!("stroke:{wire}")),
         ];
-        for (number, colour) in COLOURS.iter().filter_map(|own| own.get(dark)).enumerate() {
+        for (number, colour) in COLOURS.iter().filter_map(|pair| pair.get(dark)).enumerate() {
             rules.push(rule(&format!(".c{number}"), &format!("stroke:{colour}")));
             rules.push(rule(&format!(".dot.c{number}"), &format!("fill:{colour}")));
         }
@@ -90,40 +89,54 @@ fn style() -> String {
     .concat()
 }
 
-/// Draws one chart with its legend, and adds its content in words; gives the baseline after it.
-fn panel(canvas: &mut Canvas, chart: &Chart, page: Rect, sentences: &mut Vec<String>) -> i32 {
-    let (lang, curves) = (canvas.lang, chart.sorted());
+/// Draws a chart with its legend and appends its description to `sentences`. Returns the next baseline.
+fn draw_panel(
+    canvas: &mut SvgCanvas,
+    chart: &DistributionChart,
+    page: Rect,
+    sentences: &mut Vec<String>,
+) -> i32 {
+    let (lang, curves) = (canvas.lang, chart.sorted_curves());
     let axis = chart.axis(&curves);
     let heading = chart.heading(axis.as_ref(), lang);
-    let mut y = canvas.lines("", (page.x, page.y), page.w, &heading);
+    let mut y = canvas.wrapped_text("", (page.x, page.y), page.w, &heading);
     sentences.push(format!("{heading}."));
     if let Some(axis) = &axis {
         canvas.text("q", (page.x, y), page.w, Plots::Share.text(lang));
-        let place = Rect::new(page.x + 44, y + 16, page.w - 68, PLOT_HEIGHT);
-        grid(canvas, chart, axis, place);
-        chart.references.iter().for_each(|own| reference(canvas, own, axis, place));
-        for (number, own) in curves.iter().enumerate() {
-            curve(canvas, (number, own), axis, place);
+        let rect = Rect::new(page.x + 44, y + 16, page.w - 68, PLOT_HEIGHT);
+        draw_grid(canvas, chart, axis, rect);
+        chart.references.iter().for_each(|reference| draw_reference(canvas, reference, axis, rect));
+        for (number, curve) in curves.iter().enumerate() {
+            draw_curve(canvas, (number, curve), axis, rect);
         }
-        y = place.bottom() + 42;
+        y = rect.bottom() + 42;
     }
-    let mut entry = |canvas: &mut Canvas, y: &mut i32, parts: Vec<String>| {
-        let room = page.w - SAMPLE;
-        for line in packed(&parts, " · ", |line| width(line, false) <= room) {
-            *y = canvas.lines("", (page.x + SAMPLE, *y), room, &line);
+    let mut entry = |canvas: &mut SvgCanvas, y: &mut i32, parts: Vec<String>| {
+        let available_width = page.w - LEGEND_SAMPLE_WIDTH;
+        for line in pack_lines(&parts, " · ", |line| text_width(line, false) <= available_width) {
+            *y =
+                canvas.wrapped_text("", (page.x + LEGEND_SAMPLE_WIDTH, *y), available_width, &line);
         }
-        *y += LINE / 4;
+        *y += LINE_HEIGHT / 4;
         sentences.push(format!("{}.", parts.join(", ")));
     };
-    for (number, own) in curves.iter().enumerate() {
-        canvas.line(&line_class(number), (page.x, y - 4), (page.x + SAMPLE - 8, y - 4));
-        entry(canvas, &mut y, chart.legend(own, lang));
+    for (number, curve) in curves.iter().enumerate() {
+        canvas.line(
+            &line_class(number),
+            (page.x, y - 4),
+            (page.x + LEGEND_SAMPLE_WIDTH - 8, y - 4),
+        );
+        entry(canvas, &mut y, chart.legend(curve, lang));
     }
-    for own in &chart.references {
-        let class = reference_colour(own);
-        canvas.line(&format!("given {class}"), (page.x, y - 4), (page.x + SAMPLE - 8, y - 4));
-        square(canvas, &class, (page.x + SAMPLE / 2 - 4, y - 4));
-        entry(canvas, &mut y, chart.reference_legend(own, lang));
+    for reference in &chart.references {
+        let class = reference_colour(reference);
+        canvas.line(
+            &format!("given {class}"),
+            (page.x, y - 4),
+            (page.x + LEGEND_SAMPLE_WIDTH - 8, y - 4),
+        );
+        draw_square(canvas, &class, (page.x + LEGEND_SAMPLE_WIDTH / 2 - 4, y - 4));
+        entry(canvas, &mut y, chart.reference_legend(reference, lang));
     }
     y
 }
@@ -132,72 +145,79 @@ fn colour(number: usize) -> String {
     format!("c{}", number % COLOURS.len())
 }
 
-fn reference_colour(reference: &Reference) -> String {
-    reference.beside.map_or_else(|| "rule".to_owned(), colour)
+fn reference_colour(reference: &ReferenceCurve) -> String {
+    reference.colour_index.map_or_else(|| "rule".to_owned(), colour)
 }
 
 fn line_class(number: usize) -> String {
     format!("curve {} d{}", colour(number), number % DASHES.len())
 }
 
-fn height(place: Rect, share: f64) -> i32 {
-    place.bottom() - rounded(share * f64::from(place.h))
+fn y_for_fraction(rect: Rect, share: f64) -> i32 {
+    rect.bottom() - round_to_i32(share * f64::from(rect.h))
 }
 
-fn grid(canvas: &mut Canvas, chart: &Chart, axis: &Axis, place: Rect) {
+fn draw_grid(canvas: &mut SvgCanvas, chart: &DistributionChart, axis: &Axis, rect: Rect) {
     let mut free = i32::MIN;
     for tick in &axis.ticks {
-        let (x, label) = (place.x + axis.cell(*tick, place.w), chart.words(*tick, canvas.lang));
-        canvas.line("grid", (x, place.y), (x, place.bottom() + 4));
-        let half = width(&label, false) / 2;
+        let (x, label) =
+            (rect.x + axis.cell(*tick, rect.w), chart.format_value(*tick, canvas.lang));
+        canvas.line("grid", (x, rect.y), (x, rect.bottom() + 4));
+        let half = text_width(&label, false) / 2;
         let middle = x.min(canvas.page.right() - half);
         if middle - half >= free {
-            canvas.text("m q", (middle, place.bottom() + 18), 2 * half + 2, &label);
+            canvas.text("m q", (middle, rect.bottom() + 18), 2 * half + 2, &label);
             free = middle + half + 6;
         }
     }
     for percent in [0, 25, 50, 75, 90, 100] {
-        let y = height(place, f64::from(percent) / 100.0);
-        canvas.line(if percent == 0 { "rule" } else { "grid" }, (place.x, y), (place.right(), y));
+        let y = y_for_fraction(rect, f64::from(percent) / 100.0);
+        canvas.line(if percent == 0 { "rule" } else { "grid" }, (rect.x, y), (rect.right(), y));
         let label = Plots::Percent.fill(canvas.lang, &[("percent", percent.to_string())]);
-        canvas.text("e q", (place.x - 6, y + 4), 44, &label);
+        canvas.text("e q", (rect.x - 6, y + 4), 44, &label);
     }
 }
 
 /// At most one step per pixel, however many values there are; dots at the median and at p90.
-fn curve(canvas: &mut Canvas, (number, curve): (usize, &Sorted<'_>), axis: &Axis, place: Rect) {
-    let Some(shape) = &curve.shape else { return };
-    let (first, last) = (axis.cell(shape.min, place.w), axis.cell(shape.max, place.w));
-    let mut y = place.bottom();
-    let mut path = format!("M{} {y}", place.x + first);
+fn draw_curve(
+    canvas: &mut SvgCanvas,
+    (number, curve): (usize, &SortedCurve<'_>),
+    axis: &Axis,
+    rect: Rect,
+) {
+    let Some(shape) = &curve.stats else { return };
+    let (first, last) = (axis.cell(shape.min, rect.w), axis.cell(shape.max, rect.w));
+    let mut y = rect.bottom();
+    let mut path = format!("M{} {y}", rect.x + first);
     for cell in first..=last {
-        let next = height(place, curve.share(axis, cell, place.w));
+        let next = y_for_fraction(rect, curve.cumulative_fraction(axis, cell, rect.w));
         if next != y {
             // Writing to a String cannot fail.
-            let _ = write!(path, "H{}V{next}", place.x + cell);
+            let _ = write!(path, "H{}V{next}", rect.x + cell);
             y = next;
         }
     }
-    canvas.path(&line_class(number), &format!("{path}H{}", place.x + last));
+    canvas.path(&line_class(number), &format!("{path}H{}", rect.x + last));
     for (share, value) in [(0.5, shape.median), (0.9, shape.p90)] {
-        let point = (place.x + axis.cell(value, place.w), height(place, share));
+        let point = (rect.x + axis.cell(value, rect.w), y_for_fraction(rect, share));
         canvas.circle(&format!("dot {}", colour(number)), point, 3);
     }
 }
 
 /// Only the squares are data, so the line between them is faint.
-fn reference(canvas: &mut Canvas, reference: &Reference, axis: &Axis, place: Rect) {
-    let point =
-        |(percent, value)| (place.x + axis.cell(value, place.w), height(place, percent / 100.0));
+fn draw_reference(canvas: &mut SvgCanvas, reference: &ReferenceCurve, axis: &Axis, rect: Rect) {
+    let point = |(percent, value)| {
+        (rect.x + axis.cell(value, rect.w), y_for_fraction(rect, percent / 100.0))
+    };
     let (points, class) =
         (reference.points().map(point).collect::<Vec<_>>(), reference_colour(reference));
     let path: Vec<String> = points.iter().map(|(x, y)| format!("{x} {y}")).collect();
     if !path.is_empty() {
         canvas.path(&format!("given {class}"), &format!("M{}", path.join("L")));
     }
-    points.into_iter().for_each(|own| square(canvas, &class, own));
+    points.into_iter().for_each(|point| draw_square(canvas, &class, point));
 }
 
-fn square(canvas: &mut Canvas, colour: &str, (x, y): Point) {
+fn draw_square(canvas: &mut SvgCanvas, colour: &str, (x, y): Point) {
     canvas.path(&format!("mark {colour}"), &format!("M{} {}h8v8h-8z", x - 4, y - 4));
 }

@@ -7,16 +7,13 @@ use crate::texts::sweep_plots::Plots;
 use crate::texts::{Key as _, Lang};
 
 use super::axis::Axis;
-use super::{Chart, Sorted, packed, rounded};
+use super::{DistributionChart, SortedCurve, pack_lines, round_to_i32};
 
 /// The columns before the first cell of the axis.
 const GUTTER: usize = 7;
-/// The narrowest and the widest drawing.
-const WIDTHS: (usize, usize) = (20, 120);
-/// The signs of several curves.
-const SIGNS: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
+const WIDTH_RANGE: (usize, usize) = (20, 120);
+const CURVE_MARKERS: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-/// The characters of a drawing.
 struct Glyphs {
     curve: char,
     guide: char,
@@ -25,7 +22,7 @@ struct Glyphs {
     pointer: char,
     /// From empty to full, in eighths of a row.
     bars: [char; 9],
-    between: &'static str,
+    separator: &'static str,
 }
 
 const UNICODE: Glyphs = Glyphs {
@@ -34,7 +31,7 @@ const UNICODE: Glyphs = Glyphs {
     frame: ['│', '┤', '└', '─', '┬'],
     pointer: '▲',
     bars: [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'],
-    between: " · ",
+    separator: " · ",
 };
 
 const ASCII: Glyphs = Glyphs {
@@ -43,28 +40,28 @@ const ASCII: Glyphs = Glyphs {
     frame: ['|', '+', '+', '-', '+'],
     pointer: '^',
     bars: [' ', '.', '.', '.', ':', ':', ':', '#', '#'],
-    between: ", ",
+    separator: ", ",
 };
 
 /// The cells 0 to `last` of the axis, as one line.
 #[derive(Clone)]
-struct Row(Vec<char>);
+struct CellRow(Vec<char>);
 
-impl Row {
-    fn new(last: i32, fill: char) -> Row {
-        Row((0..=last).map(|_| fill).collect())
+impl CellRow {
+    fn new(last: i32, fill: char) -> CellRow {
+        CellRow((0..=last).map(|_| fill).collect())
     }
 
     fn cell(&mut self, cell: i32) -> Option<&mut char> {
         self.0.get_mut(usize::try_from(cell).ok()?)
     }
 
-    /// Writes a label if it fits, with a blank on each side; says whether it did.
+    /// Writes a label if it fits with a space on each side. Returns whether it was written.
     fn label(&mut self, first: i32, text: &str) -> bool {
         let Ok(first) = usize::try_from(first) else { return false };
         let end = first + text.chars().count();
         let mut around = self.0.iter().take(end + 1).skip(first.saturating_sub(1));
-        let fits = end <= self.0.len() && around.all(|own| *own == ' ');
+        let fits = end <= self.0.len() && around.all(|ch| *ch == ' ');
         if fits {
             self.0.splice(first..end, text.chars());
         }
@@ -77,8 +74,8 @@ impl Row {
     }
 }
 
-struct Drawing<'a> {
-    chart: &'a Chart,
+struct TextPlot<'a> {
+    chart: &'a DistributionChart,
     axis: &'a Axis,
     glyphs: &'a Glyphs,
     last: i32,
@@ -87,32 +84,38 @@ struct Drawing<'a> {
 
 /// The lines of a chart, at most `width` columns wide.
 #[must_use]
-pub fn terminal(chart: &Chart, width: usize, ascii: bool, lang: Lang) -> Vec<String> {
-    let (width, glyphs) = (width.clamp(WIDTHS.0, WIDTHS.1), if ascii { &ASCII } else { &UNICODE });
-    let curves = chart.sorted();
+pub fn render_terminal(
+    chart: &DistributionChart,
+    width: usize,
+    ascii: bool,
+    lang: Lang,
+) -> Vec<String> {
+    let (width, glyphs) =
+        (width.clamp(WIDTH_RANGE.0, WIDTH_RANGE.1), if ascii { &ASCII } else { &UNICODE });
+    let curves = chart.sorted_curves();
     let axis = chart.axis(&curves);
     let last = i32::try_from(width - GUTTER - 1).unwrap_or(1);
-    let drawing = axis.as_ref().map(|axis| Drawing { chart, axis, glyphs, last, lang });
+    let drawing = axis.as_ref().map(|axis| TextPlot { chart, axis, glyphs, last, lang });
     let signs: Vec<char> = match curves.len() {
         1 => vec![glyphs.curve],
-        count => SIGNS.chars().cycle().take(count).collect(),
+        count => CURVE_MARKERS.chars().cycle().take(count).collect(),
     };
     let entry = |sign: char, parts: &[String]| {
-        let lines = packed(parts, glyphs.between, |line| line.width() <= width - 2);
-        let lines = lines.into_iter().flat_map(move |line| folded(&line, width - 2));
+        let lines = pack_lines(parts, glyphs.separator, |line| line.width() <= width - 2);
+        let lines = lines.into_iter().flat_map(move |line| wrap_text(&line, width - 2));
         let signs = std::iter::once(sign).chain(std::iter::repeat(' '));
         lines.zip(signs).map(|(line, sign)| format!("{sign} {line}"))
     };
-    let mut lines = folded(&chart.heading(axis.as_ref(), lang), width);
+    let mut lines = wrap_text(&chart.heading(axis.as_ref(), lang), width);
     if let Some(drawing) = &drawing {
-        lines.extend(folded(Plots::Share.text(lang), width));
-        lines.extend(drawing.cumulative(&curves, &signs));
-        lines.extend(drawing.scale());
+        lines.extend(wrap_text(Plots::Share.text(lang), width));
+        lines.extend(drawing.cumulative_lines(&curves, &signs));
+        lines.extend(drawing.axis_lines());
     }
     for (curve, sign) in curves.iter().zip(&signs) {
         lines.extend(entry(*sign, &chart.legend(curve, lang)));
         let rows = if curves.len() == 1 { 5 } else { 3 };
-        lines.extend(drawing.iter().flat_map(|own| own.histogram(curve, rows)));
+        lines.extend(drawing.iter().flat_map(|plot| plot.histogram(curve, rows)));
     }
     for reference in &chart.references {
         lines.extend(entry('x', &chart.reference_legend(reference, lang)));
@@ -121,40 +124,42 @@ pub fn terminal(chart: &Chart, width: usize, ascii: bool, lang: Lang) -> Vec<Str
 }
 
 /// Breaks a text at blanks, and inside words that are wider than a line.
-fn folded(text: &str, room: usize) -> Vec<String> {
+fn wrap_text(text: &str, available_width: usize) -> Vec<String> {
     let text = printable(text);
     let pieces = text.split_whitespace().flat_map(|word| {
-        let letters: Vec<String> = word.chars().map(String::from).collect();
-        packed(&letters, "", |piece| piece.width() <= room)
+        let chars: Vec<String> = word.chars().map(String::from).collect();
+        pack_lines(&chars, "", |piece| piece.width() <= available_width)
     });
-    packed(&pieces.collect::<Vec<_>>(), " ", |line| line.width() <= room)
+    pack_lines(&pieces.collect::<Vec<_>>(), " ", |line| line.width() <= available_width)
 }
 
-impl Drawing<'_> {
-    /// One row for every ten percent. `*` stands where curves meet.
-    fn cumulative(&self, curves: &[Sorted<'_>], signs: &[char]) -> Vec<String> {
+impl TextPlot<'_> {
+    /// One row per ten percent. `*` marks overlapping curves.
+    fn cumulative_lines(&self, curves: &[SortedCurve<'_>], signs: &[char]) -> Vec<String> {
         let Glyphs { guide, frame: [edge, labelled, ..], .. } = *self.glyphs;
         let blank = |row: usize| if row == 5 || row == 9 { guide } else { ' ' };
-        let mut rows: Vec<Row> = (0..=10).map(|row| Row::new(self.last, blank(row))).collect();
+        let mut rows: Vec<CellRow> =
+            (0..=10).map(|row| CellRow::new(self.last, blank(row))).collect();
         let mut put = |cell: i32, row: i32, sign: char| {
             let row = usize::try_from(row).ok().and_then(|row| rows.get_mut(row));
-            if let Some(own) = row.and_then(|row| row.cell(cell)) {
-                *own = if [' ', guide, sign].contains(own) { sign } else { '*' };
+            if let Some(ch) = row.and_then(|row| row.cell(cell)) {
+                *ch = if [' ', guide, sign].contains(ch) { sign } else { '*' };
             }
         };
         for (curve, sign) in curves.iter().zip(signs) {
-            let Some(shape) = &curve.shape else { continue };
+            let Some(shape) = &curve.stats else { continue };
             let mut before = -1;
             for cell in self.cell(shape.min)..=self.cell(shape.max) {
-                let row = rounded(curve.share(self.axis, cell, self.last) * 10.0);
+                let row =
+                    round_to_i32(curve.cumulative_fraction(self.axis, cell, self.last) * 10.0);
                 (row.min(before + 1)..=row).for_each(|row| put(cell, row, *sign));
                 before = row;
             }
         }
-        for (percent, value) in self.chart.references.iter().flat_map(|own| own.points()) {
-            put(self.cell(value), rounded(percent / 10.0), 'x');
+        for (percent, value) in self.chart.references.iter().flat_map(|curve| curve.points()) {
+            put(self.cell(value), round_to_i32(percent / 10.0), 'x');
         }
-        let line = |(number, row): (usize, &Row)| match number {
+        let line = |(number, row): (usize, &CellRow)| match number {
             0 | 5 | 9 | 10 => {
                 let percent = [("percent", (number * 10).to_string())];
                 row.line(&Plots::Percent.fill(self.lang, &percent), labelled)
@@ -169,37 +174,36 @@ impl Drawing<'_> {
     }
 
     /// The axis and its labels. A tick whose label has no room is left out.
-    fn scale(&self) -> [String; 2] {
+    fn axis_lines(&self) -> [String; 2] {
         let [.., corner, line, tick] = self.glyphs.frame;
-        let (mut axis, mut labels) = (Row::new(self.last, line), Row::new(self.last, ' '));
+        let (mut axis, mut labels) = (CellRow::new(self.last, line), CellRow::new(self.last, ' '));
         for value in &self.axis.ticks {
-            let (cell, text) = (self.cell(*value), self.chart.words(*value, self.lang));
-            let long = i32::try_from(text.len()).unwrap_or(0);
-            let is_labelled =
-                labels.label((cell - long / 2).min(self.last + 1 - long).max(0), &text);
-            if let Some(own) = axis.cell(cell).filter(|_| is_labelled) {
-                *own = tick;
+            let (cell, text) = (self.cell(*value), self.chart.format_value(*value, self.lang));
+            let len = i32::try_from(text.len()).unwrap_or(0);
+            let is_labelled = labels.label((cell - len / 2).min(self.last + 1 - len).max(0), &text);
+            if let Some(ch) = axis.cell(cell).filter(|_| is_labelled) {
+                *ch = tick;
             }
         }
         [axis.line("", corner), labels.line("", ' ')]
     }
 
-    /// The bin of a place on the axis. A bin is at least two cells wide, and on a linear axis each holds
-    /// equally many whole numbers: otherwise evenly spread values would look like a comb.
-    fn bin(&self, place: f64) -> f64 {
-        let most = f64::from(self.last) / 2.0;
+    /// The bin of an axis position. Bins are at least two cells wide. On a linear axis each covers the same
+    /// number of integers, to avoid aliasing.
+    fn bin(&self, position: f64) -> f64 {
+        let max = f64::from(self.last) / 2.0;
         if self.axis.is_logarithmic {
-            return (place * most).floor();
+            return (position * max).floor();
         }
         let range = self.axis.high - self.axis.low;
-        ((place * range + 0.5) / (range / most).ceil()).floor()
+        ((position * range + 0.5) / (range / max).ceil()).floor()
     }
 
-    /// The bars with the count of the highest, and below them the marked quantiles.
-    fn histogram(&self, curve: &Sorted<'_>, rows: usize) -> Vec<String> {
-        let Some(shape) = &curve.shape else { return Vec::new() };
+    /// The histogram bars, labelled with the peak count, and the quantile markers below.
+    fn histogram(&self, curve: &SortedCurve<'_>, rows: usize) -> Vec<String> {
+        let Some(shape) = &curve.stats else { return Vec::new() };
         let Glyphs { bars, pointer, frame: [edge, labelled, ..], .. } = *self.glyphs;
-        let bin_of = |value: &u64| self.bin(self.axis.place(*value as f64));
+        let bin_of = |value: &u64| self.bin(self.axis.position(*value as f64));
         let count = |cell: i32| {
             let bin = self.bin(f64::from(cell) / f64::from(self.last));
             curve.values.partition_point(|value| bin_of(value) <= bin)
@@ -211,10 +215,10 @@ impl Drawing<'_> {
         let line = |row: usize| {
             let eighths = |count: &usize| (count * rows * 8).div_ceil(peak).saturating_sub(row * 8);
             let bar = |count: &usize| bars.get(eighths(count).min(8)).copied().unwrap_or(' ');
-            let cells = Row(counts.iter().map(bar).collect());
+            let cells = CellRow(counts.iter().map(bar).collect());
             if row + 1 == rows { cells.line(&top, labelled) } else { cells.line("", edge) }
         };
-        let mut marks = Row::new(self.last, ' ');
+        let mut marks = CellRow::new(self.last, ' ');
         for (name, value) in [("p50", shape.median), ("p90", shape.p90), ("p99", shape.p99)] {
             if !marks.label(self.cell(value), &format!("{pointer}{name}")) {
                 marks.label(self.cell(value) - 3, &format!("{name}{pointer}"));

@@ -2,7 +2,9 @@
 
 use std::fs;
 
-use prova::figures::distribution::{Chart, Curve, Reference, svg, terminal};
+use prova::figures::distribution::{
+    DistributionChart, ReferenceCurve, SampleCurve, render_svg, render_terminal,
+};
 use prova::texts::Lang;
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
@@ -10,19 +12,23 @@ use unicode_width::UnicodeWidthStr as _;
 use super::{SHORT, fresh, says, sweep};
 use crate::{code, out};
 
-fn chart(curves: &[(&str, Vec<u64>)]) -> Chart {
-    let curve = |(label, values): &(&str, Vec<u64>)| Curve {
+fn chart(curves: &[(&str, Vec<u64>)]) -> DistributionChart {
+    let curve = |(label, values): &(&str, Vec<u64>)| SampleCurve {
         label: (*label).into(),
         values: values.clone(),
     };
     let curves = curves.iter().map(curve).collect();
-    Chart { title: "gap".into(), is_time: true, curves, references: Vec::new() }
+    DistributionChart { title: "gap".into(), is_time: true, curves, references: Vec::new() }
 }
 
 #[test]
 fn a_terminal_plot_puts_values_where_the_axis_says() {
-    let lines =
-        terminal(&chart(&[("", vec![0, 10, 10, 10, 10, 10, 10, 10, 30, 30])]), 38, true, Lang::En);
+    let lines = render_terminal(
+        &chart(&[("", vec![0, 10, 10, 10, 10, 10, 10, 10, 30, 30])]),
+        38,
+        true,
+        Lang::En,
+    );
     let wanted = "\
 gap
 cumulative share
@@ -60,20 +66,20 @@ fn any_values_and_labels_fit_any_width() {
     {
         let chart = chart(&[(&long, values.clone()), ("b\n\u{1b}c", values), ("none", vec![])]);
         for width in [20, 47, 120] {
-            for line in terminal(&chart, width, false, Lang::Tr) {
+            for line in render_terminal(&chart, width, false, Lang::Tr) {
                 assert!(
                     line.width() <= width && !line.contains(['\n', '\u{1b}']),
                     "{width}: {line}"
                 );
             }
         }
-        assert!(svg("t", &[chart], true, Lang::En).contains("none, no run gave a value."));
+        assert!(render_svg("t", &[chart], true, Lang::En).contains("none, no run gave a value."));
     }
 }
 
 #[test]
 fn a_long_tail_gets_a_logarithmic_axis_unless_a_value_is_zero() {
-    let drawn = |values| terminal(&chart(&[("", values)]), 80, true, Lang::En).join("\n");
+    let drawn = |values| render_terminal(&chart(&[("", values)]), 80, true, Lang::En).join("\n");
     let tail = drawn(vec![10, 100, 100, 10_000]);
     assert!(tail.starts_with("gap (logarithmic axis)"), "{tail}");
     // Three decades in 72 cells.
@@ -86,13 +92,20 @@ fn a_long_tail_gets_a_logarithmic_axis_unless_a_value_is_zero() {
 fn a_reference_is_drawn_at_its_quantiles_and_widens_the_axis() {
     let mut chart = chart(&[("ours", (100..=200).collect())]);
     let quantiles = vec![(0.0, 100.0), (50.0, 287.3), (f64::NAN, 1.0), (100.0, 500.0)];
-    chart.references.push(Reference { label: "paper".into(), quantiles, beside: Some(0) });
-    let drawn = svg("t", std::slice::from_ref(&chart), false, Lang::En);
+    chart.references.push(ReferenceCurve {
+        label: "paper".into(),
+        quantiles,
+        colour_index: Some(0),
+    });
+    let drawn = render_svg("t", std::slice::from_ref(&chart), false, Lang::En);
     assert!(drawn.contains("paper · median 287.3 ms") && drawn.contains(">500 ms<"), "{drawn}");
     // The plot is 588 by 240 pixels.
     assert!(drawn.contains(r#"class="given c0" d="M56 322L331 202L644 82""#), "{drawn}");
     assert!(drawn.contains(r#"class="dot c0" cx="130" cy="202""#), "{drawn}");
-    assert!(terminal(&chart, 80, true, Lang::En).contains(&"x paper, median 287.3 ms".to_owned()));
+    assert!(
+        render_terminal(&chart, 80, true, Lang::En)
+            .contains(&"x paper, median 287.3 ms".to_owned())
+    );
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! `prova sweep --plot`: one chart per measure, with one curve per series.
 
-use crate::figures::distribution::{Chart, Curve, svg, terminal};
+use crate::figures::distribution::{DistributionChart, SampleCurve, render_svg, render_terminal};
 use crate::lab::Measure;
 use crate::texts::Lang;
 
@@ -11,13 +11,13 @@ use crate::cli::output::console::CliScreen;
 /// The chart width when the output is a pipe or a file.
 const DEFAULT_WIDTH: usize = 80;
 
-fn charts(all_series: &[SweepSeries], measures: &[&Measure], lang: Lang) -> Vec<Chart> {
+fn charts(all_series: &[SweepSeries], measures: &[&Measure], lang: Lang) -> Vec<DistributionChart> {
     let chart = |(index, measure): (usize, &&Measure)| {
-        let curve = |series: &SweepSeries| Curve {
+        let curve = |series: &SweepSeries| SampleCurve {
             label: series.setting.clone().unwrap_or_default(),
             values: series.values(index),
         };
-        Chart {
+        DistributionChart {
             title: format!("{}: {}", measure.name, describe_measure(measure, lang)),
             is_time: measure.unit == "ms",
             curves: all_series.iter().map(curve).collect(),
@@ -34,9 +34,10 @@ pub(super) fn to_terminal(
     screen: &mut CliScreen,
 ) {
     let (width, lang) = (screen.width().unwrap_or(DEFAULT_WIDTH), screen.lang);
-    let has_values = |chart: &&Chart| chart.curves.iter().any(|curve| !curve.values.is_empty());
+    let has_values =
+        |chart: &&DistributionChart| chart.curves.iter().any(|curve| !curve.values.is_empty());
     for chart in charts(all_series, measures, lang).iter().filter(has_values) {
-        terminal(chart, width, screen.options.plain, lang)
+        render_terminal(chart, width, screen.options.plain, lang)
             .iter()
             .for_each(|line| screen.line(line));
         screen.line("");
@@ -46,5 +47,5 @@ pub(super) fn to_terminal(
 pub(super) fn to_svg(all_series: &[SweepSeries], measures: &[&Measure], lang: Lang) -> String {
     let title =
         all_series.first().map(|series| text_report::title(series, lang)).unwrap_or_default();
-    svg(&title, &charts(all_series, measures, lang), false, lang)
+    render_svg(&title, &charts(all_series, measures, lang), false, lang)
 }
