@@ -3,16 +3,16 @@
 use std::path::{Component, Path, PathBuf};
 use std::time::Duration;
 
-use prova_http::{Event, Server};
+use prova_http::{HttpServer, ServerEvent};
 use prova_protocol::message::Response;
 
 /// Serves `folder` on 127.0.0.1 until the process ends.
 ///
 /// Errors: the port cannot be bound.
 pub fn serve(folder: &Path, port: u16) -> Result<(), String> {
-    let mut server = Server::plain(port).map_err(|error| error.to_string())?;
+    let mut server = HttpServer::start_http(port).map_err(|error| error.to_string())?;
     while let Some(event) = server.receive(Duration::MAX) {
-        let Event::Request(id, request) = event else { continue };
+        let ServerEvent::Request(id, request) = event else { continue };
         let file = resolve_path(folder, &request.target);
         let (status, content_type, body) = match std::fs::read(&file) {
             Ok(bytes) => (200, content_type(&file), bytes),

@@ -1,4 +1,4 @@
-//! Accepts connections, and ends those that stall or that the owner gives up.
+//! Accepts connections, and closes those that stall or that the server's owner drops.
 
 use std::fmt;
 use std::future::poll_fn;
@@ -17,7 +17,7 @@ use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Sleep, sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
-use crate::request_handler::{Shared, serve};
+use crate::request_handler::{ServerState, serve};
 use crate::server_limits;
 
 /// The signal that ends a connection from outside.
@@ -32,11 +32,11 @@ impl Hangup {
     }
 }
 
-/// What the connections of one port share.
+/// State shared by the connections of one port.
 #[derive(Clone)]
 pub(crate) struct Acceptor {
     tls: Option<TlsAcceptor>,
-    shared: Arc<Shared>,
+    shared: Arc<ServerState>,
     connections: Arc<Semaphore>,
 }
 
@@ -47,7 +47,11 @@ impl fmt::Debug for Acceptor {
 }
 
 impl Acceptor {
-    pub(crate) fn new(tls: Option<TlsAcceptor>, shared: Arc<Shared>, connections: usize) -> Self {
+    pub(crate) fn new(
+        tls: Option<TlsAcceptor>,
+        shared: Arc<ServerState>,
+        connections: usize,
+    ) -> Self {
         Acceptor { tls, shared, connections: Arc::new(Semaphore::new(connections)) }
     }
 
@@ -62,10 +66,12 @@ impl Acceptor {
             let socket = Socket { stream, stalled: None, _permit: permit };
             let (tls, shared) = (self.tls.clone(), self.shared.clone());
             tokio::spawn(async move {
-                let Some(tls) = tls else { return converse(Box::new(socket), shared).await };
+                let Some(tls) = tls else {
+                    return serve_connection(Box::new(socket), shared).await;
+                };
                 if let Ok(Ok(stream)) = timeout(server_limits::HANDSHAKE, tls.accept(socket)).await
                 {
-                    converse(Box::new(stream), shared).await;
+                    serve_connection(Box::new(stream), shared).await;
                 }
             });
         }
@@ -77,10 +83,11 @@ trait Transport: AsyncRead + AsyncWrite + Unpin + Send {}
 
 impl<T: AsyncRead + AsyncWrite + Unpin + Send> Transport for T {}
 
-async fn converse(transport: Box<dyn Transport>, shared: Arc<Shared>) {
+async fn serve_connection(transport: Box<dyn Transport>, shared: Arc<ServerState>) {
     let hangup = Arc::new(Hangup::default());
-    let own = hangup.clone();
-    let service = service_fn(move |request| Box::pin(serve(request, shared.clone(), own.clone())));
+    let handle = hangup.clone();
+    let service =
+        service_fn(move |request| Box::pin(serve(request, shared.clone(), handle.clone())));
     let mut connection = http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(server_limits::IDLE)
@@ -91,7 +98,7 @@ async fn converse(transport: Box<dyn Transport>, shared: Arc<Shared>) {
     let mut signal = pin!(hangup.signal.notified());
     poll_fn(|cx| match signal.as_mut().poll(cx) {
         Poll::Ready(()) => Poll::Ready(()),
-        // A client's protocol error ends its own connection and concerns nobody else.
+        // A protocol error only closes that client's connection.
         Poll::Pending => Pin::new(&mut connection).poll(cx).map(drop),
     })
     .await;

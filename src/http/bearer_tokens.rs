@@ -12,9 +12,9 @@ use ring::hmac;
 use ring::rand::{SecureRandom as _, SystemRandom};
 use serde_json::Value;
 
-/// What the simulation reviews in place of a token whose signature is wrong.
+/// Replaces a token with an invalid signature in a TokenReview.
 const INVALID: &str = "invalid";
-/// What the simulation reviews in place of a context's token: this, then the user's name.
+/// This prefix plus the user name replaces a context's token in a TokenReview.
 const CONTEXT_PREFIX: &str = "context:";
 
 /// The secrets of one server.
@@ -26,7 +26,7 @@ pub(crate) struct Tokens {
     contexts: Vec<(String, hmac::Tag)>,
 }
 
-fn random() -> io::Result<[u8; 32]> {
+fn random_bytes() -> io::Result<[u8; 32]> {
     let mut bytes = [0; 32];
     let filled = SystemRandom::new().fill(&mut bytes);
     filled.map_err(|_| io::Error::other("the operating system gives no random numbers"))?;
@@ -34,13 +34,13 @@ fn random() -> io::Result<[u8; 32]> {
 }
 
 impl Tokens {
-    /// New secrets, and each user with its token.
+    /// Generates new secrets and a token for each user.
     pub(crate) fn generate(users: &[String]) -> io::Result<(Tokens, Vec<(String, String)>)> {
-        let key = || random().map(|bytes| hmac::Key::new(hmac::HMAC_SHA256, &bytes));
+        let key = || random_bytes().map(|bytes| hmac::Key::new(hmac::HMAC_SHA256, &bytes));
         let mut tokens = Tokens { signing_key: key()?, comparing_key: key()?, contexts: vec![] };
         let mut issued = Vec::new();
         for user in users {
-            let token = URL_SAFE_NO_PAD.encode(random()?);
+            let token = URL_SAFE_NO_PAD.encode(random_bytes()?);
             let tag = hmac::sign(&tokens.comparing_key, token.as_bytes());
             tokens.contexts.push((user.clone(), tag));
             issued.push((user.clone(), token));
@@ -67,7 +67,7 @@ impl Tokens {
         };
         match self.contexts.iter().find(matches) {
             Some((user, _)) => Some(Credential::Context(user.clone())),
-            None => self.verified(token).map(|token| Credential::Token(token.to_owned())),
+            None => self.verify_signature(token).map(|token| Credential::Token(token.to_owned())),
         }
     }
 
@@ -78,7 +78,7 @@ impl Tokens {
     }
 
     /// `header.claims` of a token that this server signed.
-    fn verified<'a>(&self, token: &'a str) -> Option<&'a str> {
+    fn verify_signature<'a>(&self, token: &'a str) -> Option<&'a str> {
         let (signed, signature) = token.rsplit_once('.')?;
         let signature = URL_SAFE_NO_PAD.decode(signature).ok()?;
         hmac::verify(&self.signing_key, signed.as_bytes(), &signature).ok().map(|()| signed)
@@ -87,34 +87,39 @@ impl Tokens {
     /// Verifies and strips the token of a TokenReview, and notes what the response will need.
     ///
     /// Errors: the 400 for a review that cannot be read, whose token must not pass unverified.
-    pub(crate) fn inbound(&self, request: &mut Request) -> Result<Outbound, Response> {
+    pub(crate) fn rewrite_request(
+        &self,
+        request: &mut Request,
+    ) -> Result<ResponseRewrite, Response> {
         if request.method != "POST" {
-            return Ok(Outbound::Unchanged);
+            return Ok(ResponseRewrite::Unchanged);
         }
         let path = decoded_path(&request.target);
         let segments: Vec<&str> = path.split('/').filter(|segment| !segment.is_empty()).collect();
         match segments.as_slice() {
             ["api", "v1", "namespaces", namespace, "serviceaccounts", name, "token"] => {
-                Ok(Outbound::Sign { subject: format!("system:serviceaccount:{namespace}:{name}") })
+                Ok(ResponseRewrite::Sign {
+                    subject: format!("system:serviceaccount:{namespace}:{name}"),
+                })
             }
             ["apis", "authentication.k8s.io", rest @ ..] if rest.contains(&"tokenreviews") => {
-                self.strip(request)
+                self.strip_review_token(request)
             }
-            _ => Ok(Outbound::Unchanged),
+            _ => Ok(ResponseRewrite::Unchanged),
         }
     }
 
-    fn strip(&self, request: &mut Request) -> Result<Outbound, Response> {
+    fn strip_review_token(&self, request: &mut Request) -> Result<ResponseRewrite, Response> {
         let review = if request.content_type.contains("protobuf") {
             prova_protocol::protobuf::decode(&request.body)
         } else {
-            serde_json::from_slice::<Value>(&request.body).map_err(|why| why.to_string())
+            serde_json::from_slice::<Value>(&request.body).map_err(|error| error.to_string())
         };
-        let mut review = review.map_err(|why| {
-            let message = format!("the TokenReview is neither JSON nor protobuf: {why}");
+        let mut review = review.map_err(|error| {
+            let message = format!("the TokenReview is neither JSON nor protobuf: {error}");
             Response::failure(400, "BadRequest", &message)
         })?;
-        let mut outbound = Outbound::Unchanged;
+        let mut outbound = ResponseRewrite::Unchanged;
         if let Some(Value::String(token)) = review.pointer_mut("/spec/token")
             && !token.is_empty()
         {
@@ -125,7 +130,7 @@ impl Tokens {
                     INVALID.to_owned()
                 }
             };
-            outbound = Outbound::Restore { token: std::mem::replace(token, stripped) };
+            outbound = ResponseRewrite::Restore { token: std::mem::replace(token, stripped) };
         }
         JSON.clone_into(&mut request.content_type);
         request.body = review.to_string().into_bytes();
@@ -133,21 +138,22 @@ impl Tokens {
     }
 
     /// Signs the token of a TokenRequest, or puts the client's token back into a TokenReview.
-    pub(crate) fn outbound(&self, outbound: Outbound, response: &mut Response) {
+    pub(crate) fn rewrite_response(&self, outbound: ResponseRewrite, response: &mut Response) {
         let field = match &outbound {
-            Outbound::Unchanged => return,
-            Outbound::Sign { .. } => "/status/token",
-            Outbound::Restore { .. } => "/spec/token",
+            ResponseRewrite::Unchanged => return,
+            ResponseRewrite::Sign { .. } => "/status/token",
+            ResponseRewrite::Restore { .. } => "/spec/token",
         };
         let Ok(mut object) = serde_json::from_slice::<Value>(&response.body) else { return };
         let Some(Value::String(token)) = object.pointer_mut(field) else { return };
         match outbound {
-            Outbound::Unchanged => {}
-            Outbound::Restore { token: original } => *token = original,
-            Outbound::Sign { subject } => {
+            ResponseRewrite::Unchanged => {}
+            ResponseRewrite::Restore { token: original } => *token = original,
+            ResponseRewrite::Sign { subject } => {
                 // The caller was authorized for this account only, whatever the response echoes.
-                let is_own = |signed: &&str| subject_of(signed).is_some_and(|it| it == subject);
-                let Some(signed) = token.strip_suffix('.').filter(is_own) else { return };
+                let is_authorized =
+                    |signed: &&str| token_subject(signed).is_some_and(|claim| claim == subject);
+                let Some(signed) = token.strip_suffix('.').filter(is_authorized) else { return };
                 let signature = hmac::sign(&self.signing_key, signed.as_bytes());
                 URL_SAFE_NO_PAD.encode_string(signature, token);
             }
@@ -156,16 +162,15 @@ impl Tokens {
     }
 }
 
-/// What is done to the token in a response.
 #[derive(Debug)]
-pub(crate) enum Outbound {
+pub(crate) enum ResponseRewrite {
     Unchanged,
     Sign { subject: String },
     Restore { token: String },
 }
 
 /// The claim `sub` of `header.claims`.
-fn subject_of(signed: &str) -> Option<String> {
+fn token_subject(signed: &str) -> Option<String> {
     let claims = URL_SAFE_NO_PAD.decode(signed.split_once('.')?.1).ok()?;
     Some(serde_json::from_slice::<Value>(&claims).ok()?.get("sub")?.as_str()?.to_owned())
 }

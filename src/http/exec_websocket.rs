@@ -19,8 +19,8 @@ use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
 use serde_json::{Value, json};
 use tokio_websockets::{CloseCode, Limits, Message, ServerBuilder};
 
-use crate::request_handler::values;
-use crate::response_body::Body;
+use crate::request_handler::header_values;
+use crate::response_body::ResponseBody;
 use crate::server_limits;
 
 /// The subprotocols, the preferred one first. They differ only in closing stdin, which is not read.
@@ -40,27 +40,27 @@ const STATUS: u8 = 3;
 pub(crate) fn upgrade(
     head: &mut http::request::Parts,
     result: &[u8],
-) -> Result<http::Response<Body>, Response> {
+) -> Result<http::Response<ResponseBody>, Response> {
     let bad_request = |message: &str| Response::failure(400, "BadRequest", message);
-    let wanted = values(&head.headers, "upgrade").concat().to_ascii_lowercase();
-    if wanted.starts_with("spdy") {
+    let requested = header_values(&head.headers, "upgrade").concat().to_ascii_lowercase();
+    if requested.starts_with("spdy") {
         return Err(bad_request(
             "SPDY is not simulated: exec needs a client that uses WebSockets, \
              such as kubectl 1.30 or later",
         ));
     }
-    let key = values(&head.headers, "sec-websocket-key").concat();
+    let key = header_values(&head.headers, "sec-websocket-key").concat();
     let upgrade = head.extensions.remove::<OnUpgrade>();
-    let upgrade = upgrade.filter(|_| wanted == "websocket" && !key.is_empty());
+    let upgrade = upgrade.filter(|_| requested == "websocket" && !key.is_empty());
     let upgrade = upgrade.ok_or_else(|| bad_request("Upgrade request required"))?;
-    let offered = values(&head.headers, "sec-websocket-protocol").join(",");
-    let is_offered = |protocol: &&str| offered.split(',').any(|it| it.trim() == *protocol);
+    let offered = header_values(&head.headers, "sec-websocket-protocol").join(",");
+    let is_offered = |protocol: &&str| offered.split(',').any(|name| name.trim() == *protocol);
     let protocol = PROTOCOLS.into_iter().find(is_offered).ok_or_else(|| {
         bad_request(&format!("exec needs the WebSocket subprotocol {}", PROTOCOLS.join(" or ")))
     })?;
-    let internal = |why: String| Response::failure(500, "InternalError", &why);
-    let result = serde_json::from_slice(result).map_err(|why| internal(why.to_string()))?;
-    let messages = messages(&result, head.uri.query().unwrap_or_default());
+    let internal = |error: String| Response::failure(500, "InternalError", &error);
+    let result = serde_json::from_slice(result).map_err(|error| internal(error.to_string()))?;
+    let messages = channel_messages(&result, head.uri.query().unwrap_or_default());
     tokio::spawn(tokio::time::timeout(server_limits::HANDSHAKE, send(upgrade, messages)));
     let accept = digest(&SHA1_FOR_LEGACY_USE_ONLY, (key + ACCEPT_SUFFIX).as_bytes());
     http::Response::builder()
@@ -69,26 +69,26 @@ pub(crate) fn upgrade(
         .header(header::CONNECTION, "Upgrade")
         .header(header::SEC_WEBSOCKET_ACCEPT, STANDARD.encode(accept))
         .header(header::SEC_WEBSOCKET_PROTOCOL, protocol)
-        .body(Body::Whole(Vec::new()))
-        .map_err(|why| internal(why.to_string()))
+        .body(ResponseBody::Full(Vec::new()))
+        .map_err(|error| internal(error.to_string()))
 }
 
 /// The messages for the streams that the query asks for.
-fn messages(result: &Value, query: &str) -> Vec<Vec<u8>> {
+fn channel_messages(result: &Value, query: &str) -> Vec<Vec<u8>> {
     // Source: kubernetes/apimachinery:pkg/runtime/conversion.go `Convert_Slice_string_To_bool`.
-    let asks = |name: &str| {
+    let is_enabled = |name: &str| {
         let mut pairs = query.split('&').filter_map(|pair| pair.split_once('='));
         let value = pairs.find(|(key, _)| *key == name).map(|(_, value)| value);
         value.is_some_and(|value| value != "0" && !value.eq_ignore_ascii_case("false"))
     };
     let text = |name: &str| result.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
     let (mut stdout, mut stderr) = (text("stdout"), text("stderr"));
-    if asks("tty") {
+    if is_enabled("tty") {
         stdout = (stdout + &std::mem::take(&mut stderr)).replace('\n', "\r\n");
     }
     let mut messages = Vec::new();
     for (channel, name, text) in [(STDOUT, "stdout", stdout), (STDERR, "stderr", stderr)] {
-        let pieces = text.as_bytes().chunks(32 << 10).filter(|_| asks(name));
+        let pieces = text.as_bytes().chunks(32 << 10).filter(|_| is_enabled(name));
         messages.extend(pieces.map(|piece| [&[channel], piece].concat()));
     }
     let status = match result.get("exitCode").and_then(Value::as_i64).unwrap_or(0) {

@@ -11,14 +11,14 @@ use serde_json::Value;
 /// an extension survives `kubectl config use-context`.
 const NAME: &str = "prova";
 
-/// What a client needs to reach a server.
+/// The connection details and credentials for a server.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Kubeconfig {
     /// The URL of the server.
     pub server: String,
-    /// The URL at which the clock also answers while the API server is down.
+    /// The control port's URL, which serves the clock even while the API server is down.
     pub clock: String,
-    /// The certificate of the authority, in PEM.
+    /// The CA certificate, in PEM.
     pub authority: String,
     /// Each user with its token; the administrator is first.
     pub users: Vec<(String, String)>,
@@ -41,7 +41,7 @@ impl Kubeconfig {
         let lines = lines.join("\n");
         let authority =
             format!("-----BEGIN CERTIFICATE-----\n{lines}\n-----END CERTIFICATE-----\n");
-        let [server, clock] = [address, control].map(|it| format!("https://{it}"));
+        let [server, clock] = [address, control].map(|addr| format!("https://{addr}"));
         Kubeconfig { server, clock, authority, users }
     }
 
@@ -74,8 +74,9 @@ impl Kubeconfig {
         let text = |value: &Value, path: &str| Some(value.pointer(path)?.as_str()?.to_owned());
         let [cluster] = file.get("clusters")?.as_array()?.as_slice() else { return None };
         let extensions = cluster.pointer("/cluster/extensions")?.as_array()?;
-        let own = extensions.iter().find(|it| text(it, "/name").as_deref() == Some(NAME))?;
-        let administrator = text(own, "/extension/administrator")?;
+        let extension =
+            extensions.iter().find(|entry| text(entry, "/name").as_deref() == Some(NAME))?;
+        let administrator = text(extension, "/extension/administrator")?;
         let authority = STANDARD.decode(text(cluster, "/cluster/certificate-authority-data")?);
         let user = |entry: &Value| Some((text(entry, "/name")?, text(entry, "/user/token")?));
         let mut users: Vec<_> = file.get("users")?.as_array()?.iter().filter_map(user).collect();
@@ -83,7 +84,7 @@ impl Kubeconfig {
         users.sort_by_key(|(user, _)| *user != administrator);
         let authority = String::from_utf8(authority.ok()?).ok()?;
         let server = text(cluster, "/cluster/server")?;
-        let clock = text(own, "/extension/clock").unwrap_or_else(|| server.clone());
+        let clock = text(extension, "/extension/clock").unwrap_or_else(|| server.clone());
         Some(Kubeconfig { server, clock, authority, users })
     }
 }

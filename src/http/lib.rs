@@ -1,7 +1,7 @@
 //! The HTTP and TLS server for the loopback interface, and a client for it.
 //!
 //! One background thread does all network I/O. The thread that owns the simulation takes
-//! [`Event`]s from a [`Server`] and answers by request number; none of its calls waits for a client.
+//! [`ServerEvent`]s from a [`HttpServer`] and answers by request number; none of its calls waits for a client.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -32,5 +32,5 @@ mod tests;
 mod tls_certificates;
 
 pub use kubeconfig::Kubeconfig;
-pub use loopback_client::Client;
-pub use server::{CONTROL_PREFIX, Event, Server};
+pub use loopback_client::LoopbackClient;
+pub use server::{CONTROL_PREFIX, HttpServer, ServerEvent};

@@ -13,22 +13,27 @@ use crate::accept_connections::Acceptor;
 const BACKLOG: u32 = 1024;
 
 #[derive(Debug)]
-pub(crate) struct Port {
+pub(crate) struct ListeningPort {
     pub(crate) address: SocketAddr,
     runtime: Handle,
     acceptor: Acceptor,
     /// The task that accepts connections, and owns the listening socket.
     accepting: Option<JoinHandle<()>>,
-    /// While the port is closed, a socket that does not listen keeps the system from giving it away.
+    /// While the port is closed, a bound socket keeps the operating system from reassigning it.
     reserved: Option<TcpSocket>,
 }
 
-impl Port {
+impl ListeningPort {
     /// Listens on a port; 0 picks a free one.
-    pub(crate) fn listen(number: u16, runtime: &Handle, acceptor: Acceptor) -> io::Result<Port> {
+    pub(crate) fn listen(
+        number: u16,
+        runtime: &Handle,
+        acceptor: Acceptor,
+    ) -> io::Result<ListeningPort> {
         let socket = bind((Ipv4Addr::LOCALHOST, number).into())?;
         let (address, runtime) = (socket.local_addr()?, runtime.clone());
-        let mut port = Port { address, runtime, acceptor, accepting: None, reserved: Some(socket) };
+        let mut port =
+            ListeningPort { address, runtime, acceptor, accepting: None, reserved: Some(socket) };
         port.open()?;
         Ok(port)
     }
@@ -44,7 +49,7 @@ impl Port {
         Ok(())
     }
 
-    /// When this returns, connections are refused. Those that are open stay.
+    /// Refuses new connections. Existing ones stay open.
     pub(crate) fn close(&mut self) {
         if let Some(task) = self.accepting.take() {
             task.abort();

@@ -13,51 +13,56 @@ use rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned};
 use crate::kubeconfig::Kubeconfig;
 use crate::server_limits;
 
-/// The largest response that [`Client::send`] reads.
-const RESPONSE_BYTES: u64 = 1 << 30;
+/// The largest response that [`LoopbackClient::send`] reads.
+const MAX_RESPONSE_BYTES: u64 = 1 << 30;
 
-/// A client of one server. It trusts that server's authority alone.
+/// A client for one server. It trusts only that server's CA.
 #[derive(Clone)]
-pub struct Client {
+pub struct LoopbackClient {
     address: SocketAddr,
     tls: Arc<ClientConfig>,
     /// The bearer token, at first the administrator's; empty for none.
     pub token: String,
-    /// How long the server may be silent; none for no limit.
+    /// The read and write timeout.
     pub timeout: Option<Duration>,
 }
 
-impl Client {
+impl LoopbackClient {
     /// A client for the administrator of a kubeconfig.
     ///
     /// Errors: `InvalidInput` when the server is not `https://` with a loopback IP address (a name
     /// could resolve to anything), `InvalidData` when the certificate cannot be read.
-    pub fn new(kubeconfig: &Kubeconfig) -> io::Result<Client> {
-        Client::at(&kubeconfig.server, kubeconfig)
+    pub fn new(kubeconfig: &Kubeconfig) -> io::Result<LoopbackClient> {
+        LoopbackClient::for_url(&kubeconfig.server, kubeconfig)
     }
 
     /// A client of the control port, which stays open while the API server is down.
     ///
-    /// Errors: as for [`Client::new`].
-    pub fn of_clock(kubeconfig: &Kubeconfig) -> io::Result<Client> {
-        Client::at(&kubeconfig.clock, kubeconfig)
+    /// Errors: as for [`LoopbackClient::new`].
+    pub fn for_control_port(kubeconfig: &Kubeconfig) -> io::Result<LoopbackClient> {
+        LoopbackClient::for_url(&kubeconfig.clock, kubeconfig)
     }
 
-    fn at(url: &str, kubeconfig: &Kubeconfig) -> io::Result<Client> {
+    fn for_url(url: &str, kubeconfig: &Kubeconfig) -> io::Result<LoopbackClient> {
         let address = url.strip_prefix("https://");
         let address = address.and_then(|rest| rest.parse::<SocketAddr>().ok());
         let address = address.filter(|address| address.ip().is_loopback());
         let address = address.ok_or(ErrorKind::InvalidInput)?;
         let authority = CertificateDer::from_pem_slice(kubeconfig.authority.as_bytes());
         let mut roots = RootCertStore::empty();
-        roots.add(authority.map_err(invalid)?).map_err(invalid)?;
+        roots.add(authority.map_err(invalid_data)?).map_err(invalid_data)?;
         let tls = ClientConfig::builder_with_provider(crate::tls_certificates::provider())
             .with_safe_default_protocol_versions()
             .map_err(io::Error::other)?
             .with_root_certificates(roots)
             .with_no_client_auth();
         let token = kubeconfig.users.first().map(|(_, token)| token.clone()).unwrap_or_default();
-        Ok(Client { address, tls: Arc::new(tls), token, timeout: Some(server_limits::IDLE) })
+        Ok(LoopbackClient {
+            address,
+            tls: Arc::new(tls),
+            token,
+            timeout: Some(server_limits::IDLE),
+        })
     }
 
     /// Sends a request and reads its whole response. The request's `caller` is not sent.
@@ -65,11 +70,11 @@ impl Client {
     /// Errors: the connection fails, or the response is not HTTP.
     pub fn send(&self, request: &Request) -> io::Result<Response> {
         let (mut response, body) = self.open(request)?;
-        body.take(RESPONSE_BYTES).read_to_end(&mut response.body)?;
+        body.take(MAX_RESPONSE_BYTES).read_to_end(&mut response.body)?;
         Ok(response)
     }
 
-    /// Sends a request and gives the head of its response with a reader of the body.
+    /// Sends a request and returns the response head and a body reader.
     ///
     /// Errors: the connection fails, or the response is not HTTP.
     pub fn open(&self, request: &Request) -> io::Result<(Response, impl BufRead + use<>)> {
@@ -105,8 +110,8 @@ impl Client {
     }
 }
 
-fn invalid(why: impl ToString) -> io::Error {
-    io::Error::new(ErrorKind::InvalidData, why.to_string())
+fn invalid_data(error: impl ToString) -> io::Error {
+    io::Error::new(ErrorKind::InvalidData, error.to_string())
 }
 
 pub(crate) fn read_head(reader: &mut impl BufRead) -> io::Result<Response> {
@@ -119,7 +124,7 @@ pub(crate) fn read_head(reader: &mut impl BufRead) -> io::Result<Response> {
     }
     let mut headers = [httparse::EMPTY_HEADER; 100];
     let mut parsed = httparse::Response::new(&mut headers);
-    parsed.parse(&head).map_err(invalid)?;
+    parsed.parse(&head).map_err(invalid_data)?;
     let mut response = Response { status: parsed.code.unwrap_or(0), ..Response::default() };
     for header in parsed.headers.iter() {
         let value = String::from_utf8_lossy(header.value).into_owned();

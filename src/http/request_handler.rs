@@ -1,4 +1,5 @@
-//! One request: authenticates it, reads its body, hands it to the owner and waits for the answer.
+//! Handles one request: authenticates it, reads its body, passes it to the server's owner and awaits the
+//! response.
 
 use std::convert::Infallible;
 use std::future::poll_fn;
@@ -17,40 +18,40 @@ use tokio::time::timeout;
 
 use crate::accept_connections::Hangup;
 use crate::bearer_tokens::Tokens;
-use crate::response_body::{Body, Chunk};
+use crate::response_body::{BodyChunk, ResponseBody};
 use crate::server::CONTROL_PREFIX;
 use crate::{exec_websocket, server_limits};
 
-/// So much of a rejected body is read and discarded: a client that is still sending sees no answer.
-const DISCARDED_BYTES: usize = 8 * server_limits::BODY_BYTES;
-/// The most `Warning` headers of a response; common clients accept 100 headers.
+/// A rejected body is drained up to this size, because a client that is still sending does not read the
+/// response.
+const MAX_DISCARDED_BYTES: usize = 8 * server_limits::BODY_BYTES;
+/// The maximum number of `Warning` headers. Common clients accept 100 headers.
 const WARNINGS_MAX: usize = 64;
 
-/// What all connections share.
 #[derive(Debug)]
-pub(crate) struct Shared {
-    owner: Sender<Message>,
+pub(crate) struct ServerState {
+    owner: Sender<OwnerMessage>,
     tokens: Tokens,
     next_id: AtomicU64,
-    authenticated: Pool,
-    anonymous: Pool,
-    control: Pool,
+    authenticated: RequestQuota,
+    anonymous: RequestQuota,
+    control: RequestQuota,
 }
 
-/// The room that one class of callers has for unanswered requests.
+/// Limits the in-flight requests of one class of callers.
 #[derive(Debug)]
-struct Pool {
+struct RequestQuota {
     requests: Arc<Semaphore>,
     bytes: Arc<Semaphore>,
 }
 
-impl Shared {
-    pub(crate) fn new(owner: Sender<Message>, tokens: Tokens) -> Shared {
-        let pool = |requests, bytes| Pool {
+impl ServerState {
+    pub(crate) fn new(owner: Sender<OwnerMessage>, tokens: Tokens) -> ServerState {
+        let pool = |requests, bytes| RequestQuota {
             requests: Arc::new(Semaphore::new(requests)),
             bytes: Arc::new(Semaphore::new(bytes)),
         };
-        Shared {
+        ServerState {
             owner,
             tokens,
             next_id: AtomicU64::new(1),
@@ -63,15 +64,15 @@ impl Shared {
 
 /// From the network thread to the owner.
 #[derive(Debug)]
-pub(crate) enum Message {
+pub(crate) enum OwnerMessage {
     Request(u64, Box<Request>, Reply),
-    Departed(u64),
+    Disconnected(u64),
 }
 
-/// The way back to a client.
+/// The channel for responding to a client.
 #[derive(Debug)]
 pub(crate) struct Reply {
-    pub(crate) answer: oneshot::Sender<Answer>,
+    pub(crate) answer: oneshot::Sender<OwnerResponse>,
     pub(crate) hangup: Arc<Hangup>,
     /// The owner releases them, so its queue is bounded even when clients hang up at once.
     _permits: [OwnedSemaphorePermit; 2],
@@ -79,20 +80,20 @@ pub(crate) struct Reply {
 
 /// From the owner to the network thread.
 #[derive(Debug)]
-pub(crate) enum Answer {
-    Whole(Response),
-    Stream(Response, UnboundedReceiver<Chunk>),
+pub(crate) enum OwnerResponse {
+    Full(Response),
+    Stream(Response, UnboundedReceiver<BodyChunk>),
     Refused,
 }
 
-/// Tells the owner when hyper drops a request or its stream.
+/// Notifies the owner when hyper drops a request or its stream.
 #[derive(Debug)]
-pub(crate) struct Departure(Option<(u64, Sender<Message>)>);
+pub(crate) struct DisconnectGuard(Option<(u64, Sender<OwnerMessage>)>);
 
-impl Drop for Departure {
+impl Drop for DisconnectGuard {
     fn drop(&mut self) {
         if let Some((id, owner)) = self.0.take() {
-            let _ = owner.send(Message::Departed(id));
+            let _ = owner.send(OwnerMessage::Disconnected(id));
         }
     }
 }
@@ -105,24 +106,24 @@ pub(crate) fn too_many_requests() -> Response {
 
 pub(crate) async fn serve(
     request: http::Request<Incoming>,
-    shared: Arc<Shared>,
+    shared: Arc<ServerState>,
     hangup: Arc<Hangup>,
-) -> Result<http::Response<Body>, Infallible> {
+) -> Result<http::Response<ResponseBody>, Infallible> {
     let (head, mut body) = request.into_parts();
-    let answered = answer(head, &mut body, &shared, hangup).await;
+    let answered = handle_request(head, &mut body, &shared, hangup).await;
     if answered.is_err() {
         let _ = timeout(server_limits::HANDSHAKE, discard(&mut body)).await;
     }
-    Ok(answered.unwrap_or_else(whole))
+    Ok(answered.unwrap_or_else(full_response))
 }
 
-async fn answer(
+async fn handle_request(
     mut head: http::request::Parts,
     body: &mut Incoming,
-    shared: &Shared,
+    shared: &ServerState,
     hangup: Arc<Hangup>,
-) -> Result<http::Response<Body>, Response> {
-    let mut request = request_of(&head, &shared.tokens)?;
+) -> Result<http::Response<ResponseBody>, Response> {
+    let mut request = parse_request_head(&head, &shared.tokens)?;
     let credential = &request.caller.credential;
     let pool = if *credential == Credential::Anonymous {
         &shared.anonymous
@@ -133,42 +134,45 @@ async fn answer(
     } else {
         &shared.authenticated
     };
-    let place = permits(&pool.requests, 1)?;
-    let read = timeout(server_limits::STALL, read(body, &pool.bytes, &mut request.body)).await;
-    let room = read.map_err(|_| Response::failure(408, "Timeout", "the body took too long"))??;
-    let outbound = shared.tokens.inbound(&mut request)?;
+    let slot = acquire_permits(&pool.requests, 1)?;
+    let read = timeout(server_limits::STALL, read_body(body, &pool.bytes, &mut request.body)).await;
+    let byte_permits =
+        read.map_err(|_| Response::failure(408, "Timeout", "the body took too long"))??;
+    let outbound = shared.tokens.rewrite_request(&mut request)?;
 
     let id = shared.next_id.fetch_add(1, Ordering::Relaxed);
     let (answer, answered) = oneshot::channel();
-    let reply = Reply { answer, hangup: hangup.clone(), _permits: [place, room] };
-    let _ = shared.owner.send(Message::Request(id, Box::new(request), reply));
-    let mut departure = Departure(Some((id, shared.owner.clone())));
+    let reply = Reply { answer, hangup: hangup.clone(), _permits: [slot, byte_permits] };
+    let _ = shared.owner.send(OwnerMessage::Request(id, Box::new(request), reply));
+    let mut departure = DisconnectGuard(Some((id, shared.owner.clone())));
     match answered.await {
-        Ok(Answer::Whole(mut response)) => {
+        Ok(OwnerResponse::Full(mut response)) => {
             departure.0 = None;
             if response.content_type == EXEC_RESULT {
                 return exec_websocket::upgrade(&mut head, &response.body);
             }
-            shared.tokens.outbound(outbound, &mut response);
-            Ok(whole(response))
+            shared.tokens.rewrite_response(outbound, &mut response);
+            Ok(full_response(response))
         }
-        Ok(Answer::Stream(head, chunks)) => {
-            Ok(with_body(&head, Body::Stream { chunks, _departure: departure }))
+        Ok(OwnerResponse::Stream(head, chunks)) => {
+            Ok(with_body(&head, ResponseBody::Stream { chunks, _departure: departure }))
         }
-        Ok(Answer::Refused) | Err(_) => {
+        Ok(OwnerResponse::Refused) | Err(_) => {
             hangup.close();
             std::future::pending().await
         }
     }
 }
 
-fn permits(of: &Arc<Semaphore>, count: usize) -> Result<OwnedSemaphorePermit, Response> {
+fn acquire_permits(
+    semaphore: &Arc<Semaphore>,
+    count: usize,
+) -> Result<OwnedSemaphorePermit, Response> {
     let count = u32::try_from(count).unwrap_or(u32::MAX);
-    of.clone().try_acquire_many_owned(count).map_err(|_| too_many_requests())
+    semaphore.clone().try_acquire_many_owned(count).map_err(|_| too_many_requests())
 }
 
-/// Every value of a header.
-pub(crate) fn values(headers: &HeaderMap, name: &str) -> Vec<String> {
+pub(crate) fn header_values(headers: &HeaderMap, name: &str) -> Vec<String> {
     let text = |value: &HeaderValue| String::from_utf8_lossy(value.as_bytes()).into_owned();
     headers.get_all(name).iter().map(text).collect()
 }
@@ -176,19 +180,20 @@ pub(crate) fn values(headers: &HeaderMap, name: &str) -> Vec<String> {
 /// The request without its body.
 ///
 /// Errors: 401 for an unknown token.
-fn request_of(head: &http::request::Parts, tokens: &Tokens) -> Result<Request, Response> {
-    let first = |name: &str| values(&head.headers, name).into_iter().next().unwrap_or_default();
+fn parse_request_head(head: &http::request::Parts, tokens: &Tokens) -> Result<Request, Response> {
+    let first =
+        |name: &str| header_values(&head.headers, name).into_iter().next().unwrap_or_default();
     let credential = tokens.authenticate(&first("authorization"));
     let caller = Caller {
         credential: credential
             .ok_or_else(|| Response::failure(401, "Unauthorized", "Unauthorized"))?,
         impersonate_user: first("impersonate-user"),
-        impersonate_groups: values(&head.headers, "impersonate-group"),
+        impersonate_groups: header_values(&head.headers, "impersonate-group"),
     };
     Ok(Request {
         method: head.method.as_str().to_owned(),
         target: head.uri.path_and_query().map_or("/", |target| target.as_str()).to_owned(),
-        accept: values(&head.headers, "accept").join(","),
+        accept: header_values(&head.headers, "accept").join(","),
         content_type: first("content-type"),
         user_agent: first("user-agent"),
         body: Vec::new(),
@@ -196,48 +201,49 @@ fn request_of(head: &http::request::Parts, tokens: &Tokens) -> Result<Request, R
     })
 }
 
-/// Reads a body, and gives the room that it takes.
-async fn read(
+/// Reads a body and returns the permits for its size.
+async fn read_body(
     body: &mut Incoming,
     pool: &Arc<Semaphore>,
     bytes: &mut Vec<u8>,
 ) -> Result<OwnedSemaphorePermit, Response> {
-    let mut room = permits(pool, 0)?;
+    let mut byte_permits = acquire_permits(pool, 0)?;
     while let Some(frame) = poll_fn(|cx| Pin::new(&mut *body).poll_frame(cx)).await {
-        let frame = frame.map_err(|why| Response::failure(400, "BadRequest", &why.to_string()))?;
+        let frame =
+            frame.map_err(|error| Response::failure(400, "BadRequest", &error.to_string()))?;
         let Some(data) = frame.data_ref() else { continue };
         if bytes.len() + data.len() > server_limits::BODY_BYTES {
             let message =
                 format!("Request entity too large: limit is {}", server_limits::BODY_BYTES);
             return Err(Response::failure(413, "RequestEntityTooLarge", &message));
         }
-        room.merge(permits(pool, data.len())?);
+        byte_permits.merge(acquire_permits(pool, data.len())?);
         bytes.extend_from_slice(data);
     }
-    Ok(room)
+    Ok(byte_permits)
 }
 
 async fn discard(body: &mut Incoming) {
     let mut discarded = 0;
-    while discarded < DISCARDED_BYTES
+    while discarded < MAX_DISCARDED_BYTES
         && let Some(Ok(frame)) = poll_fn(|cx| Pin::new(&mut *body).poll_frame(cx)).await
     {
         discarded += frame.data_ref().map_or(0, |data| data.len());
     }
 }
 
-fn whole(mut response: Response) -> http::Response<Body> {
-    let body = Body::Whole(std::mem::take(&mut response.body));
+fn full_response(mut response: Response) -> http::Response<ResponseBody> {
+    let body = ResponseBody::Full(std::mem::take(&mut response.body));
     with_body(&response, body)
 }
 
-fn with_body(head: &Response, body: Body) -> http::Response<Body> {
+fn with_body(head: &Response, body: ResponseBody) -> http::Response<ResponseBody> {
     let mut response = http::Response::new(body);
     *response.status_mut() =
         StatusCode::from_u16(head.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
     let mut add = |name, value: &str| {
         if let Some(value) =
-            HeaderValue::from_bytes(value.as_bytes()).ok().filter(|it| !it.is_empty())
+            HeaderValue::from_bytes(value.as_bytes()).ok().filter(|value| !value.is_empty())
         {
             response.headers_mut().append(name, value);
         }

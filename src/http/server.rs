@@ -1,4 +1,4 @@
-//! The server as its owner sees it: events come in, and answers go out by request number.
+//! The server's interface: the owner receives events and responds by request ID.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
@@ -16,21 +16,20 @@ use tokio_rustls::TlsAcceptor;
 use crate::accept_connections::{Acceptor, Hangup};
 use crate::bearer_tokens::Tokens;
 use crate::kubeconfig::Kubeconfig;
-use crate::listening_port::Port;
-use crate::request_handler::{Answer, Message, Reply, Shared, too_many_requests};
-use crate::response_body::Feed;
+use crate::listening_port::ListeningPort;
+use crate::request_handler::{OwnerMessage, OwnerResponse, Reply, ServerState, too_many_requests};
+use crate::response_body::StreamSender;
 use crate::server_limits;
 
 /// The administrator's requests under this path do not count toward the bound on requests, so that
 /// the clock can be driven while the simulated control plane hangs.
 pub const CONTROL_PREFIX: &str = "/prova/";
 
-/// What the owner of a server is told.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Event {
-    /// A request, with a number that no other has. Numbers start at 1.
+pub enum ServerEvent {
+    /// A request with its unique ID. IDs start at 1.
     Request(u64, Box<Request>),
-    /// The client of an unanswered request or of an open stream went away, or was dropped.
+    /// The client of a pending request or open stream disconnected or was dropped.
     Closed(u64),
 }
 
@@ -38,28 +37,28 @@ pub enum Event {
 ///
 /// Answers to a request that is closed are ignored.
 #[derive(Debug)]
-pub struct Server {
-    port: Port,
+pub struct HttpServer {
+    port: ListeningPort,
     /// Serves the same requests, and stays open while `port` is closed.
-    control: Option<Port>,
-    messages: Receiver<Message>,
-    unanswered: BTreeMap<u64, Reply>,
-    streams: BTreeMap<u64, (Feed, Arc<Hangup>)>,
+    control: Option<ListeningPort>,
+    messages: Receiver<OwnerMessage>,
+    pending: BTreeMap<u64, Reply>,
+    streams: BTreeMap<u64, (StreamSender, Arc<Hangup>)>,
     all_backlogs: Arc<AtomicUsize>,
     dropped: VecDeque<u64>,
     stop: Arc<Notify>,
     thread: Option<JoinHandle<()>>,
 }
 
-impl Server {
+impl HttpServer {
     /// Serves HTTPS with a new certificate authority and a new token for each user, of whom the
     /// first is the administrator. Port 0 picks a free one; the control port is always a free one.
     ///
     /// Errors: the port cannot be bound, or the system gives no random numbers or no thread.
-    pub fn secure(port: u16, users: &[String]) -> io::Result<(Server, Kubeconfig)> {
+    pub fn start_https(port: u16, users: &[String]) -> io::Result<(HttpServer, Kubeconfig)> {
         let (config, authority) = crate::tls_certificates::generate()?;
         let (tokens, issued) = Tokens::generate(users)?;
-        let server = Server::start(port, Some(&Arc::new(config).into()), tokens)?;
+        let server = HttpServer::start(port, Some(&Arc::new(config).into()), tokens)?;
         let control = server.control.as_ref().unwrap_or(&server.port).address;
         let kubeconfig = Kubeconfig::new(server.address(), control, &authority, issued);
         Ok((server, kubeconfig))
@@ -67,18 +66,18 @@ impl Server {
 
     /// Serves plain HTTP to anonymous callers.
     ///
-    /// Errors: as for [`Server::secure`].
-    pub fn plain(port: u16) -> io::Result<Server> {
-        Server::start(port, None, Tokens::generate(&[])?.0)
+    /// Errors: as for [`HttpServer::start_https`].
+    pub fn start_http(port: u16) -> io::Result<HttpServer> {
+        HttpServer::start(port, None, Tokens::generate(&[])?.0)
     }
 
-    fn start(port: u16, tls: Option<&TlsAcceptor>, tokens: Tokens) -> io::Result<Server> {
+    fn start(port: u16, tls: Option<&TlsAcceptor>, tokens: Tokens) -> io::Result<HttpServer> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let (sender, messages) = channel();
-        let shared = Arc::new(Shared::new(sender, tokens));
+        let shared = Arc::new(ServerState::new(sender, tokens));
         let listen = |number, connections| {
             let acceptor = Acceptor::new(tls.cloned(), shared.clone(), connections);
-            Port::listen(number, runtime.handle(), acceptor)
+            ListeningPort::listen(number, runtime.handle(), acceptor)
         };
         let port = listen(port, server_limits::CONNECTIONS)?;
         let control =
@@ -88,15 +87,15 @@ impl Server {
         let thread = std::thread::Builder::new().name("http".to_owned()).spawn(move || {
             runtime.block_on(async {
                 stopped.notified().await;
-                // The last answers get a turn to be written.
+                // Allow time for the last responses to be written.
                 tokio::time::sleep(Duration::from_millis(5)).await;
             });
         })?;
-        Ok(Server {
+        Ok(HttpServer {
             port,
             control,
             messages,
-            unanswered: BTreeMap::new(),
+            pending: BTreeMap::new(),
             streams: BTreeMap::new(),
             all_backlogs: Arc::default(),
             dropped: VecDeque::new(),
@@ -105,7 +104,6 @@ impl Server {
         })
     }
 
-    /// The address that it listens on.
     #[must_use]
     pub fn address(&self) -> SocketAddr {
         self.port.address
@@ -122,46 +120,45 @@ impl Server {
     }
 
     /// The next event. Sleeps until there is one; none when `timeout` passes without any.
-    pub fn receive(&mut self, timeout: Duration) -> Option<Event> {
+    pub fn receive(&mut self, timeout: Duration) -> Option<ServerEvent> {
         if let Some(id) = self.dropped.pop_front() {
-            return Some(Event::Closed(id));
+            return Some(ServerEvent::Closed(id));
         }
         loop {
             match self.messages.recv_timeout(timeout).ok()? {
-                Message::Request(id, request, reply) => {
-                    self.unanswered.insert(id, reply);
-                    return Some(Event::Request(id, request));
+                OwnerMessage::Request(id, request, reply) => {
+                    self.pending.insert(id, reply);
+                    return Some(ServerEvent::Request(id, request));
                 }
-                Message::Departed(id) => {
-                    if self.unanswered.remove(&id).is_some() || self.streams.remove(&id).is_some() {
-                        return Some(Event::Closed(id));
+                OwnerMessage::Disconnected(id) => {
+                    if self.pending.remove(&id).is_some() || self.streams.remove(&id).is_some() {
+                        return Some(ServerEvent::Closed(id));
                     }
                 }
             }
         }
     }
 
-    /// Answers a request.
     pub fn respond(&mut self, id: u64, response: Response) {
-        if let Some(reply) = self.unanswered.remove(&id) {
-            send(reply.answer, Answer::Whole(response));
+        if let Some(reply) = self.pending.remove(&id) {
+            send(reply.answer, OwnerResponse::Full(response));
         }
     }
 
     /// Answers with the head of a stream. With too many streams the client gets 429 and the owner
-    /// [`Event::Closed`].
+    /// [`ServerEvent::Closed`].
     pub fn begin_stream(&mut self, id: u64, head: Response) {
-        let Some(reply) = self.unanswered.remove(&id) else { return };
+        let Some(reply) = self.pending.remove(&id) else { return };
         if self.streams.len() >= server_limits::STREAMS {
             self.dropped.push_back(id);
-            return send(reply.answer, Answer::Whole(too_many_requests()));
+            return send(reply.answer, OwnerResponse::Full(too_many_requests()));
         }
-        let (feed, chunks) = Feed::new(self.all_backlogs.clone());
+        let (feed, chunks) = StreamSender::new(self.all_backlogs.clone());
         self.streams.insert(id, (feed, reply.hangup));
-        send(reply.answer, Answer::Stream(head, chunks));
+        send(reply.answer, OwnerResponse::Stream(head, chunks));
     }
 
-    /// Sends more of a stream. A client that lags too far behind is dropped, with [`Event::Closed`].
+    /// Sends more of a stream. A client that lags too far behind is dropped, with [`ServerEvent::Closed`].
     pub fn stream(&mut self, id: u64, bytes: Vec<u8>) {
         let Some((feed, hangup)) = self.streams.get_mut(&id) else { return };
         if !bytes.is_empty() && !feed.push(bytes) {
@@ -171,29 +168,29 @@ impl Server {
         }
     }
 
-    /// Ends a stream after what was sent.
+    /// Ends a stream once the queued data is sent.
     pub fn end_stream(&mut self, id: u64) {
         self.streams.remove(&id);
     }
 
-    /// Closes the connection of a request or of a stream, as the death of a server does.
+    /// Closes the connection of a request or stream, as if the server had crashed.
     pub fn refuse(&mut self, id: u64) {
-        if let Some(reply) = self.unanswered.remove(&id) {
-            send(reply.answer, Answer::Refused);
+        if let Some(reply) = self.pending.remove(&id) {
+            send(reply.answer, OwnerResponse::Refused);
         } else if let Some((_, hangup)) = self.streams.remove(&id) {
             hangup.close();
         }
     }
 }
 
-/// A client that went away needs no answer.
-fn send(to: oneshot::Sender<Answer>, answer: Answer) {
+/// Ignores the error if the client has disconnected.
+fn send(to: oneshot::Sender<OwnerResponse>, answer: OwnerResponse) {
     let _ = to.send(answer);
 }
 
-impl Drop for Server {
+impl Drop for HttpServer {
     fn drop(&mut self) {
-        self.unanswered.clear();
+        self.pending.clear();
         self.streams.clear();
         self.stop.notify_one();
         let _ = self.thread.take().map(JoinHandle::join);

@@ -1,4 +1,4 @@
-//! Bounds on what clients can make the server hold or wait for.
+//! Limits on the memory, connections and time that clients can consume.
 
 use std::time::Duration;
 
@@ -20,9 +20,9 @@ pub const REQUESTS: usize = 192;
 pub const ANONYMOUS_REQUESTS: usize = 32;
 /// Open streams (watches and followed logs); further ones get 429.
 pub const STREAMS: usize = 256;
-/// What one stream may have unsent, beyond its initial events, before its client is dropped.
+/// The maximum unsent bytes of one stream, excluding its initial events, before the client is dropped.
 pub const BACKLOG_BYTES: usize = 4 << 20;
-/// What all streams together may have unsent before those that lag are dropped.
+/// The maximum unsent bytes of all streams before lagging clients are dropped.
 pub const ALL_BACKLOGS_BYTES: usize = 64 << 20;
 /// How long a TLS handshake, or the end of a WebSocket, may take.
 pub const HANDSHAKE: Duration = Duration::from_secs(10);

@@ -9,46 +9,50 @@ use prova_protocol::message::{Credential, EXEC_RESULT, JSON, Request, Response};
 use serde_json::{Value, json};
 
 use crate::loopback_client::read_head;
-use crate::{Client, Event, Kubeconfig, Server, server_limits};
+use crate::{HttpServer, Kubeconfig, LoopbackClient, ServerEvent, server_limits};
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
-fn start() -> (Server, Kubeconfig, Client) {
-    let (server, config) = Server::secure(0, &["admin".into(), "ayşe: x".into()]).unwrap();
-    let client = Client::new(&config).unwrap();
+fn start() -> (HttpServer, Kubeconfig, LoopbackClient) {
+    let (server, config) = HttpServer::start_https(0, &["admin".into(), "ayşe: x".into()]).unwrap();
+    let client = LoopbackClient::new(&config).unwrap();
     (server, config, client)
 }
 
-fn next(server: &mut Server) -> (u64, Request) {
-    match server.receive(PATIENCE) {
-        Some(Event::Request(id, request)) => (id, *request),
+fn next_request(server: &mut HttpServer) -> (u64, Request) {
+    match server.receive(TIMEOUT) {
+        Some(ServerEvent::Request(id, request)) => (id, *request),
         other => panic!("{other:?}"),
     }
 }
 
-/// What the owner sees of a request, and what the client sees of the answer.
+/// Returns the request that the server received and the response that the client received.
 fn exchange(
-    server: &mut Server,
-    client: &Client,
+    server: &mut HttpServer,
+    client: &LoopbackClient,
     request: &Request,
     answer: &Value,
 ) -> (Request, Value) {
     std::thread::scope(|scope| {
         let response = scope.spawn(|| client.send(request).unwrap());
-        let (id, seen) = next(server);
+        let (id, received) = next_request(server);
         server.respond(id, Response::json(200, answer));
-        (seen, serde_json::from_slice(&response.join().unwrap().body).unwrap())
+        (received, serde_json::from_slice(&response.join().unwrap().body).unwrap())
     })
 }
 
-fn credential(server: &mut Server, client: &Client, token: &str) -> Credential {
+fn credential(server: &mut HttpServer, client: &LoopbackClient, token: &str) -> Credential {
     let mut client = client.clone();
     token.clone_into(&mut client.token);
     exchange(server, &client, &Request::new("GET", "/"), &json!({})).0.caller.credential
 }
 
 /// Sends a GET with these header lines and leaves the response unread.
-fn raw(client: &Client, target: &str, headers: &str) -> BufReader<impl std::io::Read + use<>> {
+fn send_raw_get(
+    client: &LoopbackClient,
+    target: &str,
+    headers: &str,
+) -> BufReader<impl std::io::Read + use<>> {
     let mut stream = client.connect().unwrap();
     let token = &client.token;
     write!(stream, "GET {target} HTTP/1.1\r\nAuthorization: Bearer {token}\r\n{headers}\r\n")
@@ -62,7 +66,7 @@ fn ok() -> Response {
 }
 
 #[test]
-fn a_token_names_its_context_and_an_unknown_one_never_reaches_the_owner() {
+fn token_selects_its_context_and_unknown_token_gets_401() {
     let (mut server, config, mut client) = start();
     assert!(server.address().ip().is_loopback());
     for (user, token) in &config.users {
@@ -75,11 +79,11 @@ fn a_token_names_its_context_and_an_unknown_one_never_reaches_the_owner() {
 }
 
 #[test]
-fn impersonation_comes_in_and_warnings_go_out() {
+fn impersonation_and_warning_headers_are_passed_through() {
     let (mut server, _, client) = start();
     let headers = "Impersonate-User: u\r\nImpersonate-Group: a\r\nImpersonate-Group: b\r\n";
-    let mut stream = raw(&client, "/api?x=%20", headers);
-    let (id, Request { target, caller, .. }) = next(&mut server);
+    let mut stream = send_raw_get(&client, "/api?x=%20", headers);
+    let (id, Request { target, caller, .. }) = next_request(&mut server);
     assert_eq!((target.as_str(), caller.impersonate_user.as_str()), ("/api?x=%20", "u"));
     assert_eq!(caller.impersonate_groups, ["a", "b"]);
     server.respond(id, Response { warnings: vec!["ş \"a\"\nb".into()], ..ok() });
@@ -90,28 +94,31 @@ fn impersonation_comes_in_and_warnings_go_out() {
 fn service_account_tokens_are_signed_going_out_and_verified_coming_in() {
     let (mut server, _, client) = start();
     let claims = URL_SAFE_NO_PAD.encode(r#"{"sub":"system:serviceaccount:n:a"}"#);
-    let (bare, unsigned) = (format!("e30.{claims}"), format!("e30.{claims}."));
+    let (stripped, unsigned) = (format!("e30.{claims}"), format!("e30.{claims}."));
     let mut issue = |name: &str| {
-        let ask =
+        let request =
             Request::new("POST", format!("/api/v1/namespaces/n/serviceaccounts/{name}/token"));
         let (_, answer) =
-            exchange(&mut server, &client, &ask, &json!({"status": {"token": unsigned}}));
+            exchange(&mut server, &client, &request, &json!({"status": {"token": unsigned}}));
         answer["status"]["token"].as_str().unwrap().to_owned()
     };
     assert_eq!(issue("other"), unsigned);
     let signed = issue("a");
-    assert_eq!(credential(&mut server, &client, &signed), Credential::Token(bare.clone()));
-    for token in [&bare, &unsigned, &signed.replacen("e30", "e31", 1)] {
+    assert_eq!(credential(&mut server, &client, &signed), Credential::Token(stripped.clone()));
+    for token in [&stripped, &unsigned, &signed.replacen("e30", "e31", 1)] {
         let mut forger = client.clone();
         forger.token.clone_from(token);
         assert_eq!(forger.send(&Request::new("GET", "/")).unwrap().status, 401);
     }
-    for (sent, seen) in [(&signed, bare.as_str()), (&bare, "invalid"), (&unsigned, "invalid")] {
-        let [sent, seen] = [sent.as_str(), seen].map(|token| json!({"spec": {"token": token}}));
+    for (sent, received) in
+        [(&signed, stripped.as_str()), (&stripped, "invalid"), (&unsigned, "invalid")]
+    {
+        let [sent, received] =
+            [sent.as_str(), received].map(|token| json!({"spec": {"token": token}}));
         let review = Request::new("POST", "/apis/authentication.k8s.io/v1/%74okenreviews/");
         let (request, answer) =
-            exchange(&mut server, &client, &review.with_body(JSON, &sent), &seen);
-        assert_eq!((request.body, answer), (seen.to_string().into_bytes(), sent));
+            exchange(&mut server, &client, &review.with_body(JSON, &sent), &received);
+        assert_eq!((request.body, answer), (received.to_string().into_bytes(), sent));
     }
 }
 
@@ -135,7 +142,7 @@ fn bodies_and_heads_are_bounded() {
 fn a_full_queue_answers_429_but_lets_the_administrator_reach_the_clock() {
     let (mut server, _, client) = start();
     let mut waiting: Vec<_> = (0..server_limits::REQUESTS)
-        .map(|_| (raw(&client, "/", ""), next(&mut server).0))
+        .map(|_| (send_raw_get(&client, "/", ""), next_request(&mut server).0))
         .collect();
     let rejected = client.send(&Request::new("GET", "/")).unwrap();
     assert_eq!((rejected.status, rejected.retry_after), (429, Some(1)));
@@ -143,7 +150,7 @@ fn a_full_queue_answers_429_but_lets_the_administrator_reach_the_clock() {
     assert_eq!(exchange(&mut server, &client, &clock, &json!(1)).1, 1);
     let (stream, id) = waiting.pop().unwrap();
     drop(stream);
-    assert_eq!(server.receive(PATIENCE), Some(Event::Closed(id)));
+    assert_eq!(server.receive(TIMEOUT), Some(ServerEvent::Closed(id)));
     assert_eq!(exchange(&mut server, &client, &Request::new("GET", "/"), &json!(2)).1, 2);
 }
 
@@ -151,24 +158,24 @@ fn a_full_queue_answers_429_but_lets_the_administrator_reach_the_clock() {
 fn streams_are_bounded_in_number() {
     let (mut server, _, client) = start();
     let mut open = || {
-        let (mut stream, id) = (raw(&client, "/", ""), next(&mut server).0);
+        let (mut stream, id) = (send_raw_get(&client, "/", ""), next_request(&mut server).0);
         server.begin_stream(id, ok());
         (read_head(&mut stream).unwrap().status, id, stream)
     };
     let streams: Vec<_> = (0..server_limits::STREAMS).map(|_| open()).collect();
     assert!(streams.iter().all(|(status, ..)| *status == 200));
     let (status, id, _stream) = open();
-    assert_eq!((status, server.receive(PATIENCE)), (429, Some(Event::Closed(id))));
+    assert_eq!((status, server.receive(TIMEOUT)), (429, Some(ServerEvent::Closed(id))));
 }
 
 #[test]
 fn a_client_that_never_reads_is_dropped_while_another_gets_everything() {
     let (mut server, _, client) = start();
-    let (_unread, stalled) = (raw(&client, "/", ""), next(&mut server).0);
+    let (_unread, stalled) = (send_raw_get(&client, "/", ""), next_request(&mut server).0);
     server.begin_stream(stalled, ok());
     let (mut body, reading) = std::thread::scope(|scope| {
         let opened = scope.spawn(|| client.open(&Request::new("GET", "/")).unwrap().1);
-        let id = next(&mut server).0;
+        let id = next_request(&mut server).0;
         server.begin_stream(id, ok());
         (opened.join().unwrap(), id)
     });
@@ -179,7 +186,7 @@ fn a_client_that_never_reads_is_dropped_while_another_gets_everything() {
         assert_eq!(body.read_line(&mut String::new()).unwrap(), line.len());
         server.receive(Duration::ZERO)
     });
-    assert_eq!(dropped, Some(Event::Closed(stalled)));
+    assert_eq!(dropped, Some(ServerEvent::Closed(stalled)));
     server.end_stream(reading);
     assert_eq!(body.read(&mut [0]).unwrap(), 0);
 }
@@ -187,7 +194,7 @@ fn a_client_that_never_reads_is_dropped_while_another_gets_everything() {
 #[test]
 fn a_refused_request_fails_and_the_next_one_is_served() {
     let (mut server, _, client) = start();
-    let (mut stream, id) = (raw(&client, "/", ""), next(&mut server).0);
+    let (mut stream, id) = (send_raw_get(&client, "/", ""), next_request(&mut server).0);
     server.refuse(id);
     assert_eq!(read_head(&mut stream).unwrap_err().kind(), ErrorKind::UnexpectedEof);
     assert_eq!(exchange(&mut server, &client, &Request::new("GET", "/"), &json!(1)).1, 1);
@@ -196,7 +203,8 @@ fn a_refused_request_fails_and_the_next_one_is_served() {
 #[test]
 fn a_closed_port_refuses_connections_while_the_control_port_answers() {
     let (mut server, config, client) = start();
-    let (clock, request) = (Client::of_clock(&config).unwrap(), Request::new("GET", "/"));
+    let (clock, request) =
+        (LoopbackClient::for_control_port(&config).unwrap(), Request::new("GET", "/"));
     for round in 0..3 {
         server.set_listening(false);
         assert_eq!(client.connect().unwrap_err().kind(), ErrorKind::ConnectionRefused);
@@ -207,12 +215,12 @@ fn a_closed_port_refuses_connections_while_the_control_port_answers() {
 }
 
 #[test]
-fn an_exec_result_becomes_websocket_frames_and_spdy_gets_a_status() {
+fn exec_uses_websocket_frames_and_rejects_spdy() {
     let (mut server, _, client) = start();
     let mut exec = |headers: &str| {
-        let mut stream = raw(&client, "/exec?stdout=true&stderr=1", headers);
+        let mut stream = send_raw_get(&client, "/exec?stdout=true&stderr=1", headers);
         let result = Response::json(200, &json!({"stdout": "a", "stderr": "b", "exitCode": 2}));
-        let id = next(&mut server).0;
+        let id = next_request(&mut server).0;
         server.respond(id, Response { content_type: EXEC_RESULT.into(), ..result });
         (read_head(&mut stream).unwrap().status, stream)
     };
@@ -230,28 +238,27 @@ fn an_exec_result_becomes_websocket_frames_and_spdy_gets_a_status() {
 }
 
 #[test]
-fn the_client_takes_only_loopback_addresses_and_only_its_own_authority() {
+fn client_rejects_non_loopback_addresses_and_other_cas() {
     let (_server, config, _) = start();
     for server in ["https://192.0.2.1:1", "https://localhost:1", "http://127.0.0.1:1"] {
-        let refused = Client::new(&Kubeconfig { server: server.into(), ..config.clone() });
-        assert_eq!(refused.err().map(|why| why.kind()), Some(ErrorKind::InvalidInput));
+        let refused = LoopbackClient::new(&Kubeconfig { server: server.into(), ..config.clone() });
+        assert_eq!(refused.err().map(|error| error.kind()), Some(ErrorKind::InvalidInput));
     }
-    let stranger = Client::new(&Kubeconfig { server: config.server, ..start().1 }).unwrap();
+    let wrong_ca = LoopbackClient::new(&Kubeconfig { server: config.server, ..start().1 }).unwrap();
     assert_eq!(
-        stranger.send(&Request::new("GET", "/")).unwrap_err().kind(),
+        wrong_ca.send(&Request::new("GET", "/")).unwrap_err().kind(),
         ErrorKind::InvalidData
     );
 }
 
 #[test]
-fn a_kubeconfig_is_ours_only_with_the_mark_and_without_other_clusters() {
-    let mark = json!([{"name": "prova", "extension": {"administrator": "z"}}]);
-    let own =
-        json!({"cluster": {"server": "s", "certificate-authority-data": "", "extensions": mark}});
+fn kubeconfig_needs_the_prova_extension_and_a_single_cluster() {
+    let extension = json!([{"name": "prova", "extension": {"administrator": "z"}}]);
+    let cluster = json!({"cluster": {"server": "s", "certificate-authority-data": "", "extensions": extension}});
     let users = ["a", "z"].map(|name| json!({"name": name, "user": {"token": name}}));
     let read =
         |clusters: Value| Kubeconfig::from_json(&json!({"clusters": clusters, "users": users}));
-    assert_eq!(read(json!([own])).unwrap().users[0].0, "z");
+    assert_eq!(read(json!([cluster])).unwrap().users[0].0, "z");
     let foreign = json!({"cluster": {"server": "s", "certificate-authority-data": ""}});
-    assert_eq!((read(json!([foreign])), read(json!([own, foreign]))), (None, None));
+    assert_eq!((read(json!([foreign])), read(json!([cluster, foreign]))), (None, None));
 }

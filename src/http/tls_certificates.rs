@@ -18,7 +18,9 @@ pub(crate) fn generate() -> io::Result<(ServerConfig, CertificateDer<'static>)> 
     let (authority, serving, key) = certificates().map_err(io::Error::other)?;
     let mut config = ServerConfig::builder_with_provider(provider())
         .with_safe_default_protocol_versions()
-        .and_then(|it| it.with_no_client_auth().with_single_cert(vec![serving], key.into()))
+        .and_then(|builder| {
+            builder.with_no_client_auth().with_single_cert(vec![serving], key.into())
+        })
         .map_err(io::Error::other)?;
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
     Ok((config, authority))

@@ -8,7 +8,7 @@ use std::process::{Child, Command, Stdio};
 use prova::scenario::diagnostic::Diagnostics;
 use prova::scenario::source::Files;
 use prova::scenario::yaml;
-use prova_http::{Client, Kubeconfig};
+use prova_http::{Kubeconfig, LoopbackClient};
 use prova_protocol::message::{JSON, Request};
 use serde_json::{Value, json};
 
@@ -24,7 +24,7 @@ struct Served {
     child: Child,
     place: PathBuf,
     kubeconfig: PathBuf,
-    client: Client,
+    client: LoopbackClient,
 }
 
 fn empty(name: &str) -> PathBuf {
@@ -56,7 +56,7 @@ impl Served {
         let id = files.add("kubeconfig", std::fs::read_to_string(&kubeconfig).unwrap());
         let file = files.get(id).unwrap();
         let parsed = yaml::read(file, (id, file.whole()), &mut Diagnostics::new())[0].root.json();
-        let client = Client::new(&Kubeconfig::from_json(&parsed).unwrap()).unwrap();
+        let client = LoopbackClient::new(&Kubeconfig::from_json(&parsed).unwrap()).unwrap();
         Served { child, place, kubeconfig, client }
     }
 

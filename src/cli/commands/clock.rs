@@ -1,7 +1,7 @@
 //! `prova clock`: drives the clock of a running `prova serve`.
 
 use clap::ArgMatches;
-use prova_http::Client;
+use prova_http::LoopbackClient;
 use prova_protocol::message::{JSON, Request};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
@@ -119,7 +119,7 @@ fn send(request: &Request, matches: &ArgMatches, lang: Lang) -> Result<Value, (S
         let args = [("server", config.clock.clone()), ("reason", describe_io_error(&error, lang))];
         (key.fill(lang, &args), CliExit::Io)
     };
-    let mut client = Client::of_clock(&config).map_err(|error| {
+    let mut client = LoopbackClient::for_control_port(&config).map_err(|error| {
         let is_remote = error.kind() == std::io::ErrorKind::InvalidInput;
         unreachable(if is_remote { Serve::NotLoopback } else { Serve::Unreachable }, error)
     })?;

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use prova_http::{Client, Kubeconfig};
+use prova_http::{Kubeconfig, LoopbackClient};
 use prova_protocol::message::Request;
 
 use crate::scenario::diagnostic::Diagnostics;
@@ -51,7 +51,7 @@ pub(in crate::cli) fn destination(name: &str, lang: Lang) -> Result<PathBuf, Str
 
 /// Whether the server of a kubeconfig still runs: only it can finish the TLS handshake.
 fn is_server_running(kubeconfig: &Kubeconfig) -> bool {
-    Client::of_clock(kubeconfig).is_ok_and(|mut client| {
+    LoopbackClient::for_control_port(kubeconfig).is_ok_and(|mut client| {
         client.timeout = Some(Duration::from_secs(5));
         client.send(&Request::new("GET", CLOCK_PATH)).is_ok()
     })

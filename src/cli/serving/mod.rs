@@ -25,7 +25,7 @@ pub(super) mod shutdown_signals;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant, SystemTime};
 
-use prova_http::{CONTROL_PREFIX, Event, Kubeconfig, Server};
+use prova_http::{CONTROL_PREFIX, HttpServer, Kubeconfig, ServerEvent};
 use prova_protocol::message::{Request, Response};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
@@ -50,11 +50,11 @@ pub(super) struct TimelineServer {
     /// Whether and how fast virtual time passes; clients change it too.
     pub(super) clock: PacingClock,
     session: ServedSession,
-    server: Server,
+    server: HttpServer,
     clients: Clients,
     administrator: String,
     /// The event that ended the last wait.
-    woken_by: Option<Event>,
+    woken_by: Option<ServerEvent>,
     open: BTreeMap<u64, OpenRequest>,
     /// The request that waits for a forward jump, and the target time.
     jump: Option<(u64, SimTime)>,
@@ -81,7 +81,7 @@ impl TimelineServer {
         session: ServedSession,
     ) -> std::io::Result<(TimelineServer, Kubeconfig)> {
         let users = prova_rest::contexts(timeline.run().plan());
-        let (server, kubeconfig) = Server::secure(port, &users)?;
+        let (server, kubeconfig) = HttpServer::start_https(port, &users)?;
         let mut started = TimelineServer {
             clock,
             session,
@@ -121,8 +121,8 @@ impl TimelineServer {
         }
         for _ in 0..MAX_EVENTS_PER_POLL {
             match self.woken_by.take().or_else(|| self.server.receive(Duration::ZERO)) {
-                Some(Event::Request(id, request)) => self.accept(id, *request, timeline),
-                Some(Event::Closed(id)) => self.cancel(id),
+                Some(ServerEvent::Request(id, request)) => self.accept(id, *request, timeline),
+                Some(ServerEvent::Closed(id)) => self.cancel(id),
                 None => break,
             }
         }

@@ -9,7 +9,7 @@ use std::io::{Read, Write};
 use std::time::Duration;
 
 use prova::kernel::{Purpose, Slot, Stream};
-use prova_http::Client;
+use prova_http::LoopbackClient;
 use prova_http::server_limits::{ANONYMOUS_REQUESTS, BODY_BYTES, HEAD_BYTES};
 use prova_protocol::message::Request;
 
@@ -24,7 +24,7 @@ const BATCH: u64 = 16;
 const POLL: Duration = Duration::from_millis(2);
 
 /// Sends bytes on a new connection. The server may close it before it has read them all.
-fn send(client: &Client, bytes: &[u8], patience: Duration) -> impl Read + Write + use<> {
+fn send(client: &LoopbackClient, bytes: &[u8], patience: Duration) -> impl Read + Write + use<> {
     let mut stream = client.connect().unwrap();
     stream.conn.complete_io(&mut stream.sock).unwrap();
     let _ = stream.write_all(bytes).and_then(|()| stream.flush());
@@ -41,7 +41,7 @@ fn receive(stream: &mut impl Read) -> Option<(u16, String)> {
     Some((text.get(9..12)?.parse().unwrap(), text))
 }
 
-fn patient(client: &Client, bytes: &[u8]) -> impl Read + Write + use<> {
+fn patient(client: &LoopbackClient, bytes: &[u8]) -> impl Read + Write + use<> {
     send(client, bytes, Duration::from_secs(60))
 }
 
