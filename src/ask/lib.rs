@@ -47,7 +47,7 @@ pub use study::{AskError, AskInputs, AskOptions, AskProgress, Study};
 use crate::kernel::Span;
 use crate::narration::number_format::rough;
 use crate::texts::Lang;
-use crate::texts::verdict::Results;
+use crate::texts::verdict::VerdictStatusText;
 
 /// Formats a localized message with its placeholders filled in: `localize!(lang, Key, count = 3)`.
 #[macro_export]
@@ -65,7 +65,11 @@ pub(crate) fn format_names<T: ToString>(names: impl IntoIterator<Item = T>, lang
     let mut all: Vec<String> = names.into_iter().map(|name| name.to_string()).collect();
     let more = all.split_off(all.len().min(MAX_LISTED_NAMES)).len();
     let names = all.join(", ");
-    if more == 0 { names } else { localize!(lang, Results::AndMore, names = names, count = more) }
+    if more == 0 {
+        names
+    } else {
+        localize!(lang, VerdictStatusText::AndMore, names = names, count = more)
+    }
 }
 
 /// Formats a duration as `12 s`, `6 min 2 s` or `1 h 14 min`.

@@ -6,7 +6,7 @@ use clap::{Arg, ArgAction, ArgMatches};
 
 use crate::texts::cli::Talk;
 use crate::texts::diagnostics::program_catalog::CatalogOption;
-use crate::texts::escaping::shell_word;
+use crate::texts::escaping::shell_quote;
 use crate::texts::{Key as _, Lang};
 
 use super::input_sources::{InputArgError, list_dir};
@@ -53,5 +53,5 @@ pub(super) fn format_options(files: &[String]) -> String {
     let folders = files.iter().filter_map(|name| Path::new(name).parent()?.to_str());
     let mut folders: Vec<&str> = folders.collect();
     folders.dedup();
-    folders.into_iter().map(|folder| format!(" --{NAME} {}", shell_word(folder))).collect()
+    folders.into_iter().map(|folder| format!(" --{NAME} {}", shell_quote(folder))).collect()
 }

@@ -7,12 +7,12 @@ use std::path::Path;
 
 use crate::scenario::limits::{FILE_BYTES, OBJECT_BYTES, mebibytes};
 use crate::scenario::text_encoding::{Decoded, decode};
-use crate::texts::diagnostics::input::Input;
+use crate::texts::diagnostics::input::InputLimitMessage;
 use crate::texts::{Key as _, Lang};
 
 /// An exceeded size limit, wrapped in an [`Error`].
 #[derive(Debug)]
-struct TooLarge(Input, usize);
+struct TooLarge(InputLimitMessage, usize);
 
 impl TooLarge {
     fn text(&self, lang: Lang) -> String {
@@ -28,7 +28,7 @@ impl fmt::Display for TooLarge {
 
 impl std::error::Error for TooLarge {}
 
-fn too_large(message: Input, max: usize) -> Error {
+fn too_large(message: InputLimitMessage, max: usize) -> Error {
     Error::new(ErrorKind::FileTooLarge, TooLarge(message, max))
 }
 
@@ -54,7 +54,7 @@ pub(super) fn read_decoded(path: impl AsRef<Path>) -> Result<Decoded> {
         return read_stream(file);
     }
     let size = usize::try_from(metadata.len()).ok().filter(|size| *size <= FILE_BYTES);
-    let size = size.ok_or_else(|| too_large(Input::FileTooLarge, FILE_BYTES))?;
+    let size = size.ok_or_else(|| too_large(InputLimitMessage::FileTooLarge, FILE_BYTES))?;
     let mut bytes = Vec::new();
     bytes.try_reserve_exact(size)?;
     file.take(FILE_BYTES as u64).read_to_end(&mut bytes)?;
@@ -75,13 +75,13 @@ fn read_stream(mut reader: impl Read) -> Result<Decoded> {
         let start = bytes.len();
         let count = reader.by_ref().take(OBJECT_BYTES as u64).read_to_end(&mut bytes)?;
         if bytes.len() > FILE_BYTES {
-            return Err(too_large(Input::FileTooLarge, FILE_BYTES));
+            return Err(too_large(InputLimitMessage::FileTooLarge, FILE_BYTES));
         }
         if count < OBJECT_BYTES {
             return Ok(decode(bytes));
         }
         if !b"\n ,".iter().any(|separator| bytes[start..].contains(separator)) {
-            return Err(too_large(Input::EndlessValue, OBJECT_BYTES));
+            return Err(too_large(InputLimitMessage::ValueTooLong, OBJECT_BYTES));
         }
     }
 }

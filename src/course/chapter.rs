@@ -90,7 +90,9 @@ pub fn parse(name: &str, text: &str) -> Loaded<Chapter> {
     let Some((from, to)) = front_matter_range(text) else {
         let file = loader.add(name, text);
         let location = Place { file, span: Span::new(0, 0) };
-        loader.diagnostics.push(Diagnostic::error(&codes::NO_HEAD, location).arg("file", name));
+        loader
+            .diagnostics
+            .push(Diagnostic::error(&codes::MISSING_CHAPTER_HEADER, location).arg("file", name));
         return loader.finish(None);
     };
     // Blank out everything but the front matter, so that error positions match the file.

@@ -14,7 +14,7 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{Besides, Loaded, findings};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::course::Course;
+use crate::texts::course::CourseMessage;
 
 use super::exercise_attempt::first_seed;
 use super::exercise_files::{ExerciseSources, HIDDEN_SCENARIO_FILE};
@@ -44,7 +44,7 @@ pub fn verify(ids: &[&str], seeds: u64, lang: Lang) -> Vec<String> {
     let mut ids_by_checks: OrderedMap<String, &str> = OrderedMap::new();
     for id in ids {
         let Some(loaded) = exercise_schema::exercise(id) else {
-            errors.push(format!("{id}: {}", Course::NoExercise.fill(lang, &[("id", *id)])));
+            errors.push(format!("{id}: {}", CourseMessage::NoExercise.fill(lang, &[("id", *id)])));
             continue;
         };
         let Some(exercise) = &loaded.value else {
@@ -56,7 +56,10 @@ pub fn verify(ids: &[&str], seeds: u64, lang: Lang) -> Vec<String> {
             (&exercise.checks, &exercise.cases, &exercise.questions, &exercise.rules)
         );
         if let Some(other) = ids_by_checks.insert(checks, id) {
-            errors.push(format!("{id}: {}", Course::SameChecks.fill(lang, &[("other", other)])));
+            errors.push(format!(
+                "{id}: {}",
+                CourseMessage::SameChecks.fill(lang, &[("other", other)])
+            ));
         }
         errors.extend(
             verify_exercise(exercise, id, seeds, lang)
@@ -92,8 +95,8 @@ fn verify_exercise(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec
     let declared =
         embedded_assets::text(&path).and_then(|text| exercise_schema::parse(&path, text).value);
     let declared = declared.map(|exercise| exercise.id).unwrap_or_default();
-    require(declared == id, Course::WrongId.fill(lang, &[("id", declared.as_str())]));
-    require(exercise.hints.len() == HINT_LEVELS, Course::FourHints.text(lang).to_owned());
+    require(declared == id, CourseMessage::WrongId.fill(lang, &[("id", declared.as_str())]));
+    require(exercise.hints.len() == HINT_LEVELS, CourseMessage::FourHints.text(lang).to_owned());
     // Translations and near-misses are optional for custom exercises, but are checked if present.
     let is_built_in = embedded_assets::is_built_in(id);
     for name in ["text.md"].into_iter().chain(is_built_in.then_some("text.en.md")) {
@@ -101,7 +104,7 @@ fn verify_exercise(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec
         let fits = text.lines().count() <= MAX_TASK_LINES
             && text.lines().all(|line| line.width() <= MAX_TASK_COLUMNS)
             && !text.trim().is_empty();
-        require(fits, Course::LongText.fill(lang, &[("file", name)]));
+        require(fits, CourseMessage::LongText.fill(lang, &[("file", name)]));
     }
     let english = load_english(id);
     let translation =
@@ -114,20 +117,20 @@ fn verify_exercise(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec
     };
     require(
         untranslated.is_empty(),
-        Course::NoEnglish.fill(lang, &[("names", untranslated.as_str())]),
+        CourseMessage::NoEnglish.fill(lang, &[("names", untranslated.as_str())]),
     );
     let empty =
         exercise.checks.is_empty() && exercise.questions.is_empty() && exercise.rules.is_empty();
-    require(!empty, Course::NoChecks.text(lang).to_owned());
+    require(!empty, CourseMessage::NoChecks.text(lang).to_owned());
     let is_known = |name: &Option<String>| {
         name.as_ref().is_none_or(|name| exercise.cases.iter().any(|case| case.name == *name))
     };
     let cases = exercise.checks.iter().all(|check| is_known(&check.case));
-    require(cases, Course::UnknownCase.text(lang).to_owned());
+    require(cases, CourseMessage::UnknownCase.text(lang).to_owned());
     let debrief = [&exercise.debrief.why, &exercise.debrief.real];
     let has_debrief =
         !debrief.iter().any(|text| text.tr.trim().is_empty() || is_built_in && text.en.is_empty());
-    require(has_debrief, Course::NoDebrief.text(lang).to_owned());
+    require(has_debrief, CourseMessage::NoDebrief.text(lang).to_owned());
     let min = if exercise.kind == ExerciseKind::K { 1 } else { MIN_NEAR_MISSES };
     let varied = exercise.almost.len() >= min && !exercise.also_right.is_empty();
     require(
@@ -147,7 +150,7 @@ fn verify_exercise(exercise: &Exercise, id: &str, seeds: u64, lang: Lang) -> Vec
         let args = [("sample", mistake.sample.as_str()), ("name", mistake.name.as_str())];
         match note {
             Ok(Some((name, _))) if name == mistake.name => {}
-            Ok(_) => errors.push(Course::NoNote.fill(lang, &args)),
+            Ok(_) => errors.push(CourseMessage::NoNote.fill(lang, &args)),
             Err(error) => errors.push(error),
         }
     }
@@ -184,7 +187,7 @@ fn check_names(exercise: &Exercise, lang: Lang) -> Vec<String> {
             let found = findings(file, Besides { steps, expect }, sources);
             for error in found.iter().filter(|error| error.severity == Severity::Error) {
                 let args = [("file", file.to_owned()), ("what", error.message(lang))];
-                errors.push(Course::NotInScenario.fill(lang, &args));
+                errors.push(CourseMessage::NotInScenario.fill(lang, &args));
             }
         };
     if exercise.kind.answers() {
@@ -260,7 +263,7 @@ fn load_work(exercise: &Exercise, file: &str, lang: Lang) -> Result<Submission, 
 fn check_start_fails(exercise: &Exercise, lang: Lang) -> Option<String> {
     match grade_file(exercise, "start", lang) {
         Ok(verdict) if !verdict.passed() => None,
-        Ok(_) => Some(Course::StartPasses.text(lang).to_owned()),
+        Ok(_) => Some(CourseMessage::StartPasses.text(lang).to_owned()),
         Err(error) => Some(error),
     }
 }
@@ -276,11 +279,11 @@ fn check_solution(exercise: &Exercise, seeds: u64, lang: Lang) -> Vec<String> {
         Ok(verdict) => {
             for line in verdict.lines.iter().filter(|line| !line.held) {
                 let args = [("demand", line.demand.as_str()), ("seen", line.seen.as_str())];
-                errors.push(Course::SolutionFails.fill(lang, &args));
+                errors.push(CourseMessage::SolutionFails.fill(lang, &args));
             }
             let open = verdict.open.join(", ");
             if !open.is_empty() {
-                errors.push(Course::Open.fill(lang, &[("names", open)]));
+                errors.push(CourseMessage::Open.fill(lang, &[("names", open)]));
             }
         }
         Err(error) => errors.push(error),
@@ -291,7 +294,7 @@ fn check_solution(exercise: &Exercise, seeds: u64, lang: Lang) -> Vec<String> {
     match grade_seeds(exercise, &work, 2..=seeds) {
         Ok((_, None)) => {}
         Ok((_, Some(seed))) => {
-            errors.push(Course::SeedFails.fill(lang, &[("seed", seed.to_string())]));
+            errors.push(CourseMessage::SeedFails.fill(lang, &[("seed", seed.to_string())]));
         }
         Err(error) => errors.push(error),
     }
@@ -332,7 +335,7 @@ fn check_steps_required(exercise: &Exercise, work: &Submission, lang: Lang) -> O
     stripped.1.steps.clear();
     match grade_submission(exercise, &Submission::Scenario(stripped), Some(1), lang) {
         Ok(verdict) if !verdict.passed() => None,
-        Ok(_) => Some(Course::DifficultyGone.text(lang).to_owned()),
+        Ok(_) => Some(CourseMessage::DifficultyGone.text(lang).to_owned()),
         Err(error) => Some(error),
     }
 }

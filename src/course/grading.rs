@@ -17,7 +17,7 @@ use crate::scenario::source::Sources;
 use crate::scenario::{Loaded, Overrides, load};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::course::Course;
+use crate::texts::course::CourseMessage;
 
 use super::exercise_schema::{Exercise, ScenarioPart};
 use super::grading_runs::run_checks_and_rules;
@@ -266,7 +266,7 @@ pub(super) fn protected_part_violations(
     lang: Lang,
 ) -> Vec<CheckResult> {
     let changed = exercise.keep.iter().filter(|part| !is_part_equal(**part, start, learner));
-    let line = |name: &str, requirement: String, observed: Course| CheckResult {
+    let line = |name: &str, requirement: String, observed: CourseMessage| CheckResult {
         name: format!("keep.{name}"),
         demand: requirement,
         held: false,
@@ -279,7 +279,11 @@ pub(super) fn protected_part_violations(
         sides: None,
     };
     let violation = |part: &ScenarioPart| {
-        line(part.word(), Course::Kept.fill(lang, &[("part", part.word())]), Course::Changed)
+        line(
+            part.word(),
+            CourseMessage::Kept.fill(lang, &[("part", part.word())]),
+            CourseMessage::Changed,
+        )
     };
     let mut lines: Vec<CheckResult> = changed.map(violation).collect();
     if let Some(max) = exercise.shrink_to {
@@ -287,11 +291,15 @@ pub(super) fn protected_part_violations(
             start.steps.iter().any(|old| old.at == step.at && old.action == step.action)
         };
         if !learner.steps.iter().all(is_original) {
-            lines.push(line("steps", Course::OnlyFewer.text(lang).to_owned(), Course::Changed));
+            lines.push(line(
+                "steps",
+                CourseMessage::OnlyFewer.text(lang).to_owned(),
+                CourseMessage::Changed,
+            ));
         }
         if learner.steps.len() > max {
-            let requirement = Course::FewSteps.fill(lang, &[("most", max.to_string())]);
-            lines.push(line("few", requirement, Course::StepsLeft));
+            let requirement = CourseMessage::FewSteps.fill(lang, &[("most", max.to_string())]);
+            lines.push(line("few", requirement, CourseMessage::StepsLeft));
         }
     }
     lines

@@ -18,7 +18,7 @@ use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::learner_program::Program;
+use crate::texts::learner_program::LearnerProgramMessage;
 
 use super::embedded_assets;
 use super::exercise_schema::Exercise;
@@ -124,7 +124,11 @@ fn run_controller(
                 Some(("delete", name)) if is_dns1123_label(name) => {
                     format!("delete(\"pod/{name}\")")
                 }
-                _ => return Err(Program::NotAnAnswer.fill(lang, &[("line", line.as_str())])),
+                _ => {
+                    return Err(
+                        LearnerProgramMessage::NotAnAnswer.fill(lang, &[("line", line.as_str())])
+                    );
+                }
             };
             execute_step(timeline, step, lang)?;
         }
@@ -186,7 +190,7 @@ fn run_scorer(
                 _ => None,
             };
             let Some((score, node)) = scored.filter(|(score, _)| *score <= 100) else {
-                return Err(Program::NotAScore.fill(lang, &[("line", line.as_str())]));
+                return Err(LearnerProgramMessage::NotAScore.fill(lang, &[("line", line.as_str())]));
             };
             // Nodes are sorted by name; the first wins a tie.
             if best.as_ref().is_none_or(|(max, _)| score > *max) {

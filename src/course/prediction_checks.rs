@@ -15,7 +15,7 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::{Overrides, load};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::course::Course;
+use crate::texts::course::CourseMessage;
 use crate::texts::{decimal, fold};
 
 use super::exercise_schema::{
@@ -84,8 +84,8 @@ fn grade_answer(
         at: truth.at,
         // Show the value only once if both are equal.
         seen: match sides.0 == sides.1 {
-            true => Course::Right.fill(lang, &[("answer", sides.0.as_str())]),
-            false => Course::Sides.fill(lang, &args),
+            true => CourseMessage::Right.fill(lang, &[("answer", sides.0.as_str())]),
+            false => CourseMessage::Sides.fill(lang, &args),
         },
         object: None,
         cause: None,
@@ -104,10 +104,10 @@ fn hide_correct_answer(
     let submitted = line.sides.map(|(submitted, _)| submitted).unwrap_or_default();
     let key = match (answer, truth) {
         (LearnerAnswer::Number(answer), LearnerAnswer::Number(truth)) if answer < truth => {
-            Course::TooLow
+            CourseMessage::TooLow
         }
-        (LearnerAnswer::Number(_), LearnerAnswer::Number(_)) => Course::TooHigh,
-        _ => Course::NotYet,
+        (LearnerAnswer::Number(_), LearnerAnswer::Number(_)) => CourseMessage::TooHigh,
+        _ => CourseMessage::NotYet,
     };
     let feedback = key.fill(lang, &[("answer", submitted.as_str())]);
     CheckResult { at: None, seen: feedback, sides: Some((submitted, String::new())), ..line }

@@ -5,7 +5,7 @@ use serde::Deserialize;
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::course::Course;
+use crate::texts::course::CourseMessage;
 
 use super::exercise_attempt::first_seed;
 use super::exercise_schema::{Exercise, TextEdit};
@@ -78,7 +78,7 @@ impl Variant {
             }
         }
         if texts == exercise.reference_texts(true) {
-            return Err(Course::ChangesNothing.text(lang).to_owned());
+            return Err(CourseMessage::ChangesNothing.text(lang).to_owned());
         }
         Ok(texts)
     }
@@ -155,7 +155,7 @@ fn check_near_miss(
                 .filter(|mistake| Some(&mistake.sample) == variant.name.as_ref());
             let unreported = expected.find(|mistake| Some(&mistake.name) != reported)?;
             return Some(
-                Course::NoNote
+                CourseMessage::NoNote
                     .fill(lang, &[("sample", &unreported.sample), ("name", &unreported.name)]),
             );
         }
@@ -180,7 +180,7 @@ fn first_failure(
         ));
     }
     let (_, broken) = grade_seeds(exercise, submission, 2..=seeds)?;
-    Ok(broken.map(|seed| Course::SeedFails.fill(lang, &[("seed", seed.to_string())])))
+    Ok(broken.map(|seed| CourseMessage::SeedFails.fill(lang, &[("seed", seed.to_string())])))
 }
 
 /// Reports questions whose tolerance accepts zero or twice the correct value.
@@ -196,7 +196,7 @@ pub(super) fn check_tolerances(
         }
         Some(LearnerAnswer::Hole | LearnerAnswer::Text(_) | LearnerAnswer::List(_)) | None => false,
     });
-    lax.map(|question| Course::Lax.fill(lang, &[("name", &question.name)])).collect()
+    lax.map(|question| CourseMessage::Lax.fill(lang, &[("name", &question.name)])).collect()
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 //! On a Turkish keyboard `[ ] { } \ | ~ # @` need AltGr, so no command is bound only to those. A key has the
 //! same meaning in every view.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::texts::dashboard::command_labels as words;
 use crate::texts::fold;
 
@@ -132,18 +132,18 @@ pub struct KeyBinding {
     /// The default keys. If empty, the command is available only from the palette.
     pub keys: &'static [KeyPress],
     /// The command's name in the palette.
-    pub name: Pair,
+    pub name: LocalizedText,
     /// A one-sentence description.
-    pub help: Pair,
+    pub help: LocalizedText,
     /// The label on the key bar, if the command appears there.
-    pub bar: Option<Pair>,
+    pub bar: Option<LocalizedText>,
 }
 
 const fn bind(
     command: Command,
     keys: &'static [KeyPress],
-    (name, help): (Pair, Pair),
-    bar: Option<Pair>,
+    (name, help): (LocalizedText, LocalizedText),
+    bar: Option<LocalizedText>,
 ) -> KeyBinding {
     KeyBinding { command, keys, name, help, bar }
 }
@@ -225,16 +225,16 @@ pub fn binding_of(command: Command) -> Option<&'static KeyBinding> {
 }
 
 /// Former command names that users' key files may still contain.
-const LEGACY_NAMES: &[(Pair, Command)] = &[
-    (Pair { tr: "ham nesne", en: "raw object" }, Command::Raw),
-    (Pair { tr: "pano değiştir", en: "next panel" }, Command::Panel),
+const LEGACY_NAMES: &[(LocalizedText, Command)] = &[
+    (LocalizedText { tr: "ham nesne", en: "raw object" }, Command::Raw),
+    (LocalizedText { tr: "pano değiştir", en: "next panel" }, Command::Panel),
 ];
 
 /// Finds a binding by its palette name or key bar label, in either language.
 #[must_use]
 pub fn find_binding_by_name(word: &str) -> Option<&'static KeyBinding> {
     let query = fold(word.trim());
-    let matches = |name: &Pair| fold(name.tr) == query || fold(name.en) == query;
+    let matches = |name: &LocalizedText| fold(name.tr) == query || fold(name.en) == query;
     let by_name = BINDINGS.iter().find(|row| matches(&row.name));
     let on_bar = || BINDINGS.iter().find(|row| row.bar.as_ref().is_some_and(matches));
     let legacy = || {

@@ -4,7 +4,7 @@
 //! as `{key_why}`. Only [`MessageFormatter`] fills these placeholders.
 
 use crate::kernel::OrderedMap;
-use crate::texts::{Key as TextKey, Lang, Pair, fill, holes};
+use crate::texts::{Key as TextKey, Lang, LocalizedText, fill, placeholders};
 
 use super::default_key_bindings::{BINDINGS, Command, OVERRIDABLE_DEFAULTS, binding_of};
 use super::key_press::{Key, KeyPress};
@@ -115,9 +115,9 @@ impl MessageFormatter<'_> {
         self.fill_template(text.pair(), &args)
     }
 
-    fn fill_template(self, text: Pair, args: &[(&str, &str)]) -> String {
+    fn fill_template(self, text: LocalizedText, args: &[(&str, &str)]) -> String {
         let template = text.template(self.lang);
-        let keys = holes(template).into_iter();
+        let keys = placeholders(template).into_iter();
         let keys: Vec<(&str, String)> = keys
             .filter_map(|placeholder| {
                 Some((placeholder, self.key(command_for_placeholder(placeholder)?)))
@@ -130,7 +130,7 @@ impl MessageFormatter<'_> {
 
     /// Formats a translation pair that is not in a message table, filling its key placeholders.
     #[must_use]
-    pub fn of(self, text: Pair) -> String {
+    pub fn of(self, text: LocalizedText) -> String {
         self.fill_template(text, &[])
     }
 
@@ -148,7 +148,7 @@ impl MessageFormatter<'_> {
 
 fn command_for_placeholder(placeholder: &str) -> Option<Command> {
     let name = placeholder.strip_prefix(KEY_PLACEHOLDER_PREFIX)?;
-    let matches = |Pair { en, .. }: &Pair| en.replace(' ', "_") == name;
+    let matches = |LocalizedText { en, .. }: &LocalizedText| en.replace(' ', "_") == name;
     BINDINGS.iter().find(|row| matches(&row.name)).map(|row| row.command)
 }
 
@@ -210,14 +210,14 @@ mod tests {
     #[test]
     fn every_key_placeholder_names_a_command() {
         fn check<K: TextKey>() {
-            let texts = K::ALL.iter().flat_map(|key| holes(key.pair().tr));
+            let texts = K::ALL.iter().flat_map(|key| placeholders(key.pair().tr));
             for placeholder in
                 texts.filter(|placeholder| placeholder.starts_with(KEY_PLACEHOLDER_PREFIX))
             {
                 assert!(command_for_placeholder(placeholder).is_some(), "{placeholder}");
             }
         }
-        let hints = VIEWS.iter().flat_map(|view| holes(view.hint.tr));
+        let hints = VIEWS.iter().flat_map(|view| placeholders(view.hint.tr));
         assert!(
             hints.into_iter().all(|placeholder| command_for_placeholder(placeholder).is_some())
         );

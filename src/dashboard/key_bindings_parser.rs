@@ -17,8 +17,8 @@ use crate::scenario::source::{FileId, Files, Place, Span};
 use crate::scenario::syntax_tree::Node;
 use crate::scenario::syntax_tree::deserializer::{self, Cx};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::diagnostics::{Label, key_bindings as codes, ron_syntax as ron_codes};
-use crate::texts::{Pair, fold};
+use crate::texts::diagnostics::{SecondaryLabel, key_bindings as codes, ron_syntax as ron_codes};
+use crate::texts::{LocalizedText, fold};
 
 use super::default_key_bindings::{
     BINDINGS, Command, OVERRIDABLE_DEFAULTS, binding_names, find_binding_by_name,
@@ -85,7 +85,7 @@ struct BindingsParser {
 
 struct ParsedBinding {
     command: Command,
-    name: Pair,
+    name: LocalizedText,
     at: Span,
     keys: Vec<(KeyPress, Span)>,
 }
@@ -130,7 +130,7 @@ impl BindingsParser {
         if let Some(first) = self.rows.iter().find(|other| other.command == row.command) {
             let duplicate = Diagnostic::error(&ron_codes::RON_DUPLICATE, self.location(at));
             let first = self.location(first.at);
-            self.report(duplicate.arg("key", name).also(first, Label::FirstHere));
+            self.report(duplicate.arg("key", name).also(first, SecondaryLabel::FirstHere));
             return;
         }
         let mut presses: Vec<(KeyPress, Span)> = Vec::new();
@@ -158,7 +158,7 @@ impl BindingsParser {
 
     fn report_unknown_command(&mut self, name: &str, at: Span) {
         let query = fold(name.trim());
-        let matches = |name: &Pair| fold(name.tr) == query || fold(name.en) == query;
+        let matches = |name: &LocalizedText| fold(name.tr) == query || fold(name.en) == query;
         match VIEWS.iter().position(|view| matches(&view.name)) {
             Some(view) => self.report_view_key(view, at),
             None => {
@@ -181,7 +181,7 @@ impl BindingsParser {
             return None;
         }
         if RESERVED_CTRL_KEYS.iter().any(|ch| press == KeyPress::ctrl(*ch)) {
-            let error = Diagnostic::error(&codes::TERMINAL_KEEPS_KEY, location);
+            let error = Diagnostic::error(&codes::TERMINAL_KEY_RESERVED, location);
             self.report(error.arg("key", press.to_string()));
             return None;
         }
@@ -190,13 +190,13 @@ impl BindingsParser {
 
     fn report_view_key(&mut self, view: usize, at: Span) {
         let Some(view) = VIEWS.get(view) else { return };
-        let error = Diagnostic::error(&codes::VIEW_KEEPS_DIGIT, self.location(at));
+        let error = Diagnostic::error(&codes::VIEW_KEY_RESERVED, self.location(at));
         let error = error.arg("key", view.shown_key());
         self.report(error.arg("view", Arg::Words(view.name)));
     }
 
-    fn report_fixed_key(&mut self, key: KeyPress, command: Pair, at: Span) {
-        let error = Diagnostic::error(&codes::KEY_STAYS, self.location(at));
+    fn report_fixed_key(&mut self, key: KeyPress, command: LocalizedText, at: Span) {
+        let error = Diagnostic::error(&codes::KEY_NOT_REBINDABLE, self.location(at));
         let error = error.arg("key", key.to_string());
         self.report(error.arg("command", Arg::Words(command)));
     }
@@ -234,7 +234,7 @@ impl BindingsParser {
 
     fn report_conflict(
         &mut self,
-        (press, command, owner): (KeyPress, Pair, Pair),
+        (press, command, owner): (KeyPress, LocalizedText, LocalizedText),
         at: Span,
         first: Option<Span>,
     ) {
@@ -242,7 +242,7 @@ impl BindingsParser {
         let error = error.arg("key", press.to_string()).arg("command", Arg::Words(command));
         let error = error.arg("owner", Arg::Words(owner));
         let first = self.location(first.unwrap_or_default());
-        self.report(error.also_if(first, Label::OtherHere));
+        self.report(error.also_if(first, SecondaryLabel::OtherHere));
     }
 }
 

@@ -8,7 +8,7 @@ use crate::texts::Lang;
 use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::guided_path::Path;
 use crate::texts::dashboard::kubectl::Kubectl;
-use crate::texts::escaping::printable;
+use crate::texts::escaping::escape_unprintable;
 
 use super::lesson_card::{CardPlacement, LessonCard};
 use super::screen_model::{Focus, Screen};
@@ -23,7 +23,7 @@ pub use crate::aliases::plain_text_renderer::*;
 pub fn sentences(screen: &Screen) -> Vec<String> {
     collect_sentences(screen)
         .into_iter()
-        .map(|sentence| printable(&sentence.text).into_owned())
+        .map(|sentence| escape_unprintable(&sentence.text).into_owned())
         .collect()
 }
 
@@ -46,7 +46,7 @@ pub fn numbered_sentences(screen: &Screen) -> Vec<String> {
             } else {
                 String::new()
             };
-            format!("{}. {marker}{}", index + 1, printable(&sentence.text))
+            format!("{}. {marker}{}", index + 1, escape_unprintable(&sentence.text))
         })
         .collect()
 }

@@ -11,7 +11,7 @@
 
 use ratatui::style::{Color, Modifier, Style};
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 use super::color_palette::{BLACK, DARK, LIGHT, Palette, SIXTEEN};
 use super::page_model::Role;
@@ -22,7 +22,7 @@ pub struct Theme {
     /// The name used on the command line and in the palette.
     pub id: &'static str,
     /// The display name.
-    pub name: Pair,
+    pub name: LocalizedText,
     /// `None` keeps the terminal's default colours.
     background: Option<u8>,
     /// Ordinary text.
@@ -44,8 +44,8 @@ pub struct Theme {
     pub promises: u32,
 }
 
-const fn pair(tr: &'static str, en: &'static str) -> Pair {
-    Pair { tr, en }
+const fn pair(tr: &'static str, en: &'static str) -> LocalizedText {
+    LocalizedText { tr, en }
 }
 
 /// All themes; the first is the default, the last is for terminals without colours.

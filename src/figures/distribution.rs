@@ -11,7 +11,7 @@ pub use terminal::render_terminal;
 
 use crate::lab::{Distribution, quantiles};
 use crate::texts::sweep_plots::Plots;
-use crate::texts::verdict::Sweeps;
+use crate::texts::verdict::SweepText;
 use crate::texts::{Key as _, Lang, decimal};
 
 use axis::Axis;
@@ -118,9 +118,9 @@ impl DistributionChart {
     /// The parts of a legend's entry: the label, the number of values and the marked quantiles.
     fn legend(&self, curve: &SortedCurve<'_>, lang: Lang) -> Vec<String> {
         let Some(stats) = &curve.stats else {
-            return self.legend_entry(curve.label, Sweeps::NoValues.text(lang), [None; 3], lang);
+            return self.legend_entry(curve.label, SweepText::NoValues.text(lang), [None; 3], lang);
         };
-        let count = format!("{} {}", Sweeps::Count.text(lang), stats.n);
+        let count = format!("{} {}", SweepText::Count.text(lang), stats.n);
         self.legend_entry(curve.label, &count, [stats.median, stats.p90, stats.p99].map(Some), lang)
     }
 
@@ -140,7 +140,7 @@ impl DistributionChart {
         values: [Option<f64>; 3],
         lang: Lang,
     ) -> Vec<String> {
-        let named = [Sweeps::Median.text(lang), "p90", "p99"].into_iter().zip(values);
+        let named = [SweepText::Median.text(lang), "p90", "p99"].into_iter().zip(values);
         let named = named.filter_map(|(name, value)| {
             Some(format!("{name} {}", self.format_value(value?, lang)))
         });

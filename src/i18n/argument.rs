@@ -2,15 +2,15 @@
 
 #![warn(missing_docs)]
 
-use super::{Key, Pair};
+use super::{Key, LocalizedText};
 
-/// What fills a hole: the user's own word, or a word of the table that has two languages.
+/// A placeholder value: literal or localized text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Arg {
-    /// Shown as it is.
+    /// Literal text.
     Text(String),
-    /// Shown in the reader's language.
-    Words(Pair),
+    /// Localized text.
+    Words(LocalizedText),
 }
 
 impl From<String> for Arg {

@@ -1,8 +1,11 @@
 //! Texts of lessons and exercises.
 
+#[doc(hidden)]
+pub use crate::aliases::course::*;
+
 crate::texts! {
-    /// What a learner and an author are told.
-    pub enum Course {
+    /// Messages for learners and exercise authors.
+    pub enum CourseMessage {
         Kept { tr: "zorluk silinmiş: `{part}` bölümü başlangıçtaki gibi kalmalı", en: "the difficulty is gone: `{part}` must stay as it was at the start" },
         Changed { tr: "bu bölüm değişmiş", en: "this part has changed" },
         Sides { tr: "tahmin {predicted} · olan {outcome}", en: "prediction {predicted} · outcome {outcome}" },
@@ -92,6 +95,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn every_text_has_both_languages() {
-        crate::texts::assert_complete::<super::Course>();
+        crate::texts::assert_complete::<super::CourseMessage>();
     }
 }

@@ -1,37 +1,36 @@
 //! Escaping of users' text for terminals, shells and XML.
 //!
 //! Titles, notes, images, annotations and file names may hold any character. Every output passes
-//! through [`printable`], and every word of a proposed command through [`shell_word`].
+//! through [`escape_unprintable`], and every word of a proposed command through [`shell_quote`].
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
-/// Whether a character could command a terminal, reorder what stands around it, or make XML
-/// invalid: C0 but for tab and line feed, DEL, C1, the bidirectional controls, the line and
-/// paragraph separators, U+FFFE and U+FFFF.
-pub fn is_unprintable(letter: char) -> bool {
+/// Whether a character could control a terminal, reorder surrounding text, or make XML invalid: C0 except tab
+/// and line feed, DEL, C1, the bidirectional controls, the line and paragraph separators, U+FFFE and U+FFFF.
+pub fn is_unprintable(ch: char) -> bool {
     let bidi = matches!(
-        letter,
+        ch,
         '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}'
     );
-    let other = matches!(letter, '\u{2028}' | '\u{2029}' | '\u{fffe}' | '\u{ffff}');
-    bidi || other || letter.is_control() && !matches!(letter, '\t' | '\n')
+    let other = matches!(ch, '\u{2028}' | '\u{2029}' | '\u{fffe}' | '\u{ffff}');
+    bidi || other || ch.is_control() && !matches!(ch, '\t' | '\n')
 }
 
-/// The text with every unprintable character spelled `\u001b`, and CRLF as a line feed.
+/// Escapes unprintable characters in the form `\u001b` and converts CRLF to LF.
 ///
-/// The spelling is JSON's, so serialized JSON stays valid and keeps its values.
-pub fn printable(text: &str) -> Cow<'_, str> {
+/// These are JSON escapes, so serialized JSON stays valid and keeps its values.
+pub fn escape_unprintable(text: &str) -> Cow<'_, str> {
     if !text.contains(is_unprintable) {
         return Cow::Borrowed(text);
     }
     let mut out = String::with_capacity(text.len() + 16);
-    for letter in text.replace("\r\n", "\n").chars() {
-        if is_unprintable(letter) {
+    for ch in text.replace("\r\n", "\n").chars() {
+        if is_unprintable(ch) {
             // Writing to a String cannot fail.
-            let _ = write!(out, "\\u{:04x}", u32::from(letter));
+            let _ = write!(out, "\\u{:04x}", u32::from(ch));
         } else {
-            out.push(letter);
+            out.push(ch);
         }
     }
     Cow::Owned(out)
@@ -40,7 +39,7 @@ pub fn printable(text: &str) -> Cow<'_, str> {
 /// Escapes the content of an XML or HTML element. XML 1.0 cannot represent most control
 /// characters, so they are spelled out.
 pub fn escape_xml_content(text: &str) -> String {
-    printable(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+    escape_unprintable(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
 /// Like [`escape_xml_content`], but also valid in a double-quoted attribute.
@@ -48,20 +47,20 @@ pub fn escape_xml(text: &str) -> String {
     escape_xml_content(text).replace('"', "&quot;")
 }
 
-/// The inverse of [`printable`] for serialized JSON. A serializer escapes C0 itself, so those
+/// The inverse of [`escape_unprintable`] for serialized JSON. A serializer escapes C0 itself, so those
 /// escapes stay.
-pub fn restored_json(text: &str) -> String {
+pub fn unescape_printable_json(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
     while let Some((before, after)) = rest.split_once('\\') {
         out.push_str(before);
         let digits = after.strip_prefix('u').and_then(|after| after.get(..4));
-        let letter = digits.and_then(|it| char::from_u32(u32::from_str_radix(it, 16).ok()?));
-        if let Some(letter) = letter.filter(|it| *it > ' ' && is_unprintable(*it)) {
-            out.push(letter);
+        let ch = digits.and_then(|hex| char::from_u32(u32::from_str_radix(hex, 16).ok()?));
+        if let Some(ch) = ch.filter(|ch| *ch > ' ' && is_unprintable(*ch)) {
+            out.push(ch);
             rest = &after[5..];
         } else {
-            // An escaped backslash begins no escape.
+            // An escaped backslash does not start an escape sequence.
             let (escaped, after) = after.split_at(usize::from(after.starts_with('\\')));
             out.push('\\');
             out.push_str(escaped);
@@ -71,55 +70,54 @@ pub fn restored_json(text: &str) -> String {
     out + rest
 }
 
-/// The word as the shells of this platform must read it.
-pub fn shell_word(word: &str) -> String {
-    if cfg!(windows) { windows_word(word) } else { posix_word(word) }
+/// Quotes an argument for this platform's shells.
+pub fn shell_quote(word: &str) -> String {
+    if cfg!(windows) { quote_for_windows(word) } else { quote_for_posix(word) }
 }
 
-/// The word bare or in double quotes, which PowerShell, cmd and Git Bash read alike. Where they
-/// differ, it is written for PowerShell.
-fn windows_word(word: &str) -> String {
-    let bare = |letter: char| letter.is_alphanumeric() || "-_./=:+".contains(letter);
-    let hidden = |letter: char| letter.is_control() || is_unprintable(letter);
-    if word.chars().all(bare) && !word.is_empty() {
+/// Double-quotes an argument if needed. This works in PowerShell, cmd and Git Bash; where they differ, it
+/// follows PowerShell.
+fn quote_for_windows(word: &str) -> String {
+    let is_safe = |ch: char| ch.is_alphanumeric() || "-_./=:+".contains(ch);
+    let needs_escape = |ch: char| ch.is_control() || is_unprintable(ch);
+    if word.chars().all(is_safe) && !word.is_empty() {
         return word.to_owned();
     }
     let mut out = '"'.to_string();
-    for letter in word.chars() {
-        if hidden(letter) {
+    for ch in word.chars() {
+        if needs_escape(ch) {
             // Writing to a String cannot fail.
-            let _ = write!(out, "$([char]{})", u32::from(letter));
+            let _ = write!(out, "$([char]{})", u32::from(ch));
             continue;
         }
-        // PowerShell takes typographic quotes for quotes.
-        if "$`\"“”„".contains(letter) {
+        // PowerShell treats curly quotes as quotes.
+        if "$`\"“”„".contains(ch) {
             out.push('`');
         }
-        out.push(letter);
+        out.push(ch);
     }
     out + "\""
 }
 
-/// The word as a POSIX shell must read it: bare, in single quotes, or as `$'…'` where it holds
-/// characters that cannot be shown.
-fn posix_word(word: &str) -> String {
-    let bare = |letter: char| letter.is_alphanumeric() || "-_./=:,+".contains(letter);
-    let hidden = |letter: char| letter.is_control() || is_unprintable(letter);
-    if word.chars().all(bare) && !word.is_empty() {
+/// Single-quotes an argument if needed, or uses `$'…'` if it has unprintable characters.
+fn quote_for_posix(word: &str) -> String {
+    let is_safe = |ch: char| ch.is_alphanumeric() || "-_./=:,+".contains(ch);
+    let needs_escape = |ch: char| ch.is_control() || is_unprintable(ch);
+    if word.chars().all(is_safe) && !word.is_empty() {
         return word.to_owned();
     }
-    if !word.contains(hidden) {
+    if !word.contains(needs_escape) {
         return format!("'{}'", word.replace('\'', r"'\''"));
     }
     let mut out = "$'".to_owned();
-    for letter in word.chars() {
-        if hidden(letter) || matches!(letter, '\'' | '\\') {
-            for byte in letter.encode_utf8(&mut [0; 4]).bytes() {
+    for ch in word.chars() {
+        if needs_escape(ch) || matches!(ch, '\'' | '\\') {
+            for byte in ch.encode_utf8(&mut [0; 4]).bytes() {
                 // Writing to a String cannot fail.
                 let _ = write!(out, "\\{byte:03o}");
             }
         } else {
-            out.push(letter);
+            out.push(ch);
         }
     }
     out + "'"
@@ -130,7 +128,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_for_windows_stand_in_double_quotes_and_expand_nothing() {
+    fn windows_quoting_uses_double_quotes_and_prevents_expansion() {
         for (word, quoted) in [
             ("C:/ödev/a.ron", "C:/ödev/a.ron"),
             ("", r#""""#),
@@ -141,7 +139,7 @@ mod tests {
             ("$(x)`\"”", r#""`$(x)```"`”""#),
             ("a\u{1b}b", r#""a$([char]27)b""#),
         ] {
-            assert_eq!(windows_word(word), quoted);
+            assert_eq!(quote_for_windows(word), quoted);
         }
     }
 }

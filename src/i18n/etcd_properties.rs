@@ -1,8 +1,8 @@
-//! Texts of etcd's safety properties: what was seen when one broke, and the verdict's words.
+//! Messages for violations of etcd's safety properties and for the verdict.
 
 crate::texts! {
-    /// What was seen when a property broke.
-    pub enum Seen {
+    /// Describes how a property was violated.
+    pub enum ViolationDetail {
         TwoLeaders { tr: "{term}. dönemin iki lideri var: {first} ve {second}", en: "{first} and {second} both lead term {term}" },
         TwoVotes { tr: "{member}, {term}. dönemde iki adaya oy verdi: {first} ve {second}", en: "{member} voted for both {first} and {second} in term {term}" },
         LeaderTruncated { tr: "{term}. dönemin lideri {member}, {index}. girdiyi kendi günlüğünden sildi", en: "{member}, the leader of term {term}, removed entry {index} from its own log" },
@@ -38,20 +38,19 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The words of a run about etcd.
-    pub enum EtcdWords {
-        Broken { tr: "{property} bozuldu ({at}): {seen}", en: "{property} broke at {at}: {seen}" },
+    pub enum EtcdRunMessage {
+        Violated { tr: "{property} bozuldu ({at}): {seen}", en: "{property} broke at {at}: {seen}" },
         Excused { tr: "{broken}; nedeni `{excuse}`: etcd bu durumda güvence vermez", en: "{broken}; `{excuse}` explains it: etcd gives no guarantee then" },
         Failed { tr: "Sonuç: etcd'nin {count} özelliği bozuldu", en: "Verdict: {count} propert(y|ies) of etcd broke" },
         Passed { tr: "Sonuç: etcd verdiği bütün güvenceleri korudu (beklenti yazılmamış)", en: "Verdict: etcd kept all its guarantees (no expectations were written)" },
         Leaderless { tr: "Sonuç: etcd'nin hiçbir güvenlik özelliği bozulmadı, ama koşu bittiğinde lideri yok (beklenti yazılmamış)", en: "Verdict: no safety property of etcd broke, but it has no leader at the end (no expectations were written)" },
         CommandsFailed { tr: "Sonuç: {count} komut başarısız oldu", en: "Verdict: {count} command(s) failed" },
-        Stage { tr: "yalnızca etcd · {etcd} üye · tohum {seed}", en: "etcd alone · {etcd} member(s) · seed {seed}" },
+        Header { tr: "yalnızca etcd · {etcd} üye · tohum {seed}", en: "etcd alone · {etcd} member(s) · seed {seed}" },
         Started { tr: "etcd başladı: {etcd} üye", en: "etcd has started with {etcd} member(s)" },
         NoView { tr: "Bu kümede yalnızca etcd var; {view} görünümünün göstereceği bir şey yok. Raft görünümüne bakın.", en: "This cluster is etcd alone, so the view {view} has nothing to show. See the Raft view." },
         Holds { tr: "`{property}` özelliği geçerli", en: "the property `{property}` holds" },
         AllHold { tr: "etcd'nin bütün özellikleri geçerli", en: "all properties of etcd hold" },
-        IsBroken { tr: "{property} bozuldu", en: "{property} is broken" },
+        IsViolated { tr: "{property} bozuldu", en: "{property} is broken" },
         Converged { tr: "bütün etcd üyeleri tek bir lideri izliyor ve aynı girdileri uygulamış", en: "all etcd members follow one leader and have applied the same entries" },
         Serving { tr: "etcd son arızadan beri bir yazmayı ve bir okumayı yanıtladı", en: "etcd has answered a write and a read since the last fault" },
         Load { tr: "etcd yükü", en: "etcd load" },
@@ -67,7 +66,7 @@ mod tests {
 
     #[test]
     fn both_languages_are_complete() {
-        assert_complete::<Seen>();
-        assert_complete::<EtcdWords>();
+        assert_complete::<ViolationDetail>();
+        assert_complete::<EtcdRunMessage>();
     }
 }

@@ -1,8 +1,11 @@
 //! Texts about a learner's program that takes part in a run.
 
+#[doc(hidden)]
+pub use crate::aliases::learner_program::*;
+
 crate::texts! {
-    /// What is said about the learner's program.
-    pub enum Program {
+    /// Messages about the learner's program.
+    pub enum LearnerProgramMessage {
         Builds { tr: "programınız derleniyor: {file}", en: "compiling your program: {file}" },
         NotBuilt { tr: "program derlenmedi; yukarıdaki ilk hatadan başlayın", en: "the program was not compiled; begin with the first error above" },
         NoCargo {
@@ -34,7 +37,7 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn both_languages_are_there() {
-        crate::texts::assert_complete::<super::Program>();
+    fn both_languages_are_complete() {
+        crate::texts::assert_complete::<super::LearnerProgramMessage>();
     }
 }

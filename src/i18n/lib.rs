@@ -1,10 +1,9 @@
 //! The table of user-facing texts in Turkish and English: its mechanism, and the texts that the
 //! packages below the front ends use. `prova-texts` adds those of the front ends.
 //!
-//! Code keeps keys and the table keeps the texts, so that a native reader can review a whole
-//! language in one place and no message is built by gluing half-sentences together. A sentence is a
-//! template with named holes (`{pod} adlı pod silindi`); a value that fills a hole is never
-//! inflected.
+//! Code refers to texts by key, so that a native speaker can review a language in one place and no message is
+//! concatenated from fragments. A message is a template with named placeholders (`{pod} adlı pod silindi`);
+//! arguments are never inflected.
 //!
 //! The words of a step or fault stand in its own file (`scenario::steps`), so that one is
 //! added in one place; the same tests hold them.
@@ -35,10 +34,9 @@ pub use crate::aliases::texts::*;
 
 use std::fmt::Write as _;
 
-/// A language Prova speaks.
+/// A supported language.
 ///
-/// Kubernetes' own words (kinds, fields, reasons) stay English in both.
-/// Default: Turkish.
+/// Kubernetes terms (kinds, fields, reasons) are not translated. Default: Turkish.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Lang {
     /// Turkish.
@@ -67,17 +65,17 @@ impl Lang {
     }
 }
 
-/// One sentence in both languages; both have the same holes.
+/// A message in both languages, with the same placeholders in each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Pair {
+pub struct LocalizedText {
     /// The Turkish template.
     pub tr: &'static str,
     /// The English template.
     pub en: &'static str,
 }
 
-impl Pair {
-    /// The template in `lang`, holes unfilled.
+impl LocalizedText {
+    /// The raw template in `lang`.
     pub fn template(&self, lang: Lang) -> &'static str {
         match lang {
             Lang::Tr => self.tr,
@@ -85,10 +83,9 @@ impl Pair {
         }
     }
 
-    /// The sentence in `lang` with every `{hole}` replaced by the argument of that name.
+    /// Formats the message in `lang`, replacing each `{name}` with its argument.
     ///
-    /// A hole without an argument stays visible as `{hole}`: a missing word must be seen in
-    /// review, not swallowed.
+    /// A placeholder without an argument is left in the output, so that the mistake is noticed in review.
     pub fn fill<V: AsRef<str>>(&self, lang: Lang, args: &[(&str, V)]) -> String {
         fill(self.template(lang), args)
     }
@@ -96,30 +93,30 @@ impl Pair {
 
 /// Replaces each `{name}` of `template` by the argument `name`.
 ///
-/// Arguments are inserted as they are: braces inside an argument are not holes. A hole
-/// `{shell_name}` stands in a proposed command: it takes the argument `name`, quoted for a shell.
+/// Arguments are inserted verbatim, including any braces. `{shell_name}` inserts the argument `name` with
+/// shell quoting, for suggested commands.
 ///
-/// Plurals agree with the nearest number that filled a hole before them: `{count} pod(s)` gives
-/// `1 pod` and `2 pods`. Other forms are written `(singular|plural)`: `entr(y|ies)`, `(is|are)`.
+/// Plurals agree with the nearest preceding numeric argument: `{count} pod(s)` gives `1 pod` and `2 pods`.
+/// Other forms are written `(singular|plural)`: `entr(y|ies)`, `(is|are)`.
 pub fn fill<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
     let mut out = String::with_capacity(template.len() + 32);
     let mut rest = template;
-    let mut number = english_plurals::Number::Unknown;
+    let mut number = english_plurals::GrammaticalNumber::Unknown;
     while let Some(open) = rest.find('{') {
-        number.push_agreeing(&rest[..open], &mut out);
+        number.push_inflected(&rest[..open], &mut out);
         let tail = &rest[open + 1..];
-        let Some(close) = tail.find('}').filter(|close| is_hole(&tail[..*close])) else {
+        let Some(close) = tail.find('}').filter(|close| is_placeholder(&tail[..*close])) else {
             out.push('{');
             rest = tail;
             continue;
         };
         let name = &tail[..close];
-        let word = name.strip_prefix("shell_");
-        let found = args.iter().find(|(key, _)| *key == word.unwrap_or(name));
-        let value = found.map(|(_, value)| value.as_ref());
-        number = number.after(value.unwrap_or_default());
+        let shell_name = name.strip_prefix("shell_");
+        let arg = args.iter().find(|(key, _)| *key == shell_name.unwrap_or(name));
+        let value = arg.map(|(_, value)| value.as_ref());
+        number = number.after_value(value.unwrap_or_default());
         match value {
-            Some(value) if word.is_some() => out.push_str(&escaping::shell_word(value)),
+            Some(value) if shell_name.is_some() => out.push_str(&escaping::shell_quote(value)),
             Some(value) => out.push_str(value),
             None => {
                 // Writing to a String cannot fail.
@@ -128,53 +125,53 @@ pub fn fill<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
         }
         rest = &tail[close + 1..];
     }
-    number.push_agreeing(rest, &mut out);
+    number.push_inflected(rest, &mut out);
     out
 }
 
-/// Holes have names of small letters; any other braces are braces.
-fn is_hole(name: &str) -> bool {
+/// Placeholder names are lowercase. Any other braces are literal text.
+fn is_placeholder(name: &str) -> bool {
     !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_')
 }
 
-/// The names of the holes of a template, sorted, each once.
-pub fn holes(template: &str) -> Vec<&str> {
+/// The sorted, deduplicated placeholder names of a template.
+pub fn placeholders(template: &str) -> Vec<&str> {
     let mut names: Vec<&str> = template
         .split('{')
         .skip(1)
         .filter_map(|part| part.split_once('}').map(|(name, _)| name))
-        .filter(|name| is_hole(name))
+        .filter(|name| is_placeholder(name))
         .collect();
     names.sort_unstable();
     names.dedup();
     names
 }
 
-/// A key of the table: an enum whose every variant is one sentence.
+/// A message key: an enum with one variant per message.
 ///
-/// Areas declare such enums with [`texts!`](crate::texts!); a test of the area calls [`assert_complete`].
+/// Declare such enums with [`texts!`](crate::texts!) and test them with [`assert_complete`].
 pub trait Key: Copy + 'static {
-    /// Every key of the area, in the order of its file.
+    /// All keys, in declaration order.
     const ALL: &'static [Self];
 
-    /// The sentence behind this key.
-    fn pair(self) -> Pair;
+    /// The message in both languages.
+    fn pair(self) -> LocalizedText;
 
-    /// The name of the key, for messages about the table itself.
+    /// The variant name, for test failures.
     fn name(self) -> &'static str;
 
-    /// The sentence in `lang`, when it has no holes.
+    /// The message in `lang`, for messages without placeholders.
     fn text(self, lang: Lang) -> &'static str {
         self.pair().template(lang)
     }
 
-    /// The sentence in `lang` with its holes filled.
+    /// Formats the message in `lang` with `args`.
     fn fill<V: AsRef<str>>(self, lang: Lang, args: &[(&str, V)]) -> String {
         self.pair().fill(lang, args)
     }
 }
 
-/// Declares one area of the table: an enum of keys with both languages beside each key.
+/// Declares an enum of message keys with their texts in both languages.
 ///
 /// ```ignore
 /// texts! {
@@ -201,9 +198,9 @@ macro_rules! texts {
         impl $crate::Key for $name {
             const ALL: &'static [Self] = &[$(Self::$variant),+];
 
-            fn pair(self) -> $crate::Pair {
+            fn pair(self) -> $crate::LocalizedText {
                 match self {
-                    $(Self::$variant => $crate::Pair { tr: $tr, en: $en },)+
+                    $(Self::$variant => $crate::LocalizedText { tr: $tr, en: $en },)+
                 }
             }
 
@@ -216,7 +213,7 @@ macro_rules! texts {
     };
 }
 
-/// Writes a number the way `lang` writes it: `12.5` in English is `12,5` in Turkish.
+/// Localizes the decimal separator: `12.5` in English is `12,5` in Turkish.
 ///
 /// `number` is already formatted with a point; grouping is not added.
 pub fn decimal(lang: Lang, number: &str) -> String {
@@ -226,7 +223,7 @@ pub fn decimal(lang: Lang, number: &str) -> String {
     }
 }
 
-/// Folds a word for comparison: case and Turkish dots and tails no longer matter.
+/// Normalizes a word for comparison, ignoring case and Turkish diacritics.
 ///
 /// `DÜĞÜM`, `düğüm` and `dugum` fold to the same string; so do `I`, `ı`, `İ` and `i`, because
 /// `to_lowercase` alone does not know Turkish. For search and did-you-mean only, never for data.
@@ -234,8 +231,8 @@ pub fn fold(word: &str) -> String {
     word.chars().flat_map(fold_char).collect()
 }
 
-fn fold_char(letter: char) -> impl Iterator<Item = char> {
-    let plain = match letter {
+fn fold_char(ch: char) -> impl Iterator<Item = char> {
+    let plain = match ch {
         'I' | 'ı' | 'İ' | 'î' | 'Î' => Some('i'),
         'ç' | 'Ç' => Some('c'),
         'ğ' | 'Ğ' => Some('g'),
@@ -245,24 +242,26 @@ fn fold_char(letter: char) -> impl Iterator<Item = char> {
         'â' | 'Â' => Some('a'),
         _ => None,
     };
-    let lower = plain.is_none().then(|| letter.to_lowercase());
+    let lower = plain.is_none().then(|| ch.to_lowercase());
     plain.into_iter().chain(lower.into_iter().flatten())
 }
 
-/// Panics unless every key of an area has both languages with the same holes.
-///
-/// The test of each area calls this; it lives here so that the rule stands once.
+/// Panics unless every key has both languages with the same placeholders.
 pub fn assert_complete<K: Key>() {
     for &key in K::ALL {
         assert_pair(key.name(), key.pair());
     }
 }
 
-/// Panics unless `pair` is complete; `name` says which one in the message.
-pub fn assert_pair(name: &str, pair: Pair) {
+/// Panics unless `pair` is complete. `name` identifies it in the panic message.
+pub fn assert_pair(name: &str, pair: LocalizedText) {
     assert!(!pair.tr.trim().is_empty(), "{name}: Turkish is missing");
     assert!(!pair.en.trim().is_empty(), "{name}: English is missing");
-    assert_eq!(holes(pair.tr), holes(pair.en), "{name}: the languages have different placeholders");
+    assert_eq!(
+        placeholders(pair.tr),
+        placeholders(pair.en),
+        "{name}: the languages have different placeholders"
+    );
 }
 
 #[cfg(test)]
@@ -270,10 +269,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn holes_are_filled_and_unknown_holes_stay_visible() {
+    fn fill_replaces_known_placeholders_and_keeps_unknown_ones() {
         let args = [("pod", "web-{x}"), ("node", "n1")];
         assert_eq!(fill("{pod} on {node}: {why} {", &args), "web-{x} on n1: {why} {");
-        assert_eq!(holes("{b} {a} {b}"), ["a", "b"]);
+        assert_eq!(placeholders("{b} {a} {b}"), ["a", "b"]);
     }
 
     #[test]
@@ -294,7 +293,6 @@ mod tests {
     }
 
     crate::texts! {
-        /// A small area for this test.
         enum Sample {
             Started { tr: "{pod} adlı pod başladı", en: "pod {pod} started" },
             Done { tr: "bitti", en: "done" },
@@ -302,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn an_area_declared_with_the_macro_is_complete() {
+    fn texts_macro_declares_both_languages() {
         assert_complete::<Sample>();
         assert_eq!(Sample::Started.fill(Lang::Tr, &[("pod", "web")]), "web adlı pod başladı");
         assert_eq!(Sample::Done.text(Lang::En), "done");

@@ -1,11 +1,14 @@
 //! The narration of a run: one sentence per entry.
 //!
-//! Names stand in holes and are never inflected: the suffix hangs on the noun behind them
-//! (`{pod} adlı pod`, `{node} düğümünde`). Kubernetes' own words stay English.
+//! Names are never inflected: the Turkish suffix goes on the noun after the placeholder (`{pod} adlı pod`,
+//! `{node} düğümünde`). Kubernetes terms are not translated.
+
+#[doc(hidden)]
+pub use crate::aliases::narration::*;
 
 crate::texts! {
-    /// What a fault strikes; what is told of the fault itself stands in its file.
-    pub enum Faults {
+    /// The names of fault targets. Each fault's description is in its own file.
+    pub enum FaultTargetText {
         WholeNetwork { tr: "ağdaki bütün arızalar", en: "every fault of the network" },
         Node { tr: "{name} adlı düğüm", en: "node {name}" },
         Zone { tr: "{name} bölgesi", en: "zone {name}" },
@@ -28,8 +31,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What an etcd that was restored from a snapshot does not know.
-    pub enum Restored {
+    /// Describes the changes lost by restoring an etcd snapshot.
+    pub enum RestoreMessage {
         Same {
             tr: "etcd {at} anındaki hâlinde; o zamandan beri hiçbir nesne değişmemişti",
             en: "etcd is as it was at {at}; no object had changed since",
@@ -45,7 +48,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Everything else that happens.
+    /// Messages for all other events.
     pub enum Narration {
         Bookmark { tr: "yer imi: {name}", en: "bookmark: {name}" },
         Booted {
@@ -326,8 +329,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Words that replace the signs in plain output.
-    pub enum Mood {
+    /// Labels that replace symbols in plain output.
+    pub enum SymbolLabel {
         Good { tr: "iyi", en: "good" },
         Neutral { tr: "bilgi", en: "info" },
         Warning { tr: "uyarı", en: "warning" },
@@ -339,11 +342,11 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Repeats that were folded, and causes that no object records.
+    /// Messages for collapsed repeats and for causes that no object records.
     #[doc(hidden)]
     #[non_exhaustive]
-    pub enum Summary {
-        MoreLikeIt { tr: "{text} (benzeri {count} tane daha var)", en: "{text} (and {count} more like it)" },
+    pub enum NarrationSummary {
+        MoreSimilar { tr: "{text} (benzeri {count} tane daha var)", en: "{text} (and {count} more like it)" },
         MoreLines { tr: "… ve {count} satır daha", en: "… and {count} more line(s)" },
         SameFor { tr: "{count} nesnede daha aynı durum ({what}): {names}", en: "the same for {count} more ({what}): {names}" },
         MoreOfCode {
@@ -364,8 +367,8 @@ mod tests {
 
     #[test]
     fn both_languages_are_complete() {
-        assert_complete::<Faults>();
+        assert_complete::<FaultTargetText>();
         assert_complete::<Narration>();
-        assert_complete::<Mood>();
+        assert_complete::<SymbolLabel>();
     }
 }

@@ -1,8 +1,11 @@
 //! Texts of a request's network path and of DNS records.
 
+#[doc(hidden)]
+pub use crate::aliases::network::*;
+
 crate::texts! {
-    /// The way of a request.
-    pub enum WayWords {
+    /// Describes the network path of a request.
+    pub enum RequestPathText {
         Served { tr: "Son yanıtlanan istek ({at})", en: "The last request that was served ({at})" },
         Lost { tr: "Son kaybolan istek ({at})", en: "The last request that was lost ({at})" },
         Pods { tr: "Hangi pod yanıt verdi?", en: "Which pod answered?" },
@@ -52,6 +55,6 @@ crate::texts! {
 mod tests {
     #[test]
     fn both_languages_are_complete() {
-        crate::texts::assert_complete::<super::WayWords>();
+        crate::texts::assert_complete::<super::RequestPathText>();
     }
 }

@@ -1,8 +1,11 @@
 //! Texts of verdicts, expectations, replays, sweeps and explanations.
 
+#[doc(hidden)]
+pub use crate::aliases::verdict::*;
+
 crate::texts! {
-    /// The end of a run.
-    pub enum Verdict {
+    /// Messages printed at the end of a run.
+    pub enum VerdictText {
         Scenario { tr: "senaryo: {title}", en: "scenario: {title}" },
         PlainStage {
             tr: "Kubernetes yok · {nodes} makine · tohum {seed}",
@@ -157,11 +160,11 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The status of a verdict, its assumptions, and how its repeats are folded.
+    /// Messages for a verdict's status, assumptions and collapsed repeats.
     #[doc(hidden)]
     #[non_exhaustive]
-    pub enum Results {
-        Verdict { tr: "Sonuç", en: "Verdict" },
+    pub enum VerdictStatusText {
+        VerdictText { tr: "Sonuç", en: "Verdict" },
         Passed { tr: "geçti", en: "passed" },
         Failed { tr: "başarısız", en: "failed" },
         Inconclusive { tr: "belirsiz", en: "inconclusive" },
@@ -189,7 +192,7 @@ crate::texts! {
             en: "{object} never existed in this run; check the kind, namespace and name in the expectation",
         },
         AndMore { tr: "{names} ve {count} tane daha", en: "{names} and {count} more" },
-        Likewise { tr: "{error} (aynı türden {count} hata daha)", en: "{error} (and {count} more like it)" },
+        MoreSimilar { tr: "{error} (aynı türden {count} hata daha)", en: "{error} (and {count} more like it)" },
         DefinitionsFirst {
             tr: "{error}. Önce tanımları (CRD) ayrı bir dosyadan uygulayın: prova run crds.yaml app.yaml",
             en: "{error}. Apply the definitions first, from a file of their own: prova run crds.yaml app.yaml",
@@ -201,8 +204,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What an expectation demands.
-    pub enum Demands {
+    /// Descriptions of expectations.
+    pub enum ExpectationText {
         Always { tr: "her an: {that}{window}", en: "at every moment: {that}{window}" },
         Never { tr: "hiçbir an: {that}{window}", en: "at no moment: {that}{window}" },
         Eventually { tr: "er geç: {that}{window}", en: "at some moment: {that}{window}" },
@@ -268,8 +271,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What was seen instead of what was expected; the laboratory says it in a few English words.
-    pub enum Sights {
+    /// Localized forms of the short English observations that the lab reports for failed expectations.
+    pub enum ObservationText {
         Seen { tr: "görüldü", en: "seen" },
         NotSeen { tr: "görülmedi", en: "not seen" },
         Missing { tr: "öyle bir nesne yok", en: "there is no such object" },
@@ -296,8 +299,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Replays.
-    pub enum Replays {
+    /// Messages for replaying a recording.
+    pub enum ReplayText {
         Same {
             tr: "aynı: {count} damganın tümü eşleşti ({end} sanal süre, damga {digest})",
             en: "the same: all {count} digests match ({end} of virtual time, digest {digest})",
@@ -320,8 +323,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Sweeps.
-    pub enum Sweeps {
+    /// Messages for seed sweeps.
+    pub enum SweepText {
         Title { tr: "{count} tohum: {first} – {last}", en: "{count} seed(s): {first} – {last}" },
         AllHeld { tr: "bütün tohumlarda bütün beklentiler tuttu", en: "every expectation held with every seed" },
         BrokenSeeds { tr: "{count} tohumda beklenti tutmadı", en: "an expectation failed with {count} seed(s)" },
@@ -368,8 +371,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Explanations.
-    pub enum Explains {
+    /// Messages that explain an object's state.
+    pub enum ExplainText {
         WhoCan {
             tr: "{at} anında kimin izni var: {verb} {resource} ({namespace} ad alanında)",
             en: "who may {verb} {resource} in {namespace}, at {at}",
@@ -412,8 +415,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// How the storage of a pod stands.
-    pub enum Links {
+    /// Describes the state of a pod's storage.
+    pub enum StorageStatusText {
         Bound { tr: "{claim} talebine {volume} birimi verilmiş", en: "claim {claim} has the volume {volume}" },
         Missing { tr: "{claim} adında bir birim talebi (PVC) yok", en: "there is no claim {claim}" },
         Lost { tr: "{claim} talebinin birimi ({volume}) artık yok; içindeki veri kayıp", en: "claim {claim} has lost its volume {volume}, and the data in it" },
@@ -436,20 +439,20 @@ mod tests {
 
     #[test]
     fn both_languages_are_complete() {
-        assert_complete::<Verdict>();
-        assert_complete::<Results>();
-        assert_complete::<Demands>();
-        assert_complete::<Sights>();
-        assert_complete::<Replays>();
-        assert_complete::<Sweeps>();
-        assert_complete::<Explains>();
-        assert_complete::<Links>();
+        assert_complete::<VerdictText>();
+        assert_complete::<VerdictStatusText>();
+        assert_complete::<ExpectationText>();
+        assert_complete::<ObservationText>();
+        assert_complete::<ReplayText>();
+        assert_complete::<SweepText>();
+        assert_complete::<ExplainText>();
+        assert_complete::<StorageStatusText>();
     }
 }
 
 crate::texts! {
-    /// Two runs side by side.
-    pub enum Compares {
+    /// Messages for comparing two runs.
+    pub enum ComparisonText {
         Downtime { tr: "Kesinti", en: "Downtime" },
         Lost { tr: "Kaybolan sipariş", en: "Lost orders" },
         Actions { tr: "İnsan eliyle işlem", en: "Human actions" },

@@ -1,14 +1,14 @@
-//! What is said about files of other versions: later formats, recordings, exercises that have changed.
+//! Messages about version mismatches: newer formats, recordings and changed exercises.
 
 crate::texts! {
-    /// Files of other versions.
+    /// Messages about files written by other versions.
     #[non_exhaustive]
     pub enum Compatibility {
         LaterFormat {
             tr: "biçim sürümü {found}, oysa bu Prova {known} sürümünü okur; dosyaya dokunulmadı. Prova'yı güncelleyin ya da başka bir klasörde çalışın",
             en: "it has format version {found}, and this Prova reads version {known}; the file is left as it is. Update Prova, or work in another folder",
         },
-        SessionBeside {
+        SessionSavedElsewhere {
             tr: "Yaptıklarınız bu yüzden {file} dosyasında duruyor; senaryo yapmak için: prova new --from {shell_file} benim.ron",
             en: "What you did is kept in {file} instead; to make it a scenario: prova new --from {shell_file} mine.ron",
         },

@@ -33,7 +33,7 @@ mod shrink;
 
 use crate::kernel::{Purpose, Slot, Span, Stream};
 use crate::lab::Run;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 pub use plan::Plan;
 pub use runner::{Played, Violation};
@@ -61,7 +61,7 @@ pub struct Situation {
     /// Its stable name.
     pub name: &'static str,
     /// What happens in it.
-    pub text: Pair,
+    pub text: LocalizedText,
     /// Whether a run has been in it.
     is_reached: fn(&Run) -> bool,
 }

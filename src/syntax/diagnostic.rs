@@ -7,7 +7,7 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::limits;
 use crate::source::Place;
 use crate::texts::Lang;
-use crate::texts::diagnostics::{CodeText, Label};
+use crate::texts::diagnostics::{CodeText, SecondaryLabel};
 
 /// How much a diagnostic matters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,7 +26,7 @@ pub struct Related {
     /// Where.
     pub place: Place,
     /// What is there: an entry of the table, filled with the diagnostic's own arguments.
-    pub label: Label,
+    pub label: SecondaryLabel,
 }
 
 #[doc(inline)]
@@ -102,14 +102,14 @@ impl Diagnostic {
 
     /// Adds a second place.
     #[must_use]
-    pub fn also(mut self, place: Place, label: Label) -> Diagnostic {
+    pub fn also(mut self, place: Place, label: SecondaryLabel) -> Diagnostic {
         self.related.push(Related { place, label });
         self
     }
 
     /// Adds a second place, unless it is empty (a default has no place in the text).
     #[must_use]
-    pub fn also_if(self, place: Place, label: Label) -> Diagnostic {
+    pub fn also_if(self, place: Place, label: SecondaryLabel) -> Diagnostic {
         if place.span.start == place.span.end { self } else { self.also(place, label) }
     }
 }

@@ -4,7 +4,7 @@
 
 use crate::diagnostic::Diagnostic;
 use crate::source::{FileId, Place, Span};
-use crate::texts::diagnostics::input::{self, Character};
+use crate::texts::diagnostics::input::{self, CharacterName};
 use crate::texts::diagnostics::yaml_syntax;
 
 /// What a character is mistaken for.
@@ -28,22 +28,22 @@ impl Lookalike {
 }
 
 /// The kind of a character and the words that name it.
-pub fn classify(letter: char) -> Option<(Lookalike, Character)> {
+pub fn classify(letter: char) -> Option<(Lookalike, CharacterName)> {
     Some(match letter {
         '\t' | '\n' | '\r' | ' '..='~' => return None,
-        '\u{a0}' | '\u{2007}' | '\u{202f}' => (Lookalike::Space, Character::NoBreakSpace),
+        '\u{a0}' | '\u{2007}' | '\u{202f}' => (Lookalike::Space, CharacterName::NoBreakSpace),
         '\u{1680}' | '\u{2000}'..='\u{200a}' | '\u{205f}' | '\u{3000}' => {
-            (Lookalike::Space, Character::SpecialSpace)
+            (Lookalike::Space, CharacterName::SpecialSpace)
         }
-        '\u{200b}' | '\u{2060}' => (Lookalike::Invisible, Character::ZeroWidthSpace),
-        '\u{feff}' => (Lookalike::Invisible, Character::ByteOrderMark),
-        '\u{ad}' => (Lookalike::Invisible, Character::SoftHyphen),
+        '\u{200b}' | '\u{2060}' => (Lookalike::Invisible, CharacterName::ZeroWidthSpace),
+        '\u{feff}' => (Lookalike::Invisible, CharacterName::ByteOrderMark),
+        '\u{ad}' => (Lookalike::Invisible, CharacterName::SoftHyphen),
         '\u{200c}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2061}'..='\u{2069}' => {
-            (Lookalike::Invisible, Character::Formatting)
+            (Lookalike::Invisible, CharacterName::Formatting)
         }
-        '‘'..='‟' => (Lookalike::Quote, Character::CurlyQuotes),
-        '\u{2010}'..='\u{2015}' | '\u{2212}' => (Lookalike::Dash, Character::Dash),
-        _ if letter.is_control() => (Lookalike::Invisible, Character::Control),
+        '‘'..='‟' => (Lookalike::Quote, CharacterName::CurlyQuotes),
+        '\u{2010}'..='\u{2015}' | '\u{2212}' => (Lookalike::Dash, CharacterName::Dash),
+        _ if letter.is_control() => (Lookalike::Invisible, CharacterName::Control),
         _ => return None,
     })
 }
@@ -58,7 +58,9 @@ pub fn error(letter: char, (file, at): (FileId, usize)) -> Option<Diagnostic> {
     let place = Place { file, span: Span::new(at, at + letter.len_utf8()) };
     Some(match classify(letter)? {
         _ if letter == '\0' => Diagnostic::error(&input::ZERO_BYTE, place),
-        (_, Character::NoBreakSpace) => Diagnostic::error(&yaml_syntax::YAML_NO_BREAK_SPACE, place),
+        (_, CharacterName::NoBreakSpace) => {
+            Diagnostic::error(&yaml_syntax::YAML_NO_BREAK_SPACE, place)
+        }
         (Lookalike::Quote, _) => Diagnostic::error(&input::CURLY_QUOTES, place),
         (Lookalike::Dash, _) => Diagnostic::error(&input::DASH, place),
         (Lookalike::Space | Lookalike::Invisible, name) => {

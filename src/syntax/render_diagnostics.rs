@@ -11,8 +11,8 @@ use unicode_width::UnicodeWidthChar as _;
 use crate::diagnostic::{Diagnostic, Severity};
 use crate::limits;
 use crate::source::{Files, Place, Position, SourceFile, Span};
-use crate::texts::diagnostics::Frame;
-use crate::texts::diagnostics::input::Input;
+use crate::texts::diagnostics::DiagnosticHeading;
+use crate::texts::diagnostics::input::InputLimitMessage;
 use crate::texts::{Key as _, Lang};
 
 /// A tab in an excerpt reaches to the next multiple of this many columns.
@@ -50,12 +50,12 @@ pub fn to_text(found: &Diagnostic, files: &Files, lang: Lang) -> String {
     if !found.suggestions.is_empty() {
         let suggestions = found.suggestions.iter().map(|word| one_line(word));
         let words: Vec<String> = suggestions.map(|word| format!("`{word}`")).collect();
-        let word = Frame::Suggestion.text(lang);
+        let word = DiagnosticHeading::Suggestion.text(lang);
         let _ = writeln!(out, "{:margin$} = {word}: {}", "", words.join(", "));
     }
     if let Some(help) = found.code.help {
         let text = one_line(&help.fill(lang, &words));
-        let _ = writeln!(out, "{:margin$} = {}: {text}", "", Frame::Help.text(lang));
+        let _ = writeln!(out, "{:margin$} = {}: {text}", "", DiagnosticHeading::Help.text(lang));
     }
     out
 }
@@ -79,7 +79,7 @@ pub fn all_to_text(found: &[Diagnostic], files: &Files, lang: Lang) -> String {
     let mut blocks: Vec<String> = shown.map(|one| to_text(one, files, lang)).collect();
     if found.len() > blocks.len() {
         let count = (found.len() - blocks.len()).to_string();
-        blocks.push(format!("{}\n", Input::NotShown.fill(lang, &[("count", count)])));
+        blocks.push(format!("{}\n", InputLimitMessage::NotShown.fill(lang, &[("count", count)])));
     }
     if !found.is_empty() {
         blocks.push(format!("{}\n", summary(found, lang)));
@@ -90,9 +90,9 @@ pub fn all_to_text(found: &[Diagnostic], files: &Files, lang: Lang) -> String {
 /// "2 hata, 1 uyarı": how many of each severity there are; empty when there is nothing.
 pub fn summary(found: &[Diagnostic], lang: Lang) -> String {
     let words = [
-        (Severity::Error, Frame::OneError, Frame::Errors),
-        (Severity::Warning, Frame::OneWarning, Frame::Warnings),
-        (Severity::Note, Frame::OneNote, Frame::Notes),
+        (Severity::Error, DiagnosticHeading::OneError, DiagnosticHeading::Errors),
+        (Severity::Warning, DiagnosticHeading::OneWarning, DiagnosticHeading::Warnings),
+        (Severity::Note, DiagnosticHeading::OneNote, DiagnosticHeading::Notes),
     ];
     let mut parts = Vec::new();
     for (severity, one, many) in words {
@@ -145,9 +145,9 @@ fn place_json(files: &Files, place: Place) -> Value {
 
 fn severity_word(severity: Severity, lang: Lang) -> &'static str {
     match severity {
-        Severity::Error => Frame::Error,
-        Severity::Warning => Frame::Warning,
-        Severity::Note => Frame::Note,
+        Severity::Error => DiagnosticHeading::Error,
+        Severity::Warning => DiagnosticHeading::Warning,
+        Severity::Note => DiagnosticHeading::Note,
     }
     .text(lang)
 }
@@ -256,7 +256,7 @@ fn one_line(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::texts::diagnostics::{Label, schema_mismatch};
+    use crate::texts::diagnostics::{SecondaryLabel, schema_mismatch};
 
     fn sample(text: &str, word: &str) -> (Diagnostic, Files) {
         let mut files = Files::new();
@@ -295,7 +295,7 @@ mod tests {
     #[test]
     fn control_letters_never_reach_the_terminal() {
         let (found, files) = sample("a: \u{1b}[31mkök\u{202e}", "kök");
-        let found = found.also(Place::default(), Label::FirstHere);
+        let found = found.also(Place::default(), SecondaryLabel::FirstHere);
         let text = to_text(&found, &files, Lang::Tr);
         assert!(!text.contains('\u{1b}') && !text.contains('\u{202e}'));
     }

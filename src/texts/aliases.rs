@@ -15,6 +15,7 @@ pub(crate) mod texts {
     pub use crate::texts::minor_commands as commands;
     pub use crate::texts::output_files as output;
     pub use crate::texts::settings_command as settings;
+    pub use crate::{LocalizedText as Pair, placeholders as holes};
 }
 
 pub(crate) mod texts_dashboard_views {

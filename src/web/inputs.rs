@@ -18,7 +18,7 @@ use prova_run::scenario::source_from_arguments::written;
 use prova_run::scenario::text_encoding::decode;
 use prova_run::scenario::{Overrides, load};
 use prova_texts::Key as _;
-use prova_texts::escaping::shell_word;
+use prova_texts::escaping::shell_quote;
 
 use crate::effects::EDITED;
 use crate::host::Host;
@@ -71,7 +71,7 @@ impl Host {
         match purpose {
             Purpose::Apply => {
                 let files: String =
-                    names.iter().map(|it| format!(" -f {}", shell_word(it))).collect();
+                    names.iter().map(|it| format!(" -f {}", shell_quote(it))).collect();
                 if !self.app.run_at_prompt(&format!("apply{files}")) {
                     self.warn(Web::NoRun.text(lang).to_owned());
                 }
@@ -79,7 +79,7 @@ impl Host {
             Purpose::Drop if !waits => self.open_files(&names),
             Purpose::Open => self.open_files(&names),
             Purpose::Drop | Purpose::Keep => {
-                self.app.tell(Role::Mark, Web::Added.fill(lang, &[("file", shell_word(first))]));
+                self.app.tell(Role::Mark, Web::Added.fill(lang, &[("file", shell_quote(first))]));
             }
         }
     }

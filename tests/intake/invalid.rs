@@ -61,7 +61,7 @@ fn every_broken_text_has_a_finding_and_every_finding_speaks_both_languages() {
         for found in &loaded.diagnostics {
             for lang in [Lang::Tr, Lang::En] {
                 let text = render_diagnostics::to_text(found, &loaded.files, lang);
-                let holes = prova::texts::holes(&text);
+                let holes = prova::texts::placeholders(&text);
                 let inside: Vec<_> =
                     holes.iter().filter(|hole| text.contains(&format!("{{{hole}}}"))).collect();
                 let known = loaded

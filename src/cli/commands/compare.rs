@@ -14,7 +14,7 @@ use crate::scenario::plan::PlannedStep;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::{Help, Talk};
-use crate::texts::verdict::{Compares, Results};
+use crate::texts::verdict::{ComparisonText, VerdictStatusText};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, positional, subcommand};
@@ -104,19 +104,19 @@ fn run_side(
 }
 
 /// The conditions that differ between the scenarios and so make the comparison unfair.
-fn differing_conditions(left: &Plan, right: &Plan) -> Vec<Compares> {
+fn differing_conditions(left: &Plan, right: &Plan) -> Vec<ComparisonText> {
     // The commands may differ, but the injected faults must not.
     let faults = |plan: &Plan| {
         let steps = plan.steps.iter().filter(|step| step.strikes());
         steps.map(|step: &PlannedStep| (step.at, step.action.value.clone())).collect::<Vec<_>>()
     };
     let same = [
-        (Compares::Machines, left.cluster.nodes == right.cluster.nodes),
-        (Compares::Images, left.cluster.images == right.cluster.images),
-        (Compares::Traffic, left.traffic == right.traffic),
-        (Compares::Faults, faults(left) == faults(right)),
-        (Compares::Length, left.until == right.until),
-        (Compares::Seed, left.seed == right.seed),
+        (ComparisonText::Machines, left.cluster.nodes == right.cluster.nodes),
+        (ComparisonText::Images, left.cluster.images == right.cluster.images),
+        (ComparisonText::Traffic, left.traffic == right.traffic),
+        (ComparisonText::Faults, faults(left) == faults(right)),
+        (ComparisonText::Length, left.until == right.until),
+        (ComparisonText::Seed, left.seed == right.seed),
     ];
     same.into_iter().filter(|(_, same)| !same).map(|(aspect, _)| aspect).collect()
 }
@@ -127,20 +127,23 @@ fn print_table((left, right): (&ComparedRun, &ComparedRun), screen: &mut CliScre
         [left, right].map(|side| number_format::count(lang, metric(&side.cost)))
     };
     let mut rows = vec![
-        (Compares::Downtime, [left, right].map(|side| format_duration(lang, side.cost.downtime))),
-        (Compares::Lost, number(|cost| cost.lost)),
-        (Compares::Actions, number(|cost| cost.actions)),
-        (Compares::Served, number(|cost| cost.served)),
-        (Compares::SetUp, number(|cost| cost.set_up)),
-        (Compares::Databases, number(|cost| cost.databases)),
-        (Compares::Missing, number(|cost| cost.served.saturating_sub(cost.most))),
         (
-            Compares::Nodes,
+            ComparisonText::Downtime,
+            [left, right].map(|side| format_duration(lang, side.cost.downtime)),
+        ),
+        (ComparisonText::Lost, number(|cost| cost.lost)),
+        (ComparisonText::Actions, number(|cost| cost.actions)),
+        (ComparisonText::Served, number(|cost| cost.served)),
+        (ComparisonText::SetUp, number(|cost| cost.set_up)),
+        (ComparisonText::Databases, number(|cost| cost.databases)),
+        (ComparisonText::Missing, number(|cost| cost.served.saturating_sub(cost.most))),
+        (
+            ComparisonText::Nodes,
             [left, right].map(|side| format_machine_count(lang, &side.prepared.plan)),
         ),
     ];
     if left.cost.databases.max(right.cost.databases) == 0 {
-        rows.retain(|(key, _)| !matches!(key, Compares::Databases | Compares::Missing));
+        rows.retain(|(key, _)| !matches!(key, ComparisonText::Databases | ComparisonText::Missing));
     }
     let titles = [left, right].map(|side| side.prepared.plan.title.clone());
     let statuses = [left, right].map(|side| words::status(side.verdict.status, lang).to_owned());
@@ -158,7 +161,7 @@ fn print_table((left, right): (&ComparedRun, &ComparedRun), screen: &mut CliScre
         let paint = if index < 3 { Paint::Plain } else { Paint::Dim };
         screen.line(&screen.styled(&line(key.text(lang), cells), paint));
     }
-    screen.line(&line(Results::Verdict.text(lang), &statuses));
+    screen.line(&line(VerdictStatusText::VerdictText.text(lang), &statuses));
 }
 
 /// Prints the reasons for failures and the verdicts' assumptions.
@@ -183,7 +186,7 @@ fn print_reasons(sides: &[ComparedRun], screen: &mut CliScreen) {
 /// Prints whether the conditions are the same. `is_managed_differently` means that only one side uses
 /// Kubernetes.
 fn print_condition_note(
-    differing: &[Compares],
+    differing: &[ComparisonText],
     is_managed_differently: bool,
     screen: &mut CliScreen,
 ) {
@@ -191,15 +194,15 @@ fn print_condition_note(
     screen.line("");
     if differing.is_empty() {
         let same = if is_managed_differently {
-            Compares::Same.pair()
+            ComparisonText::Same.pair()
         } else {
-            Results::SameConditions.pair()
+            VerdictStatusText::SameConditions.pair()
         };
         screen.write_wrapped("", same.template(lang), Paint::Dim, 0);
         return;
     }
     let aspects: Vec<&str> = differing.iter().map(|key| key.text(lang)).collect();
-    let text = Compares::Differs.fill(lang, &[("what", aspects.join(", "))]);
+    let text = ComparisonText::Differs.fill(lang, &[("what", aspects.join(", "))]);
     screen.write_wrapped("", &text, Paint::Bad, 0);
 }
 
@@ -218,14 +221,14 @@ fn format_duration(lang: Lang, span: Span) -> String {
     let (hours, minutes, seconds) = (secs / 3_600, secs / 60 % 60, secs % 60);
     let args = [("h", hours.to_string()), ("min", minutes.to_string()), ("s", seconds.to_string())];
     let key = match (hours, minutes) {
-        (0, 0) => Compares::Seconds,
-        (0, _) => Compares::Minutes,
-        _ => Compares::Hours,
+        (0, 0) => ComparisonText::Seconds,
+        (0, _) => ComparisonText::Minutes,
+        _ => ComparisonText::Hours,
     };
     key.fill(lang, &args)
 }
 
-fn to_json(sides: &[ComparedRun], differing: &[Compares], lang: Lang) -> Value {
+fn to_json(sides: &[ComparedRun], differing: &[ComparisonText], lang: Lang) -> Value {
     let side_json = |side: &ComparedRun| {
         let OperatingCost { downtime, lost, served, actions, set_up, databases, most: max } =
             side.cost;

@@ -19,7 +19,7 @@ use crate::texts::Lang;
 use crate::texts::cli::{Help, Talk};
 use crate::texts::diagnostics;
 use crate::texts::minor_commands::Commands;
-use crate::texts::verdict::Explains;
+use crate::texts::verdict::ExplainText;
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional, subcommand};
@@ -217,7 +217,7 @@ fn explain_object(
     if keys.len() > 1 {
         let others: Vec<String> =
             keys.iter().skip(1).take(5).map(|key| key.name.to_string()).collect();
-        screen.info(&Explains::Others.fill(lang, &[("names", others.join(", "))]));
+        screen.info(&ExplainText::Others.fill(lang, &[("names", others.join(", "))]));
     }
     print_explanation(
         run.now(),
@@ -280,10 +280,10 @@ fn print_explanation(
 ) {
     let lang = screen.lang;
     let args = [("object", object_state::name(kind, key)), ("at", number_format::moment(lang, at))];
-    let title = Explains::State.fill(lang, &args);
+    let title = ExplainText::State.fill(lang, &args);
     screen.line(&screen.styled(&title, Paint::Bold));
     match observation.model.get(kind, key) {
-        None => screen.line(&format!("  {}", Explains::Gone.text(lang))),
+        None => screen.line(&format!("  {}", ExplainText::Gone.text(lang))),
         Some(object) => {
             for (label, text) in object_state::rows(object, &observation.model, lang) {
                 screen.write_wrapped(
@@ -296,9 +296,9 @@ fn print_explanation(
         }
     }
     screen.line("");
-    screen.line(&screen.styled(Explains::Why.text(lang), Paint::Bold));
+    screen.line(&screen.styled(ExplainText::Why.text(lang), Paint::Bold));
     if causes.is_empty() {
-        screen.line(&format!("  {}", Explains::NoCause.text(lang)));
+        screen.line(&format!("  {}", ExplainText::NoCause.text(lang)));
     }
     let mut depth = None;
     for cause in informative_causes(causes, observation) {
@@ -306,8 +306,8 @@ fn print_explanation(
         let reason = cause.reason;
         let connector = match depth {
             None => "",
-            Some(before) if before == reason.depth => Explains::Beside.text(lang),
-            Some(_) => Explains::Because.text(lang),
+            Some(before) if before == reason.depth => ExplainText::Beside.text(lang),
+            Some(_) => ExplainText::Because.text(lang),
         };
         depth = Some(reason.depth);
         let stamp = screen.styled(&number_format::stamp(lang, time), Paint::Dim);

@@ -7,7 +7,7 @@ use crate::api::ObjectKey;
 use crate::lab::Run;
 use crate::narration::request_network_path::{self, Section};
 use crate::observe::Observation;
-use crate::texts::network::WayWords as W;
+use crate::texts::network::RequestPathText as W;
 use crate::texts::{Key as _, Lang};
 use crate::wire::dns;
 

@@ -7,7 +7,7 @@ use crate::kernel::SimTime;
 use crate::lab::{Run, can, policy_of, rule_target};
 use crate::scenario::expect::predicate::Access;
 use crate::texts::Key as _;
-use crate::texts::verdict::Explains;
+use crate::texts::verdict::ExplainText;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::number_format;
@@ -91,14 +91,14 @@ impl PermissionQuery {
             ),
             ("at", number_format::moment(screen.lang, run.now())),
         ];
-        let title = Explains::WhoCan.fill(screen.lang, &args);
+        let title = ExplainText::WhoCan.fill(screen.lang, &args);
         screen.line(&screen.styled(&title, Paint::Bold));
         let width = grants.iter().map(|(subject, _)| subject.chars().count()).max().unwrap_or(0);
         for (subject, binding) in &grants {
             screen.line(&format!("  {subject:width$}  {binding}"));
         }
         if grants.is_empty() {
-            screen.line(&format!("  {}", Explains::Nobody.text(screen.lang)));
+            screen.line(&format!("  {}", ExplainText::Nobody.text(screen.lang)));
         }
         CliExit::Success
     }

@@ -9,7 +9,7 @@ use crate::course::{embedded_assets, exercise_author_checks};
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::limits;
 use crate::texts::cli::{Help, Talk};
-use crate::texts::course::Course;
+use crate::texts::course::CourseMessage;
 use crate::texts::incidents::Incidents;
 use crate::texts::{Key as _, Lang};
 
@@ -143,7 +143,7 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
     }
     let Some(id) = select_exercise(args.id.as_deref(), &progress, screen)? else {
         let none = embedded_assets::exercise_ids().is_empty();
-        let text = if none { Course::NoExercises } else { Course::AllDone };
+        let text = if none { CourseMessage::NoExercises } else { CourseMessage::AllDone };
         screen.line(text.text(screen.lang));
         return Ok(CliExit::Success);
     };
@@ -153,7 +153,7 @@ fn dispatch(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit
             progress.of(id).state = ExerciseState::Skipped;
         }
         learner_workspace::save_record(&progress, id).map_err(|error| error.report(screen))?;
-        screen.line(&Course::WasSkipped.fill(screen.lang, &[("id", id)]));
+        screen.line(&CourseMessage::WasSkipped.fill(screen.lang, &[("id", id)]));
         return Ok(CliExit::Success);
     }
     if args.reset {
@@ -232,10 +232,10 @@ fn select_exercise(
     let matches: Vec<&str> = ids.iter().copied().filter(|id| id.starts_with(prefix)).collect();
     let args = [("id", prefix.to_owned()), ("names", matches.join(", "))];
     let mut text = if matches.is_empty() {
-        let none = Course::NoExercise.fill(screen.lang, &[("id", prefix)]);
-        format!("{none}\n  {}", Course::NoneStarts.text(screen.lang))
+        let none = CourseMessage::NoExercise.fill(screen.lang, &[("id", prefix)]);
+        format!("{none}\n  {}", CourseMessage::NoneStarts.text(screen.lang))
     } else {
-        Course::Several.fill(screen.lang, &args)
+        CourseMessage::Several.fill(screen.lang, &args)
     };
     let similar = nearest(prefix, ids.iter().copied());
     if !similar.is_empty() {
@@ -282,9 +282,9 @@ fn verify_all(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliEx
         screen.line(text);
     }
     let (key, count) = if errors.is_empty() {
-        (Course::Verified, ids.len())
+        (CourseMessage::Verified, ids.len())
     } else {
-        (Course::NotVerified, errors.len())
+        (CourseMessage::NotVerified, errors.len())
     };
     screen.line(&key.fill(screen.lang, &[("count", count.to_string())]));
     Ok(if errors.is_empty() { CliExit::Success } else { CliExit::Failed })

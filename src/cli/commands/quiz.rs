@@ -11,7 +11,7 @@ use crate::course::lesson_progress::{AnswerOutcome, LessonProgress};
 use crate::course::quiz::{Quiz, QuizKind, localized_quiz, of_chapter};
 use crate::course::ron_loader;
 use crate::texts::cli::Help;
-use crate::texts::course::Course;
+use crate::texts::course::CourseMessage;
 use crate::texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
@@ -40,10 +40,10 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     };
     let ids = chapters_with_quiz();
     let Some(id) = find_chapter(input, &ids) else {
-        return report_unknown_id(Course::NoQuiz, input, &ids, screen);
+        return report_unknown_id(CourseMessage::NoQuiz, input, &ids, screen);
     };
     let Some(loaded) = localized_quiz(id, screen.lang) else {
-        return report_unknown_id(Course::NoQuiz, input, &ids, screen);
+        return report_unknown_id(CourseMessage::NoQuiz, input, &ids, screen);
     };
     let errors = ron_loader::errors(&loaded, screen.lang);
     let Some(questions) = loaded.value else {
@@ -61,15 +61,15 @@ fn chapters_with_quiz() -> Vec<String> {
 /// Prints each chapter that has a quiz, with its number of questions.
 fn list_quizzes(screen: &mut CliScreen) {
     let lang = screen.lang;
-    let head = screen.styled(Course::QuizList.text(lang), Paint::Bold);
+    let head = screen.styled(CourseMessage::QuizList.text(lang), Paint::Bold);
     screen.line(&head);
     for id in chapters_with_quiz() {
         let count =
             of_chapter(&id).and_then(|loaded| loaded.value).map_or(0, |questions| questions.len());
-        let count = Course::QuizCount.fill(lang, &[("count", count.to_string())]);
+        let count = CourseMessage::QuizCount.fill(lang, &[("count", count.to_string())]);
         screen.line(&format!("  {id:<30} {count}"));
     }
-    screen.line(Course::QuizHow.text(lang));
+    screen.line(CourseMessage::QuizHow.text(lang));
 }
 
 /// Asks every question and prints the score.
@@ -79,14 +79,14 @@ fn run_quiz(id: &str, questions: &[Quiz], screen: &mut CliScreen) -> CliExit {
     let parsed = localized_chapter(id, lang).and_then(|loaded| loaded.value);
     let title = parsed.map_or_else(|| id.to_owned(), |chapter| chapter.head.name(lang).to_owned());
     let args = [("title", title), ("count", total.to_string())];
-    let head = screen.styled(&Course::QuizHead.fill(lang, &args), Paint::Bold);
+    let head = screen.styled(&CourseMessage::QuizHead.fill(lang, &args), Paint::Bold);
     screen.line(&head);
     let (mut correct, mut progress) = (0, LessonProgress::default());
     for (number, question) in questions.iter().enumerate() {
         print_question((number + 1, total), question, screen);
         let Some(answer) = read_answer(question, screen) else {
             screen.line("");
-            screen.line(Course::QuizEnded.text(lang));
+            screen.line(CourseMessage::QuizEnded.text(lang));
             break;
         };
         let is_correct = print_feedback(question, &answer, screen);
@@ -104,7 +104,7 @@ fn run_quiz(id: &str, questions: &[Quiz], screen: &mut CliScreen) -> CliExit {
     }
     let paint = if correct == total { Paint::Good } else { Paint::Bad };
     let args = [("right", correct.to_string()), ("all", total.to_string())];
-    let score = screen.styled(&Course::QuizScore.fill(lang, &args), paint);
+    let score = screen.styled(&CourseMessage::QuizScore.fill(lang, &args), paint);
     screen.line("");
     screen.line(&score);
     if correct == total { CliExit::Success } else { CliExit::Failed }
@@ -120,12 +120,12 @@ fn print_question((number, total): (usize, usize), question: &Quiz, screen: &mut
         QuizKind::Choice(choice)
             if choice.options.iter().filter(|option| option.right).count() > 1 =>
         {
-            Course::QuizSeveral
+            CourseMessage::QuizSeveral
         }
-        QuizKind::Choice(_) => Course::QuizOne,
-        QuizKind::Order(_) => Course::QuizOrder,
-        QuizKind::Number(_) => Course::QuizNumber,
-        QuizKind::Short(_) => Course::QuizWord,
+        QuizKind::Choice(_) => CourseMessage::QuizOne,
+        QuizKind::Order(_) => CourseMessage::QuizOrder,
+        QuizKind::Number(_) => CourseMessage::QuizNumber,
+        QuizKind::Short(_) => CourseMessage::QuizWord,
     };
     let unit = match &question.kind {
         QuizKind::Number(number) => number.unit.as_str(),
@@ -155,7 +155,7 @@ fn read_answer(question: &Quiz, screen: &mut CliScreen) -> Option<String> {
         if line.is_empty() || !is_interactive || is_well_formed(question, &line) {
             return Some(line);
         }
-        screen.write(&format!("{} > ", Course::QuizAgain.text(screen.lang)));
+        screen.write(&format!("{} > ", CourseMessage::QuizAgain.text(screen.lang)));
         screen.flush();
     }
 }
@@ -179,7 +179,7 @@ fn is_well_formed(question: &Quiz, line: &str) -> bool {
 fn print_feedback(question: &Quiz, answer: &str, screen: &mut CliScreen) -> bool {
     let lang = screen.lang;
     let is_correct = question.accepts(answer);
-    let key = if is_correct { Course::QuizRight } else { Course::QuizWrong };
+    let key = if is_correct { CourseMessage::QuizRight } else { CourseMessage::QuizWrong };
     let paint = if is_correct { Paint::Good } else { Paint::Bad };
     let verdict = screen.styled(key.text(lang), paint);
     // In plain output the mark would only repeat the verdict.
@@ -191,13 +191,13 @@ fn print_feedback(question: &Quiz, answer: &str, screen: &mut CliScreen) -> bool
     screen.line(&format!("  {sign}{verdict}"));
     if !is_correct {
         for note in question.notes(answer) {
-            let text = Course::Note.fill(lang, &[("note", note)]);
+            let text = CourseMessage::Note.fill(lang, &[("note", note)]);
             screen.write_wrapped("    ", &text, Paint::Warning, 10);
         }
-        let text = Course::QuizAnswer.fill(lang, &[("answer", question.solution(lang))]);
+        let text = CourseMessage::QuizAnswer.fill(lang, &[("answer", question.solution(lang))]);
         screen.write_wrapped("    ", &text, Paint::Plain, 10);
     }
-    let explanation = Course::QuizWhy.fill(lang, &[("why", question.why.as_str())]);
+    let explanation = CourseMessage::QuizWhy.fill(lang, &[("why", question.why.as_str())]);
     screen.write_wrapped("    ", &explanation, Paint::Plain, 10);
     is_correct
 }

@@ -13,7 +13,7 @@ use crate::observe::{FactId, Observation, TRACE_SCHEMA, trace_lines};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::{Help, Talk};
-use crate::texts::verdict::Replays;
+use crate::texts::verdict::ReplayText;
 use crate::texts::version_compatibility::Compatibility;
 
 use super::SubcommandSpec;
@@ -190,34 +190,35 @@ fn print_match(run: &Run, comparer: &ReplayComparer, screen: &mut CliScreen) {
         ("digest", run.sim().digest().to_string()),
     ];
     let sign = screen.status_mark(true);
-    screen.write_wrapped(&format!("{sign} "), &Replays::Same.fill(lang, &args), Paint::Plain, 2);
+    screen.write_wrapped(&format!("{sign} "), &ReplayText::Same.fill(lang, &args), Paint::Plain, 2);
 }
 
 fn print_mismatch(diff: Option<&Difference>, comparer: &ReplayComparer, screen: &mut CliScreen) {
     let lang = screen.lang;
     let sign = screen.status_mark(false);
-    screen.write_wrapped(&format!("{sign} "), Replays::Differs.text(lang), Paint::Bad, 2);
+    screen.write_wrapped(&format!("{sign} "), ReplayText::Differs.text(lang), Paint::Bad, 2);
     if let Some(diff) = diff {
         let args = [
             ("after", number_format::moment(lang, time_from_nanos(diff.after_ns))),
             ("at", number_format::moment(lang, time_from_nanos(diff.at_ns))),
         ];
-        screen.write_wrapped("  ", &Replays::Between.fill(lang, &args), Paint::Plain, 4);
+        screen.write_wrapped("  ", &ReplayText::Between.fill(lang, &args), Paint::Plain, 4);
         for (label, checkpoint) in
-            [(Replays::Recorded, &diff.recorded), (Replays::Found, &diff.found)]
+            [(ReplayText::Recorded, &diff.recorded), (ReplayText::Found, &diff.found)]
         {
             let args = [
                 ("digest", checkpoint.digest.clone()),
                 ("delivered", number_format::count(lang, checkpoint.delivered)),
             ];
-            let text = format!("{}: {}", label.text(lang), Replays::Checkpoint.fill(lang, &args));
+            let text =
+                format!("{}: {}", label.text(lang), ReplayText::Checkpoint.fill(lang, &args));
             screen.write_wrapped("    ", &text, Paint::Plain, 6);
         }
     }
     if let Some((recorded, actual)) = &comparer.mismatch {
-        screen.write_wrapped("  ", Replays::FirstLine.text(lang), Paint::Plain, 4);
-        for (label, line) in [(Replays::Recorded, recorded), (Replays::Found, actual)] {
-            let line = line.as_deref().unwrap_or(Replays::Missing.text(lang));
+        screen.write_wrapped("  ", ReplayText::FirstLine.text(lang), Paint::Plain, 4);
+        for (label, line) in [(ReplayText::Recorded, recorded), (ReplayText::Found, actual)] {
+            let line = line.as_deref().unwrap_or(ReplayText::Missing.text(lang));
             screen.write_wrapped("    ", &format!("{}: {line}", label.text(lang)), Paint::Plain, 6);
         }
     }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::scenario::settings::printed_catalog::{self, RealName};
 use crate::scenario::settings::{Setting, SettingError, find};
 use crate::texts::cli::{Help, Talk};
-use crate::texts::diagnostics::component_flags::Origin;
+use crate::texts::diagnostics::component_flags::SettingOrigin;
 use crate::texts::settings_command::Listing;
 use crate::texts::{Key as _, Lang};
 
@@ -54,7 +54,7 @@ fn list_settings(args: &SettingsArgs, screen: &mut CliScreen) -> CliExit {
         print_not_simulated(&others, screen);
         let prova_only = simulated
             .iter()
-            .filter(|setting| printed_catalog::origin(setting) == Origin::Prova)
+            .filter(|setting| printed_catalog::origin(setting) == SettingOrigin::Prova)
             .count();
         let args = [
             ("count", simulated.len().to_string()),

@@ -20,10 +20,10 @@ use crate::scenario::did_you_mean::nearest;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::{Help, Talk};
-use crate::texts::escaping::shell_word;
+use crate::texts::escaping::shell_quote;
 use crate::texts::shards::Shards;
 use crate::texts::sweep_plots::Plots;
-use crate::texts::verdict::Sweeps;
+use crate::texts::verdict::SweepText;
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{
@@ -201,7 +201,7 @@ fn run_shard(
         (args.terminal_plot, " --plot"),
     ];
     let mut options: String = flags.iter().filter(|flag| flag.0).map(|flag| flag.1).collect();
-    options.extend(args.svg.iter().map(|name| format!(" --plot {}", shell_word(name))));
+    options.extend(args.svg.iter().map(|name| format!(" --plot {}", shell_quote(name))));
     if exit == CliExit::Success && !options.is_empty() {
         let params = [("verb", VERB.name), ("folder", target.1), ("options", &options)];
         screen.info(&Shards::ShownByMerge.fill(screen.lang, &params));
@@ -415,17 +415,17 @@ fn pool_size(requested: Option<usize>, seeds: u64) -> usize {
 
 fn describe_measure(measure: &Measure, lang: Lang) -> String {
     let key = match measure.name {
-        "leaderless-time" => Sweeps::MeasureLeaderless,
-        "write-gap" => Sweeps::MeasureWriteGap,
-        "recovery-time" => Sweeps::MeasureRecovery,
-        "requests-lost" => Sweeps::MeasureLost,
-        "requests-served" => Sweeps::MeasureServed,
-        "downtime" => Sweeps::MeasureDowntime,
-        "human-actions" => Sweeps::MeasureActions,
-        "pods-pending" => Sweeps::MeasurePending,
-        "pods-created" => Sweeps::MeasureCreated,
-        "elections" => Sweeps::MeasureElections,
-        "events-delivered" => Sweeps::MeasureEvents,
+        "leaderless-time" => SweepText::MeasureLeaderless,
+        "write-gap" => SweepText::MeasureWriteGap,
+        "recovery-time" => SweepText::MeasureRecovery,
+        "requests-lost" => SweepText::MeasureLost,
+        "requests-served" => SweepText::MeasureServed,
+        "downtime" => SweepText::MeasureDowntime,
+        "human-actions" => SweepText::MeasureActions,
+        "pods-pending" => SweepText::MeasurePending,
+        "pods-created" => SweepText::MeasureCreated,
+        "elections" => SweepText::MeasureElections,
+        "events-delivered" => SweepText::MeasureEvents,
         _ => return measure.about.to_owned(),
     };
     key.text(lang).to_owned()

@@ -5,7 +5,7 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
-use crate::texts::escaping::shell_word;
+use crate::texts::escaping::shell_quote;
 use crate::texts::minor_commands::Commands;
 
 use crate::cli::exit_codes::CliExit;
@@ -91,9 +91,9 @@ fn apply_hint(error: &clap::Error, args: &[String], lang: Lang) -> Option<String
         let (name, value) =
             arg.split_once('=').map_or((arg.as_str(), next), |(name, value)| (name, Some(value)));
         match (name, value) {
-            ("-f" | "--filename", Some(file)) => files.push(shell_word(file)),
+            ("-f" | "--filename", Some(file)) => files.push(shell_quote(file)),
             ("-k" | "--kustomize", Some(folder)) => {
-                files.push(format!("-k {}", shell_word(folder)))
+                files.push(format!("-k {}", shell_quote(folder)))
             }
             _ => {}
         }

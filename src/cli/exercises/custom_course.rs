@@ -6,7 +6,7 @@ use crate::course::embedded_assets;
 use crate::kernel::OrderedMap;
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
-use crate::texts::course::Course;
+use crate::texts::course::CourseMessage;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
@@ -30,7 +30,7 @@ pub(in crate::cli) fn open(folder: &str, screen: &mut CliScreen) -> Result<(), C
     if texts.is_empty() {
         let args =
             [("folder", folder.to_owned()), ("places", embedded_assets::COURSE_DIRS.join(", "))];
-        let text = Course::NoCourse.fill(screen.lang, &args);
+        let text = CourseMessage::NoCourse.fill(screen.lang, &args);
         screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));
         return Err(CliExit::Io);
     }

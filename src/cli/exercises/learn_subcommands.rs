@@ -10,7 +10,7 @@ use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::course::{grade_extra_seeds, grade_submission, load_submission, ron_loader};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::course::Course;
+use crate::texts::course::CourseMessage;
 use crate::texts::incidents::Incidents;
 
 use crate::texts::learn_line_mode::Learn;
@@ -38,16 +38,16 @@ pub(in crate::cli) fn load_exercise(id: &str, screen: &mut CliScreen) -> Result<
 }
 
 pub(in crate::cli) fn report_invalid_exercise(error: &str, screen: &mut CliScreen) -> CliExit {
-    screen.error(&Course::Broken.fill(screen.lang, &[("why", error)]));
+    screen.error(&CourseMessage::Broken.fill(screen.lang, &[("why", error)]));
     CliExit::Invalid
 }
 
-pub(in crate::cli) fn state_label(state: ExerciseState) -> Course {
+pub(in crate::cli) fn state_label(state: ExerciseState) -> CourseMessage {
     match state {
-        ExerciseState::New => Course::New,
-        ExerciseState::Tried => Course::Tried,
-        ExerciseState::Done => Course::Done,
-        ExerciseState::Skipped => Course::Skipped,
+        ExerciseState::New => CourseMessage::New,
+        ExerciseState::Tried => CourseMessage::Tried,
+        ExerciseState::Done => CourseMessage::Done,
+        ExerciseState::Skipped => CourseMessage::Skipped,
     }
 }
 
@@ -55,12 +55,12 @@ pub(in crate::cli) fn state_label(state: ExerciseState) -> Course {
 pub(in crate::cli) fn print_list(progress: &LearnerProgress, screen: &mut CliScreen) {
     let (lang, ids) = (screen.lang, embedded_assets::exercise_ids());
     if ids.is_empty() {
-        screen.line(Course::NoExercises.text(lang));
+        screen.line(CourseMessage::NoExercises.text(lang));
         return;
     }
     let done = ids.iter().filter(|id| progress.state(id) == ExerciseState::Done).count();
     let args = [("done", done.to_string()), ("all", ids.len().to_string())];
-    let head = screen.styled(&Course::ListHead.fill(lang, &args), Paint::Bold);
+    let head = screen.styled(&CourseMessage::ListHead.fill(lang, &args), Paint::Bold);
     screen.line(&head);
     let mut chapter = String::new();
     for id in ids {
@@ -75,7 +75,8 @@ pub(in crate::cli) fn print_list(progress: &LearnerProgress, screen: &mut CliScr
             screen.line(&format!("  {}", name.as_ref().unwrap_or(&chapter)));
         }
         let state = state_label(progress.state(id)).text(lang);
-        let minutes = Course::Minutes.fill(lang, &[("minutes", exercise.minutes.to_string())]);
+        let minutes =
+            CourseMessage::Minutes.fill(lang, &[("minutes", exercise.minutes.to_string())]);
         screen.line(&format!("    {state:<8} {id:<34} {} ({minutes})", exercise.title));
     }
 }
@@ -95,7 +96,7 @@ pub(in crate::cli) fn print_next_hint(
             ("all", total.to_string()),
             ("hint", hint.clone()),
         ];
-        screen.write_wrapped("", &Course::Hint.fill(screen.lang, &args), Paint::Plain, 2);
+        screen.write_wrapped("", &CourseMessage::Hint.fill(screen.lang, &args), Paint::Plain, 2);
     }
     Ok(CliExit::Success)
 }
@@ -114,7 +115,7 @@ pub(in crate::cli) fn reset(
         old = learner_program_runner::reset(exercise).map_err(|error| error.report(screen))?;
     }
     let args = [("file", file), ("old", old.unwrap_or_else(|| "-".to_owned()))];
-    screen.line(&Course::WasReset.fill(screen.lang, &args));
+    screen.line(&CourseMessage::WasReset.fill(screen.lang, &args));
     Ok(CliExit::Success)
 }
 
@@ -125,7 +126,7 @@ pub(in crate::cli) fn print_solution(
     screen: &mut CliScreen,
 ) -> CliExit {
     if !matches!(progress.state(&exercise.id), ExerciseState::Done | ExerciseState::Skipped) {
-        screen.line(Course::SolutionLater.text(screen.lang));
+        screen.line(CourseMessage::SolutionLater.text(screen.lang));
         return CliExit::Failed;
     }
     let program = embedded_assets::text(&embedded_assets::path_of(&exercise.id, "solution.rs"));
@@ -142,7 +143,7 @@ pub(in crate::cli) fn print_task(exercise: &Exercise, screen: &mut CliScreen) {
         ("title", exercise.title.clone()),
         ("minutes", exercise.minutes.to_string()),
     ];
-    let head = screen.styled(&Course::Head.fill(lang, &args), Paint::Bold);
+    let head = screen.styled(&CourseMessage::Head.fill(lang, &args), Paint::Bold);
     screen.line(&head);
     for line in exercise.text().lines() {
         screen.line(&format!("  {line}"));
@@ -151,7 +152,8 @@ pub(in crate::cli) fn print_task(exercise: &Exercise, screen: &mut CliScreen) {
     let files = exercise.learner_paths();
     if exercise.incident.is_none() {
         screen.line(
-            &Course::Edit.fill(lang, &[("file", program.unwrap_or_else(|| files.join(", ")))]),
+            &CourseMessage::Edit
+                .fill(lang, &[("file", program.unwrap_or_else(|| files.join(", ")))]),
         );
     }
     let handouts: Vec<String> =
@@ -210,7 +212,7 @@ pub(in crate::cli) fn grade_and_save(
     }
     if !verdict.open.is_empty() {
         let names: Vec<&str> = verdict.open.iter().map(|name| exercise.shown_name(name)).collect();
-        screen.line(&Course::Open.fill(lang, &[("names", names.join(", "))]));
+        screen.line(&CourseMessage::Open.fill(lang, &[("names", names.join(", "))]));
         learner_workspace::save_record(progress, &exercise.id)
             .map_err(|error| error.report(screen))?;
         return Ok(CliExit::Failed);
@@ -236,7 +238,8 @@ pub(in crate::cli) fn grade_and_save(
         }
     }
     if !solved {
-        let tip = if options.line_mode { Learn::HintHere.pair() } else { Course::HintHow.pair() };
+        let tip =
+            if options.line_mode { Learn::HintHere.pair() } else { CourseMessage::HintHow.pair() };
         screen.line(&tip.fill(lang, &[("id", exercise.id.as_str())]));
     }
     learner_workspace::save_record(progress, &exercise.id).map_err(|error| error.report(screen))?;

@@ -14,7 +14,7 @@ use crate::course::learner_program::{ProgramRole, run_with_program};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
-use crate::texts::learner_program::Program;
+use crate::texts::learner_program::LearnerProgramMessage;
 
 use crate::cli::exercises::grade_workspace::CLASS_ENV_VAR;
 use crate::cli::exercises::learner_workspace;
@@ -37,15 +37,15 @@ pub(in crate::cli) fn run_with_messages(
 ) -> Result<(), CliExit> {
     let lang = screen.lang;
     let source = source_path(exercise);
-    screen.line(&Program::Builds.fill(lang, &[("file", source.as_str())]));
+    screen.line(&LearnerProgramMessage::Builds.fill(lang, &[("file", source.as_str())]));
     screen.flush();
     build_and_run(exercise, part, lang).map_err(|(text, exit)| {
         screen.error(&format!("{}: {text}", Talk::Error.text(lang)));
         exit
     })?;
-    screen.line(&Program::Wrote.fill(lang, &[("file", exercise.desk_file())]));
+    screen.line(&LearnerProgramMessage::Wrote.fill(lang, &[("file", exercise.desk_file())]));
     let args = [("file", source), ("id", exercise.id.clone())];
-    screen.line(&Program::Edit.fill(lang, &args));
+    screen.line(&LearnerProgramMessage::Edit.fill(lang, &args));
     Ok(())
 }
 
@@ -139,9 +139,9 @@ fn build(folder: &str, lang: Lang) -> Result<(), String> {
     cargo.args(["--target-dir", &format!("{folder}/target")]);
     match cargo.status() {
         Ok(status) if status.success() => Ok(()),
-        Ok(_) => Err(Program::NotBuilt.text(lang).to_owned()),
+        Ok(_) => Err(LearnerProgramMessage::NotBuilt.text(lang).to_owned()),
         Err(error) if error.kind() == ErrorKind::NotFound => {
-            Err(Program::NoCargo.text(lang).to_owned())
+            Err(LearnerProgramMessage::NoCargo.text(lang).to_owned())
         }
         Err(error) => Err(error.to_string()),
     }
@@ -178,7 +178,8 @@ impl LearnerProcess {
     }
 
     fn ask(&mut self, question: &str, lang: Lang) -> Result<Vec<String>, String> {
-        let ended = || Program::Ended.fill(lang, &[("question", question.trim_end())]);
+        let ended =
+            || LearnerProgramMessage::Ended.fill(lang, &[("question", question.trim_end())]);
         let stdin = self.stdin.as_mut().ok_or_else(ended)?;
         let written = stdin.write_all(format!("{question}\n").as_bytes());
         written.and_then(|()| stdin.flush()).map_err(|_| ended())?;
@@ -191,7 +192,7 @@ impl LearnerProcess {
                 Err(RecvTimeoutError::Timeout) => {
                     let seconds = REPLY_TIMEOUT.as_secs().to_string();
                     let args = [("seconds", seconds.as_str()), ("question", question.trim_end())];
-                    return Err(Program::Silent.fill(lang, &args));
+                    return Err(LearnerProgramMessage::Silent.fill(lang, &args));
                 }
             }
         }

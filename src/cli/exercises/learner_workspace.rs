@@ -12,7 +12,7 @@ use crate::scenario::render_diagnostics::in_one_line;
 use crate::scenario::source::Sources;
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
-use crate::texts::course::Course;
+use crate::texts::course::CourseMessage;
 
 use crate::cli::exercises::user_data;
 use crate::cli::exit_codes::CliExit;
@@ -163,7 +163,8 @@ pub(in crate::cli) fn load_progress(
         progress = user_data::progress();
     }
     let warning = backup.map(|backup| {
-        Course::SetAside.fill(screen.lang, &[("file", PROGRESS_FILE), ("aside", backup.as_str())])
+        CourseMessage::SetAside
+            .fill(screen.lang, &[("file", PROGRESS_FILE), ("aside", backup.as_str())])
     });
     if let Some(warning) = &warning {
         screen.error(warning);

@@ -12,11 +12,11 @@ use crate::course::exercise_schema::Exercise;
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::course::Course;
+use crate::texts::course::CourseMessage;
 use crate::texts::fold;
 use crate::texts::incidents::Incidents;
 use crate::texts::learn_line_mode::Learn;
-use crate::texts::learner_program::Program;
+use crate::texts::learner_program::LearnerProgramMessage;
 
 use crate::cli::exercises::incident_shell;
 use crate::cli::exercises::learn_subcommands::{self, GradingOptions};
@@ -142,7 +142,7 @@ impl<'p> LineModeSession<'p> {
         screen: &mut CliScreen,
     ) -> Result<CliExit, CliExit> {
         if self.exercise.incident.is_none() {
-            screen.write_wrapped("", Course::Watching.text(screen.lang), Paint::Plain, 2);
+            screen.write_wrapped("", CourseMessage::Watching.text(screen.lang), Paint::Plain, 2);
         }
         let mut ended = false;
         while !ended {
@@ -242,7 +242,7 @@ impl<'p> LineModeSession<'p> {
         if self.exit == CliExit::Success {
             let text = match next_open(&self.exercise.id, self.progress) {
                 Some(id) => Learn::NextOffer.fill(screen.lang, &[("id", id)]),
-                None => Course::AllDone.text(screen.lang).to_owned(),
+                None => CourseMessage::AllDone.text(screen.lang).to_owned(),
             };
             screen.line(&text);
         }
@@ -255,14 +255,14 @@ impl<'p> LineModeSession<'p> {
             let text = if is_open {
                 Learn::NoOther.text(screen.lang)
             } else {
-                Course::AllDone.text(screen.lang)
+                CourseMessage::AllDone.text(screen.lang)
             };
             screen.line(text);
             return Ok(());
         };
         let next = learn_subcommands::load_exercise(id, screen)?;
         if next.program.is_some() {
-            screen.line(&Program::InTerminal.fill(screen.lang, &[("id", id)]));
+            screen.line(&LearnerProgramMessage::InTerminal.fill(screen.lang, &[("id", id)]));
             return Ok(());
         }
         self.exercise = next;

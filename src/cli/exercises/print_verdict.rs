@@ -3,7 +3,7 @@
 use crate::course::exercise_attempt::MORE_SEEDS;
 use crate::course::{CheckResult, Exercise, GradeReport};
 use crate::texts::Key as _;
-use crate::texts::course::Course;
+use crate::texts::course::CourseMessage;
 use crate::texts::dashboard::exercise_panel::Task;
 use crate::texts::incidents::Incidents;
 
@@ -35,9 +35,9 @@ pub(super) fn print_seed_results(
         ("seed", failed_seed.map(|seed| seed.to_string()).unwrap_or_default()),
     ];
     let (key, paint) = match failed_seed {
-        Some(_) => (Course::BrokenSeed, Paint::Bad),
-        None if !exercise.needs_more_seeds() => (Course::Passed, Paint::Good),
-        None => (Course::PassedSeeds, Paint::Good),
+        Some(_) => (CourseMessage::BrokenSeed, Paint::Bad),
+        None if !exercise.needs_more_seeds() => (CourseMessage::Passed, Paint::Good),
+        None => (CourseMessage::PassedSeeds, Paint::Good),
     };
     let text = screen.styled(&key.fill(lang, &args), paint);
     screen.line(&text);
@@ -58,11 +58,11 @@ pub(super) fn print_exercise_verdict(
             ("held", passed.to_string()),
             ("all", verdict.lines.len().to_string()),
         ];
-        let head = screen.styled(&Course::NotPassed.fill(lang, &args), Paint::Bad);
+        let head = screen.styled(&CourseMessage::NotPassed.fill(lang, &args), Paint::Bad);
         screen.line(&head);
     }
     if let Some((_, note)) = &verdict.note {
-        let text = Course::Note.fill(lang, &[("note", note.as_str())]);
+        let text = CourseMessage::Note.fill(lang, &[("note", note.as_str())]);
         screen.write_wrapped("  ", &text, Paint::Warning, 4);
     }
     for line in &verdict.lines {
@@ -84,7 +84,7 @@ pub(super) fn print_exercise_verdict(
             ("file", exercise.desk_file()),
             ("at", format!("{}ms", at.as_nanos().div_ceil(1_000_000))),
         ];
-        let text = Course::GoThere.fill(lang, &args);
+        let text = CourseMessage::GoThere.fill(lang, &args);
         screen.write_wrapped("  ", &text, Paint::Plain, 4);
     }
 }
@@ -110,16 +110,16 @@ fn print_check(line: &CheckResult, screen: &mut CliScreen) {
     match line.at {
         Some(at) => {
             let args = [("at", number_format::moment(lang, at)), ("seen", line.seen.clone())];
-            detail(Course::Seen.fill(lang, &args));
+            detail(CourseMessage::Seen.fill(lang, &args));
         }
         None if line.seen.is_empty() => {}
-        None => detail(Course::SeenPlain.fill(lang, &[("seen", line.seen.as_str())])),
+        None => detail(CourseMessage::SeenPlain.fill(lang, &[("seen", line.seen.as_str())])),
     }
     if let Some(object) = &line.object {
-        detail(Course::About.fill(lang, &[("object", object.as_str())]));
+        detail(CourseMessage::About.fill(lang, &[("object", object.as_str())]));
     }
     if let Some((at, cause)) = &line.cause {
         let args = [("at", number_format::moment(lang, *at)), ("cause", cause.clone())];
-        detail(Course::Cause.fill(lang, &args));
+        detail(CourseMessage::Cause.fill(lang, &args));
     }
 }

@@ -13,7 +13,7 @@ use crate::kernel::OrderedMap;
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::course::Course;
+use crate::texts::course::CourseMessage;
 use crate::texts::learn_line_mode::Learn;
 
 use crate::cli::exercises::learn_subcommands::state_label;
@@ -102,7 +102,7 @@ pub(in crate::cli) fn repair(screen: &mut CliScreen) -> Result<CliExit, CliExit>
     for id in embedded_assets::exercise_ids() {
         let Some(exercise) = exercise(id).and_then(|loaded| loaded.value) else { continue };
         if let Err(error) = repaired.recover_from_workspace(&exercise, lang) {
-            screen.error(&format!("{id}: {}", Course::Broken.fill(lang, &[("why", error)])));
+            screen.error(&format!("{id}: {}", CourseMessage::Broken.fill(lang, &[("why", error)])));
         }
     }
     if !repaired.origins.is_empty() {

@@ -3,7 +3,7 @@
 //! A closed pipe (`prova | head`) is not an error: further output is dropped, and the exit code is unchanged.
 //! Any other failed write is reported by [`CliScreen::finish`].
 //!
-//! Invariant: all text passes through [`printable`]; the only escape sequences that reach a
+//! Invariant: all text passes through [`escape_unprintable`]; the only escape sequences that reach a
 //! terminal are our own colours.
 
 #![expect(clippy::disallowed_types, reason = "users' text must not guess the marker of a colour")]
@@ -19,9 +19,9 @@ use unicode_width::UnicodeWidthStr as _;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
-use crate::texts::escaping::printable;
+use crate::texts::escaping::escape_unprintable;
 use crate::texts::output_files::Output;
-use crate::texts::verdict::Verdict;
+use crate::texts::verdict::VerdictText;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::io_error_messages::describe_io_error;
@@ -207,9 +207,9 @@ impl CliScreen {
     /// A pass or fail symbol, or a word in plain output.
     pub(in crate::cli) fn status_mark(&self, passed: bool) -> String {
         let (sign, word, paint) = if passed {
-            ("✔", Verdict::Held, Paint::Good)
+            ("✔", VerdictText::Held, Paint::Good)
         } else {
-            ("✖", Verdict::NotHeld, Paint::Bad)
+            ("✖", VerdictText::NotHeld, Paint::Bad)
         };
         let text = if self.options.plain { word.text(self.lang) } else { sign };
         self.styled(text, paint)
@@ -255,9 +255,9 @@ pub(in crate::cli) fn print_stderr(text: &str) {
 /// The text with our colours as escape sequences, and every other control character escaped.
 fn render_escapes(text: &str) -> String {
     if !text.contains('\u{1b}') {
-        return printable(text).into_owned();
+        return escape_unprintable(text).into_owned();
     }
-    text.split(MARKER.as_str()).map(printable).collect::<Vec<_>>().join("\u{1b}[")
+    text.split(MARKER.as_str()).map(escape_unprintable).collect::<Vec<_>>().join("\u{1b}[")
 }
 
 fn has_colour(options: OutputOptions, out: &impl IsTerminal) -> bool {

@@ -6,8 +6,8 @@ use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::render_diagnostics;
 use crate::scenario::source::Files;
 use crate::texts::cli::Talk;
-use crate::texts::diagnostics::Frame;
-use crate::texts::narration::Summary;
+use crate::texts::diagnostics::DiagnosticHeading;
+use crate::texts::narration::NarrationSummary;
 use crate::texts::{Key as _, Lang};
 
 /// The number of warnings per code that get their own line.
@@ -57,10 +57,10 @@ pub(in crate::cli) fn format_lines(
             return line;
         }
         if hidden > 0 {
-            line = Summary::MoreLikeIt.fill(lang, &[("text", line), count]);
+            line = NarrationSummary::MoreSimilar.fill(lang, &[("text", line), count]);
         }
         // The renderer has already escaped the help's arguments.
-        let prefix = format!("= {}: ", Frame::Help.text(lang));
+        let prefix = format!("= {}: ", DiagnosticHeading::Help.text(lang));
         let help = text.lines().last().and_then(|last| last.trim_start().strip_prefix(&prefix));
         line.extend(help.map(|help| format!("; {}", bounded(help))));
         line
@@ -81,7 +81,7 @@ pub(in crate::cli) fn format_blocks(
         blocks.push(render_diagnostics::to_text(diagnostic, files, lang));
         if let Some(count) = hidden.filter(|count| *count > 0) {
             let args = [("count", count.to_string()), ("code", diagnostic.code.code.to_owned())];
-            blocks.push(format!("{}\n", Summary::MoreOfCode.fill(lang, &args)));
+            blocks.push(format!("{}\n", NarrationSummary::MoreOfCode.fill(lang, &args)));
         }
     }
     blocks.extend(

@@ -13,8 +13,8 @@ use crate::scenario::Plan;
 use crate::scenario::expect::{Demand as _, Expectation};
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
-use crate::texts::etcd_properties::EtcdWords;
-use crate::texts::verdict::{Compares, Results, Verdict};
+use crate::texts::etcd_properties::EtcdRunMessage;
+use crate::texts::verdict::{ComparisonText, VerdictStatusText, VerdictText};
 
 use crate::cli::output::console::{CliScreen, Paint};
 use crate::cli::prepared_run::PreparedPlan;
@@ -30,7 +30,7 @@ const MAX_LINES: usize = 12;
 /// Prints the scenario's title, cluster and notes before the run.
 pub(in crate::cli) fn print_header(prepared: &PreparedPlan, seed: u64, screen: &mut CliScreen) {
     let (lang, plan) = (screen.lang, &prepared.plan);
-    let title = Verdict::Scenario.fill(lang, &[("title", plan.title.as_str())]);
+    let title = VerdictText::Scenario.fill(lang, &[("title", plan.title.as_str())]);
     screen.write_wrapped("", &title, Paint::Bold, 0);
     let args = [
         ("version", plan.cluster.kubernetes.to_string()),
@@ -39,8 +39,8 @@ pub(in crate::cli) fn print_header(prepared: &PreparedPlan, seed: u64, screen: &
         ("nodes", plan.cluster.nodes.len().to_string()),
         ("seed", seed.to_string()),
     ];
-    let setup = if plan.by_hand.is_some() { Verdict::PlainStage } else { Verdict::Stage };
-    let setup = if plan.is_etcd_alone() { EtcdWords::Stage.pair() } else { setup.pair() };
+    let setup = if plan.by_hand.is_some() { VerdictText::PlainStage } else { VerdictText::Stage };
+    let setup = if plan.is_etcd_alone() { EtcdRunMessage::Header.pair() } else { setup.pair() };
     screen.write_wrapped("", &setup.fill(lang, &args), Paint::Dim, 0);
     for line in plan.notes.trim().lines() {
         let prefix = if line.trim().is_empty() { "" } else { "  " };
@@ -67,7 +67,7 @@ pub(in crate::cli) fn print_report(
     print_expectations(run, report, screen);
     print_other_reasons(run, report, screen);
     if screen.options.quiet {
-        print_row(screen, Verdict::Digest.text(screen.lang), &report.digest.to_string());
+        print_row(screen, VerdictText::Digest.text(screen.lang), &report.digest.to_string());
         return;
     }
     if let Some(observation) = run.seen() {
@@ -77,8 +77,8 @@ pub(in crate::cli) fn print_report(
     print_bookmarks(plan, report, screen);
     let command = prepared.rerun_command(report.seed);
     screen.line("");
-    print_row(screen, Verdict::Digest.text(screen.lang), &report.digest.to_string());
-    print_row(screen, Verdict::Again.text(screen.lang), &command);
+    print_row(screen, VerdictText::Digest.text(screen.lang), &report.digest.to_string());
+    print_row(screen, VerdictText::Again.text(screen.lang), &command);
     if report.verdict.found_a_bug() {
         let hint = Talk::BugHint.fill(screen.lang, &[("command", command)]);
         screen.error(&format!("{}\n{hint}", Talk::BugTitle.text(screen.lang)));
@@ -124,7 +124,11 @@ impl LineLimiter {
     fn finish(self, screen: &mut CliScreen) {
         for (status, count) in self.counts.into_iter().filter(|(_, count)| *count > self.max) {
             let count = [("count", (count - self.max).to_string())];
-            print_status_line(status, &Results::MoreLines.fill(screen.lang, &count), screen);
+            print_status_line(
+                status,
+                &VerdictStatusText::MoreLines.fill(screen.lang, &count),
+                screen,
+            );
         }
     }
 }
@@ -184,7 +188,12 @@ fn print_other_reasons(run: &Run, report: &Report, screen: &mut CliScreen) {
     }
     if visible < remarks.len() {
         let count = [("count", (remarks.len() - visible).to_string())];
-        screen.write_wrapped("  · ", &Results::MoreLines.fill(lang, &count), Paint::Warning, 4);
+        screen.write_wrapped(
+            "  · ",
+            &VerdictStatusText::MoreLines.fill(lang, &count),
+            Paint::Warning,
+            4,
+        );
     }
     for assumption in &report.verdict.assumptions {
         screen.write_wrapped("  · ", &words::assumption(assumption, lang), Paint::Dim, 4);
@@ -202,13 +211,13 @@ fn print_violation(
     if !expectation.note().is_empty() {
         print_detail(
             screen,
-            Verdict::Expected.text(lang),
+            VerdictText::Expected.text(lang),
             &expectations::sentence(expectation, lang),
         );
     }
     let observed = observed_values::sentence(&violation.seen, lang);
     let args = [("seen", observed), ("at", number_format::moment(lang, violation.at))];
-    print_detail(screen, Verdict::Seen.text(lang), &Verdict::SeenAt.fill(lang, &args));
+    print_detail(screen, VerdictText::Seen.text(lang), &VerdictText::SeenAt.fill(lang, &args));
     let Some(observation) = run.seen() else { return };
     let cause = run_summary::nearest_cause(
         expectation,
@@ -217,7 +226,11 @@ fn print_violation(
     );
     if let Some((at, text)) = cause.and_then(|id| run_summary::sentence(id, observation, lang)) {
         let args = [("at", number_format::moment(lang, at)), ("cause", text)];
-        print_detail(screen, Verdict::Cause.text(lang), &Verdict::CauseAt.fill(lang, &args));
+        print_detail(
+            screen,
+            VerdictText::Cause.text(lang),
+            &VerdictText::CauseAt.fill(lang, &args),
+        );
     }
 }
 
@@ -254,7 +267,7 @@ fn print_unready_pods(observation: &Observation, screen: &mut CliScreen) {
     if unready.is_empty() {
         return;
     }
-    let text = format!("{} ({})", Verdict::NotReady.text(lang), unready.len());
+    let text = format!("{} ({})", VerdictText::NotReady.text(lang), unready.len());
     print_heading(screen, &text);
     for pod in unready.iter().take(MAX_LISTED_PODS) {
         let reason = crate::cli::object_state::why_not_ready(pod, &observation.model);
@@ -283,13 +296,17 @@ fn is_system_pod_on_lost_node(pod: &Pod, observation: &Observation) -> bool {
 fn print_counts(plan: &Plan, observation: &Observation, report: &Report, screen: &mut CliScreen) {
     let lang = screen.lang;
     let number = |number: u64| number_format::count(lang, number);
-    print_heading(screen, Verdict::Counts.text(lang));
-    print_row(screen, Verdict::VirtualTime.text(lang), &number_format::moment(lang, report.end));
-    print_row(screen, Verdict::Delivered.text(lang), &number(report.delivered));
+    print_heading(screen, VerdictText::Counts.text(lang));
+    print_row(
+        screen,
+        VerdictText::VirtualTime.text(lang),
+        &number_format::moment(lang, report.end),
+    );
+    print_row(screen, VerdictText::Delivered.text(lang), &number(report.delivered));
     if plan.by_hand.is_some() {
-        print_row(screen, Compares::Actions.text(lang), &number(observation.upkeep.actions));
+        print_row(screen, ComparisonText::Actions.text(lang), &number(observation.upkeep.actions));
         let downtime = number_format::span(lang, observation.upkeep.downtime(report.end));
-        print_row(screen, Compares::Downtime.text(lang), &downtime);
+        print_row(screen, ComparisonText::Downtime.text(lang), &downtime);
     } else {
         if !plan.is_etcd_alone() {
             print_pod_counts(observation, screen);
@@ -308,10 +325,10 @@ fn print_counts(plan: &Plan, observation: &Observation, report: &Report, screen:
         let args = [
             ("served", number(counts.served)),
             ("lost", number(counts.lost())),
-            ("percent", Verdict::Percent.fill(lang, &[("number", share)])),
+            ("percent", VerdictText::Percent.fill(lang, &[("number", share)])),
         ];
-        let label = Verdict::Requests.fill(lang, &[("service", name)]);
-        print_row(screen, &label, &Verdict::RequestsText.fill(lang, &args));
+        let label = VerdictText::Requests.fill(lang, &[("service", name)]);
+        print_row(screen, &label, &VerdictText::RequestsText.fill(lang, &args));
     }
 }
 
@@ -328,14 +345,14 @@ fn print_pod_counts(observation: &Observation, screen: &mut CliScreen) {
         ("ready", number(ready as u64)),
         ("now", number(total as u64)),
     ];
-    print_row(screen, Verdict::Pods.text(lang), &Verdict::PodsText.fill(lang, &args));
+    print_row(screen, VerdictText::Pods.text(lang), &VerdictText::PodsText.fill(lang, &args));
     let (total, ready) = run_summary::pod_counts(observation, true);
     if total > 0 {
         let args = [("ready", number(ready as u64)), ("now", number(total as u64))];
         print_row(
             screen,
-            Verdict::SystemPods.text(lang),
-            &Verdict::SystemPodsText.fill(lang, &args),
+            VerdictText::SystemPods.text(lang),
+            &VerdictText::SystemPodsText.fill(lang, &args),
         );
     }
 }
@@ -349,16 +366,20 @@ fn print_etcd_counts(observation: &Observation, now: SimTime, screen: &mut CliSc
         ("elections", number(observation.metrics.elections)),
         ("leaderless", number_format::span(lang, leaderless)),
     ];
-    print_row(screen, Verdict::Writes.text(lang), &Verdict::WritesText.fill(lang, &args));
+    print_row(screen, VerdictText::Writes.text(lang), &VerdictText::WritesText.fill(lang, &args));
     let Some(checks) = observation.etcd_checks() else { return };
     let requests = checks.requests();
     if requests.answered + requests.failed > 0 {
         let args = [("answered", number(requests.answered)), ("failed", number(requests.failed))];
-        print_row(screen, EtcdWords::Load.text(lang), &EtcdWords::LoadCounts.fill(lang, &args));
+        print_row(
+            screen,
+            EtcdRunMessage::Load.text(lang),
+            &EtcdRunMessage::LoadCounts.fill(lang, &args),
+        );
     }
     let reached: Vec<&str> = checks.reached().map(|situation| situation.name()).collect();
     if !reached.is_empty() {
-        print_row(screen, EtcdWords::Reached.text(lang), &reached.join(", "));
+        print_row(screen, EtcdRunMessage::Reached.text(lang), &reached.join(", "));
     }
 }
 
@@ -367,10 +388,10 @@ fn print_bookmarks(plan: &Plan, report: &Report, screen: &mut CliScreen) {
     if plan.bookmarks.is_empty() {
         return;
     }
-    print_heading(screen, Verdict::Bookmarks.text(lang));
+    print_heading(screen, VerdictText::Bookmarks.text(lang));
     for (number, mark) in plan.bookmarks.iter().enumerate() {
         let at = report.bookmarks.get(&number).map(|at| number_format::moment(lang, *at));
-        let at = at.unwrap_or_else(|| Verdict::NotReached.text(lang).to_owned());
+        let at = at.unwrap_or_else(|| VerdictText::NotReached.text(lang).to_owned());
         print_row(screen, &mark.name.value, &format!("{at:>11}  {}", mark.note));
     }
 }

@@ -21,7 +21,7 @@ use crate::scenario::Overrides;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::cli::Talk;
-use crate::texts::escaping::{printable, restored_json};
+use crate::texts::escaping::{escape_unprintable, unescape_printable_json};
 
 use crate::cli::engine_fingerprint::BuildIdentity;
 use crate::cli::prepared_run::PreparedPlan;
@@ -141,7 +141,7 @@ impl ParsedRecording {
                 let bad = |_| Talk::BadLine.fill(lang, &[("line", number.to_string())]);
                 recording.checkpoints.push(mark.map_err(bad)?.checkpoint);
             } else if line.starts_with('{') {
-                recording.events.push(restored_json(line));
+                recording.events.push(unescape_printable_json(line));
             } else {
                 return Err(Talk::BadLine.fill(lang, &[("line", number.to_string())]));
             }
@@ -197,7 +197,7 @@ impl RecordingWriter {
 
     fn write_line(&mut self, text: &str) {
         if self.error.is_none()
-            && let Err(error) = writeln!(self.out, "{}", printable(text))
+            && let Err(error) = writeln!(self.out, "{}", escape_unprintable(text))
         {
             self.error = Some(error);
         }

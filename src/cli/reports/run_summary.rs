@@ -10,7 +10,7 @@ use crate::observe::is_of_system;
 use crate::scenario::expect::{Demand as _, Expectation};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::verdict::Verdict;
+use crate::texts::verdict::VerdictText;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::expectations;
@@ -202,11 +202,11 @@ fn implicit_expectation_json(
 ) -> Option<Value> {
     let observed = || words::sentence(&reason.cause, run, report, Lang::En);
     let (kind, expected, observed) = if let Cause::Command(failure) = &reason.cause {
-        ("accepted", Verdict::Accepted, words::failure(failure, run, Lang::En))
+        ("accepted", VerdictText::Accepted, words::failure(failure, run, Lang::En))
     } else if matches!(reason.cause, Cause::Drain(_)) {
-        ("drained", Verdict::Drained, observed())
+        ("drained", VerdictText::Drained, observed())
     } else if matches!(reason.cause, Cause::Object(..) | Cause::Host(_)) {
-        ("up", Verdict::Up, observed())
+        ("up", VerdictText::Up, observed())
     } else {
         return None;
     };

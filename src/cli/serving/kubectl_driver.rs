@@ -6,7 +6,7 @@ use std::io::Write as _;
 use crate::kernel::Span;
 use crate::lab::{KubectlProgress, KubectlSession, Timeline};
 use crate::texts::Key as _;
-use crate::texts::escaping::printable;
+use crate::texts::escaping::escape_unprintable;
 use crate::texts::serve::Serve;
 
 use crate::cli::exit_codes::CliExit;
@@ -34,7 +34,7 @@ pub(in crate::cli) fn run_session(
         if !stdout.is_empty() || !stderr.is_empty() {
             screen.write(&stdout);
             screen.flush();
-            let _ = io::stderr().write_all(printable(&stderr).as_bytes());
+            let _ = io::stderr().write_all(escape_unprintable(&stderr).as_bytes());
         }
         match progress {
             KubectlProgress::Exited(0) => return CliExit::Success,

@@ -147,7 +147,8 @@ impl TerminalHost {
             Ok(true) if self.session.fallback.is_some() => {
                 if let Some((file, error)) = &self.session.fallback {
                     screen.error(&error.text(lang));
-                    screen.error(&Compatibility::SessionBeside.fill(lang, &[("file", file)]));
+                    screen
+                        .error(&Compatibility::SessionSavedElsewhere.fill(lang, &[("file", file)]));
                 }
             }
             Ok(true) if announce => {

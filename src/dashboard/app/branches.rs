@@ -11,7 +11,7 @@ use crate::scenario::remove_source_entry::without_step;
 use crate::scenario::settings;
 use crate::scenario::steps::name_of;
 use crate::texts::dashboard::general::Say;
-use crate::texts::diagnostics::Frame;
+use crate::texts::diagnostics::DiagnosticHeading;
 use crate::texts::{Key as _, Lang};
 
 use super::goto_parser::mark_name;
@@ -26,7 +26,11 @@ fn format_diagnostic_line(diagnostic: &Diagnostic, lang: Lang) -> String {
     let detail = if diagnostic.suggestions.is_empty() {
         diagnostic.code.help.map(|help| help.fill(lang, &diagnostic.words(lang)))
     } else {
-        Some(format!("{}: {}", Frame::Suggestion.text(lang), diagnostic.suggestions.join(", ")))
+        Some(format!(
+            "{}: {}",
+            DiagnosticHeading::Suggestion.text(lang),
+            diagnostic.suggestions.join(", ")
+        ))
     };
     [diagnostic.message(lang)].into_iter().chain(detail).collect::<Vec<_>>().join("; ")
 }

@@ -50,7 +50,8 @@ impl UiState {
 /// Matches the name in either language.
 pub(super) fn find_command_by_name(line: &str) -> Option<Command> {
     let query = fold(line.trim());
-    let matches = |name: &crate::texts::Pair| fold(name.tr) == query || fold(name.en) == query;
+    let matches =
+        |name: &crate::texts::LocalizedText| fold(name.tr) == query || fold(name.en) == query;
     let view = find_view(line.trim()).map(Command::View);
     let row = BINDINGS.iter().find(|row| matches(&row.name)).map(|row| row.command);
     row.or(view)

@@ -6,7 +6,7 @@ use crate::texts::dashboard::command_labels;
 use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::guided_path::Path;
 use crate::texts::dashboard::views::compare::Fate;
-use crate::texts::{Key as TextKey, Pair};
+use crate::texts::{Key as TextKey, LocalizedText};
 
 use super::App;
 use super::ui_state::UiState;
@@ -20,7 +20,11 @@ impl UiState {
     }
 
     /// A command's keys with `label`, or with its default label; `None` without a key or a label.
-    pub(super) fn key_hint(&self, command: Command, label: Option<Pair>) -> Option<KeyHint> {
+    pub(super) fn key_hint(
+        &self,
+        command: Command,
+        label: Option<LocalizedText>,
+    ) -> Option<KeyHint> {
         let label = if command == Command::Play && self.is_playing() {
             Some(command_labels::PAUSE_BAR)
         } else {
@@ -157,7 +161,7 @@ impl App {
             ("↑", command_labels::WHY_BAR),
             ("↓", command_labels::OUT_BAR),
         ];
-        let hint = |(key, label): (&str, Pair)| {
+        let hint = |(key, label): (&str, LocalizedText)| {
             let label = label.template(self.ui.look.lang).to_owned();
             KeyHint { key: key.to_owned(), said: key.to_owned(), word: label }
         };
@@ -174,7 +178,11 @@ impl App {
     }
 
     /// `label` overrides the default label. Returns `None` if the command has no key or no label.
-    pub(super) fn command_hint(&self, command: Command, label: Option<Pair>) -> Option<KeyHint> {
+    pub(super) fn command_hint(
+        &self,
+        command: Command,
+        label: Option<LocalizedText>,
+    ) -> Option<KeyHint> {
         // Label Tab with the next panel, and hide it if there is only one.
         let label = if command == Command::Panel && self.ui.session.is_some() {
             Some(match self.next_panel()? {

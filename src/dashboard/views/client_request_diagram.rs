@@ -15,7 +15,7 @@ use crate::texts::Lang;
 use crate::texts::dashboard::views::api_requests::RequestWords;
 use crate::texts::dashboard::views::flow_diagrams::Path as W;
 use crate::texts::dashboard::views::headlines::Arrival;
-use crate::texts::network::WayWords;
+use crate::texts::network::RequestPathText;
 use crate::wire::dns::DnsAnswer;
 use crate::wire::node_machine_messages::EntryPoint;
 use crate::wire::observer_notes::RequestLost;
@@ -94,7 +94,7 @@ pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &Way) -> Diagram {
     } else {
         stations.extend(last_hop_stages(cx, trace));
     }
-    let answer = WayWords::Answer.text(lang);
+    let answer = RequestPathText::Answer.text(lang);
     stations.push(match failed_stage(trace) {
         Some(_) => FlowStage::new(answer, StageOutcome::Unreached, W::NotCome.text(lang)),
         None => FlowStage::new(answer, StageOutcome::Passes, &number_format::span(lang, end.took)),
@@ -205,14 +205,14 @@ fn expected_stages(
 fn stage_name(cx: &ViewContext<'_>, stage: ClientRequestStage, via_ingress: bool) -> &'static str {
     let by_hand = cx.run.plan().by_hand.is_some();
     match stage {
-        ClientRequestStage::Name if by_hand => WayWords::Name.text(cx.lang),
+        ClientRequestStage::Name if by_hand => RequestPathText::Name.text(cx.lang),
         ClientRequestStage::Name => "DNS",
-        ClientRequestStage::Entry => WayWords::Door.text(cx.lang),
+        ClientRequestStage::Entry => RequestPathText::Door.text(cx.lang),
         ClientRequestStage::Rule if via_ingress => W::Router.text(cx.lang),
-        ClientRequestStage::Rule => WayWords::Rule.text(cx.lang),
-        ClientRequestStage::Policy => WayWords::Policy.text(cx.lang),
+        ClientRequestStage::Rule => RequestPathText::Rule.text(cx.lang),
+        ClientRequestStage::Policy => RequestPathText::Policy.text(cx.lang),
         ClientRequestStage::Pod if by_hand => W::Container.text(cx.lang),
-        ClientRequestStage::Pod => WayWords::Pod.text(cx.lang),
+        ClientRequestStage::Pod => RequestPathText::Pod.text(cx.lang),
     }
 }
 

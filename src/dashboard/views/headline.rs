@@ -14,7 +14,7 @@ use crate::narration::{fact_sentence, number_format, observed_values};
 use crate::scenario::expect::Expectation;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::headlines::Frame as W;
-use crate::texts::etcd_properties::EtcdWords;
+use crate::texts::etcd_properties::EtcdRunMessage;
 
 use super::View;
 use super::shared_helpers::{
@@ -83,7 +83,7 @@ fn violated_guarantee_text(cx: &ViewContext<'_>) -> Option<String> {
             ("at", number_format::moment(lang, found.at)),
             ("seen", observed_values::sentence(&found.seen, lang)),
         ];
-        (run.now() < found.at + Span::secs(1)).then(|| EtcdWords::Broken.fill(lang, &args))
+        (run.now() < found.at + Span::secs(1)).then(|| EtcdRunMessage::Violated.fill(lang, &args))
     })
 }
 

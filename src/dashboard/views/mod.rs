@@ -80,8 +80,8 @@ pub(crate) use metrics::is_autoscaling_scenario;
 pub use why::{causes_page, last_events, recent_activity_page, side_panel_blocks};
 
 use crate::texts::dashboard::views::cluster_picture::Headline;
-use crate::texts::etcd_properties::EtcdWords;
-use crate::texts::{Key as _, Pair};
+use crate::texts::etcd_properties::EtcdRunMessage;
+use crate::texts::{Key as _, LocalizedText};
 
 use super::page_model::{Block, Page, Target, Text};
 use super::picture;
@@ -99,11 +99,11 @@ pub struct View {
     /// The identifier used by scripts and `--keys`, such as `map` or `objects`.
     pub id: &'static str,
     /// The display name.
-    pub name: Pair,
+    pub name: LocalizedText,
     /// The shortcut key. A view without one is opened by name.
     pub key: Option<char>,
     /// A description of the view, with suggestions of what to try.
-    pub hint: Pair,
+    pub hint: LocalizedText,
     page: fn(&ViewContext<'_>) -> Page,
     detail_page: DetailPageFn,
     /// Builds the main page's headline. By default it comes from the page's picture, diagram or title.
@@ -139,7 +139,7 @@ impl View {
     const fn new(
         id: &'static str,
         key: Option<char>,
-        (name, hint): (Pair, Pair),
+        (name, hint): (LocalizedText, LocalizedText),
         page: fn(&ViewContext<'_>) -> Page,
     ) -> View {
         View {
@@ -192,7 +192,7 @@ impl View {
     fn empty_reason(&self, cx: &ViewContext<'_>) -> Option<String> {
         let (plan, args) = (cx.run.plan(), [("view", self.name.template(cx.lang))]);
         if plan.is_etcd_alone() && !ETCD_ONLY_VIEWS.contains(&self.id) {
-            return Some(EtcdWords::NoView.fill(cx.lang, &args));
+            return Some(EtcdRunMessage::NoView.fill(cx.lang, &args));
         }
         (self.needs_kubernetes && plan.by_hand.is_some())
             .then(|| Headline::NoKubernetes.fill(cx.lang, &args))

@@ -22,7 +22,7 @@ use crate::texts::dashboard::views::headlines::Arrival;
 use crate::texts::dashboard::views::net as words;
 use crate::texts::dashboard::views::net::NetWords as W;
 use crate::texts::dashboard::views::objects::ObjectWords;
-use crate::texts::verdict::Verdict;
+use crate::texts::verdict::VerdictText;
 use crate::wire::node_machine_messages::ServiceRules;
 
 use super::View;
@@ -71,8 +71,10 @@ fn page(cx: &ViewContext<'_>) -> Page {
         .into_iter()
         .collect();
     if cx.run.sim().world().assumes_dns() {
-        blocks
-            .push(Block::Prose(vec![Text::new(Role::Warning, Verdict::DnsAssumed.text(cx.lang))]));
+        blocks.push(Block::Prose(vec![Text::new(
+            Role::Warning,
+            VerdictText::DnsAssumed.text(cx.lang),
+        )]));
     }
     if has_paths(cx) {
         blocks.extend([

@@ -12,7 +12,7 @@ use crate::observe::{FactId, Way, What};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::api_requests::RequestWords;
 use crate::texts::dashboard::views::flow_diagrams::Path;
-use crate::texts::network::WayWords as W;
+use crate::texts::network::RequestPathText as W;
 use crate::wire::Note;
 use crate::wire::observer_notes::CallNote;
 

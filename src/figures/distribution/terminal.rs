@@ -2,7 +2,7 @@
 
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::texts::escaping::printable;
+use crate::texts::escaping::escape_unprintable;
 use crate::texts::sweep_plots::Plots;
 use crate::texts::{Key as _, Lang};
 
@@ -125,7 +125,7 @@ pub fn render_terminal(
 
 /// Breaks a text at blanks, and inside words that are wider than a line.
 fn wrap_text(text: &str, available_width: usize) -> Vec<String> {
-    let text = printable(text);
+    let text = escape_unprintable(text);
     let pieces = text.split_whitespace().flat_map(|word| {
         let chars: Vec<String> = word.chars().map(String::from).collect();
         pack_lines(&chars, "", |piece| piece.width() <= available_width)

@@ -1,5 +1,8 @@
 //! P03xx: manifests that match the schema but fail Kubernetes' validation.
 
+#[doc(hidden)]
+pub use crate::aliases::diagnostics_api_validation::*;
+
 super::codes! {
     BAD_QUANTITY = "P0301" {
         "`{path}` bir miktar değil: `{found}`", "`{path}` is not a quantity: `{found}`";
@@ -259,7 +262,7 @@ super::codes! {
               "Mounted as a volume, every key of a ConfigMap or Secret becomes the name of a file; so it cannot \
                hold blanks or `/`.";
     }
-    SECRET_LACKS = "P0332" {
+    SECRET_KEY_MISSING = "P0332" {
         "`{kind}` türünden bir Secret `{key}` anahtarını ister", "a Secret of type `{kind}` needs the key `{key}`";
         page: "Kubernetes'in kendi Secret türleri, onları kullananların aradığı anahtarları içermelidir: örneğin \
                `kubernetes.io/tls` türü `tls.crt` ile `tls.key` ister.",
@@ -275,7 +278,7 @@ super::codes! {
               "A pod with `hostNetwork: true` uses the network of its machine: the port on which the container \
                listens is a port of the machine and is not forwarded from another.";
     }
-    INIT_CONTAINER_ENDS = "P0334" {
+    INIT_CONTAINER_FIELD_FORBIDDEN = "P0334" {
         "biten bir başlangıç konteyneri `{field}` içeremez", "an init container that ends cannot have `{field}`";
         help: "yan konteyner olacaksa `restartPolicy: Always` ekleyin",
               "if it is meant as a sidecar, add `restartPolicy: Always`";
@@ -309,7 +312,7 @@ super::codes! {
               "What is written has the right shape but breaks a rule of the API server. Prova checks manifests by the \
                very rules of the simulated API server; a real cluster refuses the object in the same words.";
     }
-    LEFT_IN_FOLDER = "P0338" {
+    STATIC_MANIFEST_IGNORED = "P0338" {
         "kubelet bu dosyayı çalıştırmaz: {object}", "the kubelet does not run this file: {object}";
         help: "kubelet'in günlüğünde yazan: {reason}", "what its log says: {reason}";
         page: "Statik pod, API sunucusu olmadan da başlayabilmelidir. Bu yüzden Secret, ConfigMap, servis hesabı ya da \

@@ -1,4 +1,7 @@
-//! P06xx: dumps of clusters.
+//! P06xx: cluster dumps.
+
+#[doc(hidden)]
+pub use crate::aliases::diagnostics_cluster_dump::*;
 
 super::codes! {
     VALUES_DROPPED = "P0601" {
@@ -14,7 +17,7 @@ super::codes! {
                of the variables stay. So do `command` and `args` of containers and the data of ConfigMaps: if \
                they contain a password, do not share the recording.";
     }
-    ASSUMED_THERE = "P0602" {
+    ASSUMED_TO_EXIST = "P0602" {
         "dökümde olmayan {count} nesne kümede var sayıldı: {names}",
         "{count} object(s) that the dump leaves out (is|are) assumed to exist: {names}";
         page: "Dökümdeki nesneler, dökümde yer almayan başka nesnelere başvurabilir: Secret, ConfigMap, \
@@ -71,11 +74,11 @@ super::codes! {
 }
 
 crate::texts! {
-    /// What a verdict says about an incomplete dump.
+    /// Caveats that a verdict reports for an incomplete dump.
     #[doc(hidden)]
     #[non_exhaustive]
-    pub enum Caveat {
-        LeftOut {
+    pub enum DumpCaveat {
+        Skipped {
             tr: "dökümdeki {count} {kind} nesnesi okunamadı, benzetimde yer almıyor (ilki {object}); nedenini `prova check` gösterir (P0603)",
             en: "{count} {kind} object(s) of the dump could not be read and (was|were) not simulated (the first is {object}); `prova check` shows why (P0603)",
         },

@@ -1,4 +1,7 @@
-//! P045x and P046x: flags that no component has or that are not simulated, and values that they cannot hold.
+//! P045x and P046x: unknown or unsimulated flags, and invalid flag values.
+
+#[doc(hidden)]
+pub use crate::aliases::diagnostics_component_flags::*;
 
 super::codes! {
     UNKNOWN_SETTING = "P0451" {
@@ -38,7 +41,7 @@ super::codes! {
               "Several components may have a flag of the same name (such as `kube-api-qps`). Then the \
                component comes first: `kube-scheduler.kube-api-qps`.";
     }
-    ROLES_ALONE = "P0454" {
+    ONLY_RBAC_CHECKED = "P0454" {
         "`can` ve `who_can` yalnızca rollere bakar; bu kümede başkaları da karar veriyor: {mode}",
         "`can` and `who_can` look at roles alone; in this cluster others decide, too: {mode}";
         help: "izni bir komutla deneyin ve sonucunu bekleyin", "try it with a command, and write an expectation about its result";
@@ -47,7 +50,7 @@ super::codes! {
               "If `authorization-mode` names others than Node and RBAC (ABAC, Webhook, AlwaysAllow, \
                AlwaysDeny), only the API server knows whether somebody may do something.";
     }
-    NO_TRAIL = "P0456" {
+    NO_AUDIT_LOG = "P0456" {
         "bu kümede denetim kaydı tutulmuyor; `audited` hiçbir zaman gerçekleşmez",
         "this cluster keeps no audit trail, so `audited` never holds";
         help: "`cluster.settings` içinde `audit-policy-file` ile bir politika verin", "give a policy with `audit-policy-file` in `cluster.settings`";
@@ -127,9 +130,9 @@ super::codes! {
 }
 
 crate::texts! {
-    /// What kind of name a setting has.
+    /// Where a setting's name comes from.
     #[doc(hidden)]
-    pub enum Origin {
+    pub enum SettingOrigin {
         Flag { tr: "bayrak", en: "flag" },
         Field { tr: "yapılandırma alanı", en: "configuration field" },
         FeatureGate { tr: "özellik kapısı", en: "feature gate" },
@@ -139,8 +142,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What a setting holds whose real flag has a spelling of its own.
-    pub enum Form {
+    /// The expected format of a setting whose real flag has a special syntax.
+    pub enum FlagFormat {
         Millis { tr: "milisaniye (1000) ya da süre (\"1s\")", en: "milliseconds (1000) or a duration (\"1s\")" },
         Seconds { tr: "saniye (40) ya da süre (\"40s\")", en: "seconds (40) or a duration (\"40s\")" },
         Percent { tr: "10% gibi tam sayı bir yüzde", en: "a whole percentage such as 10%" },
@@ -152,13 +155,13 @@ crate::texts! {
 
 crate::texts! {
     /// A rule that a real component checks at startup.
-    pub enum Rule {
+    pub enum StartupRule {
         PluginsOverlap { tr: "bir eklenti hem açılıp hem kapatılamaz", en: "a plugin cannot be both enabled and disabled" },
         Seats {
             tr: "öncelik ve adalet açıkken iki sınırın toplamı sıfırdan büyük olmalı",
             en: "with priority and fairness, the sum of both limits must be positive",
         },
-        ModeTwice { tr: "her kip yalnızca bir kez yazılabilir", en: "each mode can be named only once" },
+        DuplicateMode { tr: "her kip yalnızca bir kez yazılabilir", en: "each mode can be named only once" },
         Abac {
             tr: "ABAC kipi ile `authorization-policy-file` birlikte verilmeli",
             en: "the mode ABAC and `authorization-policy-file` must be given together",
@@ -198,8 +201,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What a setting holds, as an argument of messages.
-    pub enum Kind {
+    /// The expected type of a setting, as shown in messages.
+    pub enum SettingTypeName {
         Duration { tr: "süre (\"50s\")", en: "a duration (\"50s\")" },
         Count { tr: "tam sayı", en: "a whole number" },
         Number { tr: "sayı", en: "a number" },

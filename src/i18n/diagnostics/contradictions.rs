@@ -1,5 +1,8 @@
 //! P05xx: impossible scenarios: invalid times and windows, and contradictions.
 
+#[doc(hidden)]
+pub use crate::aliases::diagnostics_contradictions::*;
+
 super::codes! {
     STEP_AFTER_END = "P0501" {
         "{at} anı benzetimin sonundan ({until}) sonra; hiç gelmeyecek",
@@ -187,7 +190,7 @@ super::codes! {
               "A bookmark marks a moment (`at: \"60s\"`) or the first moment at which something holds \
                (`first: event(reason: \"NodeNotReady\")`).";
     }
-    NO_TIME = "P0520" {
+    ZERO_DURATION = "P0520" {
         "benzetim hiç sürmüyor: `until` sıfır", "the run lasts no time: `until` is zero";
         page: "`until`, benzetimin sanal süresidir ve sıfırdan büyük olmalıdır.",
               "`until` is the virtual length of the run and must be more than zero.";
@@ -199,7 +202,7 @@ super::codes! {
               "`many` makes a copy for every combination of its numbers: `{\"ns\": 50, \"app\": 30}` means \
                1500. The limit keeps a typo from filling the memory.";
     }
-    MANY_IN_MANY = "P0522" {
+    NESTED_MANY = "P0522" {
         "`many` içinde `many` yazılamaz", "`many` cannot be nested in `many`";
         help: "sayıları tek bir `many` içinde birleştirin", "write all numbers in one `many`";
         page: "Bir `many`, birden çok sayı alabilir ve hepsinin birleşimlerini yaratır; iç içe yazmaya gerek \
@@ -228,7 +231,7 @@ super::codes! {
                applied and no `kubectl` command given; faults of machines and of the network can. Write the same \
                shop on Kubernetes as another scenario and put the two side by side with `prova compare`.";
     }
-    NO_SUCH_PART = "P0526" {
+    NO_SUCH_COMPONENT = "P0526" {
         "{target} yok: bu makinelerde Kubernetes çalışmıyor", "there is no {target}: these machines run no Kubernetes";
         help: "makinenin kendisini yazın: `node(\"n1\")`", "name the machine itself: `node(\"n1\")`";
         page: "`before_kubernetes` yazan bir senaryoda kubelet, etcd, API sunucusu gibi parçalar yoktur; bir insan \
@@ -238,7 +241,7 @@ super::codes! {
                person and Docker. Faults can target machines (`node`), zones (`zone`) and external connectivity \
                (`outside`).";
     }
-    HAND_COUNT = "P0525" {
+    MANUAL_CONTAINER_COUNT = "P0525" {
         "elle başlatılacak {count} konteyner yazılmış; 1 ile {most} arasında olmalı", "{count} containers are to be started by hand; it must be 1 to {most}";
         page: "`before_kubernetes` en az bir konteyner ister. `on` yazılmazsa her makinede bir kopya başlatılır.",
               "`before_kubernetes` needs at least one container. Without `on`, one copy is started on every machine.";
@@ -246,15 +249,15 @@ super::codes! {
 }
 
 crate::texts! {
-    /// Whom a step concerns, when it names nobody.
-    pub enum Whom {
+    /// The target shown for a step that does not name one.
+    pub enum ImplicitTarget {
         NetworkFaults { tr: "süren bir ağ arızası yok", en: "no network fault lasts" },
     }
 }
 
 crate::texts! {
-    /// What the manifests ask for.
-    pub enum Resource {
+    /// The resources that manifests request.
+    pub enum ResourceLabel {
         Cpu { tr: "işlemci", en: "CPU" },
         Memory { tr: "bellek", en: "memory" },
         Pods { tr: "pod", en: "pods" },

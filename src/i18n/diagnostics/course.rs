@@ -1,7 +1,10 @@
 //! P08xx: chapters and the learner's progress.
 
+#[doc(hidden)]
+pub use crate::aliases::diagnostics_course::*;
+
 super::codes! {
-    NO_HEAD = "P0801" {
+    MISSING_CHAPTER_HEADER = "P0801" {
         "`{file}` bir ders başlığıyla açılmıyor", "`{file}` does not begin with a chapter header";
         help: "ilk satıra `<!-- ders` yazın, ardından ( id: …, title: …, minutes: … ) ve `-->`",
               "begin with `<!-- ders`, then ( id: …, title: …, minutes: … ) and `-->`";

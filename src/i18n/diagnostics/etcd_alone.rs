@@ -1,4 +1,4 @@
-//! Diagnostics of a cluster of etcd alone, of etcd's loads and of its properties.
+//! Diagnostics for etcd-only clusters, etcd loads and etcd properties.
 
 super::codes! {
     NEEDS_KUBERNETES = "P0580" {
@@ -10,7 +10,7 @@ super::codes! {
               "A cluster with `control_planes: 0` and `nodes: []` has etcd's members and their clients, and no API \
                server, node or pod. It takes `etcdctl`, `etcd_load`, snapshots, and faults of members and of the network.";
     }
-    PREDICATE_OF_KUBERNETES = "P0581" {
+    PREDICATE_NEEDS_KUBERNETES = "P0581" {
         "bu koşul Kubernetes gerektirir; bu kümede yalnızca etcd var", "this predicate needs Kubernetes, and this cluster is etcd alone";
         help: "`holds`, `etcd`, `leader(etcd)`, `answer` ya da `linearizable` kullanın", "use `holds`, `etcd`, `leader(etcd)`, `answer` or `linearizable`";
         page: "Yalnızca etcd'den oluşan bir kümede Kubernetes nesnesi yoktur. Nesneleri soran bir koşul hiçbir zaman \

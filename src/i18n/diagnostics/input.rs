@@ -1,4 +1,4 @@
-//! Files as editors and tools save them, and the limits on input.
+//! Diagnostics for file encodings, editor artifacts and input limits.
 
 super::codes! {
     NOT_A_MANIFEST = "P0007" {
@@ -112,7 +112,7 @@ super::codes! {
               "A file that begins with `{` is read as JSON. Objects may follow one another, without commas between \
                them. JSON has no comments, and no comma after the last item.";
     }
-    FOREIGN_COMMENT = "P0127" {
+    C_STYLE_COMMENT = "P0127" {
         "bildirimlerde `//` ve `/*` yorum başlatmaz", "`//` and `/*` begin no comment in a manifest";
         help: "YAML'de `#` yazın; JSON'da yorumu silin", "write `#` in YAML; remove the comment in JSON";
         page: "YAML'de yorumlar `#` ile başlar. JSON'da yorum yoktur; bazı düzenleyiciler kendi ayar dosyalarında \
@@ -153,7 +153,7 @@ super::codes! {
               "`many` copies the whole manifest for every combination of its numbers. The limit keeps a typing \
                error from filling the memory.";
     }
-    TOO_PARALLEL = "P0543" {
+    PARALLELISM_TOO_HIGH = "P0543" {
         "Job aynı anda çok fazla pod istiyor; en çok {most} olabilir", "the Job asks for too many pods at a time; at most {most}";
         help: "`parallelism` değerini küçültün", "lower `parallelism`";
         page: "Kubernetes en çok 150.000 podlu kümeleri destekler. API sunucusu daha büyük bir `parallelism` \
@@ -166,9 +166,9 @@ super::codes! {
 }
 
 crate::texts! {
-    /// The names of characters that look like others, or like nothing.
+    /// The names of lookalike and invisible characters.
     #[non_exhaustive]
-    pub enum Character {
+    pub enum CharacterName {
         NoBreakSpace { tr: "bölünmez boşluk", en: "a no-break space" },
         SpecialSpace { tr: "özel bir boşluk", en: "a typographic space" },
         ZeroWidthSpace { tr: "sıfır genişlikli boşluk", en: "a zero-width space" },
@@ -182,12 +182,11 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What is said where a limit is reached.
     #[non_exhaustive]
-    pub enum Input {
+    pub enum InputLimitMessage {
         NotShown { tr: "… ve gösterilmeyen {count} bulgu daha", en: "… and {count} more, not shown" },
         FileTooLarge { tr: "dosya çok büyük; en çok {most} okunur", en: "the file is too large; at most {most} is read" },
-        EndlessValue {
+        ValueTooLong {
             tr: "tek bir değer için çok büyük: boşluk ya da satır sonu olmadan en çok {most} okunur",
             en: "it is too large for one value: at most {most} is read without a space or a line break"
         },

@@ -1,5 +1,8 @@
 //! P09xx: the user's key bindings for the dashboard.
 
+#[doc(hidden)]
+pub use crate::aliases::diagnostics_key_bindings::*;
+
 super::codes! {
     NO_SUCH_COMMAND = "P0901" {
         "`{name}` adlı bir komut yok", "there is no command called `{name}`";
@@ -33,7 +36,7 @@ super::codes! {
                take one, give its command another key, or none with `[]`. A command without keys is still \
                called by its name in the palette.";
     }
-    VIEW_KEEPS_DIGIT = "P0904" {
+    VIEW_KEY_RESERVED = "P0904" {
         "görünümlerin tuşları değişmez: `{key}` tuşu `{view}` görünümünü açar",
         "views keep their digits: `{key}` opens the view `{view}`";
         page: "1 ile 9 arasındaki rakamlar görünümleri açar ve sekmelerde yazılıdır; fareyle basılan sekme de \
@@ -41,7 +44,7 @@ super::codes! {
               "The digits 1 to 9 open the views and are shown on the tabs. So no command gets one of them, and \
                no view gets another key.";
     }
-    KEY_STAYS = "P0905" {
+    KEY_NOT_REBINDABLE = "P0905" {
         "`{key}` tuşu `{command}` komutunda kalmalı", "`{key}` must stay with `{command}`";
         help: "`{command}` komutuna başka tuşlar da verilebilir, ama `{key}` ondan alınamaz",
               "`{command}` may get further keys, but `{key}` is not taken from it";
@@ -58,7 +61,7 @@ super::codes! {
               "The palette leads to every command that has no key, and quitting needs a key, too. These two \
                must have at least one. Control-C always quits.";
     }
-    TERMINAL_KEEPS_KEY = "P0907" {
+    TERMINAL_KEY_RESERVED = "P0907" {
         "`{key}` bir komuta verilemez: onu terminal kullanır", "`{key}` cannot be rebound: the terminal uses it";
         help: "başka bir tuş seçin", "choose another key";
         page: "Ctrl-C her zaman çıkar, Ctrl-Z programı bekletir; Ctrl-I ile Ctrl-M ise terminalde Tab ve Enter \

@@ -1,9 +1,9 @@
 //! The texts of every diagnostic: message, help and the page that `prova explain P0123` prints.
 //!
-//! One file per area, in the order in which a text is read: files, syntax, shape, Kubernetes'
-//! own rules, names, time. Numbers are never used again for another meaning.
+//! One file per area, in validation order: files, syntax, schema, Kubernetes validation, names, time. Codes
+//! are never reused.
 
-use super::{Lang, Pair};
+use super::{Lang, LocalizedText};
 
 pub mod api_validation;
 pub mod cluster_dump;
@@ -27,17 +27,17 @@ pub mod yaml_syntax;
 #[doc(hidden)]
 pub use crate::aliases::texts_diagnostics::*;
 
-/// The words of one kind of diagnostic.
+/// The texts of one diagnostic code.
 #[derive(Debug, PartialEq, Eq)]
 pub struct CodeText {
-    /// Its number, such as `P0201`; stable for ever.
+    /// The stable code, such as `P0201`.
     pub code: &'static str,
-    /// One line that says what is wrong; holes are the diagnostic's arguments.
-    pub message: Pair,
-    /// One line that says what to do, when there is more to say than the suggestion.
-    pub help: Option<Pair>,
+    /// A one-line description of the problem, with placeholders for the diagnostic's arguments.
+    pub message: LocalizedText,
+    /// An optional one-line hint on how to fix the problem.
+    pub help: Option<LocalizedText>,
     /// The page of `prova explain`: what the rule is and why Kubernetes (or Prova) has it.
-    pub page: Pair,
+    pub page: LocalizedText,
 }
 
 /// Declares the codes of one file and `ALL`, the list of them.
@@ -54,20 +54,20 @@ macro_rules! codes {
             pub static $name: $crate::texts::diagnostics::CodeText =
                 $crate::texts::diagnostics::CodeText {
                     code: $code,
-                    message: $crate::texts::Pair { tr: $mtr, en: $men },
+                    message: $crate::texts::LocalizedText { tr: $mtr, en: $men },
                     help: $crate::texts::diagnostics::codes!(@help $($htr, $hen)?),
-                    page: $crate::texts::Pair { tr: $ptr, en: $pen },
+                    page: $crate::texts::LocalizedText { tr: $ptr, en: $pen },
                 };
         )+
         /// Every code of this file.
         pub const ALL: &[&$crate::texts::diagnostics::CodeText] = &[$(&$name),+];
     };
     (@help) => { None };
-    (@help $tr:expr, $en:expr) => { Some($crate::texts::Pair { tr: $tr, en: $en }) };
+    (@help $tr:expr, $en:expr) => { Some($crate::texts::LocalizedText { tr: $tr, en: $en }) };
 }
 pub(crate) use codes;
 
-/// Every diagnostic there is, in the order of the areas.
+/// Iterates over all diagnostic codes, ordered by area.
 pub fn all() -> impl Iterator<Item = &'static CodeText> {
     let areas = [
         unreadable_files::ALL,
@@ -90,22 +90,22 @@ pub fn all() -> impl Iterator<Item = &'static CodeText> {
     areas.into_iter().flatten().copied()
 }
 
-/// The diagnostic with this number; case does not matter, `p201` and `201` find `P0201` too.
+/// Looks up a code, ignoring case. `p201` and `201` also match `P0201`.
 pub fn find(code: &str) -> Option<&'static CodeText> {
     let digits = code.trim_start_matches(['P', 'p']);
-    let wanted = format!("P{digits:0>4}");
-    all().find(|entry| entry.code == wanted)
+    let normalized = format!("P{digits:0>4}");
+    all().find(|entry| entry.code == normalized)
 }
 
-/// The page of a code: its number and message as a heading, then the text.
+/// Renders the explanation page, with the code and message as its heading.
 pub fn page(entry: &CodeText, lang: Lang) -> String {
     let message = entry.message.fill::<&str>(lang, &[]);
     format!("{}: {message}\n\n{}\n", entry.code, entry.page.template(lang))
 }
 
 crate::texts! {
-    /// The words around a diagnostic.
-    pub enum Frame {
+    /// The severity labels and counts printed with diagnostics.
+    pub enum DiagnosticHeading {
         Error { tr: "hata", en: "error" },
         Warning { tr: "uyarı", en: "warning" },
         Note { tr: "not", en: "note" },
@@ -121,8 +121,8 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What stands at a second place of a diagnostic.
-    pub enum Label {
+    /// The label of a diagnostic's secondary location.
+    pub enum SecondaryLabel {
         FirstHere { tr: "ilki burada", en: "the first one is here" },
         OpenedHere { tr: "burada açılmış", en: "opened here" },
         SelectorHere { tr: "seçici burada", en: "the selector is here" },
@@ -150,22 +150,22 @@ mod tests {
             }
             assert!(entry.page.tr.chars().count() >= 60, "{}: the page is too short", entry.code);
         }
-        assert_complete::<schema_mismatch::TypeWord>();
-        assert_complete::<ron_syntax::Token>();
-        assert_complete::<component_flags::Kind>();
-        assert_complete::<component_flags::Origin>();
-        assert_complete::<component_flags::Form>();
-        assert_complete::<component_flags::Rule>();
-        assert_complete::<contradictions::Whom>();
-        assert_complete::<contradictions::Resource>();
-        assert_complete::<input::Character>();
-        assert_complete::<input::Input>();
-        assert_complete::<Frame>();
-        assert_complete::<Label>();
+        assert_complete::<schema_mismatch::ValueTypeName>();
+        assert_complete::<ron_syntax::RonTokenName>();
+        assert_complete::<component_flags::SettingTypeName>();
+        assert_complete::<component_flags::SettingOrigin>();
+        assert_complete::<component_flags::FlagFormat>();
+        assert_complete::<component_flags::StartupRule>();
+        assert_complete::<contradictions::ImplicitTarget>();
+        assert_complete::<contradictions::ResourceLabel>();
+        assert_complete::<input::CharacterName>();
+        assert_complete::<input::InputLimitMessage>();
+        assert_complete::<DiagnosticHeading>();
+        assert_complete::<SecondaryLabel>();
     }
 
     #[test]
-    fn every_code_is_there_once_and_can_be_found() {
+    fn codes_are_unique_and_can_be_looked_up() {
         let mut codes: Vec<&str> = all().map(|entry| entry.code).collect();
         codes.sort_unstable();
         let count = codes.len();
@@ -186,9 +186,9 @@ mod tests {
         }
     }
 
-    /// Words of the glossary that must not be used, with what to write instead.
+    /// Checks for terms that the glossary forbids.
     #[test]
-    fn the_words_are_those_of_the_glossary() {
+    fn texts_use_glossary_terms() {
         let banned = [
             ("konteynır", "konteyner"),
             ("slave", "-"),
@@ -201,8 +201,8 @@ mod tests {
         for entry in all() {
             let texts = [Some(entry.message), entry.help, Some(entry.page)];
             for text in texts.into_iter().flatten() {
-                for (word, instead) in banned {
-                    assert!(!text.tr.contains(word), "{}: {word} → {instead}", entry.code);
+                for (word, replacement) in banned {
+                    assert!(!text.tr.contains(word), "{}: {word} → {replacement}", entry.code);
                 }
             }
         }

@@ -1,4 +1,5 @@
-//! Input that needs another command first: a Helm chart, definitions beside their custom resources.
+//! Diagnostics for input that needs another command first: Helm charts, and CRDs applied together with their
+//! resources.
 
 super::codes! {
     HELM_CHART = "P0090" {

@@ -1,5 +1,8 @@
 //! P01xx (second half): RON syntax errors, and malformed values of the scenario language.
 
+#[doc(hidden)]
+pub use crate::aliases::diagnostics_ron_syntax::*;
+
 super::codes! {
     RON_UNEXPECTED = "P0150" {
         "{expected} bekleniyor, {found} görüldü", "expected {expected}, found {found}";
@@ -172,8 +175,8 @@ super::codes! {
 }
 
 crate::texts! {
-    /// Words for what was expected or found in a RON text.
-    pub enum Token {
+    /// The names of expected and found tokens in RON errors.
+    pub enum RonTokenName {
         Value { tr: "bir değer", en: "a value" },
         Key { tr: "bir anahtar", en: "a key" },
         Field { tr: "bir alan adı", en: "the name of a field" },

@@ -1,5 +1,8 @@
 //! P02xx: well-formed documents that do not match the expected schema.
 
+#[doc(hidden)]
+pub use crate::aliases::diagnostics_schema_mismatch::*;
+
 super::codes! {
     UNKNOWN_FIELD = "P0201" {
         "`{owner}` içinde `{field}` adlı bir alan yok", "`{owner}` has no field called `{field}`";
@@ -144,8 +147,8 @@ super::codes! {
 }
 
 crate::texts! {
-    /// Words for what was expected and what was found, used as arguments of shape messages.
-    pub enum TypeWord {
+    /// The names of expected and found types in schema errors.
+    pub enum ValueTypeName {
         Text { tr: "metin", en: "text" },
         Integer { tr: "tam sayı", en: "an integer" },
         Number { tr: "sayı", en: "a number" },

@@ -1,5 +1,8 @@
 //! P04xx: names in a scenario that are unknown or refer to the wrong kind of thing.
 
+#[doc(hidden)]
+pub use crate::aliases::diagnostics_unknown_names::*;
+
 super::codes! {
     UNKNOWN_NODE = "P0401" {
         "{name} adlı bir düğüm yok", "there is no node called {name}";
@@ -138,7 +141,7 @@ super::codes! {
               "Traffic goes to a port in `spec.ports[].port` of the Service; `targetPort` is the pod's own \
                and is not written here.";
     }
-    CLIENT_PLACE = "P0414" {
+    BAD_CLIENT_LOCATION = "P0414" {
         "istemciler {target} üzerinde duramaz", "clients cannot be located at {target}";
         help: "`outside` ya da `node(\"n1\")` yazın; bir servis ötekini çağırıyorsa ilkini `service` alanına, sonrakileri `through` listesine yazın",
               "write `outside` or `node(\"n1\")`; for one Service that calls another, name the first in `service` and the next in `through`";
@@ -213,7 +216,7 @@ super::codes! {
               "A quorum is more than half of the members: 4 survive one failure, as 3 do, and 2 survive none. \
                The further member only slows every write.";
     }
-    ETCD_IMPATIENT = "P0477" {
+    ELECTION_TIMEOUT_TOO_SHORT = "P0477" {
         "gerçek etcd bu ayarlarla açılmaz: election-timeout {timeout}, heartbeat-interval {interval}",
         "a real etcd does not start with election-timeout {timeout} and heartbeat-interval {interval}";
         help: "zaman aşımı, yaşam sinyali aralığının en az beş katı olmalı",
@@ -242,7 +245,7 @@ super::codes! {
               "The cluster autoscaler orders machines from the cloud in groups. You say which group may grow to \
                how many machines; it never touches the others.";
     }
-    NOT_THERE = "P0420" {
+    OBJECT_NOT_FOUND = "P0420" {
         "kümede şu an {name} adlı bir `{kind}` yok", "the cluster has no `{kind}` called {name} now";
         page: "Koşu sırasında elle yapılan bir eylem, o anda var olan nesneleri anar. Bir nesne henüz \
                yaratılmamış ya da silinmiş olabilir; Nesne görünümü o anki nesneleri gösterir.",

@@ -1,7 +1,10 @@
 //! P047x: admission webhooks and their configuration in a scenario.
 
+#[doc(hidden)]
+pub use crate::aliases::diagnostics_webhooks::*;
+
 super::codes! {
-    WEBHOOK_BELIEVED = "P0471" {
+    WEBHOOK_ASSUMED_TO_ALLOW = "P0471" {
         "ne yanıtladığı söylenmemiş, her isteği geçirdiği varsayılıyor: {names}",
         "no webhook response is configured; every request is assumed to be allowed: {names}";
         help: "yanıtını senaryoda `cluster.webhooks` altına yazın",

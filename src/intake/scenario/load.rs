@@ -418,7 +418,7 @@ impl<'s> Loading<'s> {
                 }
             }
             Apply::Many(_) => {
-                self.found.push(Diagnostic::error(&contradictions::MANY_IN_MANY, place));
+                self.found.push(Diagnostic::error(&contradictions::NESTED_MANY, place));
                 None
             }
         }

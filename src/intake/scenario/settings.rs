@@ -29,8 +29,8 @@ use crate::scenario::diagnostic::Diagnostics;
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::source::Files;
 use crate::scenario::yaml;
-use crate::texts::diagnostics::component_flags::{Form, Kind as Expected};
-use crate::texts::{Key as _, Lang, Pair};
+use crate::texts::diagnostics::component_flags::{FlagFormat, SettingTypeName as Expected};
+use crate::texts::{Key as _, Lang, LocalizedText};
 use crate::wire::setting_definition::AT_LEAST;
 
 pub(crate) use conflicts::{Conflict, conflicts};
@@ -171,14 +171,14 @@ pub fn expected_words(expected: &'static str, lang: Lang) -> String {
         return Expected::AtLeast.fill(lang, &[("least", least)]);
     }
     if let Some(most) = expected.strip_prefix(AT_MOST) {
-        return Form::AtMost.fill(lang, &[("most", most)]);
+        return FlagFormat::AtMost.fill(lang, &[("most", most)]);
     }
     expected_pair(expected).map_or(expected, |words| words.template(lang)).to_owned()
 }
 
 /// What a setting expects, in both languages.
-fn expected_pair(expected: &str) -> Option<Pair> {
-    let form = || Form::ALL.iter().find(|form| form.text(Lang::En) == expected);
+fn expected_pair(expected: &str) -> Option<LocalizedText> {
+    let form = || FlagFormat::ALL.iter().find(|form| form.text(Lang::En) == expected);
     expected_kind(expected).map(|kind| kind.pair()).or_else(|| form().map(|form| form.pair()))
 }
 

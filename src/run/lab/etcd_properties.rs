@@ -6,7 +6,7 @@ use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::{EtcdState, Holds, Predicate};
 use crate::scenario::plan::Plan;
 use crate::scenario::steps::Action;
-use crate::texts::etcd_properties::Seen;
+use crate::texts::etcd_properties::ViolationDetail;
 use crate::texts::{Key as _, Lang};
 use crate::wire::etcd_properties::Property;
 
@@ -170,7 +170,7 @@ pub(super) fn is_in(state: EtcdState, seen: &Observation) -> Evaluation {
 #[must_use]
 pub fn evidence(broken: &BrokenProperty, lang: Lang) -> String {
     macro_rules! by_name {
-        ($($name:ident)+) => { match broken.evidence { $(Evidence::$name => Seen::$name,)+ } };
+        ($($name:ident)+) => { match broken.evidence { $(Evidence::$name => ViolationDetail::$name,)+ } };
     }
     let key = by_name! {
         TwoLeaders TwoVotes LeaderTruncated EntriesDiffer LeaderLacksEntry CommitsDiffer NotOnQuorum

@@ -4,7 +4,7 @@ use crate::kernel::SimTime;
 use crate::observe::FactFields;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::narration::Restored;
+use crate::texts::narration::RestoreMessage;
 
 use super::fact_sentence::field;
 use super::number_format;
@@ -16,22 +16,22 @@ const NAMES: usize = 4;
 /// The sentence of a restore.
 pub(super) fn sentence(told: &FactFields, lang: Lang) -> (Tone, String) {
     let saved = SimTime::from_nanos(field(told, "saved_ns").parse().unwrap_or(0));
-    let part = |key: Restored, count: &str, names: &str| {
+    let part = |key: RestoreMessage, count: &str, names: &str| {
         let count = field(told, count);
         let text = || key.fill(lang, &[("count", count.to_owned()), ("names", few(names))]);
         (!matches!(count, "" | "0")).then(text)
     };
     let parts = [
-        part(Restored::Gone, "made", field(told, "made_names")),
-        part(Restored::Back, "deleted", field(told, "deleted_names")),
-        part(Restored::Old, "changed", ""),
+        part(RestoreMessage::Gone, "made", field(told, "made_names")),
+        part(RestoreMessage::Back, "deleted", field(told, "deleted_names")),
+        part(RestoreMessage::Old, "changed", ""),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     let at = ("at", number_format::moment(lang, saved));
     if parts.is_empty() {
-        return (Tone::Act, Restored::Same.fill(lang, &[at]));
+        return (Tone::Act, RestoreMessage::Same.fill(lang, &[at]));
     }
-    (Tone::Warning, Restored::Lacks.fill(lang, &[at, ("parts", parts.join("; "))]))
+    (Tone::Warning, RestoreMessage::Lacks.fill(lang, &[at, ("parts", parts.join("; "))]))
 }
 
 /// The first names in brackets; nothing where there is none.

@@ -12,8 +12,8 @@ use crate::scenario::expect::{Demand as _, Expectation};
 use crate::scenario::scalar_types::{Duration, Ratio};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::etcd_properties::EtcdWords;
-use crate::texts::verdict::{Demands, Verdict};
+use crate::texts::etcd_properties::EtcdRunMessage;
+use crate::texts::verdict::{ExpectationText, VerdictText};
 
 use super::client_names::client_name;
 use super::number_format;
@@ -28,25 +28,25 @@ pub fn title(expectation: &Expectation, lang: Lang) -> String {
 /// What is demanded.
 pub fn sentence(expectation: &Expectation, lang: Lang) -> String {
     let window = |from: Span, until: Option<Span>| window(from, until, lang);
-    let that = |key: Demands, that: &Predicate, window: String| {
+    let that = |key: ExpectationText, that: &Predicate, window: String| {
         key.fill(lang, &[("that", predicate(that, lang)), ("window", window)])
     };
     let end = |from: Span, within: Option<Span>| within.map(|within| from + within);
     match expectation {
         Expectation::Always(it) => that(
-            Demands::Always,
+            ExpectationText::Always,
             &it.that,
             window(it.from.value.0, it.until.as_ref().map(|until| until.value.0)),
         ),
         Expectation::Never(it) => that(
-            Demands::Never,
+            ExpectationText::Never,
             &it.that,
             window(it.from.value.0, it.until.as_ref().map(|until| until.value.0)),
         ),
         Expectation::Eventually(it) => {
             let from = it.from.value.0;
             that(
-                Demands::Eventually,
+                ExpectationText::Eventually,
                 &it.that,
                 window(from, end(from, it.within.as_ref().map(|w| w.value.0))),
             )
@@ -54,14 +54,14 @@ pub fn sentence(expectation: &Expectation, lang: Lang) -> String {
         Expectation::Settles(it) => {
             let from = it.from.value.0;
             that(
-                Demands::Settles,
+                ExpectationText::Settles,
                 &it.that,
                 window(from, end(from, it.within.as_ref().map(|w| w.value.0))),
             )
         }
         Expectation::Before(it) => {
             let args = [("first", predicate(&it.first, lang)), ("then", predicate(&it.then, lang))];
-            Demands::Before.fill(lang, &args)
+            ExpectationText::Before.fill(lang, &args)
         }
         Expectation::Count(it) => {
             let Events::Event(filter) = &it.of;
@@ -70,7 +70,7 @@ pub fn sentence(expectation: &Expectation, lang: Lang) -> String {
                 ("bounds", bounds([it.at_least, it.at_most, it.exactly], lang)),
                 ("window", window(it.from.value.0, it.until.as_ref().map(|until| until.value.0))),
             ];
-            Demands::Count.fill(lang, &args)
+            ExpectationText::Count.fill(lang, &args)
         }
         Expectation::Guarantee(it) => {
             let text = it.property().map_or("", |own| own.text().template(lang));
@@ -129,24 +129,28 @@ fn window(from: Span, until: Option<Span>, lang: Lang) -> String {
     let from_text = number_format::short(lang, from);
     match until {
         None if from.is_zero() => String::new(),
-        None => Demands::From.fill(lang, &[("from", from_text)]),
+        None => ExpectationText::From.fill(lang, &[("from", from_text)]),
         Some(until) if from.is_zero() => {
-            Demands::Until.fill(lang, &[("until", number_format::short(lang, until))])
+            ExpectationText::Until.fill(lang, &[("until", number_format::short(lang, until))])
         }
-        Some(until) => Demands::Between
+        Some(until) => ExpectationText::Between
             .fill(lang, &[("from", from_text), ("until", number_format::short(lang, until))]),
     }
 }
 
 fn bounds([least, most, exactly]: [Option<u64>; 3], lang: Lang) -> String {
-    let words = [(exactly, Demands::Exactly), (least, Demands::AtLeast), (most, Demands::AtMost)];
+    let words = [
+        (exactly, ExpectationText::Exactly),
+        (least, ExpectationText::AtLeast),
+        (most, ExpectationText::AtMost),
+    ];
     let parts: Vec<String> = words
         .into_iter()
         .filter_map(|(bound, key)| {
             Some(key.fill(lang, &[("count", number_format::count(lang, bound?))]))
         })
         .collect();
-    if parts.is_empty() { Demands::Any.text(lang).to_owned() } else { parts.join(", ") }
+    if parts.is_empty() { ExpectationText::Any.text(lang).to_owned() } else { parts.join(", ") }
 }
 
 fn event(filter: &EventFilter, lang: Lang) -> String {
@@ -156,24 +160,24 @@ fn event(filter: &EventFilter, lang: Lang) -> String {
     words.extend(filter.about.as_ref().map(|about| about.value.to_string()));
     words.extend(filter.contains.as_ref().map(|part| format!("“{part}”")));
     if words.is_empty() {
-        return Demands::AnyEvent.text(lang).to_owned();
+        return ExpectationText::AnyEvent.text(lang).to_owned();
     }
-    Demands::Event.fill(lang, &[("what", words.join(" "))])
+    ExpectationText::Event.fill(lang, &[("what", words.join(" "))])
 }
 
 fn upkeep(it: &Upkeep, lang: Lang) -> String {
-    let number = |key: Demands, said: Option<u64>| {
+    let number = |key: ExpectationText, said: Option<u64>| {
         said.map(|number| key.fill(lang, &[("count", number_format::count(lang, number))]))
     };
-    let span = |key: Demands, said: Option<Duration>| {
+    let span = |key: ExpectationText, said: Option<Duration>| {
         said.map(|span| key.fill(lang, &[("span", number_format::short(lang, span.0))]))
     };
     let parts = [
-        number(Demands::ActionsAtMost, it.actions_at_most),
-        number(Demands::ActionsAtLeast, it.actions_at_least),
-        span(Demands::DowntimeAtMost, it.downtime_at_most),
-        span(Demands::DowntimeAtLeast, it.downtime_at_least),
-        number(Demands::Databases, it.databases),
+        number(ExpectationText::ActionsAtMost, it.actions_at_most),
+        number(ExpectationText::ActionsAtLeast, it.actions_at_least),
+        span(ExpectationText::DowntimeAtMost, it.downtime_at_most),
+        span(ExpectationText::DowntimeAtLeast, it.downtime_at_least),
+        number(ExpectationText::Databases, it.databases),
     ];
     let until = it.until.as_ref().map(|until| until.value.0);
     let parts: Vec<String> = parts.into_iter().flatten().collect();
@@ -183,24 +187,28 @@ fn upkeep(it: &Upkeep, lang: Lang) -> String {
 fn requests(it: &Requests, lang: Lang) -> String {
     let mut parts = Vec::new();
     let number = |number: u64| [("count", number_format::count(lang, number))];
-    parts.extend(it.lost_at_most.map(|most| Demands::LostAtMost.fill(lang, &number(most))));
-    parts.extend(it.lost_at_least.map(|least| Demands::LostAtLeast.fill(lang, &number(least))));
-    parts.extend(it.pods_at_most.map(|most| Demands::PodsAtMost.fill(lang, &number(most))));
-    parts.extend(it.pods_at_least.map(|least| Demands::PodsAtLeast.fill(lang, &number(least))));
+    parts.extend(it.lost_at_most.map(|most| ExpectationText::LostAtMost.fill(lang, &number(most))));
+    parts.extend(
+        it.lost_at_least.map(|least| ExpectationText::LostAtLeast.fill(lang, &number(least))),
+    );
+    parts.extend(it.pods_at_most.map(|most| ExpectationText::PodsAtMost.fill(lang, &number(most))));
+    parts.extend(
+        it.pods_at_least.map(|least| ExpectationText::PodsAtLeast.fill(lang, &number(least))),
+    );
     let percent = |share: Ratio| {
         let share = number_format::percent(lang, u64::from(share.0) / 10);
-        [("percent", Verdict::Percent.fill(lang, &[("number", share)]))]
+        [("percent", VerdictText::Percent.fill(lang, &[("number", share)]))]
     };
     parts.extend(
         it.availability_at_least
-            .map(|share| Demands::AvailabilityAtLeast.fill(lang, &percent(share))),
+            .map(|share| ExpectationText::AvailabilityAtLeast.fill(lang, &percent(share))),
     );
-    parts.extend(it.near_at_least.map(|share| Demands::NearAtLeast.fill(lang, &percent(share))));
     parts.extend(
-        it.p99_at_most.map(|span| {
-            Demands::Latency.fill(lang, &[("span", number_format::short(lang, span.0))])
-        }),
+        it.near_at_least.map(|share| ExpectationText::NearAtLeast.fill(lang, &percent(share))),
     );
+    parts.extend(it.p99_at_most.map(|span| {
+        ExpectationText::Latency.fill(lang, &[("span", number_format::short(lang, span.0))])
+    }));
     let until = it.until.as_ref().map(|until| until.value.0);
     let window = window(it.from.value.0, until, lang);
     let args = [("bounds", parts.join(", ")), ("window", window)];
@@ -208,47 +216,51 @@ fn requests(it: &Requests, lang: Lang) -> String {
         Some(name) => {
             let [bounds, window] = args;
             let name = client_name(lang, &name.value).to_owned();
-            Demands::RequestsOf.fill(lang, &[("traffic", name), bounds, window])
+            ExpectationText::RequestsOf.fill(lang, &[("traffic", name), bounds, window])
         }
-        None => Demands::Requests.fill(lang, &args),
+        None => ExpectationText::Requests.fill(lang, &args),
     }
 }
 
 fn predicate(that: &Predicate, lang: Lang) -> String {
     match that {
-        Predicate::Ready(what) => replicas(what, (Demands::Ready, Demands::ReadyCount), lang),
+        Predicate::Ready(what) => {
+            replicas(what, (ExpectationText::Ready, ExpectationText::ReadyCount), lang)
+        }
         Predicate::Available(what) => {
-            replicas(what, (Demands::Available, Demands::AvailableCount), lang)
+            replicas(what, (ExpectationText::Available, ExpectationText::AvailableCount), lang)
         }
         Predicate::RolledOut(what) => {
-            Demands::RolledOut.fill(lang, &[("object", what.of.value.to_string())])
+            ExpectationText::RolledOut.fill(lang, &[("object", what.of.value.to_string())])
         }
         Predicate::Exists(what) => {
-            Demands::Exists.fill(lang, &[("object", what.of.value.to_string())])
+            ExpectationText::Exists.fill(lang, &[("object", what.of.value.to_string())])
         }
         Predicate::Encrypted(what) => {
-            Demands::Encrypted.fill(lang, &[("object", what.of.value.to_string())])
+            ExpectationText::Encrypted.fill(lang, &[("object", what.of.value.to_string())])
         }
         Predicate::Pods(what) => pods(what, lang),
         Predicate::Condition(what) => condition(what, lang),
         Predicate::Endpoints(what) => {
             let bounds = bounds([what.at_least, what.at_most, what.exactly], lang);
             let service = what.service.value.trim_start_matches("default/").to_owned();
-            Demands::Endpoints.fill(lang, &[("service", service), ("bounds", bounds)])
+            ExpectationText::Endpoints.fill(lang, &[("service", service), ("bounds", bounds)])
         }
         Predicate::Leader(election) => {
-            Demands::Leader.fill(lang, &[("group", election.to_string())])
+            ExpectationText::Leader.fill(lang, &[("group", election.to_string())])
         }
         Predicate::Tainted(what) => {
             let effect =
                 what.effect.map(|effect| format!(":{}", effect.name())).unwrap_or_default();
             let args =
                 [("node", what.node.value.clone()), ("taint", format!("{}{effect}", what.key))];
-            Demands::Tainted.fill(lang, &args)
+            ExpectationText::Tainted.fill(lang, &args)
         }
         Predicate::Can(what) => can(what, lang),
         Predicate::WhoCan(what) => who_can(what, lang),
-        Predicate::Cordoned(node) => Demands::Cordoned.fill(lang, &[("node", node.value.clone())]),
+        Predicate::Cordoned(node) => {
+            ExpectationText::Cordoned.fill(lang, &[("node", node.value.clone())])
+        }
         Predicate::Event(filter) => event(filter, lang),
         Predicate::Field(what) => {
             let args = [
@@ -256,30 +268,32 @@ fn predicate(that: &Predicate, lang: Lang) -> String {
                 ("path", what.path.to_string()),
                 ("is", what.is.0.clone()),
             ];
-            Demands::Field.fill(lang, &args)
+            ExpectationText::Field.fill(lang, &args)
         }
         Predicate::Data(what) => {
             let mut args = vec![("object", what.of.value.to_string()), ("path", what.path.clone())];
             match &what.is {
                 Some(is) => {
                     args.push(("is", is.0.clone()));
-                    Demands::Data.fill(lang, &args)
+                    ExpectationText::Data.fill(lang, &args)
                 }
-                None => Demands::File.fill(lang, &args),
+                None => ExpectationText::File.fill(lang, &args),
             }
         }
         Predicate::Answer(what) => answer(what, lang),
-        Predicate::Linearizable(what) => Demands::Linearizable.fill(lang, &[("key", &what.key)]),
+        Predicate::Linearizable(what) => {
+            ExpectationText::Linearizable.fill(lang, &[("key", &what.key)])
+        }
         Predicate::Holds(what) => match &what.property {
-            Some(name) => EtcdWords::Holds.fill(lang, &[("property", &name.value)]),
-            None => EtcdWords::AllHold.text(lang).to_owned(),
+            Some(name) => EtcdRunMessage::Holds.fill(lang, &[("property", &name.value)]),
+            None => EtcdRunMessage::AllHold.text(lang).to_owned(),
         },
-        Predicate::Etcd(EtcdState::Converged) => EtcdWords::Converged.text(lang).to_owned(),
-        Predicate::Etcd(EtcdState::Serving) => EtcdWords::Serving.text(lang).to_owned(),
+        Predicate::Etcd(EtcdState::Converged) => EtcdRunMessage::Converged.text(lang).to_owned(),
+        Predicate::Etcd(EtcdState::Serving) => EtcdRunMessage::Serving.text(lang).to_owned(),
         Predicate::Audited(what) => audited(what, lang),
-        Predicate::All(parts) => joined(parts, Demands::And, lang),
-        Predicate::Any(parts) => joined(parts, Demands::Or, lang),
-        Predicate::Not(part) => Demands::Not.fill(lang, &[("that", predicate(part, lang))]),
+        Predicate::All(parts) => joined(parts, ExpectationText::And, lang),
+        Predicate::Any(parts) => joined(parts, ExpectationText::Or, lang),
+        Predicate::Not(part) => ExpectationText::Not.fill(lang, &[("that", predicate(part, lang))]),
     }
 }
 
@@ -289,7 +303,7 @@ fn condition(what: &HasCondition, lang: Lang) -> String {
         None => format!("{:?}", what.is),
     };
     let args = [("object", what.of.value.to_string()), ("kind", what.kind.clone()), ("is", is)];
-    Demands::Condition.fill(lang, &args)
+    ExpectationText::Condition.fill(lang, &args)
 }
 
 fn can(what: &Access, lang: Lang) -> String {
@@ -300,12 +314,12 @@ fn can(what: &Access, lang: Lang) -> String {
         ("namespace", what.namespace.clone()),
     ];
     let of_all = what.namespace.is_empty();
-    if of_all { Demands::CanAnywhere } else { Demands::Can }.fill(lang, &args)
+    if of_all { ExpectationText::CanAnywhere } else { ExpectationText::Can }.fill(lang, &args)
 }
 
 fn who_can(what: &WhoCan, lang: Lang) -> String {
     let are = if what.are.is_empty() {
-        Demands::Nobody.text(lang).to_owned()
+        ExpectationText::Nobody.text(lang).to_owned()
     } else {
         what.are.join(", ")
     };
@@ -315,15 +329,15 @@ fn who_can(what: &WhoCan, lang: Lang) -> String {
         ("namespace", what.namespace.clone()),
         ("are", are),
     ];
-    Demands::WhoCan.fill(lang, &args)
+    ExpectationText::WhoCan.fill(lang, &args)
 }
 
 fn answer(what: &Answer, lang: Lang) -> String {
     let args = [("command", what.to.clone()), ("says", what.says.clone().unwrap_or_default())];
     let key = match (what.failed, &what.says) {
-        (Some(true), _) => Demands::Refused,
-        (_, None) => Demands::Answered,
-        (_, Some(_)) => Demands::Answer,
+        (Some(true), _) => ExpectationText::Refused,
+        (_, None) => ExpectationText::Answered,
+        (_, Some(_)) => ExpectationText::Answer,
     };
     key.fill(lang, &args)
 }
@@ -333,15 +347,19 @@ fn audited(what: &Audited, lang: Lang) -> String {
     let of = what.of.as_ref().map(|of| of.value.to_string());
     let all = [what.user.clone(), what.verb.clone(), of, code];
     let entry = all.into_iter().flatten().collect::<Vec<_>>().join(" ");
-    Demands::Audited.fill(lang, &[("entry", entry)])
+    ExpectationText::Audited.fill(lang, &[("entry", entry)])
 }
 
-fn joined(parts: &[Predicate], key: Demands, lang: Lang) -> String {
+fn joined(parts: &[Predicate], key: ExpectationText, lang: Lang) -> String {
     let all = parts.iter().map(|part| predicate(part, lang));
     all.reduce(|one, two| key.fill(lang, &[("one", one), ("two", two)])).unwrap_or_default()
 }
 
-fn replicas(what: &Replicas, (plain, counted): (Demands, Demands), lang: Lang) -> String {
+fn replicas(
+    what: &Replicas,
+    (plain, counted): (ExpectationText, ExpectationText),
+    lang: Lang,
+) -> String {
     let object = ("object", what.of.value.to_string());
     match what.replicas {
         Some(count) => counted.fill(lang, &[object, ("count", count.to_string())]),
@@ -357,7 +375,7 @@ fn pods(what: &Pods, lang: Lang) -> String {
     which.extend(what.on.as_ref().map(|node| format!("@{}", node.value)));
     let bounds = bounds([what.at_least, what.at_most, what.exactly], lang);
     if which.is_empty() {
-        return Demands::PodsAll.fill(lang, &[("bounds", bounds)]);
+        return ExpectationText::PodsAll.fill(lang, &[("bounds", bounds)]);
     }
-    Demands::Pods.fill(lang, &[("bounds", bounds), ("which", which.join(" "))])
+    ExpectationText::Pods.fill(lang, &[("bounds", bounds), ("which", which.join(" "))])
 }

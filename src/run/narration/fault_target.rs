@@ -4,7 +4,7 @@ use crate::observe::ETCD_FULL;
 use crate::scenario::steps::telling;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::narration::{Faults, Summary};
+use crate::texts::narration::{FaultTargetText, NarrationSummary};
 use crate::wire::FaultEffect;
 
 use super::severity_levels::Tone;
@@ -12,10 +12,10 @@ use super::severity_levels::Tone;
 /// The sentence of a fault or of its end.
 pub(super) fn sentence(name: &str, target: &str, lang: Lang) -> (Tone, String) {
     if name == ETCD_FULL {
-        return (Tone::Bad, Summary::EtcdFull.text(lang).to_owned());
+        return (Tone::Bad, NarrationSummary::EtcdFull.text(lang).to_owned());
     }
     let target = if target == "*" {
-        Faults::WholeNetwork.text(lang).to_owned()
+        FaultTargetText::WholeNetwork.text(lang).to_owned()
     } else {
         words(target, lang)
     };
@@ -61,27 +61,27 @@ fn sides(text: &str, lang: Lang) -> String {
 
 fn one(text: &str, lang: Lang) -> String {
     if text == "outside" {
-        return Faults::Outside.text(lang).to_owned();
+        return FaultTargetText::Outside.text(lang).to_owned();
     }
     if text == "etcd" {
-        return Faults::AllMembers.text(lang).to_owned();
+        return FaultTargetText::AllMembers.text(lang).to_owned();
     }
     let Some((word, name)) = text.strip_suffix(')').and_then(|text| text.split_once('(')) else {
         return text.to_owned();
     };
     let key = match word {
-        "node" => Faults::Node,
-        "zone" => Faults::Zone,
-        "control_plane" => Faults::ControlPlane,
-        "etcd" => Faults::Etcd,
-        "apiserver" => Faults::Apiserver,
-        "scheduler" => Faults::Scheduler,
-        "controller_manager" => Faults::Controllers,
-        "kubelet" => Faults::Kubelet,
-        "runtime" => Faults::Runtime,
-        "proxy" => Faults::Proxy,
-        "leader" => Faults::Leader,
-        "host_of" => Faults::HostOf,
+        "node" => FaultTargetText::Node,
+        "zone" => FaultTargetText::Zone,
+        "control_plane" => FaultTargetText::ControlPlane,
+        "etcd" => FaultTargetText::Etcd,
+        "apiserver" => FaultTargetText::Apiserver,
+        "scheduler" => FaultTargetText::Scheduler,
+        "controller_manager" => FaultTargetText::Controllers,
+        "kubelet" => FaultTargetText::Kubelet,
+        "runtime" => FaultTargetText::Runtime,
+        "proxy" => FaultTargetText::Proxy,
+        "leader" => FaultTargetText::Leader,
+        "host_of" => FaultTargetText::HostOf,
         _ => return text.to_owned(),
     };
     key.fill(lang, &[("name", name.trim_matches('"'))])

@@ -16,7 +16,7 @@ use crate::observe::Model;
 use crate::observe::{columns, used};
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::verdict::Explains;
+use crate::texts::verdict::ExplainText;
 
 /// An object as kubectl names it.
 pub fn name(kind: Kind, key: &ObjectKey) -> String {
@@ -26,26 +26,26 @@ pub fn name(kind: Kind, key: &ObjectKey) -> String {
 /// Labels and values that describe an object among the others.
 #[expect(clippy::wildcard_enum_match_arm, reason = "a kind without a description has none")]
 pub fn rows(object: &Object, model: &Model, lang: Lang) -> Vec<(&'static str, String)> {
-    let label = |key: Explains| key.text(lang);
+    let label = |key: ExplainText| key.text(lang);
     let mut rows = Vec::new();
     match object {
         Object::Pod(pod) => {
-            rows.push((label(Explains::Phase), phase(pod)));
-            rows.push((label(Explains::Node), or_none(&pod.spec.node_name, lang)));
-            rows.push((label(Explains::Conditions), conditions(&pod.status.conditions.0)));
+            rows.push((label(ExplainText::Phase), phase(pod)));
+            rows.push((label(ExplainText::Node), or_none(&pod.spec.node_name, lang)));
+            rows.push((label(ExplainText::Conditions), conditions(&pod.status.conditions.0)));
             let all = containers(pod, lang).chain(pull_error(pod, model).map(str::to_owned));
-            rows.extend(all.map(|text| (label(Explains::Containers), text)));
+            rows.extend(all.map(|text| (label(ExplainText::Containers), text)));
         }
         Object::Node(node) => {
-            rows.push((label(Explains::Conditions), conditions(&node.status.conditions.0)));
-            rows.push((label(Explains::Taints), taints(node, lang)));
+            rows.push((label(ExplainText::Conditions), conditions(&node.status.conditions.0)));
+            rows.push((label(ExplainText::Taints), taints(node, lang)));
         }
         Object::Deployment(it) => {
             let (wanted, status) = (it.spec.replicas, &it.status);
             let numbers =
                 [wanted, status.replicas, status.ready_replicas, status.available_replicas];
-            rows.push((label(Explains::Replicas), replicas(numbers, lang)));
-            rows.push((label(Explains::Conditions), conditions(&status.conditions.0)));
+            rows.push((label(ExplainText::Replicas), replicas(numbers, lang)));
+            rows.push((label(ExplainText::Conditions), conditions(&status.conditions.0)));
         }
         Object::ReplicaSet(it) => {
             let status = &it.status;
@@ -55,11 +55,14 @@ pub fn rows(object: &Object, model: &Model, lang: Lang) -> Vec<(&'static str, St
                 status.ready_replicas,
                 status.available_replicas,
             ];
-            rows.push((label(Explains::Replicas), replicas(numbers, lang)));
+            rows.push((label(ExplainText::Replicas), replicas(numbers, lang)));
         }
         Object::EndpointSlice(slice) => {
             let ready = slice.endpoints.iter().filter(|endpoint| endpoint.conditions.ready).count();
-            rows.push((label(Explains::Endpoints), format!("{ready}/{}", slice.endpoints.len())));
+            rows.push((
+                label(ExplainText::Endpoints),
+                format!("{ready}/{}", slice.endpoints.len()),
+            ));
         }
         Object::PodDisruptionBudget(it) => {
             let status = &it.status;
@@ -68,34 +71,34 @@ pub fn rows(object: &Object, model: &Model, lang: Lang) -> Vec<(&'static str, St
                 ("desired", status.desired_healthy.to_string()),
                 ("allowed", status.disruptions_allowed.to_string()),
             ];
-            rows.push((label(Explains::Budget), Explains::BudgetText.fill(lang, &args)));
-            rows.push((label(Explains::Conditions), conditions(&status.conditions.0)));
+            rows.push((label(ExplainText::Budget), ExplainText::BudgetText.fill(lang, &args)));
+            rows.push((label(ExplainText::Conditions), conditions(&status.conditions.0)));
         }
-        Object::ResourceQuota(it) => rows.push((label(Explains::Used), used(it))),
+        Object::ResourceQuota(it) => rows.push((label(ExplainText::Used), used(it))),
         _ => {
             if let Some(it) = object.progress() {
                 let numbers = [it.wanted, it.have, it.ready, it.available];
-                rows.push((label(Explains::Replicas), replicas(numbers, lang)));
+                rows.push((label(ExplainText::Replicas), replicas(numbers, lang)));
             }
             // None of the columns that are told depends on the moment.
             let columns = columns(object, Time(SimTime::ZERO));
             if !columns.is_empty() {
-                rows.push((label(Explains::Columns), columns.join(", ")));
+                rows.push((label(ExplainText::Columns), columns.join(", ")));
                 let all = object.conditions().filter(|all| !all.is_empty());
-                rows.extend(all.map(|all| (label(Explains::Conditions), conditions(&all.0))));
+                rows.extend(all.map(|all| (label(ExplainText::Conditions), conditions(&all.0))));
             }
         }
     }
     let links = super::storage_wait_reason::links(object, model, lang);
-    rows.extend(links.into_iter().map(|text| (label(Explains::Storage), text)));
+    rows.extend(links.into_iter().map(|text| (label(ExplainText::Storage), text)));
     if object.meta().is_terminating() {
-        rows.push((label(Explains::DeletionMark), "deletionTimestamp".to_owned()));
+        rows.push((label(ExplainText::DeletionMark), "deletionTimestamp".to_owned()));
     }
     rows
 }
 
 fn or_none(text: &str, lang: Lang) -> String {
-    if text.is_empty() { Explains::None.text(lang).to_owned() } else { text.to_owned() }
+    if text.is_empty() { ExplainText::None.text(lang).to_owned() } else { text.to_owned() }
 }
 
 fn taints(node: &Node, lang: Lang) -> String {
@@ -116,7 +119,7 @@ fn replicas([wanted, have, ready, available]: [i32; 4], lang: Lang) -> String {
         ("ready", ready.to_string()),
         ("available", available.to_string()),
     ];
-    Explains::ReplicasText.fill(lang, &args)
+    ExplainText::ReplicasText.fill(lang, &args)
 }
 
 fn conditions(all: &[crate::api::Condition]) -> String {
@@ -148,10 +151,10 @@ fn containers(pod: &Pod, lang: Lang) -> impl Iterator<Item = String> {
             ("state", container(&status.state, lang)),
             ("count", status.restart_count.to_string()),
         ];
-        let text = Explains::Restarts.fill(lang, &args);
+        let text = ExplainText::Restarts.fill(lang, &args);
         match &status.last_state.terminated {
             Some(end) => {
-                Explains::LastRun.fill(lang, &[("text", text), ("why", how_it_ended(end))])
+                ExplainText::LastRun.fill(lang, &[("text", text), ("why", how_it_ended(end))])
             }
             None => text,
         }
@@ -168,12 +171,12 @@ fn how_it_ended(end: &ContainerStateTerminated) -> String {
 
 fn container(state: &ContainerState, lang: Lang) -> String {
     if let Some(waiting) = &state.waiting {
-        return Explains::Waiting.fill(lang, &[("why", waiting.reason.as_str())]);
+        return ExplainText::Waiting.fill(lang, &[("why", waiting.reason.as_str())]);
     }
     if let Some(ended) = &state.terminated {
-        return Explains::Ended.fill(lang, &[("why", how_it_ended(ended))]);
+        return ExplainText::Ended.fill(lang, &[("why", how_it_ended(ended))]);
     }
-    Explains::Running.text(lang).to_owned()
+    ExplainText::Running.text(lang).to_owned()
 }
 
 /// Why a pod is not ready, in Kubernetes' own words: what holds a container back, how it ended

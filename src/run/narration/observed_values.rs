@@ -6,8 +6,8 @@
 use crate::kernel::Span;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::etcd_properties::EtcdWords;
-use crate::texts::verdict::Sights;
+use crate::texts::etcd_properties::EtcdRunMessage;
+use crate::texts::verdict::ObservationText;
 
 use super::number_format;
 
@@ -17,13 +17,13 @@ pub fn sentence(seen: &str, lang: Lang) -> String {
         return labelled(parts, lang);
     }
     let whole = match seen {
-        "seen" => Some(Sights::Seen),
-        "not seen" => Some(Sights::NotSeen),
-        "missing" => Some(Sights::Missing),
-        "exists" => Some(Sights::Exists),
-        "readable" => Some(Sights::Readable),
-        "no leader" => Some(Sights::NoLeader),
-        "taints []" => Some(Sights::NoTaints),
+        "seen" => Some(ObservationText::Seen),
+        "not seen" => Some(ObservationText::NotSeen),
+        "missing" => Some(ObservationText::Missing),
+        "exists" => Some(ObservationText::Exists),
+        "readable" => Some(ObservationText::Readable),
+        "no leader" => Some(ObservationText::NoLeader),
+        "taints []" => Some(ObservationText::NoTaints),
         _ => None,
     };
     if let Some(key) = whole {
@@ -44,24 +44,28 @@ fn labelled(parts: &str, lang: Lang) -> String {
 
 /// `ready 2/3`, `0 ready endpoints`, `4 pods`, `taints [a, b]`, a bare number of Events.
 fn counted(seen: &str, lang: Lang) -> Option<String> {
-    for (word, key) in [("ready ", Sights::Ready), ("available ", Sights::Available)] {
+    for (word, key) in
+        [("ready ", ObservationText::Ready), ("available ", ObservationText::Available)]
+    {
         if let Some((have, wanted)) = seen.strip_prefix(word).and_then(|rest| rest.split_once('/'))
         {
             return Some(key.fill(lang, &[("have", have), ("wanted", wanted)]));
         }
     }
     if let Some(name) = seen.strip_prefix("broken ") {
-        return Some(EtcdWords::IsBroken.fill(lang, &[("property", name)]));
+        return Some(EtcdRunMessage::IsViolated.fill(lang, &[("property", name)]));
     }
     if let Some(name) = seen.strip_prefix("leader ") {
-        return Some(Sights::Leader.fill(lang, &[("name", name)]));
+        return Some(ObservationText::Leader.fill(lang, &[("name", name)]));
     }
     if let Some(names) = seen.strip_prefix("taints [").and_then(|rest| rest.strip_suffix(']')) {
-        return Some(Sights::Taints.fill(lang, &[("names", names)]));
+        return Some(ObservationText::Taints.fill(lang, &[("names", names)]));
     }
-    for (word, key) in
-        [(" ready endpoints", Sights::Endpoints), (" pods", Sights::Pods), ("", Sights::Events)]
-    {
+    for (word, key) in [
+        (" ready endpoints", ObservationText::Endpoints),
+        (" pods", ObservationText::Pods),
+        ("", ObservationText::Events),
+    ] {
         if let Some(count) = seen.strip_suffix(word).and_then(|count| count.parse::<u64>().ok()) {
             return Some(key.fill(lang, &[("count", number_format::count(lang, count))]));
         }
@@ -74,9 +78,9 @@ fn order(seen: &str, lang: Lang) -> Option<String> {
     let (first, then) = seen.strip_prefix("first: ")?.split_once(", then: ")?;
     let moment = |text: &str| match text.strip_suffix('s') {
         Some(seconds) => format!("{} s", crate::texts::decimal(lang, seconds)),
-        None => Sights::NeverCame.text(lang).to_owned(),
+        None => ObservationText::NeverCame.text(lang).to_owned(),
     };
-    Some(Sights::Order.fill(lang, &[("first", moment(first)), ("then", moment(then))]))
+    Some(ObservationText::Order.fill(lang, &[("first", moment(first)), ("then", moment(then))]))
 }
 
 /// `served 8205, lost 1783, p99 32ms768us`, and `, pods 3, near 12` where these numbers count.
@@ -92,12 +96,12 @@ fn requests(seen: &str, lang: Lang) -> Option<String> {
         .parse::<Span>()
         .map_or_else(|_| latency.to_owned(), |span| number_format::span(lang, span));
     let args = [("served", count(served)), ("lost", count(lost)), ("latency", latency)];
-    let mut said = Sights::Requests.fill(lang, &args);
+    let mut said = ObservationText::Requests.fill(lang, &args);
     if !pods.is_empty() {
-        said.push_str(&Sights::Answered.fill(lang, &[("count", count(pods))]));
+        said.push_str(&ObservationText::Answered.fill(lang, &[("count", count(pods))]));
     }
     if !near.is_empty() {
-        said.push_str(&Sights::Near.fill(lang, &[("count", count(near))]));
+        said.push_str(&ObservationText::Near.fill(lang, &[("count", count(near))]));
     }
     Some(said)
 }

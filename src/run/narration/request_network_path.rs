@@ -2,7 +2,7 @@
 
 use crate::kernel::Span;
 use crate::observe::{ClientWays, Observation, Way, lost_name};
-use crate::texts::network::WayWords as W;
+use crate::texts::network::RequestPathText as W;
 use crate::texts::{Key as _, Lang};
 use crate::wire::dns::{self, DnsAnswer, DnsRecord, Lookup};
 use crate::wire::kube_proxy_messages::IpvsScheduler;

@@ -2,7 +2,7 @@
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::narration::Mood;
+use crate::texts::narration::SymbolLabel;
 
 /// The mood of a line: it gives sign and colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,13 +51,13 @@ impl Tone {
     #[must_use]
     pub fn word(self, lang: Lang) -> &'static str {
         match self {
-            Tone::Good => Mood::Good,
-            Tone::Neutral | Tone::Faint => Mood::Neutral,
-            Tone::Warning => Mood::Warning,
-            Tone::Bad => Mood::Bad,
-            Tone::Act => Mood::Act,
-            Tone::Mark => Mood::Mark,
-            Tone::Lead => Mood::Lead,
+            Tone::Good => SymbolLabel::Good,
+            Tone::Neutral | Tone::Faint => SymbolLabel::Neutral,
+            Tone::Warning => SymbolLabel::Warning,
+            Tone::Bad => SymbolLabel::Bad,
+            Tone::Act => SymbolLabel::Act,
+            Tone::Mark => SymbolLabel::Mark,
+            Tone::Lead => SymbolLabel::Lead,
         }
         .text(lang)
     }

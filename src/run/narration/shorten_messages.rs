@@ -1,7 +1,7 @@
 //! Keeps long messages readable: folds lines that differ only in names, and bounds the length of a line.
 
 use crate::kernel::OrderedMap;
-use crate::texts::narration::Summary;
+use crate::texts::narration::NarrationSummary;
 use crate::texts::{Key as _, Lang};
 
 /// From so many similar lines on, the first stands for all.
@@ -26,14 +26,14 @@ pub fn folded(message: &str, lang: Lang) -> String {
             Some(count) if count < SIMILAR_MIN => lines.push((bounded(line), 1)),
             Some(count) => {
                 let args = [("text", bounded(line)), ("count", (count - 1).to_string())];
-                lines.push((Summary::MoreLikeIt.fill(lang, &args), count));
+                lines.push((NarrationSummary::MoreSimilar.fill(lang, &args), count));
                 counts.remove(&key);
             }
         }
     }
     let hidden: usize = lines.iter().skip(LINES_MAX).map(|(_, count)| count).sum();
-    let more =
-        (hidden > 0).then(|| Summary::MoreLines.fill(lang, &[("count", hidden.to_string())]));
+    let more = (hidden > 0)
+        .then(|| NarrationSummary::MoreLines.fill(lang, &[("count", hidden.to_string())]));
     let shown = lines.into_iter().take(LINES_MAX).map(|(line, _)| line);
     shown.chain(more).collect::<Vec<_>>().join("\n")
 }

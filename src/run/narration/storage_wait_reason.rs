@@ -8,7 +8,7 @@ use crate::api::{
 use crate::observe::Model;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::verdict::Links;
+use crate::texts::verdict::StorageStatusText;
 
 /// How the storage of a pod or a claim stands: a sentence for each claim.
 pub(super) fn links(object: &Object, model: &Model, lang: Lang) -> Vec<String> {
@@ -32,12 +32,12 @@ fn get<'m, R: crate::api::Resource>(
 
 fn has(claim: &PersistentVolumeClaim, lang: Lang) -> String {
     let args = [("claim", &claim.metadata.name), ("volume", &claim.spec.volume_name)];
-    Links::Bound.fill(lang, &args.map(|(key, value)| (key, value.to_string())))
+    StorageStatusText::Bound.fill(lang, &args.map(|(key, value)| (key, value.to_string())))
 }
 
 fn of_pod(pod: &Pod, name: &Str, model: &Model, lang: Lang) -> String {
     let Some(claim) = get::<PersistentVolumeClaim>(model, &pod.metadata.namespace, name) else {
-        return Links::Missing.fill(lang, &[("claim", name.to_string())]);
+        return StorageStatusText::Missing.fill(lang, &[("claim", name.to_string())]);
     };
     if let Some(why) = of_claim(claim, model, lang) {
         return why;
@@ -61,8 +61,8 @@ fn of_pod(pod: &Pod, name: &Str, model: &Model, lang: Lang) -> String {
         return has(claim, lang);
     }
     match all().find(|it| it.spec.node_name != *node) {
-        Some(other) => Links::Elsewhere.fill(lang, &args(&other.spec.node_name)),
-        None => Links::Comes.fill(lang, &args("")),
+        Some(other) => StorageStatusText::Elsewhere.fill(lang, &args(&other.spec.node_name)),
+        None => StorageStatusText::Comes.fill(lang, &args("")),
     }
 }
 
@@ -78,21 +78,21 @@ fn of_claim(claim: &PersistentVolumeClaim, model: &Model, lang: Lang) -> Option<
     ];
     let class = get::<StorageClass>(model, &Str::new(), &claim.class().into());
     let key = if claim.status.phase == "Lost" {
-        Links::Lost
+        StorageStatusText::Lost
     } else if !claim.spec.volume_name.is_empty() {
-        Links::Named
+        StorageStatusText::Named
     } else if claim.class().is_empty() {
-        Links::NoClass
+        StorageStatusText::NoClass
     } else if let Some(class) = class {
         let chosen = crate::api::persistent_volume_claim::SELECTED_NODE;
         let waits = class.waits() && claim.metadata.annotations.get(&chosen).is_none();
         match (waits, class.provisions()) {
-            (_, false) => Links::ByHand,
-            (true, true) => Links::Waits,
-            (false, true) => Links::Made,
+            (_, false) => StorageStatusText::ByHand,
+            (true, true) => StorageStatusText::Waits,
+            (false, true) => StorageStatusText::Made,
         }
     } else {
-        Links::UnknownClass
+        StorageStatusText::UnknownClass
     };
     Some(key.fill(lang, &args))
 }
@@ -111,7 +111,7 @@ fn out_of_reach(volume: &PersistentVolume, model: &Model, lang: Lang) -> Option<
         return None;
     }
     let args = [("volume", volume.metadata.name.to_string()), ("place", place(wanted))];
-    Some(Links::OutOfReach.fill(lang, &args))
+    Some(StorageStatusText::OutOfReach.fill(lang, &args))
 }
 
 /// `topology.kubernetes.io/zone=a`.

@@ -2,7 +2,7 @@
 
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::verdict::Verdict;
+use crate::texts::verdict::VerdictText;
 
 pub use crate::lab::unfinished_drains::{Drain, Why, drains};
 
@@ -13,10 +13,10 @@ impl Drain {
         let node = ("node", self.node.as_str());
         match &self.why {
             Why::Held(budget) => {
-                Verdict::DrainHeld.fill(lang, &[node, ("budget", budget.as_str())])
+                VerdictText::DrainHeld.fill(lang, &[node, ("budget", budget.as_str())])
             }
-            Why::Waits => Verdict::DrainWaits.fill(lang, &[node]),
-            Why::Failed(why) => Verdict::DrainFailed.fill(lang, &[node, ("why", why.as_str())]),
+            Why::Waits => VerdictText::DrainWaits.fill(lang, &[node]),
+            Why::Failed(why) => VerdictText::DrainFailed.fill(lang, &[node, ("why", why.as_str())]),
         }
     }
 }

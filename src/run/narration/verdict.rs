@@ -9,8 +9,8 @@ use crate::scenario::caveats::{Caveat, Turn};
 use crate::scenario::expect::Expectation;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::etcd_properties::EtcdWords;
-use crate::texts::verdict::{Results, Verdict as W};
+use crate::texts::etcd_properties::EtcdRunMessage;
+use crate::texts::verdict::{VerdictStatusText, VerdictText as W};
 
 use super::client_names::client_name;
 use super::{expectations, failure_cause, number_format, object_state, observed_values};
@@ -28,18 +28,22 @@ pub fn headline(run: &Run, report: &Report, lang: Lang) -> String {
     let all = report.outcomes.len() + unnamed;
     let by_hand = run.plan().by_hand.is_some();
     if verdict.status == Status::Inconclusive && verdict.caveats().next().is_none() {
-        return format!("{}: {}", Results::Verdict.text(lang), status(verdict.status, lang));
+        return format!(
+            "{}: {}",
+            VerdictStatusText::VerdictText.text(lang),
+            status(verdict.status, lang)
+        );
     }
     let properties = verdict.reasons.iter().filter(|own| matches!(own.cause, Cause::Property(_)));
     if let count @ 1.. = properties.count() {
-        return EtcdWords::Failed.fill(lang, &[("count", count.to_string())]);
+        return EtcdRunMessage::Failed.fill(lang, &[("count", count.to_string())]);
     }
     if run.plan().is_etcd_alone() && report.outcomes.is_empty() && !verdict.found_a_bug() {
         let has_leader = run.seen().is_none_or(|seen| seen.metrics.raft_leader.is_some());
         if verdict.status == Status::Failed {
-            return EtcdWords::CommandsFailed.fill(lang, &[("count", unnamed.to_string())]);
+            return EtcdRunMessage::CommandsFailed.fill(lang, &[("count", unnamed.to_string())]);
         } else if verdict.status == Status::Passed && all == 0 {
-            let key = if has_leader { EtcdWords::Passed } else { EtcdWords::Leaderless };
+            let key = if has_leader { EtcdRunMessage::Passed } else { EtcdRunMessage::Leaderless };
             return key.text(lang).to_owned();
         }
     }
@@ -60,9 +64,9 @@ pub fn headline(run: &Run, report: &Report, lang: Lang) -> String {
 #[must_use]
 pub fn status(status: Status, lang: Lang) -> &'static str {
     match status {
-        Status::Passed => Results::Passed,
-        Status::Inconclusive => Results::Inconclusive,
-        Status::Failed => Results::Failed,
+        Status::Passed => VerdictStatusText::Passed,
+        Status::Inconclusive => VerdictStatusText::Inconclusive,
+        Status::Failed => VerdictStatusText::Failed,
     }
     .text(lang)
 }
@@ -124,7 +128,7 @@ pub fn sentence(cause: &Cause, run: &Run, report: &Report, lang: Lang) -> String
             let title = title.unwrap_or_default();
             let Some(Outcome::Broken(finding)) = report.outcomes.get(*number) else { return title };
             let args = [("what", title), ("seen", observed_values::sentence(&finding.seen, lang))];
-            Results::NotMet.fill(lang, &args)
+            VerdictStatusText::NotMet.fill(lang, &args)
         }
         Cause::Invariant(violation) => {
             let mut all = run.broken_properties().iter();
@@ -147,15 +151,14 @@ pub fn sentence(cause: &Cause, run: &Run, report: &Report, lang: Lang) -> String
             let names: Vec<String> =
                 objects.iter().map(|(kind, key)| object_state::name(*kind, key)).collect();
             let names = fold_repeats::listed(names.iter().map(String::as_str), names.len(), lang);
-            Results::DownInDump.fill(lang, &[("names", names)])
+            VerdictStatusText::DownInDump.fill(lang, &[("names", names)])
         }
-        Cause::RequestsWaiting(client, count) => Results::RequestsWaiting.fill(
+        Cause::RequestsWaiting(client, count) => VerdictStatusText::RequestsWaiting.fill(
             lang,
             &[("client", client_name(lang, client).to_owned()), ("count", count.to_string())],
         ),
-        Cause::NeverExisted(kind, key) => {
-            Results::NeverExisted.fill(lang, &[("object", object_state::name(*kind, key))])
-        }
+        Cause::NeverExisted(kind, key) => VerdictStatusText::NeverExisted
+            .fill(lang, &[("object", object_state::name(*kind, key))]),
         Cause::Host(fallen) => unhealthy_objects::by_hand(fallen, lang),
         Cause::ControlPlane(halt) => match halt {
             Halt::Writes => W::Stale,
@@ -165,7 +168,7 @@ pub fn sentence(cause: &Cause, run: &Run, report: &Report, lang: Lang) -> String
         .text(lang)
         .to_owned(),
         Cause::Caveat(doubt) => caveat(doubt, lang),
-        Cause::NotObserved => Results::NotObserved.text(lang).to_owned(),
+        Cause::NotObserved => VerdictStatusText::NotObserved.text(lang).to_owned(),
     }
 }
 
@@ -177,9 +180,9 @@ pub fn broken_property(broken: &BrokenProperty, lang: Lang) -> String {
         ("at", number_format::moment(lang, broken.at)),
         ("seen", crate::lab::etcd_properties::evidence(broken, lang)),
     ];
-    let text = EtcdWords::Broken.fill(lang, &args);
+    let text = EtcdRunMessage::Violated.fill(lang, &args);
     let Some(excuse) = broken.excuse else { return text };
-    EtcdWords::Excused.fill(lang, &[("broken", text.as_str()), ("excuse", excuse)])
+    EtcdRunMessage::Excused.fill(lang, &[("broken", text.as_str()), ("excuse", excuse)])
 }
 
 /// Why a command failed.
@@ -198,11 +201,13 @@ pub fn failure(failure: &Failure, run: &Run, lang: Lang) -> String {
 #[must_use]
 pub fn assumption(assumption: &Assumption, lang: Lang) -> String {
     match assumption {
-        Assumption::ExternalStorageExists => Results::StorageAssumed.text(lang).to_owned(),
+        Assumption::ExternalStorageExists => {
+            VerdictStatusText::StorageAssumed.text(lang).to_owned()
+        }
         Assumption::DnsResolves => W::DnsAssumed.text(lang).to_owned(),
         Assumption::ImagesCanBePulled { named, count } => {
             let names = fold_repeats::listed(named.iter().map(|name| name.as_str()), *count, lang);
-            Results::ImagesAssumed.fill(lang, &[("names", names)])
+            VerdictStatusText::ImagesAssumed.fill(lang, &[("names", names)])
         }
     }
 }
@@ -228,7 +233,7 @@ pub fn why_open(number: usize, run: &Run, report: &Report, lang: Lang) -> Option
     });
     let other = || other.map(|own| sentence(&own.cause, run, report, lang));
     let why = found.map(|own| caveat(own, lang)).or_else(other).unwrap_or_default();
-    Some(Results::Open.fill(lang, &[("why", why)]))
+    Some(VerdictStatusText::Open.fill(lang, &[("why", why)]))
 }
 
 fn caveat_about(objects: &str, caveat: &Caveat, lang: Lang) -> String {

@@ -6,7 +6,7 @@ use crate::kernel::OrderedSet;
 use crate::lab::Run;
 use crate::observe::{Change, What};
 use crate::storm::Situation;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::Note;
 
 use super::workloads::FINALIZER;
@@ -14,7 +14,7 @@ use super::workloads::FINALIZER;
 macro_rules! situations {
     ($($name:literal $tr:literal $en:literal $is_reached:expr;)+) => {
         pub(super) const ALL: &[Situation] =
-            &[$(Situation { name: $name, text: Pair { tr: $tr, en: $en }, is_reached: $is_reached }),+];
+            &[$(Situation { name: $name, text: LocalizedText { tr: $tr, en: $en }, is_reached: $is_reached }),+];
     };
 }
 

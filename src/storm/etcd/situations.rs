@@ -3,7 +3,7 @@
 use crate::lab::Run;
 use crate::observe::{Situation as Seen, What};
 use crate::storm::Situation;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::Note;
 
 macro_rules! situations {
@@ -11,10 +11,10 @@ macro_rules! situations {
         pub(super) const ALL: &[Situation] = &[
             $(Situation {
                 name: Seen::$seen.name(),
-                text: Pair { tr: $tr, en: $en },
+                text: LocalizedText { tr: $tr, en: $en },
                 is_reached: |run| run.reached_situations().contains(&Seen::$seen),
             },)+
-            $(Situation { name: $name, text: Pair { tr: $own_tr, en: $own_en }, is_reached: $is_reached },)+
+            $(Situation { name: $name, text: LocalizedText { tr: $own_tr, en: $own_en }, is_reached: $is_reached },)+
         ];
     };
 }

@@ -8,8 +8,8 @@ use crate::limits;
 use crate::source::{FileId, Place, SourceFile, Span};
 use crate::syntax_tree::{Name, Node, Value};
 use crate::texts::Key as _;
-use crate::texts::diagnostics::ron_syntax::{self, Token as Word};
-use crate::texts::diagnostics::{CodeText, Label, unreadable_files as file_texts};
+use crate::texts::diagnostics::ron_syntax::{self, RonTokenName as Word};
+use crate::texts::diagnostics::{CodeText, SecondaryLabel, unreadable_files as file_texts};
 
 /// The sign that closes a bracket.
 fn closing(open: char) -> char {
@@ -227,7 +227,7 @@ impl Parser<'_> {
             let wrong = Diagnostic::error(&ron_syntax::RON_MISMATCH, place)
                 .arg("expected", close.to_string())
                 .arg("found", letter.to_string())
-                .also(opened, Label::OpenedHere);
+                .also(opened, SecondaryLabel::OpenedHere);
             self.found.push(wrong);
             self.next();
             return;

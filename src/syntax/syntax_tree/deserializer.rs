@@ -23,7 +23,7 @@ use crate::diagnostic::{Arg, Diagnostic};
 use crate::limits;
 use crate::texts::diagnostics::api_validation;
 use crate::texts::diagnostics::ron_syntax;
-use crate::texts::diagnostics::schema_mismatch::{self, TypeWord};
+use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 
 /// Reads a value of type `T` out of `node`, writing every error into `cx`.
 ///
@@ -129,7 +129,7 @@ impl<'n, 'p, 't> Reader<'n, 'p, 't> {
             | Value::Seq(_) => false,
         };
         if !fits {
-            return Err(wrong_type(cx, (node, path), Arg::from(TypeWord::Object)));
+            return Err(wrong_type(cx, (node, path), Arg::from(ValueTypeName::Object)));
         }
         let in_order = node.entries().iter().take_while(|entry| entry.key.is_empty()).count();
         if count.max(in_order) > fields.len() {
@@ -146,7 +146,7 @@ impl<'n, 'p, 't> Reader<'n, 'p, 't> {
         Ok(Reader { node, path, format, args, cx })
     }
 
-    fn wrong(self, expected: TypeWord) -> Stop {
+    fn wrong(self, expected: ValueTypeName) -> Stop {
         wrong_type(self.cx, (self.node, self.path), Arg::from(expected))
     }
 
@@ -157,7 +157,7 @@ impl<'n, 'p, 't> Reader<'n, 'p, 't> {
     ) -> Result<V::Value, Stop> {
         let Reader { node, path, format, cx, .. } = self.unwrapped()?;
         let Value::Int(number) = node.value else {
-            return Err(wrong_type(cx, (node, path), Arg::from(TypeWord::Integer)));
+            return Err(wrong_type(cx, (node, path), Arg::from(ValueTypeName::Integer)));
         };
         if number < min || number > max {
             let found = Diagnostic::error(&schema_mismatch::OUT_OF_RANGE, cx.place(node.span))
@@ -213,7 +213,7 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
     fn deserialize_bool<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
         let reader = self.unwrapped()?;
         let Value::Bool(value) = reader.node.value else {
-            return Err(reader.wrong(TypeWord::Boolean));
+            return Err(reader.wrong(ValueTypeName::Boolean));
         };
         reader.scalar(|| visitor.visit_bool(value))
     }
@@ -232,7 +232,7 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
             return reader.scalar(|| visitor.visit_f64(number));
         }
         let Value::Int(number) = reader.node.value else {
-            return Err(reader.wrong(TypeWord::Number));
+            return Err(reader.wrong(ValueTypeName::Number));
         };
         reader.scalar(|| visitor.visit_f64(number as f64))
     }
@@ -244,7 +244,7 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
     fn deserialize_str<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
         let reader = self.unwrapped()?;
         let Value::Str(text) = &reader.node.value else {
-            return Err(reader.wrong(TypeWord::Text));
+            return Err(reader.wrong(ValueTypeName::Text));
         };
         reader.scalar(|| visitor.visit_str(text))
     }
@@ -283,7 +283,7 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
         if empty || self.node.value == Value::Null {
             return visitor.visit_unit();
         }
-        Err(self.wrong(TypeWord::Nothing))
+        Err(self.wrong(ValueTypeName::Nothing))
     }
 
     fn deserialize_unit_struct<V: Visitor<'n>>(
@@ -323,7 +323,7 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
     fn deserialize_seq<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
         let reader = self.unwrapped()?;
         if !matches!(reader.node.value, Value::Seq(_) | Value::Tuple(None, _)) {
-            return Err(reader.wrong(TypeWord::List));
+            return Err(reader.wrong(ValueTypeName::List));
         }
         let Reader { node, path, format, cx, .. } = reader;
         let result = visitor.visit_seq(Items::new((node, path), &mut *cx));
@@ -340,7 +340,7 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
             self = self.unwrapped()?;
         }
         if !matches!(self.node.value, Value::Tuple(None, _)) && !self.args {
-            return Err(self.wrong(TypeWord::Tuple));
+            return Err(self.wrong(ValueTypeName::Tuple));
         }
         let Reader { node, path, format, cx, .. } = self;
         let count = node.items().len();
@@ -364,7 +364,7 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
     fn deserialize_map<V: Visitor<'n>>(self, visitor: V) -> Result<V::Value, Stop> {
         let reader = self.unwrapped()?;
         if !matches!(reader.node.value, Value::Map(_)) {
-            return Err(reader.wrong(TypeWord::Map));
+            return Err(reader.wrong(ValueTypeName::Map));
         }
         let Reader { node, path, format, cx, .. } = reader;
         let result = visitor.visit_map(Entries::new((node, path), &mut *cx, None));
@@ -397,7 +397,7 @@ impl<'n> de::Deserializer<'n> for Reader<'n, '_, '_> {
             return Err(reader.cx.refuse(node, found));
         }
         if !EnumReader::is_variant(node) {
-            return Err(reader.wrong(TypeWord::Word));
+            return Err(reader.wrong(ValueTypeName::Word));
         }
         let format = reader.format;
         let cx = reader.cx;

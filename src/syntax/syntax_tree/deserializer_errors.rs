@@ -11,7 +11,7 @@ use crate::api::quantity::{Quantity, QuantityParts};
 use crate::diagnostic::{Arg, Diagnostic};
 use crate::did_you_mean::nearest;
 use crate::source::Span;
-use crate::texts::diagnostics::schema_mismatch::{self, TypeWord};
+use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 use crate::texts::diagnostics::{CodeText, api_validation, ron_syntax};
 
 /// Why a reading of one value ended.
@@ -159,21 +159,21 @@ pub(super) fn wrong_count(
 /// What a visitor says it wants, in the table's words where it has them.
 fn expected_word(what: &str) -> Arg {
     let word = match what {
-        "IntOrString" => TypeWord::IntOrPercent,
-        "Duration" => TypeWord::Duration,
-        "Size" => TypeWord::Size,
-        "Cpu" => TypeWord::Cpu,
-        "Ratio" => TypeWord::Ratio,
-        "Rps" => TypeWord::Rate,
-        "ObjectRef" => TypeWord::ObjectRef,
-        "a manifest" => TypeWord::Manifest,
+        "IntOrString" => ValueTypeName::IntOrPercent,
+        "Duration" => ValueTypeName::Duration,
+        "Size" => ValueTypeName::Size,
+        "Cpu" => ValueTypeName::Cpu,
+        "Ratio" => ValueTypeName::Ratio,
+        "Rps" => ValueTypeName::Rate,
+        "ObjectRef" => ValueTypeName::ObjectRef,
+        "a manifest" => ValueTypeName::Manifest,
         _ => return Arg::from(what),
     };
     word.into()
 }
 
 pub(super) fn wrong_type(cx: &mut Cx<'_>, (node, path): (&Node, &Path<'_>), expected: Arg) -> Stop {
-    let wants_text = expected == Arg::from(TypeWord::Text);
+    let wants_text = expected == Arg::from(ValueTypeName::Text);
     let is_scalar = matches!(node.value, Value::Bool(_) | Value::Int(_) | Value::Float(_));
     let place = cx.place(head(node));
     let shown = cx.file.slice(node.span).to_owned();

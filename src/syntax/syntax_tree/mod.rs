@@ -16,7 +16,7 @@ pub use crate::aliases::scenario_syntax_tree::*;
 use serde_json::{Map, Value as Json};
 
 use crate::source::Span;
-use crate::texts::diagnostics::schema_mismatch::TypeWord;
+use crate::texts::diagnostics::schema_mismatch::ValueTypeName;
 
 /// One value of a text, with its place.
 #[derive(Clone, Debug, PartialEq)]
@@ -160,18 +160,18 @@ impl Node {
     }
 
     /// The word a message uses for what stands here.
-    pub fn type_word(&self) -> TypeWord {
+    pub fn type_word(&self) -> ValueTypeName {
         match &self.value {
-            Value::Null => TypeWord::Nothing,
-            Value::Bool(_) => TypeWord::Boolean,
-            Value::Int(_) => TypeWord::Integer,
-            Value::Float(_) => TypeWord::Number,
-            Value::Str(_) => TypeWord::Text,
-            Value::Seq(_) => TypeWord::List,
-            Value::Map(_) => TypeWord::Map,
-            Value::Word(_) => TypeWord::Word,
-            Value::Tuple(..) => TypeWord::Tuple,
-            Value::Fields(..) => TypeWord::Object,
+            Value::Null => ValueTypeName::Nothing,
+            Value::Bool(_) => ValueTypeName::Boolean,
+            Value::Int(_) => ValueTypeName::Integer,
+            Value::Float(_) => ValueTypeName::Number,
+            Value::Str(_) => ValueTypeName::Text,
+            Value::Seq(_) => ValueTypeName::List,
+            Value::Map(_) => ValueTypeName::Map,
+            Value::Word(_) => ValueTypeName::Word,
+            Value::Tuple(..) => ValueTypeName::Tuple,
+            Value::Fields(..) => ValueTypeName::Object,
         }
     }
 }

@@ -1,9 +1,9 @@
 //! Names, descriptions and key bar labels of the dashboard's commands.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
-const fn pair(tr: &'static str, en: &'static str) -> Pair {
-    Pair { tr, en }
+const fn pair(tr: &'static str, en: &'static str) -> LocalizedText {
+    LocalizedText { tr, en }
 }
 
 macro_rules! commands {
@@ -11,7 +11,7 @@ macro_rules! commands {
         $(
             $(#[$meta])*
             #[doc = $en_help]
-            pub const $name: (Pair, Pair) = (pair($tr, $en), pair($tr_help, $en_help));
+            pub const $name: (LocalizedText, LocalizedText) = (pair($tr, $en), pair($tr_help, $en_help));
         )+
     };
 }
@@ -72,66 +72,66 @@ commands! {
 }
 
 /// On the bar.
-pub const PLAY_BAR: Pair = pair("oynat", "play");
+pub const PLAY_BAR: LocalizedText = pair("oynat", "play");
 /// On the bar, while it plays.
-pub const PAUSE_BAR: Pair = pair("durdur", "pause");
+pub const PAUSE_BAR: LocalizedText = pair("durdur", "pause");
 /// On the bar.
-pub const STEP_BAR: Pair = pair("adım", "step");
+pub const STEP_BAR: LocalizedText = pair("adım", "step");
 /// On the bar.
-pub const FACT_BAR: Pair = pair("olay", "event");
+pub const FACT_BAR: LocalizedText = pair("olay", "event");
 /// On the bar.
-pub const GOTO_BAR: Pair = pair("git", "go");
+pub const GOTO_BAR: LocalizedText = pair("git", "go");
 /// On the bar.
-pub const WHY_BAR: Pair = pair("neden?", "why?");
+pub const WHY_BAR: LocalizedText = pair("neden?", "why?");
 /// On the bar.
-pub const FORK_BAR: Pair = pair("çatalla", "fork");
+pub const FORK_BAR: LocalizedText = pair("çatalla", "fork");
 /// On the bar.
-pub const COMPARE_BAR: Pair = pair("fark", "compare");
+pub const COMPARE_BAR: LocalizedText = pair("fark", "compare");
 /// On the bar.
-pub const MENU_BAR: Pair = pair("eylemler", "actions");
+pub const MENU_BAR: LocalizedText = pair("eylemler", "actions");
 /// On the bar.
-pub const PANEL_BAR: Pair = pair("bölme", "panel");
+pub const PANEL_BAR: LocalizedText = pair("bölme", "panel");
 /// On the bar, for the panel to which Tab leads.
-pub const VIEW_PANEL_BAR: Pair = pair("görünüm", "view");
+pub const VIEW_PANEL_BAR: LocalizedText = pair("görünüm", "view");
 /// On the bar, for the panel to which Tab leads.
-pub const LESSON_PANEL_BAR: Pair = pair("ders", "lesson");
+pub const LESSON_PANEL_BAR: LocalizedText = pair("ders", "lesson");
 /// On the bar, for the panel to which Tab leads.
-pub const TASK_PANEL_BAR: Pair = pair("görev", "task");
+pub const TASK_PANEL_BAR: LocalizedText = pair("görev", "task");
 /// On the bar.
-pub const LIST_BAR: Pair = pair("liste", "list");
+pub const LIST_BAR: LocalizedText = pair("liste", "list");
 /// The next layer of the map.
-pub const LAYER_BAR: Pair = pair("katman", "layer");
+pub const LAYER_BAR: LocalizedText = pair("katman", "layer");
 /// On the bar.
-pub const IN_BAR: Pair = pair("aç", "open");
+pub const IN_BAR: LocalizedText = pair("aç", "open");
 /// On the bar.
-pub const OUT_BAR: Pair = pair("kapat", "close");
+pub const OUT_BAR: LocalizedText = pair("kapat", "close");
 /// On the bar.
-pub const FILTER_BAR: Pair = pair("süzgeç", "filter");
+pub const FILTER_BAR: LocalizedText = pair("süzgeç", "filter");
 /// On the bar.
-pub const MARKS_BAR: Pair = pair("yer imleri", "bookmarks");
+pub const MARKS_BAR: LocalizedText = pair("yer imleri", "bookmarks");
 /// On the bar.
-pub const PALETTE_BAR: Pair = pair("komutlar", "commands");
+pub const PALETTE_BAR: LocalizedText = pair("komutlar", "commands");
 /// On the bar.
-pub const KUBECTL_BAR: Pair = pair("kubectl", "kubectl");
+pub const KUBECTL_BAR: LocalizedText = pair("kubectl", "kubectl");
 /// On the bar.
-pub const HINT_BAR: Pair = pair("ipucu", "hint");
+pub const HINT_BAR: LocalizedText = pair("ipucu", "hint");
 /// On the bar.
-pub const EXERCISES_BAR: Pair = pair("alıştırmalar", "exercises");
+pub const EXERCISES_BAR: LocalizedText = pair("alıştırmalar", "exercises");
 /// On the bar of an exercise.
-pub const EDIT_BAR: Pair = pair("düzenle", "edit");
+pub const EDIT_BAR: LocalizedText = pair("düzenle", "edit");
 /// On the bar of an exercise with questions.
-pub const ANSWER_BAR: Pair = pair("yanıtla", "answer");
+pub const ANSWER_BAR: LocalizedText = pair("yanıtla", "answer");
 /// On the bar before an audience.
-pub const PROJECTOR_BAR: Pair = pair("bitir", "end");
+pub const PROJECTOR_BAR: LocalizedText = pair("bitir", "end");
 /// On the bar of an exercise that was just solved.
-pub const NEXT_BAR: Pair = pair("sıradaki", "next");
+pub const NEXT_BAR: LocalizedText = pair("sıradaki", "next");
 /// On the bar of an exercise that is done.
-pub const SOLUTION_BAR: Pair = pair("çözüm", "solution");
+pub const SOLUTION_BAR: LocalizedText = pair("çözüm", "solution");
 /// On the bar of an exercise.
-pub const AGAIN_BAR: Pair = pair("baştan", "again");
+pub const AGAIN_BAR: LocalizedText = pair("baştan", "again");
 /// On the bar of an exercise.
-pub const VIOLATION_BAR: Pair = pair("o ana git", "go there");
+pub const VIOLATION_BAR: LocalizedText = pair("o ana git", "go there");
 /// On the bar.
-pub const QUIT_BAR: Pair = pair("çık", "quit");
+pub const QUIT_BAR: LocalizedText = pair("çık", "quit");
 /// The last slot of a bar that has no room for all.
-pub const MORE_BAR: Pair = pair("diğer", "more");
+pub const MORE_BAR: LocalizedText = pair("diğer", "more");

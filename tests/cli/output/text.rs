@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use prova::course::embedded_assets;
-use prova::texts::escaping::{printable, restored_json, shell_word};
+use prova::texts::escaping::{escape_unprintable, shell_quote, unescape_printable_json};
 use prova::texts::output_files::Output;
 use serde_json::{Value, json};
 
@@ -35,7 +35,7 @@ fn nasty_place(name: &str) -> PathBuf {
         "spec": {"containers": [{"name": "web", "image": format!("nginx{NASTY}")}]},
     });
     put(&here, "nasty.ron", &scenario);
-    put(&here, "pod.json", &printable(&pod.to_string()));
+    put(&here, "pod.json", &escape_unprintable(&pod.to_string()));
     put(&here, &format!("file{NASTY}.ron"), &scenario);
     here
 }
@@ -89,14 +89,14 @@ fn json_and_recordings_keep_the_values_that_they_escape() {
     assert_harmless(&read(&here, "t"), "the trace");
     ends(0, "prova replay t", &here);
     let line = json!([NASTY, r"\u009b", "\\\u{9b}", "\\", "\\uğğğ"]).to_string();
-    assert_eq!(restored_json(&printable(&line)), line);
+    assert_eq!(unescape_printable_json(&escape_unprintable(&line)), line);
 }
 
 #[test]
 fn a_proposed_command_can_be_pasted() {
     let here = place("pasted");
     for name in ["a b;c.ron", "it's $(this).ron", "-dash.ron", "line\nbreak\u{1b}'\\.ron"] {
-        let said = err(&ends(0, &format!("prova new -- {}", shell_word(name)), &here));
+        let said = err(&ends(0, &format!("prova new -- {}", shell_quote(name)), &here));
         assert!(here.join(name).is_file(), "{name}");
         let (_, argument) = said.trim_end().split_once("prova run ").unwrap();
         ends(0, &format!("prova check {argument}"), &here);

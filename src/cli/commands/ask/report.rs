@@ -9,7 +9,7 @@ use crate::kernel::Span;
 use crate::lab::Status;
 use crate::texts::Lang;
 use crate::texts::ask::{Changing, Labelling};
-use crate::texts::escaping::shell_word;
+use crate::texts::escaping::shell_quote;
 
 use super::keep::SavedScenarios;
 use crate::cli::reports::junit;
@@ -197,7 +197,7 @@ impl AnswerEntry {
     /// The variation between seeds, the notes, and the commands that open the saved scenarios.
     pub(super) fn remarks(&self, lang: Lang) -> Vec<LabeledLines> {
         let open = |file: &Option<String>| {
-            file.iter().map(|name| format!("prova dashboard {}", shell_word(name))).collect()
+            file.iter().map(|name| format!("prova dashboard {}", shell_quote(name))).collect()
         };
         let mut parts: Vec<LabeledLines> = vec![
             (Labelling::Chance, self.answer.describe_seed_variation(lang).into_iter().collect()),

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::kernel::{SimTime, Span};
 use crate::storm::{Counterexample, Played, Situation, Storm};
-use crate::texts::escaping::shell_word;
+use crate::texts::escaping::shell_quote;
 use crate::texts::storm::{Storms, Written};
 use crate::texts::{Key as _, Lang};
 
@@ -150,7 +150,7 @@ impl<'j> StormSummary<'j> {
 impl ShrunkViolation {
     /// The commands that run the scenario and that open it at the violation.
     fn commands(&self, lang: Lang) -> [String; 2] {
-        let (file, bookmark) = (shell_word(&self.file), Written::Bookmark.text(lang));
+        let (file, bookmark) = (shell_quote(&self.file), Written::Bookmark.text(lang));
         [format!("prova run {file}"), format!("prova dashboard {file} --at {bookmark}")]
     }
 

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::lab::{Distribution, Measure, quantiles};
-use crate::texts::verdict::Verdict;
+use crate::texts::verdict::VerdictText;
 use crate::texts::{Key as _, Lang};
 
 use super::series::SweepSeries;
@@ -34,7 +34,7 @@ fn series_json(series: &SweepSeries, measures: &[&Measure], lang: Lang) -> Vec<V
         })
         .collect();
     let assumes = series.seeds.iter().any(|sample| sample.assumes_dns);
-    let remark = assumes.then(|| Verdict::DnsAssumed.text(lang));
+    let remark = assumes.then(|| VerdictText::DnsAssumed.text(lang));
     let to_object = |(index, measure): (usize, &&Measure)| {
         let values = series.values(index);
         let mut object = json!({

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::kernel::OrderedMap;
 use crate::lab::Measure;
 use crate::scenario::Overrides;
-use crate::texts::escaping::shell_word;
+use crate::texts::escaping::shell_quote;
 
 use super::series::SweepSeries;
 use super::{SweepArgs, VERB};
@@ -102,7 +102,7 @@ impl SweepInput {
     pub(super) fn into_job(self, seeds: RangeInclusive<u64>) -> ShardedJob<SweepInput> {
         let mut options = vec![format!("--seeds {}..{}", seeds.start(), seeds.end())];
         options.extend(self.measures.iter().map(|name| format!("--measure {name}")));
-        options.extend(self.vary.iter().map(|setting| format!("--vary {}", shell_word(setting))));
+        options.extend(self.vary.iter().map(|setting| format!("--vary {}", shell_quote(setting))));
         options.extend(self.seed.map(|seed| format!("--seed {seed}")));
         let command = command_line(VERB.name, &self.files, &self.overrides(), &options.join(" "))
             + &catalog_option::format_options(&self.catalog);

@@ -2,7 +2,7 @@
 
 use crate::kernel::SimTime;
 use crate::lab::{Distribution, Measure, quantiles};
-use crate::texts::verdict::{Results, Sweeps, Verdict};
+use crate::texts::verdict::{SweepText, VerdictStatusText, VerdictText};
 use crate::texts::{Key as _, Lang};
 
 use super::describe_measure;
@@ -40,7 +40,7 @@ pub(super) fn print_distributions(
         ));
         match quantiles(&values) {
             Some(stats) => print_quantiles(&stats, divisor, screen),
-            None => screen.line(&format!("  {}", Sweeps::NoValues.text(lang))),
+            None => screen.line(&format!("  {}", SweepText::NoValues.text(lang))),
         }
     }
     screen.line("");
@@ -56,7 +56,7 @@ pub(super) fn title(series: &SweepSeries, lang: Lang) -> String {
         ("first", seed(series.seeds.first())),
         ("last", seed(series.seeds.last())),
     ];
-    format!("{} · {}", series.prepared.plan.title, Sweeps::Title.fill(lang, &args))
+    format!("{} · {}", series.prepared.plan.title, SweepText::Title.fill(lang, &args))
 }
 
 /// Prints the seeds that did not pass, with the reasons.
@@ -66,7 +66,12 @@ pub(super) fn print_verdicts(series: &SweepSeries, screen: &mut CliScreen) {
     if !inconclusive.is_empty() {
         let args =
             [("count", inconclusive.len().to_string()), ("seeds", format_seeds(&inconclusive))];
-        screen.write_wrapped("? ", &Results::InconclusiveSeeds.fill(lang, &args), Paint::Plain, 2);
+        screen.write_wrapped(
+            "? ",
+            &VerdictStatusText::InconclusiveSeeds.fill(lang, &args),
+            Paint::Plain,
+            2,
+        );
     }
     match series.rerun_inconclusive() {
         Some((run, report)) => print_verdict::print_report(prepared, &run, &report, screen),
@@ -83,16 +88,16 @@ fn print_quantiles(stats: &Distribution, divisor: f64, screen: &mut CliScreen) {
     let number = |value: f64| number_format::number(lang, value / divisor);
     let n = stats.n.to_string();
     let cells = [
-        (Sweeps::Count.text(lang), n),
-        (Sweeps::Smallest.text(lang), number(stats.min)),
+        (SweepText::Count.text(lang), n),
+        (SweepText::Smallest.text(lang), number(stats.min)),
         ("p10", number(stats.p10)),
         ("p25", number(stats.p25)),
-        (Sweeps::Median.text(lang), number(stats.median)),
+        (SweepText::Median.text(lang), number(stats.median)),
         ("p75", number(stats.p75)),
         ("p90", number(stats.p90)),
         ("p99", number(stats.p99)),
-        (Sweeps::Greatest.text(lang), number(stats.max)),
-        (Sweeps::Mean.text(lang), number(stats.mean)),
+        (SweepText::Greatest.text(lang), number(stats.max)),
+        (SweepText::Mean.text(lang), number(stats.mean)),
     ];
     for half in cells.chunks(5) {
         let line: Vec<String> =
@@ -110,10 +115,10 @@ fn print_failures(prepared: &PreparedPlan, series: &SweepSeries, screen: &mut Cl
     let failed: Vec<&SeedResult> = series.failed().collect();
     if failed.is_empty() {
         let sign = screen.status_mark(true);
-        screen.line(&format!("{sign} {}", Sweeps::AllHeld.text(lang)));
+        screen.line(&format!("{sign} {}", SweepText::AllHeld.text(lang)));
         return;
     }
-    let text = Sweeps::BrokenSeeds.fill(lang, &[("count", failed.len().to_string())]);
+    let text = SweepText::BrokenSeeds.fill(lang, &[("count", failed.len().to_string())]);
     let sign = screen.status_mark(false);
     screen.line(&format!("{sign} {}", screen.styled(&text, Paint::Bad)));
     for (number, expectation) in prepared.plan.expect.iter().enumerate() {
@@ -125,10 +130,10 @@ fn print_failures(prepared: &PreparedPlan, series: &SweepSeries, screen: &mut Cl
         if !seeds.is_empty() {
             let title = expectations::title(&expectation.value, lang);
             let args = [("count", seeds.len().to_string()), ("what", title)];
-            screen.write_wrapped("  ", &Sweeps::BrokenOne.fill(lang, &args), Paint::Plain, 4);
+            screen.write_wrapped("  ", &SweepText::BrokenOne.fill(lang, &args), Paint::Plain, 4);
             screen.write_wrapped(
                 "    ",
-                &Sweeps::Seeds.fill(lang, &[("seeds", format_seeds(&seeds))]),
+                &SweepText::Seeds.fill(lang, &[("seeds", format_seeds(&seeds))]),
                 Paint::Dim,
                 6,
             );
@@ -137,18 +142,23 @@ fn print_failures(prepared: &PreparedPlan, series: &SweepSeries, screen: &mut Cl
     let down: Vec<u64> =
         failed.iter().filter(|result| result.down > 0).map(|result| result.seed).collect();
     if !down.is_empty() {
-        let title = Verdict::Up.text(lang).to_owned();
+        let title = VerdictText::Up.text(lang).to_owned();
         let args = [("count", down.len().to_string()), ("what", title)];
-        screen.write_wrapped("  ", &Sweeps::BrokenOne.fill(lang, &args), Paint::Plain, 4);
+        screen.write_wrapped("  ", &SweepText::BrokenOne.fill(lang, &args), Paint::Plain, 4);
     }
     let bugs: Vec<u64> =
         failed.iter().filter(|result| result.violations > 0).map(|result| result.seed).collect();
     if !bugs.is_empty() {
         let args = [("count", bugs.len().to_string()), ("seeds", format_seeds(&bugs))];
-        screen.write_wrapped("  ", &Sweeps::Violations.fill(lang, &args), Paint::Bad, 4);
+        screen.write_wrapped("  ", &SweepText::Violations.fill(lang, &args), Paint::Bad, 4);
     }
     let command = prepared.rerun_command(failed[0].seed);
-    screen.write_wrapped("  ", &Sweeps::Look.fill(lang, &[("command", command)]), Paint::Plain, 4);
+    screen.write_wrapped(
+        "  ",
+        &SweepText::Look.fill(lang, &[("command", command)]),
+        Paint::Plain,
+        4,
+    );
 }
 
 /// Prints the minimal failing steps in scenario syntax.
@@ -164,7 +174,7 @@ fn print_counterexample(
         ("count", steps.len().to_string()),
         ("all", plan.steps.len().to_string()),
     ];
-    let head = if steps.is_empty() { Sweeps::ShrunkToNothing } else { Sweeps::Shrunk };
+    let head = if steps.is_empty() { SweepText::ShrunkToNothing } else { SweepText::Shrunk };
     screen.line("");
     screen.write_wrapped("", &head.fill(lang, &args), Paint::Bold, 2);
     for number in steps {
@@ -172,7 +182,7 @@ fn print_counterexample(
     }
     if let Some(broken) = sample.failed.first().and_then(|number| plan.expect.get(*number)) {
         let params = [("what", expectations::title(&broken.value, lang))];
-        screen.write_wrapped("  ", &Sweeps::StillBroken.fill(lang, &params), Paint::Plain, 4);
+        screen.write_wrapped("  ", &SweepText::StillBroken.fill(lang, &params), Paint::Plain, 4);
     }
 }
 

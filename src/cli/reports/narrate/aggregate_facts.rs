@@ -11,7 +11,7 @@ use crate::observe::Observation;
 use crate::scenario::Plan;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::etcd_properties::EtcdWords;
+use crate::texts::etcd_properties::EtcdRunMessage;
 use crate::texts::narration::Narration;
 
 use super::fact_group_summaries::{FactGroup, FactGroupKey};
@@ -76,7 +76,7 @@ impl FactAggregator {
         FactAggregator {
             lang,
             boot_message: snapshot.is_none().then(|| match &plan.by_hand {
-                None if plan.is_etcd_alone() => EtcdWords::Started.fill(lang, &counts),
+                None if plan.is_etcd_alone() => EtcdRunMessage::Started.fill(lang, &counts),
                 None => Narration::Booted.fill(lang, &counts),
                 Some(manual) => {
                     let count = ("count", manual.containers.len().to_string());

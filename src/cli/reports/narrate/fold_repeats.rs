@@ -2,7 +2,7 @@
 
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::narration::Tone;
-use crate::texts::narration::Summary;
+use crate::texts::narration::NarrationSummary;
 use crate::texts::{Key as _, Lang};
 
 use super::fact_group_summaries::format_name_list;
@@ -60,7 +60,7 @@ impl RepeatCollapser {
                     ("what", change.clone()),
                     ("names", format_name_list(lang, series.collapsed.iter().map(String::as_str))),
                 ];
-                let text = Summary::SameFor.fill(lang, &args);
+                let text = NarrationSummary::SameFor.fill(lang, &args);
                 buffer.fill(slot, Some(NarrationLine { at, tone, text, note: String::new() }));
             }
             is_active

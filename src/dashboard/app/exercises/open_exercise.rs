@@ -29,9 +29,9 @@ use crate::kernel::SimTime;
 use crate::lab::{Options, Timeline, UserAction};
 use crate::scenario::insert_source_entry::{reads, with_entries, with_field};
 use crate::scenario::steps::Action;
-use crate::texts::course::Course;
+use crate::texts::course::CourseMessage;
 use crate::texts::dashboard::exercise_panel::Task as Say;
-use crate::texts::learner_program::Program;
+use crate::texts::learner_program::LearnerProgramMessage;
 use crate::texts::version_compatibility::Compatibility;
 use crate::texts::{Key as _, Lang};
 
@@ -92,13 +92,13 @@ impl Exercises {
     ) -> Result<(), String> {
         let lang = ui.look.lang;
         let loaded = localized_exercise(id, lang)
-            .ok_or_else(|| Course::NoExercise.fill(lang, &[("id", id)]))?;
+            .ok_or_else(|| CourseMessage::NoExercise.fill(lang, &[("id", id)]))?;
         let errors = crate::course::ron_loader::errors(&loaded, lang);
         let exercise = loaded.value.ok_or(errors)?;
         if exercise.program.is_some() && ui.is_in_browser {
             return Err(Say::NeedsInstalled.fill(lang, &[("id", id)]));
         } else if exercise.program.is_some() {
-            return Err(Program::InTerminal.fill(lang, &[("id", id)]));
+            return Err(LearnerProgramMessage::InTerminal.fill(lang, &[("id", id)]));
         }
         ui.session = None;
         ui.overlay = None;

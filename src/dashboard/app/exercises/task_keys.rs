@@ -8,7 +8,7 @@ use crate::dashboard::key_press::KeyPress;
 use crate::dashboard::screen_model::KeyHint;
 use crate::texts::dashboard::command_labels;
 use crate::texts::dashboard::general::Say;
-use crate::texts::{Key as _, Pair};
+use crate::texts::{Key as _, LocalizedText};
 
 use super::Exercises;
 
@@ -16,7 +16,7 @@ impl Exercises {
     pub(crate) fn task_key_hints(
         &self,
         ui: &UiState,
-        key_hint: impl Fn(Command, Option<Pair>) -> Option<KeyHint>,
+        key_hint: impl Fn(Command, Option<LocalizedText>) -> Option<KeyHint>,
     ) -> Vec<KeyHint> {
         let mut entries = Vec::new();
         // Enter answers the exercise, or opens the next one once it is solved.

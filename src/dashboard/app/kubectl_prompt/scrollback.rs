@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use unicode_width::UnicodeWidthChar as _;
 
 use crate::dashboard::page_model::{Role, Text};
-use crate::texts::escaping::printable;
+use crate::texts::escaping::escape_unprintable;
 
 const MAX_LINES: usize = 10_000;
 /// Longer lines are split to keep wrapping cheap.
@@ -40,7 +40,7 @@ impl Scrollback {
 
     /// Appends a chunk of command output.
     pub(super) fn write(&mut self, role: Role, text: &str) {
-        for ch in printable(text).chars() {
+        for ch in escape_unprintable(text).chars() {
             let can_append =
                 |(last, line): &(Role, String)| *last == role && line.len() < MAX_LINE_BYTES;
             if !self.is_unfinished || !self.lines.back().is_some_and(can_append) {

@@ -11,7 +11,7 @@ use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::manifest::selects;
 use crate::scenario::plan::Plan;
-use crate::texts::diagnostics::cluster_dump::Caveat as Text;
+use crate::texts::diagnostics::cluster_dump::DumpCaveat as Text;
 use crate::texts::{Key as _, Lang};
 
 const OPERATOR: &str = "metadata.ownerReferences";

@@ -48,6 +48,6 @@ impl Caveat {
     pub fn left_out_text(&self, lang: Lang) -> Option<String> {
         let count = self.left_out.to_string();
         let args = [("count", &count), ("kind", &self.field), ("object", &self.object)];
-        self.is_left_out().then(|| cluster_dump::Caveat::LeftOut.fill(lang, &args))
+        self.is_left_out().then(|| cluster_dump::DumpCaveat::Skipped.fill(lang, &args))
     }
 }

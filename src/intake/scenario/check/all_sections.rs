@@ -19,7 +19,7 @@ use crate::scenario::schema::{
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::diagnostics::{Label, api_validation, contradictions, unknown_names};
+use crate::texts::diagnostics::{SecondaryLabel, api_validation, contradictions, unknown_names};
 use crate::wire::ingress_routing_table::Url;
 
 const NODES_MAX: usize = crate::scenario::limits::NODES_WARNING;
@@ -39,7 +39,7 @@ pub(crate) fn scenario(scenario: &Scenario, manifests: &[&Manifest], check: &mut
                 .beyond_end(&contradictions::STEP_AFTER_END, step.at.span)
                 .arg("at", step.at.value.to_string())
                 .arg("until", until.value.to_string())
-                .also_if(place, Label::UntilHere);
+                .also_if(place, SecondaryLabel::UntilHere);
             check.push(late);
         }
         step.action.value.check(check);
@@ -72,7 +72,8 @@ fn version(scenario: &Scenario, check: &mut Check<'_>) {
         check.push(found);
     }
     if scenario.until.value.0.is_zero() {
-        let found = Diagnostic::error(&contradictions::NO_TIME, check.place(scenario.until.span));
+        let found =
+            Diagnostic::error(&contradictions::ZERO_DURATION, check.place(scenario.until.span));
         check.push(found);
     }
 }
@@ -85,7 +86,7 @@ fn unique<'a>(all: impl Iterator<Item = &'a Spanned<String>>, list: &str, check:
             let again = Diagnostic::error(&unknown_names::DUPLICATE_NAME, check.place(name.span))
                 .arg("name", name.value.as_str())
                 .arg("list", list)
-                .also(place, Label::FirstHere);
+                .also(place, SecondaryLabel::FirstHere);
             check.push(again);
         } else {
             first.insert(&name.value, name.span);
@@ -177,7 +178,7 @@ fn machines(groups: &[NodeGroup], check: &mut Check<'_>) {
                     Diagnostic::error(&unknown_names::DUPLICATE_NAME, check.place(name.span))
                         .arg("name", machine)
                         .arg("list", "cluster.nodes")
-                        .also(place, Label::FirstHere);
+                        .also(place, SecondaryLabel::FirstHere);
                 check.push(again);
                 break;
             }
@@ -234,7 +235,8 @@ fn traffic(traffic: &Traffic, check: &mut Check<'_>) {
         // Who calls a node's port stands outside.
         let inside = matches!(from.value, Target::Node(_)) && traffic.via.is_none();
         if !inside && from.value != Target::Outside {
-            let found = Diagnostic::error(&unknown_names::CLIENT_PLACE, check.place(from.span));
+            let found =
+                Diagnostic::error(&unknown_names::BAD_CLIENT_LOCATION, check.place(from.span));
             check.push(found.arg("target", from.value.to_string()));
         }
     }
@@ -289,9 +291,9 @@ fn capacity(scenario: &Scenario, manifests: &[&Manifest], check: &mut Check<'_>)
         }
     }
     let rows = [
-        (contradictions::Resource::Cpu, asked_cpu, cpu, 1000),
-        (contradictions::Resource::Memory, asked_memory, memory, 1 << 20),
-        (contradictions::Resource::Pods, asked_pods, pods, 1),
+        (contradictions::ResourceLabel::Cpu, asked_cpu, cpu, 1000),
+        (contradictions::ResourceLabel::Memory, asked_memory, memory, 1 << 20),
+        (contradictions::ResourceLabel::Pods, asked_pods, pods, 1),
     ];
     let span = scenario.cluster.nodes.first().map_or(Span::default(), |group| group.name.span);
     for (what, asked, there, unit) in rows {
@@ -305,7 +307,11 @@ fn capacity(scenario: &Scenario, manifests: &[&Manifest], check: &mut Check<'_>)
     }
 }
 
-fn amount(number: i128, unit: i128, what: contradictions::Resource) -> String {
+fn amount(number: i128, unit: i128, what: contradictions::ResourceLabel) -> String {
     let whole = (number + unit - 1) / unit;
-    if what == contradictions::Resource::Memory { format!("{whole}Mi") } else { whole.to_string() }
+    if what == contradictions::ResourceLabel::Memory {
+        format!("{whole}Mi")
+    } else {
+        whole.to_string()
+    }
 }

@@ -6,7 +6,7 @@ use crate::scenario::diagnostic::{Arg, Diagnostic};
 use crate::scenario::schema::Step;
 use crate::scenario::source::Span;
 use crate::scenario::steps::{Action, Effect};
-use crate::texts::diagnostics::{Label, contradictions};
+use crate::texts::diagnostics::{SecondaryLabel, contradictions};
 use crate::wire::etcd::{EtcdRequest, MemberChange};
 use crate::wire::etcdctl_commands::{Etcdctl, EtcdctlRequest};
 
@@ -49,7 +49,7 @@ pub(crate) fn contradictions(steps: &[Step], check: &mut Check<'_>) {
                         Diagnostic::warning(&contradictions::ALREADY_BEGUN, check.place(span))
                             .arg("what", word)
                             .arg("whom", key.1.as_str())
-                            .also(first, Label::FirstHere);
+                            .also(first, SecondaryLabel::FirstHere);
                     check.push(again);
                 }
                 let ends = lasting.map(|length| now.saturating_add(length.0.as_nanos()));
@@ -72,7 +72,7 @@ pub(crate) fn contradictions(steps: &[Step], check: &mut Check<'_>) {
                     what == "partition" && !whom.is_empty() && !check.world.faults.contains(&whom);
                 if !hit && !trust && !unknown {
                     let named = Arg::from(whom.as_str());
-                    let all = Arg::from(contradictions::Whom::NetworkFaults);
+                    let all = Arg::from(contradictions::ImplicitTarget::NetworkFaults);
                     let never =
                         Diagnostic::warning(&contradictions::NEVER_BEGUN, check.place(span));
                     let whom = if whom.is_empty() { all } else { named };

@@ -118,7 +118,7 @@ impl Check<'_> {
         );
         let refuses = !is_possible && self.world.is_etcd_alone();
         if refuses {
-            self.push(Diagnostic::error(&codes::PREDICATE_OF_KUBERNETES, self.place(self.here)));
+            self.push(Diagnostic::error(&codes::PREDICATE_NEEDS_KUBERNETES, self.place(self.here)));
         }
         refuses
     }

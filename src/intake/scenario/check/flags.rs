@@ -5,7 +5,7 @@ use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::settings::{self, Conflict, Entry, Written};
 use crate::scenario::source::Span;
-use crate::texts::diagnostics::{Label, component_flags as texts};
+use crate::texts::diagnostics::{SecondaryLabel, component_flags as texts};
 
 /// A bare `systemReserved.cpu` up to this number is more likely meant as cores than as thousandths.
 const CORES_MAX: u32 = 32;
@@ -26,7 +26,7 @@ pub(super) fn settings(written: &Written, check: &mut Check<'_>) {
             let ignored = Diagnostic::warning(&texts::IGNORED_SETTING, check.place(name.span))
                 .arg("name", name.value.as_str())
                 .arg("other", format!("{}={}", entry.name.value, entry.value.value.0));
-            check.push(ignored.also(check.place(entry.name.span), Label::OtherHere));
+            check.push(ignored.also(check.place(entry.name.span), SecondaryLabel::OtherHere));
         }
     }
     for Conflict { names, diagnostic } in settings::conflicts(&settings::values(written)) {

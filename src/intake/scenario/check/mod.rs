@@ -101,8 +101,9 @@ impl Check<'_> {
                 .beyond_end(&physics::WINDOW_AFTER_END, from.span)
                 .arg("from", from.value.to_string())
                 .arg("until", until.to_string());
-            return self
-                .push(late.also_if(end_of_run, crate::texts::diagnostics::Label::UntilHere));
+            return self.push(
+                late.also_if(end_of_run, crate::texts::diagnostics::SecondaryLabel::UntilHere),
+            );
         }
         let Some((end, relative)) = end else { return };
         let base = if relative { from.value.0.as_nanos() } else { 0 };
@@ -113,7 +114,9 @@ impl Check<'_> {
         } else if moment > until.0.as_nanos() {
             let over = Diagnostic::warning(&physics::WINDOW_PAST_END, self.place(end.span))
                 .arg("until", until.to_string());
-            self.push(over.also_if(end_of_run, crate::texts::diagnostics::Label::UntilHere));
+            self.push(
+                over.also_if(end_of_run, crate::texts::diagnostics::SecondaryLabel::UntilHere),
+            );
         }
     }
 
@@ -131,7 +134,9 @@ impl Check<'_> {
     pub fn roles_alone(&mut self) {
         if let Some(mode) = self.world.other_authorizers.clone() {
             let place = self.place(self.here);
-            self.push(Diagnostic::error(&component_flags::ROLES_ALONE, place).arg("mode", mode));
+            self.push(
+                Diagnostic::error(&component_flags::ONLY_RBAC_CHECKED, place).arg("mode", mode),
+            );
         }
     }
 
@@ -139,7 +144,7 @@ impl Check<'_> {
     pub fn trail(&mut self) {
         if !self.world.is_audited {
             let place = self.place(self.here);
-            self.push(Diagnostic::error(&component_flags::NO_TRAIL, place));
+            self.push(Diagnostic::error(&component_flags::NO_AUDIT_LOG, place));
         }
     }
 

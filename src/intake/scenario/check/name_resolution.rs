@@ -15,7 +15,7 @@ use crate::scenario::schema::{Rate, RatePoint};
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::diagnostics::{CodeText, Label, contradictions, unknown_names};
+use crate::texts::diagnostics::{CodeText, SecondaryLabel, contradictions, unknown_names};
 
 /// A pod, and what makes pods.
 pub(super) const POD_OWNERS: &[Kind] = &[
@@ -80,7 +80,8 @@ impl Check<'_> {
     /// Whatever a fault may strike.
     pub fn target(&mut self, target: &Spanned<Target>) {
         if self.world.by_hand && !target.value.is_of_machines() {
-            let found = Diagnostic::error(&contradictions::NO_SUCH_PART, self.place(target.span));
+            let found =
+                Diagnostic::error(&contradictions::NO_SUCH_COMPONENT, self.place(target.span));
             return self.push(found.arg("target", target.value.to_string()));
         }
         if self.refuses_target(target) {
@@ -157,7 +158,7 @@ impl Check<'_> {
             near.retain(|name| !name.starts_with("kube-system/"));
         }
         let code = if self.world.live {
-            &unknown_names::NOT_THERE
+            &unknown_names::OBJECT_NOT_FOUND
         } else {
             &unknown_names::UNKNOWN_OBJECT
         };
@@ -353,7 +354,7 @@ impl Check<'_> {
                 let found = Diagnostic::error(&contradictions::CURVE_ORDER, self.place(after.span))
                     .arg("at", after.value.at.to_string())
                     .arg("before", before.value.at.to_string())
-                    .also(first, Label::FirstHere);
+                    .also(first, SecondaryLabel::FirstHere);
                 self.push(found);
             }
         }

@@ -14,7 +14,7 @@ use crate::texts::diagnostics::{contradictions, input};
 pub(crate) fn amounts(scenario: &Scenario, manifests: &[&Manifest], check: &mut Check<'_>) {
     for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
         if job(&item.object).is_some_and(|job| parallelism(job) > limits::JOB_PARALLELISM) {
-            let found = Diagnostic::error(&input::TOO_PARALLEL, item.place);
+            let found = Diagnostic::error(&input::PARALLELISM_TOO_HIGH, item.place);
             check.push(found.arg("most", limits::JOB_PARALLELISM.to_string()));
         }
     }

@@ -5,7 +5,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::diagnostics::{Label, contradictions};
+use crate::texts::diagnostics::{SecondaryLabel, contradictions};
 
 impl Check<'_> {
     /// The machine of a program; any other target as it is.
@@ -38,7 +38,7 @@ impl Check<'_> {
         let first = self.place(first);
         let found = Diagnostic::error(&contradictions::BOTH_SIDES, self.place(target.span))
             .arg("target", self.machine_of(&target.value).to_string())
-            .also(first, Label::FirstHere);
+            .also(first, SecondaryLabel::FirstHere);
         self.push(found);
     }
 }

@@ -25,7 +25,7 @@ pub(crate) fn webhooks(cluster: &Cluster, manifests: &[&Manifest], check: &mut C
         if !unsaid.is_empty() {
             let kind = item.node.get("kind").map_or(item.place.span, |node| node.span);
             let place = Place { span: kind, ..item.place };
-            let found = Diagnostic::note(&texts::WEBHOOK_BELIEVED, place);
+            let found = Diagnostic::note(&texts::WEBHOOK_ASSUMED_TO_ALLOW, place);
             check.push(found.arg("names", unsaid.join(", ")));
         }
         known.extend(names);

@@ -9,7 +9,7 @@ use crate::scenario::expect::Expectation;
 use crate::scenario::schema::{BeforeKubernetes, Scenario};
 use crate::scenario::source::Span;
 use crate::scenario::steps::Action;
-use crate::texts::diagnostics::{Label, contradictions, unknown_names};
+use crate::texts::diagnostics::{SecondaryLabel, contradictions, unknown_names};
 
 /// Most containers that a person is given.
 const CONTAINERS_MAX: usize = crate::scenario::limits::MANUAL_CONTAINERS;
@@ -43,7 +43,7 @@ pub(super) fn by_hand(scenario: &Scenario, check: &mut Check<'_>) {
     }
     let count = said.count(check.world.nodes.len());
     if count == 0 || count > CONTAINERS_MAX {
-        let found = Diagnostic::error(&contradictions::HAND_COUNT, check.place(here));
+        let found = Diagnostic::error(&contradictions::MANUAL_CONTAINER_COUNT, check.place(here));
         let most = CONTAINERS_MAX.to_string();
         check.push(found.arg("count", count.to_string()).arg("most", most));
     } else {
@@ -80,7 +80,7 @@ fn unique(said: &BeforeKubernetes, check: &mut Check<'_>) {
             let again = Diagnostic::error(&unknown_names::DUPLICATE_NAME, check.place(span))
                 .arg("name", name)
                 .arg("list", "before_kubernetes.containers");
-            check.push(again.also(before, Label::FirstHere));
+            check.push(again.also(before, SecondaryLabel::FirstHere));
         }
     }
 }

@@ -176,7 +176,7 @@ pub(crate) fn read(
     usage_from_hpa::settle(&mut objects, &mut habits);
     let assumed = placeholder_objects::add(&mut objects);
     if !assumed.is_empty() {
-        let note = Diagnostic::note(&texts::ASSUMED_THERE, place);
+        let note = Diagnostic::note(&texts::ASSUMED_TO_EXIST, place);
         found.push(note.arg("count", assumed.len().to_string()).arg("names", shown(&assumed)));
     }
     let mut standing = nodes_to_machines::of(&objects);

@@ -6,7 +6,7 @@ use super::Demand;
 use crate::scenario::check::Check;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::texts::diagnostics::unknown_names::UNKNOWN_GUARANTEE;
 
 /// `guarantee("finalizers-honored")`, `guarantee("replicas-converged", from: "5m")`.
@@ -47,8 +47,8 @@ macro_rules! properties {
 
             /// What holds, as a clause.
             #[must_use]
-            pub const fn text(self) -> Pair {
-                match self { $(Property::$variant => Pair { tr: $tr, en: $en },)+ }
+            pub const fn text(self) -> LocalizedText {
+                match self { $(Property::$variant => LocalizedText { tr: $tr, en: $en },)+ }
             }
         }
     };

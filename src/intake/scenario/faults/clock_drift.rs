@@ -11,7 +11,7 @@ use crate::scenario::scalar_types::{Duration, Ratio};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `clock_drift(target: etcd(1), slower: 0.5, for: "1m")`: its ticks, the leases that it ends as a leader and
@@ -36,12 +36,12 @@ pub struct ClockDrift {
 }
 
 impl Act for ClockDrift {
-    const NAME: Pair = Pair { tr: "saat kayması", en: "clock drift" };
+    const NAME: LocalizedText = LocalizedText { tr: "saat kayması", en: "clock drift" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "clock_drift",
             effect: FaultEffect::Harms,
-            text: Pair {
+            text: LocalizedText {
                 tr: "arıza: saat yanlış hızda işliyor: {target}",
                 en: "fault: a clock runs at the wrong speed: {target}",
             },
@@ -49,7 +49,7 @@ impl Act for ClockDrift {
         Telling {
             name: "clock_warning",
             effect: FaultEffect::Changes,
-            text: Pair {
+            text: LocalizedText {
                 tr: "{target} saatinin öteki üyelerinkinden saptığı uyarısını verdi: prober found high clock drift",
                 en: "{target} logs that its clock differs from those of its peers: prober found high clock drift",
             },

@@ -11,7 +11,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `clock_jump(target: etcd(1), by: "1h")`: somebody sets the wall clock. etcd measures with Go's monotonic
@@ -35,12 +35,12 @@ pub struct ClockJump {
 }
 
 impl Act for ClockJump {
-    const NAME: Pair = Pair { tr: "saat sıçraması", en: "clock jump" };
+    const NAME: LocalizedText = LocalizedText { tr: "saat sıçraması", en: "clock jump" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "clock_jump",
             effect: FaultEffect::Harms,
-            text: Pair {
+            text: LocalizedText {
                 tr: "arıza: duvar saati sıçradı: {target}; etcd süreleri monoton saatle ölçtüğü için sayaçları etkilenmez",
                 en: "fault: a wall clock jumps: {target}; etcd measures with the monotonic clock, so its timers are not affected",
             },
@@ -48,7 +48,7 @@ impl Act for ClockJump {
         Telling {
             name: "monotonic_jump",
             effect: FaultEffect::Harms,
-            text: Pair {
+            text: LocalizedText {
                 tr: "arıza: monoton saat ileri sıçradı: {target}",
                 en: "fault: a monotonic clock jumps ahead: {target}",
             },
@@ -56,7 +56,7 @@ impl Act for ClockJump {
         Telling {
             name: "monotonic_stall",
             effect: FaultEffect::Harms,
-            text: Pair {
+            text: LocalizedText {
                 tr: "arıza: monoton saat bir süre duruyor: {target}",
                 en: "fault: a monotonic clock stands still for a while: {target}",
             },

@@ -10,7 +10,7 @@ use crate::scenario::faults::{Fault, Targets, arg, call, quoted};
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Action, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
 
@@ -38,11 +38,11 @@ pub struct ContainerCrash {
 }
 
 impl Act for ContainerCrash {
-    const NAME: Pair = Pair { tr: "konteyner çökmesi", en: "container crash" };
+    const NAME: LocalizedText = LocalizedText { tr: "konteyner çökmesi", en: "container crash" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "container_crash",
         effect: FaultEffect::Harms,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: konteyner çöküyor: {target}",
             en: "fault: a container crashes: {target}",
         },

@@ -10,7 +10,7 @@ use crate::scenario::faults::{Fault, Targets, arg, call};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `corrupt_disk(etcd(1))`: the member restarts, finds the damage and exits, as it does at every later start.
@@ -23,11 +23,11 @@ pub struct CorruptDisk {
 }
 
 impl Act for CorruptDisk {
-    const NAME: Pair = Pair { tr: "bozuk disk", en: "corrupted disk" };
+    const NAME: LocalizedText = LocalizedText { tr: "bozuk disk", en: "corrupted disk" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "corrupt_disk",
         effect: FaultEffect::Silences,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: diskteki etcd günlüğü (WAL) bozuldu ve üye yeniden başlıyor: {target}",
             en: "fault: etcd's log (WAL) is corrupted on the disk, and the member restarts: {target}",
         },

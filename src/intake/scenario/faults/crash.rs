@@ -10,7 +10,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
 
@@ -26,12 +26,12 @@ pub struct Crash {
 }
 
 impl Act for Crash {
-    const NAME: Pair = Pair { tr: "çökme", en: "crash" };
+    const NAME: LocalizedText = LocalizedText { tr: "çökme", en: "crash" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "crash",
             effect: FaultEffect::Silences,
-            text: Pair { tr: "arıza: {target} çöktü", en: "fault: {target} crashed" },
+            text: LocalizedText { tr: "arıza: {target} çöktü", en: "fault: {target} crashed" },
         },
         NOBODY,
     ];
@@ -92,7 +92,7 @@ impl Act for Crash {
 pub(in crate::scenario) const NOBODY: Telling = Telling {
     name: "no_target",
     effect: FaultEffect::Changes,
-    text: Pair {
+    text: LocalizedText {
         tr: "adım hiçbir şey yapmadı: {target} şu anda yok",
         en: "the step did nothing: {target} does not exist at the moment",
     },

@@ -4,7 +4,7 @@ use crate::etcd::MemberFault;
 use crate::kernel::Span;
 use crate::scenario::faults::message_fault::{Disturbance, MessageFault};
 use crate::scenario::steps::Telling;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `duplicate_messages(target: etcd(1), share: 0.3, for: "1m")`: a copy follows at most `delay` later.
@@ -17,12 +17,14 @@ pub type DuplicateMessages = MessageFault<Duplicate>;
 pub struct Duplicate;
 
 impl Disturbance for Duplicate {
-    const NAME: Pair = Pair { tr: "yinelenen iletiler", en: "duplicated messages" };
-    const OFFER: Pair = Pair { tr: "iletilerini yinele …", en: "duplicate its messages …" };
+    const NAME: LocalizedText =
+        LocalizedText { tr: "yinelenen iletiler", en: "duplicated messages" };
+    const OFFER: LocalizedText =
+        LocalizedText { tr: "iletilerini yinele …", en: "duplicate its messages …" };
     const TOLD: Telling = Telling {
         name: "duplicate_messages",
         effect: FaultEffect::Harms,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: Raft iletileri iki kez gönderiliyor: {target}",
             en: "fault: Raft messages are sent twice: {target}",
         },

@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef, Size};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
 
@@ -34,11 +34,11 @@ pub struct FillDisk {
 }
 
 impl Act for FillDisk {
-    const NAME: Pair = Pair { tr: "disk dolması", en: "full disk" };
+    const NAME: LocalizedText = LocalizedText { tr: "disk dolması", en: "full disk" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "fill_disk",
         effect: FaultEffect::Harms,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: program düğümünün diskini dolduruyor: {target}",
             en: "fault: a program fills the disk of its node: {target}",
         },

@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
 
@@ -30,11 +30,11 @@ pub struct FillInodes {
 }
 
 impl Act for FillInodes {
-    const NAME: Pair = Pair { tr: "inode tükenmesi", en: "no inodes left" };
+    const NAME: LocalizedText = LocalizedText { tr: "inode tükenmesi", en: "no inodes left" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "fill_inodes",
         effect: FaultEffect::Harms,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: program sayısız küçük dosya bırakıyor: {target}",
             en: "fault: a program creates many small files: {target}",
         },

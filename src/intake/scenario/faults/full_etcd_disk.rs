@@ -9,7 +9,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `full_etcd_disk(target: etcd(1), for: "1m")`: the member exits at its next write. That differs from its
@@ -25,11 +25,11 @@ pub struct FullEtcdDisk {
 }
 
 impl Act for FullEtcdDisk {
-    const NAME: Pair = Pair { tr: "dolu etcd diski", en: "full etcd disk" };
+    const NAME: LocalizedText = LocalizedText { tr: "dolu etcd diski", en: "full etcd disk" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "full_etcd_disk",
         effect: FaultEffect::Harms,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: diskte yer kalmadı: {target}",
             en: "fault: a disk has no space left: {target}",
         },

@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::BehaviorChange;
 
@@ -25,11 +25,11 @@ pub struct Hang {
 }
 
 impl Act for Hang {
-    const NAME: Pair = Pair { tr: "yanıtsız program", en: "hanging program" };
+    const NAME: LocalizedText = LocalizedText { tr: "yanıtsız program", en: "hanging program" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "hang",
         effect: FaultEffect::Silences,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: program yanıt vermiyor: {target}",
             en: "fault: the program hangs: {target}",
         },

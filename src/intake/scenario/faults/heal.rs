@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `heal` ends every partition, slow link, clock drift and fault of Raft messages; `heal("name")`
@@ -20,7 +20,7 @@ pub struct Heal {
 }
 
 impl Act for Heal {
-    const NAME: Pair = Pair { tr: "ağ onarımı", en: "heal" };
+    const NAME: LocalizedText = LocalizedText { tr: "ağ onarımı", en: "heal" };
     const TOLD: &'static [Telling] = &[HEALED];
 
     const ON_PLAIN_MACHINES: bool = true;
@@ -67,7 +67,7 @@ pub(super) fn until_healed(name: Option<&Spanned<String>>, lasting: Option<Durat
 pub(super) const HEALED: Telling = Telling {
     name: "heal",
     effect: FaultEffect::Heals,
-    text: Pair { tr: "arıza bitti: {target}", en: "healed: {target}" },
+    text: LocalizedText { tr: "arıza bitti: {target}", en: "healed: {target}" },
 };
 
 /// How it is told that a machine or a program behaves again.

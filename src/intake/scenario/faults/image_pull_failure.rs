@@ -10,7 +10,7 @@ use crate::scenario::faults::{Fault, Targets, call, heal, lasting, quoted, short
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Effect, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
 
@@ -29,11 +29,11 @@ pub struct ImagePullFailure {
 }
 
 impl Act for ImagePullFailure {
-    const NAME: Pair = Pair { tr: "çekilemeyen imaj", en: "image pull failure" };
+    const NAME: LocalizedText = LocalizedText { tr: "çekilemeyen imaj", en: "image pull failure" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "image_pull_failure",
         effect: FaultEffect::Harms,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: {target} imajı çekilemiyor",
             en: "fault: image {target} cannot be pulled",
         },

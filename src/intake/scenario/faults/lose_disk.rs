@@ -10,7 +10,7 @@ use crate::scenario::faults::{Fault, Targets, call};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `lose_disk(etcd(1))`: the member dies, and its data directory is gone; `recover` cannot bring it
@@ -26,12 +26,12 @@ pub struct LoseDisk {
 const EVERYBODY: &str = "etcd";
 
 impl Act for LoseDisk {
-    const NAME: Pair = Pair { tr: "disk kaybı", en: "disk loss" };
+    const NAME: LocalizedText = LocalizedText { tr: "disk kaybı", en: "disk loss" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "lose_disk",
             effect: FaultEffect::Silences,
-            text: Pair {
+            text: LocalizedText {
                 tr: "arıza: etcd verisi diskiyle birlikte yok oldu: {target}",
                 en: "fault: etcd's data is gone with its disk: {target}",
             },
@@ -88,7 +88,7 @@ impl Fault for LoseDisk {
 pub(in crate::scenario) const EMPTY: Telling = Telling {
     name: "no_data",
     effect: FaultEffect::Harms,
-    text: Pair {
+    text: LocalizedText {
         tr: "{target} başlayamadı: kümesi, boş diskli bir üyeyi ancak `etcdctl member remove` ve `member add` ile geri alır",
         en: "{target} cannot start: its cluster takes a member with an empty disk back only after `etcdctl member remove` and `member add`",
     },

@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef, Size};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
 
@@ -30,11 +30,11 @@ pub struct MemoryLeak {
 }
 
 impl Act for MemoryLeak {
-    const NAME: Pair = Pair { tr: "bellek sızıntısı", en: "memory leak" };
+    const NAME: LocalizedText = LocalizedText { tr: "bellek sızıntısı", en: "memory leak" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "memory_leak",
         effect: FaultEffect::Harms,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: program giderek daha çok bellek tutuyor: {target}",
             en: "fault: a program leaks memory: {target}",
         },

@@ -13,7 +13,7 @@ use crate::scenario::scalar_types::{Duration, Ratio};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The default of `delay`.
 const DELAY: Span = Span::millis(500);
@@ -24,9 +24,9 @@ pub trait Disturbance: Clone + std::fmt::Debug + PartialEq {
     /// How it is told. Its name is the fault's word in a scenario.
     const TOLD: Telling;
     /// What the fault is called.
-    const NAME: Pair;
+    const NAME: LocalizedText;
     /// Its entry in a member's menu.
-    const OFFER: Pair;
+    const OFFER: LocalizedText;
 
     /// The member's fault for so many of a million messages and the longest delay.
     fn fault(share: u32, delay: Span) -> MemberFault;
@@ -56,7 +56,7 @@ pub struct MessageFault<D> {
 }
 
 impl<D: Disturbance> Act for MessageFault<D> {
-    const NAME: Pair = D::NAME;
+    const NAME: LocalizedText = D::NAME;
     const TOLD: &'static [Telling] = &[D::TOLD];
 
     fn check(&self, check: &mut Check<'_>) {

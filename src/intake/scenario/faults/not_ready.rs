@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::BehaviorChange;
 
@@ -25,11 +25,12 @@ pub struct NotReady {
 }
 
 impl Act for NotReady {
-    const NAME: Pair = Pair { tr: "hazır olmayan program", en: "program not ready" };
+    const NAME: LocalizedText =
+        LocalizedText { tr: "hazır olmayan program", en: "program not ready" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "not_ready",
         effect: FaultEffect::Silences,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: program hazır değilim diyor: {target}",
             en: "fault: the program says it is not ready: {target}",
         },

@@ -10,7 +10,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `old_disk(target: etcd(2), after: "20s")`: the disk is copied now, and the member restarts from that copy
@@ -28,12 +28,12 @@ pub struct OldDisk {
 }
 
 impl Act for OldDisk {
-    const NAME: Pair = Pair { tr: "eski disk", en: "old disk" };
+    const NAME: LocalizedText = LocalizedText { tr: "eski disk", en: "old disk" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "old_disk",
             effect: FaultEffect::Changes,
-            text: Pair {
+            text: LocalizedText {
                 tr: "diskin bir kopyası alındı: {target}",
                 en: "a disk is copied: {target}",
             },
@@ -41,7 +41,7 @@ impl Act for OldDisk {
         Telling {
             name: "old_disk_restored",
             effect: FaultEffect::Silences,
-            text: Pair {
+            text: LocalizedText {
                 tr: "arıza: {target} diskinin eski kopyasına döndürüldü; o zamandan beri verdiği oyları ve onayları unuttu",
                 en: "fault: {target} is set back to the old copy of its disk; it forgets its votes and acknowledgements since then",
             },

@@ -10,7 +10,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `partition(a: [node("n1")], b: [control_plane(1)])`: messages between the two sides are lost. The
@@ -36,11 +36,11 @@ pub struct Partition {
 }
 
 impl Act for Partition {
-    const NAME: Pair = Pair { tr: "ağ bölünmesi", en: "partition" };
+    const NAME: LocalizedText = LocalizedText { tr: "ağ bölünmesi", en: "partition" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "partition",
         effect: FaultEffect::Cuts,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: ağ bölündü: {target}",
             en: "fault: the network is partitioned: {target}",
         },

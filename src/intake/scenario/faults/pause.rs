@@ -10,7 +10,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `pause(etcd(1), …)`: like SIGSTOP, or a virtual machine that is moved. Messages wait for it, its
@@ -25,11 +25,11 @@ pub struct Pause {
 }
 
 impl Act for Pause {
-    const NAME: Pair = Pair { tr: "dondurma", en: "freeze" };
+    const NAME: LocalizedText = LocalizedText { tr: "dondurma", en: "freeze" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "pause",
         effect: FaultEffect::Silences,
-        text: Pair { tr: "arıza: {target} donduruldu", en: "fault: frozen: {target}" },
+        text: LocalizedText { tr: "arıza: {target} donduruldu", en: "fault: frozen: {target}" },
     }];
 
     const ON_PLAIN_MACHINES: bool = true;

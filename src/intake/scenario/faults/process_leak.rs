@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
 
@@ -31,11 +31,11 @@ pub struct ProcessLeak {
 }
 
 impl Act for ProcessLeak {
-    const NAME: Pair = Pair { tr: "süreç sızıntısı", en: "process leak" };
+    const NAME: LocalizedText = LocalizedText { tr: "süreç sızıntısı", en: "process leak" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "process_leak",
         effect: FaultEffect::Harms,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: program giderek daha çok süreç başlatıyor: {target}",
             en: "fault: a program leaks processes: {target}",
         },

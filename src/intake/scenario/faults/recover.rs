@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
 
@@ -20,7 +20,7 @@ pub struct Recover {
 }
 
 impl Act for Recover {
-    const NAME: Pair = Pair { tr: "yeniden başlama", en: "recovery" };
+    const NAME: LocalizedText = LocalizedText { tr: "yeniden başlama", en: "recovery" };
     const TOLD: &'static [Telling] = &[RECOVERED];
 
     const ON_PLAIN_MACHINES: bool = true;
@@ -61,5 +61,5 @@ impl Act for Recover {
 pub(in crate::scenario) const RECOVERED: Telling = Telling {
     name: "recover",
     effect: FaultEffect::Mends,
-    text: Pair { tr: "{target} yeniden başlatıldı", en: "started again: {target}" },
+    text: LocalizedText { tr: "{target} yeniden başlatıldı", en: "started again: {target}" },
 };

@@ -4,7 +4,7 @@ use crate::etcd::MemberFault;
 use crate::kernel::Span;
 use crate::scenario::faults::message_fault::{Disturbance, MessageFault};
 use crate::scenario::steps::Telling;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `reorder_messages(target: etcd(1), share: 0.3, for: "1m")`: a message is held back for at most
@@ -17,13 +17,14 @@ pub type ReorderMessages = MessageFault<Reorder>;
 pub struct Reorder;
 
 impl Disturbance for Reorder {
-    const NAME: Pair = Pair { tr: "sırası bozulan iletiler", en: "reordered messages" };
-    const OFFER: Pair =
-        Pair { tr: "iletilerinin sırasını boz …", en: "reorder its messages …" };
+    const NAME: LocalizedText =
+        LocalizedText { tr: "sırası bozulan iletiler", en: "reordered messages" };
+    const OFFER: LocalizedText =
+        LocalizedText { tr: "iletilerinin sırasını boz …", en: "reorder its messages …" };
     const TOLD: Telling = Telling {
         name: "reorder_messages",
         effect: FaultEffect::Harms,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: Raft iletilerinin sırası bozuluyor: {target}",
             en: "fault: Raft messages are reordered: {target}",
         },

@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `resume(etcd(1))`: like SIGCONT.
@@ -19,7 +19,7 @@ pub struct Resume {
 }
 
 impl Act for Resume {
-    const NAME: Pair = Pair { tr: "donmanın sonu", en: "thaw" };
+    const NAME: LocalizedText = LocalizedText { tr: "donmanın sonu", en: "thaw" };
     const TOLD: &'static [Telling] = &[RESUMED];
 
     const ON_PLAIN_MACHINES: bool = true;
@@ -50,5 +50,5 @@ impl Act for Resume {
 pub(super) const RESUMED: Telling = Telling {
     name: "resume",
     effect: FaultEffect::Mends,
-    text: Pair { tr: "{target} yeniden çalışıyor", en: "running again: {target}" },
+    text: LocalizedText { tr: "{target} yeniden çalışıyor", en: "running again: {target}" },
 };

@@ -10,7 +10,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `shut_down(node: "n2", for: "5m")`: the machine goes off. With `kubelet.shutdownGracePeriod` the
@@ -26,17 +26,17 @@ pub struct ShutDown {
 }
 
 impl Act for ShutDown {
-    const NAME: Pair = Pair { tr: "düğümü kapatma", en: "shutdown" };
+    const NAME: LocalizedText = LocalizedText { tr: "düğümü kapatma", en: "shutdown" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "shut_down",
             effect: FaultEffect::Changes,
-            text: Pair { tr: "{target} kapatılıyor", en: "{target} is being shut down" },
+            text: LocalizedText { tr: "{target} kapatılıyor", en: "{target} is being shut down" },
         },
         Telling {
             name: "off",
             effect: FaultEffect::Silences,
-            text: Pair { tr: "{target} kapandı", en: "{target} is off" },
+            text: LocalizedText { tr: "{target} kapandı", en: "{target} is off" },
         },
     ];
 

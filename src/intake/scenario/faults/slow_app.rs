@@ -9,7 +9,7 @@ use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted, shorte
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Act, Effect, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::BehaviorChange;
 
@@ -29,11 +29,11 @@ pub struct SlowApp {
 }
 
 impl Act for SlowApp {
-    const NAME: Pair = Pair { tr: "yavaş program", en: "slow program" };
+    const NAME: LocalizedText = LocalizedText { tr: "yavaş program", en: "slow program" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "slow_app",
         effect: FaultEffect::Silences,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: program yavaşladı: {target}",
             en: "fault: the program is slow: {target}",
         },

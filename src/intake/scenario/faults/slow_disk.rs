@@ -11,7 +11,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `slow_disk(target: etcd(1), fsync: "800ms", for: "1m")`: every sync takes this long.
@@ -27,12 +27,12 @@ pub struct SlowDisk {
 }
 
 impl Act for SlowDisk {
-    const NAME: Pair = Pair { tr: "yavaş disk", en: "slow disk" };
+    const NAME: LocalizedText = LocalizedText { tr: "yavaş disk", en: "slow disk" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "slow_disk",
             effect: FaultEffect::Harms,
-            text: Pair {
+            text: LocalizedText {
                 tr: "arıza: disk yavaşladı: {target}",
                 en: "fault: a disk is slow: {target}",
             },
@@ -40,7 +40,7 @@ impl Act for SlowDisk {
         Telling {
             name: "fast_disk",
             effect: FaultEffect::Mends,
-            text: Pair {
+            text: LocalizedText {
                 tr: "disk yine eski hızında: {target}",
                 en: "the disk is as fast as before: {target}",
             },

@@ -10,7 +10,7 @@ use crate::scenario::scalar_types::{Duration, Ratio};
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `slow_link(a: zone("a"), b: zone("b"), latency: "80ms", loss: 0.01)`: on top of what the link
@@ -45,11 +45,11 @@ pub struct SlowLink {
 }
 
 impl Act for SlowLink {
-    const NAME: Pair = Pair { tr: "yavaş bağlantı", en: "slow link" };
+    const NAME: LocalizedText = LocalizedText { tr: "yavaş bağlantı", en: "slow link" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "slow_link",
         effect: FaultEffect::Harms,
-        text: Pair {
+        text: LocalizedText {
             tr: "arıza: ağ yavaşladı: {target}",
             en: "fault: the network is slow: {target}",
         },

@@ -9,7 +9,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `stop_member(target: leader(etcd), for: "30s")`: SIGTERM. A leader hands over first, so nobody waits for an
@@ -25,22 +25,25 @@ pub struct StopMember {
 }
 
 impl Act for StopMember {
-    const NAME: Pair = Pair { tr: "üyeyi durdurma", en: "member stop" };
+    const NAME: LocalizedText = LocalizedText { tr: "üyeyi durdurma", en: "member stop" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "stop_member",
             effect: FaultEffect::Changes,
-            text: Pair { tr: "{target} durduruluyor", en: "{target} is being stopped" },
+            text: LocalizedText { tr: "{target} durduruluyor", en: "{target} is being stopped" },
         },
         Telling {
             name: "member_stopped",
             effect: FaultEffect::Silences,
-            text: Pair { tr: "{target} düzgünce durdu", en: "{target} stopped gracefully" },
+            text: LocalizedText {
+                tr: "{target} düzgünce durdu",
+                en: "{target} stopped gracefully",
+            },
         },
         Telling {
             name: "member_exited",
             effect: FaultEffect::Silences,
-            text: Pair {
+            text: LocalizedText {
                 tr: "etcd süreci bir hatayla sona erdi: {target}",
                 en: "an etcd process has exited with an error: {target}",
             },
@@ -48,7 +51,7 @@ impl Act for StopMember {
         Telling {
             name: "member_panicked",
             effect: FaultEffect::Silences,
-            text: Pair {
+            text: LocalizedText {
                 tr: "etcd süreci Raft'ın kurallarının çiğnendiğini gördü ve sona erdi: {target}",
                 en: "an etcd process exited on a failed Raft assertion: {target}",
             },

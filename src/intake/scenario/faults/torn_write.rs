@@ -9,7 +9,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Target;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `torn_write(target: etcd(1), for: "10s")`: the member crashes during its next write, of which a part reaches
@@ -25,12 +25,12 @@ pub struct TornWrite {
 }
 
 impl Act for TornWrite {
-    const NAME: Pair = Pair { tr: "yarım kalan yazma", en: "torn write" };
+    const NAME: LocalizedText = LocalizedText { tr: "yarım kalan yazma", en: "torn write" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "torn_write",
             effect: FaultEffect::Harms,
-            text: Pair {
+            text: LocalizedText {
                 tr: "arıza: bir sonraki yazmanın ortasında elektrik kesilecek: {target}",
                 en: "fault: the power will fail in the middle of the next write: {target}",
             },
@@ -38,7 +38,7 @@ impl Act for TornWrite {
         Telling {
             name: "write_torn",
             effect: FaultEffect::Silences,
-            text: Pair {
+            text: LocalizedText {
                 tr: "{target} bir yazmanın ortasında çöktü; günlüğünün (WAL) son kaydı yarım kaldı",
                 en: "{target} crashed in the middle of a write; the last record of its log (WAL) is torn",
             },
@@ -46,7 +46,7 @@ impl Act for TornWrite {
         Telling {
             name: "log_repaired",
             effect: FaultEffect::Changes,
-            text: Pair {
+            text: LocalizedText {
                 tr: "{target} yarım kalan kaydı atarak günlüğünü (WAL) onardı",
                 en: "{target} repaired its log (WAL) by cutting the torn record off",
             },

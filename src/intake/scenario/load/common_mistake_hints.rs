@@ -145,7 +145,8 @@ fn with_cure(mut found: Diagnostic) -> Diagnostic {
     }
     let (path, written) = (arg(&found, "path"), arg(&found, "found").to_owned());
     if path.contains("traffic") && path.ends_with(".from") {
-        return Diagnostic::error(&unknown_names::CLIENT_PLACE, found.place).arg("target", written);
+        return Diagnostic::error(&unknown_names::BAD_CLIENT_LOCATION, found.place)
+            .arg("target", written);
     }
     if written.contains('/') && arg(&found, "choices").contains("host_of") {
         found.suggestions.push(format!("host_of({written:?})"));

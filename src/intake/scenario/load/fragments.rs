@@ -12,7 +12,7 @@ use crate::scenario::source::{Files, Sources, Span};
 use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::deserializer::{self, Cx};
 use crate::scenario::{manifest, ron};
-use crate::texts::diagnostics::Frame;
+use crate::texts::diagnostics::DiagnosticHeading;
 use crate::texts::{Key as _, Lang};
 
 /// The name of a text that was typed, in messages.
@@ -93,10 +93,14 @@ fn first_error(found: Diagnostics, files: &Files, lang: Lang) -> String {
     let mut parts = vec![crate::scenario::render_diagnostics::in_one_line(&first, files, lang)];
     if !first.suggestions.is_empty() {
         let words = first.suggestions.join("`, `");
-        parts.push(format!("{}: `{words}`", Frame::Suggestion.text(lang)));
+        parts.push(format!("{}: `{words}`", DiagnosticHeading::Suggestion.text(lang)));
     }
     if let Some(help) = first.code.help {
-        parts.push(format!("{}: {}", Frame::Help.text(lang), help.fill(lang, &first.words(lang))));
+        parts.push(format!(
+            "{}: {}",
+            DiagnosticHeading::Help.text(lang),
+            help.fill(lang, &first.words(lang))
+        ));
     }
     parts.join("; ").replace(char::is_control, " ")
 }

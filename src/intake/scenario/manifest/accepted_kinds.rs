@@ -12,7 +12,7 @@ use crate::scenario::source::Files;
 use crate::scenario::syntax_tree::Node;
 use crate::scenario::syntax_tree::deserializer::{self, Cx};
 use crate::scenario::yaml;
-use crate::texts::diagnostics::schema_mismatch::{self, TypeWord};
+use crate::texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 
 /// One kind of Kubernetes in one version.
 pub(super) struct KindRow {
@@ -72,7 +72,7 @@ pub(crate) fn can_have(kind: Kind, path: &FieldPath) -> bool {
     row.fits(&document.root, &mut cx);
     let leads_nowhere = |found: &Diagnostic| {
         let is_empty = |(name, value): &(&str, Arg)| {
-            *name == "found" && *value == Arg::from(TypeWord::Nothing)
+            *name == "found" && *value == Arg::from(ValueTypeName::Nothing)
         };
         std::ptr::eq(found.code, &schema_mismatch::UNKNOWN_FIELD)
             || std::ptr::eq(found.code, &schema_mismatch::WRONG_TYPE)

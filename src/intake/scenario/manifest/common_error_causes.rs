@@ -7,7 +7,7 @@ use crate::scenario::limits;
 use crate::scenario::lookalike_characters::{self, Lookalike};
 use crate::scenario::source::{FileId, Place, SourceFile, Span};
 use crate::scenario::syntax_tree::Node;
-use crate::texts::diagnostics::input::{self, Character};
+use crate::texts::diagnostics::input::{self, CharacterName};
 use crate::texts::diagnostics::yaml_syntax;
 
 /// How lines begin that Helm prints around the manifests.
@@ -66,7 +66,7 @@ fn markup(file: &SourceFile, part: Place, found: &Diagnostics) -> Option<Vec<Dia
             Some(text.trim_start()).filter(|it| it.starts_with("// ") || it.starts_with("/*"))?;
         let at = file.line_start(line) + text.len() - rest.len();
         let place = Place { span: Span::new(at, at + 2), ..part };
-        (at >= part.span.start).then(|| vec![Diagnostic::error(&input::FOREIGN_COMMENT, place)])
+        (at >= part.span.start).then(|| vec![Diagnostic::error(&input::C_STYLE_COMMENT, place)])
     })
 }
 
@@ -115,7 +115,7 @@ pub(super) fn harmless_looking(
 ) -> Vec<Diagnostic> {
     let mut first = OrderedMap::new();
     manifest.objects.iter().for_each(|object| suspects(file, &object.node, &mut first));
-    let warning = |(name, span): (Character, Span)| {
+    let warning = |(name, span): (CharacterName, Span)| {
         Diagnostic::warning(&input::LOOKALIKE_IN_VALUE, Place { file: id, span })
             .arg("place", format!("{}:{}", file.name, file.line_of(span.start)))
             .arg("name", name)
@@ -123,7 +123,7 @@ pub(super) fn harmless_looking(
     first.into_iter().map(warning).collect()
 }
 
-fn suspects(file: &SourceFile, node: &Node, first: &mut OrderedMap<Character, Span>) {
+fn suspects(file: &SourceFile, node: &Node, first: &mut OrderedMap<CharacterName, Span>) {
     let keys = node.entries().iter().map(|entry| (entry.key.as_str(), entry.key_span));
     for (text, span) in keys.chain(node.text().map(|text| (text, node.span))) {
         if let Some(name) = suspect(text, file.slice(span)) {
@@ -136,7 +136,7 @@ fn suspects(file: &SourceFile, node: &Node, first: &mut OrderedMap<Character, Sp
 
 /// Prose may hold any character; at the edge of an unquoted value, or within a single word, these
 /// are accidents.
-fn suspect(text: &str, written: &str) -> Option<Character> {
+fn suspect(text: &str, written: &str) -> Option<CharacterName> {
     if text.is_ascii() || written.is_ascii() || text.contains('\n') {
         return None;
     }
@@ -148,7 +148,7 @@ fn suspect(text: &str, written: &str) -> Option<Character> {
         let is_accident = match kind {
             Lookalike::Space => is_edge && (is_plain || is_word),
             // Joiners and direction marks belong to emoji and to scripts such as Arabic.
-            Lookalike::Invisible => name != Character::Formatting && (is_edge || is_word),
+            Lookalike::Invisible => name != CharacterName::Formatting && (is_edge || is_word),
             Lookalike::Quote => is_plain && at == 0 && text.ends_with(is_quote),
             Lookalike::Dash => is_word && at == 0 && text.ends_with(char::is_alphanumeric),
         };

@@ -9,7 +9,7 @@ use crate::scenario::caveats::simulated_operator_outputs;
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::source::Place;
-use crate::texts::diagnostics::{Label, api_validation};
+use crate::texts::diagnostics::{SecondaryLabel, api_validation};
 
 /// Namespaces that every cluster has.
 pub(crate) const SYSTEM_NAMESPACES: &[&str] =
@@ -38,7 +38,7 @@ fn duplicates(manifests: &[&Manifest], found: &mut Diagnostics) {
             let again = Diagnostic::warning(&api_validation::DUPLICATE_OBJECT, item.place)
                 .arg("kind", key.0.name())
                 .arg("name", key.1)
-                .also(*place, Label::FirstHere);
+                .also(*place, SecondaryLabel::FirstHere);
             found.push(again);
         } else {
             first.insert(key, item.place);

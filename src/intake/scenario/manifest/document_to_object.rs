@@ -161,7 +161,7 @@ impl Reading<'_> {
             if node.text().is_none() {
                 let wrong = Diagnostic::error(&schema_mismatch::WRONG_TYPE, self.place(node));
                 let wrong =
-                    wrong.arg("path", field).arg("expected", schema_mismatch::TypeWord::Text);
+                    wrong.arg("path", field).arg("expected", schema_mismatch::ValueTypeName::Text);
                 self.found.push(wrong.arg("found", node.type_word()));
             }
         }

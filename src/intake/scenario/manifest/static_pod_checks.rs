@@ -17,8 +17,10 @@ pub(crate) fn check_folder(manifests: &[Manifest], found: &mut Diagnostics) {
             Some(None) => continue,
         };
         let span = item.node.get("kind").map_or(item.place.span, |node| node.span);
-        let warning =
-            Diagnostic::warning(&api_validation::LEFT_IN_FOLDER, Place { span, ..item.place });
+        let warning = Diagnostic::warning(
+            &api_validation::STATIC_MANIFEST_IGNORED,
+            Place { span, ..item.place },
+        );
         found.push(warning.arg("object", name(&item.object)).arg("reason", why));
     }
 }

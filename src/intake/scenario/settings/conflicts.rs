@@ -3,8 +3,8 @@
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::Place;
-use crate::texts::diagnostics::component_flags::{self as texts, Rule};
-use crate::texts::diagnostics::unknown_names::ETCD_IMPATIENT;
+use crate::texts::diagnostics::component_flags::{self as texts, StartupRule};
+use crate::texts::diagnostics::unknown_names::ELECTION_TIMEOUT_TOO_SHORT;
 
 use super::resolve_assignments::error;
 use super::value_conversion::amount;
@@ -75,7 +75,7 @@ impl Component<'_> {
         self.found.push(Conflict { names, diagnostic });
     }
 
-    fn require(&mut self, holds: bool, flags: &[&str], rule: Rule) {
+    fn require(&mut self, holds: bool, flags: &[&str], rule: StartupRule) {
         if holds {
             return;
         }
@@ -94,12 +94,12 @@ impl Component<'_> {
 fn admission(server: &mut Component<'_>) {
     let lists @ [enable, disable] = ["enable-admission-plugins", "disable-admission-plugins"];
     let overlap = server.items(enable).iter().any(|it| server.items(disable).contains(it));
-    server.require(!(server.is_given(enable) && overlap), &lists, Rule::PluginsOverlap);
+    server.require(!(server.is_given(enable) && overlap), &lists, StartupRule::PluginsOverlap);
     let limits = ["max-requests-inflight", "max-mutating-requests-inflight"];
     let has_seats = limits.iter().any(|limit| server.amount(limit) > 0);
     let is_fair = server.value("enable-priority-and-fairness") == "true";
     let flags = [limits[0], limits[1], "enable-priority-and-fairness"];
-    server.require(has_seats || !is_fair, &flags, Rule::Seats);
+    server.require(has_seats || !is_fair, &flags, StartupRule::Seats);
 }
 
 /// Source: kubernetes/kubernetes:pkg/kubeapiserver/options/authorization.go and authentication.go, `Validate`.
@@ -110,19 +110,23 @@ fn access(server: &mut Component<'_>) {
         ("authorization-mode", "authorization-policy-file", "authorization-webhook-config-file");
     let modes = server.items(mode);
     let count = |name: &str| modes.iter().filter(|mode| *mode == name).count();
-    server.require(modes.iter().all(|it| count(it) == 1), &[mode], Rule::ModeTwice);
-    server.require(count("ABAC") == 0 || server.is_given(policy), &[mode, policy], Rule::Abac);
+    server.require(modes.iter().all(|it| count(it) == 1), &[mode], StartupRule::DuplicateMode);
+    server.require(
+        count("ABAC") == 0 || server.is_given(policy),
+        &[mode, policy],
+        StartupRule::Abac,
+    );
     server.require(
         count("ABAC") > 0 || server.items(policy).is_empty(),
         &[policy, mode],
-        Rule::Abac,
+        StartupRule::Abac,
     );
     let is_used = count("Webhook") > 0 || server.items(webhook).is_empty();
-    server.require(is_used, &[webhook, mode], Rule::Webhook);
+    server.require(is_used, &[webhook, mode], StartupRule::Webhook);
     let oidc @ [issuer, client] = ["oidc-issuer-url", "oidc-client-id"];
     let url = server.value(issuer);
-    server.require(url.is_empty() == server.value(client).is_empty(), &oidc, Rule::Oidc);
-    server.require(url.is_empty() || url.starts_with("https://"), &[issuer], Rule::Https);
+    server.require(url.is_empty() == server.value(client).is_empty(), &oidc, StartupRule::Oidc);
+    server.require(url.is_empty() || url.starts_with("https://"), &[issuer], StartupRule::Https);
 }
 
 /// Source: kubernetes/client-go:tools/leaderelection/leaderelection.go `NewLeaderElector`, `JitterFactor`.
@@ -133,15 +137,15 @@ fn leader_election(component: &mut Component<'_>) {
     let flags =
         ["leader-elect-lease-duration", "leader-elect-renew-deadline", "leader-elect-retry-period"];
     let [lease, renew, retry] = flags.map(|flag| component.amount(flag));
-    component.require(lease > renew, &flags[..2], Rule::LeaseDuration);
-    component.require(renew * 5 > retry * 6, &flags[1..], Rule::RenewDeadline);
+    component.require(lease > renew, &flags[..2], StartupRule::LeaseDuration);
+    component.require(renew * 5 > retry * 6, &flags[1..], StartupRule::RenewDeadline);
 }
 
 /// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/validation/validation.go.
 fn backoff(scheduler: &mut Component<'_>) {
     let flags = ["podInitialBackoffSeconds", "podMaxBackoffSeconds"];
     let [initial, max] = flags.map(|flag| scheduler.amount(flag));
-    scheduler.require(initial <= max, &flags, Rule::Backoff);
+    scheduler.require(initial <= max, &flags, StartupRule::Backoff);
 }
 
 /// Source: kubernetes/kubernetes:pkg/kubelet/apis/config/validation/validation.go,
@@ -149,14 +153,18 @@ fn backoff(scheduler: &mut Component<'_>) {
 fn kubelet(kubelet: &mut Component<'_>) {
     let flags = ["shutdownGracePeriodCriticalPods", "shutdownGracePeriod"];
     let [critical, all] = flags.map(|flag| kubelet.amount(flag));
-    kubelet.require(critical <= all, &flags, Rule::Shutdown);
+    kubelet.require(critical <= all, &flags, StartupRule::Shutdown);
     for flag in flags {
         let is_too_short = (1..1_000_000_000).contains(&kubelet.amount(flag));
-        kubelet.require(!is_too_short, &[flag], Rule::ZeroOrSecond);
+        kubelet.require(!is_too_short, &[flag], StartupRule::ZeroOrSecond);
     }
     let flags @ [soft, grace] =
         ["evictionSoft.memory.available", "evictionSoftGracePeriod.memory.available"];
-    kubelet.require(kubelet.amount(soft) == 0 || kubelet.is_given(grace), &flags, Rule::SoftGrace);
+    kubelet.require(
+        kubelet.amount(soft) == 0 || kubelet.is_given(grace),
+        &flags,
+        StartupRule::SoftGrace,
+    );
 }
 
 /// The period of another mode is not read.
@@ -179,7 +187,7 @@ fn etcd(etcd: &mut Component<'_>) {
     let range = "raft.election_timeout";
     if etcd.value(range) != "none" {
         for (flag, lease) in [("raft.read_only", "lease"), ("bug", "lease-reads")] {
-            etcd.require(etcd.value(flag) != lease, &[range, flag], Rule::LeaseTicks);
+            etcd.require(etcd.value(flag) != lease, &[range, flag], StartupRule::LeaseTicks);
         }
         for flag in flags {
             if etcd.is_given(flag) {
@@ -191,7 +199,7 @@ fn etcd(etcd: &mut Component<'_>) {
         return;
     }
     if etcd.amount(timeout) < 5 * etcd.amount(interval) {
-        let warning = Diagnostic::warning(&ETCD_IMPATIENT, Place::default());
+        let warning = Diagnostic::warning(&ELECTION_TIMEOUT_TOO_SHORT, Place::default());
         let warning =
             warning.arg("timeout", etcd.value(timeout)).arg("interval", etcd.value(interval));
         etcd.report(&flags, warning);

@@ -3,7 +3,7 @@
 use crate::api::Quantity;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
-use crate::texts::diagnostics::component_flags::{self as texts, Form, Origin};
+use crate::texts::diagnostics::component_flags::{self as texts, FlagFormat, SettingOrigin};
 
 use super::resolve_assignments::{
     Assignment, Rank, error, not_simulated, single, value_not_simulated,
@@ -137,7 +137,7 @@ fn with_unit(setting: &Setting, value: &str) -> Result<String, Diagnostic> {
     match (unit(setting), value.parse::<Quantity>()) {
         (Unit::Cpu, Ok(cpu)) => Ok(format!("{}m", cpu.milli_value())),
         (Unit::Percent, Ok(amount)) if amount.value() > 0 => {
-            Err(value_not_simulated(setting.flag, value, Form::Percent.into()))
+            Err(value_not_simulated(setting.flag, value, FlagFormat::Percent.into()))
         }
         _ => Ok(value.to_owned()),
     }
@@ -169,16 +169,18 @@ fn gate(
     if !all.is_empty() {
         return Ok(all);
     }
-    let known =
-        || upstream_flag_list::names(Origin::FeatureGate).chain(simulated().map(|one| one.flag));
+    let known = || {
+        upstream_flag_list::names(SettingOrigin::FeatureGate).chain(simulated().map(|one| one.flag))
+    };
     if known().any(|gate| same(gate, name)) {
-        let refused = not_simulated(name, Origin::FeatureGate, component.unwrap_or(KUBERNETES));
+        let refused =
+            not_simulated(name, SettingOrigin::FeatureGate, component.unwrap_or(KUBERNETES));
         return Err(refused.suggest(everywhere().map(Setting::full_name)));
     }
-    Err(unknown(name, Origin::FeatureGate).suggest(nearest(name, known())))
+    Err(unknown(name, SettingOrigin::FeatureGate).suggest(nearest(name, known())))
 }
 
-fn unknown(name: &str, origin: Origin) -> Diagnostic {
+fn unknown(name: &str, origin: SettingOrigin) -> Diagnostic {
     error(&texts::UNKNOWN_ITEM).arg("name", name).arg("what", origin)
 }
 
@@ -189,10 +191,10 @@ pub(super) fn is_simulated_plugin(name: &str) -> bool {
 /// What is wrong with the first admission plugin of a list that is not simulated.
 pub(super) fn plugin_refusal(list: &str) -> Option<Diagnostic> {
     let name = items(list).find(|name| !is_simulated_plugin(name))?;
-    let real = || upstream_flag_list::names(Origin::AdmissionPlugin);
+    let real = || upstream_flag_list::names(SettingOrigin::AdmissionPlugin);
     Some(if real().any(|plugin| plugin == name) {
-        not_simulated(name, Origin::AdmissionPlugin, "kube-apiserver")
+        not_simulated(name, SettingOrigin::AdmissionPlugin, "kube-apiserver")
     } else {
-        unknown(name, Origin::AdmissionPlugin).suggest(nearest(name, real()))
+        unknown(name, SettingOrigin::AdmissionPlugin).suggest(nearest(name, real()))
     })
 }

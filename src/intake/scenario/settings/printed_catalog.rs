@@ -1,7 +1,7 @@
 //! The catalog that `prova settings` prints: defaults, other names, and which names are real.
 
 use crate::api::{Quantity, quantity};
-use crate::texts::diagnostics::component_flags::Origin;
+use crate::texts::diagnostics::component_flags::SettingOrigin;
 
 use super::list_valued_flags::{GATES, MAPS};
 use super::upstream_flag_list::REAL;
@@ -16,29 +16,29 @@ fn real(setting: &Setting, name: &'static str) -> impl Iterator<Item = &'static 
 }
 
 /// What kind of name a setting has.
-pub fn origin(setting: &Setting) -> Origin {
+pub fn origin(setting: &Setting) -> SettingOrigin {
     // Fields inside the scheduler's `profiles`, and one of kubeadm's `ClusterConfiguration`.
     let is_nested = setting.component == "kube-scheduler" && setting.flag.contains('.');
     if setting.is_feature_gate() {
-        Origin::FeatureGate
+        SettingOrigin::FeatureGate
     } else if matches!(setting.component, "metrics-server" | "cluster-autoscaler") {
-        Origin::Flag
+        SettingOrigin::Flag
     } else if is_nested || setting.flag == "certificateValidityPeriod" {
-        Origin::Field
+        SettingOrigin::Field
     } else {
         let exact = real(setting, setting.flag).find(|real| real.name == setting.flag);
-        exact.map_or(Origin::Prova, |real| real.origin)
+        exact.map_or(SettingOrigin::Prova, |real| real.origin)
     }
 }
 
 /// The name of a kind in JSON.
-pub fn origin_id(origin: Origin) -> &'static str {
+pub fn origin_id(origin: SettingOrigin) -> &'static str {
     match origin {
-        Origin::Flag => "flag",
-        Origin::Field => "field",
-        Origin::FeatureGate => "feature-gate",
-        Origin::AdmissionPlugin => "admission-plugin",
-        Origin::Prova => "prova",
+        SettingOrigin::Flag => "flag",
+        SettingOrigin::Field => "field",
+        SettingOrigin::FeatureGate => "feature-gate",
+        SettingOrigin::AdmissionPlugin => "admission-plugin",
+        SettingOrigin::Prova => "prova",
     }
 }
 

@@ -9,7 +9,7 @@ use crate::scenario::schema::Scalar;
 use crate::scenario::source::Place;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::CodeText;
-use crate::texts::diagnostics::component_flags::{self as texts, Origin};
+use crate::texts::diagnostics::component_flags::{self as texts, SettingOrigin};
 use crate::wire::setting_definition::AT_LEAST;
 
 use super::upstream_flag_list::{self, REAL};
@@ -63,7 +63,7 @@ pub(super) fn error(code: &'static CodeText) -> Diagnostic {
     Diagnostic::error(code, Place::default())
 }
 
-pub(super) fn not_simulated(name: &str, origin: Origin, component: &str) -> Diagnostic {
+pub(super) fn not_simulated(name: &str, origin: SettingOrigin, component: &str) -> Diagnostic {
     error(&texts::NOT_SIMULATED).arg("name", name).arg("what", origin).arg("component", component)
 }
 
@@ -107,7 +107,7 @@ fn unknown(name: &str, near: Vec<String>) -> Diagnostic {
     }
     let of_others =
         upstream_flag_list::not_simulated(flag).into_iter().filter(|it| same(it.name, flag));
-    let of_others = of_others.filter(|it| it.origin != Origin::FeatureGate);
+    let of_others = of_others.filter(|it| it.origin != SettingOrigin::FeatureGate);
     let mut near = near;
     if !flag.is_empty() && list_valued_flags::is_simulated_plugin(flag) {
         near = ["enable", "disable"].map(|verb| format!("{verb}-admission-plugins")).to_vec();

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use crate::texts::diagnostics::component_flags::Origin;
+use crate::texts::diagnostics::component_flags::SettingOrigin;
 
 use super::{list_valued_flags, named, same, split_component};
 
@@ -15,13 +15,13 @@ pub struct RealName {
     /// The name as the component spells it.
     pub name: &'static str,
     /// What kind of name it is.
-    pub origin: Origin,
+    pub origin: SettingOrigin,
 }
 
 pub(super) const KUBERNETES: &str = "Kubernetes";
 
 pub(super) static REAL: LazyLock<Vec<RealName>> = LazyLock::new(|| {
-    let (mut component, mut origin) = (KUBERNETES, Origin::Flag);
+    let (mut component, mut origin) = (KUBERNETES, SettingOrigin::Flag);
     let mut all = Vec::new();
     for line in include_str!("upstream.txt").lines().filter(|line| !line.starts_with('#')) {
         match line.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')) {
@@ -32,12 +32,12 @@ pub(super) static REAL: LazyLock<Vec<RealName>> = LazyLock::new(|| {
     all
 });
 
-fn section(heading: &'static str) -> (&'static str, Origin) {
+fn section(heading: &'static str) -> (&'static str, SettingOrigin) {
     match heading.split_once(' ') {
-        Some((component, "fields")) => (component, Origin::Field),
-        Some((component, _)) => (component, Origin::Flag),
-        None if heading == "feature-gates" => (KUBERNETES, Origin::FeatureGate),
-        None => ("kube-apiserver", Origin::AdmissionPlugin),
+        Some((component, "fields")) => (component, SettingOrigin::Field),
+        Some((component, _)) => (component, SettingOrigin::Flag),
+        None if heading == "feature-gates" => (KUBERNETES, SettingOrigin::FeatureGate),
+        None => ("kube-apiserver", SettingOrigin::AdmissionPlugin),
     }
 }
 
@@ -45,9 +45,9 @@ impl RealName {
     /// Whether some setting stands for this name.
     pub(super) fn is_simulated(&self) -> bool {
         match self.origin {
-            Origin::FeatureGate => named(self.name).iter().any(|one| one.is_feature_gate()),
-            Origin::AdmissionPlugin => list_valued_flags::is_simulated_plugin(self.name),
-            Origin::Flag | Origin::Field | Origin::Prova => {
+            SettingOrigin::FeatureGate => named(self.name).iter().any(|one| one.is_feature_gate()),
+            SettingOrigin::AdmissionPlugin => list_valued_flags::is_simulated_plugin(self.name),
+            SettingOrigin::Flag | SettingOrigin::Field | SettingOrigin::Prova => {
                 let full = format!("{}.{}", self.component, self.name);
                 !named(&full).is_empty() || list_valued_flags::find(&full).is_some()
             }
@@ -58,7 +58,7 @@ impl RealName {
     fn is_meant_by(&self, flag: &str) -> bool {
         let head = |name: &'_ str| name.split('.').next().unwrap_or_default().to_owned();
         same(self.name, flag)
-            || self.origin == Origin::Field
+            || self.origin == SettingOrigin::Field
                 && (same(self.name, &head(flag)) || same(&head(self.name), flag))
     }
 }
@@ -84,6 +84,6 @@ pub(super) fn not_simulated(name: &str) -> Vec<RealName> {
 }
 
 /// The names of one kind.
-pub(super) fn names(origin: Origin) -> impl Iterator<Item = &'static str> {
+pub(super) fn names(origin: SettingOrigin) -> impl Iterator<Item = &'static str> {
     REAL.iter().filter(move |real| real.origin == origin).map(|real| real.name)
 }

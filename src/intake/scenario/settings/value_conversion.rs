@@ -2,7 +2,7 @@
 
 use crate::api::Quantity;
 use crate::kernel::Span;
-use crate::texts::diagnostics::component_flags::Form;
+use crate::texts::diagnostics::component_flags::FlagFormat;
 use crate::texts::{Key as _, Lang};
 use crate::wire::setting_definition::AT_LEAST;
 
@@ -134,11 +134,11 @@ pub(super) fn expected(setting: &Setting, by_engine: &'static str) -> &'static s
         return by_engine;
     }
     let form = match unit(setting) {
-        Unit::Millis => Form::Millis,
-        Unit::Seconds => Form::Seconds,
-        Unit::Percent => Form::Percent,
-        Unit::Threshold | Unit::Bytes | Unit::Cpu => Form::Quantity,
-        Unit::Cloud => Form::Cloud,
+        Unit::Millis => FlagFormat::Millis,
+        Unit::Seconds => FlagFormat::Seconds,
+        Unit::Percent => FlagFormat::Percent,
+        Unit::Threshold | Unit::Bytes | Unit::Cpu => FlagFormat::Quantity,
+        Unit::Cloud => FlagFormat::Cloud,
         Unit::Qps | Unit::Other => return by_engine,
     };
     form.text(Lang::En)

@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::schema::Apply;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `apply("manifests/hpa.yaml")` or `apply(inline(r#"…"#))`.
@@ -18,7 +18,7 @@ pub struct ApplyManifest {
 }
 
 impl Act for ApplyManifest {
-    const NAME: Pair = Pair { tr: "uygulama (apply)", en: "apply" };
+    const NAME: LocalizedText = LocalizedText { tr: "uygulama (apply)", en: "apply" };
 
     fn check(&self, _: &mut Check<'_>) {}
 

@@ -6,7 +6,7 @@ use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Telling};
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `authorization_webhook(latency: "2s")`: it answers after so long. Without a time it is down, and nobody
@@ -19,12 +19,13 @@ pub struct AuthorizationWebhook {
 }
 
 impl Act for AuthorizationWebhook {
-    const NAME: Pair = Pair { tr: "yetki webhook'u", en: "authorization webhook" };
+    const NAME: LocalizedText =
+        LocalizedText { tr: "yetki webhook'u", en: "authorization webhook" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "authorization_webhook",
             effect: FaultEffect::Changes,
-            text: Pair {
+            text: LocalizedText {
                 tr: "yetki webhook'u {target} sonra yanıt veriyor",
                 en: "the authorization webhook answers after {target}",
             },
@@ -32,7 +33,7 @@ impl Act for AuthorizationWebhook {
         Telling {
             name: "authorization_webhook_down",
             effect: FaultEffect::Harms,
-            text: Pair {
+            text: LocalizedText {
                 tr: "yetki webhook'u yanıt vermiyor ({target})",
                 en: "the authorization webhook does not answer ({target})",
             },

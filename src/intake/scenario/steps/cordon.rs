@@ -6,7 +6,7 @@ use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `cordon("n2")`: no new pods are placed there; those that run stay.
@@ -17,7 +17,7 @@ pub struct Cordon {
 }
 
 impl Act for Cordon {
-    const NAME: Pair = Pair { tr: "yerleşime kapatma", en: "cordon" };
+    const NAME: LocalizedText = LocalizedText { tr: "yerleşime kapatma", en: "cordon" };
     const OF_OBJECTS: bool = true;
 
     fn check(&self, check: &mut Check<'_>) {

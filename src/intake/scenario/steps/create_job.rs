@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `create_job("cronjob/nightly")`: the work of tonight is done now, once. The Job is called
@@ -19,7 +19,7 @@ pub struct CreateJob {
 }
 
 impl Act for CreateJob {
-    const NAME: Pair = Pair { tr: "işi elle başlatma", en: "create job" };
+    const NAME: LocalizedText = LocalizedText { tr: "işi elle başlatma", en: "create job" };
     const OF_OBJECTS: bool = true;
 
     fn check(&self, check: &mut Check<'_>) {

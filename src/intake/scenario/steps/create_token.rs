@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::credentials::TokenRequest;
 use crate::wire::kubectl_messages::KubectlCommand;
 
@@ -30,7 +30,7 @@ pub struct CreateToken {
 }
 
 impl Act for CreateToken {
-    const NAME: Pair = Pair { tr: "jeton alma", en: "create token" };
+    const NAME: LocalizedText = LocalizedText { tr: "jeton alma", en: "create token" };
     const OF_OBJECTS: bool = true;
 
     fn whom(&self) -> String {

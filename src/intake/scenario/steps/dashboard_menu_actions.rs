@@ -1,7 +1,7 @@
 //! The actions that steps offer for the item selected in the dashboard.
 
 use crate::kernel::ActorState;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// What is chosen, in the words that a scenario uses for it.
 #[derive(Clone, Debug)]
@@ -82,7 +82,7 @@ impl Chosen {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Offer {
     /// What it is, for people.
-    pub text: Pair,
+    pub text: LocalizedText,
     /// The same in a scenario's words.
     pub words: String,
     /// Whether a person shall look over the words first: a number or a name is only a guess.
@@ -92,7 +92,7 @@ pub struct Offer {
 impl Offer {
     /// Something that is done as it stands.
     pub fn new(tr: &'static str, en: &'static str, words: String) -> Offer {
-        Offer { text: Pair { tr, en }, words, open: false }
+        Offer { text: LocalizedText { tr, en }, words, open: false }
     }
 
     /// Something whose words a person finishes.

@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `delete("pod/web-*")`, `delete(of: "deployment/frontend", grace: "0s")`.
@@ -21,7 +21,7 @@ pub struct Delete {
 }
 
 impl Act for Delete {
-    const NAME: Pair = Pair { tr: "silme", en: "delete" };
+    const NAME: LocalizedText = LocalizedText { tr: "silme", en: "delete" };
     const OF_OBJECTS: bool = true;
 
     fn whom(&self) -> String {

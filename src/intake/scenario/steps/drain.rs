@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::{DrainFlags, KubectlCommand};
 
 /// `drain("n2")`: cordon, then evict every pod, as far as disruption budgets allow it; it waits for
@@ -42,7 +42,7 @@ const fn yes() -> bool {
 }
 
 impl Act for Drain {
-    const NAME: Pair = Pair { tr: "boşaltma", en: "drain" };
+    const NAME: LocalizedText = LocalizedText { tr: "boşaltma", en: "drain" };
     const OF_OBJECTS: bool = true;
 
     fn check(&self, check: &mut Check<'_>) {

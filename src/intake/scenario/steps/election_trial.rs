@@ -6,7 +6,7 @@ use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Telling};
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `election_trial(uneven_logs: true, freeze: true)`: as soon as there is a leader, it sends one last
@@ -29,19 +29,19 @@ pub struct ElectionTrial {
 pub(in crate::scenario) const OVER: Telling = Telling {
     name: "trial_over",
     effect: FaultEffect::Changes,
-    text: Pair {
+    text: LocalizedText {
         tr: "seçim denemesi bitti, üyeler donduruldu; yeni lider: {target}",
         en: "the election trial is over and the members are frozen; the new leader is {target}",
     },
 };
 
 impl Act for ElectionTrial {
-    const NAME: Pair = Pair { tr: "seçim denemesi", en: "election trial" };
+    const NAME: LocalizedText = LocalizedText { tr: "seçim denemesi", en: "election trial" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "election_trial",
             effect: FaultEffect::Changes,
-            text: Pair {
+            text: LocalizedText {
                 tr: "seçim denemesi başladı: {target} son bir kalp atışı gönderip çökecek",
                 en: "an election trial begins: {target} will send a last heartbeat and crash",
             },
@@ -49,7 +49,7 @@ impl Act for ElectionTrial {
         Telling {
             name: "trial_crash",
             effect: FaultEffect::Silences,
-            text: Pair {
+            text: LocalizedText {
                 tr: "arıza: lider {target} çöktü",
                 en: "fault: the leader {target} crashed",
             },

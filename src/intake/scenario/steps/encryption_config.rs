@@ -8,7 +8,7 @@ use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `encryption_config(resources: ["secrets"], providers: [aescbc("key1"), identity])`: the API servers
@@ -60,12 +60,12 @@ impl Provider {
 }
 
 impl Act for EncryptionConfig {
-    const NAME: Pair = Pair { tr: "şifreleme ayarı", en: "encryption" };
+    const NAME: LocalizedText = LocalizedText { tr: "şifreleme ayarı", en: "encryption" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "encryption_config",
             effect: FaultEffect::Changes,
-            text: Pair {
+            text: LocalizedText {
                 tr: "API sunucuları yeni şifreleme ayarıyla yeniden başladı: {target}",
                 en: "the API servers started again with another encryption: {target}",
             },
@@ -73,7 +73,7 @@ impl Act for EncryptionConfig {
         Telling {
             name: "encryption_refused",
             effect: FaultEffect::Fails,
-            text: Pair {
+            text: LocalizedText {
                 tr: "şifreleme ayarı uygulanmadı, saklanan veri bunlarla yazılmış ve okunamaz kalırdı: {target}",
                 en: "the encryption was not changed: what is stored was written with these, and nobody could read it: {target}",
             },

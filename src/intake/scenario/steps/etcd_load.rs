@@ -10,7 +10,7 @@ use crate::scenario::limits;
 use crate::scenario::scalar_types::{Duration, Rps};
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::etcd_load_messages::{Load, Operation};
 
@@ -80,11 +80,11 @@ impl Mix {
 }
 
 impl Act for EtcdLoad {
-    const NAME: Pair = Pair { tr: "etcd yükü", en: "etcd load" };
+    const NAME: LocalizedText = LocalizedText { tr: "etcd yükü", en: "etcd load" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "etcd_load",
         effect: FaultEffect::Changes,
-        text: Pair {
+        text: LocalizedText {
             tr: "istemciler etcd'ye istek göndermeye başladı (süre: {target})",
             en: "clients begin to send requests to etcd, for {target}",
         },

@@ -10,7 +10,7 @@ use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::etcd::{CompactRequest, EtcdRequest};
 use crate::wire::etcdctl_commands::{self, Endpoints, EtcdctlRequest};
@@ -31,20 +31,20 @@ pub struct Etcdctl {
 pub(in crate::scenario) const STAYS_REMOVED: Telling = Telling {
     name: "stays_removed",
     effect: FaultEffect::Harms,
-    text: Pair {
+    text: LocalizedText {
         tr: "{target} başlayamadı: kümeden çıkarılan üye ancak `etcdctl member add` ile geri döner",
         en: "{target} cannot start: a removed member returns only after `etcdctl member add`",
     },
 };
 
 impl Act for Etcdctl {
-    const NAME: Pair = Pair { tr: "etcdctl", en: "etcdctl" };
+    const NAME: LocalizedText = LocalizedText { tr: "etcdctl", en: "etcdctl" };
     const TOLD: &'static [Telling] = &[
         // The member itself reports this, whenever it learns of `member remove`.
         Telling {
             name: "member_removed",
             effect: FaultEffect::Silences,
-            text: Pair {
+            text: LocalizedText {
                 tr: "{target} etcd kümesinden çıkarıldığını öğrendi ve durdu",
                 en: "{target} learned that it was removed from the etcd cluster and stopped",
             },

@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::{self, KubectlCommand};
 
 /// `flood(by: "serviceaccount/reports/robot", list: "pods", at_once: 400, duration: "3m")`: a program with this
@@ -27,7 +27,7 @@ pub struct Flood {
 }
 
 impl Act for Flood {
-    const NAME: Pair = Pair { tr: "istek yağmuru", en: "flood" };
+    const NAME: LocalizedText = LocalizedText { tr: "istek yağmuru", en: "flood" };
     const OF_OBJECTS: bool = true;
 
     fn whom(&self) -> String {

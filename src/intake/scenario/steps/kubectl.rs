@@ -9,7 +9,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::schema::Apply;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::texts::diagnostics::contradictions::{BAD_KUBECTL, KUBECTL_INPUT};
 
 /// `kubectl("label node n1 disk=ssd")`, `kubectl("apply -f web.yaml")`,
@@ -73,7 +73,7 @@ impl RunKubectl {
 }
 
 impl Act for RunKubectl {
-    const NAME: Pair = Pair { tr: "kubectl", en: "kubectl" };
+    const NAME: LocalizedText = LocalizedText { tr: "kubectl", en: "kubectl" };
 
     fn check(&self, check: &mut Check<'_>) {
         let place = check.place(self.command.span);

@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::schema::Rate;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `load_change("customers", constant(200))`; the rate counts from this moment.
@@ -20,11 +20,11 @@ pub struct LoadChange {
 }
 
 impl Act for LoadChange {
-    const NAME: Pair = Pair { tr: "yük değişimi", en: "load change" };
+    const NAME: LocalizedText = LocalizedText { tr: "yük değişimi", en: "load change" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "load_change",
         effect: FaultEffect::Changes,
-        text: Pair {
+        text: LocalizedText {
             tr: "yük değişti: {target} adlı istemci",
             en: "the load changed: client {target}",
         },

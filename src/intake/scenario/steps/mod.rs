@@ -46,7 +46,7 @@ use crate::scenario::check::{Check, Names};
 use crate::scenario::context::StepContext;
 use crate::scenario::faults::{self, Fault, Targets};
 use crate::texts::Lang;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 pub use dashboard_menu_actions::{Chosen, Offer};
 pub use step_trait::{Act, Effect, Telling};
@@ -72,7 +72,7 @@ macro_rules! actions {
             pub const WORDS: &[&str] = &[$($fault_word,)+ $($step_word),+];
 
             /// What each is called, in the same order.
-            const NAMES: &[Pair] = &[$(<$fault_type>::NAME,)+ $(<$step_type>::NAME),+];
+            const NAMES: &[LocalizedText] = &[$(<$fault_type>::NAME,)+ $(<$step_type>::NAME),+];
 
             /// How each is told, in the same order.
             const TOLD: &[&[Telling]] = &[$(<$fault_type>::TOLD,)+ $(<$step_type>::TOLD),+];
@@ -281,7 +281,7 @@ mod tests {
         }
         for told in Action::TOLD.iter().copied().flatten() {
             assert_pair(told.name, told.text);
-            assert_eq!(crate::texts::holes(told.text.en), ["target"], "{}", told.name);
+            assert_eq!(crate::texts::placeholders(told.text.en), ["target"], "{}", told.name);
         }
         let mut words = Action::WORDS.to_vec();
         words.sort_unstable();

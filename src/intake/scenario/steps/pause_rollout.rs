@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `pause_rollout("deployment/frontend")`: changes of the template wait.
@@ -18,7 +18,7 @@ pub struct PauseRollout {
 }
 
 impl Act for PauseRollout {
-    const NAME: Pair = Pair { tr: "güncellemeyi durdurma", en: "rollout pause" };
+    const NAME: LocalizedText = LocalizedText { tr: "güncellemeyi durdurma", en: "rollout pause" };
     const OF_OBJECTS: bool = true;
 
     fn whom(&self) -> String {

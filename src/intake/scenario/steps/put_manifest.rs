@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::schema::Apply;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `put_manifest(node: "n1", manifest: inline(r#"…"#))`: the pods of the manifest lie in
@@ -23,11 +23,11 @@ pub struct PutManifest {
 }
 
 impl Act for PutManifest {
-    const NAME: Pair = Pair { tr: "statik pod", en: "static pod" };
+    const NAME: LocalizedText = LocalizedText { tr: "statik pod", en: "static pod" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "put_manifest",
         effect: FaultEffect::Changes,
-        text: Pair {
+        text: LocalizedText {
             tr: "kubelet'in klasörüne manifesto konuyor: {target}",
             en: "a manifest is put into the kubelet's folder: {target}",
         },

@@ -9,7 +9,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `remove_manifest(node: "n1", pod: "pod/web")`: the file that a step `put_manifest` has brought is
@@ -23,11 +23,12 @@ pub struct RemoveManifest {
 }
 
 impl Act for RemoveManifest {
-    const NAME: Pair = Pair { tr: "statik podu kaldırma", en: "static pod removed" };
+    const NAME: LocalizedText =
+        LocalizedText { tr: "statik podu kaldırma", en: "static pod removed" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "remove_manifest",
         effect: FaultEffect::Changes,
-        text: Pair {
+        text: LocalizedText {
             tr: "kubelet'in klasöründen manifesto siliniyor: {target}",
             en: "a manifest is removed from the kubelet's folder: {target}",
         },

@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Telling};
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::apiserver_messages::ExternalChange;
 
@@ -15,11 +15,12 @@ use crate::wire::apiserver_messages::ExternalChange;
 pub struct RenewCertificates {}
 
 impl Act for RenewCertificates {
-    const NAME: Pair = Pair { tr: "sertifika yenileme", en: "renew certificates" };
+    const NAME: LocalizedText =
+        LocalizedText { tr: "sertifika yenileme", en: "renew certificates" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "renew_certificates",
         effect: FaultEffect::Changes,
-        text: Pair {
+        text: LocalizedText {
             tr: "kubeadm certs renew {target}: sertifikalar yenilendi",
             en: "kubeadm certs renew {target}: the certificates are new",
         },

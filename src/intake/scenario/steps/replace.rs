@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `replace("secret/*")`: `kubectl get … -o json | kubectl replace -f -`. Nothing changes but how the
@@ -19,7 +19,7 @@ pub struct Replace {
 }
 
 impl Act for Replace {
-    const NAME: Pair = Pair { tr: "yeniden yazma (replace)", en: "replace" };
+    const NAME: LocalizedText = LocalizedText { tr: "yeniden yazma (replace)", en: "replace" };
     const OF_OBJECTS: bool = true;
 
     fn check(&self, check: &mut Check<'_>) {

@@ -10,7 +10,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::texts::diagnostics::contradictions::BAD_REQUEST;
 
 /// `request("DELETE", "/api/v1/namespaces/default/pods/web")`.
@@ -127,7 +127,7 @@ fn literal(text: &str) -> String {
 }
 
 impl Act for SendRequest {
-    const NAME: Pair = Pair { tr: "API isteği", en: "API request" };
+    const NAME: LocalizedText = LocalizedText { tr: "API isteği", en: "API request" };
 
     fn check(&self, check: &mut Check<'_>) {
         let mut refuse = |wrong: &Spanned<String>, expected: String| {

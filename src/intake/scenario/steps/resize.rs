@@ -9,7 +9,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `resize("pod/db", requests: {"cpu": "500m"}, limits: {"memory": "1Gi"})`: what is not named stays
@@ -37,7 +37,7 @@ fn list(amounts: &OrderedMap<String, Quantity>) -> ResourceList {
 }
 
 impl Act for Resize {
-    const NAME: Pair = Pair { tr: "kaynak değişikliği", en: "resize" };
+    const NAME: LocalizedText = LocalizedText { tr: "kaynak değişikliği", en: "resize" };
     const OF_OBJECTS: bool = true;
 
     fn whom(&self) -> String {

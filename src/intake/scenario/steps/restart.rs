@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `restart("deployment/frontend")`: every pod is replaced, a few at a time.
@@ -18,7 +18,7 @@ pub struct Restart {
 }
 
 impl Act for Restart {
-    const NAME: Pair = Pair { tr: "podları yenileme", en: "rollout restart" };
+    const NAME: LocalizedText = LocalizedText { tr: "podları yenileme", en: "rollout restart" };
     const OF_OBJECTS: bool = true;
 
     fn whom(&self) -> String {

@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `resume_rollout("deployment/frontend")`: the changes that waited go out.
@@ -18,7 +18,8 @@ pub struct ResumeRollout {
 }
 
 impl Act for ResumeRollout {
-    const NAME: Pair = Pair { tr: "güncellemeyi sürdürme", en: "rollout resume" };
+    const NAME: LocalizedText =
+        LocalizedText { tr: "güncellemeyi sürdürme", en: "rollout resume" };
     const OF_OBJECTS: bool = true;
 
     fn whom(&self) -> String {

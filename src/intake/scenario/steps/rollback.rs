@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `rollback("deployment/frontend")`: back to the revision before, or to `revision`.
@@ -21,7 +21,7 @@ pub struct Rollback {
 }
 
 impl Act for Rollback {
-    const NAME: Pair = Pair { tr: "geri alma", en: "rollback" };
+    const NAME: LocalizedText = LocalizedText { tr: "geri alma", en: "rollback" };
     const OF_OBJECTS: bool = true;
 
     fn whom(&self) -> String {

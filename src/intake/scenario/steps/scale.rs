@@ -7,7 +7,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `scale("deployment/frontend", 5)`.
@@ -20,7 +20,7 @@ pub struct Scale {
 }
 
 impl Act for Scale {
-    const NAME: Pair = Pair { tr: "ölçekleme", en: "scale" };
+    const NAME: LocalizedText = LocalizedText { tr: "ölçekleme", en: "scale" };
     const OF_OBJECTS: bool = true;
 
     fn whom(&self) -> String {

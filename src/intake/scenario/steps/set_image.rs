@@ -8,7 +8,7 @@ use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::{Act, Chosen, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `set_image("deployment/frontend", "shop/frontend:v2")`.
@@ -24,7 +24,7 @@ pub struct SetImage {
 }
 
 impl Act for SetImage {
-    const NAME: Pair = Pair { tr: "imaj değişikliği", en: "new image" };
+    const NAME: LocalizedText = LocalizedText { tr: "imaj değişikliği", en: "new image" };
     const OF_OBJECTS: bool = true;
 
     fn whom(&self) -> String {

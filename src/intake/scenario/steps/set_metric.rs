@@ -6,7 +6,7 @@ use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `set_metric("queue_length", 120)`: from now on the adapters of custom and external metrics answer so to
@@ -21,11 +21,11 @@ pub struct SetMetric {
 }
 
 impl Act for SetMetric {
-    const NAME: Pair = Pair { tr: "metrik değişimi", en: "metric change" };
+    const NAME: LocalizedText = LocalizedText { tr: "metrik değişimi", en: "metric change" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "set_metric",
         effect: FaultEffect::Changes,
-        text: Pair { tr: "metrik değişti: {target}", en: "a metric changed: {target}" },
+        text: LocalizedText { tr: "metrik değişti: {target}", en: "a metric changed: {target}" },
     }];
 
     fn whom(&self) -> String {

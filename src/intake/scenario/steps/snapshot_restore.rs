@@ -6,7 +6,7 @@ use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::etcd::Revision;
 
@@ -34,12 +34,12 @@ pub struct SnapshotRestore {
 }
 
 impl Act for SnapshotRestore {
-    const NAME: Pair = Pair { tr: "etcd'yi geri yükleme", en: "etcd restore" };
+    const NAME: LocalizedText = LocalizedText { tr: "etcd'yi geri yükleme", en: "etcd restore" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "snapshot_restore",
             effect: FaultEffect::Changes,
-            text: Pair {
+            text: LocalizedText {
                 tr: "etcdutl snapshot restore: yedekten yeni bir etcd kümesi kuruldu: {target}",
                 en: "etcdutl snapshot restore: a new etcd cluster begins with a snapshot: {target}",
             },
@@ -47,7 +47,7 @@ impl Act for SnapshotRestore {
         Telling {
             name: "snapshot_missing",
             effect: FaultEffect::Fails,
-            text: Pair {
+            text: LocalizedText {
                 tr: "etcdutl snapshot restore: böyle bir yedek dosyası yok: {target}",
                 en: "etcdutl snapshot restore: there is no such snapshot: {target}",
             },
@@ -55,7 +55,7 @@ impl Act for SnapshotRestore {
         Telling {
             name: "snapshot_sealed",
             effect: FaultEffect::Fails,
-            text: Pair {
+            text: LocalizedText {
                 tr: "yedek geri yüklenmedi, API sunucularında artık olmayan anahtarlarla şifrelenmiş; kimse okuyamazdı: {target}",
                 en: "the snapshot was not restored: it is encrypted with keys that the API servers no longer have, and nobody could read it: {target}",
             },
@@ -63,7 +63,7 @@ impl Act for SnapshotRestore {
         Telling {
             name: "snapshot_minority",
             effect: FaultEffect::Fails,
-            text: Pair {
+            text: LocalizedText {
                 tr: "yeni etcd kümesi lider seçemez: makinesi çalışan üyeler çoğunluk değil: {target}",
                 en: "the new etcd cluster can elect no leader: the members whose machines are up are no majority: {target}",
             },

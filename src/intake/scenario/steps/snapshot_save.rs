@@ -6,7 +6,7 @@ use crate::scenario::check::{Check, Names};
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `snapshot_save("night")`: everything that etcd contains now stands in a file outside the cluster.
@@ -18,12 +18,12 @@ pub struct SnapshotSave {
 }
 
 impl Act for SnapshotSave {
-    const NAME: Pair = Pair { tr: "etcd yedeği", en: "etcd backup" };
+    const NAME: LocalizedText = LocalizedText { tr: "etcd yedeği", en: "etcd backup" };
     const TOLD: &'static [Telling] = &[
         Telling {
             name: "snapshot_save",
             effect: FaultEffect::Changes,
-            text: Pair {
+            text: LocalizedText {
                 tr: "etcdctl snapshot save: etcd'nin anlık görüntüsü alındı: {target}",
                 en: "etcdctl snapshot save: a snapshot of etcd was saved: {target}",
             },
@@ -31,7 +31,7 @@ impl Act for SnapshotSave {
         Telling {
             name: "snapshot_not_saved",
             effect: FaultEffect::Fails,
-            text: Pair {
+            text: LocalizedText {
                 tr: "etcdctl snapshot save: anlık görüntü alınamadı, hiçbir üye yanıt vermiyor: {target}",
                 en: "etcdctl snapshot save: no snapshot was saved, no member answers: {target}",
             },

@@ -3,7 +3,7 @@
 use crate::scenario::check::{Check, Names};
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 use super::Chosen;
@@ -12,7 +12,7 @@ use super::Offer;
 /// A step of a scenario. Its file says everything that other rooms must know of it.
 pub trait Act {
     /// What it is called where only a name has room: on the timeline and in lists.
-    const NAME: Pair;
+    const NAME: LocalizedText;
 
     /// How it is told, and its end; none for commands, which are told as they are typed.
     const TOLD: &'static [Telling] = &[];
@@ -60,7 +60,7 @@ pub struct Telling {
     /// What it does to whom it touches.
     pub effect: FaultEffect,
     /// The sentence, with `{target}`.
-    pub text: Pair,
+    pub text: LocalizedText,
 }
 
 /// Does a step begin or end something that lasts?

@@ -7,7 +7,7 @@ use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `taint(node: "n2", key: "disk", value: "bad", effect: NoExecute)`.
@@ -25,7 +25,7 @@ pub struct TaintNode {
 }
 
 impl Act for TaintNode {
-    const NAME: Pair = Pair { tr: "leke ekleme", en: "taint" };
+    const NAME: LocalizedText = LocalizedText { tr: "leke ekleme", en: "taint" };
     const OF_OBJECTS: bool = true;
 
     fn whom(&self) -> String {

@@ -6,7 +6,7 @@ use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::{Act, Chosen, Effect, Offer};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `uncordon("n2")`: pods may be placed there again.
@@ -17,7 +17,7 @@ pub struct Uncordon {
 }
 
 impl Act for Uncordon {
-    const NAME: Pair = Pair { tr: "yerleşime açma", en: "uncordon" };
+    const NAME: LocalizedText = LocalizedText { tr: "yerleşime açma", en: "uncordon" };
     const OF_OBJECTS: bool = true;
 
     fn check(&self, check: &mut Check<'_>) {

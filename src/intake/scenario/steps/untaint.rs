@@ -7,7 +7,7 @@ use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::steps::Act;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
 /// `untaint("n2", "disk")`.
@@ -20,7 +20,7 @@ pub struct Untaint {
 }
 
 impl Act for Untaint {
-    const NAME: Pair = Pair { tr: "leke silme", en: "untaint" };
+    const NAME: LocalizedText = LocalizedText { tr: "leke silme", en: "untaint" };
     const OF_OBJECTS: bool = true;
 
     fn whom(&self) -> String {

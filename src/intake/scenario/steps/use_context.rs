@@ -10,7 +10,7 @@ use crate::scenario::check::Check;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::steps::{Act, Effect};
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::credentials::{ActsAs, CLUSTER_CA, Certificate, Credential, Login, TokenClaims};
 use crate::wire::kubectl_messages::KubectlCommand;
 
@@ -138,7 +138,7 @@ impl UseContext {
 }
 
 impl Act for UseContext {
-    const NAME: Pair = Pair { tr: "kullanıcı değiştirme", en: "use context" };
+    const NAME: LocalizedText = LocalizedText { tr: "kullanıcı değiştirme", en: "use context" };
 
     fn check(&self, _check: &mut Check<'_>) {}
 

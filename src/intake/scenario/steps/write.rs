@@ -10,7 +10,7 @@ use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::schema::Scalar;
 use crate::scenario::steps::{Act, Action, Chosen, Offer, Telling};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
 
@@ -42,11 +42,11 @@ impl Write {
 }
 
 impl Act for Write {
-    const NAME: Pair = Pair { tr: "dosya yazma", en: "writing a file" };
+    const NAME: LocalizedText = LocalizedText { tr: "dosya yazma", en: "writing a file" };
     const TOLD: &'static [Telling] = &[Telling {
         name: "write",
         effect: FaultEffect::Changes,
-        text: Pair {
+        text: LocalizedText {
             tr: "program dosya yazıyor: {target}",
             en: "a program writes a file: {target}",
         },

@@ -5,7 +5,7 @@ use crate::lab::Verdict;
 use crate::scenario::caveats::Caveat;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::verdict::Results;
+use crate::texts::verdict::VerdictStatusText;
 
 /// So many names stand in a list.
 const NAMES_MAX: usize = 3;
@@ -23,7 +23,8 @@ pub(super) fn listed<'a>(names: impl Iterator<Item = &'a str>, count: usize, lan
     if count <= NAMES_MAX {
         return names;
     }
-    Results::AndMore.fill(lang, &[("names", names), ("count", (count - NAMES_MAX).to_string())])
+    VerdictStatusText::AndMore
+        .fill(lang, &[("names", names), ("count", (count - NAMES_MAX).to_string())])
 }
 
 /// Groups items by a key, in the order in which the keys first appear.
@@ -67,10 +68,10 @@ pub(super) fn errors(joined: &str, lang: Lang) -> Vec<String> {
         }
         if group.len() > 1 {
             let args = [("error", text), ("count", (group.len() - 1).to_string())];
-            text = Results::Likewise.fill(lang, &args);
+            text = VerdictStatusText::MoreSimilar.fill(lang, &args);
         }
         if first.starts_with(NO_MAPPING) {
-            text = Results::DefinitionsFirst.fill(lang, &[("error", text)]);
+            text = VerdictStatusText::DefinitionsFirst.fill(lang, &[("error", text)]);
         }
         Some(text)
     };

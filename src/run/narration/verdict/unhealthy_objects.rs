@@ -7,7 +7,7 @@ use crate::narration::{object_state, observed_values};
 use crate::observe::Model;
 use crate::texts::Key as _;
 use crate::texts::Lang;
-use crate::texts::verdict::Verdict;
+use crate::texts::verdict::VerdictText;
 
 /// So many containers of one machine are named.
 const NAMED_MAX: usize = 4;
@@ -16,7 +16,7 @@ const NAMED_MAX: usize = 4;
 pub(super) fn by_hand(fallen: &HostFailure, lang: Lang) -> String {
     match fallen {
         HostFailure::Containers { machine, is_off, down } => {
-            let key = if *is_off { Verdict::MachineOff } else { Verdict::NotRunning };
+            let key = if *is_off { VerdictText::MachineOff } else { VerdictText::NotRunning };
             let more = if down.len() > NAMED_MAX { ", …" } else { "" };
             let named: Vec<&str> = down.iter().take(NAMED_MAX).map(|name| name.as_str()).collect();
             let (count, names) = (down.len().to_string(), format!("{}{more}", named.join(", ")));
@@ -25,7 +25,7 @@ pub(super) fn by_hand(fallen: &HostFailure, lang: Lang) -> String {
         HostFailure::Client { name, lost, of } => {
             let (lost, all) = (lost.to_string(), of.to_string());
             let args = [("client", client_name(lang, name)), ("lost", &lost), ("all", &all)];
-            Verdict::Unanswered.fill(lang, &args)
+            VerdictText::Unanswered.fill(lang, &args)
         }
     }
 }
@@ -61,42 +61,42 @@ pub(super) fn sentence(
             let why = end.map(|end| format!("{}, {}", end.reason, end.exit_code));
             let count = own.map_or(0, |own| own.restart_count).to_string();
             let args = [("count", count), ("why", why.unwrap_or_default())];
-            of_pod(key, Verdict::StartsAgain.fill(lang, &args))
+            of_pod(key, VerdictText::StartsAgain.fill(lang, &args))
         }
         Why::Unnoticed(key) => {
             let node = pod(key).map(|pod| pod.spec.node_name.as_str()).unwrap_or_default();
-            of_pod(key, Verdict::Unnoticed.fill(lang, &[("node", node)]))
+            of_pod(key, VerdictText::Unnoticed.fill(lang, &[("node", node)]))
         }
-        Why::Unheeded => Verdict::Unheeded.text(lang).to_owned(),
+        Why::Unheeded => VerdictText::Unheeded.text(lang).to_owned(),
         Why::TooFew { ready, wanted } => {
             observed_values::sentence(&format!("ready {ready}/{wanted}"), lang)
         }
-        Why::GaveUp(why) => Verdict::GaveUp.fill(lang, &[("why", why.as_str())]),
+        Why::GaveUp(why) => VerdictText::GaveUp.fill(lang, &[("why", why.as_str())]),
         Why::Closed(port) => {
-            Verdict::NobodyListens.fill(lang, &[("port", port.to_string().as_str())])
+            VerdictText::NobodyListens.fill(lang, &[("port", port.to_string().as_str())])
         }
         Why::Nobody => observed_values::sentence("0 ready endpoints", lang),
         Why::NoNode => {
             let count = model.count(Kind::Node).to_string();
-            Verdict::NoNode.fill(lang, &[("count", count)])
+            VerdictText::NoNode.fill(lang, &[("count", count)])
         }
-        Why::NoTarget(own) => Verdict::NoTarget.fill(lang, &[("object", missing(own))]),
-        Why::NotServed(why) => Verdict::NotServed.fill(lang, &[("why", why)]),
+        Why::NoTarget(own) => VerdictText::NoTarget.fill(lang, &[("object", missing(own))]),
+        Why::NotServed(why) => VerdictText::NotServed.fill(lang, &[("why", why)]),
         Why::NotScaling(why) | Why::NeverScaling(why) => {
-            Verdict::NotScaling.fill(lang, &[("why", why)])
+            VerdictText::NotScaling.fill(lang, &[("why", why)])
         }
-        Why::Unbound { why, .. } => Verdict::Unbound.fill(lang, &[("why", why)]),
+        Why::Unbound { why, .. } => VerdictText::Unbound.fill(lang, &[("why", why)]),
         Why::NoBackend { service: own, .. } => {
-            Verdict::NoBackend.fill(lang, &[("object", object_state::name(Kind::Service, own))])
+            VerdictText::NoBackend.fill(lang, &[("object", object_state::name(Kind::Service, own))])
         }
         Why::NoPort(own, port) => {
             let args =
                 [("object", object_state::name(Kind::Service, own)), ("port", port.to_string())];
-            Verdict::NoPort.fill(lang, &args)
+            VerdictText::NoPort.fill(lang, &args)
         }
         Why::Stuck(finalizers) => {
             let names = finalizers.join(", ");
-            Verdict::Stuck.fill(lang, &[("names", if names.is_empty() { "-" } else { &names })])
+            VerdictText::Stuck.fill(lang, &[("names", if names.is_empty() { "-" } else { &names })])
         }
     };
     format!("{object}: {why}")

@@ -6,8 +6,8 @@ use crate::diagnostic::Diagnostic;
 use crate::kernel::OrderedMap;
 use crate::source::{Place, Span};
 use crate::syntax_tree::{Entry, Name, Node, Value};
-use crate::texts::diagnostics::Label;
-use crate::texts::diagnostics::ron_syntax::{self, Token as Word};
+use crate::texts::diagnostics::SecondaryLabel;
+use crate::texts::diagnostics::ron_syntax::{self, RonTokenName as Word};
 
 impl Parser<'_> {
     pub(super) fn list(&mut self) -> Option<Node> {
@@ -177,7 +177,7 @@ impl Parser<'_> {
             let place = Place { file: self.id, span: key_span };
             let again = Diagnostic::error(&ron_syntax::RON_DUPLICATE, place)
                 .arg("key", key)
-                .also(Place { file: self.id, span: *first }, Label::FirstHere);
+                .also(Place { file: self.id, span: *first }, SecondaryLabel::FirstHere);
             self.found.push(again);
             return;
         }

@@ -4,7 +4,7 @@ use super::{Builder, Document, Open};
 use crate::diagnostic::Diagnostic;
 use crate::source::{Place, Span};
 use crate::syntax_tree::{Entry, Node, Value};
-use crate::texts::diagnostics::{Label, input, yaml_syntax};
+use crate::texts::diagnostics::{SecondaryLabel, input, yaml_syntax};
 use crate::yaml::{merge_keys, plain_scalars};
 
 /// Up to this many keys, comparing a new one with each is faster than keeping an index.
@@ -50,7 +50,7 @@ impl Builder<'_> {
                     let twice =
                         Diagnostic::warning(&yaml_syntax::YAML_DUPLICATE_KEY, place(key_span));
                     let twice = twice.arg("key", text.as_str());
-                    self.found.push(twice.also(place(first), Label::FirstHere));
+                    self.found.push(twice.also(place(first), SecondaryLabel::FirstHere));
                 }
                 entries.push(Entry { key: text, key_span, value: node });
             }

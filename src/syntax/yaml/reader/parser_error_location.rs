@@ -5,7 +5,7 @@ use saphyr_parser::ScanError;
 use super::{Builder, Frame, Stop};
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
-use crate::texts::diagnostics::{Label, yaml_syntax};
+use crate::texts::diagnostics::{SecondaryLabel, yaml_syntax};
 use crate::yaml::rewrite_lenient_syntax::Mends;
 use crate::yaml::{syntax_error_codes, text_prescan};
 
@@ -70,7 +70,7 @@ impl Builder<'_> {
         let opened = opened.map(|start| self.place(self.letter(start)));
         let mut found = Diagnostic::error(code, self.place(span));
         if let Some(opened) = opened.filter(|_| std::ptr::eq(code, &yaml_syntax::YAML_BRACKET)) {
-            found = found.also(opened, Label::OpenedHere);
+            found = found.also(opened, SecondaryLabel::OpenedHere);
         }
         if std::ptr::eq(code, &yaml_syntax::YAML_SYNTAX) {
             found = found.arg("detail", info);

@@ -2,13 +2,13 @@
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The view's name.
-pub const NAME: Pair = Pair { tr: "İstek", en: "Request" };
+pub const NAME: LocalizedText = LocalizedText { tr: "İstek", en: "Request" };
 
 /// What it shows, and what to try there.
-pub const HINT: Pair = Pair {
+pub const HINT: LocalizedText = LocalizedText {
     tr: "Tek bir API isteğinin yolu: kimlik, yetki, giriş denetimi, doğrulama, etcd. Bir isteği Enter ile açın.",
     en: "The path of one API request: authentication, authorization, admission, validation, etcd. Open one with Enter.",
 };

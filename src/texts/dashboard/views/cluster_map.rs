@@ -2,13 +2,13 @@
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The view's name.
-pub const NAME: Pair = Pair { tr: "Harita", en: "Map" };
+pub const NAME: LocalizedText = LocalizedText { tr: "Harita", en: "Map" };
 
 /// What it shows, and what to try there.
-pub const HINT: Pair = Pair {
+pub const HINT: LocalizedText = LocalizedText {
     tr: "Her kutu bir makine; içinde podları ve süreçleri var. ↑ ↓ ile birini seçin; Enter içini açar, {key_actions} ne yapılabileceğini listeler (çökert, dondur, boşalt), {key_why} nedenini söyler.",
     en: "Each box is a machine with its pods and processes. Choose one with ↑ ↓; Enter opens it, {key_actions} lists what can be done (crash, freeze, drain), {key_why} says why.",
 };

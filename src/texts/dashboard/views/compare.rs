@@ -1,9 +1,9 @@
 //! Texts of the view that compares two points in time or two branches.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The page's name.
-pub const NAME: Pair = Pair { tr: "Fark", en: "Difference" };
+pub const NAME: LocalizedText = LocalizedText { tr: "Fark", en: "Difference" };
 
 crate::texts! {
     /// Differences.

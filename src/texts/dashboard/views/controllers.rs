@@ -1,12 +1,12 @@
 //! Texts of the view of controllers and their work queues.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The view's name.
-pub const NAME: Pair = Pair { tr: "Denetleyici", en: "Controllers" };
+pub const NAME: LocalizedText = LocalizedText { tr: "Denetleyici", en: "Controllers" };
 
 /// What it shows, and what to try there.
-pub const HINT: Pair = Pair {
+pub const HINT: LocalizedText = LocalizedText {
     tr: "Her denetleyici kuyruğundan bir ad alır, istenenle olanı karşılaştırır, farkı kapatır. Enter bir denetleyicinin kuyruğunu açar.",
     en: "Each controller takes a name from its queue, compares the desired state with the current state, and reconciles them. Enter opens its queue.",
 };

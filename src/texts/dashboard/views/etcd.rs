@@ -1,12 +1,12 @@
 //! Texts of the etcd view: keys, and values as stored on disk.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The view's name.
-pub const NAME: Pair = Pair { tr: "etcd", en: "etcd" };
+pub const NAME: LocalizedText = LocalizedText { tr: "etcd", en: "etcd" };
 
 /// What it shows, and what to try there.
-pub const HINT: Pair = Pair {
+pub const HINT: LocalizedText = LocalizedText {
     tr: "Kümenin bütün belleği: her nesne, /registry altında bir anahtar. Enter bir klasörü ya da anahtarı açar; {key_filter} ad arar. Şifreleme kapalıysa diski okuyan Secret'ları da okur.",
     en: "The whole state of the cluster: every object is a key below /registry. Enter opens a folder or a key; {key_filter} looks for a name. Without encryption anyone who can read the disk can read Secrets.",
 };

@@ -2,13 +2,13 @@
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The view's name.
-pub const NAME: Pair = Pair { tr: "Olay", en: "Log" };
+pub const NAME: LocalizedText = LocalizedText { tr: "Olay", en: "Log" };
 
 /// What it shows, and what to try there.
-pub const HINT: Pair = Pair {
+pub const HINT: LocalizedText = LocalizedText {
     tr: "Ne olduysa sırayla, en yenisi en altta. {key_next_event} sonraki ilginç olaya gider. Bir satırda {key_why} nedenini, Enter neye yol açtığını gösterir.",
     en: "What happened, the newest last. {key_next_event} goes to the next notable event. On a line, {key_why} shows its cause and Enter its effects.",
 };

@@ -2,13 +2,13 @@
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The view's name.
-pub const NAME: Pair = Pair { tr: "İleti", en: "Messages" };
+pub const NAME: LocalizedText = LocalizedText { tr: "İleti", en: "Messages" };
 
 /// What it shows, and what to try there.
-pub const HINT: Pair = Pair {
+pub const HINT: LocalizedText = LocalizedText {
     tr: "Bir nesnenin hikâyesi: her sütun bir bileşen, her ok bir ileti; zaman aşağı akar. Başka bir nesne için onu haritada ya da Nesne görünümünde seçip buraya dönün. {key_list} bütün iletileri gösterir.",
     en: "The story of one object: each column is a component, each arrow a message, and time runs down. For another object, select it on the map or under Objects and come back. {key_list} shows every message.",
 };

@@ -2,13 +2,13 @@
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The view's name.
-pub const NAME: Pair = Pair { tr: "Metrik", en: "Metrics" };
+pub const NAME: LocalizedText = LocalizedText { tr: "Metrik", en: "Metrics" };
 
 /// What it shows, and what to try there.
-pub const HINT: Pair = Pair {
+pub const HINT: LocalizedText = LocalizedText {
     tr: "Yük, podlar ve ölçekleyicinin hesabı, zaman içinde. Listesinde gecikmeler ve kuyruklar vardır.",
     en: "Load, pods and the autoscaler's calculation over time. Its list has latencies and queues.",
 };

@@ -2,13 +2,13 @@
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The view's name.
-pub const NAME: Pair = Pair { tr: "Ağ", en: "Net" };
+pub const NAME: LocalizedText = LocalizedText { tr: "Ağ", en: "Net" };
 
 /// What it shows, and what to try there.
-pub const HINT: Pair = Pair {
+pub const HINT: LocalizedText = LocalizedText {
     tr: "Üstte bir isteğin yolu: ad, kural, pod, yanıt. Altında servisler, uçları ve düğümlerdeki kuralları. Bir servisi Enter ile açın: bayat kural nerede, istekler neden kayboluyor?",
     en: "At the top is the path of a request: DNS name, rule, pod, response. Below it are the Services, their endpoints and their rules on the nodes. Open a Service with Enter: where are rules stale, why are requests lost?",
 };

@@ -2,13 +2,13 @@
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The view's name.
-pub const NAME: Pair = Pair { tr: "Nesne", en: "Objects" };
+pub const NAME: LocalizedText = LocalizedText { tr: "Nesne", en: "Objects" };
 
 /// What it shows, and what to try there.
-pub const HINT: Pair = Pair {
+pub const HINT: LocalizedText = LocalizedText {
     tr: "API'deki nesneler, kubectl get gibi. Enter bir türü, sonra bir nesneyi açar; {key_as_yaml} YAML olarak gösterir; {key_filter} süzer.",
     en: "The objects of the API, as kubectl get lists them. Enter opens a kind, then an object; {key_as_yaml} shows it as YAML; {key_filter} filters.",
 };

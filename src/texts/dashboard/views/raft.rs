@@ -2,13 +2,13 @@
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The view's name.
-pub const NAME: Pair = Pair { tr: "Raft", en: "Raft" };
+pub const NAME: LocalizedText = LocalizedText { tr: "Raft", en: "Raft" };
 
 /// What it shows, and what to try there.
-pub const HINT: Pair = Pair {
+pub const HINT: LocalizedText = LocalizedText {
     tr: "etcd üyeleri: kim lider, hangi dönemde, kimin seçim süresi ne zaman dolacak, günlükte neler kesinleşti. {key_next_event} ile bir seçimi olay olay izleyin.",
     en: "The members of etcd: who leads, in which term, whose election timeout expires when, what is committed. Follow an election with {key_next_event}.",
 };

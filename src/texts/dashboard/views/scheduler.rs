@@ -2,13 +2,13 @@
 //!
 //! Kinds, fields and status words (Running, NotReady) stay English in both languages.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The view's name.
-pub const NAME: Pair = Pair { tr: "Zamanlayıcı", en: "Scheduler" };
+pub const NAME: LocalizedText = LocalizedText { tr: "Zamanlayıcı", en: "Scheduler" };
 
 /// What it shows, and what to try there.
-pub const HINT: Pair = Pair {
+pub const HINT: LocalizedText = LocalizedText {
     tr: "Bir pod neden o düğüme gitti: önce süzgeçler düğümleri eler, sonra kalanlar puanlanır. Bir kararı Enter ile açın.",
     en: "Why a pod went to its node: filters rule nodes out, then the rest is scored. Open a decision with Enter.",
 };

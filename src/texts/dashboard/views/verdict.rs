@@ -1,12 +1,12 @@
 //! The texts of the verdict view.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The view's name.
-pub const NAME: Pair = Pair { tr: "Sonuç", en: "Verdict" };
+pub const NAME: LocalizedText = LocalizedText { tr: "Sonuç", en: "Verdict" };
 
 /// What it shows, and what to try there.
-pub const HINT: Pair = Pair {
+pub const HINT: LocalizedText = LocalizedText {
     tr: "Koşunun sonucu (geçti, başarısız ya da belirsiz), nedenleri ve varsayımları. Sonuç, koşunun sonunda verilir.",
     en: "Whether the run passed, failed or is inconclusive, with reasons and assumptions. It is given at the end of the run.",
 };

@@ -1,9 +1,9 @@
 //! Texts of the causal chain view.
 
-use crate::texts::Pair;
+use crate::texts::LocalizedText;
 
 /// The page's name.
-pub const NAME: Pair = Pair { tr: "Neden?", en: "Why?" };
+pub const NAME: LocalizedText = LocalizedText { tr: "Neden?", en: "Why?" };
 
 crate::texts! {
     /// Causes.

@@ -11,7 +11,7 @@ use crate::scenario::did_you_mean::nearest;
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::deserializer::Cx;
 use crate::scenario::syntax_tree::{Entry, Node, Value};
-use crate::texts::diagnostics::{CodeText, Label, api_validation, schema_mismatch};
+use crate::texts::diagnostics::{CodeText, SecondaryLabel, api_validation, schema_mismatch};
 
 /// How a refusal is told; nothing when the words do not fit.
 type Tell = fn(&Refusal<'_>, &Cx<'_>) -> Vec<Diagnostic>;
@@ -159,7 +159,10 @@ fn data_key(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
 fn stuck(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
     let other = it.spot.above(1).get("maxSurge");
     let stuck = Diagnostic::error(&api_validation::ROLLING_UPDATE_STUCK, it.place(cx));
-    other.map(|other| stuck.also(cx.place(other.span), Label::OtherHere)).into_iter().collect()
+    other
+        .map(|other| stuck.also(cx.place(other.span), SecondaryLabel::OtherHere))
+        .into_iter()
+        .collect()
 }
 
 fn two_bounds(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
@@ -167,7 +170,7 @@ fn two_bounds(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
     let both = spec.entry("minAvailable").zip(spec.entry("maxUnavailable"));
     let bad = |(one, other): (&Entry, &Entry)| {
         Diagnostic::error(&api_validation::BUDGET_WITH_BOTH, cx.place(other.key_span))
-            .also(cx.place(one.key_span), Label::FirstHere)
+            .also(cx.place(one.key_span), SecondaryLabel::FirstHere)
     };
     both.map(bad).into_iter().collect()
 }
@@ -189,7 +192,7 @@ fn min_over_max(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
     let bad = Diagnostic::error(&api_validation::MIN_OVER_MAX, cx.place(min.span))
         .arg("min", number(min))
         .arg("max", number(max));
-    vec![bad.also(cx.place(max.span), Label::LimitHere)]
+    vec![bad.also(cx.place(max.span), SecondaryLabel::LimitHere)]
 }
 
 /// The API server calls a version that is not there an empty one.
@@ -215,13 +218,13 @@ fn request_over_limit(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
         .arg("path", format!("{}.{resource}", it.spot.path))
         .arg("request", it.value())
         .arg("limit", most);
-    vec![over.also(cx.place(limit.span), Label::LimitHere)]
+    vec![over.also(cx.place(limit.span), SecondaryLabel::LimitHere)]
 }
 
 fn host_port(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
     let own = it.spot.above(1).get("containerPort");
     let bad = Diagnostic::error(&api_validation::HOST_PORT_DIFFERS, it.place(cx));
-    own.map(|own| bad.also(cx.place(own.span), Label::OtherHere)).into_iter().collect()
+    own.map(|own| bad.also(cx.place(own.span), SecondaryLabel::OtherHere)).into_iter().collect()
 }
 
 fn power(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
@@ -229,7 +232,7 @@ fn power(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
     let both = context.get("allowPrivilegeEscalation").zip(context.get("privileged"));
     let bad = |(escalation, privileged): (&Node, &Node)| {
         Diagnostic::error(&api_validation::PRIVILEGED_ESCALATES, cx.place(escalation.span))
-            .also(cx.place(privileged.span), Label::OtherHere)
+            .also(cx.place(privileged.span), SecondaryLabel::OtherHere)
     };
     both.map(bad).into_iter().collect()
 }
@@ -251,7 +254,7 @@ fn selector_mismatch(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
         let place = first_line(cx, place.unwrap_or(template));
         let bad = Diagnostic::error(&api_validation::SELECTOR_MISMATCH, cx.place(entry.value.span))
             .arg("label", format!("{}={want}", entry.key));
-        Some(bad.also(cx.place(place), Label::LabelsHere))
+        Some(bad.also(cx.place(place), SecondaryLabel::LabelsHere))
     };
     wanted.map(Node::entries).unwrap_or_default().iter().filter_map(mismatch).collect()
 }
@@ -328,7 +331,7 @@ fn twin(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
     let Some((first, others)) = same.split_first() else { return Vec::new() };
     let again = |span: &Span| {
         let again = Diagnostic::error(code, cx.place(*span)).arg("name", value.as_str());
-        again.also(cx.place(*first), Label::FirstHere)
+        again.also(cx.place(*first), SecondaryLabel::FirstHere)
     };
     others.iter().map(again).collect()
 }
@@ -347,7 +350,7 @@ fn volume(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
 
 fn init_container(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
     let bad = |entry: &Entry| {
-        Diagnostic::error(&api_validation::INIT_CONTAINER_ENDS, cx.place(entry.key_span))
+        Diagnostic::error(&api_validation::INIT_CONTAINER_FIELD_FORBIDDEN, cx.place(entry.key_span))
             .arg("field", entry.key.as_str())
     };
     it.spot.key().map(bad).into_iter().collect()
@@ -367,7 +370,7 @@ fn two_handlers(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
     let path = it.spot.path.rsplit_once('.').map_or("", |(probe, _)| probe);
     let place = cx.place(second.key_span);
     let bad = Diagnostic::error(&api_validation::PROBE_WITH_TWO_HANDLERS, place).arg("path", path);
-    vec![bad.also(cx.place(first.key_span), Label::FirstHere)]
+    vec![bad.also(cx.place(first.key_span), SecondaryLabel::FirstHere)]
 }
 
 /// Where the policy of a pod's spec stands, or should stand.
@@ -410,7 +413,7 @@ fn service_port_name(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
 fn secret_lacks(it: &Refusal<'_>, cx: &Cx<'_>) -> Vec<Diagnostic> {
     let key = it.error.path.strip_prefix("data[").and_then(|key| key.strip_suffix(']'));
     let (Some(key), Some(kind)) = (key, it.root.get("type")) else { return Vec::new() };
-    let bad = Diagnostic::error(&api_validation::SECRET_LACKS, cx.place(kind.span));
+    let bad = Diagnostic::error(&api_validation::SECRET_KEY_MISSING, cx.place(kind.span));
     vec![bad.arg("kind", kind.text().unwrap_or_default()).arg("key", key)]
 }
 
