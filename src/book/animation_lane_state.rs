@@ -6,7 +6,7 @@ use crate::kernel::{ActorState, SimTime, Span};
 use crate::lab::{Run, holds};
 use crate::observe::Delivery;
 use crate::raft::Role as RaftRole;
-use crate::scenario::expect::predicate::{Pods, Predicate};
+use crate::scenario::expect::predicate::{PodsPredicate, Predicate};
 
 use super::animation_model::LaneState;
 use super::chapter_ron_schema::{
@@ -135,9 +135,9 @@ fn count_messages(run: &Run, messages: &LaneMessageFilter, after: SimTime) -> u6
 }
 
 /// Counts the matching pods with the scenario language's `pods` predicate.
-pub(super) fn count_pods(run: &Run, pods: &Pods) -> u64 {
+pub(super) fn count_pods(run: &Run, pods: &PodsPredicate) -> u64 {
     let at_least = |min: &u64| {
-        let query = Pods { at_least: Some(*min), ..pods.clone() };
+        let query = PodsPredicate { at_least: Some(*min), ..pods.clone() };
         holds_now(&Predicate::Pods(query), run)
     };
     (1..=MAX_PODS).take_while(at_least).last().unwrap_or(0)

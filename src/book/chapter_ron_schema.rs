@@ -5,7 +5,7 @@ use serde::Deserialize;
 use crate::scenario::Loaded;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::field_path::FieldPath;
-use crate::scenario::expect::predicate::{Pods, Predicate};
+use crate::scenario::expect::predicate::{PodsPredicate, Predicate};
 use crate::scenario::ron;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::source::Files;
@@ -97,7 +97,7 @@ pub enum MeasuredQuantity {
     /// The given percentile of the write commit latency over the whole run, in milliseconds.
     Writes(u64),
     /// The number of matching pods at `from`.
-    Pods(Pods),
+    Pods(PodsPredicate),
     /// The value of a numeric field at `from`.
     Field(NumericField),
 }
@@ -147,7 +147,7 @@ pub enum LaneSource {
     /// The first state whose condition holds.
     States(Vec<LaneStateSpec>),
     /// The number of matching pods.
-    Pods(Pods),
+    Pods(PodsPredicate),
     /// The value of a numeric field.
     Field(NumericField),
     /// Whether a client's requests are served or lost.

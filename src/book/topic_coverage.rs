@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::course::topic_to_run_table::TopicRow;
-use crate::scenario::expect::Demand as _;
+use crate::scenario::expect::ExpectationSpec as _;
 use crate::scenario::source::Sources;
 use crate::scenario::{Overrides, load};
 use crate::texts::Key as _;

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use crate::course::embedded_assets;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::scenario::did_you_mean::nearest;
-use crate::scenario::load::{KUSTOMIZED, is_like_a_scenario, is_manifest};
+use crate::scenario::load::{KUSTOMIZED, is_manifest, looks_like_scenario};
 use crate::scenario::normalize_windows_paths::portable;
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::text_encoding::{Decoded, decode};
@@ -143,7 +143,7 @@ impl InputSources {
             let args = [("file", input.to_owned()), ("reason", describe_io_error(&error, lang))];
             InputArgError(Talk::FileUnreadable.fill(lang, &args))
         })?;
-        let extension = if is_like_a_scenario(&decoded.text) { "ron" } else { "yaml" };
+        let extension = if looks_like_scenario(&decoded.text) { "ron" } else { "yaml" };
         let name = match self.texts.keys().filter(|name| name.starts_with("stdin.")).count() {
             0 => format!("stdin.{extension}"),
             before => format!("stdin.{}.{extension}", before + 1),
@@ -383,8 +383,8 @@ mod tests {
 
     #[test]
     fn stdin_format_is_detected_from_its_first_character() {
-        assert!(is_like_a_scenario("// a\n\n(title: \"x\")"));
-        assert!(!is_like_a_scenario("apiVersion: v1\n"));
+        assert!(looks_like_scenario("// a\n\n(title: \"x\")"));
+        assert!(!looks_like_scenario("apiVersion: v1\n"));
     }
 
     #[test]

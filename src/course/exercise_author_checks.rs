@@ -11,7 +11,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::schema::Step;
 use crate::scenario::source::Sources;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::{Besides, Loaded, findings};
+use crate::scenario::{Loaded, ScenarioExtras, check_with_extras};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::course::CourseMessage;
@@ -184,7 +184,7 @@ fn check_names(exercise: &Exercise, lang: Lang) -> Vec<String> {
     let mut errors = Vec::new();
     let mut validate =
         |(file, sources): (&str, &dyn Sources), steps: &[Step], expect: &[Expectation]| {
-            let found = findings(file, Besides { steps, expect }, sources);
+            let found = check_with_extras(file, ScenarioExtras { steps, expect }, sources);
             for error in found.iter().filter(|error| error.severity == Severity::Error) {
                 let args = [("file", file.to_owned()), ("what", error.message(lang))];
                 errors.push(CourseMessage::NotInScenario.fill(lang, &args));

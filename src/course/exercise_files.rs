@@ -7,7 +7,7 @@ use crate::scenario::Loaded;
 use crate::scenario::diagnostic::{Arg, Diagnostic, Severity};
 use crate::scenario::load::action_with_objects;
 use crate::scenario::plan::Plan;
-use crate::scenario::schema::{Apply, Scenario};
+use crate::scenario::schema::{ManifestSource, Scenario};
 use crate::scenario::source::{FileId, Place, ReadError, Sources, Texts, join};
 use crate::scenario::steps::Action;
 use crate::texts::{Key as _, Lang};
@@ -176,7 +176,7 @@ impl Exercise {
 
     pub(super) fn applies_learner_manifest(&self, action: &Action) -> bool {
         let Action::Apply(apply) = action else { return false };
-        matches!(&apply.manifest.value, Apply::File(name) if self.files.contains(name))
+        matches!(&apply.manifest.value, ManifestSource::File(name) if self.files.contains(name))
     }
 }
 

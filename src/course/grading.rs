@@ -10,7 +10,7 @@ use crate::narration::{
     expectations, fact_sentence, failure_cause, number_format, observed_values,
 };
 use crate::observe::FactId;
-use crate::scenario::expect::{Demand as _, Expectation};
+use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::plan::Plan;
 use crate::scenario::schema::{Scenario, Step};
 use crate::scenario::source::Sources;

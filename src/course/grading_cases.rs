@@ -161,7 +161,7 @@ impl GradingRun<'_> {
                 opening.map_or(origin.since(SimTime::ZERO), |incident| incident.opens.0),
             )
         };
-        Ok(plan.judged_by(self.checks(exercise).into_iter().map(timed)))
+        Ok(plan.with_expectations(self.checks(exercise).into_iter().map(timed)))
     }
 
     /// Puts the parts of the scenario that the edits change into the learner's plan.

@@ -113,7 +113,7 @@ fn starter_baseline(
     if !may_be_violated(plan, &start) {
         return Ok(None);
     }
-    let mut run = start_run(Arc::new(start.judged_by([])), seed)?;
+    let mut run = start_run(Arc::new(start.with_expectations([])), seed)?;
     run.finish();
     Ok(Baseline::from_run(&run))
 }

@@ -206,7 +206,7 @@ pub fn parse_sleep_duration(word: &str) -> Option<Span> {
 /// The plan for an interactive session up to `until`, without anything that reveals the cause.
 #[must_use]
 pub fn live_plan(plan: &Plan, until: SimTime) -> Plan {
-    let mut plan = plan.clone().judged_by([]);
+    let mut plan = plan.clone().with_expectations([]);
     (plan.until, plan.seed) = (until.min(MAX_TIME), super::exercise_attempt::FIRST_SEED);
     plan.notes.clear();
     plan.bookmarks.clear();

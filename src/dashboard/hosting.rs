@@ -9,7 +9,7 @@ use crate::course::{
     Exercise, ExerciseRecord, ExerciseState, LearnerProgress, Submission, load_submission,
     ron_loader,
 };
-use crate::scenario::insert_source_entry::{reads, with_field};
+use crate::scenario::insert_source_entry::{is_valid_ron, with_field};
 use crate::scenario::source::Sources;
 use crate::texts::dashboard::exercise_panel::Task;
 use crate::texts::{Key as _, Lang};
@@ -159,7 +159,7 @@ fn invalid_exercise_update(error: String, lang: Lang) -> GradingUpdate {
 /// Returns the answer file's text with an answer set, or `None` if the result would be invalid.
 #[must_use]
 pub fn with_answer(app: &App, text: &str, (name, value): (&str, &str)) -> Option<String> {
-    with_field(text, &[app.question_in(name, text)], value).filter(|text| reads(text))
+    with_field(text, &[app.question_in(name, text)], value).filter(|text| is_valid_ron(text))
 }
 
 /// Merges this program's record of one exercise into the stored progress.

@@ -8,8 +8,8 @@ use crate::dashboard::view_context::{TextFilter, ViewContext};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Goal, Options, Timeline, UserAction, UserActions};
 use crate::narration::number_format;
-use crate::scenario::action_now;
-use crate::scenario::check::Now;
+use crate::scenario::check::LiveState;
+use crate::scenario::parse_live_action;
 use crate::scenario::plan::Plan;
 use crate::texts::figures::FigureError;
 use crate::texts::{Key as _, Lang};
@@ -110,8 +110,8 @@ impl Player {
         self.seek(action_time(*at, order), lang)?;
         let run = self.timeline.run();
         let done = run.actions().iter().map(|(_, action)| &action.action).collect();
-        let now = Now { plan: run.plan(), done, cluster: run.sim().world() };
-        let action = action_now(step, &now, lang)?;
+        let now = LiveState { plan: run.plan(), done, cluster: run.sim().world() };
+        let action = parse_live_action(step, &now, lang)?;
         if !ALLOWED_STEPS.split(' ').any(|word| word == action.word()) {
             return Err(FigureError::Step.fill(lang, &[("name", action.word())]));
         }

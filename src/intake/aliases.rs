@@ -15,21 +15,144 @@ pub(crate) mod scenario {
     pub use crate::scenario::schema as file;
     pub use crate::scenario::source_from_arguments as written;
     pub use crate::scenario::syntax_tree as tree;
+    pub use crate::scenario::{
+        ScenarioExtras as Besides, check_with_extras as findings, parse_live_action as action_now,
+    };
 }
 
 pub(crate) mod scenario_expect {
+    pub use crate::scenario::expect::ExpectationSpec as Demand;
     pub use crate::scenario::expect::event_filter as event;
     pub use crate::scenario::expect::field_path as path;
 }
 
 pub(crate) mod scenario_faults {
+    pub use crate::scenario::faults::FaultTargets as Targets;
     pub use crate::scenario::faults::random_fault_helpers as draw;
 }
 
 pub(crate) mod scenario_caveats {
     pub use crate::scenario::caveats::Caveat as Doubt;
+    pub use crate::scenario::caveats::CaveatKind as Turn;
 }
 
 pub(crate) mod scenario_context {
     pub use crate::scenario::context::StepContext as Hands;
+    pub use crate::scenario::context::{DeferredAction as Later, FaultEnding as Ending};
+}
+
+pub(crate) mod scenario_check {
+    pub use crate::scenario::check::{
+        DeclaredNames as Names, LiveState as Now, ScenarioChecker as Check, StepAction as Act,
+        StepEffect as Effect,
+    };
+}
+
+pub(crate) mod scenario_default_scenario {
+    pub use crate::scenario::default_scenario::{
+        is_healthy as is_well, should_have_pods as wants_pods,
+    };
+}
+
+pub(crate) mod scenario_dump {
+    pub use crate::scenario::dump::ClusterDump as Standing;
+}
+
+pub(crate) mod scenario_expect_field_path {
+    pub use crate::scenario::expect::field_path::FieldPathSegment as Step;
+}
+
+pub(crate) mod scenario_expect_predicate {
+    pub use crate::scenario::expect::predicate::{
+        AccessCheck as Access, CommandOutputPredicate as Answer, EndpointsPredicate as Endpoints,
+        FieldPredicate as Field, FileContentPredicate as Data, ObjectArg as Whose,
+        PodsPredicate as Pods,
+    };
+}
+
+pub(crate) mod scenario_faults_random_fault_helpers {
+    pub use crate::scenario::faults::random_fault_helpers::{
+        FaultTargets as Targets, format_call as call, halve_duration as shorter,
+        random_duration as lasting,
+    };
+}
+
+pub(crate) mod scenario_insert_source_entry {
+    pub use crate::scenario::insert_source_entry::{is_valid_ron as reads, rebase_paths as moved};
+}
+
+pub(crate) mod scenario_load {
+    pub use crate::scenario::load::{
+        ScenarioExtras as Besides, check_with_extras as findings, parse_live_action as action_now,
+    };
+}
+
+pub(crate) mod scenario_plan {
+    pub use crate::scenario::plan::ExternalEntryPoint as Entry;
+}
+
+pub(crate) mod scenario_remove_source_entry {
+    pub use crate::scenario::remove_source_entry::without_entries_after_end as without_the_late;
+}
+
+pub(crate) mod scenario_schema {
+    pub use crate::scenario::schema::{
+        ManifestSource as Apply, ManualContainers as HandRun, RestartScriptSpec as HandScript,
+    };
+}
+
+pub(crate) mod scenario_settings {
+    pub use crate::scenario::settings::{
+        SettingInfo as Setting, SettingLookupError as SettingError,
+        describe_expected as expected_words,
+    };
+}
+
+pub(crate) mod scenario_source_from_arguments {
+    pub use crate::scenario::source_from_arguments::{
+        ScenarioSource as Written, scenario_source as written,
+    };
+}
+
+pub(crate) mod scenario_steps_drain {
+    pub use crate::scenario::steps::drain::DrainNode as Drain;
+}
+
+pub(crate) mod scenario_steps_etcdctl {
+    pub use crate::scenario::steps::etcdctl::RunEtcdctl as Etcdctl;
+}
+
+pub(crate) mod scenario_steps_flood {
+    pub use crate::scenario::steps::flood::FloodApiServer as Flood;
+}
+
+pub(crate) mod scenario_steps {
+    pub use crate::scenario::steps::{
+        FaultDescription as Telling, OfferedAction as Offer, SelectedTarget as Chosen,
+        StepAction as Act, StepEffect as Effect, action_label as name_of,
+        fault_description as telling,
+    };
+}
+
+pub(crate) mod scenario_steps_resize {
+    pub use crate::scenario::steps::resize::ResizePod as Resize;
+}
+
+pub(crate) mod scenario_steps_scale {
+    pub use crate::scenario::steps::scale::ScaleWorkload as Scale;
+}
+
+pub(crate) mod scenario_steps_use_context {
+    pub use crate::scenario::steps::use_context::{
+        ClientCertificateSpec as CertificateProof, CredentialSpec as Proof,
+        OidcTokenSpec as OidcProof, StaticTokenSpec as TokenProof,
+    };
+}
+
+pub(crate) mod scenario_steps_write {
+    pub use crate::scenario::steps::write::WriteFile as Write;
+}
+
+pub(crate) mod scenario_target {
+    pub use crate::scenario::target::FaultTarget as Target;
 }

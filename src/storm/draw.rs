@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use crate::kernel::{Span, Stream};
-use crate::scenario::faults::Targets;
+use crate::scenario::faults::FaultTargets;
 use crate::scenario::steps::Action;
 
 use super::plan::{Plan, Setup, Step};
@@ -37,7 +37,7 @@ pub(super) fn moment(random: &mut Stream, start: Span, length: Span) -> Span {
 /// The faults of one run.
 #[derive(Debug)]
 pub(super) struct FaultMix {
-    targets: Targets,
+    targets: FaultTargets,
     /// Places in [`Action::FAULTS`], each as often as its weight.
     kinds: Vec<usize>,
 }
@@ -50,7 +50,8 @@ impl FaultMix {
         weight: impl Fn(&str) -> usize,
     ) -> FaultMix {
         let calm = super::runner::load(&Plan::new(setup, Vec::new()));
-        let targets = Targets::of(&calm.unwrap_or_else(|why| panic!("an invalid setup: {why}")));
+        let targets =
+            FaultTargets::of(&calm.unwrap_or_else(|why| panic!("an invalid setup: {why}")));
         let words = Action::WORDS.iter().take(Action::FAULTS.len()).enumerate();
         let weighted = |(place, word): (usize, &&str)| std::iter::repeat_n(place, weight(word));
         let mut kinds: Vec<usize> =

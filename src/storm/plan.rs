@@ -4,7 +4,7 @@ use std::fmt::Debug;
 use std::sync::Arc;
 
 use crate::kernel::Span;
-use crate::scenario::steps::{Action, Effect};
+use crate::scenario::steps::{Action, StepEffect};
 
 /// What a kind has drawn.
 #[derive(Clone, Debug)]
@@ -140,8 +140,8 @@ impl Step {
             rest.split_once('"')?.0.parse::<Span>().ok()
         };
         let lasting = match self.fault.as_ref().map(Action::effect) {
-            Some(Effect::Begins { lasting, .. }) => lasting.map(|own| own.0),
-            Some(Effect::Once | Effect::Ends { .. }) | None => None,
+            Some(StepEffect::Begins { lasting, .. }) => lasting.map(|own| own.0),
+            Some(StepEffect::Once | StepEffect::Ends { .. }) | None => None,
         };
         let lasting = lasting.or_else(|| ["for", "over", "timeout"].into_iter().find_map(argument));
         self.at + lasting.unwrap_or_default()

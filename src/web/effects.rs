@@ -4,7 +4,7 @@ use prova_course::exercise_revision::workspace_path;
 use prova_dashboard::app::Effect;
 use prova_dashboard::hosting;
 use prova_dashboard::page_model::Role;
-use prova_run::scenario::insert_source_entry::moved;
+use prova_run::scenario::insert_source_entry::rebase_paths;
 use prova_run::scenario::load::is_manifest;
 use prova_run::scenario::text_encoding::decode;
 use prova_texts::Key as _;
@@ -150,7 +150,7 @@ impl Host {
         let name = same_run.map_or_else(|| self.store.unused(".prova/oturum", ".ron"), |it| it.1);
         let text = self.app.session("session.ron");
         let text = text.and_then(|text| self_contained(&text, "session.ron", &self.files_of_run()));
-        let text = text.and_then(|text| moved(&text, "session.ron", &name));
+        let text = text.and_then(|text| rebase_paths(&text, "session.ron", &name));
         self.unstored = None;
         match text {
             Some(text) if text.len() <= SESSION_BYTES_MAX => self.store.put(&name, &text),

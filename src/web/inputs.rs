@@ -14,7 +14,7 @@ use prova_run::scenario::limits::FINDINGS_SHOWN;
 use prova_run::scenario::load::{is_manifest, manifests};
 use prova_run::scenario::render_diagnostics::to_json;
 use prova_run::scenario::source::Sources;
-use prova_run::scenario::source_from_arguments::written;
+use prova_run::scenario::source_from_arguments::scenario_source;
 use prova_run::scenario::text_encoding::decode;
 use prova_run::scenario::{Overrides, load};
 use prova_texts::Key as _;
@@ -106,7 +106,7 @@ impl Host {
             }
             return self.warn(why);
         };
-        let written = written(&names, &overrides, &plan, &sources);
+        let written = scenario_source(&names, &overrides, &plan, &sources);
         // Now, while the sources know a dump without its secrets.
         let text = written.as_ref().and_then(|it| self_contained(&it.text, &it.name, &sources));
         let name = written.map_or_else(|| names.concat(), |it| it.name);

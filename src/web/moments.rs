@@ -12,7 +12,7 @@ use prova_dashboard::default_key_bindings::Command;
 use prova_dashboard::hosting::{chapter_ids, find_chapter, link_version};
 use prova_dashboard::page_model::Role;
 use prova_dashboard::views::find_view;
-use prova_run::scenario::insert_source_entry::{moved, with_entries, with_field};
+use prova_run::scenario::insert_source_entry::{rebase_paths, with_entries, with_field};
 use prova_run::scenario::source::Sources;
 use prova_run::scenario::{Overrides, load};
 use prova_texts::{Key as _, Lang};
@@ -33,7 +33,7 @@ const MARK: &str = "@prova-mention@";
 /// names in place of the name, unless the file is built in.
 pub(crate) fn self_contained(text: &str, name: &str, sources: &dyn Sources) -> Option<String> {
     // Twice, so that one is left where a name begins with `..`.
-    let marked = moved(text, &format!("{MARK}/{MARK}/{name}"), "session.ron")?;
+    let marked = rebase_paths(text, &format!("{MARK}/{MARK}/{name}"), "session.ron")?;
     let opening = format!("\"{MARK}/");
     let mut parts = marked.split(&opening);
     let mut whole = parts.next()?.to_owned();

@@ -112,10 +112,11 @@ fn a_saved_session_keeps_the_entries() {
         files.clone().with("a.ron", scenario("\"b.ron\"")).with("entries/web.ron", NEEDS_TOKEN);
     let (sources, overrides) = (WithOption(all), Overrides::default());
     let plan = load(&["a.ron"], &overrides, &sources).value.unwrap();
-    let text =
-        source_from_arguments::written(&["a.ron"], &overrides, &plan, &sources).unwrap().text;
+    let text = source_from_arguments::scenario_source(&["a.ron"], &overrides, &plan, &sources)
+        .unwrap()
+        .text;
     let name = "saved/session.ron";
-    let saved = files.with(name, insert_source_entry::moved(&text, "a.ron", name).unwrap());
+    let saved = files.with(name, insert_source_entry::rebase_paths(&text, "a.ron", name).unwrap());
     let again = load(&[name], &overrides, &saved).value.unwrap();
     assert_eq!(again.cluster.catalog, plan.cluster.catalog);
     assert_ne!(again.cluster.catalog, prova::programs::Catalog::default());

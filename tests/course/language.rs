@@ -12,7 +12,7 @@ use prova::course::learner_progress::{ExerciseState, parse};
 use prova::lab::stage;
 use prova::scenario::diagnostic::Severity;
 use prova::scenario::expect::EXPECTATIONS;
-use prova::scenario::settings::{self, SettingError};
+use prova::scenario::settings::{self, SettingLookupError};
 use prova::scenario::source::Texts;
 use prova::scenario::steps::Action;
 use prova::scenario::{self, Overrides, template};
@@ -88,8 +88,7 @@ fn a_scenario_of_an_older_version_is_read() {
 #[test]
 fn a_setting_of_an_older_version_is_known_or_names_its_heirs() {
     for name in sample("settings-0.1.0.txt").lines() {
-        let lost =
-            matches!(settings::find(name), Err(SettingError::Unknown(near)) if near.is_empty());
+        let lost = matches!(settings::find(name), Err(SettingLookupError::Unknown(near)) if near.is_empty());
         assert!(!lost, "{name}");
     }
 }

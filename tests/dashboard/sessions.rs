@@ -8,7 +8,7 @@ use prova::dashboard::app::{App, DisplayOptions, Effect, LoadedScenario};
 use prova::kernel::Digest;
 use prova::lab::{Options, Run};
 use prova::scenario::source::{Sources as _, Texts};
-use prova::scenario::source_from_arguments::{Written, written};
+use prova::scenario::source_from_arguments::{ScenarioSource, scenario_source};
 use prova::scenario::{Overrides, Plan, load};
 
 use crate::common;
@@ -21,14 +21,15 @@ fn digest(plan: Plan) -> Digest {
 }
 
 /// What the command line named, as the program opens it.
-fn named(names: &[&str], overrides: &Overrides) -> (Plan, Written) {
+fn named(names: &[&str], overrides: &Overrides) -> (Plan, ScenarioSource) {
     let loaded = load(names, overrides, &common::Files);
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
-    let written = written(names, overrides, &plan, &common::Files).expect("a text that plays it");
+    let written =
+        scenario_source(names, overrides, &plan, &common::Files).expect("a text that plays it");
     (plan, written)
 }
 
-fn opened(plan: Plan, Written { name, text }: Written) -> App {
+fn opened(plan: Plan, ScenarioSource { name, text }: ScenarioSource) -> App {
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
     let (plan, text) = (Arc::new(plan), Some(text));
     app.open(LoadedScenario { name, text, plan, lesson: None }).expect("a checked plan is built");
@@ -115,12 +116,13 @@ fn a_text_that_plays_something_else_is_not_given_out() {
     assert!(written_well.text.contains("count: 2"), "{}", written_well.text);
     // Held against another plan than its own.
     let other = Plan::clone(&common::plan("leader-election"));
-    assert_eq!(written(&names, &flag, &other, &common::Files), None);
+    assert_eq!(scenario_source(&names, &flag, &other, &common::Files), None);
     // A manifest that came through a pipe stands in the text itself.
     let pipe = common::Files.read(SHOP).expect("a manifest");
     let texts = Texts::new().with("stdin.yaml", pipe);
     let loaded = load(&["stdin.yaml"], &Overrides::default(), &texts).value.expect("a plan");
-    let piped = written(&["stdin.yaml"], &Overrides::default(), &loaded, &texts).expect("a text");
+    let piped =
+        scenario_source(&["stdin.yaml"], &Overrides::default(), &loaded, &texts).expect("a text");
     let again = load(&[&piped.name], &Overrides::default(), &|name: &str| {
         if name == piped.name { Ok(piped.text.clone()) } else { texts.read(name) }
     });

@@ -15,7 +15,7 @@ mod skip_inspection;
 mod timeline;
 
 use prova::lab::{Options, Outcome, Run};
-use prova::scenario::expect::Demand as _;
+use prova::scenario::expect::ExpectationSpec as _;
 use prova::scenario::{Overrides, load};
 
 #[test]

@@ -77,7 +77,7 @@ fn ask(study: &Study, arguments: &[String]) -> Result<Vec<QuestionAnswer>, AskEr
 
 /// Builds empty ConfigMaps, Secrets and ServiceAccounts, and CRDs for undefined custom kinds.
 fn build_stubs(study: &Study, objects: &[Object]) -> Vec<(String, Value)> {
-    let empty = study.dump().stand_ins_for(objects).into_iter().map(|object| {
+    let empty = study.dump().placeholders_for(objects).into_iter().map(|object| {
         let (kind, key) = (object.kind(), object.key());
         let metadata = json!({"name": key.name.as_str(), "namespace": key.namespace.as_str()});
         let mut json = json!({"apiVersion": "v1", "kind": kind.name(), "metadata": metadata});

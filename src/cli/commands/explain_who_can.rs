@@ -5,7 +5,7 @@ use serde_json::json;
 
 use crate::kernel::SimTime;
 use crate::lab::{Run, can, policy_of, rule_target};
-use crate::scenario::expect::predicate::Access;
+use crate::scenario::expect::predicate::AccessCheck;
 use crate::texts::Key as _;
 use crate::texts::verdict::ExplainText;
 
@@ -60,7 +60,8 @@ impl PermissionQuery {
         let Some(observation) = run.seen() else { return CliExit::Success };
         if let Some((user, groups)) = self.user.clone() {
             let PermissionQuery { verb, resource, namespace, .. } = self.clone();
-            let access = Access { user, verb, resource, namespace, groups, name: String::new() };
+            let access =
+                AccessCheck { user, verb, resource, namespace, groups, name: String::new() };
             let (allowed, message) = can(&access, &observation.model);
             let json = json!({"schema": "prova.can-i/1", "allowed": allowed, "said": message});
             screen.line(&if as_json { json.to_string() } else { message });

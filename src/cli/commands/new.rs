@@ -8,11 +8,11 @@ use clap::ArgMatches;
 
 use crate::course::embedded_assets;
 use crate::kernel::OrderedMap;
-use crate::scenario::insert_source_entry::{moved, with_entry, with_field};
+use crate::scenario::insert_source_entry::{rebase_paths, with_entry, with_field};
 use crate::scenario::load::load;
 use crate::scenario::normalize_windows_paths::portable;
 use crate::scenario::plan::ClusterPlan;
-use crate::scenario::source_from_arguments::written;
+use crate::scenario::source_from_arguments::scenario_source;
 use crate::scenario::{Overrides, template};
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -168,7 +168,7 @@ fn scenario_from_session(
         saved.as_deref().unwrap_or_default().as_bytes(),
     );
     supported.map_err(|error| error.report(screen))?;
-    let text = saved.and_then(|text| moved(&text, session, file));
+    let text = saved.and_then(|text| rebase_paths(&text, session, file));
     text.ok_or_else(|| {
         report_error(&Talk::NoSession.fill(lang, &[("file", session)]), CliExit::Io, screen)
     })
@@ -218,14 +218,14 @@ fn scenario_from_dump(dump: &str, file: &str, screen: &mut CliScreen) -> Result<
     let first = node_to_drain(&prepared.plan.cluster);
     let drain = |name: &str| format!("(at: \"1m\", do: drain({name:?}))");
     let text = (!prepared.plan.cluster.dumps.is_empty())
-        .then(|| written(&names, &prepared.overrides, &prepared.plan, &prepared.sources))
+        .then(|| scenario_source(&names, &prepared.overrides, &prepared.plan, &prepared.sources))
         .flatten()
         .and_then(|scenario| match first {
             Some(node) => with_entry(&scenario.text, "steps", &drain(node)),
             None => Some(scenario.text),
         })
         .and_then(|text| with_field(&text, &["until"], "\"20m\""))
-        .and_then(|text| moved(&text, "dump.ron", file));
+        .and_then(|text| rebase_paths(&text, "dump.ron", file));
     text.ok_or_else(|| {
         let text = Talk::NoDump.fill(screen.lang, &[("file", dump)]);
         screen.error(&format!("{}: {text}", Talk::Error.text(screen.lang)));

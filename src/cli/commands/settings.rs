@@ -3,8 +3,8 @@
 use clap::ArgMatches;
 use serde_json::{Value, json};
 
-use crate::scenario::settings::printed_catalog::{self, RealName};
-use crate::scenario::settings::{Setting, SettingError, find};
+use crate::scenario::settings::printed_catalog::{self, UpstreamName};
+use crate::scenario::settings::{SettingInfo, SettingLookupError, find};
 use crate::texts::cli::{Help, Talk};
 use crate::texts::diagnostics::component_flags::SettingOrigin;
 use crate::texts::settings_command::Listing;
@@ -66,15 +66,15 @@ fn list_settings(args: &SettingsArgs, screen: &mut CliScreen) -> CliExit {
     CliExit::Success
 }
 
-fn as_json(simulated: &[Setting], others: &[RealName]) -> Value {
-    let setting = |setting: &Setting| {
+fn as_json(simulated: &[SettingInfo], others: &[UpstreamName]) -> Value {
+    let setting = |setting: &SettingInfo| {
         json!({
-            "component": setting.component, "name": setting.flag, "default": printed_catalog::default(setting),
+            "component": setting.component, "name": setting.flag, "default": printed_catalog::display_default(setting),
             "kind": printed_catalog::origin_id(printed_catalog::origin(setting)), "source": setting.source,
             "aliases": aliases(setting),
         })
     };
-    let other = |flag: &RealName| json!({"component": flag.component, "name": flag.name, "kind": printed_catalog::origin_id(flag.origin)});
+    let other = |flag: &UpstreamName| json!({"component": flag.component, "name": flag.name, "kind": printed_catalog::origin_id(flag.origin)});
     json!({
         "schema": "prova.settings/1", "kubernetes": printed_catalog::version(),
         "settings": simulated.iter().map(setting).collect::<Vec<_>>(),
@@ -82,12 +82,12 @@ fn as_json(simulated: &[Setting], others: &[RealName]) -> Value {
     })
 }
 
-fn aliases(setting: &Setting) -> Vec<&'static str> {
+fn aliases(setting: &SettingInfo) -> Vec<&'static str> {
     printed_catalog::names(setting).into_iter().skip(1).collect()
 }
 
-fn cells(setting: &Setting, lang: Lang) -> [String; 4] {
-    let default = Some(printed_catalog::default(setting)).filter(|text| !text.is_empty());
+fn cells(setting: &SettingInfo, lang: Lang) -> [String; 4] {
+    let default = Some(printed_catalog::display_default(setting)).filter(|text| !text.is_empty());
     [
         setting.flag.to_owned(),
         default.unwrap_or_else(|| "\"\"".to_owned()),
@@ -97,7 +97,7 @@ fn cells(setting: &Setting, lang: Lang) -> [String; 4] {
 }
 
 /// Prints the settings of one component.
-fn print_table(settings: &[Setting], screen: &mut CliScreen) {
+fn print_table(settings: &[SettingInfo], screen: &mut CliScreen) {
     let Some(first) = settings.first() else { return };
     let lang = screen.lang;
     let head = [Listing::Name, Listing::Default, Listing::Kind, Listing::Source];
@@ -122,12 +122,12 @@ fn print_table(settings: &[Setting], screen: &mut CliScreen) {
     screen.line("");
 }
 
-fn print_not_simulated(names: &[RealName], screen: &mut CliScreen) {
+fn print_not_simulated(names: &[UpstreamName], screen: &mut CliScreen) {
     if names.is_empty() {
         return;
     }
     screen.line(&screen.styled(Listing::NotSimulated.text(screen.lang), Paint::Bold));
-    let same_group = |prev: &RealName, next: &RealName| {
+    let same_group = |prev: &UpstreamName, next: &UpstreamName| {
         (prev.component, prev.origin) == (next.component, next.origin)
     };
     for group in names.chunk_by(same_group) {
@@ -142,7 +142,7 @@ fn print_not_simulated(names: &[RealName], screen: &mut CliScreen) {
 
 fn print_no_matches(filter: &str, screen: &mut CliScreen) {
     screen.line(&Listing::Nothing.fill(screen.lang, &[("filter", filter)]));
-    if let Err(SettingError::Unknown(similar)) = find(filter)
+    if let Err(SettingLookupError::Unknown(similar)) = find(filter)
         && !similar.is_empty()
     {
         screen.line(&Talk::DidYouMean.fill(screen.lang, &[("names", similar.join(", "))]));

@@ -10,7 +10,7 @@ use crate::narration::client_names::client_name;
 use crate::narration::verdict as words;
 use crate::observe::{Observation, is_of_system};
 use crate::scenario::Plan;
-use crate::scenario::expect::{Demand as _, Expectation};
+use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
 use crate::texts::etcd_properties::EtcdRunMessage;

@@ -7,7 +7,7 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::{Assumption, Cause, Outcome, Reason, Report, Run, Status};
 use crate::observe::Observation;
 use crate::observe::is_of_system;
-use crate::scenario::expect::{Demand as _, Expectation};
+use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::VerdictText;

@@ -5,9 +5,9 @@ use serde_json::{Value, json};
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Timeline, UserAction};
-use crate::scenario::check::Now;
+use crate::scenario::check::LiveState;
 use crate::scenario::insert_source_entry::has_comment;
-use crate::scenario::load::{action_now, action_with_objects};
+use crate::scenario::load::{action_with_objects, parse_live_action};
 use crate::texts::cli::Talk;
 use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
@@ -122,7 +122,11 @@ impl TimelineServer {
     ) -> Result<UserAction, String> {
         let run = timeline.run();
         let done = run.actions().iter().map(|(_, action)| &action.action).collect();
-        action_now(step, &Now { plan: run.plan(), done, cluster: run.sim().world() }, lang)?;
+        parse_live_action(
+            step,
+            &LiveState { plan: run.plan(), done, cluster: run.sim().world() },
+            lang,
+        )?;
         if has_comment(step) {
             // A comment would hide the rest of its line in the saved session.
             return Err(Serve::NoComment.text(lang).to_owned());

@@ -9,10 +9,10 @@ use serde_json::{Value, json};
 use crate::kernel::{OrderedMap, SimTime};
 use crate::lab::{Run, Timeline};
 use crate::scenario::Overrides;
-use crate::scenario::insert_source_entry::{moved, with_field};
+use crate::scenario::insert_source_entry::{rebase_paths, with_field};
 use crate::scenario::load::load;
 use crate::scenario::source::{ReadError, Sources as _};
-use crate::scenario::source_from_arguments::{Written, written};
+use crate::scenario::source_from_arguments::{ScenarioSource, scenario_source};
 use crate::texts::cli::Talk;
 use crate::texts::serve::Serve;
 use crate::texts::{Key as _, Lang};
@@ -26,7 +26,7 @@ use crate::cli::prepared_run::PreparedPlan;
 #[derive(Debug)]
 pub(in crate::cli) struct ServedSession {
     /// The scenario without the session's steps, or `None` if it cannot be expressed as text.
-    scenario: Option<Written>,
+    scenario: Option<ScenarioSource>,
     /// The scenario's own end. A session ends no earlier, so that all of the scenario stays valid.
     until: SimTime,
     /// The latest state of each abandoned branch.
@@ -58,7 +58,8 @@ impl SavedScenarioFile {
 impl ServedSession {
     pub(in crate::cli) fn new(prepared: &PreparedPlan) -> ServedSession {
         let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();
-        let scenario = written(&names, &prepared.overrides, &prepared.plan, &prepared.sources);
+        let scenario =
+            scenario_source(&names, &prepared.overrides, &prepared.plan, &prepared.sources);
         ServedSession { scenario, until: prepared.plan.until, branches: Vec::new() }
     }
 
@@ -158,7 +159,7 @@ impl ServedSession {
     /// A run as the text of the scenario `file`.
     fn scenario_text(&self, run: &Run, file: &str, lang: Lang) -> Result<String, String> {
         let unsavable = || Serve::Unsavable.text(lang).to_owned();
-        let Written { name, text } = self.scenario.as_ref().ok_or_else(unsavable)?;
+        let ScenarioSource { name, text } = self.scenario.as_ref().ok_or_else(unsavable)?;
         let until = format!("\"{}\"", self.end(run).since(SimTime::ZERO));
         let text = with_field(text, &["until"], &until);
         let text = text.and_then(|text| run.actions().written_into(&text)).ok_or_else(unsavable)?;
@@ -167,7 +168,7 @@ impl ServedSession {
         let absolute =
             std::path::absolute(name).ok().filter(|_| !atomic_write::stays_inside(&file));
         let name = absolute.map_or_else(|| name.clone(), |path| with_slashes(&path));
-        moved(&text, &name, &file).ok_or_else(unsavable)
+        rebase_paths(&text, &name, &file).ok_or_else(unsavable)
     }
 }
 

@@ -23,7 +23,7 @@ use crate::dashboard::page_model::Role;
 use crate::dashboard::theme::{THEMES, Theme};
 use crate::kernel::Span;
 use crate::scenario::Overrides;
-use crate::scenario::source_from_arguments::written;
+use crate::scenario::source_from_arguments::scenario_source;
 use crate::texts::Key as _;
 use crate::texts::cli::Talk;
 
@@ -212,7 +212,7 @@ pub(in crate::cli) fn create_app(
 /// overrides.
 fn to_opened_scenario(prepared: &PreparedPlan, lesson: Option<String>) -> LoadedScenario {
     let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();
-    let source = written(&names, &prepared.overrides, &prepared.plan, &prepared.sources);
+    let source = scenario_source(&names, &prepared.overrides, &prepared.plan, &prepared.sources);
     let first = || prepared.names.first().cloned().unwrap_or_default();
     let (name, text) =
         source.map_or_else(|| (first(), None), |source| (source.name, Some(source.text)));

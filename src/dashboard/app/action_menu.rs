@@ -6,8 +6,8 @@ use crate::dashboard::page_model::{Role, Target, Text};
 use crate::dashboard::screen_model::Focus;
 use crate::kernel::Slot;
 use crate::narration::fact_sentence;
-use crate::scenario::action_now;
-use crate::scenario::steps::{Action, Chosen, Offer};
+use crate::scenario::parse_live_action;
+use crate::scenario::steps::{Action, OfferedAction, SelectedTarget};
 use crate::texts::dashboard::general::Say;
 use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::{Key as _, Lang};
@@ -31,7 +31,7 @@ impl App {
         let offers =
             selected.as_ref().map(|target| menu_entries(session, target)).unwrap_or_default();
         let is_empty = offers.is_empty();
-        let item = |offer: Offer| {
+        let item = |offer: OfferedAction| {
             let step = offer.words;
             let action = if offer.open {
                 MenuAction::OpenPrompt(PromptKind::Action, step.clone())
@@ -62,7 +62,7 @@ impl App {
 
 /// The kubectl command that is equivalent to a scenario step.
 fn action_command_line(session: &OpenScenario, step: &str) -> Option<String> {
-    let action = action_now(step, &session.current_cluster_state(), Lang::En).ok()?;
+    let action = parse_live_action(step, &session.current_cluster_state(), Lang::En).ok()?;
     kubectl_equivalent(&action, session.observation())
 }
 
@@ -78,7 +78,7 @@ fn target_name(session: &OpenScenario, target: &Target) -> String {
     }
 }
 
-fn menu_entries(session: &OpenScenario, target: &Target) -> Vec<Offer> {
+fn menu_entries(session: &OpenScenario, target: &Target) -> Vec<OfferedAction> {
     let selected = match target {
         Target::Object(Kind::Node, key) => node_selection(session, key),
         Target::Object(kind, key) => Some(object_selection(session, *kind, key)),
@@ -93,36 +93,36 @@ fn menu_entries(session: &OpenScenario, target: &Target) -> Vec<Offer> {
 }
 
 /// Handles worker nodes only. Control plane machines are selected through their processes.
-fn node_selection(session: &OpenScenario, key: &ObjectKey) -> Option<Chosen> {
+fn node_selection(session: &OpenScenario, key: &ObjectKey) -> Option<SelectedTarget> {
     let observation = session.observation();
     let machine = observation.directory.machine(&key.name)?;
     let is_runtime =
         |slot: &&Slot| matches!(observation.directory.role(**slot), Some(Seat::Runtime(_)));
     let runtime = machine.slots.iter().find(is_runtime)?;
     let stored = observation.model.get(Kind::Node, key).and_then(Node::of);
-    Some(Chosen::Node {
+    Some(SelectedTarget::Node {
         name: key.name.to_string(),
         state: session.timeline().run().sim().state(*runtime),
         cordoned: stored.is_some_and(|node| node.spec.unschedulable),
     })
 }
 
-fn object_selection(session: &OpenScenario, kind: Kind, key: &ObjectKey) -> Chosen {
+fn object_selection(session: &OpenScenario, kind: Kind, key: &ObjectKey) -> SelectedTarget {
     let object = fact_sentence::object(kind, key);
     let stored = session.observation().model.get(kind, key);
     if let Some(pod) = stored.and_then(Pod::of) {
         let node = Some(pod.spec.node_name.to_string()).filter(|name| !name.is_empty());
-        return Chosen::Pod { object, node };
+        return SelectedTarget::Pod { object, node };
     }
     if let Some(deployment) = stored.and_then(Deployment::of) {
         let first = deployment.spec.template.spec.containers.first();
         let image = first.map(|container| container.image.to_string()).unwrap_or_default();
-        return Chosen::Deployment { object, replicas: deployment.spec.replicas, image };
+        return SelectedTarget::Deployment { object, replicas: deployment.spec.replicas, image };
     }
-    Chosen::Object(object)
+    SelectedTarget::Object(object)
 }
 
-fn process_selection(session: &OpenScenario, slot: Slot) -> Option<Chosen> {
+fn process_selection(session: &OpenScenario, slot: Slot) -> Option<SelectedTarget> {
     let directory = &session.observation().directory;
     let name = directory.name(slot);
     let number = name.rsplit('-').next().and_then(|end| end.parse::<u32>().ok()).unwrap_or(1);
@@ -132,7 +132,7 @@ fn process_selection(session: &OpenScenario, slot: Slot) -> Option<Chosen> {
     let target = match directory.role(slot)? {
         Seat::Etcd(_) => {
             let of = session.timeline().run().plan().cluster.etcd;
-            return Some(Chosen::Member { number, of, state });
+            return Some(SelectedTarget::Member { number, of, state });
         }
         Seat::ApiServer(_) => format!("apiserver({number})"),
         Seat::Scheduler(_) => format!("scheduler({number})"),
@@ -148,7 +148,7 @@ fn process_selection(session: &OpenScenario, slot: Slot) -> Option<Chosen> {
         | Seat::Authorizer
         | Seat::Cloud => return None,
     };
-    Some(Chosen::Process { target, state })
+    Some(SelectedTarget::Process { target, state })
 }
 
 #[cfg(test)]
@@ -161,7 +161,7 @@ mod tests {
     use crate::texts::assert_pair;
 
     /// Runs a scenario to 65 s and collects the menu entries of all objects and processes.
-    fn collect_menu_entries(scenario: &str) -> (OpenScenario, Vec<Offer>) {
+    fn collect_menu_entries(scenario: &str) -> (OpenScenario, Vec<OfferedAction>) {
         let name = format!("scenarios/{scenario}.ron");
         let plan = load(&[&name], &Overrides::default(), &embedded_assets::EmbeddedSources)
             .value
@@ -189,7 +189,7 @@ mod tests {
         let mut verbs = std::collections::BTreeSet::new();
         for step in offers.into_iter().map(|offer| offer.words).chain(unoffered) {
             let action =
-                action_now(&step, &session.current_cluster_state(), Lang::En).expect(&step);
+                parse_live_action(&step, &session.current_cluster_state(), Lang::En).expect(&step);
             let has_none = action.written().is_some() || beyond_kubectl.contains(&action.word());
             let line = action_command_line(&session, &step);
             assert_eq!(line.is_none(), has_none, "{step}: {line:?}");
@@ -211,10 +211,10 @@ mod tests {
     fn every_menu_entry_is_a_valid_scenario_step() {
         let (session, offers) = collect_menu_entries("leader-election");
         let mut count = 0;
-        for Offer { text, words: step, .. } in offers {
+        for OfferedAction { text, words: step, .. } in offers {
             count += 1;
             assert_pair(&step, text);
-            let parsed = action_now(&step, &session.current_cluster_state(), Lang::Tr);
+            let parsed = parse_live_action(&step, &session.current_cluster_state(), Lang::Tr);
             assert!(parsed.is_ok(), "{step}: {parsed:?}");
         }
         assert!(count > 60, "{count}");

@@ -9,7 +9,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::insert_source_entry::{with_field, with_setting};
 use crate::scenario::remove_source_entry::without_step;
 use crate::scenario::settings;
-use crate::scenario::steps::name_of;
+use crate::scenario::steps::action_label;
 use crate::texts::dashboard::general::Say;
 use crate::texts::diagnostics::DiagnosticHeading;
 use crate::texts::{Key as _, Lang};
@@ -82,11 +82,16 @@ impl UiState {
         for (number, step) in
             run.plan().steps.iter().enumerate().filter(|(_, step)| is_revealed(step.at))
         {
-            let word = name_of(step.action.value.word(), lang);
+            let word = action_label(step.action.value.word(), lang);
             add_removal(step.at, word, &step.note, Change::WithoutStep(number));
         }
         for (number, (at, action)) in run.actions().iter().enumerate() {
-            add_removal(at, name_of(action.action.word(), lang), "", Change::WithoutAction(number));
+            add_removal(
+                at,
+                action_label(action.action.word(), lang),
+                "",
+                Change::WithoutAction(number),
+            );
         }
         items.push(MenuItem::new(
             text(Say::ForkSeed),
@@ -130,7 +135,7 @@ impl UiState {
     pub(super) fn fork_with_setting(&mut self, name: &str, value: &str) -> Result<(), String> {
         let Some(session) = &self.session else { return Ok(()) };
         let overrides = &session.timeline().run().plan().cluster.settings;
-        if let Some(error) = settings::refusal(overrides, name, value) {
+        if let Some(error) = settings::check_assignment(overrides, name, value) {
             return Err(format_diagnostic_line(&error, self.look.lang));
         }
         let setting = settings::find(name).ok();

@@ -7,7 +7,7 @@ use crate::lab::{Mark, MarkKind};
 use crate::narration::fact_sentence;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::load::predicate as read_predicate;
-use crate::scenario::steps::name_of;
+use crate::scenario::steps::action_label;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::general::Say;
@@ -74,7 +74,7 @@ pub(super) fn parse_goto_target(
 /// Returns the name of a bookmark, or the localized action name of a step.
 pub(super) fn mark_name(mark: &Mark, lang: Lang) -> &str {
     match mark.kind {
-        MarkKind::Step | MarkKind::Action => name_of(&mark.name, lang),
+        MarkKind::Step | MarkKind::Action => action_label(&mark.name, lang),
         MarkKind::Bookmark | MarkKind::Own => &mark.name,
     }
 }

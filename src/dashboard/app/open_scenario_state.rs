@@ -17,9 +17,9 @@ use crate::dashboard::views::{VIEWS, find_view, is_autoscaling_scenario};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::lab::{Options, Timeline};
 use crate::observe::{FactId, Observation};
-use crate::scenario::check::Now;
+use crate::scenario::check::LiveState;
 use crate::scenario::diagnostic::Severity;
-use crate::scenario::insert_source_entry::{moved, reads};
+use crate::scenario::insert_source_entry::{is_valid_ron, rebase_paths};
 use crate::scenario::{Overrides, Plan, load, render_diagnostics};
 use crate::texts::Lang;
 
@@ -259,10 +259,10 @@ impl OpenScenario {
     }
 
     /// The cluster at the cursor, for validating a step that the user typed.
-    pub(super) fn current_cluster_state(&self) -> Now<'_> {
+    pub(super) fn current_cluster_state(&self) -> LiveState<'_> {
         let run = self.timeline().run();
         let done = run.actions().iter().map(|(_, action)| &action.action).collect();
-        Now { plan: run.plan(), done, cluster: run.sim().world() }
+        LiveState { plan: run.plan(), done, cluster: run.sim().world() }
     }
 
     pub(super) fn focused_pane_mut(&mut self) -> &mut Pane {
@@ -426,7 +426,7 @@ impl OpenScenario {
         let text = self.branches[self.current].text.as_deref().filter(|_| self.is_changed())?;
         let source = self.timeline().actions().written_into(text)?;
         // Discard the result if it does not parse as a scenario.
-        moved(&source, &self.name, file_name).filter(|text| reads(text))
+        rebase_paths(&source, &self.name, file_name).filter(|text| is_valid_ron(text))
     }
 
     /// Whether the cluster is too large to simulate ahead.

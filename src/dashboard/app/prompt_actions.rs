@@ -10,7 +10,7 @@ use crate::scenario::insert_source_entry::has_comment;
 use crate::scenario::normalize_windows_paths::portable;
 use crate::scenario::source::Sources;
 use crate::scenario::steps::Action;
-use crate::scenario::{action_now, action_with_objects, settings};
+use crate::scenario::{action_with_objects, parse_live_action, settings};
 use crate::texts::dashboard::general::Say;
 use crate::texts::{Key as _, fold};
 
@@ -355,7 +355,7 @@ impl App {
     fn run_typed_action(&mut self, source: &str) -> Result<(), String> {
         let lang = self.ui.look.lang;
         let Some(session) = &self.ui.session else { return Ok(()) };
-        let action = action_now(source, &session.current_cluster_state(), lang)?;
+        let action = parse_live_action(source, &session.current_cluster_state(), lang)?;
         if has_comment(source) {
             return Err(Say::NoCommentHere.text(lang).to_owned());
         }

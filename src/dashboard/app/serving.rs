@@ -7,7 +7,7 @@ use crate::kernel::{SimTime, Span};
 use crate::lab::{Goal, Options, Timeline};
 use crate::scenario::Plan;
 use crate::scenario::insert_source_entry::with_field;
-use crate::scenario::steps::name_of;
+use crate::scenario::steps::action_label;
 use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::serve::Serve;
@@ -150,7 +150,7 @@ impl App {
         let last =
             self.ui.session.as_ref().and_then(|session| session.timeline().actions().iter().last());
         let Some((_, last)) = last else { return };
-        let action = format!("{} {}", name_of(last.action.word(), lang), last.action.whom());
+        let action = format!("{} {}", action_label(last.action.word(), lang), last.action.whom());
         self.tell(Role::Act, Kubectl::ClientDid.fill(lang, &[("what", action)]));
     }
 }

@@ -1,10 +1,10 @@
 //! Caveats: behavior that Prova does not simulate and that could change a verdict.
 //!
-//! Where a field or an object that nobody acts on yet decides on a real cluster, the answer is
-//! neither yes nor no. Manifests that came alone are asked one question: does it all come up, and
-//! stay up? In a scenario every expectation is a question of its own.
+//! If an unsimulated field or object would decide the outcome on a real cluster, the verdict is inconclusive.
+//! Standalone manifests are checked only for whether everything starts and stays up. In a scenario, each
+//! expectation is checked separately.
 //!
-//! What becomes simulated is no doubt any more: then its line in `outside`, or its whole file, is removed.
+//! When a behavior becomes simulated, remove its caveat.
 
 mod admission;
 pub(super) mod client_requests;
@@ -42,341 +42,352 @@ use crate::kernel::OrderedSet;
 use crate::programs::Catalog;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::syntax_tree::{Node, Value};
-use object_index::Objects;
+use object_index::ObjectIndex;
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_caveats::*;
 
-/// How something that is not simulated could turn the answer.
+/// How unsimulated behavior could change a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Turn {
-    /// It could keep containers from starting.
+pub enum CaveatKind {
+    /// Containers might not start.
     Waits,
-    /// It could end though it is to run for ever.
+    /// A long-running container might exit.
     Ends,
-    /// It could fail, or go on, though it is to succeed.
+    /// A container that should complete might fail or never exit.
     Fails,
-    /// Its ServiceAccount lacks a right, and a refused request could make the program fail.
+    /// The ServiceAccount lacks a permission, so a denied request might make the program fail.
     Forbidden,
-    /// It could keep containers from being ready.
+    /// Containers might not become ready.
     Unready,
-    /// Nobody could listen where requests go.
+    /// No process might be listening on the target port.
     Closed,
-    /// It could write more than it may, and be evicted.
+    /// The pod might exceed its storage limit and be evicted.
     Evicts,
-    /// It could keep requests from arriving.
+    /// Requests might be blocked.
     Blocks,
-    /// A program of the manifests could make what a pod waits for.
+    /// A program in the manifests might create something that a pod is waiting for.
     Brings,
-    /// It could refuse the object.
+    /// Admission might reject the object.
     Vetoes,
-    /// It could refuse the object, and a scenario can say what it answers.
+    /// A webhook might reject the object; a scenario can specify its response.
     Answers,
-    /// It could let clients in from outside.
+    /// External clients might get access.
     Opens,
-    /// A driver or a server beside the cluster must be there.
+    /// An external driver or server is required.
     Asks,
 }
 
-/// One thing that could turn the answer.
+/// Unsimulated behavior that could change a verdict.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Caveat {
     /// The object: `StatefulSet/default/db`.
     pub object: String,
-    /// The field of it, or its kind.
+    /// The field or kind that causes the caveat.
     pub field: String,
-    /// How.
-    pub turn: Turn,
-    /// The object, as expectations name it.
-    of: ObjectRef,
-    /// The only clients that it concerns; none means all.
+    /// How the verdict could change.
+    pub turn: CaveatKind,
+    /// The affected object, as referenced in expectations.
+    subject: ObjectRef,
+    /// The affected client; `None` means all clients.
     client: Option<String>,
-    /// How many objects of a dump could not be read, this one first; 0 for every other caveat.
-    left_out: usize,
+    /// The number of unreadable objects in a dump, of which this is the first; 0 for other caveats.
+    skipped_count: usize,
 }
 
-/// The field that leads to a name outside the cluster.
 const EXTERNAL_NAME: &str = "spec.externalName";
 
-/// Everything in the manifests that could turn the answer about them.
-pub(super) fn find(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
-    let written = || manifests.iter().flat_map(|manifest| &manifest.objects).map(|it| &it.object);
-    let made = simulated_operator_outputs::made(&written().collect::<Vec<_>>());
-    let objects = || written().chain(&made);
-    let all = Objects::of(objects().collect()).knowing(catalog);
-    let bound = host_volumes::bound(&all);
-    let mut doubts = Vec::new();
+pub(super) fn find_caveats(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
+    let declared =
+        || manifests.iter().flat_map(|manifest| &manifest.objects).map(|entry| &entry.object);
+    let generated =
+        simulated_operator_outputs::generated_workloads(&declared().collect::<Vec<_>>());
+    let objects = || declared().chain(&generated);
+    let all = ObjectIndex::new(objects().collect()).with_catalog(catalog);
+    let bound = host_volumes::bind_volumes(&all);
+    let mut caveats = Vec::new();
     for object in objects() {
-        let mut doubt = |field: &str, turn: Turn| doubts.push(Caveat::new(object, field, turn));
+        let mut add_caveat =
+            |field: &str, turn: CaveatKind| caveats.push(Caveat::new(object, field, turn));
         if let Some(spec) = object.pod_spec() {
-            for (field, turn) in pod_node_prerequisites::undecided(spec, &all) {
-                doubt(field, turn);
+            for (field, turn) in pod_node_prerequisites::node_dependent_fields(spec, &all) {
+                add_caveat(field, turn);
             }
             if pod_node_prerequisites::has_unknown_user(catalog, spec) {
-                doubt("spec.containers[].securityContext.runAsNonRoot", Turn::Waits);
+                add_caveat("spec.containers[].securityContext.runAsNonRoot", CaveatKind::Waits);
             }
         }
-        doubts.extend(drivers(object, (&all, &bound)));
+        caveats.extend(storage_driver_caveats(object, (&all, &bound)));
         if let Some(spec) = object.pod_spec() {
-            doubts.extend(host_volumes::volumes(object, spec, (&all, &bound)));
-            doubts.extend(container_commands::ends(object, spec, &all));
-            doubts.extend(program_resource_requirements::lacks(catalog, object, spec));
-            doubts.extend(service_target_ports::closed(object, spec, &all));
-            doubts.extend(probes::failing(object, spec, &all));
-            doubts.extend(stateful_set_peer_dns::unknown(object, spec, &all));
-            doubts.extend(nginx_config::mistakes(object, spec, &all));
+            caveats.extend(host_volumes::volume_caveats(object, spec, (&all, &bound)));
+            caveats.extend(container_commands::command_caveats(object, spec, &all));
+            caveats
+                .extend(program_resource_requirements::requirement_caveats(catalog, object, spec));
+            caveats.extend(service_target_ports::target_port_caveats(object, spec, &all));
+            caveats.extend(probes::probe_caveats(object, spec, &all));
+            caveats.extend(stateful_set_peer_dns::peer_dns_caveat(object, spec, &all));
+            caveats.extend(nginx_config::nginx_caveats(object, spec, &all));
         }
         if let Object::Service(service) = object
             && service.spec.kind == ServiceType::ExternalName
             && service.alias_inside().is_none()
         {
-            doubts.push(Caveat::new(object, EXTERNAL_NAME, Turn::Blocks));
+            caveats.push(Caveat::new(object, EXTERNAL_NAME, CaveatKind::Blocks));
         }
     }
-    doubts.extend(admission::vetoes(&all));
-    doubts.extend(missing_rbac_permissions::missing(&all));
-    doubts.extend(missing_rbac_permissions::astray(&all));
-    doubts.extend(missing_service_account_tokens::without_token(&all));
-    doubts.extend(pod_node_prerequisites::held_back(manifests));
-    doubts.extend(brought(manifests, &all));
-    doubts.extend(simulated_operator_outputs::hindrances(&all));
-    doubts.extend(service_selectors::services(manifests, &all));
-    doubts.sort();
-    doubts.dedup();
-    doubts
+    caveats.extend(admission::admission_caveats(&all));
+    caveats.extend(missing_rbac_permissions::missing_permission_caveats(&all));
+    caveats.extend(missing_rbac_permissions::wrong_namespace_caveats(&all));
+    caveats.extend(missing_service_account_tokens::missing_token_caveats(&all));
+    caveats.extend(pod_node_prerequisites::prerequisite_caveats(manifests));
+    caveats.extend(runtime_created_config_caveats(manifests, &all));
+    caveats.extend(simulated_operator_outputs::operator_caveats(&all));
+    caveats.extend(service_selectors::unmatched_selector_caveats(manifests, &all));
+    caveats.sort();
+    caveats.dedup();
+    caveats
 }
 
-/// ConfigMaps and Secrets that pods need and no manifest has, where a program of the manifests may
-/// create such objects: Argo CD, for one, makes the password of its Redis itself.
-fn brought(manifests: &[&Manifest], all: &Objects<'_>) -> Vec<Caveat> {
+/// Caveats for missing ConfigMaps and Secrets that a program in the manifests is allowed to create. For
+/// example, Argo CD creates its own Redis password.
+fn runtime_created_config_caveats(manifests: &[&Manifest], all: &ObjectIndex<'_>) -> Vec<Caveat> {
     let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
-    let is_there =
-        |kind: Kind, namespace: &str, name: &str| all.named(kind, (namespace, name)).is_some();
-    let mut doubts = Vec::new();
+    let exists = |kind: Kind, namespace: &str, name: &str| {
+        all.find_by_name(kind, (namespace, name)).is_some()
+    };
+    let mut caveats = Vec::new();
     for kind in [Kind::ConfigMap, Kind::Secret] {
-        let makers = items().filter(|it| may(&it.node, "create", kind));
+        let roles = items().filter(|entry| role_allows(&entry.node, "create", kind));
         let namespaces: OrderedSet<&str> =
-            makers.map(|it| it.object.meta().namespace.as_str()).collect();
-        for item in items().filter(|it| !namespaces.is_empty() && it.object.pod_spec().is_some()) {
+            roles.map(|entry| entry.object.meta().namespace.as_str()).collect();
+        for item in
+            items().filter(|entry| !namespaces.is_empty() && entry.object.pod_spec().is_some())
+        {
             let namespace = item.object.meta().namespace.as_str();
             let mut needed = Vec::new();
-            needs(&item.node, kind, &mut needed);
-            needed.retain(|name| *name != "kube-root-ca.crt" && !is_there(kind, namespace, name));
-            // A ClusterRole has no namespace and may be for every one.
-            let is_near = namespaces.contains("") || namespaces.contains(namespace);
-            if is_near && !needed.is_empty() {
-                // A Service waits with its pods.
-                let mut concerned = all.services_of(&item.object);
-                concerned.push(&item.object);
+            collect_required_names(&item.node, kind, &mut needed);
+            needed.retain(|name| *name != "kube-root-ca.crt" && !exists(kind, namespace, name));
+            // A ClusterRole can apply to any namespace.
+            let in_scope = namespaces.contains("") || namespaces.contains(namespace);
+            if in_scope && !needed.is_empty() {
+                // The pods' Services are affected too.
+                let mut affected = all.services_selecting(&item.object);
+                affected.push(&item.object);
                 for name in needed {
                     let field = format!("{}/{name}", kind.name());
-                    let doubt = |it| Caveat::about(it, &item.object, &field, Turn::Brings);
-                    doubts.extend(concerned.iter().copied().map(doubt));
+                    let caveat = |subject| {
+                        Caveat::with_source(subject, &item.object, &field, CaveatKind::Brings)
+                    };
+                    caveats.extend(affected.iter().copied().map(caveat));
                 }
             }
         }
     }
-    doubts
+    caveats
 }
 
-/// Whether a role allows to do something with objects of a kind.
-fn may(role: &Node, verb: &str, kind: Kind) -> bool {
+fn role_allows(role: &Node, verb: &str, kind: Kind) -> bool {
     let rules = role.get("rules").map(Node::items).unwrap_or_default();
     let has = |rule: &Node, field: &str, word: &str| {
         let words = rule.get(field).map(Node::items).unwrap_or_default();
-        words.iter().any(|it| it.text().is_some_and(|text| text == word || text == "*"))
+        words.iter().any(|node| node.text().is_some_and(|text| text == word || text == "*"))
     };
     rules.iter().any(|rule| has(rule, "resources", kind.facts().plural) && has(rule, "verbs", verb))
 }
 
 /// The names of all objects of a kind that a pod cannot start without.
-fn needs<'a>(node: &'a Node, kind: Kind, found: &mut Vec<&'a str>) {
+fn collect_required_names<'a>(node: &'a Node, kind: Kind, found: &mut Vec<&'a str>) {
     let (keys, name): (&[&str], &str) = if kind == Kind::Secret {
         (&["secret", "secretRef", "secretKeyRef"], "secretName")
     } else {
         (&["configMap", "configMapRef", "configMapKeyRef"], "name")
     };
     for entry in node.entries() {
-        let optional = entry.value.get("optional").is_some_and(|it| it.value == Value::Bool(true));
+        let optional =
+            entry.value.get("optional").is_some_and(|node| node.value == Value::Bool(true));
         if keys.contains(&entry.key.as_str()) && !optional {
             let named = entry.value.get(name).or_else(|| entry.value.get("name"));
             found.extend(named.and_then(Node::text));
         }
-        needs(&entry.value, kind, found);
+        collect_required_names(&entry.value, kind, found);
     }
-    node.items().iter().for_each(|item| needs(item, kind, found));
+    node.items().iter().for_each(|item| collect_required_names(item, kind, found));
 }
 
-/// Drivers that must make volumes for a pod or a claim, of which nobody here can tell whether they are
-/// installed.
+/// Caveats for provisioners that a pod or claim needs and that might not be installed.
 ///
-/// Those of clusters for learning are part of this cluster; classes that are not there at all are
-/// missing, and no doubt.
-fn drivers(
+/// The provisioners of local development clusters are simulated. A missing StorageClass is a failure, not a
+/// caveat.
+fn storage_driver_caveats(
     object: &Object,
-    (objects, bound): (&Objects<'_>, &host_volumes::Bound<'_>),
+    (objects, bound): (&ObjectIndex<'_>, &host_volumes::VolumeBindings<'_>),
 ) -> Vec<Caveat> {
     let mut classes: Vec<&str> = Vec::new();
     let volumes = object.pod_spec().into_iter().flat_map(|spec| spec.volumes.iter());
-    let claims = volumes.filter_map(|own| {
-        let name = &own.persistent_volume_claim.as_ref()?.claim_name;
-        objects.named(Kind::PersistentVolumeClaim, (&object.meta().namespace, name))
+    let claims = volumes.filter_map(|volume| {
+        let name = &volume.persistent_volume_claim.as_ref()?.claim_name;
+        objects.find_by_name(Kind::PersistentVolumeClaim, (&object.meta().namespace, name))
     });
-    classes.extend(claims.filter_map(PersistentVolumeClaim::of).map(|own| own.class()));
+    classes.extend(claims.filter_map(PersistentVolumeClaim::of).map(|claim| claim.class()));
     let volumes = object.pod_spec().into_iter().flat_map(|spec| spec.volumes.iter());
-    let made_with_it =
-        volumes.filter_map(|own| class_of_template(&own.ephemeral.get()?.volume_claim_template));
-    classes.extend(made_with_it);
+    let ephemeral = volumes
+        .filter_map(|volume| class_of_template(&volume.ephemeral.get()?.volume_claim_template));
+    classes.extend(ephemeral);
     if let Object::StatefulSet(set) = object {
         let templates = set.spec.volume_claim_templates.iter();
-        classes.extend(templates.filter_map(|own| class_of_template(own)));
+        classes.extend(templates.filter_map(|template| class_of_template(template)));
     }
-    // A claim that no pod uses asks for its volume at once, unless its class waits for a pod, or the
-    // manifests have a volume for it.
-    let alone = PersistentVolumeClaim::of(object);
-    let alone = alone.filter(|own| !bound.contains_key(&own.metadata.key())).map(|own| own.class());
-    let asks = |own: &StorageClass| {
-        let name = own.metadata.name.as_str();
-        own.provisions() && !own.is_on_machines() && (classes.contains(&name) || !own.waits())
+    // An unused claim is provisioned immediately, unless its class waits for a consumer or the manifests
+    // have a matching volume.
+    let standalone = PersistentVolumeClaim::of(object);
+    let standalone = standalone
+        .filter(|claim| !bound.contains_key(&claim.metadata.key()))
+        .map(|claim| claim.class());
+    let needs_driver = |class: &StorageClass| {
+        let name = class.metadata.name.as_str();
+        class.provisions() && !class.is_on_machines() && (classes.contains(&name) || !class.waits())
     };
-    let names = classes.iter().copied().chain(alone);
-    let found = names.filter_map(|name| objects.named(Kind::StorageClass, ("", name)));
-    let found = found.filter(|own| StorageClass::of(own).is_some_and(|own| asks(own)));
-    let mut doubts = Vec::new();
+    let names = classes.iter().copied().chain(standalone);
+    let found = names.filter_map(|name| objects.find_by_name(Kind::StorageClass, ("", name)));
+    let found =
+        found.filter(|class| StorageClass::of(class).is_some_and(|class| needs_driver(class)));
+    let mut caveats = Vec::new();
     for class in found {
-        doubts.push(Caveat::about(object, class, "provisioner", Turn::Asks));
-        if StorageClass::of(class).is_some_and(|own| awaits_capacity(own, objects)) {
-            // A Service waits with its pods.
-            let concerned = objects.services_of(object).into_iter().chain([object]);
-            let doubt = |it| Caveat::about(it, class, "CSIStorageCapacity", Turn::Brings);
-            doubts.extend(concerned.map(doubt));
+        caveats.push(Caveat::with_source(object, class, "provisioner", CaveatKind::Asks));
+        if StorageClass::of(class).is_some_and(|class| awaits_capacity(class, objects)) {
+            // The pods' Services are affected too.
+            let affected = objects.services_selecting(object).into_iter().chain([object]);
+            let caveat = |subject| {
+                Caveat::with_source(subject, class, "CSIStorageCapacity", CaveatKind::Brings)
+            };
+            caveats.extend(affected.map(caveat));
         }
     }
-    doubts
+    caveats
 }
 
-/// Whether pods of a class wait until its driver has published its room, as a driver that runs does by itself.
-fn awaits_capacity(class: &StorageClass, objects: &Objects<'_>) -> bool {
+/// Whether pods of this class must wait for the driver to publish its CSIStorageCapacity.
+fn awaits_capacity(class: &StorageClass, objects: &ObjectIndex<'_>) -> bool {
     let mut published = objects.of_kind(Kind::CSIStorageCapacity);
     class.waits()
-        && objects.named(Kind::CSIDriver, ("", &class.driver())).is_some_and(tracks_capacity)
-        && published.all(|own| Capacity::of(own, &class.metadata.name).is_none())
+        && objects.find_by_name(Kind::CSIDriver, ("", &class.driver())).is_some_and(tracks_capacity)
+        && published.all(|object| Capacity::of(object, &class.metadata.name).is_none())
 }
 
 impl Caveat {
-    /// Something of `source` that decides on `object`.
-    fn about(object: &Object, source: &Object, field: &str, turn: Turn) -> Caveat {
-        let told = format!("{}/{}", source.kind().name(), source.key());
-        Caveat { object: told, ..Caveat::new(object, field, turn) }
+    /// A caveat about `object` that is caused by a field of `source`.
+    fn with_source(object: &Object, source: &Object, field: &str, turn: CaveatKind) -> Caveat {
+        let name = format!("{}/{}", source.kind().name(), source.key());
+        Caveat { object: name, ..Caveat::new(object, field, turn) }
     }
 
-    fn new(object: &Object, field: &str, turn: Turn) -> Caveat {
+    fn new(object: &Object, field: &str, turn: CaveatKind) -> Caveat {
         let (kind, meta) = (object.kind(), object.meta());
         let (namespace, name) = (meta.namespace.to_string(), meta.name.to_string());
         Caveat {
             object: format!("{}/{}", kind.name(), object.key()),
             field: field.to_owned(),
             turn,
-            of: ObjectRef { kind, namespace, name },
+            subject: ObjectRef { kind, namespace, name },
             client: None,
-            left_out: 0,
+            skipped_count: 0,
         }
     }
 
-    /// The object that it decides on.
+    /// The affected object.
     #[doc(hidden)]
     #[must_use]
     pub fn subject(&self) -> &ObjectRef {
-        &self.of
+        &self.subject
     }
 
-    /// Whether it could keep pods from being there and ready, whatever happens later.
-    pub(super) fn holds_pods_back(&self) -> bool {
-        self.turn != Turn::Blocks
+    pub(super) fn can_block_pods(&self) -> bool {
+        self.turn != CaveatKind::Blocks
     }
 
-    /// Whether somebody calls the Service, if the doubt is about where that leads.
-    pub(super) fn is_called(&self, traffic: &[Traffic]) -> bool {
-        let of = (self.of.namespace.as_str(), self.of.name.as_str());
+    /// An ExternalName caveat applies only if a client calls the Service.
+    pub(super) fn applies_to_traffic(&self, traffic: &[Traffic]) -> bool {
+        let key = (self.subject.namespace.as_str(), self.subject.name.as_str());
         self.field != EXTERNAL_NAME
-            || traffic.iter().any(|own| super::check::split_service(&own.service.value) == of)
+            || traffic
+                .iter()
+                .any(|client| super::check::split_service(&client.service.value) == key)
     }
 
-    /// Whether a scenario leaves it open: how long a program runs is for the scenario to say, and what
-    /// stands beside the cluster is there when a scenario uses it.
-    pub(super) fn is_asked(&self) -> bool {
-        let of_programs = [
-            Turn::Ends,
-            Turn::Fails,
-            Turn::Unready,
-            Turn::Evicts,
-            Turn::Closed,
-            Turn::Asks,
-            Turn::Answers,
+    /// Scenarios specify program behavior and assume that external dependencies exist, so those caveats do
+    /// not apply.
+    pub(super) fn applies_to_scenarios(&self) -> bool {
+        let excluded = [
+            CaveatKind::Ends,
+            CaveatKind::Fails,
+            CaveatKind::Unready,
+            CaveatKind::Evicts,
+            CaveatKind::Closed,
+            CaveatKind::Asks,
+            CaveatKind::Answers,
         ];
-        !of_programs.contains(&self.turn)
+        !excluded.contains(&self.turn)
     }
 
-    /// Whether it could turn the outcome of an expectation that was `broken` or held.
+    /// Whether the caveat could change the result of an expectation that passed or `failed`.
     ///
-    /// One that was broken may speak of anything in the namespace, or of no object at all: what is
-    /// missing could have come from here. One that held must speak of the object, of its pods, or of
-    /// what it rules.
-    pub fn turns(&self, expectation: &Expectation, broken: bool) -> bool {
+    /// A failed expectation is affected if it refers to anything in the namespace, or to no object. A passed
+    /// one must refer to the object, its pods, or something it controls.
+    pub fn turns(&self, expectation: &Expectation, failed: bool) -> bool {
         if self.is_left_out() {
             return true;
         }
-        if let Some(turns) = self.turns_in_dump(expectation, broken) {
+        if let Some(turns) = self.dump_caveat_affects(expectation, failed) {
             return turns;
         }
-        if self.turn == Turn::Brings && !broken {
+        if self.turn == CaveatKind::Brings && !failed {
             return false;
         }
-        if self.turn == Turn::Forbidden && self.of.kind == Kind::ServiceAccount {
-            return !broken;
+        if self.turn == CaveatKind::Forbidden && self.subject.kind == Kind::ServiceAccount {
+            return !failed;
         }
         if let Some(client) = &self.client {
-            let Expectation::Requests(it) = expectation else { return false };
-            return it.traffic.as_ref().is_none_or(|own| own.value == *client);
+            let Expectation::Requests(check) = expectation else { return false };
+            return check.traffic.as_ref().is_none_or(|name| name.value == *client);
         }
         let parts = match expectation {
-            Expectation::Always(it) => vec![&it.that],
-            Expectation::Never(it) => vec![&it.that],
-            Expectation::Eventually(it) => vec![&it.that],
-            Expectation::Settles(it) => vec![&it.that],
-            Expectation::Before(it) => vec![&it.first, &it.then],
-            Expectation::Count(it) => {
-                let super::expect::count::Events::Event(filter) = &it.of;
-                return self.told_by(filter, broken);
+            Expectation::Always(check) => vec![&check.that],
+            Expectation::Never(check) => vec![&check.that],
+            Expectation::Eventually(check) => vec![&check.that],
+            Expectation::Settles(check) => vec![&check.that],
+            Expectation::Before(check) => vec![&check.first, &check.then],
+            Expectation::Count(check) => {
+                let super::expect::count::Events::Event(filter) = &check.of;
+                return self.affects_event_filter(filter, failed);
             }
-            Expectation::Guarantee(_) => return broken,
+            Expectation::Guarantee(_) => return failed,
             Expectation::Requests(_) | Expectation::Upkeep(_) => {
-                return broken || self.turn == Turn::Blocks;
+                return failed || self.turn == CaveatKind::Blocks;
             }
         };
-        parts.into_iter().any(|part| self.decides(part, broken))
+        parts.into_iter().any(|part| self.affects_predicate(part, failed))
     }
 
-    fn decides(&self, predicate: &Predicate, broken: bool) -> bool {
+    fn affects_predicate(&self, predicate: &Predicate, failed: bool) -> bool {
         match predicate {
-            Predicate::Ready(what) | Predicate::Available(what) => {
-                self.is_near(&what.of.value, broken)
+            Predicate::Ready(args) | Predicate::Available(args) => {
+                self.is_referenced_by(&args.of.value, failed)
             }
-            Predicate::RolledOut(what) | Predicate::Exists(what) | Predicate::Encrypted(what) => {
-                self.is_near(&what.of.value, broken)
+            Predicate::RolledOut(args) | Predicate::Exists(args) | Predicate::Encrypted(args) => {
+                self.is_referenced_by(&args.of.value, failed)
             }
-            Predicate::Condition(what) => self.is_near(&what.of.value, broken),
-            Predicate::Field(what) => self.is_near(&what.of.value, broken),
-            Predicate::Data(what) => self.is_near(&what.of.value, broken),
-            Predicate::Pods(what) => match &what.of {
-                Some(of) => self.is_near(&of.value, broken),
-                None => broken && self.turn != Turn::Blocks,
+            Predicate::Condition(args) => self.is_referenced_by(&args.of.value, failed),
+            Predicate::Field(args) => self.is_referenced_by(&args.of.value, failed),
+            Predicate::Data(args) => self.is_referenced_by(&args.of.value, failed),
+            Predicate::Pods(args) => match &args.of {
+                Some(owner) => self.is_referenced_by(&owner.value, failed),
+                None => failed && self.turn != CaveatKind::Blocks,
             },
-            Predicate::Endpoints(what) => {
-                let (namespace, _) = super::check::split_service(&what.service.value);
-                broken && namespace == self.of.namespace && self.turn != Turn::Blocks
+            Predicate::Endpoints(args) => {
+                let (namespace, _) = super::check::split_service(&args.service.value);
+                failed && namespace == self.subject.namespace && self.turn != CaveatKind::Blocks
             }
-            Predicate::Event(filter) => self.told_by(filter, broken),
+            Predicate::Event(filter) => self.affects_event_filter(filter, failed),
             Predicate::Leader(_)
             | Predicate::Tainted(_)
             | Predicate::Cordoned(_)
@@ -388,35 +399,37 @@ impl Caveat {
             | Predicate::Linearizable(_)
             | Predicate::Audited(_) => false,
             Predicate::All(parts) | Predicate::Any(parts) => {
-                parts.iter().any(|part| self.decides(part, broken))
+                parts.iter().any(|part| self.affects_predicate(part, failed))
             }
-            Predicate::Not(part) => self.decides(part, broken),
+            Predicate::Not(part) => self.affects_predicate(part, failed),
         }
     }
 
-    fn told_by(&self, filter: &EventFilter, broken: bool) -> bool {
-        let nobody = broken && self.turn != Turn::Blocks;
-        filter.about.as_ref().map_or(nobody, |about| self.is_near(&about.value, broken))
+    fn affects_event_filter(&self, filter: &EventFilter, failed: bool) -> bool {
+        let unfiltered = failed && self.turn != CaveatKind::Blocks;
+        filter
+            .about
+            .as_ref()
+            .map_or(unfiltered, |about| self.is_referenced_by(&about.value, failed))
     }
 
-    /// Whether an expectation that names `other` speaks of this object or of its pods; or, when that
-    /// is enough, of its namespace.
-    fn is_near(&self, other: &ObjectRef, namespace_is_enough: bool) -> bool {
-        let Caveat { of, .. } = self;
+    /// Whether `other` refers to this object, its pods or, if `namespace_is_enough`, its namespace.
+    fn is_referenced_by(&self, other: &ObjectRef, namespace_is_enough: bool) -> bool {
+        let Caveat { subject, .. } = self;
         if other.kind == Kind::Namespace {
-            return other.name == of.namespace && self.turn != Turn::Blocks;
+            return other.name == subject.namespace && self.turn != CaveatKind::Blocks;
         }
-        if other.namespace != of.namespace {
+        if other.namespace != subject.namespace {
             return false;
         }
-        let namespace_is_enough = namespace_is_enough && self.turn != Turn::Brings;
+        let namespace_is_enough = namespace_is_enough && self.turn != CaveatKind::Brings;
         let start = other.name.trim_end_matches('*');
-        let pods = format!("{}-", of.name);
+        let pods = format!("{}-", subject.name);
         let named = start.starts_with(&pods) || other.is_pattern() && pods.starts_with(start);
-        let spoken_of = other.kind == Kind::Pod && named
-            || other.matches(of.kind, &of.namespace, &of.name)
+        let is_referenced = other.kind == Kind::Pod && named
+            || other.matches(subject.kind, &subject.namespace, &subject.name)
             || namespace_is_enough;
-        spoken_of && self.turn != Turn::Blocks
+        is_referenced && self.turn != CaveatKind::Blocks
     }
 }
 
@@ -426,28 +439,27 @@ mod tests {
     use crate::scenario::load::manifests;
     use crate::scenario::source::Texts;
 
-    /// What is found in a file of manifests.
-    pub(super) fn doubts(text: String) -> Vec<Caveat> {
+    pub(super) fn caveats_in(text: String) -> Vec<Caveat> {
         let sources = Texts::new().with("a.yaml", text);
         let read = manifests(&["a.yaml"], &sources).value.expect("manifests");
-        find(Catalog::built_in(), &read.iter().collect::<Vec<_>>())
+        find_caveats(Catalog::built_in(), &read.iter().collect::<Vec<_>>())
     }
 
     #[test]
-    fn a_claim_without_a_pod_asks_the_driver_of_its_class() {
-        let told = |mode: &str, more: &str| {
+    fn unused_claim_with_immediate_binding_gets_a_driver_caveat() {
+        let count = |mode: &str, more: &str| {
             let text = format!(
                 "apiVersion: storage.k8s.io/v1\nkind: StorageClass\nmetadata: {{name: fast}}\nprovisioner: \
                  nfs.example.com\nvolumeBindingMode: {mode}\n---\napiVersion: v1\nkind: PersistentVolumeClaim\n\
                  metadata: {{name: a}}\nspec: {{accessModes: [ReadWriteOnce], storageClassName: fast, resources: \
                  {{requests: {{storage: 1Gi}}}}}}\n{more}"
             );
-            doubts(text).iter().filter(|own| own.turn == Turn::Asks).count()
+            caveats_in(text).iter().filter(|caveat| caveat.turn == CaveatKind::Asks).count()
         };
         let volume = "---\napiVersion: v1\nkind: PersistentVolume\nmetadata: {name: v}\nspec: {accessModes: \
                       [ReadWriteOnce], storageClassName: fast, capacity: {storage: 1Gi}, hostPath: {path: /x}}\n";
-        assert_eq!(told("Immediate", ""), 1);
-        assert_eq!(told("WaitForFirstConsumer", ""), 0, "nobody asks for it yet");
-        assert_eq!(told("Immediate", volume), 0, "it gets this one");
+        assert_eq!(count("Immediate", ""), 1);
+        assert_eq!(count("WaitForFirstConsumer", ""), 0, "nobody asks for it yet");
+        assert_eq!(count("Immediate", volume), 0, "it gets this one");
     }
 }

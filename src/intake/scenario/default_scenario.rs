@@ -8,63 +8,74 @@ use crate::kernel::OrderedSet;
 use crate::kernel::Span as TimeSpan;
 use crate::programs::reference::absent;
 use crate::programs::{Catalog, shell};
-use crate::scenario::caveats::container_commands::is_always_there;
-use crate::scenario::caveats::object_index::Objects;
-use crate::scenario::dump::Standing;
+use crate::scenario::caveats::container_commands::is_built_in_name;
+use crate::scenario::caveats::object_index::ObjectIndex;
+use crate::scenario::dump::ClusterDump;
 use crate::scenario::expect::event_filter::EventFilter;
-use crate::scenario::expect::predicate::{Endpoints, HasCondition, Pods, Predicate, Replicas};
+use crate::scenario::expect::predicate::{
+    EndpointsPredicate, HasCondition, PodsPredicate, Predicate, Replicas,
+};
 use crate::scenario::expect::sometime::Sometime;
-use crate::scenario::expect::{Demand as _, Expectation};
-use crate::scenario::manifest::{Manifest, further_applies};
+use crate::scenario::expect::{Expectation, ExpectationSpec as _};
+use crate::scenario::manifest::{Manifest, apply_boundaries};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
-use crate::scenario::schema::{Apply, Cluster, Scalar, Scenario, Step};
+use crate::scenario::schema::{Cluster, ManifestSource, Scalar, Scenario, Step};
 use crate::scenario::steps::Action;
 use crate::scenario::steps::apply::ApplyManifest;
 use crate::scenario::steps::create_job::CreateJob;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::wire::cri::ContainerIndex;
 
-/// A bare manifest is rehearsed for this long \[virtual\], or longer if it says itself that it takes
-/// longer.
-const UNTIL: TimeSpan = TimeSpan::mins(10);
+#[doc(hidden)]
+pub use crate::aliases::scenario_default_scenario::*;
 
-/// So long after the last thing that the manifests foretell it goes on.
-const AFTER: TimeSpan = TimeSpan::mins(5);
+/// The virtual run time for standalone manifests, unless their specs imply a longer one.
+const DEFAULT_DURATION: TimeSpan = TimeSpan::mins(10);
 
-/// When CronJobs are tried whose hour does not come, and when programs have made what others need.
-const TRIED_AT: TimeSpan = TimeSpan::secs(30);
+/// How long the run continues after the last predicted event.
+const SETTLE_TIME: TimeSpan = TimeSpan::mins(5);
 
-/// How much later that is for each further `kubectl apply`, which waits for the one before.
-const LATER: TimeSpan = TimeSpan::mins(1);
+/// The time of the steps that trigger CronJobs and create generated objects.
+const GENERATED_STEP_TIME: TimeSpan = TimeSpan::secs(30);
 
-/// When such steps begin that need the manifest at `place` and those before it: [`TRIED_AT`], and [`LATER`]
-/// for each further `kubectl apply` up to there.
-fn tried_at(manifests: &[Manifest], place: usize) -> TimeSpan {
-    let further = further_applies(manifests);
-    further.iter().filter(|begin| **begin <= place).fold(TRIED_AT, |at, _| at + LATER)
+/// The extra delay for each further `kubectl apply`, which waits for the previous one.
+const DELAY_PER_APPLY: TimeSpan = TimeSpan::mins(1);
+
+/// The time of a generated step that depends on the manifests up to `index`.
+fn generated_step_time(manifests: &[Manifest], index: usize) -> TimeSpan {
+    let further = apply_boundaries(manifests);
+    further
+        .iter()
+        .filter(|begin| **begin <= index)
+        .fold(GENERATED_STEP_TIME, |at, _| at + DELAY_PER_APPLY)
 }
 
-/// What comes later is not waited for.
-const LATEST: TimeSpan = TimeSpan::mins(24 * 60);
+/// Events predicted after this time are ignored.
+const MAX_PREDICTED_TIME: TimeSpan = TimeSpan::mins(24 * 60);
 
-/// The scenario of manifests without one: a default cluster on which everything must become ready.
-pub(crate) fn scenario(catalog: &Catalog, names: &[&str], manifests: &[Manifest]) -> Scenario {
+/// The implicit scenario: a default cluster on which everything must become ready.
+pub(crate) fn default_scenario(
+    catalog: &Catalog,
+    names: &[&str],
+    manifests: &[Manifest],
+) -> Scenario {
     let objects = manifests.iter().flat_map(|manifest| &manifest.objects);
-    let foretold = objects.clone().filter_map(|item| foretold(catalog, &item.object)).max();
-    let late = foretold.map(|span| span + AFTER);
-    let until = Spanned::bare(Duration(UNTIL.max(late.unwrap_or_default())));
-    // An object that is written twice is one object.
-    let mut told = OrderedSet::new();
-    let known = objects.filter(|item| told.insert((item.object.kind(), item.object.key())));
-    let known: Vec<_> = known.collect();
-    let at = tried_at(manifests, manifests.len());
-    let steps = known.iter().filter_map(|item| tried(&item.object, at)).collect();
-    let all = Objects::in_all(manifests);
+    let predicted =
+        objects.clone().filter_map(|item| last_predicted_event(catalog, &item.object)).max();
+    let late = predicted.map(|span| span + SETTLE_TIME);
+    let until = Spanned::bare(Duration(DEFAULT_DURATION.max(late.unwrap_or_default())));
+    // Deduplicate objects.
+    let mut keys = OrderedSet::new();
+    let unique = objects.filter(|item| keys.insert((item.object.kind(), item.object.key())));
+    let unique: Vec<_> = unique.collect();
+    let at = generated_step_time(manifests, manifests.len());
+    let steps = unique.iter().filter_map(|item| cron_job_trigger_step(&item.object, at)).collect();
+    let all = ObjectIndex::from_manifests(manifests);
     let idle = |service: &Object| has_idle_pods_only(service, &all);
-    let expect = known
+    let expect = unique
         .iter()
         .filter(|item| !idle(&item.object))
-        .filter_map(|item| demand(catalog, &item.object, Some(&all)));
+        .filter_map(|item| default_expectation(catalog, &item.object, Some(&all)));
     let expect = expect.map(Spanned::bare).collect();
     Scenario {
         title: title(names),
@@ -72,7 +83,7 @@ pub(crate) fn scenario(catalog: &Catalog, names: &[&str], manifests: &[Manifest]
         version: Spanned::bare(crate::scenario::schema::LANGUAGE_VERSION),
         seed: 1,
         until,
-        cluster: cluster(manifests),
+        cluster: default_cluster(manifests),
         programs: Vec::new(),
         before_kubernetes: None,
         apply: Vec::new(),
@@ -83,31 +94,29 @@ pub(crate) fn scenario(catalog: &Catalog, names: &[&str], manifests: &[Manifest]
     }
 }
 
-/// The setting that says that there are no images but those of the public registries.
-pub(super) const PUBLIC: &str = "image-registry-public";
+/// The setting that allows only images from public registries.
+pub(super) const PUBLIC_REGISTRY_SETTING: &str = "image-registry-public";
 
-/// The cluster for manifests that came alone. It stands in the world and not in a scenario: what is in no
-/// registry cannot be fetched.
-fn cluster(manifests: &[Manifest]) -> Cluster {
+/// The cluster for standalone manifests. As in a real cluster, images that no registry has cannot be pulled.
+fn default_cluster(manifests: &[Manifest]) -> Cluster {
     let mut cluster = Cluster::default();
     let objects = manifests.iter().flat_map(|manifest| &manifest.objects);
     let specs = objects.filter_map(|item| item.object.pod_spec());
     let mut all = specs.flat_map(|spec| spec.init_containers.iter().chain(&*spec.containers));
-    if all.any(|own| absent(&own.image).is_some()) {
+    if all.any(|container| absent(&container.image).is_some()) {
         let yes = Spanned::bare(Scalar("true".to_owned()));
-        cluster.settings.insert(Spanned::bare(PUBLIC.to_owned()), yes);
+        cluster.settings.insert(Spanned::bare(PUBLIC_REGISTRY_SETTING.to_owned()), yes);
     }
     cluster
 }
 
-/// A CronJob whose hour does not come while the run lasts does its work once all the same: nobody
-/// would see otherwise that tonight's backup fails.
-fn tried(object: &Object, at: TimeSpan) -> Option<Step> {
+/// Triggers a CronJob once if it is not due during the run, so that its failures are detected.
+fn cron_job_trigger_step(object: &Object, at: TimeSpan) -> Option<Step> {
     let Object::CronJob(cron) = object else { return None };
     let begins = EPOCH_UNIX_SECS.cast_signed();
     let first = cron.spec.times().ok()?.next(begins)?;
-    let comes = first < begins + UNTIL.as_secs().cast_signed() / 2;
-    if comes || cron.spec.suspend {
+    let is_due = first < begins + DEFAULT_DURATION.as_secs().cast_signed() / 2;
+    if is_due || cron.spec.suspend {
         return None;
     }
     let (namespace, name) = (cron.metadata.namespace.to_string(), cron.metadata.name.to_string());
@@ -120,36 +129,40 @@ fn tried(object: &Object, at: TimeSpan) -> Option<Step> {
     })
 }
 
-/// The step that stands for a program which makes an object in a namespace. It does not wait for further
-/// `kubectl apply`s: those may wait for a webhook that needs the object.
-pub(crate) fn brought((text, namespace): (String, &str), manifests: &[Manifest]) -> Step {
-    let manifest = Spanned::bare(Apply::Inline(text));
-    let is_there =
-        |own: &Manifest| own.objects.iter().any(|item| item.object.meta().namespace == namespace);
-    let place = manifests.iter().position(is_there).unwrap_or(manifests.len());
+/// A step that creates an object on behalf of a program. It does not wait for later applies, which may depend
+/// on a webhook that needs the object.
+pub(crate) fn generated_object_step(
+    (text, namespace): (String, &str),
+    manifests: &[Manifest],
+) -> Step {
+    let manifest = Spanned::bare(ManifestSource::Inline(text));
+    let exists = |manifest: &Manifest| {
+        manifest.objects.iter().any(|item| item.object.meta().namespace == namespace)
+    };
+    let index = manifests.iter().position(exists).unwrap_or(manifests.len());
     Step {
-        at: Spanned::bare(Duration(tried_at(manifests, place))),
+        at: Spanned::bare(Duration(generated_step_time(manifests, index))),
         action: Spanned::bare(Action::Apply(ApplyManifest { manifest })),
         note: String::new(),
     }
 }
 
-/// When the last thing happens to a pod that its manifest tells by itself and that is waited for: a
-/// probe that gives up late, a command that fails after a while, a deadline.
-fn foretold(catalog: &Catalog, object: &Object) -> Option<TimeSpan> {
+/// The latest event implied by the pod spec: a probe's failure threshold, a delayed command failure or a
+/// deadline.
+fn last_predicted_event(catalog: &Catalog, object: &Object) -> Option<TimeSpan> {
     let spec = object.pod_spec()?;
     let seconds = |count: i32| TimeSpan::secs(u64::try_from(count).unwrap_or_default());
-    // When a probe gives up that never succeeds.
-    let gives_up = |probe: Option<&Probe>| {
-        probe.map_or(TimeSpan::ZERO, |own| {
-            seconds(own.initial_delay_seconds)
-                + seconds(own.period_seconds.saturating_mul(own.failure_threshold))
+    let time_to_fail = |probe: Option<&Probe>| {
+        probe.map_or(TimeSpan::ZERO, |probe| {
+            seconds(probe.initial_delay_seconds)
+                + seconds(probe.period_seconds.saturating_mul(probe.failure_threshold))
         })
     };
     let meta = ObjectMeta::default();
-    let end_of = |place: u16| {
-        let course = shell::course(catalog, (spec, ContainerIndex(place)), &meta, &|_| Some(true));
-        match course.map(|course| course.end) {
+    let end_of = |index: u16| {
+        let behavior =
+            shell::course(catalog, (spec, ContainerIndex(index)), &meta, &|_| Some(true));
+        match behavior.map(|behavior| behavior.end) {
             Some(shell::End::Exits(after, code)) => Some((after, code)),
             Some(shell::End::Never | shell::End::Unknown(_)) | None => None,
         }
@@ -157,34 +170,34 @@ fn foretold(catalog: &Catalog, object: &Object) -> Option<TimeSpan> {
     let deadline = |seconds: i64| TimeSpan::secs(u64::try_from(seconds).unwrap_or_default());
     let job = if let Object::Job(job) = object {
         job.spec.active_deadline_seconds
-    } else if let Object::CronJob(own) = object {
-        own.spec.job_template.spec.active_deadline_seconds
+    } else if let Object::CronJob(cron_job) = object {
+        cron_job.spec.job_template.spec.active_deadline_seconds
     } else {
         None
     };
-    let mut moments = vec![
+    let mut times = vec![
         deadline(spec.active_deadline_seconds.unwrap_or_default()),
         deadline(job.unwrap_or_default()),
     ];
     // Init containers run one after the other.
     let mut begins = TimeSpan::ZERO;
-    for (own, place) in spec.init_containers.iter().chain(&*spec.containers).zip(0..) {
-        let starts = gives_up(own.startup_probe.as_ref());
-        let alive = gives_up(own.liveness_probe.as_ref());
-        let ready = gives_up(own.readiness_probe.as_ref());
-        moments.push(begins + starts + alive.max(ready));
-        if let Some((after, code)) = end_of(place) {
-            moments.extend((code != 0).then_some(begins + after));
-            let is_first = usize::from(place) < spec.init_containers.len();
-            if is_first && own.restart_policy.is_none() {
+    for (container, index) in spec.init_containers.iter().chain(&*spec.containers).zip(0..) {
+        let starts = time_to_fail(container.startup_probe.as_ref());
+        let alive = time_to_fail(container.liveness_probe.as_ref());
+        let ready = time_to_fail(container.readiness_probe.as_ref());
+        times.push(begins + starts + alive.max(ready));
+        if let Some((after, code)) = end_of(index) {
+            times.extend((code != 0).then_some(begins + after));
+            let is_first = usize::from(index) < spec.init_containers.len();
+            if is_first && container.restart_policy.is_none() {
                 begins += after;
             }
         }
     }
-    moments.into_iter().filter(|moment| *moment <= LATEST).max()
+    times.into_iter().filter(|moment| *moment <= MAX_PREDICTED_TIME).max()
 }
 
-/// The names of a few files, or the first of many and how many more there are.
+/// The file names, or the first one and a count if there are many.
 fn title(names: &[&str]) -> String {
     match names {
         [first, _, _, _, ..] => format!("{first} … (+{})", names.len() - 1),
@@ -192,8 +205,12 @@ fn title(names: &[&str]) -> String {
     }
 }
 
-/// Pods become ready, Services get endpoints.
-fn demand(catalog: &Catalog, object: &Object, all: Option<&Objects<'_>>) -> Option<Expectation> {
+/// Expects workloads to become ready and Services to have endpoints.
+fn default_expectation(
+    catalog: &Catalog,
+    object: &Object,
+    all: Option<&ObjectIndex<'_>>,
+) -> Option<Expectation> {
     let meta = object.meta();
     let (namespace, name) = (meta.namespace.to_string(), meta.name.to_string());
     let that = if let Object::Service(service) = object {
@@ -201,70 +218,78 @@ fn demand(catalog: &Catalog, object: &Object, all: Option<&Objects<'_>>) -> Opti
         let service = Spanned::bare(format!("{namespace}/{name}"));
         let bounds = (Some(1), None, None);
         let (at_least, at_most, exactly) = bounds;
-        let endpoints = Endpoints { service, at_least, at_most, exactly };
+        let endpoints = EndpointsPredicate { service, at_least, at_most, exactly };
         selects.then_some(Predicate::Endpoints(endpoints))?
-    } else if !wants_pods(object) {
+    } else if !should_have_pods(object) {
         return None;
     } else if object.kind() == Kind::CronJob {
-        // Its Jobs are judged at the end; between two of them there are no pods.
+        // A CronJob has no pods between runs; its Jobs are checked at the end.
         return None;
     } else if let Object::Job(job) = object {
-        let leaves = job.spec.ttl_seconds_after_finished.is_some();
+        let has_ttl = job.spec.ttl_seconds_after_finished.is_some();
         let of = Spanned::bare(ObjectRef { kind: Kind::Job, namespace, name });
-        done_or_at_work(of, leaves, ends(catalog, job, all))
+        job_complete_or_running(of, has_ttl, job_can_finish(catalog, job, all))
     } else {
         let of = ObjectRef { kind: object.kind(), namespace, name };
         Predicate::Ready(Replicas { of: Spanned::bare(of), replicas: None })
     };
-    // The end decides: what was ready once and is down now is down.
+    // Only the final state counts.
     let from = Spanned::default();
     Some(Expectation::Settles(Sometime { that, from, within: None, note: String::new() }))
 }
 
-/// What was there before and well stays so, unless a manifest changes it.
-pub(crate) fn stays(
+/// Expects a dump's healthy workloads to stay healthy, unless a manifest changes them.
+pub(crate) fn dump_expectations(
     catalog: &Catalog,
-    standing: &Standing,
+    dump: &ClusterDump,
     manifests: &[Manifest],
 ) -> Vec<Spanned<Expectation>> {
-    let objects = &standing.snapshot.objects;
-    let theirs = Objects::in_all(manifests);
-    let closing = objects.iter().filter(|own| own.kind() == Kind::Namespace).map(Object::meta);
-    let closing: OrderedSet<_> =
-        closing.filter(|meta| meta.is_terminating()).map(|meta| &meta.name).collect();
-    let leaves = |own: &Object| closing.contains(&own.meta().namespace);
-    let changed = |own: &Object| {
-        let meta = own.meta();
-        theirs.named(own.kind(), (&meta.namespace, &meta.name)).is_some()
+    let objects = &dump.snapshot.objects;
+    let applied = ObjectIndex::from_manifests(manifests);
+    let terminating =
+        objects.iter().filter(|object| object.kind() == Kind::Namespace).map(Object::meta);
+    let terminating: OrderedSet<_> =
+        terminating.filter(|meta| meta.is_terminating()).map(|meta| &meta.name).collect();
+    let is_deleted = |object: &Object| terminating.contains(&object.meta().namespace);
+    let changed = |object: &Object| {
+        let meta = object.meta();
+        applied.find_by_name(object.kind(), (&meta.namespace, &meta.name)).is_some()
     };
-    let was_well = |own: &&Object| {
-        is_well(own) && own.meta().controller().is_none() && !changed(own) && !leaves(own)
+    let was_healthy = |object: &&Object| {
+        is_healthy(object)
+            && object.meta().controller().is_none()
+            && !changed(object)
+            && !is_deleted(object)
     };
-    let demands = objects.iter().filter(was_well).filter_map(|own| demand(catalog, own, None));
-    demands.map(Spanned::bare).collect()
+    let expectations = objects
+        .iter()
+        .filter(was_healthy)
+        .filter_map(|object| default_expectation(catalog, object, None));
+    expectations.map(Spanned::bare).collect()
 }
 
 /// Whether a workload has all its pods, they are ready, and it is neither being deleted nor rolling out.
 #[must_use]
-pub fn is_well(object: &Object) -> bool {
-    let (wanted, ready) = if let Object::Deployment(own) = object {
+pub fn is_healthy(object: &Object) -> bool {
+    let (desired, ready) = if let Object::Deployment(deployment) = object {
         // The old pods of a stuck rollout are ready, too.
-        let status = &own.status;
-        let rolls = !own.spec.paused && (1..status.replicas).contains(&status.updated_replicas);
-        (own.spec.replicas, if rolls { 0 } else { status.ready_replicas })
-    } else if let Object::ReplicaSet(own) = object {
-        (own.spec.replicas, own.status.ready_replicas)
-    } else if let Object::Pod(own) = object {
-        (1, i32::from(own.is_ready()))
+        let status = &deployment.status;
+        let rolls =
+            !deployment.spec.paused && (1..status.replicas).contains(&status.updated_replicas);
+        (deployment.spec.replicas, if rolls { 0 } else { status.ready_replicas })
+    } else if let Object::ReplicaSet(set) = object {
+        (set.spec.replicas, set.status.ready_replicas)
+    } else if let Object::Pod(pod) = object {
+        (1, i32::from(pod.is_ready()))
     } else {
         object.progress().map_or((0, 0), |progress| (progress.wanted, progress.ready))
     };
-    wanted > 0 && ready >= wanted && !object.meta().is_terminating()
+    desired > 0 && ready >= desired && !object.meta().is_terminating()
 }
 
-/// Whether there are to be pods of it by now.
+/// Whether the object is expected to have running pods.
 #[must_use]
-pub fn wants_pods(object: &Object) -> bool {
+pub fn should_have_pods(object: &Object) -> bool {
     if let Object::Job(job) = object {
         return job.spec.parallelism != Some(0) && !job.spec.suspend;
     }
@@ -272,53 +297,53 @@ pub fn wants_pods(object: &Object) -> bool {
     object.replicas().map_or(runs_on, |replicas| replicas > 0)
 }
 
-/// Whether a Service has pods in the manifests, and all of them are switched off.
-fn has_idle_pods_only(object: &Object, all: &Objects<'_>) -> bool {
+/// Whether a Service selects workloads, all of which are scaled to zero or suspended.
+fn has_idle_pods_only(object: &Object, all: &ObjectIndex<'_>) -> bool {
     let Object::Service(service) = object else { return false };
-    let behind = all.behind(service);
-    !behind.is_empty() && !behind.into_iter().any(wants_pods)
+    let backends = all.selected_by(service);
+    !backends.is_empty() && !backends.into_iter().any(should_have_pods)
 }
 
-/// Whether the programs of a Job can end at all: a server never does, nor who waits for a Service that
-/// nobody makes. Without the objects of `all` manifests, others know which Services there are.
-fn ends(catalog: &Catalog, job: &Job, all: Option<&Objects<'_>>) -> bool {
+/// False for servers and for programs that wait for a missing Service. If `all` is `None`, every Service is
+/// assumed to exist.
+fn job_can_finish(catalog: &Catalog, job: &Job, all: Option<&ObjectIndex<'_>>) -> bool {
     let spec = &job.spec.template.spec;
     let meta = &job.metadata;
-    let is_there = |need: &shell::Need| {
+    let exists = |need: &shell::Need| {
         let namespace = need.namespace.as_deref().unwrap_or(&meta.namespace);
-        let is_made = |all: &Objects<'_>| {
-            all.named(Kind::Service, (namespace, need.service.as_str())).is_some()
+        let is_defined = |all: &ObjectIndex<'_>| {
+            all.find_by_name(Kind::Service, (namespace, need.service.as_str())).is_some()
         };
-        Some(is_always_there(&need.service) || all.is_none_or(is_made))
+        Some(is_built_in_name(&need.service) || all.is_none_or(is_defined))
     };
     let first = spec.init_containers.len();
-    spec.containers.iter().zip(first..).all(|(own, place)| {
-        let Ok(place) = u16::try_from(place) else { return true };
-        let course = shell::course(catalog, (spec, ContainerIndex(place)), meta, &is_there);
-        let never = course.as_ref().is_some_and(|course| course.end == shell::End::Never);
-        !never && (course.is_some() || !shell::is_server(catalog, own))
+    spec.containers.iter().zip(first..).all(|(container, index)| {
+        let Ok(index) = u16::try_from(index) else { return true };
+        let behavior = shell::course(catalog, (spec, ContainerIndex(index)), meta, &exists);
+        let never = behavior.as_ref().is_some_and(|behavior| behavior.end == shell::End::Never);
+        !never && (behavior.is_some() || !shell::is_server(catalog, container))
     })
 }
 
-/// A Job has done its work, or a pod of it is at work, none has failed, and it `ends`. How long that
-/// takes nobody can know. One that `leaves` when it is over is known by its Event.
-fn done_or_at_work(of: Spanned<ObjectRef>, leaves: bool, ends: bool) -> Predicate {
+/// Holds if the Job completed or, if it `can_finish`, has a running pod and no failed one. A Job with a TTL
+/// may be deleted, so its Event is checked instead.
+fn job_complete_or_running(of: Spanned<ObjectRef>, has_ttl: bool, can_finish: bool) -> Predicate {
     let complete = HasCondition {
         of: of.clone(),
         kind: COMPLETE.to_string(),
         is: ConditionStatus::True,
         reason: None,
     };
-    let told = EventFilter {
+    let event = EventFilter {
         reason: Some(Spanned::bare("Completed".to_owned())),
         about: Some(of.clone()),
         ..EventFilter::default()
     };
-    let done = if leaves { Predicate::Event(told) } else { Predicate::Condition(complete) };
-    if !ends {
+    let done = if has_ttl { Predicate::Event(event) } else { Predicate::Condition(complete) };
+    if !can_finish {
         return done;
     }
-    let pods = Pods {
+    let pods = PodsPredicate {
         of: Some(of),
         phase: None,
         ready: None,
@@ -327,15 +352,14 @@ fn done_or_at_work(of: Spanned<ObjectRef>, leaves: bool, ends: bool) -> Predicat
         at_most: None,
         exactly: None,
     };
-    let at_work = Pods { ready: Some(true), at_least: Some(1), ..pods.clone() };
-    let failed = Pods { phase: Some(PodPhase::Failed), exactly: Some(0), ..pods };
-    let goes_well = Predicate::All(vec![Predicate::Pods(at_work), Predicate::Pods(failed)]);
-    Predicate::Any(vec![done, goes_well])
+    let running = PodsPredicate { ready: Some(true), at_least: Some(1), ..pods.clone() };
+    let failed = PodsPredicate { phase: Some(PodPhase::Failed), exactly: Some(0), ..pods };
+    let progressing = Predicate::All(vec![Predicate::Pods(running), Predicate::Pods(failed)]);
+    Predicate::Any(vec![done, progressing])
 }
 
-/// Leaves out expectations whose windows begin after the end: they are warned about, and nothing
-/// could ever be said of them.
-pub(crate) fn leave_out_what_never_comes(scenario: &mut Scenario) {
+/// These expectations have already caused a warning and could never be evaluated.
+pub(crate) fn drop_expectations_after_end(scenario: &mut Scenario) {
     let until = scenario.until.value;
     scenario.expect.retain(|expectation| {
         let begins = expectation.value.begins();

@@ -1,8 +1,7 @@
 //! Inserts an entry or field into a scenario's source text and leaves the rest unchanged.
 //!
-//! A session that is saved and a claim of the book both say: this scenario, and one thing more.
-//! The list is found through the tree, so a word in a comment or in the notes is not mistaken
-//! for it.
+//! Saved sessions and the book's claims both extend an existing scenario. Lists are located in the syntax
+//! tree, so matching words in comments or notes are ignored.
 
 use super::diagnostic::Diagnostics;
 use super::normalize_windows_paths::{is_absolute, portable};
@@ -13,49 +12,51 @@ use super::source::{Files, Span, join};
 use super::syntax_tree::deserializer::{self, Cx};
 use super::syntax_tree::{Node, Value};
 
-/// The text with `entry` at the end of its list `list` (`steps`, `expect`); the list is made when
-/// it is not there. None when the text is no scenario.
+#[doc(hidden)]
+pub use crate::aliases::scenario_insert_source_entry::*;
+
+/// Appends `entry` to the list `list` (`steps`, `expect`), creating it if needed. Returns `None` if the text
+/// is not a scenario.
 #[must_use]
 pub fn with_entry(text: &str, list: &str, entry: &str) -> Option<String> {
     with_entries(text, list, [entry.to_owned()])
 }
 
-/// The same with several entries, in their order; the text as it is when there is none.
+/// Like `with_entry`, for any number of entries.
 #[must_use]
 pub fn with_entries(
     text: &str,
     list: &str,
     entries: impl IntoIterator<Item = String>,
 ) -> Option<String> {
-    let text = bare(text);
-    let root = tree(text)?;
+    let text = strip_bom(text);
+    let root = parse_tree(text)?;
     let Value::Fields(_, fields) = &root.value else { return None };
     let entry = entries.into_iter().collect::<Vec<_>>().join(",\n        ");
     if entry.is_empty() {
         return Some(text.to_owned());
     }
-    // Both end with a bracket of one letter; what is put in stands before it.
+    // Both spans end with a one-byte bracket; insert before it.
     let (end, entry) = match fields.iter().find(|field| field.key == list) {
         Some(field) => (field.value.span.end, entry),
         None => (root.span.end, format!("{list}: [\n        {entry},\n    ]")),
     };
-    put_in(text, Span::new(end.saturating_sub(1), end), &entry)
+    insert_before_closing(text, Span::new(end.saturating_sub(1), end), &entry)
 }
 
-/// The text with `value` at the end of a path of fields; fields that are not there are made.
-/// None when the text is no scenario.
+/// Sets the field at `path`, creating missing fields. Returns `None` if the text is not a scenario.
 #[must_use]
 pub fn with_field(text: &str, path: &[&str], value: &str) -> Option<String> {
-    let text = bare(text);
-    let root = tree(text)?;
+    let text = strip_bom(text);
+    let root = parse_tree(text)?;
     let mut node = &root;
     for (depth, name) in path.iter().enumerate() {
         let fields = match &node.value {
             Value::Fields(_, fields) | Value::Map(fields) => fields,
             // `()` has no fields yet.
             Value::Tuple(None, values) if values.is_empty() => {
-                let (opening, closing) = nested(&path[depth..]);
-                return replaced(text, node.span, &format!("{opening}{value}{closing}"));
+                let (opening, closing) = nesting_brackets(&path[depth..]);
+                return replace_span(text, node.span, &format!("{opening}{value}{closing}"));
             }
             Value::Null
             | Value::Bool(_)
@@ -73,51 +74,51 @@ pub fn with_field(text: &str, path: &[&str], value: &str) -> Option<String> {
                 let key = |name: &str, in_map: bool| {
                     if in_map { format!("\"{name}\"") } else { name.to_owned() }
                 };
-                let (opening, closing) = nested(&path[depth + 1..]);
+                let (opening, closing) = nesting_brackets(&path[depth + 1..]);
                 let entry = format!("{}: {opening}{value}{closing}", key(name, in_map));
-                return put_in(text, node.span, &entry);
+                return insert_before_closing(text, node.span, &entry);
             }
         }
     }
-    replaced(text, node.span, value)
+    replace_span(text, node.span, value)
 }
 
-/// The text with another value of a flag, under the name by which the scenario calls it already.
-/// None when nobody knows the flag or the text is no scenario.
+/// Sets a flag, keeping the name that the scenario already uses for it. Returns `None` if the flag is unknown
+/// or the text is not a scenario.
 #[must_use]
 pub fn with_setting(text: &str, name: &str, value: &str) -> Option<String> {
-    let text = bare(text);
-    let Ok(full) = settings::find(name).map(|known| known.full_name()) else {
-        // A flag that holds several settings is written as each of them.
+    let text = strip_bom(text);
+    let Ok(full) = settings::find(name).map(|setting| setting.full_name()) else {
+        // A compound flag is expanded into its individual settings.
         let all = settings::resolve(name, value).ok()?;
-        return all.iter().try_fold(text.to_owned(), |text, one| {
-            with_setting(&text, &one.setting.full_name(), &one.value)
+        return all.iter().try_fold(text.to_owned(), |text, assignment| {
+            with_setting(&text, &assignment.setting.full_name(), &assignment.value)
         });
     };
-    let root = tree(text)?;
+    let root = parse_tree(text)?;
     let set = field(&root, "cluster").and_then(|cluster| field(cluster, "settings"));
     let set = set.map(Node::entries).unwrap_or_default();
-    let same = |key: &str| settings::find(key).is_ok_and(|known| known.full_name() == full);
-    let known = set.iter().find(|entry| same(&entry.key));
-    let name = known.map_or(full.as_str(), |entry| entry.key.as_str());
+    let same = |key: &str| settings::find(key).is_ok_and(|setting| setting.full_name() == full);
+    let existing = set.iter().find(|entry| same(&entry.key));
+    let name = existing.map_or(full.as_str(), |entry| entry.key.as_str());
     with_field(text, &["cluster", "settings", name], &format!("{value:?}"))
 }
 
-/// The text with so many workers n1, n2, …, like those of its first group. None when the text is
-/// no scenario.
+/// Replaces the nodes with `count` workers n1, n2, … based on the first group. Returns `None` if the text is
+/// not a scenario.
 #[must_use]
 pub fn with_nodes(text: &str, count: u32) -> Option<String> {
-    let text = bare(text);
-    let root = tree(text)?;
+    let text = strip_bom(text);
+    let root = parse_tree(text)?;
     let groups = field(&root, "cluster").and_then(|cluster| field(cluster, "nodes"));
     let first = match groups.map(|groups| &groups.value) {
         Some(Value::Seq(groups)) => groups.first(),
         Some(_) => return None,
         None => None,
     };
-    let like =
+    let template =
         first.map_or(Some("(name: \"n\")"), |first| text.get(first.span.start..first.span.end));
-    let named = with_field(like?, &["name"], "\"n\"")?;
+    let named = with_field(template?, &["name"], "\"n\"")?;
     let counted = with_field(&named, &["count"], &count.to_string())?;
     with_field(text, &["cluster", "nodes"], &format!("[{counted}]"))
 }
@@ -126,8 +127,8 @@ fn field<'n>(node: &'n Node, name: &str) -> Option<&'n Node> {
     node.entries().iter().find(|entry| entry.key == name).map(|entry| &entry.value)
 }
 
-/// The brackets around a value that lies deeper: settings are a map, everything else has fields.
-fn nested(path: &[&str]) -> (String, String) {
+/// The opening and closing text for a nested value. Settings use map syntax; other fields use struct syntax.
+fn nesting_brackets(path: &[&str]) -> (String, String) {
     let mut opening = String::new();
     let mut closing = String::new();
     for name in path {
@@ -142,29 +143,28 @@ fn nested(path: &[&str]) -> (String, String) {
     (opening, closing)
 }
 
-/// The text with `entry` before the closing bracket of what stands at `span`, one step further in
-/// than the line of that bracket.
-fn put_in(text: &str, span: Span, entry: &str) -> Option<String> {
-    let inside = span.end.checked_sub(1)?;
-    let (before, after) = (text.get(..inside)?, text.get(inside..)?);
+/// Inserts `entry` before the closing bracket of `span`, indented one level deeper than the bracket's line.
+fn insert_before_closing(text: &str, span: Span, entry: &str) -> Option<String> {
+    let closing = span.end.checked_sub(1)?;
+    let (before, after) = (text.get(..closing)?, text.get(closing..)?);
     let line = before.rsplit('\n').next()?;
-    let step = &line[..line.len() - line.trim_start().len()];
-    let comma = if follows_a_value(before) { "," } else { "" };
+    let indent = &line[..line.len() - line.trim_start().len()];
+    let comma = if needs_comma(before) { "," } else { "" };
     // A comment at the end of the last line would swallow the comma.
     let before = if has_comment(before.trim_end().rsplit('\n').next()?) {
         before
     } else {
         before.trim_end()
     };
-    Some(format!("{before}{comma}\n{step}    {entry},\n{step}{after}"))
+    Some(format!("{before}{comma}\n{indent}    {entry},\n{indent}{after}"))
 }
 
-fn replaced(text: &str, span: Span, with: &str) -> Option<String> {
-    Some(format!("{}{with}{}", text.get(..span.start)?, text.get(span.end..)?))
+fn replace_span(text: &str, span: Span, replacement: &str) -> Option<String> {
+    Some(format!("{}{replacement}{}", text.get(..span.start)?, text.get(span.end..)?))
 }
 
-/// The scenario that a text holds; names in it are not checked.
-pub(super) fn read(text: &str) -> Option<Scenario> {
+/// Parses a scenario without checking its names.
+pub(super) fn parse_scenario(text: &str) -> Option<Scenario> {
     let mut files = Files::new();
     let id = files.add("scenario", text);
     let file = files.get(id)?.clone();
@@ -174,71 +174,72 @@ pub(super) fn read(text: &str) -> Option<Scenario> {
 
 /// Whether a text can be read as RON.
 #[must_use]
-pub fn reads(text: &str) -> bool {
-    tree(text).is_some()
+pub fn is_valid_ron(text: &str) -> bool {
+    parse_tree(text).is_some()
 }
 
-/// A text without the byte order mark that some editors write; spans do not count it.
-pub(super) fn bare(text: &str) -> &str {
+/// Spans do not count the byte order mark.
+pub(super) fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
-pub(super) fn tree(text: &str) -> Option<Node> {
+pub(super) fn parse_tree(text: &str) -> Option<Node> {
     let mut files = Files::new();
     let id = files.add("scenario", text);
     let file = files.get(id)?.clone();
-    let mut found = Diagnostics::new();
-    ron::read(&file, id, &mut found).filter(|_| !found.has_errors())
+    let mut diagnostics = Diagnostics::new();
+    ron::read(&file, id, &mut diagnostics).filter(|_| !diagnostics.has_errors())
 }
 
-/// The text of the scenario `old` as it must be in the file `new`: manifests are named as seen from
-/// there. None when the text is no scenario.
+/// Rewrites manifest paths for a scenario that moves from `old` to `new`. Returns `None` if the text is not a
+/// scenario.
 #[must_use]
-pub fn moved(text: &str, old: &str, new: &str) -> Option<String> {
-    let text = bare(text);
-    let root = tree(text)?;
-    let mut places = Vec::new();
-    manifests(&root, false, &mut places);
-    places.sort_by_key(|(span, _)| std::cmp::Reverse(span.start));
+pub fn rebase_paths(text: &str, old: &str, new: &str) -> Option<String> {
+    let text = strip_bom(text);
+    let root = parse_tree(text)?;
+    let mut paths = Vec::new();
+    collect_manifest_paths(&root, false, &mut paths);
+    paths.sort_by_key(|(span, _)| std::cmp::Reverse(span.start));
     let new = portable(new);
     let depth = new.split('/').filter(|part| !part.is_empty() && *part != ".").count();
     let up = if is_absolute(&new) { String::new() } else { "../".repeat(depth.saturating_sub(1)) };
-    places.into_iter().try_fold(text.to_owned(), |text, (span, mentioned)| {
-        let seen = join(old, &mentioned);
-        let name = if is_absolute(&seen) { seen } else { format!("{up}{seen}") };
-        replaced(&text, span, &format!("{name:?}"))
+    paths.into_iter().try_fold(text.to_owned(), |text, (span, path)| {
+        let resolved = join(old, &path);
+        let name = if is_absolute(&resolved) { resolved } else { format!("{up}{resolved}") };
+        replace_span(&text, span, &format!("{name:?}"))
     })
 }
 
-/// Where names of manifests stand: in the lists `apply` and `programs`, in steps of that name, and where the cluster
-/// begins from a dump.
-fn manifests(node: &Node, named: bool, places: &mut Vec<(Span, String)>) {
+/// Collects the paths in the `apply` and `programs` lists, in `apply` steps and in `cluster.from`.
+fn collect_manifest_paths(node: &Node, is_path: bool, paths: &mut Vec<(Span, String)>) {
     match &node.value {
-        Value::Str(text) if named => places.push((node.span, text.clone())),
-        Value::Seq(nodes) => nodes.iter().for_each(|node| manifests(node, named, places)),
+        Value::Str(text) if is_path => paths.push((node.span, text.clone())),
+        Value::Seq(nodes) => {
+            nodes.iter().for_each(|node| collect_manifest_paths(node, is_path, paths))
+        }
         Value::Tuple(name, nodes) => {
-            let inside = match name.as_ref().map(|name| name.text.as_str()) {
+            let has_paths = match name.as_ref().map(|name| name.text.as_str()) {
                 Some("apply") => true,
-                Some("many") => named,
-                // The text itself, or something else altogether.
+                Some("many") => is_path,
+                // Inline text, or an unrelated value.
                 Some(_) => false,
-                None => named,
+                None => is_path,
             };
             let nodes = nodes.iter().enumerate();
-            // Of `many(…)`, only the first is a name.
+            // Only the first argument of `many(…)` is a path.
             let only_first = name.as_ref().is_some_and(|name| name.text == "many");
             nodes
-                .filter(|(place, _)| !only_first || *place == 0)
-                .for_each(|(_, node)| manifests(node, inside, places));
+                .filter(|(index, _)| !only_first || *index == 0)
+                .for_each(|(_, node)| collect_manifest_paths(node, has_paths, paths));
         }
         Value::Fields(name, fields) => {
             let applies = name.as_ref().is_some_and(|name| name.text == "apply");
             for field in fields {
                 let is_list = field.key == "apply" || field.key == "programs";
-                let inside = is_list || applies || named && field.key == "manifest";
-                manifests(&field.value, inside, places);
+                let has_paths = is_list || applies || is_path && field.key == "manifest";
+                collect_manifest_paths(&field.value, has_paths, paths);
                 let dump = field.value.entry("from").filter(|_| field.key == "cluster");
-                dump.iter().for_each(|own| manifests(&own.value, true, places));
+                dump.iter().for_each(|entry| collect_manifest_paths(&entry.value, true, paths));
             }
         }
         Value::Null
@@ -251,31 +252,31 @@ fn manifests(node: &Node, named: bool, places: &mut Vec<(Span, String)>) {
     }
 }
 
-/// Whether a comma is wanted before the next entry: the last thing but comments is a value.
-fn follows_a_value(before: &str) -> bool {
+/// Whether the last token, ignoring comments, is a value.
+fn needs_comma(before: &str) -> bool {
     let last = before.lines().rev().map(without_comment).find(|line| !line.is_empty());
     last.is_some_and(|line| !line.ends_with([',', '[', '(', '{']))
 }
 
-/// Whether a comment stands in these words; what stands between quotes is none.
+/// Whether the text contains a comment outside of quotes.
 #[must_use]
-pub fn has_comment(words: &str) -> bool {
-    let outside: String = words.split('"').step_by(2).collect();
+pub fn has_comment(text: &str) -> bool {
+    let outside: String = text.split('"').step_by(2).collect();
     outside.contains("//") || outside.contains("/*")
 }
 
-/// A line without a comment at its end; `//` inside quotes is none.
+/// Strips a trailing comment, ignoring `//` inside quotes.
 fn without_comment(line: &str) -> &str {
     let mut quoted = false;
-    let mut letters = line.char_indices().peekable();
-    while let Some((place, letter)) = letters.next() {
-        match letter {
+    let mut chars = line.char_indices().peekable();
+    while let Some((index, ch)) = chars.next() {
+        match ch {
             '\\' if quoted => {
-                letters.next();
+                chars.next();
             }
             '"' => quoted = !quoted,
-            '/' if !quoted && letters.peek().is_some_and(|(_, next)| *next == '/') => {
-                return line[..place].trim();
+            '/' if !quoted && chars.peek().is_some_and(|(_, next)| *next == '/') => {
+                return line[..index].trim();
             }
             _ => {}
         }
@@ -288,13 +289,13 @@ mod tests {
     use super::*;
 
     fn check(text: &str, expect: &str) {
-        let found = with_entry(text, "steps", "x()").expect("a scenario");
-        let flat: String = found.split_whitespace().collect();
-        assert_eq!(flat, expect, "{found}");
+        let edited = with_entry(text, "steps", "x()").expect("a scenario");
+        let flat: String = edited.split_whitespace().collect();
+        assert_eq!(flat, expect, "{edited}");
     }
 
     #[test]
-    fn an_entry_comes_last_in_its_list_and_the_list_is_made_when_it_is_missing() {
+    fn entry_is_appended_and_missing_list_is_created() {
         check("(title: \"a\", steps: [])", "(title:\"a\",steps:[x(),])");
         check("(title: \"a\", steps: [y()])", "(title:\"a\",steps:[y(),x(),])");
         check("(steps: [y(),], title: \"a\")", "(steps:[y(),x(),],title:\"a\")");
@@ -304,19 +305,19 @@ mod tests {
     }
 
     #[test]
-    fn a_byte_order_mark_and_windows_line_ends_move_nothing() {
+    fn bom_and_crlf_do_not_shift_edits() {
         let text = "\u{feff}// not\r\n(\r\n  a: None,\r\n  b: None,\r\n)\r\n";
         let first = with_field(text, &["a"], "48.5").expect("a text");
         assert_eq!(first, "// not\r\n(\r\n  a: 48.5,\r\n  b: None,\r\n)\r\n");
         let both = with_field(&first, &["b"], "\"x\"").expect("a text");
-        assert!(reads(&both) && both.contains("b: \"x\""), "{both}");
+        assert!(is_valid_ron(&both) && both.contains("b: \"x\""), "{both}");
     }
 
     #[test]
-    fn a_field_is_set_where_it_is_and_made_where_it_is_not() {
+    fn field_is_replaced_or_created() {
         let set = |text: &str, path: &[&str], value: &str| {
-            let found = with_field(text, path, value).expect("a scenario");
-            found.split_whitespace().collect::<String>()
+            let edited = with_field(text, path, value).expect("a scenario");
+            edited.split_whitespace().collect::<String>()
         };
         assert_eq!(set("(title: \"a\", seed: 3)", &["seed"], "7"), "(title:\"a\",seed:7)");
         assert_eq!(set("(title: \"a\")", &["seed"], "7"), "(title:\"a\",seed:7,)");
@@ -342,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn flags_keep_the_name_that_the_scenario_gave_them_and_nodes_are_like_the_first() {
+    fn settings_keep_their_spelling_and_nodes_copy_the_first_group() {
         let flat =
             |text: Option<String>| text.expect("a scenario").split_whitespace().collect::<String>();
         let flag = "kube-controller-manager.node-monitor-grace-period";
@@ -360,22 +361,22 @@ mod tests {
     }
 
     #[test]
-    fn a_moved_scenario_names_its_manifests_from_its_new_place() {
+    fn moving_a_scenario_rebases_its_manifest_paths() {
         let text = "(title: \"m/a.yaml\", apply: [\"m/a.yaml\", inline(\"x\")], \
                     steps: [(at: \"1s\", do: apply(\"b.yaml\")), (at: \"2s\", do: delete(\"pod/a\"))])";
-        let here = moved(text, "scenarios/x.ron", "mine.ron").expect("a scenario");
+        let here = rebase_paths(text, "scenarios/x.ron", "mine.ron").expect("a scenario");
         assert!(here.contains("[\"scenarios/m/a.yaml\", inline(\"x\")]"), "{here}");
         assert!(
             here.contains("apply(\"scenarios/b.yaml\")") && here.contains("\"pod/a\""),
             "{here}"
         );
         assert!(here.contains("title: \"m/a.yaml\""), "{here}");
-        let deep = moved(text, "scenarios/x.ron", "a/b/mine.ron").expect("a scenario");
+        let deep = rebase_paths(text, "scenarios/x.ron", "a/b/mine.ron").expect("a scenario");
         assert!(deep.contains("\"../../scenarios/m/a.yaml\""), "{deep}");
     }
 
     #[test]
-    fn what_is_no_scenario_stays_alone() {
+    fn invalid_scenario_returns_none() {
         assert_eq!(with_entry("[1, 2]", "steps", "x()"), None);
         assert_eq!(with_entry("(title: ", "steps", "x()"), None);
     }

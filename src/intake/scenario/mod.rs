@@ -1,10 +1,10 @@
 //! Loads and checks scenarios and manifests, which describe what a run should do.
 //!
-//! Manifests (Kubernetes YAML) and scenarios (RON) become trees with places ([`syntax_tree`]), trees
-//! become typed values, values are checked against each other, and out comes a plan that the
-//! laboratory executes, or every error at once, each at its very word.
+//! Manifests (YAML) and scenarios (RON) are parsed into syntax trees with source spans ([`syntax_tree`]),
+//! deserialized, and cross-checked. The result is a plan for `lab` to execute, or all errors with their
+//! locations.
 //!
-//! This module opens no file: texts come in through [`source::Sources`].
+//! This module does no file I/O; it reads through [`source::Sources`].
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -49,7 +49,8 @@ pub mod target;
 pub use crate::aliases::scenario::*;
 
 pub use load::{
-    Besides, Loaded, Overrides, action, action_now, action_with_objects, findings, load, manifests,
+    Loaded, Overrides, ScenarioExtras, action, action_with_objects, check_with_extras, load,
+    manifests, parse_live_action,
 };
 pub use plan::Plan;
 use prova_syntax::lookalike_characters;
@@ -60,7 +61,7 @@ pub use prova_syntax::{
 #[doc(hidden)]
 pub use prova_syntax::{format_version, limits, normalize_windows_paths, text_encoding};
 
-/// A commented scenario to begin with; what `prova new` writes.
+/// The commented starter scenario that `prova new` writes.
 #[must_use]
 pub const fn template(lang: crate::texts::Lang) -> &'static str {
     match lang {

@@ -1,6 +1,6 @@
 //! Applies command-line overrides to a scenario.
 
-use crate::scenario::check::{Check, World, set_options};
+use crate::scenario::check::{NameInventory, ScenarioChecker, apply_set_options};
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::load::Overrides;
 use crate::scenario::scalar_types::Duration;
@@ -9,11 +9,11 @@ use crate::scenario::source::{FileId, Files, Place, Span};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::ron_syntax as ron_texts;
 
-/// `n`, or `nn` and so on where the machines of another group could have the same names.
-fn free_name(others: &[NodeGroup]) -> String {
+/// Returns `n`, `nn` and so on, avoiding node name clashes with other groups.
+fn unused_group_name(others: &[NodeGroup]) -> String {
     let is_taken = |name: &str| {
         let names = others.iter().map(|group| group.name.value.as_str());
-        let mut stems = names.map(|own| own.trim_end_matches(|c: char| c.is_ascii_digit()));
+        let mut stems = names.map(|other| other.trim_end_matches(|c: char| c.is_ascii_digit()));
         stems.any(|stem| stem == name)
     };
     let mut name = "n".to_owned();
@@ -23,25 +23,25 @@ fn free_name(others: &[NodeGroup]) -> String {
     name
 }
 
-/// Puts the words of the command line in place of those of the scenario.
+/// Applies command-line overrides to the scenario.
 ///
-/// Returns the text that stands for the command line, when something of it must be checked.
+/// Returns a synthetic source file for the command line, if diagnostics may refer to it.
 pub(crate) fn apply_overrides(
     scenario: &mut Scenario,
     overrides: &Overrides,
-    (files, found): (&mut Files, &mut Diagnostics),
+    (files, diagnostics): (&mut Files, &mut Diagnostics),
 ) -> Option<FileId> {
     if let Some(seed) = overrides.seed {
         scenario.seed = seed;
     }
     if let Some(count) = overrides.nodes {
         let default = Cluster::default().nodes;
-        let like = scenario.cluster.nodes.iter().chain(&default).next().cloned();
-        // Groups that grow by themselves stay beside them.
+        let template = scenario.cluster.nodes.iter().chain(&default).next().cloned();
+        // Autoscaled groups are kept.
         let all = std::mem::take(&mut scenario.cluster.nodes).into_iter().skip(1);
-        let growing: Vec<NodeGroup> = all.filter(|group| group.autoscale.is_some()).collect();
-        if let Some(mut group) = like {
-            group.name = Spanned::bare(free_name(&growing));
+        let autoscaled: Vec<NodeGroup> = all.filter(|group| group.autoscale.is_some()).collect();
+        if let Some(mut group) = template {
+            group.name = Spanned::bare(unused_group_name(&autoscaled));
             group.count = Some(Spanned::bare(count));
             if let Some(sizes) = &mut group.autoscale {
                 sizes.min = sizes.min.min(count);
@@ -49,7 +49,7 @@ pub(crate) fn apply_overrides(
             }
             scenario.cluster.nodes.push(group);
         }
-        scenario.cluster.nodes.extend(growing);
+        scenario.cluster.nodes.extend(autoscaled);
     }
     let mut line = String::new();
     if let Some(text) = &overrides.until {
@@ -60,9 +60,9 @@ pub(crate) fn apply_overrides(
         match text.parse::<Duration>() {
             Ok(value) => scenario.until = Spanned { value, span: Span::default() },
             Err(_) => {
-                let place = Place { file: FileId(files.iter().count()), span };
-                let bad = Diagnostic::error(&ron_texts::BAD_DURATION, place);
-                found.push(bad.arg("path", "--until").arg("found", text.as_str()));
+                let location = Place { file: FileId(files.iter().count()), span };
+                let bad = Diagnostic::error(&ron_texts::BAD_DURATION, location);
+                diagnostics.push(bad.arg("path", "--until").arg("found", text.as_str()));
             }
         }
     }
@@ -74,7 +74,12 @@ pub(crate) fn apply_overrides(
         line.push_str(text);
         line.push('\n');
     }
-    let mut check = Check { world: &World::default(), found, file, here: Span::default() };
-    set_options(&options, &mut scenario.cluster.settings, &mut check);
+    let mut check = ScenarioChecker {
+        inventory: &NameInventory::default(),
+        diagnostics,
+        file,
+        current_span: Span::default(),
+    };
+    apply_set_options(&options, &mut scenario.cluster.settings, &mut check);
     (!line.is_empty()).then(|| files.add("prova run", line))
 }

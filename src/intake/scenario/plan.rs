@@ -1,7 +1,7 @@
-//! The plan of a run: a scenario whose every word has been checked, with its manifests read.
+//! The plan of a run: a validated scenario with its manifests loaded.
 //!
-//! The laboratory builds the cluster from it, carries the steps out at their moments and holds the
-//! run against the expectations. Nothing in a plan can fail for being misspelt.
+//! `lab` builds the cluster from the plan, executes the steps and evaluates the expectations. All names in a
+//! plan have been checked.
 
 mod external_entry_point;
 
@@ -13,104 +13,105 @@ use crate::cluster::KubernetesVersion;
 use crate::cluster::{DEFAULT_ZONE, InitialSnapshot, NodeSpec};
 use crate::hosts::ManualDeployment;
 use crate::kernel::{OrderedMap, SimTime, Span as TimeSpan};
-use crate::scenario::caveats::{Caveat, Turn};
-use crate::scenario::check::{machine_names, spare_names, split_service};
-use crate::scenario::dump::Standing;
+use crate::scenario::caveats::{Caveat, CaveatKind};
+use crate::scenario::check::{machine_names, scale_up_node_names, split_service};
+use crate::scenario::dump::ClusterDump;
 use crate::scenario::expect::Expectation;
-use crate::scenario::manifest::{Definitions, Manifest, further_applies};
+use crate::scenario::manifest::{CustomKinds, Manifest, apply_boundaries};
 use crate::scenario::schema::{
-    Addon, Apply, Autoscale, Bookmark, Cluster, Image, Link, RuntimeName, Scenario, Traffic,
-    Webhook, offers,
+    Addon, Autoscale, Bookmark, Cluster, Image, Link, ManifestSource, RuntimeName, Scenario,
+    Traffic, Webhook, devices_by_driver,
 };
 use crate::scenario::settings;
 use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-pub use external_entry_point::Entry;
+pub use external_entry_point::ExternalEntryPoint;
 
-/// When the plan's manifests are applied: the cluster has its leaders and nodes by then. A command
-/// before that finds nothing.
+#[doc(hidden)]
+pub use crate::aliases::scenario_plan::*;
+
+/// The time at which the manifests are applied, once leaders are elected and nodes registered. Earlier
+/// commands find no objects.
 ///
-/// Simplified: a cluster of kubeadm takes minutes to boot; nothing of that is of interest here.
+/// Simplified: a real kubeadm cluster takes minutes to boot.
 pub const APPLY_AT: SimTime = SimTime::from_secs(5);
 
 /// Everything a run needs.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// One line for people.
+    /// A one-line title.
     pub title: String,
-    /// What to look at, for people.
+    /// Notes for the reader.
     pub notes: String,
-    /// The seed of all chance.
+    /// The random seed.
     pub seed: u64,
     /// The moment at which the run ends.
     pub until: SimTime,
-    /// The cluster before anything happens.
+    /// The initial cluster.
     pub cluster: ClusterPlan,
-    /// What a person runs by hand in place of Kubernetes.
+    /// The manual deployment, in a scenario without Kubernetes.
     pub by_hand: Option<ManualDeployment>,
     /// The objects to apply at the beginning, in the order of the manifests.
     pub objects: Vec<Object>,
-    /// The places in `objects` at which a further `kubectl apply` begins, since it uses kinds that an
-    /// earlier one defines or judges.
+    /// The indexes in `objects` that start a new `kubectl apply`, because they depend on an earlier CRD or
+    /// webhook.
     pub further: Vec<usize>,
-    /// Whether nobody wrote expectations: the manifests came alone, or the scenario has none. Then the
-    /// end is the judge: all of it must be up and stay up, and nothing be refused.
+    /// Whether there are no explicit expectations. Then everything must be accepted, and be up at the end.
     pub is_bare: bool,
-    /// What is not simulated and could turn an answer.
+    /// Unsimulated behavior that could change the verdict.
     pub doubts: Vec<Caveat>,
-    /// Clients.
+    /// The clients that call Services.
     pub traffic: Vec<Traffic>,
-    /// What happens, in the order of time (and of the text within one moment).
+    /// The steps, sorted by time and then by source order.
     pub steps: Vec<PlannedStep>,
-    /// What must hold, in the order of the text.
+    /// The expectations, in source order.
     pub expect: Vec<Spanned<Expectation>>,
-    /// Moments to come back to.
+    /// Named points in time.
     pub bookmarks: Vec<Bookmark>,
 }
 
-/// The cluster, machine by machine.
+/// The cluster's machines and configuration.
 #[derive(Clone, Debug)]
 pub struct ClusterPlan {
-    /// The version of Kubernetes whose defaults hold.
+    /// The Kubernetes version whose defaults apply.
     pub kubernetes: KubernetesVersion,
-    /// How many control plane machines.
+    /// The number of control plane machines.
     pub control_planes: u32,
-    /// How many etcd members.
+    /// The number of etcd members.
     pub etcd: u32,
     /// Whether each etcd member has a machine of its own.
     pub external_etcd: bool,
-    /// The control plane machines, where they are not the usual ones.
+    /// The control plane machines, if they differ from the defaults.
     pub control_plane: Vec<NodeSpec>,
-    /// What was there before the run.
+    /// The initial state, imported from a dump.
     pub snapshot: Option<Arc<InitialSnapshot>>,
-    /// The names of the texts that told of it.
+    /// The dump's file names.
     pub dumps: Vec<String>,
-    /// The zones of the control plane machines, one after the other; empty: the nodes' zones.
+    /// The zones of the control plane machines, in order. If empty, the nodes' zones are used.
     pub control_plane_zones: Vec<String>,
     /// Worker machines.
     pub nodes: Vec<NodePlan>,
-    /// Groups of workers that an autoscaler makes larger and smaller; empty where there is none.
+    /// The autoscaled node groups; empty without a cluster autoscaler.
     pub groups: Vec<GroupPlan>,
-    /// Links that are not like the default.
+    /// Network links with non-default properties.
     pub links: Vec<Link>,
-    /// Further programs.
+    /// The enabled add-ons.
     pub addons: Vec<Addon>,
     /// How the programs of images behave.
     pub images: OrderedMap<String, Image>,
     /// The catalogue of programs, with the entries of the scenario and of the command line.
     pub catalog: crate::programs::Catalog,
-    /// What admission webhooks answer, by name.
+    /// The admission webhooks' responses, by name.
     pub webhooks: OrderedMap<String, Webhook>,
-    /// Flags that are not as in the newest version, because of the version or because they were
-    /// changed: full name (`kube-scheduler.kube-api-qps`) and value, sorted by name.
+    /// Flags that differ from the newest version's defaults, by full name (`kube-scheduler.kube-api-qps`).
     pub settings: OrderedMap<String, String>,
 }
 
 /// One worker machine.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NodePlan {
-    /// The name.
+    /// The node name.
     pub name: String,
     /// CPU \[thousandths of a core\].
     pub cpu_milli: u64,
@@ -118,7 +119,7 @@ pub struct NodePlan {
     pub memory: u64,
     /// Disk for logs, layers and emptyDir \[bytes\].
     pub storage: u64,
-    /// Most pods.
+    /// The maximum number of pods.
     pub pods: u32,
     /// The zone, if it is in one.
     pub zone: Option<String>,
@@ -128,53 +129,52 @@ pub struct NodePlan {
     pub taints: Arc<[Taint]>,
     /// Devices; shared by the machines of a group.
     pub devices: Arc<[DriverDevices]>,
-    /// What runs its containers.
+    /// The container runtime.
     pub runtime: RuntimeName,
-    /// The whole machine, where it is one of a dump.
+    /// The full node spec, for a node from a dump.
     pub known: Option<Arc<NodeSpec>>,
 }
 
-/// Workers that an autoscaler orders from a cloud.
+/// A node group managed by the cluster autoscaler.
 #[derive(Clone, Debug, PartialEq)]
 pub struct GroupPlan {
-    /// The name.
+    /// The group name.
     pub name: String,
-    /// How many there may be.
+    /// The size limits.
     pub sizes: Autoscale,
-    /// The names of those that are there from the beginning.
+    /// The names of the initial nodes.
     pub there: Vec<String>,
-    /// Those that can be ordered.
+    /// The nodes that a scale-up can add.
     pub spares: Vec<NodePlan>,
 }
 
-/// A step with its moment.
+/// A step with its scheduled time.
 #[derive(Clone, Debug)]
 pub struct PlannedStep {
-    /// When.
+    /// The time at which the step runs.
     pub at: SimTime,
-    /// What.
+    /// The action to perform.
     pub action: Spanned<Action>,
     /// The objects of an `apply` step; empty for all others.
     pub objects: Vec<Object>,
-    /// Why, for people.
+    /// A human-readable description.
     pub note: String,
 }
 
 impl PlannedStep {
-    /// Whether it strikes machines or the network, and is no command to a cluster.
+    /// Whether the step targets machines or the network instead of API objects.
     #[must_use]
     pub fn strikes(&self) -> bool {
         !self.action.value.is_of_objects()
     }
 }
 
-/// The moment a span after the beginning.
-fn moment(span: TimeSpan) -> SimTime {
+fn to_sim_time(span: TimeSpan) -> SimTime {
     SimTime::ZERO + span
 }
 
 impl Plan {
-    /// The objects of each `kubectl apply` at the beginning, one after the other.
+    /// The objects of each initial `kubectl apply`, in order.
     pub fn applies(&self) -> impl Iterator<Item = &[Object]> {
         let ends = self.further.iter().copied().chain([self.objects.len()]);
         ends.scan(0, move |begin, end| self.objects.get(std::mem::replace(begin, end)..end))
@@ -186,26 +186,26 @@ impl Plan {
         self.cluster.control_planes == 0 && self.cluster.etcd > 0
     }
 
-    /// Every object that is there or comes.
-    fn everything(&self) -> impl Iterator<Item = &Object> {
-        let standing = self.cluster.snapshot.iter().flat_map(|before| &before.objects);
+    /// The objects of the manifests, the steps and the dump.
+    fn all_objects(&self) -> impl Iterator<Item = &Object> {
+        let dump = self.cluster.snapshot.iter().flat_map(|before| &before.objects);
         let later = self.steps.iter().flat_map(|step| &step.objects);
-        self.objects.iter().chain(later).chain(standing)
+        self.objects.iter().chain(later).chain(dump)
     }
 
-    /// Clients that nobody has placed, and whose Service has no door to the outside: they begin in pods
-    /// of the cluster.
+    /// Clients without a `from` whose Service is not exposed. They run in pods.
     pub fn clients_inside(&self) -> impl Iterator<Item = &Traffic> {
-        let closed: Vec<&ObjectMeta> = self
-            .everything()
+        let internal: Vec<&ObjectMeta> = self
+            .all_objects()
             .filter_map(|object| object.as_kind::<Service>())
             .filter(|service| !service.is_on_nodes())
             .map(|service| &service.metadata)
             .collect();
         self.traffic.iter().filter(move |client| {
             let called = split_service(&client.service.value);
-            let is_it = |own: &&ObjectMeta| (own.namespace.as_str(), own.name.as_str()) == called;
-            let is_closed = client.from.is_none() && closed.iter().any(is_it);
+            let is_called =
+                |meta: &&ObjectMeta| (meta.namespace.as_str(), meta.name.as_str()) == called;
+            let is_closed = client.from.is_none() && internal.iter().any(is_called);
             is_closed && client.via.is_none() && self.entry(client).is_none()
         })
     }
@@ -217,12 +217,13 @@ impl Plan {
         manifests: &[Manifest],
         later: &OrderedMap<usize, Vec<Manifest>>,
     ) -> Plan {
-        let definitions = Definitions::of(manifests.iter().chain(later.values().flatten()));
+        let definitions =
+            CustomKinds::from_manifests(manifests.iter().chain(later.values().flatten()));
         let objects_of = |manifest: &Manifest| definitions.objects(manifest);
         let mut steps: Vec<PlannedStep> = Vec::new();
         for (number, step) in scenario.steps.into_iter().enumerate() {
             let objects = later.get(&number).into_iter().flatten().flat_map(objects_of).collect();
-            let at = moment(step.at.value.0);
+            let at = to_sim_time(step.at.value.0);
             steps.push(PlannedStep { at, action: step.action, objects, note: step.note });
         }
         steps.sort_by_key(|step| step.at);
@@ -230,23 +231,23 @@ impl Plan {
         if cluster.control_planes == 0 {
             cluster.addons.clear();
         }
-        let by_hand = scenario.before_kubernetes.map(|said| {
+        let by_hand = scenario.before_kubernetes.map(|manual| {
             (cluster.control_planes, cluster.etcd) = (0, 0);
             cluster.addons.clear();
             cluster.groups.clear();
             let machines: Vec<String> =
                 cluster.nodes.iter().map(|machine| machine.name.clone()).collect();
-            said.value.plan(&machines)
+            manual.value.plan(&machines)
         });
         let objects: Vec<Vec<Object>> = manifests.iter().map(objects_of).collect();
-        let before = |place: usize| objects[..place].iter().map(Vec::len).sum();
-        let further = further_applies(manifests).into_iter().map(before).collect();
+        let before = |index: usize| objects[..index].iter().map(Vec::len).sum();
+        let further = apply_boundaries(manifests).into_iter().map(before).collect();
         Plan {
-            // A second line could pass for a line of Prova's own.
+            // A second line could be mistaken for Prova's own output.
             title: scenario.title.replace('\n', " "),
             notes: scenario.notes,
             seed: scenario.seed,
-            until: moment(scenario.until.value.0),
+            until: to_sim_time(scenario.until.value.0),
             cluster,
             by_hand,
             is_bare: false,
@@ -260,47 +261,51 @@ impl Plan {
         }
     }
 
-    /// The same run, judged by these expectations instead of its own or by its end.
+    /// Replaces the plan's explicit or implicit expectations.
     #[doc(hidden)]
     #[must_use]
-    pub fn judged_by(mut self, expectations: impl IntoIterator<Item = Expectation>) -> Plan {
+    pub fn with_expectations(
+        mut self,
+        expectations: impl IntoIterator<Item = Expectation>,
+    ) -> Plan {
         self.expect = expectations.into_iter().map(Spanned::bare).collect();
         self.is_bare = false;
-        self.doubts.retain(Caveat::is_asked);
+        self.doubts.retain(Caveat::applies_to_scenarios);
         self
     }
 
-    /// Whether something that is not simulated could turn the outcome of an expectation that was
-    /// `broken` or held. Manifests that came alone are judged as a whole: of them only what could
-    /// still come up is open.
+    /// Whether a caveat makes the expectation's result inconclusive. For standalone manifests, only caveats
+    /// about objects that might still appear count.
     #[must_use]
-    pub fn is_open(&self, expectation: &Expectation, broken: bool) -> bool {
-        let counts =
-            |doubt: &&Caveat| !self.is_bare || doubt.turn == Turn::Brings || doubt.is_left_out();
-        self.doubts.iter().filter(counts).any(|doubt| doubt.turns(expectation, broken))
+    pub fn is_open(&self, expectation: &Expectation, failed: bool) -> bool {
+        let counts = |caveat: &&Caveat| {
+            !self.is_bare || caveat.turn == CaveatKind::Brings || caveat.is_left_out()
+        };
+        self.doubts.iter().filter(counts).any(|caveat| caveat.turns(expectation, failed))
     }
 }
 
 impl ClusterPlan {
-    /// The cluster begins as another one was left; machines of its own stand behind those.
-    pub(crate) fn begin_with(&mut self, standing: &Standing, dumps: Vec<String>) {
-        let own = std::mem::take(&mut self.nodes);
-        self.nodes = standing.nodes.iter().map(NodePlan::of).chain(own).collect();
-        self.control_plane.clone_from(&standing.control_plane);
-        self.snapshot = Some(standing.snapshot.clone());
+    /// The scenario's own nodes are appended after the dump's.
+    pub(crate) fn start_from_dump(&mut self, dump: &ClusterDump, dumps: Vec<String>) {
+        let extra = std::mem::take(&mut self.nodes);
+        self.nodes = dump.nodes.iter().map(NodePlan::from_spec).chain(extra).collect();
+        self.control_plane.clone_from(&dump.control_plane);
+        self.snapshot = Some(dump.snapshot.clone());
         self.dumps = dumps;
     }
 
-    /// Every machine of a checked cluster.
+    /// Expands a validated cluster's node groups into machines.
     pub(crate) fn new(cluster: Cluster) -> ClusterPlan {
         let (mut nodes, mut groups) = (Vec::new(), Vec::new());
-        let orders = cluster.addons.iter().any(|own| own.value == Addon::ClusterAutoscaler);
+        let has_autoscaler =
+            cluster.addons.iter().any(|addon| addon.value == Addon::ClusterAutoscaler);
         for group in cluster.nodes {
-            let (names, spares) = (machine_names(&group), spare_names(&group));
+            let (names, spares) = (machine_names(&group), scale_up_node_names(&group));
             let labels = group.labels.into_iter().map(|(key, value)| (key.value, value.value));
             let labels: Arc<OrderedMap<String, String>> = Arc::new(labels.collect());
             let taints: Arc<[Taint]> = group.taints.into_iter().map(|taint| taint.value).collect();
-            let devices: Arc<[DriverDevices]> = offers(&group.devices).into();
+            let devices: Arc<[DriverDevices]> = devices_by_driver(&group.devices).into();
             let machine = |name: &String| NodePlan {
                 name: name.clone(),
                 cpu_milli: group.cpu.0,
@@ -316,12 +321,12 @@ impl ClusterPlan {
             };
             nodes.extend(names.iter().map(machine));
             let spares = spares.iter().map(machine).collect();
-            if let Some(sizes) = group.autoscale.clone().filter(|_| orders) {
+            if let Some(sizes) = group.autoscale.clone().filter(|_| has_autoscaler) {
                 groups.push(GroupPlan { name: group.name.value, sizes, there: names, spares });
             }
         }
         let mut changed = settings::values(&cluster.settings);
-        // The checks have refused versions that are not known.
+        // Unknown versions were rejected during validation.
         let kubernetes: KubernetesVersion = cluster.kubernetes.value.parse().unwrap_or_default();
         for (name, value) in kubernetes.older_defaults() {
             changed.entry(name.to_owned()).or_insert_with(|| value.to_owned());
@@ -344,7 +349,11 @@ impl ClusterPlan {
             links: cluster.links,
             addons: cluster.addons.into_iter().map(|addon| addon.value).collect(),
             images: cluster.images.into_iter().map(|(name, image)| (name.value, image)).collect(),
-            webhooks: cluster.webhooks.into_iter().map(|(name, own)| (name.value, own)).collect(),
+            webhooks: cluster
+                .webhooks
+                .into_iter()
+                .map(|(name, webhook)| (name.value, webhook))
+                .collect(),
             settings: changed,
             catalog: crate::programs::Catalog::default(),
         }
@@ -352,8 +361,7 @@ impl ClusterPlan {
 }
 
 impl NodePlan {
-    /// The machine of a dump.
-    fn of(spec: &NodeSpec) -> NodePlan {
+    fn from_spec(spec: &NodeSpec) -> NodePlan {
         let amount = |number: i64| u64::try_from(number).unwrap_or_default();
         let labels = spec.labels.iter().map(|(key, value)| (key.to_string(), value.to_string()));
         NodePlan {
@@ -372,8 +380,7 @@ impl NodePlan {
     }
 }
 
-/// The manifest that a step brings.
-pub(crate) fn applied(action: &Action) -> Option<&Spanned<Apply>> {
+pub(crate) fn step_manifest(action: &Action) -> Option<&Spanned<ManifestSource>> {
     if let Action::Kubectl(kubectl) = action {
         return kubectl.manifest.as_ref();
     }

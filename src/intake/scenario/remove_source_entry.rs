@@ -1,74 +1,77 @@
 //! Removes one list entry from a scenario's source text and leaves the rest unchanged.
 //!
-//! A branch without a step is saved as the scenario without it. What belongs to the entry goes with
-//! it: its comma, the comment at the end of its line, and the lines of comments right above it.
+//! Used to save a branch that omits a step. The entry's comma, its trailing comment and the comment lines
+//! directly above it are removed too.
 
-use super::expect::Demand as _;
-use super::insert_source_entry::{bare, read, tree};
+use super::expect::ExpectationSpec as _;
+use super::insert_source_entry::{parse_scenario, parse_tree, strip_bom};
 use super::schema::Scenario;
 use super::source::Span;
 use super::syntax_tree::Value;
 
-/// The text without a step, by its number in the order of time, as a plan counts its steps; the
-/// text as it is when it has no such step. None when the text is no scenario.
+#[doc(hidden)]
+pub use crate::aliases::scenario_remove_source_entry::*;
+
+/// Removes the step with this index in time order, if it exists. Returns `None` if the text is not a
+/// scenario.
 #[must_use]
 pub fn without_step(text: &str, number: usize) -> Option<String> {
-    let scenario: Scenario = read(text)?;
+    let scenario: Scenario = parse_scenario(text)?;
     let mut order: Vec<usize> = (0..scenario.steps.len()).collect();
-    order.sort_by_key(|place| scenario.steps[*place].at.value);
+    order.sort_by_key(|index| scenario.steps[*index].at.value);
     match order.get(number) {
-        Some(place) => without_entry(text, "steps", *place),
+        Some(index) => without_entry(text, "steps", *index),
         None => Some(text.to_owned()),
     }
 }
 
-/// The text without what its end `until` cuts off: steps, expectations and bookmarks that would
-/// begin later. None when the text is no scenario.
+/// Removes the steps, expectations and bookmarks that start after `until`. Returns `None` if the text is not
+/// a scenario.
 #[must_use]
-pub fn without_the_late(text: &str) -> Option<String> {
-    let scenario: Scenario = read(text)?;
+pub fn without_entries_after_end(text: &str) -> Option<String> {
+    let scenario: Scenario = parse_scenario(text)?;
     let until = scenario.until.value;
     let steps = scenario.steps.iter().map(|step| step.at.value > until);
-    let expect = scenario.expect.iter().map(|one| one.value.begins() >= until);
+    let expect = scenario.expect.iter().map(|check| check.value.begins() >= until);
     let marks = scenario.bookmarks.iter();
     let marks = marks.map(|mark| mark.at.as_ref().is_some_and(|at| at.value > until));
     let lists: [(&str, Vec<bool>); 3] =
         [("steps", steps.collect()), ("expect", expect.collect()), ("bookmarks", marks.collect())];
     let mut late = lists.iter().flat_map(|(list, late)| {
-        let places = late.iter().enumerate().rev().filter(|(_, late)| **late);
-        places.map(move |(place, _)| (*list, place))
+        let indexes = late.iter().enumerate().rev().filter(|(_, late)| **late);
+        indexes.map(move |(index, _)| (*list, index))
     });
-    late.try_fold(text.to_owned(), |text, (list, place)| without_entry(&text, list, place))
+    late.try_fold(text.to_owned(), |text, (list, index)| without_entry(&text, list, index))
 }
 
-/// The text without the entry of this number in its list `list`. None when there is none.
+/// Removes the entry at index `number` from `list`. Returns `None` if there is no such entry.
 #[must_use]
 pub fn without_entry(text: &str, list: &str, number: usize) -> Option<String> {
-    let text = bare(text);
-    let root = tree(text)?;
+    let text = strip_bom(text);
+    let root = parse_tree(text)?;
     let list = &root.entries().iter().find(|field| field.key == list)?.value;
     let Value::Seq(entries) = &list.value else { return None };
     let entry = entries.get(number)?.span;
-    // What stands before belongs to the entry before, up to its comma.
-    let behind = |end: usize| Some(after_comma(text, end)).filter(|(_, comma)| *comma);
-    let floor = match number.checked_sub(1).and_then(|before| entries.get(before)) {
-        Some(before) => behind(before.span.end)?.0,
+    // Keep everything up to the previous entry's comma.
+    let past_comma = |end: usize| Some(after_comma(text, end)).filter(|(_, comma)| *comma);
+    let min_start = match number.checked_sub(1).and_then(|before| entries.get(before)) {
+        Some(before) => past_comma(before.span.end)?.0,
         None => list.span.start + 1,
     };
-    let cut = around(text, entry, floor)?;
+    let cut = removal_span(text, entry, min_start)?;
     Some(format!("{}{}", text.get(..cut.start)?, text.get(cut.end..)?))
 }
 
-/// The entry with all that belongs to it.
-fn around(text: &str, entry: Span, floor: usize) -> Option<Span> {
+/// The span of an entry with its comma and comments.
+fn removal_span(text: &str, entry: Span, min_start: usize) -> Option<Span> {
     let line = text.get(..entry.start)?.rfind('\n').map_or(0, |at| at + 1);
-    let alone = line >= floor && text.get(line..entry.start)?.trim().is_empty();
+    let starts_line = line >= min_start && text.get(line..entry.start)?.trim().is_empty();
     let mut start = entry.start;
-    if alone {
+    if starts_line {
         start = line;
-        while let Some(above) = text.get(floor..start)?.strip_suffix('\n') {
-            let from = floor + above.rfind('\n').map_or(0, |at| at + 1);
-            if from == floor || !text.get(from..start)?.trim_start().starts_with("//") {
+        while let Some(above) = text.get(min_start..start)?.strip_suffix('\n') {
+            let from = min_start + above.rfind('\n').map_or(0, |at| at + 1);
+            if from == min_start || !text.get(from..start)?.trim_start().starts_with("//") {
                 break;
             }
             start = from;
@@ -76,24 +79,24 @@ fn around(text: &str, entry: Span, floor: usize) -> Option<Span> {
     }
     let (mut end, _) = after_comma(text, entry.end);
     let rest = text.get(end..)?;
-    let of_line = rest.find('\n').map_or(rest, |at| &rest[..at]);
-    let said = of_line.trim();
-    if said.is_empty() || said.starts_with("//") {
-        end += of_line.len();
-        if alone && rest.len() > of_line.len() {
+    let line_rest = rest.find('\n').map_or(rest, |at| &rest[..at]);
+    let trailing = line_rest.trim();
+    if trailing.is_empty() || trailing.starts_with("//") {
+        end += line_rest.len();
+        if starts_line && rest.len() > line_rest.len() {
             end += 1;
         }
-        if !alone && said.is_empty() {
-            // The line goes on to be the line of what stands before.
-            start = text.get(floor..start)?.trim_end_matches(' ').len() + floor;
+        if !starts_line && trailing.is_empty() {
+            // Keep the line break for the preceding text.
+            start = text.get(min_start..start)?.trim_end_matches(' ').len() + min_start;
         }
     } else {
-        end += of_line.len() - of_line.trim_start().len();
+        end += line_rest.len() - line_rest.trim_start().len();
     }
     Some(Span::new(start, end))
 }
 
-/// The place behind the comma that follows, and whether there is one; comments may stand between.
+/// The offset after the next comma, skipping comments, and whether a comma was found.
 fn after_comma(text: &str, end: usize) -> (usize, bool) {
     let mut at = end;
     loop {
@@ -121,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_goes_with_its_comma_and_its_comments_and_nothing_else() {
+    fn entry_is_removed_with_its_comma_and_comments() {
         let text = "(
     title: \"a, [b]\", // steps: [
     steps: [
@@ -154,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_of_one_line_leave_one_by_one() {
+    fn entries_on_one_line_are_removed_individually() {
         check("(steps: [x(1), y(2), z(3)])", 0, "(steps: [y(2), z(3)])");
         check("(steps: [x(1), y(2), z(3)])", 1, "(steps: [x(1), z(3)])");
         check("(steps: [x(1), y(2), z(3)])", 2, "(steps: [x(1), y(2), ])");
@@ -165,12 +168,12 @@ mod tests {
     }
 
     #[test]
-    fn what_would_come_after_the_end_goes() {
+    fn entries_after_the_end_are_removed() {
         let text = "(title: \"a\", until: \"5s\", steps: [
             (at: \"5s\", do: heal()),
             (at: \"6s\", do: heal()), (at: \"9s\", do: heal()),
         ], bookmarks: [(name: \"x\", at: \"7s\")])";
-        let left = without_the_late(text).expect("a scenario");
+        let left = without_entries_after_end(text).expect("a scenario");
         let flat: String = left.split_whitespace().collect();
         assert_eq!(flat, "(title:\"a\",until:\"5s\",steps:[(at:\"5s\",do:heal()),],bookmarks:[])");
     }

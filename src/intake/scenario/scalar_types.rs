@@ -1,9 +1,8 @@
 //! The scalar types of the scenario language: durations, sizes, ratios, rates and object
 //! references.
 //!
-//! Each is a newtype whose name the strict deserializer knows, so that a slip in it gets a message
-//! about durations or sizes and not about text. Numbers are whole inside: a fraction of a second is
-//! nanoseconds, a ratio is millionths. No float decides anything in a run.
+//! Each is a newtype that the strict deserializer recognizes by name, so errors mention durations or sizes
+//! instead of strings. Values are stored as integers (nanoseconds, millionths); runs never depend on floats.
 
 use std::fmt;
 use std::str::FromStr;
@@ -13,7 +12,7 @@ use serde::de::{Deserialize, Deserializer, Visitor};
 use crate::api::{Kind, Quantity};
 use crate::kernel::Span as TimeSpan;
 
-/// A stretch of virtual time, written `"50s"`, `"1m30s"`, `"500ms"`.
+/// A duration of virtual time, written `"50s"`, `"1m30s"`, `"500ms"`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Duration(pub TimeSpan);
 
@@ -35,25 +34,25 @@ pub struct Rps(pub u64);
 
 /// The name of an object, written `"deployment/frontend"` or `"pod/kube-system/dns-*"`.
 ///
-/// Without a namespace `default` is meant; a name that ends with `*` means every object whose name
-/// begins so, `*` alone every object of the kind.
+/// The namespace defaults to `default`. A trailing `*` matches any suffix, so `*` alone matches every object
+/// of the kind.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ObjectRef {
     /// The kind.
     pub kind: Kind,
     /// The namespace; empty for kinds without one.
     pub namespace: String,
-    /// The name, or the beginning of it followed by `*`.
+    /// The name, or a prefix followed by `*`.
     pub name: String,
 }
 
 impl ObjectRef {
-    /// Does it stand for more than one object?
+    /// Whether the name ends with a wildcard.
     pub fn is_pattern(&self) -> bool {
         self.name.ends_with('*')
     }
 
-    /// Is the object of this kind, namespace and name meant?
+    /// Whether this reference matches the given object.
     pub fn matches(&self, kind: Kind, namespace: &str, name: &str) -> bool {
         let named = match self.name.strip_suffix('*') {
             Some(start) => name.starts_with(start),
@@ -131,8 +130,8 @@ impl FromStr for Cpu {
     }
 }
 
-/// A decimal number from zero up, in units of `10^-digits`; more digits are refused.
-fn fixed(text: &str, digits: usize) -> Option<u64> {
+/// Parses a non-negative decimal in units of `10^-digits`. Extra digits are rejected.
+fn parse_fixed_point(text: &str, digits: usize) -> Option<u64> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let only_digits = |part: &str| part.bytes().all(|byte| byte.is_ascii_digit());
     if whole.is_empty() || fraction.len() > digits || !only_digits(whole) || !only_digits(fraction)
@@ -146,14 +145,14 @@ impl FromStr for Ratio {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Ratio, &'static str> {
-        let millionths = fixed(text, 6).filter(|number| *number <= 1_000_000);
+        let millionths = parse_fixed_point(text, 6).filter(|number| *number <= 1_000_000);
         let millionths = millionths.and_then(|number| u32::try_from(number).ok());
         millionths.map(Ratio).ok_or("not between 0 and 1")
     }
 }
 
 impl fmt::Display for Ratio {
-    /// The shortest form that is read as the same.
+    /// The shortest form that parses to the same value.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (whole, rest) = (self.0 / 1_000_000, self.0 % 1_000_000);
         let digits = format!("{rest:06}");
@@ -168,11 +167,11 @@ impl FromStr for Rps {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Rps, &'static str> {
-        fixed(text, 3).map(Rps).ok_or("not a rate")
+        parse_fixed_point(text, 3).map(Rps).ok_or("not a rate")
     }
 }
 
-/// Reads a value from text, or from a number written as text would be.
+/// Deserializes a string or number through `FromStr`.
 struct FromText<T>(&'static str, std::marker::PhantomData<T>);
 
 impl<'de, T: FromStr> Visitor<'de> for FromText<T> {
@@ -182,8 +181,8 @@ impl<'de, T: FromStr> Visitor<'de> for FromText<T> {
         f.write_str(self.0)
     }
 
-    fn visit_newtype_struct<D: Deserializer<'de>>(self, from: D) -> Result<T, D::Error> {
-        from.deserialize_any(self)
+    fn visit_newtype_struct<D: Deserializer<'de>>(self, deserializer: D) -> Result<T, D::Error> {
+        deserializer.deserialize_any(self)
     }
 
     fn visit_str<E: serde::de::Error>(self, text: &str) -> Result<T, E> {
@@ -230,7 +229,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_have_their_forms() {
+    fn scalars_are_parsed_and_validated() {
         assert_eq!("1m30s".parse::<Duration>().map(|span| span.0.as_secs()), Ok(90));
         assert_eq!("512Mi".parse::<Size>(), Ok(Size(512 << 20)));
         assert_eq!("250m".parse::<Cpu>(), Ok(Cpu(250)));
@@ -244,16 +243,16 @@ mod tests {
     }
 
     #[test]
-    fn objects_are_named_as_kubectl_names_them() {
+    fn object_references_use_kubectl_names() {
         let rows = [
             ("deploy/web", "deployment/web"),
             ("pods/shop/web-*", "pod/shop/web-*"),
             ("node/n1", "node/n1"),
         ];
-        for (text, shown) in rows {
+        for (text, expected) in rows {
             assert_eq!(
                 text.parse::<ObjectRef>().map(|name| name.to_string()),
-                Ok(shown.to_owned())
+                Ok(expected.to_owned())
             );
         }
         for bad in ["web", "deploymnt/web", "deploy/", "deploy//x", "pod/a/b/c"] {

@@ -1,11 +1,10 @@
 //! The schema of the scenario language: the contents of a `.ron` file.
 //!
-//! Keys are English and say what they mean; titles and notes are for people, in their language.
-//! Everything but the title has a default. Wherever a name is written, its place is kept, so that
-//! the checks of [`crate::scenario::check`] can point at it.
+//! Keys are English; titles and notes may be in any language. Every field but the title has a default. Names
+//! keep their source spans for the diagnostics of [`crate::scenario::check`].
 //!
-//! A word with a bracket takes its values in order, `ready("deployment/web", 3)`, or by name,
-//! `ready(of: "deployment/web", replicas: 3)`; both mean the same everywhere.
+//! Arguments can always be positional, `ready("deployment/web", 3)`, or named, `ready(of: "deployment/web",
+//! replicas: 3)`.
 
 mod client_traffic;
 mod machine_devices;
@@ -26,11 +25,14 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 
 pub use client_traffic::{Cycle, Ramp, Rate, RatePoint, Traffic};
 pub use machine_devices::Devices;
-pub(crate) use machine_devices::offers;
-pub use manifest_sources::{Apply, Dump, Many};
+pub(crate) use machine_devices::devices_by_driver;
+pub use manifest_sources::{Dump, ManifestSource, Many};
 pub use node_group_autoscaling::Autoscale;
 pub use webhook_responses::Webhook;
-pub use without_kubernetes::{BeforeKubernetes, HandRun, HandScript, Night};
+pub use without_kubernetes::{BeforeKubernetes, ManualContainers, Night, RestartScriptSpec};
+
+#[doc(hidden)]
+pub use crate::aliases::scenario_schema::*;
 
 /// The version of the language that this program reads.
 pub const LANGUAGE_VERSION: u32 = 1;
@@ -38,18 +40,18 @@ pub const LANGUAGE_VERSION: u32 = 1;
 /// A whole scenario.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Scenario {
-    /// One line for people.
+    /// A one-line title.
     pub title: String,
-    /// What to look at and why, for people; may have many lines.
+    /// Notes for the reader; may span several lines.
     #[serde(default)]
     pub notes: String,
     /// The version of the language. Default: 1.
     #[serde(default = "defaults::version")]
     pub version: Spanned<u32>,
-    /// The seed of all chance. Default: 1.
+    /// The random seed. Default: 1.
     #[serde(default = "defaults::seed")]
     pub seed: u64,
-    /// How long the run lasts \[virtual\]. Default: 10 min.
+    /// The length of the run in virtual time. Default: 10 min.
     #[serde(default = "defaults::until")]
     pub until: Spanned<Duration>,
     /// The machines and what runs on them.
@@ -57,24 +59,23 @@ pub struct Scenario {
     pub cluster: Cluster,
     /// Entries for the catalogue of programs: files, or `inline` texts.
     #[serde(default)]
-    pub programs: Vec<Spanned<Apply>>,
-    /// Containers that a person runs by hand on the machines, in place of Kubernetes.
+    pub programs: Vec<Spanned<ManifestSource>>,
+    /// Manually managed containers, used instead of Kubernetes.
     #[serde(default)]
     pub before_kubernetes: Option<Spanned<BeforeKubernetes>>,
-    /// Manifests to apply at the beginning. One that uses kinds which an earlier one defines waits until the
-    /// earlier ones are applied.
+    /// The manifests to apply at the start. One that uses an earlier manifest's CRDs is applied after it.
     #[serde(default)]
-    pub apply: Vec<Spanned<Apply>>,
+    pub apply: Vec<Spanned<ManifestSource>>,
     /// Clients that call Services.
     #[serde(default)]
     pub traffic: Vec<Traffic>,
-    /// What happens, and when.
+    /// The timed actions and faults.
     #[serde(default)]
     pub steps: Vec<Step>,
-    /// What must hold.
+    /// The expectations to check.
     #[serde(default)]
     pub expect: Vec<Spanned<Expectation>>,
-    /// Moments to come back to.
+    /// Named points in time.
     #[serde(default)]
     pub bookmarks: Vec<Bookmark>,
 }
@@ -83,56 +84,56 @@ pub struct Scenario {
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(default)]
 pub struct Cluster {
-    /// A cluster that was there before, as `kubectl get … -A -o yaml` prints it: the run begins with
-    /// its machines, objects and pods. `nodes` are then further machines. Default: an empty cluster.
+    /// A cluster dump (`kubectl get … -A -o yaml`) to start from. `nodes` then adds machines to it. Default:
+    /// an empty cluster.
     pub from: Option<Spanned<Dump>>,
-    /// The version of Kubernetes whose defaults hold. Default: the newest that is known.
+    /// The Kubernetes version whose defaults apply. Default: the newest supported.
     pub kubernetes: Spanned<String>,
-    /// How many control plane machines, each with an API server, a scheduler and a controller
-    /// manager. With 0 and no nodes the cluster is etcd alone. Default: 1.
+    /// The number of control plane machines, each with an API server, a scheduler and a controller manager.
+    /// With 0 and no nodes, the cluster is etcd-only. Default: 1.
     pub control_planes: Spanned<u32>,
-    /// How many etcd members, up to 7, or 9 if they are alone. Default: 1.
+    /// The number of etcd members: up to 7, or 9 in an etcd-only cluster. Default: 1.
     pub etcd: Spanned<u32>,
-    /// Whether each etcd member has a machine of its own (`external_etcd: true`) or stands on a control
-    /// plane machine, as far as there are some. Default: false, the stacked topology.
+    /// Whether each etcd member has a dedicated machine. Default: false, which stacks members on the
+    /// available control plane machines.
     pub external_etcd: bool,
-    /// The zones of the control plane machines, one after the other. Default: the nodes' zones.
+    /// The zones of the control plane machines, in order. Default: the nodes' zones.
     pub control_plane_zones: Vec<Spanned<String>>,
-    /// The worker machines, in groups of equals. Default: three of 4 cores and 16 GiB.
+    /// The worker node groups. Default: three nodes with 4 cores and 16 GiB.
     pub nodes: Vec<NodeGroup>,
-    /// What the network is like, where it is not like the default.
+    /// Network links with non-default properties.
     pub links: Vec<Link>,
-    /// Further programs in the cluster. Default: the metrics server.
+    /// The enabled add-ons. Default: the metrics server.
     pub addons: Vec<Spanned<Addon>>,
     /// How the programs of images behave, by image (a name without a tag means every tag).
     pub images: OrderedMap<Spanned<String>, Image>,
-    /// What admission webhooks answer, by the name of the webhook. Default: they let all pass.
+    /// The admission webhooks' responses, by webhook name. Default: allow everything.
     pub webhooks: OrderedMap<Spanned<String>, Webhook>,
     /// Flags of the components, by name (see [`crate::scenario::settings`]).
     pub settings: OrderedMap<Spanned<String>, Spanned<Scalar>>,
 }
 
-/// Equal worker machines.
+/// A group of identical worker nodes.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct NodeGroup {
     /// The name of the machine, or of its group when `count` is written: `n` becomes n1, n2, ….
     pub name: Spanned<String>,
-    /// How many. Default: one machine that is called exactly `name`.
+    /// The number of nodes. Default: one node named exactly `name`.
     #[serde(default)]
     pub count: Option<Spanned<u32>>,
-    /// CPU of each. Default: 4.
+    /// CPU per node. Default: 4.
     #[serde(default = "defaults::cpu")]
     pub cpu: Cpu,
-    /// Memory of each. Default: 16Gi.
+    /// Memory per node. Default: 16Gi.
     #[serde(default = "defaults::memory")]
     pub memory: Size,
-    /// Disk of each for logs, layers and emptyDir. Default: 100Gi.
+    /// Ephemeral storage per node, for logs, layers and emptyDir. Default: 100Gi.
     #[serde(default = "defaults::storage")]
     pub storage: Size,
-    /// Most pods on each. Default: 110 (kubelet `--max-pods`).
+    /// The maximum number of pods per node. Default: 110 (kubelet `--max-pods`).
     #[serde(default = "defaults::pods")]
     pub pods: u32,
-    /// The zone they stand in (label `topology.kubernetes.io/zone`). Default: none.
+    /// The zone (label `topology.kubernetes.io/zone`). Default: none.
     #[serde(default)]
     pub zone: Option<Spanned<String>>,
     /// Further labels.
@@ -141,19 +142,18 @@ pub struct NodeGroup {
     /// Taints.
     #[serde(default)]
     pub taints: Vec<Spanned<Taint>>,
-    /// Devices in each that a driver offers to pods: graphics cards, network cards.
+    /// The devices on each node, such as GPUs or network cards.
     #[serde(default)]
     pub devices: Vec<Devices>,
-    /// The program that runs containers, behind the CRI. Default: containerd.
+    /// The container runtime. Default: containerd.
     #[serde(default)]
     pub runtime: RuntimeName,
-    /// How many there may be, where a cluster autoscaler orders them from a cloud; `count` is then how
-    /// many there are at the beginning. Default: always as many.
+    /// The cluster autoscaler's limits; `count` is then the initial size. Default: a fixed size.
     #[serde(default)]
     pub autoscale: Option<Autoscale>,
 }
 
-/// A container runtime. The kubelet speaks the CRI to it and does not care which it is.
+/// A CRI container runtime.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RuntimeName {
@@ -164,36 +164,35 @@ pub enum RuntimeName {
     CriO,
 }
 
-/// What the way between two zones is like; what is not written stays as it is.
+/// The network link between two zones. Unset fields keep their defaults.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Link {
-    /// The two zones; `outside` is where clients without a machine stand.
+    /// The two zones. `outside` is the zone of external clients.
     pub between: (Spanned<String>, Spanned<String>),
-    /// How long a message takes, one way.
+    /// The one-way latency.
     #[serde(default)]
     pub latency: Option<Duration>,
-    /// How much longer it may take, by chance.
+    /// The maximum additional random delay.
     #[serde(default)]
     pub jitter: Option<Duration>,
-    /// Share of messages that never arrive.
+    /// The fraction of messages lost.
     #[serde(default)]
     pub loss: Option<Ratio>,
-    /// Share of messages that arrive twice.
+    /// The fraction of messages duplicated.
     #[serde(default)]
     pub duplicate: Option<Ratio>,
-    /// Share of messages that overtake others.
+    /// The fraction of messages reordered.
     #[serde(default)]
     pub reorder: Option<Ratio>,
 }
 
-/// A program that clusters usually have, but Kubernetes does not bring along.
+/// A common cluster add-on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Addon {
     /// Measures the pods for the HorizontalPodAutoscaler.
     MetricsServer,
-    /// Orders machines for pods without a place, and gives back those that nobody needs (see
-    /// [`Autoscale`]).
+    /// Adds nodes for unschedulable pods and removes unneeded ones (see [`Autoscale`]).
     ClusterAutoscaler,
 }
 
@@ -205,29 +204,27 @@ pub struct Image {
     pub size: Option<Size>,
     /// How long a pull takes, whatever the size.
     pub pull: Option<Duration>,
-    /// From the start of the container until its process listens.
+    /// The time from container start until the process listens.
     pub start: Option<Duration>,
-    /// From the start of the container until its process is ready.
+    /// The time from container start until the process is ready.
     pub ready: Option<Duration>,
-    /// From SIGTERM to the end; longer than the grace period means SIGKILL.
+    /// The time from SIGTERM to exit. If it exceeds the grace period, the process gets SIGKILL.
     pub stop: Option<Duration>,
     /// CPU time that one request costs.
     pub request_cpu: Option<Duration>,
-    /// Time that one request waits for other things than the CPU.
+    /// The I/O wait time per request.
     pub request_wait: Option<Duration>,
-    /// Memory that its program holds; above the limit it is killed (OOMKilled). Default: half of
-    /// what the container asks for, or half of its limit, or 48Mi.
+    /// The memory usage; above the limit the container is OOMKilled. Default: half the request, else half the
+    /// limit, else 48Mi.
     pub memory: Option<Size>,
-    /// The ports that its program listens on. Default: those that the manifest names for the
-    /// container; every port, if the pod names none.
+    /// The listening ports. Default: the container's declared ports, or all ports if the pod declares none.
     pub ports: Option<Vec<u16>>,
-    /// How long its program runs before it ends by itself. Default: for ever; 1 s for an init
-    /// container and where an `exit_code` is written, 30 s in a pod that does not always restart.
+    /// The run time before the program exits. Default: forever; 1 s for an init container or if `exit_code`
+    /// is set; 30 s if the restart policy is not `Always`.
     pub runs_for: Option<Duration>,
-    /// The code with which it ends by itself. Default: 0.
+    /// The exit code when `runs_for` elapses. Default: 0.
     pub exit_code: Option<u8>,
-    /// Does SIGTERM do nothing to it, so that it is killed when the grace period is over? Default:
-    /// no.
+    /// Whether the program ignores SIGTERM and is killed after the grace period. Default: false.
     pub ignores_sigterm: Option<bool>,
 }
 
@@ -236,9 +233,9 @@ pub struct Image {
 pub struct Scalar(pub String);
 
 impl<'de> Deserialize<'de> for Scalar {
-    fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        struct Visitor;
-        impl serde::de::Visitor<'_> for Visitor {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        struct ScalarVisitor;
+        impl serde::de::Visitor<'_> for ScalarVisitor {
             type Value = Scalar;
             fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
                 f.write_str("text")
@@ -256,51 +253,50 @@ impl<'de> Deserialize<'de> for Scalar {
                 Ok(Scalar(value.to_string()))
             }
         }
-        from.deserialize_any(Visitor)
+        deserializer.deserialize_any(ScalarVisitor)
     }
 }
 
-/// Something that happens at a moment.
+/// An action scheduled at a given time.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Step {
-    /// When, from the beginning of the run.
+    /// The time since the start of the run.
     pub at: Spanned<Duration>,
-    /// What.
+    /// The action to perform.
     #[serde(rename = "do")]
     pub action: Spanned<Action>,
-    /// Why, for people.
+    /// A human-readable description.
     #[serde(default)]
     pub note: String,
 }
 
-/// A moment to come back to.
+/// A named point in time.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Bookmark {
-    /// Its name.
+    /// The bookmark's name.
     pub name: Spanned<String>,
-    /// When, from the beginning of the run.
+    /// The time since the start of the run.
     #[serde(default)]
     pub at: Option<Spanned<Duration>>,
-    /// Or: the first moment at which this holds.
+    /// Instead of `at`: the first time that this predicate holds.
     #[serde(default)]
     pub first: Option<Spanned<Predicate>>,
-    /// What to see there, for people.
+    /// A human-readable description.
     #[serde(default)]
     pub note: String,
-    /// Its name in the language that is not spoken; empty where it has only one.
+    /// The name in the other language; empty if there is none.
     #[serde(skip)]
     pub alias: String,
 }
 
 impl Bookmark {
-    /// Whether this is its name, in either language.
+    /// Whether the bookmark has this name in either language.
     #[must_use]
     pub fn is_called(&self, name: &str) -> bool {
         self.name.value == name || !name.is_empty() && self.alias == name
     }
 }
 
-/// The values that hold when nothing is written.
 mod defaults {
     use super::{Addon, Cluster, Cpu, Duration, NodeGroup, RuntimeName, Size, Spanned};
     use crate::cluster::KubernetesVersion;

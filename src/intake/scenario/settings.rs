@@ -1,9 +1,8 @@
 //! The settings that a scenario may change, by the names of the real flags.
 //!
-//! The components list their own settings (see `cluster::settings_by_flag_name`); here a name from a
-//! scenario or a command line finds its setting. `kube-scheduler.kube-api-qps` names a component and
-//! its flag; the flag alone does where only one component has it. Hyphens and capitals do not matter,
-//! because the kubelet's flag `--max-pods` is `maxPods` in its configuration file.
+//! Components declare their own settings (see `cluster::settings_by_flag_name`); this module looks them up by
+//! name. `kube-scheduler.kube-api-qps` names a component and a flag; the component is optional if the flag is
+//! unique. Hyphens and case are ignored, so `--max-pods` matches `maxPods`.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -33,31 +32,34 @@ use crate::texts::diagnostics::component_flags::{FlagFormat, SettingTypeName as 
 use crate::texts::{Key as _, Lang, LocalizedText};
 use crate::wire::setting_definition::AT_LEAST;
 
-pub(crate) use conflicts::{Conflict, conflicts};
+pub(crate) use conflicts::{Conflict, find_conflicts};
 pub(crate) use resolve_assignments::{
-    Entry, Written, effective, is_known, overlay, resolve, split, values,
+    EffectiveSetting, ScenarioSettings, effective, is_known, overlay, resolve, split, values,
 };
 #[doc(hidden)]
-pub use resolve_assignments::{assign, refusal};
+pub use resolve_assignments::{assign, check_assignment};
 use value_conversion::AT_MOST;
 
-/// One constant that may be changed.
+#[doc(hidden)]
+pub use crate::aliases::scenario_settings::*;
+
+/// A configurable setting of a component.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Setting {
+pub struct SettingInfo {
     /// The component that has it.
     pub component: &'static str,
     /// The name of the flag, or of the configuration field where there is no flag.
     pub flag: &'static str,
-    /// Where upstream says so.
+    /// The upstream source of the default.
     pub source: &'static str,
-    /// Its value when nothing is written.
+    /// The default value.
     pub default: String,
 }
 
-/// Settings that hold what stands in a file of YAML.
-const FILES: [&str; 1] = ["audit-policy-file"];
+/// Settings whose value is the content of a YAML file.
+const YAML_FILE_SETTINGS: [&str; 1] = ["audit-policy-file"];
 
-/// Settings of earlier versions of Prova that are gone, and what took their place.
+/// Removed settings and their replacements.
 const RENAMED: &[(&str, &[&str])] =
     &[("balancerNodeAside", &["balancerHealthCheckInterval", "balancerHealthCheckThreshold"])];
 
@@ -81,33 +83,33 @@ const ALIASES: &[(&str, &str, &str)] = &[
 ];
 
 /// Every setting with the default of the newest Kubernetes.
-static ALL: LazyLock<Vec<Setting>> = LazyLock::new(|| {
+static ALL: LazyLock<Vec<SettingInfo>> = LazyLock::new(|| {
     let known = settings(&Configs::default()).into_iter();
     known
-        .map(|(component, flag, source, default)| Setting { component, flag, source, default })
+        .map(|(component, flag, source, default)| SettingInfo { component, flag, source, default })
         .collect()
 });
 
-/// Why a word names no setting.
+/// An error from looking up a setting by name.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum SettingError {
-    /// No component has such a flag; near ones are given.
+pub enum SettingLookupError {
+    /// No component has the flag. Contains suggestions.
     Unknown(Vec<String>),
-    /// Several components have it; their full names are given.
+    /// Several components have the flag. Contains their full names.
     Ambiguous(Vec<String>),
 }
 
-impl Setting {
+impl SettingInfo {
     /// Component and flag: `kube-scheduler.kube-api-qps`.
     pub fn full_name(&self) -> String {
         format!("{}.{}", self.component, self.flag)
     }
 
-    /// A value as the engine reads it: `1000` for etcd's `election-timeout` is `1000ms`, and a file that is
-    /// written in YAML is JSON.
+    /// Converts a value to the engine's format: `1000` for etcd's `election-timeout` becomes `1000ms`, and
+    /// YAML becomes JSON.
     pub fn as_read(&self, text: &str) -> String {
-        if !FILES.contains(&self.flag) {
-            // Invariant: a text that the engine reads as it stands keeps its meaning.
+        if !YAML_FILE_SETTINGS.contains(&self.flag) {
+            // Invariant: a value that the engine already accepts is not changed.
             let translated =
                 self.read(text).err().and_then(|_| value_conversion::translate(self, text));
             return translated.unwrap_or_else(|| text.to_owned());
@@ -118,24 +120,24 @@ impl Setting {
         let mut files = Files::new();
         let id = files.add(self.flag, text);
         let Some(file) = files.get(id) else { return text.to_owned() };
-        let mut found = Diagnostics::new();
-        let documents = yaml::read(file, (id, file.whole()), &mut found);
+        let mut diagnostics = Diagnostics::new();
+        let documents = yaml::read(file, (id, file.whole()), &mut diagnostics);
         match documents.as_slice() {
-            [only] if !found.has_errors() => only.root.json().to_string(),
+            [only] if !diagnostics.has_errors() => only.root.json().to_string(),
             _ => text.to_owned(),
         }
     }
 
-    /// Can the setting hold what this text says?
+    /// Validates a value for this setting.
     ///
-    /// Errors: what was expected instead.
+    /// Errors: a description of the expected format.
     pub fn accepts(&self, text: &str) -> Result<(), &'static str> {
         let value = self.as_read(text);
-        self.read(&value).map_err(|expected| value_conversion::expected(self, expected))?;
+        self.read(&value).map_err(|expected| value_conversion::expected_format(self, expected))?;
         value_conversion::check_limit(self, &value)
     }
 
-    /// Whether the engine reads this very text.
+    /// Checks whether the engine accepts the text without conversion.
     fn read(&self, text: &str) -> Result<(), &'static str> {
         match Configs::default().set(&self.full_name(), text) {
             Err(Refused::Value(_, _, expected)) => Err(expected),
@@ -143,18 +145,18 @@ impl Setting {
         }
     }
 
-    fn is_switch(&self) -> bool {
+    fn is_boolean(&self) -> bool {
         matches!(self.default.as_str(), "true" | "false")
     }
 
     fn is_feature_gate(&self) -> bool {
-        self.is_switch() && self.source.ends_with("kube_features.go")
+        self.is_boolean() && self.source.ends_with("kube_features.go")
     }
 }
 
-/// What a setting expects, as the table of texts has it; none when it has no words for it.
+/// The message key for an expected-format description, if there is one.
 pub fn expected_kind(expected: &str) -> Option<Expected> {
-    // The components' own words are English; in the table they stand beside the Turkish ones.
+    // The components' English descriptions serve as lookup keys.
     Some(match expected {
         "a duration such as 50s" => Expected::Duration,
         "a whole number" => Expected::Count,
@@ -165,82 +167,87 @@ pub fn expected_kind(expected: &str) -> Option<Expected> {
     })
 }
 
-/// The same in words.
-pub fn expected_words(expected: &'static str, lang: Lang) -> String {
-    if let Some(least) = expected.strip_prefix(AT_LEAST) {
-        return Expected::AtLeast.fill(lang, &[("least", least)]);
+/// Localizes an expected-format description.
+pub fn describe_expected(expected: &'static str, lang: Lang) -> String {
+    if let Some(min) = expected.strip_prefix(AT_LEAST) {
+        return Expected::AtLeast.fill(lang, &[("least", min)]);
     }
-    if let Some(most) = expected.strip_prefix(AT_MOST) {
-        return FlagFormat::AtMost.fill(lang, &[("most", most)]);
+    if let Some(max) = expected.strip_prefix(AT_MOST) {
+        return FlagFormat::AtMost.fill(lang, &[("most", max)]);
     }
     expected_pair(expected).map_or(expected, |words| words.template(lang)).to_owned()
 }
 
-/// What a setting expects, in both languages.
+/// An expected-format description in both languages.
 fn expected_pair(expected: &str) -> Option<LocalizedText> {
     let form = || FlagFormat::ALL.iter().find(|form| form.text(Lang::En) == expected);
     expected_kind(expected).map(|kind| kind.pair()).or_else(|| form().map(|form| form.pair()))
 }
 
 /// Every setting of every component.
-pub fn all() -> Vec<Setting> {
+pub fn all() -> Vec<SettingInfo> {
     ALL.clone()
 }
 
 /// The setting of this name, with or without its component.
 ///
-/// Errors: no or more than one component has it.
-pub fn find(name: &str) -> Result<Setting, SettingError> {
-    match named(name).as_slice() {
-        [one] => Ok((*one).clone()),
-        [] => Err(SettingError::Unknown(near(name))),
+/// Errors: the name is unknown or ambiguous.
+pub fn find(name: &str) -> Result<SettingInfo, SettingLookupError> {
+    match settings_named(name).as_slice() {
+        [setting] => Ok((*setting).clone()),
+        [] => Err(SettingLookupError::Unknown(suggest_names(name))),
         several => {
-            let exact: Vec<_> =
-                several.iter().filter(|one| one.flag == name.trim_start_matches("--")).collect();
+            let exact: Vec<_> = several
+                .iter()
+                .filter(|setting| setting.flag == name.trim_start_matches("--"))
+                .collect();
             match exact.as_slice() {
-                [one] => Ok((**one).clone()),
-                // Stored scenarios mean the controller manager's flag by this name.
-                _ if same(name, "leader-elect") => find("kube-controller-manager.leader-elect"),
-                _ => {
-                    Err(SettingError::Ambiguous(several.iter().map(|it| it.full_name()).collect()))
+                [setting] => Ok((**setting).clone()),
+                // In saved scenarios, this name refers to the controller manager's flag.
+                _ if names_match(name, "leader-elect") => {
+                    find("kube-controller-manager.leader-elect")
                 }
+                _ => Err(SettingLookupError::Ambiguous(
+                    several.iter().map(|entry| entry.full_name()).collect(),
+                )),
             }
         }
     }
 }
 
 /// The settings that have this name, or else this alias.
-fn named(name: &str) -> Vec<&'static Setting> {
+fn settings_named(name: &str) -> Vec<&'static SettingInfo> {
     let (component, flag) = split_component(name);
-    let of_component =
-        || ALL.iter().filter(move |one| component.is_none_or(|it| it == one.component));
-    let hits: Vec<&Setting> = of_component().filter(|one| same(one.flag, flag)).collect();
+    let candidates =
+        || ALL.iter().filter(move |setting| component.is_none_or(|name| name == setting.component));
+    let hits: Vec<&SettingInfo> =
+        candidates().filter(|setting| names_match(setting.flag, flag)).collect();
     if !hits.is_empty() {
         return hits;
     }
-    of_component().filter(|one| aliases(one).any(|alias| same(alias, flag))).collect()
+    candidates().filter(|setting| aliases(setting).any(|alias| names_match(alias, flag))).collect()
 }
 
-fn aliases(setting: &Setting) -> impl Iterator<Item = &'static str> {
-    let own = ALIASES.iter().filter(|it| (it.0, it.2) == (setting.component, setting.flag));
-    own.map(|(_, alias, _)| *alias)
+fn aliases(setting: &SettingInfo) -> impl Iterator<Item = &'static str> {
+    let rows =
+        ALIASES.iter().filter(|entry| (entry.0, entry.2) == (setting.component, setting.flag));
+    rows.map(|(_, alias, _)| *alias)
 }
 
-/// What an unknown name may have been meant to be.
-fn near(name: &str) -> Vec<String> {
+fn suggest_names(name: &str) -> Vec<String> {
     let last = name.rsplit('.').next().unwrap_or(name);
-    if let Some((_, heirs)) = RENAMED.iter().find(|(old, _)| same(old, last)) {
-        return heirs.iter().map(|heir| (*heir).to_owned()).collect();
+    if let Some((_, successors)) = RENAMED.iter().find(|(old, _)| names_match(old, last)) {
+        return successors.iter().map(|name| (*name).to_owned()).collect();
     }
     let (component, flag) = split_component(name);
-    let of_others = named(flag);
-    if component.is_some() && !of_others.is_empty() {
-        return of_others.iter().map(|one| one.full_name()).collect();
+    let elsewhere = settings_named(flag);
+    if component.is_some() && !elsewhere.is_empty() {
+        return elsewhere.iter().map(|setting| setting.full_name()).collect();
     }
     let mut known = Vec::new();
-    for one in ALL.iter() {
-        for flag in printed_catalog::names(one) {
-            known.extend([flag.to_owned(), format!("{}.{flag}", one.component)]);
+    for setting in ALL.iter() {
+        for flag in printed_catalog::names(setting) {
+            known.extend([flag.to_owned(), format!("{}.{flag}", setting.component)]);
         }
     }
     nearest(name.trim_start_matches("--"), known.iter().map(String::as_str))
@@ -250,19 +257,19 @@ fn near(name: &str) -> Vec<String> {
 fn split_component(name: &str) -> (Option<&'static str>, &str) {
     let name = name.trim_start_matches("--");
     let split = name.split_once('.').and_then(|(head, rest)| {
-        let known = ALL.iter().find(|one| same(one.component, head))?;
+        let known = ALL.iter().find(|setting| names_match(setting.component, head))?;
         Some((Some(known.component), rest.trim_start_matches("--")))
     });
     split.unwrap_or((None, name))
 }
 
 /// Whether two names differ only in hyphens, underscores and capitals.
-fn same(one: &str, other: &str) -> bool {
-    plain(one).eq(plain(other))
+fn names_match(name: &str, other: &str) -> bool {
+    normalized_chars(name).eq(normalized_chars(other))
 }
 
-fn plain(name: &str) -> impl Iterator<Item = char> {
-    name.chars().filter(|letter| !matches!(letter, '-' | '_')).map(|it| it.to_ascii_lowercase())
+fn normalized_chars(name: &str) -> impl Iterator<Item = char> {
+    name.chars().filter(|ch| !matches!(ch, '-' | '_')).map(|ch| ch.to_ascii_lowercase())
 }
 
 #[cfg(test)]
@@ -271,26 +278,26 @@ mod tests {
 
     #[test]
     fn every_setting_is_found_by_its_full_name_and_takes_its_default() {
-        for one in all() {
-            assert_eq!(find(&one.full_name()).as_ref(), Ok(&one));
-            assert_eq!(one.accepts(&one.default), Ok(()), "{}", one.full_name());
-            // What it would rather have is said in the reader's language.
-            if let Err(expected) = one.accepts("\u{0}") {
-                assert!(expected_pair(expected).is_some(), "{}: {expected}", one.full_name());
+        for setting in all() {
+            assert_eq!(find(&setting.full_name()).as_ref(), Ok(&setting));
+            assert_eq!(setting.accepts(&setting.default), Ok(()), "{}", setting.full_name());
+            // Every expected-format description must have a translation.
+            if let Err(expected) = setting.accepts("\u{0}") {
+                assert!(expected_pair(expected).is_some(), "{}: {expected}", setting.full_name());
             }
         }
     }
 
     #[test]
-    fn an_interval_has_a_least_value_and_some_can_be_off() {
+    fn interval_has_a_minimum_but_allows_zero() {
         let compaction = find("etcd-compaction-interval").expect("a setting");
         for (text, fits) in [("1ns", false), ("999ms", false), ("1s", true), ("0s", true)] {
             assert_eq!(compaction.accepts(text).is_ok(), fits, "{text}");
         }
         let expected = compaction.accepts("1ns").expect_err("too small");
-        assert_eq!(expected_words(expected, Lang::Tr), "en az 1s");
+        assert_eq!(describe_expected(expected, Lang::Tr), "en az 1s");
         assert_eq!(
-            find("node-monitor-period").map(|one| one.accepts("0s")),
+            find("node-monitor-period").map(|setting| setting.accepts("0s")),
             Ok(Err("at least 100ms"))
         );
     }
@@ -298,25 +305,29 @@ mod tests {
     #[test]
     fn a_flag_of_several_components_needs_its_component() {
         assert!(
-            matches!(find("kube-api-qps"), Err(SettingError::Ambiguous(names)) if names.len() > 2)
+            matches!(find("kube-api-qps"), Err(SettingLookupError::Ambiguous(names)) if names.len() > 2)
         );
         assert!(find("kube-scheduler.kube-api-qps").is_ok());
     }
 
     #[test]
-    fn a_setting_that_is_gone_names_its_heirs() {
-        for (old, heirs) in RENAMED {
-            let heirs: Vec<String> = heirs.iter().map(|heir| (*heir).to_owned()).collect();
-            assert!(heirs.iter().all(|heir| find(heir).is_ok()), "{old}");
-            assert_eq!(find(&format!("any.{old}")), Err(SettingError::Unknown(heirs)));
+    fn removed_setting_suggests_its_successors() {
+        for (old, successors) in RENAMED {
+            let successors: Vec<String> =
+                successors.iter().map(|name| (*name).to_owned()).collect();
+            assert!(successors.iter().all(|name| find(name).is_ok()), "{old}");
+            assert_eq!(find(&format!("any.{old}")), Err(SettingLookupError::Unknown(successors)));
         }
     }
 
     #[test]
-    fn hyphens_and_capitals_do_not_matter_and_slips_find_their_word() {
-        let pods = find("--max-pods").map(|one| one.full_name());
+    fn lookup_ignores_case_and_hyphens_and_suggests_corrections() {
+        let pods = find("--max-pods").map(|setting| setting.full_name());
         assert_eq!(pods, Ok("kubelet.maxPods".to_owned()));
         let near = find("max-requests-inflght");
-        assert_eq!(near, Err(SettingError::Unknown(vec!["max-requests-inflight".to_owned()])));
+        assert_eq!(
+            near,
+            Err(SettingLookupError::Unknown(vec!["max-requests-inflight".to_owned()]))
+        );
     }
 }

@@ -1,55 +1,59 @@
 //! Generates the source text of a scenario equivalent to the command-line arguments.
 //!
-//! Sessions are saved as scenarios. Manifests that came alone have no scenario's text, and words of
-//! the command line stand in place of a file's; here both become a text, and the text is read again
-//! and held against the plan: what it would not play is not given out.
+//! Sessions are saved as scenarios, but standalone manifests have no scenario text, and command-line options
+//! override the file. This module turns both into text, reloads it, and returns it only if it reproduces the
+//! plan.
 
 use crate::api::Kind;
 use crate::kernel::SimTime;
-use crate::scenario::default_scenario::PUBLIC;
+use crate::scenario::default_scenario::PUBLIC_REGISTRY_SETTING;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::insert_source_entry::{with_entry, with_field, with_nodes, with_setting};
 use crate::scenario::load::{KUSTOMIZED, Overrides, is_manifest, load};
 use crate::scenario::plan::{Plan, PlannedStep};
-use crate::scenario::remove_source_entry::without_the_late;
-use crate::scenario::schema::Apply;
+use crate::scenario::remove_source_entry::without_entries_after_end;
+use crate::scenario::schema::ManifestSource;
 use crate::scenario::settings;
 use crate::scenario::source::{ReadError, Sources, join};
 use crate::scenario::steps::Action;
 
-/// A scenario's text and the name under which it was read: other names in it are seen from there.
+#[doc(hidden)]
+pub use crate::aliases::scenario_source_from_arguments::*;
+
+/// A scenario's text and file name. Paths in the text are relative to that file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Written {
-    /// The name.
+pub struct ScenarioSource {
+    /// The file name.
     pub name: String,
-    /// The text.
+    /// The scenario's source text.
     pub text: String,
 }
 
-/// The text that plays `plan`, which `names` with `overrides` led to; none where no text does.
+/// Generates source text that reproduces `plan`, which was loaded from `names` with `overrides`. Returns
+/// `None` if that is not possible.
 #[must_use]
-pub fn written(
+pub fn scenario_source(
     names: &[&str],
     overrides: &Overrides,
     plan: &Plan,
     sources: &dyn Sources,
-) -> Option<Written> {
+) -> Option<ScenarioSource> {
     let (scenarios, manifests): (Vec<&str>, Vec<&str>) =
         names.iter().copied().partition(|name| is_manifest(name) == Some(false));
     let (name, text) = match scenarios.as_slice() {
-        // A scenario of their own, in the folder from which they were named.
-        [] => (format!("{}.ron", names.first()?.rsplit('/').next()?), bare(plan)),
+        // Standalone manifests get a new scenario in the working directory.
+        [] => (format!("{}.ron", names.first()?.rsplit('/').next()?), scenario_skeleton(plan)),
         [name] => ((*name).to_owned(), sources.read(name).ok()?),
         [..] => return None,
     };
     let text = if overrides.namespaces { with_namespaces(&text, plan)? } else { text };
-    // The texts themselves, so that the session plays without the option and its folder.
+    // Inline the catalog files, so that the session replays without the option and its directory.
     let entries = sources.catalog_files();
     let text = entries.iter().try_fold(text, |text, entry| {
-        with_entry(&text, "programs", &inline(&sources.read(entry).ok()?))
+        with_entry(&text, "programs", &format_inline(&sources.read(entry).ok()?))
     })?;
-    let untouched =
+    let unchanged =
         manifests.is_empty() && entries.is_empty() && *overrides == Overrides::default();
     let (dumps, manifests): (Vec<&str>, Vec<&str>) = manifests
         .iter()
@@ -58,30 +62,34 @@ pub fn written(
         text
     } else {
         let dumps: Option<Vec<String>> =
-            dumps.iter().map(|dump| mentioned(&name, dump, sources)).collect();
+            dumps.iter().map(|dump| manifest_reference(&name, dump, sources)).collect();
         with_field(&text, &["cluster", "from"], &format!("[{}]", dumps?.join(", ")))?
     };
     let text = manifests.iter().try_fold(text, |text, manifest| {
-        with_entry(&text, "apply", &mentioned(&name, manifest, sources)?)
+        with_entry(&text, "apply", &manifest_reference(&name, manifest, sources)?)
     })?;
-    let asks = settings::find(PUBLIC).is_ok_and(|own| {
-        plan.cluster.settings.get(&own.full_name()).is_some_and(|value| value == "true")
+    let is_public = settings::find(PUBLIC_REGISTRY_SETTING).is_ok_and(|setting| {
+        plan.cluster.settings.get(&setting.full_name()).is_some_and(|value| value == "true")
     });
-    let text =
-        if asks && scenarios.is_empty() { with_setting(&text, PUBLIC, "true")? } else { text };
-    let text = overridden(text, overrides)?;
-    let written = Written { name, text };
-    (untouched || plays(&written, plan, sources)).then_some(written)
+    let text = if is_public && scenarios.is_empty() {
+        with_setting(&text, PUBLIC_REGISTRY_SETTING, "true")?
+    } else {
+        text
+    };
+    let text = apply_overrides(text, overrides)?;
+    let source = ScenarioSource { name, text };
+    (unchanged || reproduces_plan(&source, plan, sources)).then_some(source)
 }
 
-/// A scenario without manifests, of the plan of manifests that came alone.
-fn bare(plan: &Plan) -> String {
-    let expect = plan.expect.iter().filter_map(|expectation| words(&expectation.value));
-    let expect: String = expect.map(|words| format!("        {words},\n")).collect();
+/// Generates a scenario for standalone manifests, without the manifests themselves.
+fn scenario_skeleton(plan: &Plan) -> String {
+    let expect =
+        plan.expect.iter().filter_map(|expectation| format_expectation(&expectation.value));
+    let expect: String = expect.map(|text| format!("        {text},\n")).collect();
     let until = plan.until.since(SimTime::ZERO);
-    let steps: String = plan.steps.iter().filter_map(step_words).collect();
+    let steps: String = plan.steps.iter().filter_map(format_step).collect();
     let steps = if steps.is_empty() { steps } else { format!("steps: [\n{steps}    ],\n    ") };
-    // The dumps come into it later, so that the cluster stands before what is expected of it.
+    // Dumps are added later. The empty field keeps `cluster` ahead of `expect`.
     let cluster = if plan.cluster.dumps.is_empty() { "" } else { "    cluster: (),\n" };
     format!(
         "(\n    title: {:?},\n    until: \"{until}\",\n    seed: {},\n{cluster}    \
@@ -90,69 +98,69 @@ fn bare(plan: &Plan) -> String {
     )
 }
 
-/// A step that a bare manifest brings in a scenario's words.
-fn step_words(step: &PlannedStep) -> Option<String> {
-    let words = if let Action::CreateJob(own) = &step.action.value {
-        format!("create_job({:?})", own.from.value.to_string())
-    } else if let Action::Apply(own) = &step.action.value
-        && let Apply::Inline(text) = &own.manifest.value
+/// Formats a step generated for a standalone manifest in scenario syntax.
+fn format_step(step: &PlannedStep) -> Option<String> {
+    let text = if let Action::CreateJob(job) = &step.action.value {
+        format!("create_job({:?})", job.from.value.to_string())
+    } else if let Action::Apply(apply) = &step.action.value
+        && let ManifestSource::Inline(text) = &apply.manifest.value
     {
         format!("apply(inline(r#\"{text}\"#))")
     } else {
         return None;
     };
-    Some(format!("        (at: \"{}\", do: {words}),\n", step.at.since(SimTime::ZERO)))
+    Some(format!("        (at: \"{}\", do: {text}),\n", step.at.since(SimTime::ZERO)))
 }
 
-/// An expectation of a bare manifest in a scenario's words.
-fn words(expectation: &Expectation) -> Option<String> {
+/// Formats an expectation generated for a standalone manifest in scenario syntax.
+fn format_expectation(expectation: &Expectation) -> Option<String> {
     let Expectation::Settles(settles) = expectation else { return None };
-    let that = if let Predicate::Ready(what) = &settles.that {
-        format!("ready({:?})", what.of.value.to_string())
-    } else if let Predicate::Endpoints(what) = &settles.that {
-        format!("endpoints(service: {:?}, at_least: 1)", what.service.value)
+    let predicate = if let Predicate::Ready(args) = &settles.that {
+        format!("ready({:?})", args.of.value.to_string())
+    } else if let Predicate::Endpoints(args) = &settles.that {
+        format!("endpoints(service: {:?}, at_least: 1)", args.service.value)
     } else {
         return None;
     };
-    Some(format!("settles(that: {that})"))
+    Some(format!("settles(that: {predicate})"))
 }
 
-/// The namespaces that `--create-namespace` made: they stand before all else.
+/// Adds the namespaces created by `--create-namespace`, which are the first objects of the plan.
 fn with_namespaces(text: &str, plan: &Plan) -> Option<String> {
-    let made = plan.objects.iter().take_while(|object| object.kind() == Kind::Namespace);
-    made.map(|object| &object.meta().name).try_fold(text.to_owned(), |text, name| {
+    let namespaces = plan.objects.iter().take_while(|object| object.kind() == Kind::Namespace);
+    namespaces.map(|object| &object.meta().name).try_fold(text.to_owned(), |text, name| {
         let object = format!("apiVersion: v1\nkind: Namespace\nmetadata:\n  name: {name:?}\n");
         with_entry(&text, "apply", &format!("inline({object:?})"))
     })
 }
 
-/// A manifest as the scenario `name` mentions it: a file's name as seen from there, or the text
-/// itself where there is no file (it came through a pipe).
-fn mentioned(name: &str, manifest: &str, sources: &dyn Sources) -> Option<String> {
+/// Returns the manifest's path relative to the scenario `name`, or its inlined text if it has no file (such
+/// as stdin).
+fn manifest_reference(name: &str, manifest: &str, sources: &dyn Sources) -> Option<String> {
     if manifest.starts_with("stdin.") || manifest.starts_with(KUSTOMIZED) {
-        return Some(inline(&sources.read(manifest).ok()?));
+        return Some(format_inline(&sources.read(manifest).ok()?));
     }
-    let folders = name.split('/').count() - 1;
-    let seen = format!("{}{manifest}", "../".repeat(folders));
-    let seen = [manifest.to_owned(), seen].into_iter().find(|seen| join(name, seen) == manifest)?;
-    Some(format!("{seen:?}"))
+    let depth = name.split('/').count() - 1;
+    let path = format!("{}{manifest}", "../".repeat(depth));
+    let path = [manifest.to_owned(), path].into_iter().find(|path| join(name, path) == manifest)?;
+    Some(format!("{path:?}"))
 }
 
-/// A text as a scenario holds it.
-fn inline(text: &str) -> String {
+fn format_inline(text: &str) -> String {
     let longest = text.split('"').map(|rest| rest.len() - rest.trim_start_matches('#').len());
     let hashes = "#".repeat(longest.max().unwrap_or(0) + 1);
     format!("inline(r{hashes}\"{text}\"{hashes})")
 }
 
-/// The text with the words of the command line in it.
-fn overridden(text: String, overrides: &Overrides) -> Option<String> {
+fn apply_overrides(text: String, overrides: &Overrides) -> Option<String> {
     let text = match overrides.seed {
         Some(seed) => with_field(&text, &["seed"], &seed.to_string())?,
         None => text,
     };
     let text = match &overrides.until {
-        Some(until) => without_the_late(&with_field(&text, &["until"], &format!("{until:?}"))?)?,
+        Some(until) => {
+            without_entries_after_end(&with_field(&text, &["until"], &format!("{until:?}"))?)?
+        }
         None => text,
     };
     let text = match overrides.nodes {
@@ -165,30 +173,29 @@ fn overridden(text: String, overrides: &Overrides) -> Option<String> {
     })
 }
 
-/// Whether a text leads to the same run as `plan`.
-fn plays(written: &Written, plan: &Plan, sources: &dyn Sources) -> bool {
-    let texts = |name: &str| -> Result<String, ReadError> {
-        if name == written.name { Ok(written.text.clone()) } else { sources.read(name) }
+fn reproduces_plan(source: &ScenarioSource, plan: &Plan, sources: &dyn Sources) -> bool {
+    let read = |name: &str| -> Result<String, ReadError> {
+        if name == source.name { Ok(source.text.clone()) } else { sources.read(name) }
     };
-    let loaded = load(&[&written.name], &Overrides::default(), &texts);
-    let Some(again) = loaded.value else { return false };
-    let (one, two) = (&plan.cluster, &again.cluster);
-    let machines = one.nodes == two.nodes
-        && (one.control_planes, one.etcd) == (two.control_planes, two.etcd)
-        && one.control_plane_zones == two.control_plane_zones;
-    let programs = one.kubernetes == two.kubernetes
-        && one.settings == two.settings
-        && one.addons == two.addons
-        && one.images == two.images
-        && one.catalog == two.catalog;
+    let loaded = load(&[&source.name], &Overrides::default(), &read);
+    let Some(reloaded) = loaded.value else { return false };
+    let (expected, actual) = (&plan.cluster, &reloaded.cluster);
+    let same_machines = expected.nodes == actual.nodes
+        && (expected.control_planes, expected.etcd) == (actual.control_planes, actual.etcd)
+        && expected.control_plane_zones == actual.control_plane_zones;
+    let same_programs = expected.kubernetes == actual.kubernetes
+        && expected.settings == actual.settings
+        && expected.addons == actual.addons
+        && expected.images == actual.images
+        && expected.catalog == actual.catalog;
     // Steps beyond the end never happen.
-    let moments = |plan: &Plan| {
-        let moments = plan.steps.iter().map(|step| step.at);
-        moments.filter(|at| *at <= plan.until).collect::<Vec<_>>()
+    let step_times = |plan: &Plan| {
+        let step_times = plan.steps.iter().map(|step| step.at);
+        step_times.filter(|at| *at <= plan.until).collect::<Vec<_>>()
     };
-    let play = (plan.seed, plan.until) == (again.seed, again.until)
-        && (&plan.objects, &plan.further) == (&again.objects, &again.further)
-        && plan.traffic.len() == again.traffic.len()
-        && moments(plan) == moments(&again);
-    machines && programs && play
+    let same_run = (plan.seed, plan.until) == (reloaded.seed, reloaded.until)
+        && (&plan.objects, &plan.further) == (&reloaded.objects, &reloaded.further)
+        && plan.traffic.len() == reloaded.traffic.len()
+        && step_times(plan) == step_times(&reloaded);
+    same_machines && same_programs && same_run
 }

@@ -7,13 +7,17 @@ use serde::Deserialize;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-/// A place or a program of the cluster.
+#[doc(hidden)]
+pub use crate::aliases::scenario_target::*;
+
+/// A machine, zone or component of the cluster.
 ///
 /// Worker machines have the names that the scenario gives them. Control plane machines and etcd
 /// members are numbered from 1.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Target {
+#[serde(rename = "Target")]
+pub enum FaultTarget {
     /// A worker machine with all that runs on it: `node("n2")`.
     Node(Spanned<String>),
     /// Every worker machine of a zone: `zone("a")`.
@@ -36,7 +40,7 @@ pub enum Target {
     Runtime(Spanned<String>),
     /// kube-proxy on a worker machine: `proxy("n2")`.
     Proxy(Spanned<String>),
-    /// Whoever leads at that moment: `leader(etcd)`.
+    /// The leader at the time of the step: `leader(etcd)`.
     Leader(Election),
     /// The machine on which a pod of this object runs at that moment (the first by name):
     /// `host_of("deployment/database")`.
@@ -65,51 +69,59 @@ impl fmt::Display for Election {
     }
 }
 
-impl Target {
-    /// A part of it: one program of a machine; none when it has no smaller part.
+impl FaultTarget {
+    /// A narrower target for shrinking: one component of a machine. `None` if there is none.
     #[must_use]
-    pub fn simpler(&self) -> Option<Target> {
+    pub fn simpler(&self) -> Option<FaultTarget> {
         match self {
-            Target::Node(name) => Some(Target::Kubelet(name.clone())),
-            Target::ControlPlane(number) => Some(Target::Apiserver(number.clone())),
-            Target::Zone(_) | Target::Outside | Target::Etcd(_) | Target::Apiserver(_) => None,
-            Target::Scheduler(_) | Target::ControllerManager(_) | Target::Kubelet(_) => None,
-            Target::Runtime(_) | Target::Proxy(_) | Target::Leader(_) | Target::HostOf(_) => None,
+            FaultTarget::Node(name) => Some(FaultTarget::Kubelet(name.clone())),
+            FaultTarget::ControlPlane(number) => Some(FaultTarget::Apiserver(number.clone())),
+            FaultTarget::Zone(_)
+            | FaultTarget::Outside
+            | FaultTarget::Etcd(_)
+            | FaultTarget::Apiserver(_) => None,
+            FaultTarget::Scheduler(_)
+            | FaultTarget::ControllerManager(_)
+            | FaultTarget::Kubelet(_) => None,
+            FaultTarget::Runtime(_)
+            | FaultTarget::Proxy(_)
+            | FaultTarget::Leader(_)
+            | FaultTarget::HostOf(_) => None,
         }
     }
 
-    /// Is it there without Kubernetes, too?
+    /// Whether the target also exists without Kubernetes.
     pub fn is_of_machines(&self) -> bool {
-        matches!(self, Target::Node(_) | Target::Zone(_) | Target::Outside)
+        matches!(self, FaultTarget::Node(_) | FaultTarget::Zone(_) | FaultTarget::Outside)
     }
 
-    /// Is it known only when the moment comes?
+    /// Whether the target can only be resolved when the step runs.
     pub fn is_late(&self) -> bool {
-        matches!(self, Target::Leader(_) | Target::HostOf(_))
+        matches!(self, FaultTarget::Leader(_) | FaultTarget::HostOf(_))
     }
 }
 
-impl fmt::Display for Target {
-    /// The words of the language, as the writer could have written them.
+impl fmt::Display for FaultTarget {
+    /// Formats the target in scenario syntax.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Target::Node(name) => write!(f, "node(\"{name}\")"),
-            Target::Zone(name) => write!(f, "zone(\"{name}\")"),
-            Target::Outside => f.write_str("outside"),
-            Target::ControlPlane(number) => write!(f, "control_plane({number})"),
-            Target::Etcd(number) => write!(f, "etcd({number})"),
-            Target::Apiserver(number) => write!(f, "apiserver({number})"),
-            Target::Scheduler(number) => write!(f, "scheduler({number})"),
-            Target::ControllerManager(number) => write!(f, "controller_manager({number})"),
-            Target::Kubelet(name) => write!(f, "kubelet(\"{name}\")"),
-            Target::Runtime(name) => write!(f, "runtime(\"{name}\")"),
-            Target::Proxy(name) => write!(f, "proxy(\"{name}\")"),
-            Target::Leader(Election::Etcd) => f.write_str("leader(etcd)"),
-            Target::Leader(Election::Scheduler) => f.write_str("leader(scheduler)"),
-            Target::Leader(Election::ControllerManager) => {
+            FaultTarget::Node(name) => write!(f, "node(\"{name}\")"),
+            FaultTarget::Zone(name) => write!(f, "zone(\"{name}\")"),
+            FaultTarget::Outside => f.write_str("outside"),
+            FaultTarget::ControlPlane(number) => write!(f, "control_plane({number})"),
+            FaultTarget::Etcd(number) => write!(f, "etcd({number})"),
+            FaultTarget::Apiserver(number) => write!(f, "apiserver({number})"),
+            FaultTarget::Scheduler(number) => write!(f, "scheduler({number})"),
+            FaultTarget::ControllerManager(number) => write!(f, "controller_manager({number})"),
+            FaultTarget::Kubelet(name) => write!(f, "kubelet(\"{name}\")"),
+            FaultTarget::Runtime(name) => write!(f, "runtime(\"{name}\")"),
+            FaultTarget::Proxy(name) => write!(f, "proxy(\"{name}\")"),
+            FaultTarget::Leader(Election::Etcd) => f.write_str("leader(etcd)"),
+            FaultTarget::Leader(Election::Scheduler) => f.write_str("leader(scheduler)"),
+            FaultTarget::Leader(Election::ControllerManager) => {
                 f.write_str("leader(controller_manager)")
             }
-            Target::HostOf(object) => write!(f, "host_of(\"{object}\")"),
+            FaultTarget::HostOf(object) => write!(f, "host_of(\"{object}\")"),
         }
     }
 }

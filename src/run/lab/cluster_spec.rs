@@ -22,7 +22,7 @@ use crate::kernel::SimTime;
 use crate::scenario::plan::{GroupPlan, NodePlan, Plan};
 use crate::scenario::schema::{Addon, Image, Link, RuntimeName, Traffic, Webhook};
 use crate::scenario::steps::Action;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::wire::admission_webhook_messages::WebhookResponseSpec;
 use crate::wire::ingress_routing_table::Url;
 use crate::wire::node_machine_messages::AppModelOverrides;
@@ -93,7 +93,7 @@ fn joins_later(plan: &Plan, name: &str) -> bool {
     let mut first = plan.steps.iter().take_while(|step| step.at == SimTime::ZERO);
     first.any(|step| {
         let Action::Crash(crash) = &step.action.value else { return false };
-        matches!(&crash.target.value, Target::Node(own) if own.value == name)
+        matches!(&crash.target.value, FaultTarget::Node(own) if own.value == name)
     })
 }
 
@@ -215,7 +215,7 @@ fn traffic(plan: &Plan, said: &Traffic) -> TrafficSpec {
     let url = url.map(|url| Url { headers: headers(said), ..url });
     let from = match (&said.via, said.from.as_ref().map(|from| &from.value)) {
         (Some(node), _) => ClientLocation::OutsideAt(node.value.as_str().into()),
-        (None, Some(Target::Node(name))) => ClientLocation::Node(name.value.as_str().into()),
+        (None, Some(FaultTarget::Node(name))) => ClientLocation::Node(name.value.as_str().into()),
         (None, Some(_)) => ClientLocation::Outside,
         (None, None) => ClientLocation::Anywhere,
     };

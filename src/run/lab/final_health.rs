@@ -26,7 +26,7 @@ use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::Model;
 use crate::programs::Catalog;
 use crate::programs::shell;
-use crate::scenario::default_scenario::wants_pods;
+use crate::scenario::default_scenario::should_have_pods;
 use crate::scenario::steps::Action;
 use crate::wire::cri::ContainerIndex;
 
@@ -370,7 +370,7 @@ fn nobody<'m>(service: &'m Service, index: &Index<'m>) -> bool {
         return false;
     }
     let mut behind = index.behind(service).peekable();
-    behind.peek().is_none() || behind.any(wants_pods)
+    behind.peek().is_none() || behind.any(should_have_pods)
 }
 
 /// A port of a Service's pods that none of them opens, as far as image and command tell.

@@ -21,8 +21,8 @@ use crate::observe::Observation;
 use crate::observe::is_of_system;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
-    Access, Answer, Audited, Data, Endpoints, Field, HasCondition, Pods, Predicate, Replicas,
-    WhoCan,
+    AccessCheck, Audited, CommandOutputPredicate, EndpointsPredicate, FieldPredicate,
+    FileContentPredicate, HasCondition, PodsPredicate, Predicate, Replicas, WhoCan,
 };
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::target::Election;
@@ -165,7 +165,7 @@ pub fn rule_target(written: &str) -> RequestTarget<'_> {
 ///
 /// Source of the groups: kubernetes/apiserver:pkg/endpoints/filters/impersonation.go.
 #[must_use]
-pub fn can(what: &Access, model: &Model) -> (bool, String) {
+pub fn can(what: &AccessCheck, model: &Model) -> (bool, String) {
     const MASTERS: &str = "system:masters";
     let mut groups: Vec<Str> = what.groups.iter().map(|group| group.as_str().into()).collect();
     if groups.iter().any(|group| group == MASTERS) {
@@ -301,7 +301,7 @@ fn within(count: u64, (least, most, exactly): (Option<u64>, Option<u64>, Option<
         && (!nothing_said || count > 0)
 }
 
-fn pods(what: &Pods, model: &Model) -> Evaluation {
+fn pods(what: &PodsPredicate, model: &Model) -> Evaluation {
     let fits = |pod: &&Pod| pod_fits(what, pod);
     let count = match (&what.of, what.phase) {
         (None, Some(phase)) if what.ready.is_none() && what.on.is_none() => model.in_phase(phase),
@@ -313,18 +313,18 @@ fn pods(what: &Pods, model: &Model) -> Evaluation {
 }
 
 /// Whether a pod has the phase, the readiness and the node that are asked for.
-fn pod_fits(what: &Pods, pod: &Pod) -> bool {
+fn pod_fits(what: &PodsPredicate, pod: &Pod) -> bool {
     what.phase.is_none_or(|phase| pod.status.phase == phase)
         && what.ready.is_none_or(|ready| pod.is_ready() == ready)
         && what.on.as_ref().is_none_or(|node| pod.spec.node_name == node.value)
 }
 
-fn pod_count(what: &Pods, count: u64) -> Evaluation {
+fn pod_count(what: &PodsPredicate, count: u64) -> Evaluation {
     (within(count, (what.at_least, what.at_most, what.exactly)), format!("{count} pods"))
 }
 
 /// The count of the pods that workloads control, which the model keeps; none when it must be made.
-fn controlled(what: &Pods, of: &ObjectRef, model: &Model) -> Option<u64> {
+fn controlled(what: &PodsPredicate, of: &ObjectRef, model: &Model) -> Option<u64> {
     if what.on.is_some() || of.kind == Kind::Namespace {
         return None;
     }
@@ -371,7 +371,7 @@ fn untyped_condition(kind: &str, object: &Object) -> Option<(String, String)> {
     Some((text("status"), text("reason")))
 }
 
-fn endpoints(what: &Endpoints, model: &Model) -> (bool, String) {
+fn endpoints(what: &EndpointsPredicate, model: &Model) -> (bool, String) {
     let count = model.ready_endpoints(&service_key(&what.service.value)) as u64;
     (within(count, (what.at_least, what.at_most, what.exactly)), format!("{count} ready endpoints"))
 }
@@ -407,7 +407,7 @@ pub(super) fn audit_match(what: &Audited, event: &AuditEvent) -> Option<Evaluati
 }
 
 /// Whether a command was answered so; otherwise what it was answered last.
-fn answer(what: &Answer, seen: &Observation) -> (bool, String) {
+fn answer(what: &CommandOutputPredicate, seen: &Observation) -> (bool, String) {
     let mut last = None;
     for (command, outcome) in seen.answers.iter() {
         if !command.starts_with(what.to.as_str()) {
@@ -427,7 +427,7 @@ fn answer(what: &Answer, seen: &Observation) -> (bool, String) {
 }
 
 /// What every ready pod finds in a file; the first that finds something else is told.
-fn data(what: &Data, seen: &Observation) -> (bool, String) {
+fn data(what: &FileContentPredicate, seen: &Observation) -> (bool, String) {
     let pods = pods_of(&what.of.value, &seen.model);
     let container = what.container.as_deref();
     let mut all = pods.into_iter().filter(|pod| pod.is_ready()).map(|pod| {
@@ -440,7 +440,7 @@ fn data(what: &Data, seen: &Observation) -> (bool, String) {
     if first.0 { all.find(|(held, _)| !held).unwrap_or(first) } else { first }
 }
 
-fn field(what: &Field, object: &Object) -> Evaluation {
+fn field(what: &FieldPredicate, object: &Object) -> Evaluation {
     let json = object.to_json();
     let at = what.path.value.find(&json);
     let text = at.as_str().map_or_else(|| at.to_string(), str::to_owned);

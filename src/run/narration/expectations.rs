@@ -4,11 +4,12 @@ use crate::kernel::Span;
 use crate::scenario::expect::count::Events;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
-    Access, Answer, Audited, EtcdState, HasCondition, Pods, Predicate, Replicas, WhoCan,
+    AccessCheck, Audited, CommandOutputPredicate, EtcdState, HasCondition, PodsPredicate,
+    Predicate, Replicas, WhoCan,
 };
 use crate::scenario::expect::requests::Requests;
 use crate::scenario::expect::upkeep::Upkeep;
-use crate::scenario::expect::{Demand as _, Expectation};
+use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::scalar_types::{Duration, Ratio};
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -306,7 +307,7 @@ fn condition(what: &HasCondition, lang: Lang) -> String {
     ExpectationText::Condition.fill(lang, &args)
 }
 
-fn can(what: &Access, lang: Lang) -> String {
+fn can(what: &AccessCheck, lang: Lang) -> String {
     let args = [
         ("user", what.user.clone()),
         ("verb", what.verb.clone()),
@@ -332,7 +333,7 @@ fn who_can(what: &WhoCan, lang: Lang) -> String {
     ExpectationText::WhoCan.fill(lang, &args)
 }
 
-fn answer(what: &Answer, lang: Lang) -> String {
+fn answer(what: &CommandOutputPredicate, lang: Lang) -> String {
     let args = [("command", what.to.clone()), ("says", what.says.clone().unwrap_or_default())];
     let key = match (what.failed, &what.says) {
         (Some(true), _) => ExpectationText::Refused,
@@ -367,7 +368,7 @@ fn replicas(
     }
 }
 
-fn pods(what: &Pods, lang: Lang) -> String {
+fn pods(what: &PodsPredicate, lang: Lang) -> String {
     let mut which: Vec<String> = Vec::new();
     which.extend(what.of.as_ref().map(|of| of.value.to_string()));
     which.extend(what.phase.map(|phase| format!("{phase:?}")));

@@ -1,7 +1,7 @@
 //! Describes a fault's target in words: `node("n2")` is "n2 adlı düğüm".
 
 use crate::observe::ETCD_FULL;
-use crate::scenario::steps::telling;
+use crate::scenario::steps::fault_description;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::narration::{FaultTargetText, NarrationSummary};
@@ -19,7 +19,7 @@ pub(super) fn sentence(name: &str, target: &str, lang: Lang) -> (Tone, String) {
     } else {
         words(target, lang)
     };
-    let Some(told) = telling(name) else {
+    let Some(told) = fault_description(name) else {
         return (Tone::Act, format!("{name}: {target}"));
     };
     let tone = match told.effect {

@@ -5,7 +5,7 @@ mod unhealthy_objects;
 
 use crate::lab::{Assumption, Cause, Failure, Halt, Outcome, Reason, Report, Run, Status, Verdict};
 use crate::observe::BrokenProperty;
-use crate::scenario::caveats::{Caveat, Turn};
+use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -237,22 +237,24 @@ pub fn why_open(number: usize, run: &Run, report: &Report, lang: Lang) -> Option
 }
 
 fn caveat_about(objects: &str, caveat: &Caveat, lang: Lang) -> String {
-    if let Some(text) = caveat.left_out_text(lang).or(caveat.dump_controller_text(objects, lang)) {
+    if let Some(text) =
+        caveat.skipped_objects_text(lang).or(caveat.dump_controller_text(objects, lang))
+    {
         return text;
     }
     let key = match caveat.turn {
-        Turn::Waits => W::Waits,
-        Turn::Ends => W::Ends,
-        Turn::Fails => W::Fails,
-        Turn::Forbidden => W::Forbidden,
-        Turn::Unready => W::Unready,
-        Turn::Evicts => W::Evicts,
-        Turn::Closed => W::Closed,
-        Turn::Blocks => W::Blocks,
-        Turn::Opens => W::Opens,
-        Turn::Brings => W::Brings,
-        Turn::Vetoes | Turn::Answers => W::Vetoes,
-        Turn::Asks => W::Asks,
+        CaveatKind::Waits => W::Waits,
+        CaveatKind::Ends => W::Ends,
+        CaveatKind::Fails => W::Fails,
+        CaveatKind::Forbidden => W::Forbidden,
+        CaveatKind::Unready => W::Unready,
+        CaveatKind::Evicts => W::Evicts,
+        CaveatKind::Closed => W::Closed,
+        CaveatKind::Blocks => W::Blocks,
+        CaveatKind::Opens => W::Opens,
+        CaveatKind::Brings => W::Brings,
+        CaveatKind::Vetoes | CaveatKind::Answers => W::Vetoes,
+        CaveatKind::Asks => W::Asks,
     };
     key.fill(lang, &[("object", objects), ("field", caveat.field.as_str())])
 }

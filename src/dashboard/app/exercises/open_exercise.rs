@@ -27,7 +27,7 @@ use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::kernel::SimTime;
 use crate::lab::{Options, Timeline, UserAction};
-use crate::scenario::insert_source_entry::{reads, with_entries, with_field};
+use crate::scenario::insert_source_entry::{is_valid_ron, with_entries, with_field};
 use crate::scenario::steps::Action;
 use crate::texts::course::CourseMessage;
 use crate::texts::dashboard::exercise_panel::Task as Say;
@@ -411,7 +411,7 @@ impl Exercises {
         let millis = at.as_nanos().div_ceil(1_000_000);
         let step = format!("(at: \"{millis}ms\", do: {})", action.words);
         let text = with_entries(&exercise_session.text, "steps", std::iter::once(step));
-        let Some(text) = text.filter(|text| reads(text)) else { return };
+        let Some(text) = text.filter(|text| is_valid_ron(text)) else { return };
         let file = exercise.desk_file();
         let yes = Say::WriteYes.fill(lang, &[("file", file.as_str())]);
         let items = vec![

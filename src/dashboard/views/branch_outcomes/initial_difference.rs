@@ -6,7 +6,7 @@ use crate::narration::number_format;
 use crate::scenario::plan::PlannedStep;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::settings;
-use crate::scenario::steps::name_of;
+use crate::scenario::steps::action_label;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::compare::Turn as W;
@@ -73,7 +73,7 @@ fn step_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifferen
     let only_in = |from: &[PlannedStep], others: &[PlannedStep], key: W| -> Vec<BranchDifference> {
         let missing = from.iter().filter(|step| !others.iter().any(|other| is_same(step, other)));
         let describe = |step: &PlannedStep| {
-            let name = name_of(step.action.value.word(), lang);
+            let name = action_label(step.action.value.word(), lang);
             let has_note = !step.note.is_empty() && lang == Lang::Tr;
             let label = if has_note { step.note.as_str() } else { name };
             let args = [("at", number_format::moment(lang, step.at)), ("what", label.to_owned())];

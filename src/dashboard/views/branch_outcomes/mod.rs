@@ -165,7 +165,7 @@ fn named_marks(timeline: &Timeline, lang: Lang) -> Vec<(SimTime, String)> {
     for mark in timeline.marks() {
         let name = match mark.kind {
             MarkKind::Step | MarkKind::Action => {
-                crate::scenario::steps::name_of(&mark.name, lang).to_owned()
+                crate::scenario::steps::action_label(&mark.name, lang).to_owned()
             }
             MarkKind::Bookmark | MarkKind::Own => mark.name,
         };

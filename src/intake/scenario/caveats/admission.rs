@@ -3,56 +3,56 @@
 
 use serde_json::Value;
 
-use super::object_index::Objects;
-use super::{Caveat, Turn};
+use super::object_index::ObjectIndex;
+use super::{Caveat, CaveatKind};
 use crate::api::cel::Expression;
 use crate::api::{Kind, LabelSelector, Labels, Object};
-use crate::scenario::manifest::judges;
+use crate::scenario::manifest::rules_match_create;
 
 /// Objects of the manifests that a webhook or a policy of the manifests could refuse.
 ///
 /// Source: kubernetes/apiserver:pkg/admission/plugin/webhook/predicates/rules/rules.go.
-pub(super) fn vetoes(objects: &Objects<'_>) -> Vec<Caveat> {
-    let mut doubts = Vec::new();
-    for (number, judge) in objects.iter().enumerate() {
-        let json = || judge.to_json();
-        let mut doubt = |(rules, from): (&Value, &Value), field: &str, turn: Turn| {
-            // What was there before it is not asked again; pods come later.
-            let is_asked = |(place, it): &(usize, &&Object)| {
-                (*place > number && judges(rules, it.kind())
-                    || it.pod_spec().is_some() && judges(rules, Kind::Pod))
-                    && is_chosen(from, it, objects)
+pub(super) fn admission_caveats(objects: &ObjectIndex<'_>) -> Vec<Caveat> {
+    let mut caveats = Vec::new();
+    for (number, config) in objects.iter().enumerate() {
+        let json = || config.to_json();
+        let mut add_caveats = |(rules, from): (&Value, &Value), field: &str, turn: CaveatKind| {
+            // Objects applied earlier are not admitted again, but their pods are created later.
+            let is_matched = |(index, object): &(usize, &&Object)| {
+                (*index > number && rules_match_create(rules, object.kind())
+                    || object.pod_spec().is_some() && rules_match_create(rules, Kind::Pod))
+                    && selectors_match(from, object, objects)
             };
-            let asked = objects.iter().enumerate().filter(is_asked);
-            doubts.extend(asked.map(|(_, it)| Caveat::new(it, field, turn)));
+            let matched = objects.iter().enumerate().filter(is_matched);
+            caveats.extend(matched.map(|(_, object)| Caveat::new(object, field, turn)));
         };
-        let field = format!("{}/{}", judge.kind().name(), judge.meta().name);
+        let field = format!("{}/{}", config.kind().name(), config.meta().name);
         if matches!(
-            judge.kind(),
+            config.kind(),
             Kind::MutatingWebhookConfiguration | Kind::ValidatingWebhookConfiguration
         ) {
             let json = json();
             for webhook in json["webhooks"].as_array().into_iter().flatten() {
-                doubt((&webhook["rules"], webhook), &field, Turn::Answers);
-                // A scenario says what the webhook answers, not whether it is asked at all.
-                let mut lacks = Vec::new();
-                expressions(&webhook["matchConditions"], &mut lacks);
-                if !lacks.is_empty() {
-                    let field = beyond_field(&field, &mut lacks);
-                    doubt((&webhook["rules"], webhook), &field, Turn::Vetoes);
+                add_caveats((&webhook["rules"], webhook), &field, CaveatKind::Answers);
+                // A scenario can specify the webhook's response, but not whether it is called.
+                let mut unsupported = Vec::new();
+                collect_unsupported(&webhook["matchConditions"], &mut unsupported);
+                if !unsupported.is_empty() {
+                    let field = describe_unsupported(&field, &mut unsupported);
+                    add_caveats((&webhook["rules"], webhook), &field, CaveatKind::Vetoes);
                 }
             }
-        } else if let Some((policy, mut lacks)) = beyond(judge, objects) {
+        } else if let Some((policy, mut unsupported)) = unsupported_policy(config, objects) {
             let constraints = &policy["spec"]["matchConstraints"];
-            let field = beyond_field(&field, &mut lacks);
-            doubt((&constraints["resourceRules"], constraints), &field, Turn::Vetoes);
+            let field = describe_unsupported(&field, &mut unsupported);
+            add_caveats((&constraints["resourceRules"], constraints), &field, CaveatKind::Vetoes);
         }
     }
-    doubts
+    caveats
 }
 
-/// The policy of a binding, if it needs functions that are not simulated, and these.
-fn beyond(binding: &Object, objects: &Objects<'_>) -> Option<(Value, Vec<String>)> {
+/// A binding's policy and the unsupported functions it uses, if there are any.
+fn unsupported_policy(binding: &Object, objects: &ObjectIndex<'_>) -> Option<(Value, Vec<String>)> {
     let kind = if binding.kind() == Kind::ValidatingAdmissionPolicyBinding {
         Kind::ValidatingAdmissionPolicy
     } else if binding.kind() == Kind::MutatingAdmissionPolicyBinding {
@@ -62,63 +62,74 @@ fn beyond(binding: &Object, objects: &Objects<'_>) -> Option<(Value, Vec<String>
     };
     let spec = &binding.to_json()["spec"];
     let mut actions = spec["validationActions"].as_array().into_iter().flatten();
-    if kind == Kind::ValidatingAdmissionPolicy && !actions.any(|own| own == "Deny") {
+    if kind == Kind::ValidatingAdmissionPolicy && !actions.any(|action| action == "Deny") {
         return None;
     }
     let named = spec["policyName"].as_str().unwrap_or_default();
-    let policy = objects.iter().find(|it| it.kind() == kind && it.meta().name == named)?.to_json();
-    let mut lacks = Vec::new();
-    expressions(&policy["spec"], &mut lacks);
-    if !finds_params(&policy["spec"]["paramKind"], objects) {
-        lacks.push("paramKind".to_owned());
+    let policy = objects
+        .iter()
+        .find(|object| object.kind() == kind && object.meta().name == named)?
+        .to_json();
+    let mut unsupported = Vec::new();
+    collect_unsupported(&policy["spec"], &mut unsupported);
+    if !can_resolve_params(&policy["spec"]["paramKind"], objects) {
+        unsupported.push("paramKind".to_owned());
     }
-    (!lacks.is_empty()).then_some((policy, lacks))
+    (!unsupported.is_empty()).then_some((policy, unsupported))
 }
 
-/// A judge with what it needs and is not simulated.
-fn beyond_field(judge: &str, lacks: &mut Vec<String>) -> String {
-    lacks.sort();
-    lacks.dedup();
-    format!("{judge} ({})", lacks.join(", "))
+fn describe_unsupported(config: &str, unsupported: &mut Vec<String>) -> String {
+    unsupported.sort();
+    unsupported.dedup();
+    format!("{config} ({})", unsupported.join(", "))
 }
 
-/// Whether the API server finds the parameters of a policy: where objects of a custom kind lie is
-/// guessed from its name.
-fn finds_params(wanted: &Value, objects: &Objects<'_>) -> bool {
-    let text = |field: &str| wanted[field].as_str().unwrap_or_default();
+/// Whether the API server can find a policy's parameters. A custom kind's resource is guessed from its name.
+fn can_resolve_params(param_kind: &Value, objects: &ObjectIndex<'_>) -> bool {
+    let text = |field: &str| param_kind[field].as_str().unwrap_or_default();
     let kind = Kind::in_version(text("apiVersion"), text("kind"));
-    if wanted.is_null() || !matches!(kind, Kind::Custom(_)) {
+    if param_kind.is_null() || !matches!(kind, Kind::Custom(_)) {
         return true;
     }
-    let defined = objects.iter().find_map(|own| {
-        let Object::Stored(own) = own else { return None };
-        own.definition().filter(|it| it.is_of(kind)).map(|it| it.kind())
+    let defined = objects.iter().find_map(|object| {
+        let Object::Stored(object) = object else { return None };
+        object.definition().filter(|crd| crd.is_of(kind)).map(|crd| crd.kind())
     });
-    defined.is_some_and(|own| own.is_namespaced() && own.plural() == kind.plural())
+    defined.is_some_and(|defined| defined.is_namespaced() && defined.plural() == kind.plural())
 }
 
-/// What the expressions below a value need that is not simulated. Those of messages refuse nothing.
-fn expressions(value: &Value, lacks: &mut Vec<String>) {
+/// Collects the unsupported functions in all nested expressions. Message expressions are skipped, since they
+/// reject nothing.
+fn collect_unsupported(value: &Value, unsupported: &mut Vec<String>) {
     if let Some(text) = value.get("expression").and_then(Value::as_str)
         && let Ok(expression) = Expression::read(text)
     {
-        lacks.extend(expression.lacks());
+        unsupported.extend(expression.lacks());
     }
-    value.as_array().into_iter().flatten().for_each(|own| expressions(own, lacks));
-    value.as_object().into_iter().flatten().for_each(|(_, own)| expressions(own, lacks));
+    value
+        .as_array()
+        .into_iter()
+        .flatten()
+        .for_each(|child| collect_unsupported(child, unsupported));
+    value
+        .as_object()
+        .into_iter()
+        .flatten()
+        .for_each(|(_, child)| collect_unsupported(child, unsupported));
 }
 
-/// Whether the selectors of a webhook or policy choose an object.
-fn is_chosen(from: &Value, object: &Object, objects: &Objects<'_>) -> bool {
+fn selectors_match(from: &Value, object: &Object, objects: &ObjectIndex<'_>) -> bool {
     let selector = |field: &str| -> LabelSelector {
         serde_json::from_value(from[field].clone()).unwrap_or_default()
     };
     let name = &object.meta().namespace;
-    let written = objects.named(Kind::Namespace, ("", name));
-    let labels = written.map(|it| it.meta().labels.clone()).unwrap_or_default();
+    let namespace = objects.find_by_name(Kind::Namespace, ("", name));
+    let labels = namespace.map(|object| object.meta().labels.clone()).unwrap_or_default();
     let labels: Labels = labels.with("kubernetes.io/metadata.name", name.clone());
-    let own = object.template().map_or(&object.meta().labels, |template| &template.metadata.labels);
-    selector("namespaceSelector").matches(&labels) && selector("objectSelector").matches(own)
+    let object_labels =
+        object.template().map_or(&object.meta().labels, |template| &template.metadata.labels);
+    selector("namespaceSelector").matches(&labels)
+        && selector("objectSelector").matches(object_labels)
 }
 
 #[cfg(test)]
@@ -127,7 +138,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn nobody_is_asked_about_judges() {
+    fn webhook_configurations_are_exempt_from_webhooks() {
         let all = json!([{"apiGroups": ["*"], "apiVersions": ["*"], "resources": ["*"], "operations": ["CREATE"]}]);
         let webhooks =
             json!({"metadata": {"name": "a"}, "webhooks": [{"name": "a.b.c", "rules": all}]});
@@ -138,8 +149,8 @@ mod tests {
             object(Kind::ValidatingWebhookConfiguration, &json!({"metadata": {"name": "b"}})),
             object(Kind::ConfigMap, &named),
         ];
-        let doubts = vetoes(&Objects::of(objects.iter().collect()));
-        let about: Vec<&str> = doubts.iter().map(|own| own.object.as_str()).collect();
+        let caveats = admission_caveats(&ObjectIndex::new(objects.iter().collect()));
+        let about: Vec<&str> = caveats.iter().map(|caveat| caveat.object.as_str()).collect();
         assert_eq!(about, ["ConfigMap/default/b"]);
     }
 }

@@ -1,88 +1,95 @@
 //! Caveats for requests that would fail only on a real cluster: pods that cannot resolve Services,
 //! non-TCP ports, and entry points with restricted sources.
 
-use super::{Caveat, Turn};
+use super::{Caveat, CaveatKind};
 use crate::api::{Kind, Object, PodSpec, Service};
 use crate::scenario::check::split_service;
 use crate::scenario::manifest::selects;
 use crate::scenario::schema::Traffic;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 
-/// How the annotations of ingress-nginx begin, and those of them by which it refuses or limits clients.
+/// The ingress-nginx annotations that reject or rate-limit clients.
 /// Source: kubernetes/ingress-nginx:docs/user-guide/nginx-configuration/annotations.md.
-const NGINX: &str = "nginx.ingress.kubernetes.io/";
-const GUARDS: [&str; 5] = ["allowlist-", "auth-", "denylist-", "limit-", "whitelist-"];
+const NGINX_ANNOTATION_PREFIX: &str = "nginx.ingress.kubernetes.io/";
+const ACCESS_CONTROL_PREFIXES: [&str; 5] =
+    ["allowlist-", "auth-", "denylist-", "limit-", "whitelist-"];
 
-/// Everything of that sort on the way of each client.
-pub(in crate::scenario) fn hindered(objects: &[&Object], traffic: &[Traffic]) -> Vec<Caveat> {
-    let find = |written: &str| {
-        let (namespace, name) = split_service(written);
-        let is_it =
-            |own: &Service| own.metadata.namespace == namespace && own.metadata.name == name;
-        objects
-            .iter()
-            .find_map(|own| Some((*own, own.as_kind::<Service>().filter(|it| is_it(it))?)))
-    };
-    let mut doubts = Vec::new();
-    for client in traffic {
-        let mut doubt = |object: &Object, field: &str| {
-            let client = Some(client.name.value.clone());
-            doubts.push(Caveat { client, ..Caveat::new(object, field, Turn::Blocks) });
+/// The caveats along each client's request path.
+pub(in crate::scenario) fn request_caveats(
+    objects: &[&Object],
+    traffic: &[Traffic],
+) -> Vec<Caveat> {
+    let find = |reference: &str| {
+        let (namespace, name) = split_service(reference);
+        let matches = |service: &Service| {
+            service.metadata.namespace == namespace && service.metadata.name == name
         };
-        let way: Vec<_> = std::iter::once(&client.service).chain(&client.through).collect();
-        for (place, called) in way.iter().enumerate() {
+        objects.iter().find_map(|object| {
+            Some((*object, object.as_kind::<Service>().filter(|service| matches(service))?))
+        })
+    };
+    let mut caveats = Vec::new();
+    for client in traffic {
+        let mut add_caveat = |object: &Object, field: &str| {
+            let client = Some(client.name.value.clone());
+            caveats.push(Caveat { client, ..Caveat::new(object, field, CaveatKind::Blocks) });
+        };
+        let chain: Vec<_> = std::iter::once(&client.service).chain(&client.through).collect();
+        for (index, called) in chain.iter().enumerate() {
             let Some((object, service)) = find(&called.value) else { continue };
             let ports = &service.spec.ports;
             if !ports.is_empty()
-                && ports.iter().all(|own| ["UDP", "SCTP"].contains(&own.protocol.as_str()))
+                && ports.iter().all(|port| ["UDP", "SCTP"].contains(&port.protocol.as_str()))
             {
-                doubt(object, "spec.ports[].protocol");
+                add_caveat(object, "spec.ports[].protocol");
             }
             // Its pods call the next Service by name.
             let callers =
-                objects.iter().filter(|own| place + 1 < way.len() && selects(service, own));
-            for caller in callers.filter(|own| own.pod_spec().is_some_and(asks_elsewhere)) {
-                doubt(caller, "spec.dnsPolicy");
+                objects.iter().filter(|object| index + 1 < chain.len() && selects(service, object));
+            for caller in
+                callers.filter(|object| object.pod_spec().is_some_and(bypasses_cluster_dns))
+            {
+                add_caveat(caller, "spec.dnsPolicy");
             }
         }
-        if client.from.as_ref().is_none_or(|from| from.value == Target::Outside) {
+        if client.from.as_ref().is_none_or(|from| from.value == FaultTarget::Outside) {
             let Some((called, service)) = find(&client.service.value) else { continue };
             if has_source_ranges(called) {
-                doubt(called, "spec.loadBalancerSourceRanges");
+                add_caveat(called, "spec.loadBalancerSourceRanges");
             }
-            // A client with an address of its own calls the controller, and may meet any Ingress.
-            let leads_there = |own: &Object| {
-                let is_near = own.meta().namespace == service.metadata.namespace;
+            // A client with a URL calls the controller, so any Ingress may match.
+            let routes_to_service = |object: &Object| {
+                let same_namespace = object.meta().namespace == service.metadata.namespace;
                 client.url.is_some()
-                    || is_near
-                        && super::missing_ingress_controller::leads_to(
-                            &own.to_json()["spec"],
+                    || same_namespace
+                        && super::missing_ingress_controller::has_backend(
+                            &object.to_json()["spec"],
                             &service.metadata.name,
                         )
             };
-            for ingress in objects.iter().filter(|own| own.kind() == Kind::Ingress) {
+            for ingress in objects.iter().filter(|object| object.kind() == Kind::Ingress) {
                 let guards = |key: &str| {
-                    key.strip_prefix(NGINX)
-                        .is_some_and(|rest| GUARDS.iter().any(|own| rest.starts_with(own)))
+                    key.strip_prefix(NGINX_ANNOTATION_PREFIX).is_some_and(|rest| {
+                        ACCESS_CONTROL_PREFIXES.iter().any(|prefix| rest.starts_with(prefix))
+                    })
                 };
                 let guard = ingress.meta().annotations.iter().find(|(key, _)| guards(key));
-                if let Some((key, _)) = guard.filter(|_| leads_there(ingress)) {
-                    doubt(ingress, &format!("metadata.annotations[{key}]"));
+                if let Some((key, _)) = guard.filter(|_| routes_to_service(ingress)) {
+                    add_caveat(ingress, &format!("metadata.annotations[{key}]"));
                 }
             }
         }
     }
-    doubts
+    caveats
 }
 
-/// Whether the programs of a pod ask somebody else for names than the cluster's DNS.
-fn asks_elsewhere(spec: &PodSpec) -> bool {
-    !super::container_commands::knows_services(spec)
-        || spec.rest.get("dnsPolicy").is_some_and(|own| own == "None")
+fn bypasses_cluster_dns(spec: &PodSpec) -> bool {
+    !super::container_commands::uses_cluster_dns(spec)
+        || spec.rest.get("dnsPolicy").is_some_and(|policy| policy == "None")
 }
 
 fn has_source_ranges(service: &Object) -> bool {
     let json = service.to_json();
     let ranges = json["spec"]["loadBalancerSourceRanges"].as_array();
-    ranges.is_some_and(|all| !all.is_empty() && all.iter().all(|own| own != "0.0.0.0/0"))
+    ranges.is_some_and(|cidrs| !cidrs.is_empty() && cidrs.iter().all(|cidr| cidr != "0.0.0.0/0"))
 }

@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use super::{Caveat, Turn};
+use super::{Caveat, CaveatKind};
 use crate::api::{Kind, Object, PodPhase, Service};
 use crate::kernel::Span;
 use crate::scenario::check::split_service;
@@ -20,7 +20,7 @@ const GATES: &str = "spec.readinessGates";
 const AUTOSCALER: &str = "node autoscaler";
 const CUSTOM_WORKLOAD: &str = "custom workload";
 
-/// The field of each of these caveats, with its sentence.
+/// The message for each caveat field.
 const TEXTS: [(&str, Text); 5] = [
     (OPERATOR, Text::Operator),
     (SCHEDULER, Text::Scheduler),
@@ -33,29 +33,29 @@ const TEXTS: [(&str, Text); 5] = [
 const AUTOSCALER_NAMES: [&str; 2] = ["cluster-autoscaler", "karpenter"];
 /// Source: kubernetes-sigs/karpenter:pkg/apis/v1/labels.go `NodePoolLabelKey`.
 const NODE_POOL: &str = "karpenter.sh/nodepool";
-/// Fields by which a custom resource asks for pods.
+/// Fields that suggest that a custom resource creates pods.
 const POD_FIELDS: [&str; 6] =
     ["replicas", "instances", "containers", "template", "resources", "image"];
-/// No controller changes what holds within so short a window.
+/// No controller can change the outcome within a window this short.
 const INSTANT: Span = Span::secs(1);
 
 /// The caveats of a plan that starts from a dump.
-pub(in crate::scenario) fn of(plan: &Plan) -> Vec<Caveat> {
-    let dumped = || plan.cluster.snapshot.iter().flat_map(|own| &own.objects);
+pub(in crate::scenario) fn dump_caveats(plan: &Plan) -> Vec<Caveat> {
+    let dumped = || plan.cluster.snapshot.iter().flat_map(|dump| &dump.objects);
     let applied = || plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
-    let mut found = Vec::new();
+    let mut caveats = Vec::new();
     let called = called_services(plan);
     let mut add = |object, field| {
-        let caveat = Caveat::new(object, field, Turn::Brings);
+        let caveat = Caveat::new(object, field, CaveatKind::Brings);
         for (client, _) in called.iter().filter(|(_, service)| selects(service, object)) {
-            found.push(Caveat { client: Some((*client).to_owned()), ..caveat.clone() });
+            caveats.push(Caveat { client: Some((*client).to_owned()), ..caveat.clone() });
         }
-        found.push(caveat);
+        caveats.push(caveat);
     };
     for object in dumped().chain(applied()) {
         let Some(spec) = object.pod_spec() else { continue };
         let owner = object.meta().controller();
-        let is_operated = owner.is_some_and(|own| matches!(own.kind, Kind::Custom(_)));
+        let is_operated = owner.is_some_and(|owner| matches!(owner.kind, Kind::Custom(_)));
         if object.kind() == Kind::Pod && is_operated {
             add(object, OPERATOR);
         } else if owner.is_none() || is_operated {
@@ -68,46 +68,49 @@ pub(in crate::scenario) fn of(plan: &Plan) -> Vec<Caveat> {
             }
         }
     }
-    let custom = applied().filter(|own| matches!(own.kind(), Kind::Custom(_)));
-    for object in custom.filter(|own| asks_for_pods(&own.to_json()["spec"])) {
+    let custom = applied().filter(|object| matches!(object.kind(), Kind::Custom(_)));
+    for object in custom.filter(|object| has_pod_fields(&object.to_json()["spec"])) {
         add(object, CUSTOM_WORKLOAD);
     }
-    if let Some(object) = dumped().find(|own| plan.cluster.groups.is_empty() && adds_nodes(own)) {
+    if let Some(object) =
+        dumped().find(|object| plan.cluster.groups.is_empty() && indicates_node_autoscaler(object))
+    {
         add(object, AUTOSCALER);
     }
-    found
+    caveats
 }
 
 /// The name of each client, with the Service that it calls.
 fn called_services(plan: &Plan) -> Vec<(&str, &Service)> {
-    let dumped = || plan.cluster.snapshot.iter().flat_map(|own| &own.objects);
+    let dumped = || plan.cluster.snapshot.iter().flat_map(|dump| &dump.objects);
     let applied = || plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
     let mut called = Vec::new();
     for client in &plan.traffic {
         let (namespace, name) = split_service(&client.service.value);
         let services = dumped().chain(applied()).filter_map(Object::as_kind::<Service>);
-        let named =
-            services.filter(|own| own.metadata.namespace == namespace && own.metadata.name == name);
+        let named = services.filter(|service| {
+            service.metadata.namespace == namespace && service.metadata.name == name
+        });
         called.extend(named.map(|service| (client.name.value.as_str(), &**service)));
     }
     called
 }
 
-fn adds_nodes(object: &Object) -> bool {
+fn indicates_node_autoscaler(object: &Object) -> bool {
     let meta = object.meta();
     let is_named = || AUTOSCALER_NAMES.iter().any(|name| meta.name.contains(name));
     object.kind() == Kind::Deployment && object.replicas() != Some(0) && is_named()
         || object.kind() == Kind::Node && meta.labels.get(NODE_POOL).is_some()
 }
 
-fn asks_for_pods(spec: &Value) -> bool {
-    let mut open = vec![spec];
-    while let Some(value) = open.pop() {
+fn has_pod_fields(spec: &Value) -> bool {
+    let mut stack = vec![spec];
+    while let Some(value) = stack.pop() {
         if POD_FIELDS.iter().any(|field| value.get(field).is_some()) {
             return true;
         }
-        open.extend(value.as_object().into_iter().flat_map(|fields| fields.values()));
-        open.extend(value.as_array().into_iter().flatten());
+        stack.extend(value.as_object().into_iter().flat_map(|fields| fields.values()));
+        stack.extend(value.as_array().into_iter().flatten());
     }
     false
 }
@@ -120,27 +123,36 @@ fn counts_pending_pods(predicate: &Predicate) -> bool {
 }
 
 impl Caveat {
-    /// Whether it turns an expectation, where it is one of these caveats and the usual rule does not apply.
-    pub(super) fn turns_in_dump(&self, expectation: &Expectation, broken: bool) -> Option<bool> {
+    /// Whether this caveat affects the expectation; `None` if the general rule applies.
+    pub(super) fn dump_caveat_affects(
+        &self,
+        expectation: &Expectation,
+        failed: bool,
+    ) -> Option<bool> {
         let field = self.field.as_str();
-        TEXTS.iter().find(|(own, _)| self.turn == Turn::Brings && *own == field)?;
+        TEXTS.iter().find(|(name, _)| self.turn == CaveatKind::Brings && *name == field)?;
         if self.client.is_some() {
             return None;
         }
         if matches!(expectation, Expectation::Requests(_)) {
-            // Pods that clients call have a caveat for each of them.
+            // Called pods have a separate caveat per client.
             return Some(false);
         }
         if [AUTOSCALER, CUSTOM_WORKLOAD].contains(&field) {
-            let (Expectation::Settles(it) | Expectation::Eventually(it)) = expectation else {
+            let (Expectation::Settles(check) | Expectation::Eventually(check)) = expectation else {
                 return Some(false);
             };
-            let concerns =
-                if field == AUTOSCALER { broken } else { self.decides(&it.that, broken) };
-            return Some(concerns && counts_pending_pods(&it.that));
+            let concerns = if field == AUTOSCALER {
+                failed
+            } else {
+                self.affects_predicate(&check.that, failed)
+            };
+            return Some(concerns && counts_pending_pods(&check.that));
         }
-        let (Expectation::Always(it) | Expectation::Never(it)) = expectation else { return None };
-        let length = it.until.as_ref()?.value.0.saturating_sub(it.from.value.0);
+        let (Expectation::Always(check) | Expectation::Never(check)) = expectation else {
+            return None;
+        };
+        let length = check.until.as_ref()?.value.0.saturating_sub(check.from.value.0);
         (length <= INSTANT).then_some(false)
     }
 
@@ -148,8 +160,8 @@ impl Caveat {
     #[doc(hidden)]
     #[must_use]
     pub fn dump_controller_text(&self, objects: &str, lang: Lang) -> Option<String> {
-        let is_own = |field: &str| self.turn == Turn::Brings && self.field == field;
-        let (_, text) = TEXTS.iter().find(|(field, _)| is_own(field))?;
+        let has_field = |field: &str| self.turn == CaveatKind::Brings && self.field == field;
+        let (_, text) = TEXTS.iter().find(|(field, _)| has_field(field))?;
         Some(text.fill(lang, &[("object", objects)]))
     }
 }

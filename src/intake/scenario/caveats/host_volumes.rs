@@ -3,9 +3,9 @@
 
 use serde_json::Value;
 
-use super::impossible_mounts::{Scene, impossible};
-use super::object_index::Objects;
-use super::{Caveat, Turn};
+use super::impossible_mounts::{MountContext, invalid_mounts};
+use super::object_index::ObjectIndex;
+use super::{Caveat, CaveatKind};
 use crate::api::persistent_volume::match_volumes;
 use crate::api::pod_volumes::Volume;
 use crate::api::{
@@ -15,13 +15,12 @@ use crate::api::{
 use crate::kernel::OrderedMap;
 use crate::programs::Configuration;
 
-/// Storage that is reached over the network, or is a disk of the machine, by the name of its field.
-const ELSEWHERE: [&str; 4] = ["fc", "iscsi", "local", "nfs"];
-/// Storage that a driver reaches, by the name of its field; most of these kinds Kubernetes once reached
-/// itself.
+/// The volume source fields for network storage and local disks.
+const EXTERNAL_SOURCES: [&str; 4] = ["fc", "iscsi", "local", "nfs"];
+/// The volume source fields that need a CSI driver. Most were once in-tree plugins.
 ///
 /// Source: kubernetes/csi-translation-lib:plugins.
-const BY_DRIVER: [&str; 8] = [
+const DRIVER_SOURCES: [&str; 8] = [
     "awsElasticBlockStore",
     "azureDisk",
     "azureFile",
@@ -32,8 +31,8 @@ const BY_DRIVER: [&str; 8] = [
     "vsphereVolume",
 ];
 
-/// What every Linux machine with a kubelet and containerd has, by the type that `hostPath` asks for.
-const ON_EVERY_MACHINE: &[(&str, &[&str])] = &[
+/// Paths that exist on every Linux node with a kubelet and containerd, by `hostPath` type.
+const STANDARD_HOST_PATHS: &[(&str, &[&str])] = &[
     (
         "Directory",
         &[
@@ -88,127 +87,143 @@ const ON_EVERY_MACHINE: &[(&str, &[&str])] = &[
     ),
 ];
 
-/// Everything of a pod's volumes that could keep it from starting.
-pub(super) fn volumes(
+/// Caveats for volumes that could keep a pod from starting.
+pub(super) fn volume_caveats(
     object: &Object,
     spec: &PodSpec,
-    (objects, bound): (&Objects<'_>, &Bound<'_>),
+    (objects, bound): (&ObjectIndex<'_>, &VolumeBindings<'_>),
 ) -> Vec<Caveat> {
-    let mut doubts = Vec::new();
-    let mut doubt = |of: &Object, field: String| {
-        let elsewhere = ELSEWHERE.iter().chain(&BY_DRIVER).any(|own| field.ends_with(own));
-        let turn = if elsewhere { Turn::Asks } else { Turn::Waits };
-        doubts.push(Caveat::about(object, of, &field, turn));
+    let mut caveats = Vec::new();
+    let mut add_caveat = |source: &Object, field: String| {
+        let external =
+            EXTERNAL_SOURCES.iter().chain(&DRIVER_SOURCES).any(|name| field.ends_with(name));
+        let turn = if external { CaveatKind::Asks } else { CaveatKind::Waits };
+        caveats.push(Caveat::with_source(object, source, &field, turn));
     };
-    for (place, volume) in spec.volumes.iter().enumerate() {
-        let source = spec.rest.at(&format!("/volumes/{place}")).unwrap_or(&Value::Null);
-        // A driver that is missing the kubelet knows; here it may be brought.
-        if let Some(field) = unsure(source).filter(|field| !BY_DRIVER.contains(field)) {
-            doubt(object, format!("spec.volumes[{}].{field}", volume.name));
+    for (index, volume) in spec.volumes.iter().enumerate() {
+        let source = spec.rest.at(&format!("/volumes/{index}")).unwrap_or(&Value::Null);
+        // The simulated kubelet reports missing drivers itself.
+        if let Some(field) =
+            unverifiable_field(source).filter(|field| !DRIVER_SOURCES.contains(field))
+        {
+            add_caveat(object, format!("spec.volumes[{}].{field}", volume.name));
         }
         if let Some(claim) = &volume.persistent_volume_claim
-            && let Some(own) = bound
+            && let Some(pv) = bound
                 .get(&ObjectKey::new(object.meta().namespace.clone(), claim.claim_name.clone()))
-            && let Some(field) = unsure(&own.to_json()["spec"])
+            && let Some(field) = unverifiable_field(&pv.to_json()["spec"])
         {
-            doubt(own, format!("spec.{field}"));
+            add_caveat(pv, format!("spec.{field}"));
         }
     }
-    let scene = Scene { object, spec, objects, bound };
+    let cx = MountContext { object, spec, objects, bound };
     for container in spec.init_containers.iter().chain(&*spec.containers) {
-        for path in impossible(scene, container) {
-            doubt(object, format!("spec.containers[{}].volumeMounts ({path})", container.name));
+        for path in invalid_mounts(cx, container) {
+            add_caveat(
+                object,
+                format!("spec.containers[{}].volumeMounts ({path})", container.name),
+            );
         }
     }
     for container in spec.containers.iter() {
-        if let Some(path) = hidden(object, (spec, container), objects) {
-            doubt(object, format!("spec.containers[{}].volumeMounts ({path})", container.name));
+        if let Some(path) = mount_hiding_config(object, (spec, container), objects) {
+            add_caveat(
+                object,
+                format!("spec.containers[{}].volumeMounts ({path})", container.name),
+            );
         }
     }
-    doubts
+    caveats
 }
 
-/// The field of a volume's source that asks for something that may not be there.
-fn unsure(source: &Value) -> Option<&'static str> {
+/// The volume source field that refers to something that might not exist.
+fn unverifiable_field(source: &Value) -> Option<&'static str> {
     let text = |pointer: &str| source.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
-    let known = ON_EVERY_MACHINE.iter().find(|(kind, _)| *kind == text("/hostPath/type"));
+    let known = STANDARD_HOST_PATHS.iter().find(|(kind, _)| *kind == text("/hostPath/type"));
     let path = text("/hostPath/path");
     let missing = ["Directory", "File", "Socket", "CharDevice", "BlockDevice"]
         .contains(&text("/hostPath/type"))
         && !known
             .is_some_and(|(_, paths)| paths.contains(&path.trim_end_matches('/')) || path == "/");
-    let mut all = ELSEWHERE.into_iter().chain(BY_DRIVER);
-    let mut elsewhere = || all.find(|field| source.get(field).is_some());
-    if missing { Some("hostPath.type") } else { elsewhere() }
+    let mut all = EXTERNAL_SOURCES.into_iter().chain(DRIVER_SOURCES);
+    let mut external = || all.find(|field| source.get(field).is_some());
+    if missing { Some("hostPath.type") } else { external() }
 }
 
-/// The volumes of the manifests, by the claims that get them.
-pub(super) type Bound<'m> = OrderedMap<ObjectKey, &'m Object>;
+/// The PersistentVolume that each claim binds to.
+pub(super) type VolumeBindings<'m> = OrderedMap<ObjectKey, &'m Object>;
 
 /// Matches all claims of the manifests with all volumes, once.
-pub(super) fn bound<'m>(objects: &[&'m Object]) -> Bound<'m> {
-    let claims: Vec<&PersistentVolumeClaim> =
-        objects.iter().filter_map(|it| PersistentVolumeClaim::of(it)).map(AsRef::as_ref).collect();
-    let volumes: Vec<(&Object, &PersistentVolume)> =
-        objects.iter().filter_map(|it| Some((*it, PersistentVolume::of(it)?.as_ref()))).collect();
+pub(super) fn bind_volumes<'m>(objects: &[&'m Object]) -> VolumeBindings<'m> {
+    let claims: Vec<&PersistentVolumeClaim> = objects
+        .iter()
+        .filter_map(|object| PersistentVolumeClaim::of(object))
+        .map(AsRef::as_ref)
+        .collect();
+    let volumes: Vec<(&Object, &PersistentVolume)> = objects
+        .iter()
+        .filter_map(|object| Some((*object, PersistentVolume::of(object)?.as_ref())))
+        .collect();
     let named: OrderedMap<&Str, &Object> =
-        volumes.iter().map(|(object, own)| (&own.metadata.name, *object)).collect();
-    let volumes: Vec<&PersistentVolume> = volumes.into_iter().map(|(_, own)| own).collect();
+        volumes.iter().map(|(object, volume)| (&volume.metadata.name, *object)).collect();
+    let volumes: Vec<&PersistentVolume> = volumes.into_iter().map(|(_, volume)| volume).collect();
     let matched = match_volumes(&claims, &volumes);
     let pairs = claims.iter().zip(matched);
-    let of = |(claim, volume): (&&PersistentVolumeClaim, Option<&PersistentVolume>)| {
+    let binding = |(claim, volume): (&&PersistentVolumeClaim, Option<&PersistentVolume>)| {
         Some((claim.metadata.key(), *named.get(&volume?.metadata.name)?))
     };
-    pairs.filter_map(of).collect()
+    pairs.filter_map(binding).collect()
 }
 
-/// Where a volume hides files that the image's own program needs.
-fn hidden(
+/// The mount path that hides configuration files needed by the image's program.
+fn mount_hiding_config(
     object: &Object,
     (spec, container): (&PodSpec, &Container),
-    objects: &Objects<'_>,
+    objects: &ObjectIndex<'_>,
 ) -> Option<String> {
     let mut programs = objects.catalog.with_origin(&container.image);
     let Configuration { directory, file, includes } =
-        programs.find_map(|own| own.configuration.as_ref())?;
-    // Another command may need none of it.
+        programs.find_map(|program| program.configuration.as_ref())?;
+    // A custom command might not need the configuration.
     if !container.command.is_empty() {
         return None;
     }
     let mounts = container.volume_mounts.iter();
-    let whole = mounts.filter(|mount| mount.sub_path.is_empty());
-    let hides = whole.filter(|mount| {
+    let full_mounts = mounts.filter(|mount| mount.sub_path.is_empty());
+    let hides = full_mounts.filter(|mount| {
         let path = mount.mount_path.trim_end_matches('/');
         let volume = spec.volumes.iter().find(|volume| volume.name == mount.name);
         let filled = spec
             .init_containers
             .iter()
-            .any(|own| own.volume_mounts.iter().any(|it| it.name == mount.name));
+            .any(|init| init.volume_mounts.iter().any(|other| other.name == mount.name));
         path == directory
             && !filled
-            && !volume.is_some_and(|own| brings(object, own, (file, includes), objects))
+            && !volume.is_some_and(|volume| {
+                volume_provides_config(object, volume, (file, includes), objects)
+            })
     });
     hides.map(|mount| mount.mount_path.to_string()).next()
 }
 
-/// Whether a volume has the file, and what the file reads besides.
-fn brings(
+/// Whether a volume contains the file and the file that it includes.
+fn volume_provides_config(
     object: &Object,
     volume: &Volume,
-    (file, more): (&str, &str),
-    objects: &Objects<'_>,
+    (file, include): (&str, &str),
+    objects: &ObjectIndex<'_>,
 ) -> bool {
-    // Simplified: nobody looks into Secrets and volumes of several sources.
+    // Simplified: Secrets and projected volumes are not inspected.
     if volume.secret.is_some() || volume.projected.is_some() {
         return true;
     }
     let Some(map) = &volume.config_map else { return false };
-    let found = objects.named(Kind::ConfigMap, (&object.meta().namespace, &map.name));
+    let found = objects.find_by_name(Kind::ConfigMap, (&object.meta().namespace, &map.name));
     let Some(json) = found.map(Object::to_json) else { return false };
     let text_of = |file: &str| {
         let item = map.items.iter().find(|item| item.path == file);
         let key = item.map_or(file, |item| item.key.as_str());
         json["data"].get(key).and_then(Value::as_str).map(str::to_owned)
     };
-    text_of(file).is_some_and(|text| !text.contains(more) || text_of(more).is_some())
+    text_of(file).is_some_and(|text| !text.contains(include) || text_of(include).is_some())
 }

@@ -8,26 +8,24 @@
 
 use serde_json::Value;
 
-use super::host_volumes::Bound;
-use super::object_index::Objects;
-use super::predict_generated_secrets::is_made;
+use super::host_volumes::VolumeBindings;
+use super::object_index::ObjectIndex;
+use super::predict_generated_secrets::is_placeholder_secret;
 use crate::api::pod_volumes::{KeyToPath, Volume, VolumeMount};
 use crate::api::{Container, Kind, Object, ObjectKey, PodSpec, Str};
 use crate::programs::Program;
 
-/// What lies at a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Form {
+enum FsEntryKind {
     File,
-    Folder,
+    Directory,
 }
 
 /// Folders that every image with a shell has.
-const EVERYWHERE: [&str; 8] =
+const STANDARD_DIRS: [&str; 8] =
     ["/bin", "/etc", "/home", "/opt", "/tmp", "/usr/local/bin", "/var/lib", "/var/log"];
 
-/// Endings that names of files have, and names of folders do not.
-pub(super) const NAMES: &[&str] = &[
+pub(super) const FILE_EXTENSIONS: &[&str] = &[
     ".cfg",
     ".cnf",
     ".conf",
@@ -54,191 +52,199 @@ pub(super) const NAMES: &[&str] = &[
 /// Where each pod finds the token of its account.
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go
 /// `DefaultAPITokenMountPath`.
-const TOKEN: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
+const TOKEN_MOUNT_PATH: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-/// The pod, what its manifests have besides, and which volumes their claims get.
+/// A pod, the other objects in its manifests, and the volume bindings.
 #[derive(Clone, Copy)]
-pub(super) struct Scene<'m, 's> {
+pub(super) struct MountContext<'m, 's> {
     pub(super) object: &'m Object,
     pub(super) spec: &'m PodSpec,
-    pub(super) objects: &'s Objects<'m>,
-    pub(super) bound: &'s Bound<'m>,
+    pub(super) objects: &'s ObjectIndex<'m>,
+    pub(super) bound: &'s VolumeBindings<'m>,
 }
 
-/// What a ConfigMap or a Secret puts into a folder.
-struct Files<'m> {
+/// The files of a mounted ConfigMap or Secret.
+struct VolumeFiles<'m> {
     source: &'m Object,
     items: &'m [KeyToPath],
 }
 
-impl Files<'_> {
-    /// Whether the manifests say which files these are.
+impl VolumeFiles<'_> {
+    /// Whether the file names are known from the manifests.
     fn are_known(&self) -> bool {
-        !self.items.is_empty() || !is_made(self.source)
+        !self.items.is_empty() || !is_placeholder_secret(self.source)
     }
 
-    fn at(&self, path: &str) -> Option<Form> {
+    fn path_kind(&self, path: &str) -> Option<FsEntryKind> {
         let has = |key: &str| {
-            if let Object::ConfigMap(own) = self.source {
-                return own.data.get(key).or(own.binary_data.get(key)).is_some();
+            if let Object::ConfigMap(map) = self.source {
+                return map.data.get(key).or(map.binary_data.get(key)).is_some();
             }
-            let Object::Secret(own) = self.source else { return false };
+            let Object::Secret(secret) = self.source else { return false };
             // Source: kubernetes/kubernetes:pkg/controller/serviceaccount/tokens_controller.go.
-            let is_made = own.kind == "kubernetes.io/service-account-token"
+            let is_made = secret.kind == "kubernetes.io/service-account-token"
                 && ["ca.crt", "namespace", "token"].contains(&key);
-            is_made || own.data.get(key).or(own.string_data.get(key)).is_some()
+            is_made || secret.data.get(key).or(secret.string_data.get(key)).is_some()
         };
         if self.items.is_empty() {
-            return has(path).then_some(Form::File);
+            return has(path).then_some(FsEntryKind::File);
         }
         let inside = format!("{path}/");
-        let is_folder = self.items.iter().any(|own| own.path.starts_with(inside.as_str()));
-        let is_file = self.items.iter().any(|own| own.path == path);
-        if is_file { Some(Form::File) } else { is_folder.then_some(Form::Folder) }
+        let is_folder = self.items.iter().any(|item| item.path.starts_with(inside.as_str()));
+        let is_file = self.items.iter().any(|item| item.path == path);
+        if is_file { Some(FsEntryKind::File) } else { is_folder.then_some(FsEntryKind::Directory) }
     }
 }
 
-/// The paths of a container's mounts that keep it from starting, and why: `subPath a.conf` where the volume
-/// has no such part, else the path alone.
-pub(super) fn impossible(scene: Scene<'_, '_>, container: &Container) -> Vec<String> {
+/// The mounts that keep a container from starting: `subPath a.conf` for a missing subpath, otherwise the
+/// mount path.
+pub(super) fn invalid_mounts(cx: MountContext<'_, '_>, container: &Container) -> Vec<String> {
     let mut found = Vec::new();
     for mount in &container.volume_mounts {
         let path = mount.mount_path.trim_end_matches('/');
-        let above = |own: &&VolumeMount| is_below(path, &own.mount_path);
-        let above = container.volume_mounts.iter().filter(above);
-        let files = scene.files(mount);
-        let part = files.as_ref().filter(|own| !mount.sub_path.is_empty() && own.are_known());
-        let part = part.map(|own| own.at(&mount.sub_path));
-        let form = || part.unwrap_or_else(|| scene.form(mount, container));
+        let parent = |mount: &&VolumeMount| is_below(path, &mount.mount_path);
+        let parent = container.volume_mounts.iter().filter(parent);
+        let files = cx.files(mount);
+        let part = files.as_ref().filter(|files| !mount.sub_path.is_empty() && files.are_known());
+        let part = part.map(|files| files.path_kind(&mount.sub_path));
+        let form = || part.unwrap_or_else(|| cx.mounted_path_kind(mount, container));
         if part == Some(None) {
             found.push(format!("subPath {}", mount.sub_path));
-        } else if let Some(above) = above.max_by_key(|own| own.mount_path.len()) {
-            let is_filled = above.sub_path.is_empty() && scene.files(above).is_some();
-            if is_filled && form() == Some(Form::File) {
+        } else if let Some(parent) = parent.max_by_key(|mount| mount.mount_path.len()) {
+            let is_filled = parent.sub_path.is_empty() && cx.files(parent).is_some();
+            if is_filled && form() == Some(FsEntryKind::File) {
                 found.push(mount.mount_path.to_string());
             }
         } else if form().is_some_and(|form| {
-            clashes(form, scene.objects.catalog.program(&container.image), path)
+            conflicts_with_image(form, cx.objects.catalog.program(&container.image), path)
         }) {
             found.push(mount.mount_path.to_string());
-        } else if files.is_some() && scene.hides_token(path) {
-            found.push(format!("{path}, {TOKEN}"));
+        } else if files.is_some() && cx.hides_token(path) {
+            found.push(format!("{path}, {TOKEN_MOUNT_PATH}"));
         }
     }
     found
 }
 
-/// Whether a path lies in a folder.
 pub(super) fn is_below(path: &str, other: &str) -> bool {
     let other = other.trim_end_matches('/');
     path.strip_prefix(other).is_some_and(|rest| rest.starts_with('/'))
 }
 
-/// Whether something else lies at a path of an image than what is mounted there.
-fn clashes(form: Form, program: &Program, path: &str) -> bool {
-    let is_in_image = program.files.iter().any(|own| own == path);
+/// Whether a file is mounted over a directory of the image, or the reverse.
+fn conflicts_with_image(form: FsEntryKind, program: &Program, path: &str) -> bool {
+    let is_in_image = program.files.iter().any(|entry| entry == path);
     let known = program.directories.iter().chain(&program.files).map(String::as_str);
     match form {
-        Form::Folder => is_in_image || NAMES.iter().any(|end| path.ends_with(end)),
-        Form::File => {
-            known.chain(EVERYWHERE).any(|own| is_below(own, path) || own == path && !is_in_image)
+        FsEntryKind::Directory => {
+            is_in_image || FILE_EXTENSIONS.iter().any(|end| path.ends_with(end))
         }
+        FsEntryKind::File => known
+            .chain(STANDARD_DIRS)
+            .any(|entry| is_below(entry, path) || entry == path && !is_in_image),
     }
 }
 
-impl<'m> Scene<'m, '_> {
+impl<'m> MountContext<'m, '_> {
     fn volume(&self, mount: &VolumeMount) -> Option<&'m Volume> {
-        self.spec.volumes.iter().find(|own| own.name == mount.name)
+        self.spec.volumes.iter().find(|volume| volume.name == mount.name)
     }
 
-    /// An object beside the pod, in its namespace.
-    fn named(&self, kind: Kind, name: &str) -> Option<&'m Object> {
-        self.objects.named(kind, (&self.object.meta().namespace, name))
+    /// Looks up an object in the pod's namespace.
+    fn find_object(&self, kind: Kind, name: &str) -> Option<&'m Object> {
+        self.objects.find_by_name(kind, (&self.object.meta().namespace, name))
     }
 
-    /// What a ConfigMap or Secret of the manifests puts into a mounted volume.
-    fn files(&self, mount: &VolumeMount) -> Option<Files<'m>> {
+    fn files(&self, mount: &VolumeMount) -> Option<VolumeFiles<'m>> {
         let volume = self.volume(mount)?;
-        let map = volume.config_map.as_ref().map(|own| (Kind::ConfigMap, &own.name, &own.items));
+        let map =
+            volume.config_map.as_ref().map(|mount| (Kind::ConfigMap, &mount.name, &mount.items));
         let secret = volume.secret.as_ref();
-        let secret = secret.map(|own| (Kind::Secret, &own.secret_name, &own.items));
+        let secret = secret.map(|mount| (Kind::Secret, &mount.secret_name, &mount.items));
         let (kind, name, items) = map.or(secret)?;
-        let source = self.named(kind, name)?;
-        Some(Files { source, items })
+        let source = self.find_object(kind, name)?;
+        Some(VolumeFiles { source, items })
     }
 
-    /// Whether a path lies in a folder that a ConfigMap or Secret of the manifests fills without it.
-    pub(super) fn lacks(&self, container: &Container, path: &str) -> bool {
-        let is_in = |own: &&VolumeMount| {
-            own.mount_path.trim_end_matches('/') == path || is_below(path, &own.mount_path)
+    /// Whether `path` is inside a ConfigMap or Secret mount that does not provide it.
+    pub(super) fn is_missing_from_mount(&self, container: &Container, path: &str) -> bool {
+        let is_in = |mount: &&VolumeMount| {
+            mount.mount_path.trim_end_matches('/') == path || is_below(path, &mount.mount_path)
         };
         let mounts = container.volume_mounts.iter().filter(is_in);
-        let Some(mount) = mounts.max_by_key(|own| own.mount_path.len()) else { return false };
+        let Some(mount) = mounts.max_by_key(|mount| mount.mount_path.len()) else { return false };
         let inner = path.strip_prefix(mount.mount_path.trim_end_matches('/')).unwrap_or_default();
-        let whole = format!("{}{inner}", mount.sub_path);
-        let part = whole.trim_matches('/');
-        let lacks = |own: &Files<'_>| own.are_known() && own.at(part).is_none();
+        let full_path = format!("{}{inner}", mount.sub_path);
+        let part = full_path.trim_matches('/');
+        let lacks = |files: &VolumeFiles<'_>| files.are_known() && files.path_kind(part).is_none();
         !part.is_empty() && self.files(mount).as_ref().is_some_and(lacks)
     }
 
     /// Whether a mounted ConfigMap or Secret of the manifests has a file.
     pub(super) fn has_file(&self, mount: &VolumeMount, name: &str) -> bool {
-        self.files(mount).is_some_and(|own| own.are_known() && own.at(name) == Some(Form::File))
+        self.files(mount).is_some_and(|files| {
+            files.are_known() && files.path_kind(name) == Some(FsEntryKind::File)
+        })
     }
 
-    /// What a mount brings whose parts no ConfigMap or Secret knows, as far as that is certain.
-    fn form(&self, mount: &VolumeMount, container: &Container) -> Option<Form> {
-        let place = self.spec.volumes.iter().position(|own| own.name == mount.name);
-        let source = place.and_then(|own| self.spec.rest.at(&format!("/volumes/{own}/hostPath")));
+    /// Whether a mount is a file or a directory, if that is certain without ConfigMap or Secret keys.
+    fn mounted_path_kind(&self, mount: &VolumeMount, container: &Container) -> Option<FsEntryKind> {
+        let index = self.spec.volumes.iter().position(|volume| volume.name == mount.name);
+        let source =
+            index.and_then(|index| self.spec.rest.at(&format!("/volumes/{index}/hostPath")));
         if let Some(source) = source {
             let kind = source.get("type").and_then(Value::as_str).unwrap_or_default();
             let is_whole = mount.sub_path.is_empty() && !kind.is_empty();
-            let form = if kind.starts_with("Directory") { Form::Folder } else { Form::File };
+            let form = if kind.starts_with("Directory") {
+                FsEntryKind::Directory
+            } else {
+                FsEntryKind::File
+            };
             return is_whole.then_some(form);
         }
-        let is_new = || self.is_new(mount, container);
-        let is_whole = mount.sub_path.is_empty() && !self.has_expressions();
-        (is_whole || is_new()).then_some(Form::Folder)
+        let is_new = || self.starts_empty(mount, container);
+        let is_whole = mount.sub_path.is_empty() && !self.has_sub_path_expr();
+        (is_whole || is_new()).then_some(FsEntryKind::Directory)
     }
 
-    /// Whether some mount of the pod has a `subPathExpr`.
-    fn has_expressions(&self) -> bool {
+    fn has_sub_path_expr(&self) -> bool {
         let lists = ["containers", "initContainers"].iter();
         let all = lists.filter_map(|name| self.spec.rest.get(name)?.as_array()).flatten();
-        let mut mounts = all.filter_map(|own| own.get("volumeMounts")?.as_array()).flatten();
-        mounts.any(|own| own.get("subPathExpr").is_some())
+        let mut mounts = all.filter_map(|other| other.get("volumeMounts")?.as_array()).flatten();
+        mounts.any(|mount| mount.get("subPathExpr").is_some())
     }
 
-    /// Whether a folder that nobody can write to hides the place for the token of the account.
+    /// Whether a read-only mount covers the ServiceAccount token's mount point.
     ///
-    /// A mount below `/var/run` does no harm: the token's own path begins so, and the kubelet sees that it
-    /// needs a folder there.
+    /// A mount below `/var/run` is harmless: the token's path has that prefix, so the kubelet creates the
+    /// mount point.
     fn hides_token(&self, path: &str) -> bool {
         // In most images `/var/run` is a link to `/run`.
-        let linked = TOKEN.strip_prefix("/var").unwrap_or(TOKEN);
+        let linked = TOKEN_MOUNT_PATH.strip_prefix("/var").unwrap_or(TOKEN_MOUNT_PATH);
         if !is_below(linked, path) {
             return false;
         }
         let field = "automountServiceAccountToken";
-        let is_refused = |own: Option<&Value>| own == Some(&Value::Bool(false));
-        let account = self.named(Kind::ServiceAccount, &self.spec.service_account_name);
-        // The pod has the last word.
-        let said = self.spec.rest.get(field).cloned();
-        let said = said.or_else(|| account?.to_json().get(field).cloned());
-        !is_refused(said.as_ref())
+        let is_disabled = |value: Option<&Value>| value == Some(&Value::Bool(false));
+        let account = self.find_object(Kind::ServiceAccount, &self.spec.service_account_name);
+        // The pod's setting takes precedence.
+        let automount = self.spec.rest.get(field).cloned();
+        let automount = automount.or_else(|| account?.to_json().get(field).cloned());
+        !is_disabled(automount.as_ref())
     }
 
-    /// Whether a volume is empty when the container starts: nobody else could have put a file there.
-    fn is_new(&self, mount: &VolumeMount, container: &Container) -> bool {
+    /// Whether a volume is certainly empty when the container starts.
+    fn starts_empty(&self, mount: &VolumeMount, container: &Container) -> bool {
         let volume = self.volume(mount);
         let all = self.spec.init_containers.iter().chain(self.spec.containers.iter());
-        let mut others = all.filter(|own| own.name != container.name);
-        let shares = |own: &Container| own.volume_mounts.iter().any(|it| it.name == mount.name);
+        let mut others = all.filter(|other| other.name != container.name);
+        let shares =
+            |other: &Container| other.volume_mounts.iter().any(|used| used.name == mount.name);
         if others.any(shares) {
             return false;
         }
         let Some(volume) = volume else {
-            // A claim that a StatefulSet makes.
+            // A claim from a StatefulSet's `volumeClaimTemplates`.
             return self.object.kind() == Kind::StatefulSet;
         };
         let Some(claim) = &volume.persistent_volume_claim else {
@@ -246,27 +252,30 @@ impl<'m> Scene<'m, '_> {
         };
         let namespace = &self.object.meta().namespace;
         let key = ObjectKey::new(namespace.clone(), claim.claim_name.clone());
-        let made = self.named(Kind::PersistentVolumeClaim, &claim.claim_name);
-        let is_copy = |own: &Object| own.to_json().pointer("/spec/dataSource").is_some();
-        made.is_some_and(|own| !is_copy(own))
+        let pvc = self.find_object(Kind::PersistentVolumeClaim, &claim.claim_name);
+        let is_copy = |object: &Object| object.to_json().pointer("/spec/dataSource").is_some();
+        pvc.is_some_and(|object| !is_copy(object))
             && !self.bound.contains_key(&key)
-            && !self.has_guests(&claim.claim_name)
+            && !self.is_claim_shared(&claim.claim_name)
     }
 
     /// Whether another object's pods use the same claim.
-    fn has_guests(&self, claim: &Str) -> bool {
-        let uses = |own: &Volume| {
-            own.persistent_volume_claim.as_ref().is_some_and(|it| it.claim_name == *claim)
+    fn is_claim_shared(&self, claim: &Str) -> bool {
+        let uses = |volume: &Volume| {
+            volume
+                .persistent_volume_claim
+                .as_ref()
+                .is_some_and(|source| source.claim_name == *claim)
         };
-        let others = self.objects.iter().filter(|own| !std::ptr::eq(**own, self.object));
-        let mut specs = others.filter_map(|own| own.pod_spec());
-        specs.any(|own| own.volumes.iter().any(uses))
+        let others = self.objects.iter().filter(|object| !std::ptr::eq(**object, self.object));
+        let mut specs = others.filter_map(|object| object.pod_spec());
+        specs.any(|spec| spec.volumes.iter().any(uses))
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::scenario::caveats::tests::doubts;
+    use crate::scenario::caveats::tests::caveats_in;
 
     const OTHERS: &str = r#"
 apiVersion: v1
@@ -281,21 +290,22 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 ---
 "#;
 
-    /// What is told of the mounts of a pod with an empty folder `e`, the ConfigMap `m` and a new disk `d`.
-    fn told(image: &str, mounts: &str, more: &str) -> Vec<String> {
+    /// The mount caveats of a pod with emptyDir `e`, ConfigMap `m` and new claim `d`.
+    fn mount_caveats(image: &str, mounts: &str, more: &str) -> Vec<String> {
         let pod = format!(
             "apiVersion: v1\nkind: Pod\nmetadata: {{name: p}}\nspec:\n  {more}\n  containers: [{{name: c, \
              image: {image}, volumeMounts: [{mounts}]}}]\n  volumes: [{{name: e, emptyDir: {{}}}}, \
              {{name: m, configMap: {{name: m}}}}, {{name: d, persistentVolumeClaim: {{claimName: disk}}}}, \
              {{name: h, hostPath: {{path: /etc/localtime}}}}]\n"
         );
-        let found = doubts(format!("{OTHERS}{pod}"));
-        let fields = found.iter().filter_map(|own| own.field.strip_prefix("spec.containers[c].v"));
-        fields.map(|own| own.trim_start_matches("olumeMounts ").to_owned()).collect()
+        let found = caveats_in(format!("{OTHERS}{pod}"));
+        let fields =
+            found.iter().filter_map(|caveat| caveat.field.strip_prefix("spec.containers[c].v"));
+        fields.map(|field| field.trim_start_matches("olumeMounts ").to_owned()).collect()
     }
 
     #[test]
-    fn folders_and_files_are_not_mounted_on_each_other() {
+    fn file_and_directory_mismatch_gets_a_caveat() {
         let file = "mountPath: /etc/nginx/nginx.conf, subPath: nginx.conf";
         let rows = [
             ("nginx", format!("{{name: m, {file}}}"), ""),
@@ -316,33 +326,40 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
                 "(subPath b.yml)",
             ),
         ];
-        for (image, mounts, wanted) in rows {
-            assert_eq!(told(image, &mounts, "").join(" "), wanted, "{image} {mounts}");
+        for (image, mounts, expected) in rows {
+            assert_eq!(mount_caveats(image, &mounts, "").join(" "), expected, "{image} {mounts}");
         }
         let filled = "initContainers: [{name: i, image: busybox, command: [touch, /e/nginx.conf], \
                       volumeMounts: [{name: e, mountPath: /e}]}]";
-        assert!(told("nginx", &format!("{{name: e, {file}}}"), filled).is_empty(), "who fills it");
+        assert!(
+            mount_caveats("nginx", &format!("{{name: e, {file}}}"), filled).is_empty(),
+            "who fills it"
+        );
     }
 
     #[test]
-    fn no_file_is_mounted_below_files_that_nobody_can_write() {
+    fn file_mount_below_a_read_only_volume_gets_a_caveat() {
         let below = |mount: &str| {
             let mounts = format!("{{name: m, mountPath: /c}}, {{{mount}}}");
-            told("shop/web:1", &mounts, "")
+            mount_caveats("shop/web:1", &mounts, "")
         };
         assert!(below("name: e, mountPath: /c/tmp").is_empty(), "the kubelet makes the folder");
         assert!(below("name: m, mountPath: /c/more").is_empty());
         assert_eq!(below("name: m, mountPath: /c/b.sql, subPath: a.sql"), ["(/c/b.sql)"]);
         assert!(below("name: m, mountPath: /ca/b.sql, subPath: a.sql").is_empty());
         let secrets = "{name: m, mountPath: /run/secrets}";
-        assert_eq!(told("shop/web:1", secrets, "").len(), 1);
-        assert!(told("shop/web:1", secrets, "automountServiceAccountToken: false").is_empty());
-        assert!(told("shop/web:1", "{name: m, mountPath: /var/run/secrets}", "").is_empty());
+        assert_eq!(mount_caveats("shop/web:1", secrets, "").len(), 1);
+        assert!(
+            mount_caveats("shop/web:1", secrets, "automountServiceAccountToken: false").is_empty()
+        );
+        assert!(
+            mount_caveats("shop/web:1", "{name: m, mountPath: /var/run/secrets}", "").is_empty()
+        );
     }
 
     #[test]
-    fn nobody_knows_the_files_of_a_secret_that_a_program_makes() {
-        let told = |mark: &str| {
+    fn generated_secret_gets_no_missing_file_caveat() {
+        let count = |mark: &str| {
             let text = format!(
                 "apiVersion: v1\nkind: Secret\nmetadata: {{name: s, annotations: {{{mark}: x}}}}\n\
                  stringData: {{a: made}}\n---\n\
@@ -351,8 +368,8 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
                  /certs}}, {{name: s, mountPath: /ca.crt, subPath: ca.crt}}]}}]\n  volumes: [{{name: s, \
                  secret: {{secretName: s}}}}]\n"
             );
-            doubts(text).len()
+            caveats_in(text).len()
         };
-        assert_eq!((told("prova/stand-in"), told("other")), (0, 2));
+        assert_eq!((count("prova/stand-in"), count("other")), (0, 2));
     }
 }

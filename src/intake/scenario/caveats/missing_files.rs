@@ -2,121 +2,119 @@
 //! that a ConfigMap or Secret fills, or located in another directory.
 
 use super::container_commands::script_file;
-use super::impossible_mounts::{NAMES, Scene, is_below};
+use super::impossible_mounts::{FILE_EXTENSIONS, MountContext, is_below};
 use crate::api::pod_volumes::VolumeMount;
 use crate::api::{Container, Str};
 
-/// What stands between the words of a script, of an option and of an address.
-const BETWEEN: &[char] =
+/// Separators in scripts, options and URLs.
+const SEPARATORS: &[char] =
     &['"', '\'', '`', ';', '|', '&', '<', '>', '(', ')', '{', '}', '=', ',', ':', ' ', '\t', '\n'];
-/// Options of `test` that look whether something is there.
-const TESTS: [&str; 9] = ["-d", "-e", "-f", "-h", "-L", "-r", "-s", "-w", "-x"];
-/// What can stand before these options.
-const BEFORE_TESTS: [&str; 6] = ["!", "[", "[[", "test", "-a", "-o"];
-/// Programs that fail when a file that they are given is not there.
-const READERS: [&str; 6] = ["cat", "cp", "head", "ls", "stat", "test"];
-/// How a script says that nobody is to see an error.
-const SILENT: [&str; 5] =
+/// `test` options that check whether a file exists.
+const FILE_TESTS: [&str; 9] = ["-d", "-e", "-f", "-h", "-L", "-r", "-s", "-w", "-x"];
+const TEST_PREFIXES: [&str; 6] = ["!", "[", "[[", "test", "-a", "-o"];
+/// Programs that fail if a file argument is missing.
+const FILE_READERS: [&str; 6] = ["cat", "cp", "head", "ls", "stat", "test"];
+const STDERR_REDIRECTS: [&str; 5] =
     ["2>/dev/null", "2> /dev/null", "&>/dev/null", "&> /dev/null", "/dev/null 2>&1"];
-/// Words after which a script only asks, or goes through a list of what may be there.
-const ASKING: [&str; 5] = ["elif", "for", "if", "until", "while"];
+/// Keywords after which a missing file is not an error.
+const CONDITIONAL_KEYWORDS: [&str; 5] = ["elif", "for", "if", "until", "while"];
 
-/// The first file that a container is told of and will not find.
-pub(super) fn missing(scene: Scene<'_, '_>, container: &Container) -> Option<String> {
+/// The first file in a container's command that will not exist.
+pub(super) fn find_missing_file(cx: MountContext<'_, '_>, container: &Container) -> Option<String> {
     let words = || container.command.iter().chain(&container.args).map(Str::as_str);
     let all: Vec<&str> = words().collect();
-    let run = script_file(&all).filter(|own| !container.command.is_empty() && is_path(own));
-    let reads = container.command.first().is_some_and(|own| READERS.contains(&own.as_str()));
-    let given = all.iter().copied().filter(|own| reads && is_path(own) && !all.contains(&"!"));
-    let mut named = run.into_iter().chain(given).chain(words().flat_map(paths));
-    let lost = named.find(|path| scene.lacks(container, path));
-    let alone = || all.iter().map(|own| own.rsplit('=').next().unwrap_or_default());
-    let elsewhere = || alone().find(|path| is_elsewhere(scene, container, path));
-    lost.or_else(elsewhere).map(str::to_owned)
+    let run = script_file(&all).filter(|word| !container.command.is_empty() && is_path(word));
+    let reads = container.command.first().is_some_and(|word| FILE_READERS.contains(&word.as_str()));
+    let operands = all.iter().copied().filter(|word| reads && is_path(word) && !all.contains(&"!"));
+    let mut named = run.into_iter().chain(operands).chain(words().flat_map(required_paths));
+    let missing = named.find(|path| cx.is_missing_from_mount(container, path));
+    let values = || all.iter().map(|word| word.rsplit('=').next().unwrap_or_default());
+    let misplaced = || values().find(|path| is_in_wrong_directory(cx, container, path));
+    missing.or_else(misplaced).map(str::to_owned)
 }
 
-/// Whether a word is the whole path of one file.
+/// Whether a word is a literal absolute path.
 fn is_path(word: &str) -> bool {
     word.starts_with('/')
         && !word.starts_with("//")
         && !word.contains(['$', '*', '?', '[', '\\'])
-        && !word.contains(BETWEEN)
+        && !word.contains(SEPARATORS)
 }
 
-/// The files that a word needs. Outside of scripts only the end of a name tells a file from the path of an
-/// address.
-fn paths(word: &str) -> Vec<&str> {
+/// The files that an argument requires. Outside scripts, only the extension distinguishes a file from a URL
+/// path.
+fn required_paths(word: &str) -> Vec<&str> {
     if word.trim().contains(char::is_whitespace) {
-        return needed(word);
+        return script_required_paths(word);
     }
-    let is_file = |own: &&str| is_path(own) && NAMES.iter().any(|end| own.ends_with(end));
-    word.split(BETWEEN).filter(is_file).collect()
+    let is_file =
+        |word: &&str| is_path(word) && FILE_EXTENSIONS.iter().any(|end| word.ends_with(end));
+    word.split(SEPARATORS).filter(is_file).collect()
 }
 
-/// The files that a script needs: all that it names, except those that it tests for, and those without
-/// which it goes on.
-fn needed(script: &str) -> Vec<&str> {
+/// All paths in a script, except those that it tests for or can do without.
+fn script_required_paths(script: &str) -> Vec<&str> {
     let (mut needed, mut optional) = (Vec::new(), Vec::new());
     let mut start = 0;
-    // The word that ends a text inside the script.
-    let mut text_ends: Option<&str> = None;
+    // The delimiter of the current heredoc.
+    let mut delimiter: Option<&str> = None;
     for statement in script.split_inclusive([';', '\n']) {
         let end = start + statement.len();
         let line = script[..end].trim_end_matches('\n').rsplit('\n').next().unwrap_or_default();
         let rest = &script[start..];
         start = end;
-        if let Some(word) = text_ends {
-            text_ends = Some(word).filter(|word| line.trim() != *word);
+        if let Some(word) = delimiter {
+            delimiter = Some(word).filter(|word| line.trim() != *word);
             continue;
         }
-        text_ends = heredoc(statement);
+        delimiter = heredoc_delimiter(statement);
         if line.trim_start().starts_with('#') {
             continue;
         }
         let statement = statement.split(" #").next().unwrap_or_default();
-        let words = statement.split(BETWEEN).filter(|own| !own.is_empty());
+        let words = statement.split(SEPARATORS).filter(|word| !word.is_empty());
         let words: Vec<&str> = words.collect();
-        let may_lack = may_lack(statement, &words, rest);
-        for (place, word) in words.iter().enumerate().filter(|(_, own)| is_path(own)) {
+        let is_optional = tolerates_missing_files(statement, &words, rest);
+        for (index, word) in words.iter().enumerate().filter(|(_, word)| is_path(word)) {
             let list =
-                if may_lack || is_tested(&words[..place]) { &mut optional } else { &mut needed };
+                if is_optional || is_tested(&words[..index]) { &mut optional } else { &mut needed };
             list.push(word.trim_end_matches(['/', '.']));
         }
     }
-    needed.retain(|own| !own.contains("/.."));
-    needed.retain(|own| !optional.contains(own));
+    needed.retain(|path| !path.contains("/.."));
+    needed.retain(|path| !optional.contains(path));
     needed
 }
 
-/// Whether a test looks for what follows these words.
+/// Whether the next word is the operand of a file test.
 fn is_tested(before: &[&str]) -> bool {
     let [.., first, second] = before else { return false };
-    TESTS.contains(second) && BEFORE_TESTS.contains(first)
+    FILE_TESTS.contains(second) && TEST_PREFIXES.contains(first)
 }
 
-/// The word at which a text ends that begins here: `EOF` of `cat <<EOF`.
-fn heredoc(statement: &str) -> Option<&str> {
+/// Returns `EOF` for `cat <<EOF`.
+fn heredoc_delimiter(statement: &str) -> Option<&str> {
     let (_, rest) = statement.split_once("<<").filter(|(_, rest)| !rest.starts_with('<'))?;
-    let word = rest.trim_start_matches(['-', ' ', '"', '\'', '\\']).split(BETWEEN).next()?;
-    let is_word = word.starts_with(|letter: char| letter.is_ascii_alphabetic() || letter == '_');
+    let word = rest.trim_start_matches(['-', ' ', '"', '\'', '\\']).split(SEPARATORS).next()?;
+    let is_word = word.starts_with(|ch: char| ch.is_ascii_alphabetic() || ch == '_');
     is_word.then_some(word)
 }
 
-/// Whether a script goes on as it is meant to where a statement does not find its files, or only speaks of
-/// them. `rest` is the script from the statement on.
-fn may_lack(statement: &str, words: &[&str], rest: &str) -> bool {
-    let mut first = words.iter().filter(|own| !["do", "else", "then"].contains(own));
+/// Whether the script still works if this statement's files are missing. `rest` is the script from the
+/// statement on.
+fn tolerates_missing_files(statement: &str, words: &[&str], rest: &str) -> bool {
+    let mut first = words.iter().filter(|word| !["do", "else", "then"].contains(word));
     let first = first.next().copied().unwrap_or_default();
-    let speaks =
+    let only_prints =
         ["echo", "printf"].contains(&first) && !statement.contains(['$', '`', '<', '&', '|']);
-    // A variable that a test looks at later.
-    let is_looked_for = || {
+    let is_tested_later = || {
         let value = statement.trim().split_once('=').filter(|(name, _)| *name == first);
-        value.is_some_and(|_| TESTS.iter().any(|own| tests_variable(rest, own, first)))
+        value.is_some_and(|_| FILE_TESTS.iter().any(|test| tests_variable(rest, test, first)))
     };
-    let is_silent = first != "exec" && SILENT.iter().any(|own| statement.contains(own));
+    let is_silent =
+        first != "exec" && STDERR_REDIRECTS.iter().any(|redirect| statement.contains(redirect));
     let otherwise = statement.split_once("||").map(|(before, _)| &rest[before.len() + 2..]);
-    let goes_on = otherwise.is_some_and(|other| {
+    let has_fallback = otherwise.is_some_and(|other| {
         let other = other.trim_start();
         let end: &[char] = match other.chars().next() {
             Some('{') => &['}'],
@@ -125,41 +123,52 @@ fn may_lack(statement: &str, words: &[&str], rest: &str) -> bool {
         };
         !other.split(end).next().unwrap_or_default().contains("exit")
     });
-    ASKING.contains(&first) || speaks || is_silent || goes_on || is_looked_for()
+    CONDITIONAL_KEYWORDS.contains(&first)
+        || only_prints
+        || is_silent
+        || has_fallback
+        || is_tested_later()
 }
 
 /// Whether a script tests a variable like this: `-f "$NAME"`, `-f ${NAME}`.
 fn tests_variable(script: &str, test: &str, name: &str) -> bool {
-    let asks = |mark: &str| script.contains(&format!("{test} {mark}{name}"));
-    ["$", "\"$", "${", "\"${"].into_iter().any(asks)
+    let is_used = |mark: &str| script.contains(&format!("{test} {mark}{name}"));
+    ["$", "\"$", "${", "\"${"].into_iter().any(is_used)
 }
 
-/// Whether a path lies in no volume while a volume has a file of that name: the command seems to name the
-/// wrong folder.
-fn is_elsewhere(scene: Scene<'_, '_>, container: &Container, path: &str) -> bool {
-    let has_signs = path.contains(BETWEEN) || path.contains('$');
+/// Whether `path` is outside all volumes although a volume has a file of that name.
+fn is_in_wrong_directory(cx: MountContext<'_, '_>, container: &Container, path: &str) -> bool {
+    let has_signs = path.contains(SEPARATORS) || path.contains('$');
     let Some((folder, name)) = path.rsplit_once('/').filter(|_| path.starts_with('/')) else {
         return false;
     };
-    // One of these folders is a link to the other.
-    let linked = path.strip_prefix("/var").filter(|own| own.starts_with("/run/"));
-    let covers = |own: &VolumeMount| {
-        let mount = own.mount_path.trim_end_matches('/');
-        [Some(path), linked].into_iter().flatten().any(|it| it == mount || is_below(it, mount))
+    // `/var/run` is a symlink to `/run`.
+    let linked = path.strip_prefix("/var").filter(|path| path.starts_with("/run/"));
+    let covers = |mount: &VolumeMount| {
+        let mount = mount.mount_path.trim_end_matches('/');
+        [Some(path), linked]
+            .into_iter()
+            .flatten()
+            .any(|path| path == mount || is_below(path, mount))
     };
     let mounts = &container.volume_mounts;
-    // A command that also names the file where it lies probably copies it.
-    let is_named = |own: &VolumeMount| {
-        let whole = format!("{}/{name}", own.mount_path.trim_end_matches('/'));
-        container.command.iter().chain(&container.args).any(|word| word.contains(whole.as_str()))
+    // A command that also uses the mounted path probably copies the file.
+    let is_named = |mount: &VolumeMount| {
+        let full_path = format!("{}/{name}", mount.mount_path.trim_end_matches('/'));
+        container
+            .command
+            .iter()
+            .chain(&container.args)
+            .any(|word| word.contains(full_path.as_str()))
     };
-    let mut near = mounts.iter().filter(|own| own.sub_path.is_empty() && !is_named(own));
+    let mut candidates =
+        mounts.iter().filter(|mount| mount.sub_path.is_empty() && !is_named(mount));
     !has_signs
         && !folder.is_empty()
         && name.contains('.')
         && !mounts.iter().any(covers)
-        && !scene.objects.catalog.program(&container.image).files.iter().any(|own| own == path)
-        && near.any(|own| scene.has_file(own, name))
+        && !cx.objects.catalog.program(&container.image).files.iter().any(|file| file == path)
+        && candidates.any(|mount| cx.has_file(mount, name))
 }
 
 #[cfg(test)]
@@ -167,7 +176,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_script_names_the_files_that_it_needs() {
+    fn required_paths_are_extracted_from_scripts() {
         let rows: [(&str, &[&str]); 23] = [
             ("/s/run.sh", &["/s/run.sh"]),
             ("--config=/etc/app/a.yml", &["/etc/app/a.yml"]),
@@ -193,8 +202,8 @@ mod tests {
             ("cat > /tmp/x <<EOF\ninclude /c/a;\nEOF\ncat /c/b", &["/tmp/x", "/c/b"]),
             ("test -s /c/a && cat /c/a; cat /c/b", &["/c/b"]),
         ];
-        for (word, wanted) in rows {
-            assert_eq!(paths(word), wanted, "{word}");
+        for (word, expected) in rows {
+            assert_eq!(required_paths(word), expected, "{word}");
         }
     }
 }

@@ -1,64 +1,71 @@
 //! Caveats for an Ingress or Gateway API route whose controller is not among the manifests or is
 //! not simulated.
 //!
-//! Simplified: nobody acts on such routes, so a client outside finds a `ClusterIP` closed that a real cluster
-//! may serve through one.
+//! Simplified: such routes are ignored, so an external client cannot reach a `ClusterIP` Service that a real
+//! cluster might expose through them.
 
 use serde_json::Value;
 
-use super::{Caveat, Turn};
+use super::{Caveat, CaveatKind};
 use crate::api::{Object, Service};
 use crate::scenario::check::split_service;
-use crate::scenario::plan::Entry;
+use crate::scenario::plan::ExternalEntryPoint;
 use crate::scenario::schema::Traffic;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 
-/// Objects that may lead clients from outside to Services without a door of their own.
-pub(in crate::scenario) fn beside(objects: &[&Object], traffic: &[Traffic]) -> Vec<Caveat> {
+/// Caveats for routes that might expose an otherwise internal Service.
+pub(in crate::scenario) fn unsimulated_route_caveats(
+    objects: &[&Object],
+    traffic: &[Traffic],
+) -> Vec<Caveat> {
     let outside = traffic.iter().filter(|client| {
-        client.from.as_ref().is_some_and(|from| from.value == Target::Outside)
+        client.from.as_ref().is_some_and(|from| from.value == FaultTarget::Outside)
             && client.via.is_none()
     });
-    let mut doubts = Vec::new();
+    let mut caveats = Vec::new();
     for client in outside {
         let (namespace, name) = split_service(&client.service.value);
-        let called = objects.iter().filter_map(|it| it.as_kind::<Service>());
+        let called = objects.iter().filter_map(|object| object.as_kind::<Service>());
         let mut called = called
-            .filter(|it| it.metadata.namespace == namespace && it.metadata.name == name)
-            .filter(|it| !it.is_on_nodes());
+            .filter(|service| {
+                service.metadata.namespace == namespace && service.metadata.name == name
+            })
+            .filter(|service| !service.is_on_nodes());
         if called.next().is_none() {
             continue;
         }
-        if Entry::of(client, objects).is_some() {
+        if ExternalEntryPoint::for_client(client, objects).is_some() {
             continue;
         }
-        let routes = objects.iter().filter(|it| {
+        let routes = objects.iter().filter(|object| {
             let is_route = ["Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute"]
-                .contains(&it.kind().name());
-            is_route && it.meta().namespace == namespace && leads_to(&it.to_json()["spec"], name)
+                .contains(&object.kind().name());
+            is_route
+                && object.meta().namespace == namespace
+                && has_backend(&object.to_json()["spec"], name)
         });
         for route in routes {
             let client = Some(client.name.value.clone());
-            doubts.push(Caveat { client, ..Caveat::new(route, "spec", Turn::Opens) });
+            caveats.push(Caveat { client, ..Caveat::new(route, "spec", CaveatKind::Opens) });
         }
     }
-    doubts
+    caveats
 }
 
 /// Whether rules name a Service as their backend.
-pub(super) fn leads_to(rules: &Value, service: &str) -> bool {
+pub(super) fn has_backend(rules: &Value, service: &str) -> bool {
     match rules {
         Value::Object(fields) => fields.iter().any(|(name, value)| {
-            let own = match name.as_str() {
+            let matches = match name.as_str() {
                 "service" => value["name"] == service,
-                "backendRefs" => {
-                    value.as_array().is_some_and(|all| all.iter().any(|own| own["name"] == service))
-                }
+                "backendRefs" => value
+                    .as_array()
+                    .is_some_and(|all| all.iter().any(|backend| backend["name"] == service)),
                 _ => false,
             };
-            own || leads_to(value, service)
+            matches || has_backend(value, service)
         }),
-        Value::Array(items) => items.iter().any(|own| leads_to(own, service)),
+        Value::Array(items) => items.iter().any(|child| has_backend(child, service)),
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => false,
     }
 }
@@ -69,8 +76,8 @@ mod tests {
     use crate::scenario::source::Texts;
 
     #[test]
-    fn an_ingress_could_let_in_whom_the_service_does_not() {
-        let of = |from: &str| {
+    fn ingress_without_controller_makes_external_requests_inconclusive() {
+        let is_inconclusive = |from: &str| {
             let text = format!(
                 r##"(title: "a", apply: [inline(r#"
 apiVersion: v1
@@ -89,7 +96,7 @@ expect: [requests(traffic: "c", lost_at_most: 0)])"##
             let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
             plan.is_open(&plan.expect[0].value, true)
         };
-        assert!(of("from: outside,"));
-        assert!(!of(""), "it starts inside");
+        assert!(is_inconclusive("from: outside,"));
+        assert!(!is_inconclusive(""), "it starts inside");
     }
 }

@@ -1,13 +1,13 @@
 //! Caveats for programs in pods that call the API server without permission.
 
-use super::container_commands::with_script;
-use super::object_index::Objects;
-use super::{Caveat, Turn};
+use super::container_commands::inline_script;
+use super::object_index::ObjectIndex;
+use super::{Caveat, CaveatKind};
 use crate::api::rbac::{RbacPolicy, RbacUser, RequestTarget};
 use crate::api::{Kind, Object, PodSpec, Str};
 use crate::scenario::manifest::SYSTEM_NAMESPACES;
 
-/// Commands of kubectl, and the verbs that they need: any of them is a sign of rights.
+/// kubectl commands and their API verbs. Permission for any one verb counts as sufficient.
 ///
 /// Source: kubernetes/kubectl:pkg/cmd.
 const VERBS: &[(&str, &[&str])] = &[
@@ -25,28 +25,26 @@ const VERBS: &[(&str, &[&str])] = &[
     ("wait", &["get", "list", "watch"]),
 ];
 
-/// What ends a command in a script.
-const ENDS: [char; 6] = [';', '&', '|', '\n', '(', ')'];
+const COMMAND_SEPARATORS: [char; 6] = [';', '&', '|', '\n', '(', ')'];
 
-/// The account of pods that name none, which each namespace has.
+/// The ServiceAccount of pods that specify none. Every namespace has it.
 ///
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go `DefaultServiceAccountName`.
-const DEFAULT: &str = "default";
+const DEFAULT_ACCOUNT: &str = "default";
 
-/// The name of the account of a pod's programs.
-fn account_of(spec: &PodSpec) -> &str {
-    let own = spec.service_account_name.as_str();
-    if own.is_empty() { DEFAULT } else { own }
+fn service_account_name(spec: &PodSpec) -> &str {
+    let name = spec.service_account_name.as_str();
+    if name.is_empty() { DEFAULT_ACCOUNT } else { name }
 }
 
-/// Pods whose containers run kubectl where no role of the manifests gives their account any right to.
-pub(super) fn missing(objects: &Objects<'_>) -> Vec<Caveat> {
-    let asks = |object: &&&Object| object.pod_spec().is_some();
+/// Caveats for containers that run kubectl without the RBAC permissions for it.
+pub(super) fn missing_permission_caveats(objects: &ObjectIndex<'_>) -> Vec<Caveat> {
+    let has_pods = |object: &&&Object| object.pod_spec().is_some();
     let mut policy = None;
-    let mut doubts = Vec::new();
-    for object in objects.iter().filter(asks) {
+    let mut caveats = Vec::new();
+    for object in objects.iter().filter(has_pods) {
         let Some(spec) = object.pod_spec() else { continue };
-        let account = account_of(spec);
+        let account = service_account_name(spec);
         let namespace = &object.meta().namespace;
         let name = format!("system:serviceaccount:{namespace}:{account}");
         let groups: [Str; 3] = [
@@ -54,19 +52,20 @@ pub(super) fn missing(objects: &Objects<'_>) -> Vec<Caveat> {
             format!("system:serviceaccounts:{namespace}").into(),
             "system:authenticated".into(),
         ];
-        let find = |kind: Kind, name: &Str| objects.named(kind, (namespace, name));
+        let find = |kind: Kind, name: &Str| objects.find_by_name(kind, (namespace, name));
         for container in spec.init_containers.iter().chain(&*spec.containers) {
-            let read = with_script(objects.catalog, container, spec, &find).map(|(_, own)| own);
+            let read =
+                inline_script(objects.catalog, container, spec, &find).map(|(_, inlined)| inlined);
             let container = read.as_ref().unwrap_or(container);
             let words: Vec<&str> =
                 container.command.iter().chain(&container.args).map(Str::as_str).collect();
             let text = words.join(" ");
-            // Who brings a kubeconfig or a token is somebody else, and maybe elsewhere.
-            let is_token = |own: &str| own == "--token" || own.starts_with("--token=");
-            let is_other = ["--kubeconfig", "KUBECONFIG"].iter().any(|own| text.contains(own))
+            // With its own kubeconfig or token, kubectl uses another identity and possibly another cluster.
+            let is_token = |word: &str| word == "--token" || word.starts_with("--token=");
+            let is_other = ["--kubeconfig", "KUBECONFIG"].iter().any(|word| text.contains(word))
                 || text.split_whitespace().any(is_token)
-                || container.env.iter().any(|own| own.name == "KUBECONFIG");
-            for (verbs, kind) in calls(&text).into_iter().filter(|_| !is_other) {
+                || container.env.iter().any(|var| var.name == "KUBECONFIG");
+            for (verbs, kind) in kubectl_requests(&text).into_iter().filter(|_| !is_other) {
                 let policy = policy.get_or_insert_with(|| RbacPolicy::of(objects.iter().copied()));
                 let target = RequestTarget::Resource {
                     group: kind.group(),
@@ -75,81 +74,83 @@ pub(super) fn missing(objects: &Objects<'_>) -> Vec<Caveat> {
                     name: "",
                 };
                 let caller = RbacUser { name: &name, groups: &groups };
-                // A rule for one object or one part of it counts, too.
-                let may = |verb: &&str| {
+                // A rule limited to one name or subresource also counts.
+                let is_allowed = |verb: &&str| {
                     policy.allows(caller, namespace, (verb, target)).is_some()
                         || policy.rules(caller, namespace).any(|(_, rule)| {
-                            let near = |own: &Str| own.split('/').next() == Some(kind.plural());
-                            rule.resources.iter().any(near)
-                                && rule.verbs.iter().any(|own| own == verb)
+                            let is_resource =
+                                |resource: &Str| resource.split('/').next() == Some(kind.plural());
+                            rule.resources.iter().any(is_resource)
+                                && rule.verbs.iter().any(|allowed| allowed == verb)
                         })
                 };
-                if !verbs.iter().any(may) {
+                if !verbs.iter().any(is_allowed) {
                     let field = format!("spec.serviceAccountName ({account}: {})", kind.plural());
-                    doubts.push(Caveat::new(object, &field, Turn::Forbidden));
+                    caveats.push(Caveat::new(object, &field, CaveatKind::Forbidden));
                 }
             }
         }
     }
-    doubts
+    caveats
 }
 
-/// Pods whose account has no rights at all, because the roles are given to one of its name in another
-/// namespace that nobody makes: the manifests were written for that namespace, and applied elsewhere.
+/// Caveats for pods with no permissions because the bindings name their ServiceAccount in another namespace,
+/// where it does not exist. This happens when manifests are applied to a different namespace than intended.
 ///
-/// Strimzi's own page has the names inside its bindings changed before they are applied.
-pub(super) fn astray(objects: &Objects<'_>) -> Vec<Caveat> {
+/// For example, Strimzi's instructions require editing the bindings first.
+pub(super) fn wrong_namespace_caveats(objects: &ObjectIndex<'_>) -> Vec<Caveat> {
     let is_binding =
-        |it: &&&Object| [Kind::RoleBinding, Kind::ClusterRoleBinding].contains(&it.kind());
-    let is_there = |namespace: &str, name: &str| {
-        let is_made = |kind: Kind, key| objects.named(kind, key).is_some();
-        // Each namespace has one of this name.
-        let is_usual =
-            || SYSTEM_NAMESPACES.contains(&namespace) || is_made(Kind::Namespace, ("", namespace));
-        is_made(Kind::ServiceAccount, (namespace, name)) || name == DEFAULT && is_usual()
+        |object: &&&Object| [Kind::RoleBinding, Kind::ClusterRoleBinding].contains(&object.kind());
+    let account_exists = |namespace: &str, name: &str| {
+        let exists = |kind: Kind, key| objects.find_by_name(kind, key).is_some();
+        // Every namespace has a `default` ServiceAccount.
+        let namespace_exists =
+            || SYSTEM_NAMESPACES.contains(&namespace) || exists(Kind::Namespace, ("", namespace));
+        exists(Kind::ServiceAccount, (namespace, name))
+            || name == DEFAULT_ACCOUNT && namespace_exists()
     };
-    // Accounts that are meant and not there: namespace, name, and who means them.
-    let mut meant: Vec<(String, String, String)> = Vec::new();
+    // Subjects that do not exist, as (namespace, name, binding).
+    let mut dangling: Vec<(String, String, String)> = Vec::new();
     for binding in objects.iter().filter(is_binding) {
         let json = binding.to_json();
         for subject in json["subjects"].as_array().into_iter().flatten() {
             let text = |field: &str| subject[field].as_str().unwrap_or_default().to_owned();
             let (namespace, name) = (text("namespace"), text("name"));
             let is_account = subject["kind"] == "ServiceAccount" && !namespace.is_empty();
-            if is_account && !is_there(&namespace, &name) {
-                let by = format!("{}/{}", binding.kind().name(), binding.meta().name);
-                meant.push((namespace, name, by));
+            if is_account && !account_exists(&namespace, &name) {
+                let source = format!("{}/{}", binding.kind().name(), binding.meta().name);
+                dangling.push((namespace, name, source));
             }
         }
     }
-    if meant.is_empty() {
+    if dangling.is_empty() {
         return Vec::new();
     }
     let policy = RbacPolicy::of(objects.iter().copied());
-    let mut doubts = Vec::new();
-    for object in objects.iter().filter(|it| it.pod_spec().is_some()) {
-        let account = object.pod_spec().map(account_of).unwrap_or_default();
-        let own = &object.meta().namespace;
-        let caller = format!("system:serviceaccount:{own}:{account}");
+    let mut caveats = Vec::new();
+    for object in objects.iter().filter(|object| object.pod_spec().is_some()) {
+        let account = object.pod_spec().map(service_account_name).unwrap_or_default();
+        let pod_ns = &object.meta().namespace;
+        let caller = format!("system:serviceaccount:{pod_ns}:{account}");
         let has_rights = || {
             let caller = RbacUser { name: &caller, groups: &[] };
-            policy.rules(caller, own).next().is_some()
+            policy.rules(caller, pod_ns).next().is_some()
         };
         let other =
-            meant.iter().find(|(namespace, name, _)| account == *name && *own != **namespace);
-        if let Some((namespace, name, by)) =
-            other.filter(|_| is_there(own, account) && !has_rights())
+            dangling.iter().find(|(namespace, name, _)| account == *name && *pod_ns != **namespace);
+        if let Some((namespace, name, source)) =
+            other.filter(|_| account_exists(pod_ns, account) && !has_rights())
         {
-            let field = format!("spec.serviceAccountName ({name}; {by}: {namespace}/{name})");
-            doubts.push(Caveat::new(object, &field, Turn::Forbidden));
+            let field = format!("spec.serviceAccountName ({name}; {source}: {namespace}/{name})");
+            caveats.push(Caveat::new(object, &field, CaveatKind::Forbidden));
         }
     }
-    doubts
+    caveats
 }
 
-/// What the kubectl commands in a text need: verbs, and the kind that they speak of.
-fn calls(text: &str) -> Vec<(&'static [&'static str], Kind)> {
-    let commands = text.split(ENDS).filter_map(|command| {
+/// The verbs and kind of each kubectl command in a script.
+fn kubectl_requests(text: &str) -> Vec<(&'static [&'static str], Kind)> {
+    let commands = text.split(COMMAND_SEPARATORS).filter_map(|command| {
         let mut words = command.split_whitespace().skip_while(|word| !is_kubectl(word)).skip(1);
         let plain = |word: &&str| !word.starts_with('-');
         // Flags before it may have values: `-n shop`.
@@ -170,7 +171,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_script_of_the_manifests_asks_like_any_other() {
+    fn kubectl_in_a_mounted_script_needs_permissions() {
         let script = json!({"metadata": {"name": "s", "namespace": "default"},
             "data": {"run": "kubectl get pods\n"}});
         let pod = json!({"metadata": {"name": "p", "namespace": "default"}, "spec": {
@@ -179,15 +180,21 @@ mod tests {
             "volumes": [{"name": "s", "configMap": {"name": "s"}}]}});
         let read = |kind, json| Object::from_json(kind, json).expect("an object");
         let (script, pod) = (read(Kind::ConfigMap, script), read(Kind::Pod, pod));
-        assert_eq!(missing(&Objects::of(vec![&script, &pod])).len(), 1);
-        assert!(missing(&Objects::of(vec![&pod])).is_empty(), "nobody knows what it says");
+        assert_eq!(missing_permission_caveats(&ObjectIndex::new(vec![&script, &pod])).len(), 1);
+        assert!(
+            missing_permission_caveats(&ObjectIndex::new(vec![&pod])).is_empty(),
+            "nobody knows what it says"
+        );
         let other = json!({"metadata": {"name": "q", "namespace": "default"}, "spec": {"containers": [
             {"name": "a", "image": "x:1", "command": ["kubectl", "--kubeconfig=/k/c", "get", "pods"]}]}});
-        assert!(missing(&Objects::of(vec![&read(Kind::Pod, other)])).is_empty(), "another cluster");
+        assert!(
+            missing_permission_caveats(&ObjectIndex::new(vec![&read(Kind::Pod, other)])).is_empty(),
+            "another cluster"
+        );
     }
 
     #[test]
-    fn roles_for_another_namespace_are_no_rights() {
+    fn binding_for_another_namespace_gets_a_caveat() {
         let read = |kind, json| Object::from_json(kind, json).expect("an object");
         let named = json!({"name": "operator", "namespace": "default"});
         let account = read(Kind::ServiceAccount, json!({"metadata": named}));
@@ -205,21 +212,39 @@ mod tests {
             read(Kind::ClusterRoleBinding, json)
         };
         assert_eq!(
-            astray(&Objects::of(vec![&account, &pod, &role, &binding("elsewhere")])).len(),
+            wrong_namespace_caveats(&ObjectIndex::new(vec![
+                &account,
+                &pod,
+                &role,
+                &binding("elsewhere")
+            ]))
+            .len(),
             1
         );
-        assert!(astray(&Objects::of(vec![&account, &pod, &role, &binding("default")])).is_empty());
+        assert!(
+            wrong_namespace_caveats(&ObjectIndex::new(vec![
+                &account,
+                &pod,
+                &role,
+                &binding("default")
+            ]))
+            .is_empty()
+        );
         let (there, here) = (binding("elsewhere"), binding("default"));
         let both = vec![&account, &pod, &role, &there, &here];
-        assert!(astray(&Objects::of(both)).is_empty(), "some rights are enough");
+        assert!(
+            wrong_namespace_caveats(&ObjectIndex::new(both)).is_empty(),
+            "some rights are enough"
+        );
     }
 
     #[test]
-    fn a_command_tells_what_it_needs() {
-        let found =
-            calls("set -e; kubectl -n shop rollout restart deployment/web && kubectl get po");
+    fn kinds_are_extracted_from_kubectl_commands() {
+        let found = kubectl_requests(
+            "set -e; kubectl -n shop rollout restart deployment/web && kubectl get po",
+        );
         let kinds: Vec<Kind> = found.into_iter().map(|(_, kind)| kind).collect();
         assert_eq!(kinds, [Kind::Deployment, Kind::Pod]);
-        assert!(calls("kubectl version; echo kubectl").is_empty());
+        assert!(kubectl_requests("kubectl version; echo kubectl").is_empty());
     }
 }

@@ -1,52 +1,56 @@
 //! Caveats for service accounts whose tokens work here but would not in a real cluster.
 //!
-//! Simplified: the tokens that the cluster issues for its add-ons are believed, so kube-proxy and CoreDNS go on
-//! working here when their accounts are gone. Those of controllers are made again in a real cluster, too.
+//! Simplified: add-on tokens are always accepted, so kube-proxy and CoreDNS keep working after their
+//! ServiceAccounts are deleted. Controllers' accounts are recreated in a real cluster too.
 
-use super::object_index::Objects;
-use super::{Caveat, Turn};
+use super::object_index::ObjectIndex;
+use super::{Caveat, CaveatKind};
 use crate::api::{Kind, Object};
 use crate::scenario::steps::Action;
 use crate::wire::ingress_routing_table::controller_for_image;
 
 /// The accounts in `kube-system` of kubeadm's add-ons.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/{proxy,dns}.
-pub(in crate::scenario) const OF_ADD_ONS: [&str; 2] = ["coredns", "kube-proxy"];
+pub(in crate::scenario) const ADD_ON_ACCOUNTS: [&str; 2] = ["coredns", "kube-proxy"];
 
-/// One doubt for each such deletion.
-pub(in crate::scenario) fn deleted(steps: &[&Action]) -> Vec<Caveat> {
-    let doubt = |step: &&Action| {
+/// One caveat per step that deletes an add-on's ServiceAccount.
+pub(in crate::scenario) fn deleted_account_caveats(steps: &[&Action]) -> Vec<Caveat> {
+    let caveat = |step: &&Action| {
         let Action::Delete(delete) = step else { return None };
-        let of = &delete.of.value;
-        let is_meant = |own: &&str| of.matches(Kind::ServiceAccount, "kube-system", own);
-        OF_ADD_ONS.iter().any(is_meant).then(|| Caveat {
-            object: format!("{}/{}", of.kind.name(), of.name),
+        let target = &delete.of.value;
+        let matches = |name: &&str| target.matches(Kind::ServiceAccount, "kube-system", name);
+        ADD_ON_ACCOUNTS.iter().any(matches).then(|| Caveat {
+            object: format!("{}/{}", target.kind.name(), target.name),
             field: "delete".to_owned(),
-            turn: Turn::Forbidden,
-            of: of.clone(),
+            turn: CaveatKind::Forbidden,
+            subject: target.clone(),
             client: None,
-            left_out: 0,
+            skipped_count: 0,
         })
     };
-    steps.iter().filter_map(doubt).collect()
+    steps.iter().filter_map(caveat).collect()
 }
 
-/// Ingress controllers whose account gives its pods no token.
+/// Caveats for ingress controllers whose ServiceAccount disables token automounting.
 ///
-/// Simplified: here only a pod itself can decline it.
-pub(super) fn without_token(all: &Objects<'_>) -> Vec<Caveat> {
+/// Simplified: the simulation honors only the pod's own setting.
+pub(super) fn missing_token_caveats(objects: &ObjectIndex<'_>) -> Vec<Caveat> {
     const FIELD: &str = "automountServiceAccountToken";
-    let declines = |object: &&&Object| {
-        let Some(spec) = object.pod_spec().filter(|own| own.rest.get(FIELD).is_none()) else {
+    let opts_out = |object: &&&Object| {
+        let Some(spec) = object.pod_spec().filter(|spec| spec.rest.get(FIELD).is_none()) else {
             return false;
         };
         let account = || {
-            all.named(Kind::ServiceAccount, (&object.meta().namespace, &spec.service_account_name))
+            objects.find_by_name(
+                Kind::ServiceAccount,
+                (&object.meta().namespace, &spec.service_account_name),
+            )
         };
-        spec.containers.iter().any(|own| controller_for_image(&own.image).is_some())
-            && account().is_some_and(|own| own.to_json()[FIELD] == false)
+        spec.containers.iter().any(|container| controller_for_image(&container.image).is_some())
+            && account().is_some_and(|account| account.to_json()[FIELD] == false)
     };
-    let doubts =
-        |own: &&Object| [Turn::Forbidden, Turn::Blocks].map(|turn| Caveat::new(own, FIELD, turn));
-    all.iter().filter(declines).flat_map(doubts).collect()
+    let caveats = |object: &&Object| {
+        [CaveatKind::Forbidden, CaveatKind::Blocks].map(|turn| Caveat::new(object, FIELD, turn))
+    };
+    objects.iter().filter(opts_out).flat_map(caveats).collect()
 }

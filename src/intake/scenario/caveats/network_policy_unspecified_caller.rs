@@ -1,6 +1,6 @@
 //! Caveats for NetworkPolicies when the caller is unspecified.
 
-use super::{Caveat, Turn};
+use super::{Caveat, CaveatKind};
 use crate::api::network_policy::{PolicyDirection, PolicyRules};
 use crate::api::{Object, ObjectMeta, PodSpec, Service};
 use crate::programs::Catalog;
@@ -10,54 +10,65 @@ use crate::scenario::manifest::selects;
 use crate::scenario::schema::Traffic;
 use crate::wire::cri::ContainerIndex;
 
-/// Policies that let in some pods and not others, before a Service that clients call of which nobody
-/// says where they are: they begin in a pod without labels, and the real ones may have some.
-pub(in crate::scenario) fn strangers(objects: &[&Object], traffic: &[Traffic]) -> Vec<Caveat> {
-    let mut doubts = Vec::new();
+/// Caveats for policies that admit only some pods when a client's source is unspecified. Such a client is
+/// simulated as an unlabelled pod, but the real one may have labels.
+pub(in crate::scenario) fn unspecified_caller_caveats(
+    objects: &[&Object],
+    traffic: &[Traffic],
+) -> Vec<Caveat> {
+    let mut caveats = Vec::new();
     for client in traffic.iter().filter(|client| client.from.is_none() && client.via.is_none()) {
         let (namespace, name) = split_service(&client.service.value);
-        let services = objects.iter().filter_map(|it| it.as_kind::<Service>());
-        let mut called = services.filter(|it| {
-            it.metadata.namespace == namespace && it.metadata.name == name && !it.is_on_nodes()
+        let services = objects.iter().filter_map(|object| object.as_kind::<Service>());
+        let mut called = services.filter(|service| {
+            service.metadata.namespace == namespace
+                && service.metadata.name == name
+                && !service.is_on_nodes()
         });
         let Some(service) = called.next() else { continue };
-        let behind: Vec<_> = objects.iter().filter(|it| selects(service, it)).collect();
-        for policy in objects.iter().filter(|it| it.meta().namespace == namespace) {
-            let Object::Stored(own) = policy else { continue };
-            let rules = (own.kind == crate::api::Kind::NetworkPolicy).then(|| PolicyRules::of(own));
+        let backends: Vec<_> = objects.iter().filter(|object| selects(service, object)).collect();
+        for policy in objects.iter().filter(|object| object.meta().namespace == namespace) {
+            let Object::Stored(stored) = policy else { continue };
+            let rules =
+                (stored.kind == crate::api::Kind::NetworkPolicy).then(|| PolicyRules::of(stored));
             let Some(rules) = rules.flatten() else { continue };
-            let isolates = behind.iter().any(|it| {
-                let labels = it.template().map_or(&it.meta().labels, |it| &it.metadata.labels);
+            let isolates = backends.iter().any(|object| {
+                let labels = object
+                    .template()
+                    .map_or(&object.meta().labels, |template| &template.metadata.labels);
                 rules.isolates(PolicyDirection::Ingress, labels)
             });
             if isolates && rules.asks_who(PolicyDirection::Ingress) {
                 let client = Some(client.name.value.clone());
-                doubts.push(Caveat { client, ..Caveat::new(policy, "spec.ingress", Turn::Blocks) });
+                caveats.push(Caveat {
+                    client,
+                    ..Caveat::new(policy, "spec.ingress", CaveatKind::Blocks)
+                });
             }
         }
     }
-    doubts
+    caveats
 }
 
-/// For whom the command of a container waits, one after the other.
-pub(super) fn asked(
+/// The Services that a container's command waits for, in order.
+pub(super) fn awaited_services(
     catalog: &Catalog,
     spec: &PodSpec,
     index: ContainerIndex,
     meta: &ObjectMeta,
 ) -> Vec<Need> {
-    let mut asked: Vec<Need> = Vec::new();
-    // Each time one more of them is there.
+    let mut awaited: Vec<Need> = Vec::new();
+    // Each iteration makes one more Service available.
     loop {
-        let sight = |need: &Need| Some(asked.contains(need));
-        let course = shell::course(catalog, (spec, index), meta, &sight);
-        match course.and_then(|course| course.asks) {
-            Some(need) if !asked.contains(&need) => asked.push(need),
+        let lookup = |need: &Need| Some(awaited.contains(need));
+        let behavior = shell::course(catalog, (spec, index), meta, &lookup);
+        match behavior.and_then(|behavior| behavior.asks) {
+            Some(need) if !awaited.contains(&need) => awaited.push(need),
             Some(_) | None => break,
         }
     }
-    asked.retain(|need| need.service != shell::HERE);
-    asked
+    awaited.retain(|need| need.service != shell::HERE);
+    awaited
 }
 
 #[cfg(test)]
@@ -66,7 +77,7 @@ mod tests {
     use crate::scenario::{Overrides, load};
 
     #[test]
-    fn a_client_that_says_nothing_of_itself_may_be_one_whom_a_policy_lets_in() {
+    fn selective_policy_is_inconclusive_for_an_unspecified_client() {
         let open = |policy: &str, from: &str| {
             let text = format!(
                 r##"(title: "a", apply: [inline(r#"

@@ -8,21 +8,20 @@ use crate::programs::Catalog;
 use crate::scenario::manifest::{Manifest, selects};
 
 /// A label of pods: namespace, key and value.
-type Label<'m> = (&'m str, &'m str, &'m str);
+type PodLabel<'m> = (&'m str, &'m str, &'m str);
 
 /// All objects, in the order of the manifests.
-pub(in crate::scenario) struct Objects<'m> {
+pub(in crate::scenario) struct ObjectIndex<'m> {
     all: Vec<&'m Object>,
-    /// What is known of their programs.
     pub(super) catalog: &'m Catalog,
-    named: OrderedMap<(Kind, &'m str, &'m str), &'m Object>,
-    /// What is a pod or makes some, by each label of these.
-    pods: OrderedMap<Label<'m>, Vec<&'m Object>>,
-    /// Services, by the label of their selector that the fewest pods have.
-    services: OrderedMap<Label<'m>, Vec<&'m Object>>,
+    by_name: OrderedMap<(Kind, &'m str, &'m str), &'m Object>,
+    /// Pods and workloads, by pod label.
+    pods: OrderedMap<PodLabel<'m>, Vec<&'m Object>>,
+    /// Services, by the most selective label in their selector.
+    services: OrderedMap<PodLabel<'m>, Vec<&'m Object>>,
 }
 
-impl<'m> Deref for Objects<'m> {
+impl<'m> Deref for ObjectIndex<'m> {
     type Target = [&'m Object];
 
     fn deref(&self) -> &Self::Target {
@@ -30,88 +29,89 @@ impl<'m> Deref for Objects<'m> {
     }
 }
 
-impl<'m> Objects<'m> {
-    pub(in crate::scenario) fn of(all: Vec<&'m Object>) -> Objects<'m> {
-        let mut named = OrderedMap::new();
-        let mut pods: OrderedMap<Label<'m>, Vec<&'m Object>> = OrderedMap::new();
+impl<'m> ObjectIndex<'m> {
+    pub(in crate::scenario) fn new(all: Vec<&'m Object>) -> ObjectIndex<'m> {
+        let mut by_name = OrderedMap::new();
+        let mut pods: OrderedMap<PodLabel<'m>, Vec<&'m Object>> = OrderedMap::new();
         for object in all.iter().copied() {
             let meta = object.meta();
             let key = (object.kind(), meta.namespace.as_str(), meta.name.as_str());
-            // Of two with one name the first counts.
-            named.entry(key).or_insert(object);
-            for label in labels_of(object).into_iter().flat_map(Labels::iter) {
-                pods.entry(label_in(&meta.namespace, label)).or_default().push(object);
+            // For duplicate names, the first object wins.
+            by_name.entry(key).or_insert(object);
+            for label in pod_labels(object).into_iter().flat_map(Labels::iter) {
+                pods.entry(namespaced_label(&meta.namespace, label)).or_default().push(object);
             }
         }
-        let mut services: OrderedMap<Label<'m>, Vec<&'m Object>> = OrderedMap::new();
+        let mut services: OrderedMap<PodLabel<'m>, Vec<&'m Object>> = OrderedMap::new();
         for object in all.iter().copied() {
             let Some(service) = object.as_kind::<Service>() else { continue };
-            let of = |label| label_in(&service.metadata.namespace, label);
-            let labels = service.spec.selector.iter().map(of);
-            if let Some(label) = labels.min_by_key(|own| pods.get(own).map_or(0, Vec::len)) {
+            let qualify = |label| namespaced_label(&service.metadata.namespace, label);
+            let labels = service.spec.selector.iter().map(qualify);
+            if let Some(label) = labels.min_by_key(|label| pods.get(label).map_or(0, Vec::len)) {
                 services.entry(label).or_default().push(object);
             }
         }
-        Objects { all, catalog: Catalog::built_in(), named, pods, services }
+        ObjectIndex { all, catalog: Catalog::built_in(), by_name, pods, services }
     }
 
-    /// The same with a catalogue that may have added entries.
-    pub(super) fn knowing(self, catalog: &'m Catalog) -> Objects<'m> {
-        Objects { catalog, ..self }
+    pub(super) fn with_catalog(self, catalog: &'m Catalog) -> ObjectIndex<'m> {
+        ObjectIndex { catalog, ..self }
     }
 
-    /// Those of some manifests.
-    pub(in crate::scenario) fn in_all(
+    pub(in crate::scenario) fn from_manifests(
         manifests: impl IntoIterator<Item = &'m Manifest>,
-    ) -> Objects<'m> {
+    ) -> ObjectIndex<'m> {
         let items = manifests.into_iter().flat_map(|manifest| &manifest.objects);
-        Objects::of(items.map(|item| &item.object).collect())
+        ObjectIndex::new(items.map(|item| &item.object).collect())
     }
 
-    /// The object of a kind with this namespace and name.
-    pub(in crate::scenario) fn named(
+    pub(in crate::scenario) fn find_by_name(
         &self,
         kind: Kind,
         (namespace, name): (&str, &str),
     ) -> Option<&'m Object> {
-        self.named.get(&(kind, namespace, name)).copied()
+        self.by_name.get(&(kind, namespace, name)).copied()
     }
 
     /// All objects of a kind, by namespace and name.
     pub(super) fn of_kind(&self, kind: Kind) -> impl Iterator<Item = &'m Object> {
-        let rest = self.named.range((kind, "", "")..);
-        rest.take_while(move |((own, ..), _)| *own == kind).map(|(_, object)| *object)
+        let rest = self.by_name.range((kind, "", "")..);
+        rest.take_while(move |((other, ..), _)| *other == kind).map(|(_, object)| *object)
     }
 
-    /// The pods that a Service selects, and what makes such pods.
-    pub(in crate::scenario) fn behind(&self, service: &Service) -> Vec<&'m Object> {
-        let of = |label| self.pods.get(&label_in(&service.metadata.namespace, label));
-        let lists = service.spec.selector.iter().map(|label| of(label).map_or(&[][..], |own| own));
-        let fewest = lists.min_by_key(|own| own.len()).unwrap_or_default();
-        fewest.iter().copied().filter(|own| selects(service, own)).collect()
+    /// The pods and workloads that a Service selects.
+    pub(in crate::scenario) fn selected_by(&self, service: &Service) -> Vec<&'m Object> {
+        let lookup = |label| self.pods.get(&namespaced_label(&service.metadata.namespace, label));
+        let lists =
+            service.spec.selector.iter().map(|label| lookup(label).map_or(&[][..], |list| list));
+        let fewest = lists.min_by_key(|list| list.len()).unwrap_or_default();
+        fewest.iter().copied().filter(|candidate| selects(service, candidate)).collect()
     }
 
     /// The Services that select the pods of an object.
-    pub(super) fn services_of(&self, object: &Object) -> Vec<&'m Object> {
+    pub(super) fn services_selecting(&self, object: &Object) -> Vec<&'m Object> {
         let namespace = &object.meta().namespace;
-        let labels = labels_of(object).into_iter().flat_map(Labels::iter);
-        let near = labels.filter_map(|label| self.services.get(&label_in(namespace, label)));
-        let is_of = |own: &&Object| own.as_kind::<Service>().is_some_and(|it| selects(it, object));
-        near.flatten().copied().filter(is_of).collect()
+        let labels = pod_labels(object).into_iter().flat_map(Labels::iter);
+        let candidates =
+            labels.filter_map(|label| self.services.get(&namespaced_label(namespace, label)));
+        let is_match = |candidate: &&Object| {
+            candidate.as_kind::<Service>().is_some_and(|service| selects(service, object))
+        };
+        candidates.flatten().copied().filter(is_match).collect()
     }
 }
 
-fn label_in<'l>(
+fn namespaced_label<'l>(
     namespace: &'l str,
     (key, value): (&'l crate::api::Str, &'l crate::api::Str),
-) -> Label<'l> {
+) -> PodLabel<'l> {
     (namespace, key, value)
 }
 
-/// The labels of the pods that an object is or makes.
-fn labels_of(object: &Object) -> Option<&Labels> {
-    let own = (object.kind() == Kind::Pod).then(|| &object.meta().labels);
-    own.or_else(|| Some(&object.template()?.metadata.labels))
+/// The labels of a pod or of a workload's pod template.
+fn pod_labels(object: &Object) -> Option<&Labels> {
+    let labels = (object.kind() == Kind::Pod).then(|| &object.meta().labels);
+    labels.or_else(|| Some(&object.template()?.metadata.labels))
 }
 
 #[cfg(test)]
@@ -120,7 +120,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn services_and_their_pods_find_each_other() {
+    fn index_maps_services_to_pods_and_back() {
         let read = |kind, json| Object::from_json(kind, json).expect("an object");
         let pod = |name: &str, namespace: &str| {
             let labels = json!({"team": "a", "app": name});
@@ -138,14 +138,15 @@ mod tests {
             (json!({"team": "b", "app": "web"}), vec![]),
             (json!({}), vec![]),
         ];
-        for (selector, wanted) in rows {
+        for (selector, expected) in rows {
             let service = service(selector);
-            let all = Objects::of(pods.iter().chain([&service]).collect());
-            let wanted: Vec<&Object> = wanted.into_iter().map(|own: usize| &pods[own]).collect();
-            let own = service.as_kind::<Service>().expect("a Service");
-            assert_eq!(all.behind(own), wanted);
-            let has = |pod: &&Object| !all.services_of(pod).is_empty();
-            assert_eq!(pods.iter().filter(has).collect::<Vec<_>>(), wanted);
+            let all = ObjectIndex::new(pods.iter().chain([&service]).collect());
+            let expected: Vec<&Object> =
+                expected.into_iter().map(|index: usize| &pods[index]).collect();
+            let typed = service.as_kind::<Service>().expect("a Service");
+            assert_eq!(all.selected_by(typed), expected);
+            let has = |pod: &&Object| !all.services_selecting(pod).is_empty();
+            assert_eq!(pods.iter().filter(has).collect::<Vec<_>>(), expected);
         }
     }
 }

@@ -1,8 +1,8 @@
 //! Recognizes Secrets that a program in the manifests generates: the certificates of ingress-nginx
 //! and Contour, the password of Argo CD's Redis, and whatever cert-manager issues.
 
-use super::object_index::Objects;
-use super::{may, needs};
+use super::object_index::ObjectIndex;
+use super::{collect_required_names, role_allows};
 use crate::api::pod_env::EnvVar;
 use crate::api::pod_volumes::Volume;
 use crate::api::rbac::{RbacPolicy, RbacUser, RequestTarget};
@@ -14,111 +14,119 @@ use crate::programs::{Catalog, Model};
 use crate::scenario::manifest::{Manifest, ManifestObject};
 use crate::scenario::syntax_tree::{Node, Value};
 
-/// What stands for the contents that such a program makes.
-const CONTENTS: &str = "made";
+const PLACEHOLDER_DATA: &str = "made";
 
-/// The annotation of a Secret that stands for one that a program makes.
-const STAND_IN: &str = "prova/stand-in";
+const PLACEHOLDER_ANNOTATION: &str = "prova/stand-in";
 
-/// Whether a Secret stands for one that a program makes: which files it has, nobody here knows.
-pub(super) fn is_made(object: &Object) -> bool {
-    object.kind() == Kind::Secret && object.meta().annotations.get(STAND_IN).is_some()
+/// Whether this is a placeholder for a generated Secret, whose keys are unknown.
+pub(super) fn is_placeholder_secret(object: &Object) -> bool {
+    object.kind() == Kind::Secret && object.meta().annotations.get(PLACEHOLDER_ANNOTATION).is_some()
 }
 
-/// A Secret that comes while the run lasts.
+/// A Secret that a program creates during the run.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::scenario) struct Made {
-    /// Where.
+pub(in crate::scenario) struct GeneratedSecret {
     pub(in crate::scenario) namespace: String,
-    /// How it is called.
     pub(in crate::scenario) name: String,
-    /// The keys that somebody asks for.
+    /// The keys that pods reference.
     pub(in crate::scenario) keys: OrderedSet<String>,
 }
 
-impl Made {
+impl GeneratedSecret {
     /// The Secret as a manifest.
     pub(in crate::scenario) fn manifest(&self) -> String {
-        let data: String = self.keys.iter().map(|key| format!("  {key:?}: {CONTENTS}\n")).collect();
-        let data = if data.is_empty() { format!("  made: {CONTENTS}\n") } else { data };
+        let data: String =
+            self.keys.iter().map(|key| format!("  {key:?}: {PLACEHOLDER_DATA}\n")).collect();
+        let data = if data.is_empty() { format!("  made: {PLACEHOLDER_DATA}\n") } else { data };
         format!(
-            "apiVersion: v1\nkind: Secret\nmetadata: {{name: {:?}, namespace: {:?}, annotations: {{{STAND_IN}: ''}}}}\n\
+            "apiVersion: v1\nkind: Secret\nmetadata: {{name: {:?}, namespace: {:?}, annotations: {{{PLACEHOLDER_ANNOTATION}: ''}}}}\n\
              stringData:\n{data}",
             self.name, self.namespace
         )
     }
 }
 
-/// The Secrets that pods need, no manifest has, and a container names whose account may create Secrets.
+/// The required Secrets that no manifest defines but that a container with permission to create Secrets
+/// mentions.
 ///
-/// Simplified: whether that container's program really gets so far is not looked at.
-pub(in crate::scenario) fn secrets(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Made> {
+/// Simplified: the creating program is assumed to succeed.
+pub(in crate::scenario) fn generated_secrets(
+    catalog: &Catalog,
+    manifests: &[&Manifest],
+) -> Vec<GeneratedSecret> {
     let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
-    if !items().any(|item| may(&item.node, "create", Kind::Secret)) {
+    if !items().any(|item| role_allows(&item.node, "create", Kind::Secret)) {
         return Vec::new();
     }
-    let objects = Objects::in_all(manifests.iter().copied());
+    let objects = ObjectIndex::from_manifests(manifests.iter().copied());
     let policy = RbacPolicy::of(objects.iter().copied());
-    let may_make = |own: &&Object| speaks_of_making(own) && may_create(own, &policy, Kind::Secret);
-    let makers: Vec<&Object> = objects.iter().copied().filter(may_make).collect();
-    let issued = issued(catalog, &items().collect::<Vec<_>>());
-    let mut made: Vec<Made> = Vec::new();
-    let mut places: OrderedMap<(&str, &str), usize> = OrderedMap::new();
+    let may_make = |object: &&Object| {
+        might_create_secrets(object) && may_create(object, &policy, Kind::Secret)
+    };
+    let creators: Vec<&Object> = objects.iter().copied().filter(may_make).collect();
+    let issued = cert_manager_secrets(catalog, &items().collect::<Vec<_>>());
+    let mut generated: Vec<GeneratedSecret> = Vec::new();
+    let mut indexes: OrderedMap<(&str, &str), usize> = OrderedMap::new();
     for item in items().filter(|item| item.object.pod_spec().is_some()) {
         let namespace = item.object.meta().namespace.as_str();
         let mut needed = Vec::new();
-        needs(&item.node, Kind::Secret, &mut needed);
-        needed.retain(|name| objects.named(Kind::Secret, (namespace, name)).is_none());
+        collect_required_names(&item.node, Kind::Secret, &mut needed);
+        needed.retain(|name| objects.find_by_name(Kind::Secret, (namespace, name)).is_none());
         for name in needed {
             let makes = |other: &&Object| {
                 let itself = std::ptr::eq(*other, &item.object);
-                other.meta().namespace == namespace && names(other, name, itself)
+                other.meta().namespace == namespace && creates_secret(other, name, itself)
             };
             let is_issued = issued.contains(&(namespace.to_owned(), name.to_owned()));
-            if !is_issued && !makers.iter().any(makes) {
+            if !is_issued && !creators.iter().any(makes) {
                 continue;
             }
-            let place = *places.entry((namespace, name)).or_insert_with(|| {
+            let index = *indexes.entry((namespace, name)).or_insert_with(|| {
                 let (namespace, name) = (namespace.to_owned(), name.to_owned());
-                made.push(Made { namespace, name, keys: OrderedSet::new() });
-                made.len() - 1
+                generated.push(GeneratedSecret { namespace, name, keys: OrderedSet::new() });
+                generated.len() - 1
             });
-            keys(&item.node, name, &mut made[place].keys);
+            collect_secret_keys(&item.node, name, &mut generated[index].keys);
         }
     }
-    made
+    generated
 }
 
-/// The Secrets that Certificates ask cert-manager for, if that is among the manifests: namespace and name.
+/// The (namespace, name) of each Certificate's Secret, if the manifests include cert-manager.
 ///
-/// Simplified: only issuers count that need nobody outside: `selfSigned` and `ca`.
+/// Simplified: only the self-contained issuers `selfSigned` and `ca` count.
 /// Source: cert-manager/cert-manager:pkg/apis/certmanager/v1/{types_certificate,types_issuer}.go.
-fn issued(catalog: &Catalog, items: &[&ManifestObject]) -> OrderedSet<(String, String)> {
+fn cert_manager_secrets(
+    catalog: &Catalog,
+    items: &[&ManifestObject],
+) -> OrderedSet<(String, String)> {
     let specs = items.iter().filter_map(|item| item.object.pod_spec());
     let mut containers = specs.flat_map(|spec| spec.containers.iter());
-    if !containers.any(|own| catalog.with_origin(&own.image).any(|own| own.is(Model::CertManager)))
-    {
+    if !containers.any(|container| {
+        catalog.with_origin(&container.image).any(|program| program.is(Model::CertManager))
+    }) {
         return OrderedSet::new();
     }
-    let of = |kind: &'static str| {
+    let of_kind = |kind: &'static str| {
         items.iter().filter(move |item| {
-            let own = item.object.kind();
-            (own.group(), own.name()) == ("cert-manager.io", kind)
+            let actual = item.object.kind();
+            (actual.group(), actual.name()) == ("cert-manager.io", kind)
         })
     };
-    let needs_nobody = |own: &&&ManifestObject| {
-        let has = |field: &str| own.node.get("spec").is_some_and(|it| it.entry(field).is_some());
+    let is_self_contained = |issuer: &&&ManifestObject| {
+        let has =
+            |field: &str| issuer.node.get("spec").is_some_and(|spec| spec.entry(field).is_some());
         has("selfSigned") || has("ca")
     };
-    let key = |own: &&ManifestObject| {
-        let meta = own.object.meta();
-        (own.object.kind().name(), meta.namespace.to_string(), meta.name.to_string())
+    let key = |issuer: &&ManifestObject| {
+        let meta = issuer.object.meta();
+        (issuer.object.kind().name(), meta.namespace.to_string(), meta.name.to_string())
     };
-    let issuers = of("Issuer").chain(of("ClusterIssuer")).filter(needs_nobody);
+    let issuers = of_kind("Issuer").chain(of_kind("ClusterIssuer")).filter(is_self_contained);
     let issuers: OrderedSet<(&str, String, String)> = issuers.map(key).collect();
-    let secret = |own: &&ManifestObject| {
-        let text = |path: &[&str]| own.node.at(path).and_then(Node::text).map(str::to_owned);
-        let namespace = own.object.meta().namespace.to_string();
+    let secret = |cert: &&ManifestObject| {
+        let text = |path: &[&str]| cert.node.at(path).and_then(Node::text).map(str::to_owned);
+        let namespace = cert.object.meta().namespace.to_string();
         let issuer = text(&["spec", "issuerRef", "name"])?;
         let is_shared = text(&["spec", "issuerRef", "kind"]).as_deref() == Some("ClusterIssuer");
         let issuer = if is_shared {
@@ -129,71 +137,73 @@ fn issued(catalog: &Catalog, items: &[&ManifestObject]) -> OrderedSet<(String, S
         let name = text(&["spec", "secretName"])?;
         issuers.contains(&issuer).then_some((namespace, name))
     };
-    of("Certificate").filter_map(secret).collect()
+    of_kind("Certificate").filter_map(secret).collect()
 }
 
 /// Whether the account of an object's pods may create objects of a kind in its namespace.
 pub(super) fn may_create(object: &Object, policy: &RbacPolicy, kind: Kind) -> bool {
-    may_do(object, policy, ("create", kind), &object.meta().namespace)
+    is_authorized(object, policy, ("create", kind), &object.meta().namespace)
 }
 
-/// The same for any verb and namespace; an empty one means all.
-pub(super) fn may_do(
+/// Whether the pods' ServiceAccount may perform `verb` in the namespace `scope`; empty means all namespaces.
+pub(super) fn is_authorized(
     object: &Object,
     policy: &RbacPolicy,
     (verb, kind): (&str, Kind),
-    place: &str,
+    scope: &str,
 ) -> bool {
     let Some(spec) = object.pod_spec() else { return false };
     let (namespace, account) = (&object.meta().namespace, spec.service_account_name.as_str());
-    let usual = DEFAULT_SERVICE_ACCOUNT;
-    let account = if account.is_empty() { usual.as_str() } else { account };
+    let default = DEFAULT_SERVICE_ACCOUNT;
+    let account = if account.is_empty() { default.as_str() } else { account };
     let name = format!("system:serviceaccount:{namespace}:{account}");
     let (group, resource) = (kind.group(), kind.facts().plural);
     let target = RequestTarget::Resource { group, resource, subresource: "", name: "" };
     let caller = RbacUser { name: &name, groups: &[] };
-    policy.allows(caller, place, (verb, target)).is_some()
+    policy.allows(caller, scope, (verb, target)).is_some()
 }
 
-/// Whether anything in an object's pods could make [`names`] true.
-fn speaks_of_making(object: &Object) -> bool {
+/// Whether anything in an object's pods could make [`creates_secret`] true.
+fn might_create_secrets(object: &Object) -> bool {
     let Some(spec) = object.pod_spec() else { return false };
-    spec.init_containers.iter().chain(&*spec.containers).any(|own| {
-        let mut words = own.command.iter().chain(&own.args);
+    spec.init_containers.iter().chain(&*spec.containers).any(|container| {
+        let mut words = container.command.iter().chain(&container.args);
         let makes = |word: &Str| {
             word.contains("create") || MAKERS.iter().any(|(command, _)| word.contains(command))
         };
-        words.any(makes) || own.env.iter().any(|own| VARIABLES.contains(&own.name.as_str()))
+        words.any(makes) || container.env.iter().any(|var| VARIABLES.contains(&var.name.as_str()))
     })
 }
 
-/// Whether a container of an object is told to create a Secret of a name, or is known to make it.
+/// Whether a container is configured or known to create the named Secret.
 ///
-/// A pod that needs the Secret `itself` makes it only if an init container does so for the others: no
-/// container starts before all volumes are there.
-fn names(object: &Object, name: &str, itself: bool) -> bool {
+/// If the pod needs the Secret `itself`, only an init container can create it, and not for a volume: volumes
+/// are mounted before any container starts.
+fn creates_secret(object: &Object, name: &str, itself: bool) -> bool {
     let Some(spec) = object.pod_spec() else { return false };
-    let mounts = |own: &Volume| own.secret.as_ref().is_some_and(|it| it.secret_name == name);
+    let mounts =
+        |volume: &Volume| volume.secret.as_ref().is_some_and(|source| source.secret_name == name);
     if itself && spec.volumes.iter().any(mounts) {
         return false;
     }
     let later = spec.containers.iter().filter(|_| !itself);
-    let has = |word: &str, part: &str| word.split(['=', ' ', '\n']).any(|own| own == part);
+    let has = |word: &str, part: &str| word.split(['=', ' ', '\n']).any(|token| token == part);
     let is_known = |word: &str| {
         MAKERS.iter().any(|(command, secret)| word.contains(command) && *secret == name)
     };
-    spec.init_containers.iter().chain(later).any(|own| {
-        let words = || own.command.iter().chain(&own.args).map(Str::as_str);
-        // Who only names it may as well need it.
+    spec.init_containers.iter().chain(later).any(|container| {
+        let words = || container.command.iter().chain(&container.args).map(Str::as_str);
+        // A container that only mentions the name may just be reading the Secret.
         let creates =
             words().any(|word| has(word, "create")) && words().any(|word| has(word, name));
-        let told = |it: &EnvVar| VARIABLES.contains(&it.name.as_str()) && it.value == name;
-        creates || words().any(is_known) || own.env.iter().any(told)
+        let names_secret =
+            |var: &EnvVar| VARIABLES.contains(&var.name.as_str()) && var.value == name;
+        creates || words().any(is_known) || container.env.iter().any(names_secret)
     })
 }
 
-/// The keys of a Secret that a pod asks for by name.
-fn keys(node: &Node, secret: &str, found: &mut OrderedSet<String>) {
+/// Collects the Secret keys that a pod references.
+fn collect_secret_keys(node: &Node, secret: &str, found: &mut OrderedSet<String>) {
     for entry in node.entries() {
         let value = &entry.value;
         let named = value.get("name").or_else(|| value.get("secretName")).and_then(Node::text);
@@ -203,9 +213,9 @@ fn keys(node: &Node, secret: &str, found: &mut OrderedSet<String>) {
             let keys = items.iter().filter_map(|item| item.get("key")?.text());
             found.extend(keys.map(str::to_owned));
         }
-        keys(value, secret, found);
+        collect_secret_keys(value, secret, found);
     }
-    node.items().iter().for_each(|item| keys(item, secret, found));
+    node.items().iter().for_each(|item| collect_secret_keys(item, secret, found));
 }
 
 #[cfg(test)]
@@ -245,17 +255,17 @@ spec:
 ";
 
     #[test]
-    fn who_may_create_secrets_makes_those_that_its_command_is_known_for() {
-        let made = |account: &str| -> Vec<String> {
+    fn known_command_generates_secrets_only_with_permission() {
+        let generated = |account: &str| -> Vec<String> {
             let sources = Texts::new().with("a.yaml", CONTOUR.replace("ACCOUNT", account));
             let read = manifests(&["a.yaml"], &sources).value.expect("manifests");
-            secrets(Catalog::built_in(), &read.iter().collect::<Vec<_>>())
+            generated_secrets(Catalog::built_in(), &read.iter().collect::<Vec<_>>())
                 .into_iter()
-                .map(|own| own.name)
+                .map(|secret| secret.name)
                 .collect()
         };
-        assert_eq!(made("certgen"), ["contourcert"]);
-        assert!(made("default").is_empty());
+        assert_eq!(generated("certgen"), ["contourcert"]);
+        assert!(generated("default").is_empty());
     }
 
     const CERTIFICATE: &str = r"
@@ -288,13 +298,13 @@ spec:
 ";
 
     #[test]
-    fn cert_manager_makes_what_a_certificate_names() {
-        let made = |issuer: &str| {
+    fn cert_manager_generates_secrets_for_self_signed_issuers() {
+        let generated = |issuer: &str| {
             let sources = Texts::new().with("a.yaml", CERTIFICATE.replace("ISSUER", issuer));
             let read = manifests(&["a.yaml"], &sources).value.expect("manifests");
-            secrets(Catalog::built_in(), &read.iter().collect::<Vec<_>>()).len()
+            generated_secrets(Catalog::built_in(), &read.iter().collect::<Vec<_>>()).len()
         };
-        assert_eq!(made("selfSigned: {}"), 1);
-        assert_eq!(made("acme: {server: 'https://example.com'}"), 0);
+        assert_eq!(generated("selfSigned: {}"), 1);
+        assert_eq!(generated("acme: {server: 'https://example.com'}"), 0);
     }
 }

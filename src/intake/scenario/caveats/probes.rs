@@ -1,104 +1,119 @@
 //! Caveats for probes that may fail: files that no ConfigMap has, ports that no container seems to
 //! open, or a Vault that must be unsealed first.
 //!
-//! The ports that the command of an `exec` probe asks are not looked at here: many a program opens one that
-//! its manifest does not name, and where the ports of all images are known, the probe fails in the run
-//! itself.
+//! Ports used by `exec` probes are not checked: many programs open undeclared ports, and if all ports are
+//! known the probe fails in the simulation itself.
 
-use super::host_volumes::Bound;
-use super::impossible_mounts::Scene;
-use super::missing_files::missing;
-use super::nginx_config::opens;
-use super::object_index::Objects;
-use super::{Caveat, Turn};
+use super::host_volumes::VolumeBindings;
+use super::impossible_mounts::MountContext;
+use super::missing_files::find_missing_file;
+use super::nginx_config::nginx_listens_on;
+use super::object_index::ObjectIndex;
+use super::{Caveat, CaveatKind};
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, Object, PodSpec};
 use crate::programs::models::vault_seal_status;
 use crate::programs::rules::{listens, probe_port};
 use crate::programs::{Catalog, shell};
 
-/// Probes of an object's pods that could fail for good.
-pub(super) fn failing(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<Caveat> {
-    let scene = Scene { object, spec, objects, bound: &Bound::new() };
+/// Caveats for probes that might never succeed.
+pub(super) fn probe_caveats(
+    object: &Object,
+    spec: &PodSpec,
+    objects: &ObjectIndex<'_>,
+) -> Vec<Caveat> {
+    let cx = MountContext { object, spec, objects, bound: &VolumeBindings::new() };
     let catalog = objects.catalog;
-    let mut doubts = Vec::new();
-    for own in spec.init_containers.iter().chain(&*spec.containers) {
+    let mut caveats = Vec::new();
+    for container in spec.init_containers.iter().chain(&*spec.containers) {
         let probes = [
-            ("startupProbe", &own.startup_probe),
-            ("readinessProbe", &own.readiness_probe),
-            ("livenessProbe", &own.liveness_probe),
+            ("startupProbe", &container.startup_probe),
+            ("readinessProbe", &container.readiness_probe),
+            ("livenessProbe", &container.liveness_probe),
         ];
         for (name, probe) in probes {
-            let unheard = probe.as_ref().and_then(|probe| unheard(catalog, own, probe, spec));
-            if let Some(port) = unheard.filter(|port| !opens((object, spec), objects, *port)) {
-                let field = format!("spec.containers[{}].{name} ({port})", own.name);
-                doubts.push(Caveat::new(object, &field, Turn::Unready));
+            let port =
+                probe.as_ref().and_then(|probe| unverifiable_port(catalog, container, probe, spec));
+            if let Some(port) =
+                port.filter(|port| !nginx_listens_on((object, spec), objects, *port))
+            {
+                let field = format!("spec.containers[{}].{name} ({port})", container.name);
+                caveats.push(Caveat::new(object, &field, CaveatKind::Unready));
             }
-            let Some(asks) = probe.as_ref().and_then(|probe| beside(own, probe)) else { continue };
+            let Some(exec) =
+                probe.as_ref().and_then(|probe| exec_probe_container(container, probe))
+            else {
+                continue;
+            };
             let sealed = || {
-                vault_seal_status::is_sealed(catalog, own, &asks, objects)
+                vault_seal_status::is_sealed(catalog, container, &exec, objects)
                     .then(|| vault_seal_status::UNSEAL.into())
             };
-            if let Some(why) = missing(scene, &asks).or_else(sealed) {
-                let field = format!("spec.containers[{}].{name} ({why})", own.name);
-                doubts.push(Caveat::new(object, &field, Turn::Unready));
+            if let Some(reason) = find_missing_file(cx, &exec).or_else(sealed) {
+                let field = format!("spec.containers[{}].{name} ({reason})", container.name);
+                caveats.push(Caveat::new(object, &field, CaveatKind::Unready));
             }
         }
     }
-    doubts
+    caveats
 }
 
-/// The port that a probe asks, if nobody can tell whether anybody listens there.
-fn unheard(catalog: &Catalog, container: &Container, probe: &Probe, spec: &PodSpec) -> Option<i32> {
+/// The probe's port, if it is unknown whether anything listens on it.
+fn unverifiable_port(
+    catalog: &Catalog,
+    container: &Container,
+    probe: &Probe,
+    spec: &PodSpec,
+) -> Option<i32> {
     let port = probe_port(container, probe)?;
-    // Of known programs the run itself shows it, and all containers of a pod share one address.
-    let is_open = spec.containers.iter().any(|own| listens(catalog, own, port) == Some(true));
-    let is_shown = shell::ports(catalog, container).is_some();
-    (listens(catalog, container, port).is_none() && !is_open && !is_shown).then_some(port)
+    // Known programs' ports are simulated, and a pod's containers share one address.
+    let is_open =
+        spec.containers.iter().any(|container| listens(catalog, container, port) == Some(true));
+    let is_simulated = shell::ports(catalog, container).is_some();
+    (listens(catalog, container, port).is_none() && !is_open && !is_simulated).then_some(port)
 }
 
-/// The container as the command of a probe finds it.
-fn beside(container: &Container, probe: &Probe) -> Option<Container> {
+/// The container with its command replaced by the probe's.
+fn exec_probe_container(container: &Container, probe: &Probe) -> Option<Container> {
     let command = probe.exec.as_ref()?.command.clone();
     Some(Container { command, args: Vec::new(), ..container.clone() })
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::scenario::caveats::tests::doubts;
+    use crate::scenario::caveats::tests::caveats_in;
 
-    /// What is told of a readiness probe with this command.
-    fn told(image: &str, command: &str) -> String {
+    fn exec_probe_caveat(image: &str, command: &str) -> String {
         let pod = format!(
             "apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: m}}\ndata: {{ready.sh: exit 0}}\n---\napiVersion: \
              v1\nkind: Pod\nmetadata: {{name: p}}\nspec:\n  containers: [{{name: c, image: {image}, ports: \
              [{{containerPort: 8080}}], readinessProbe: {{exec: {{command: {command}}}}}, volumeMounts: [{{name: \
              m, mountPath: /h}}]}}]\n  volumes: [{{name: m, configMap: {{name: m, defaultMode: 0755}}}}]\n"
         );
-        let found = doubts(pod);
-        let fields = found.iter().filter_map(|own| own.field.split_once("readinessProbe "));
-        fields.map(|(_, why)| why.to_owned()).collect()
+        let found = caveats_in(pod);
+        let fields = found.iter().filter_map(|caveat| caveat.field.split_once("readinessProbe "));
+        fields.map(|(_, reason)| reason.to_owned()).collect()
     }
 
     #[test]
-    fn nobody_can_tell_of_a_port_that_only_a_probe_names() {
-        let told = |image: &str, port: i32, more: &str| {
+    fn probe_on_an_undeclared_port_gets_a_caveat() {
+        let has_caveat = |image: &str, port: i32, more: &str| {
             let pod = format!(
                 "apiVersion: v1\nkind: Pod\nmetadata: {{name: p}}\nspec: {{containers: [{{name: c, image: {image}, \
                  ports: [{{containerPort: 8080}}], readinessProbe: {{httpGet: {{port: {port}}}}}}}{more}]}}\n"
             );
-            let wanted = format!("spec.containers[c].readinessProbe ({port})");
-            doubts(pod).iter().any(|own| own.field == wanted)
+            let expected = format!("spec.containers[c].readinessProbe ({port})");
+            caveats_in(pod).iter().any(|caveat| caveat.field == expected)
         };
-        let beside = ", {name: d, image: \"shop/health:1\", ports: [{containerPort: 8081}]}";
-        assert!(told("shop/web:1", 8081, ""));
-        assert!(!told("shop/web:1", 8080, ""));
-        assert!(!told("shop/web:1", 8081, beside));
-        assert!(!told("haproxytech/kubernetes-ingress:3.1", 1042, ""));
+        let sidecar = ", {name: d, image: \"shop/health:1\", ports: [{containerPort: 8081}]}";
+        assert!(has_caveat("shop/web:1", 8081, ""));
+        assert!(!has_caveat("shop/web:1", 8080, ""));
+        assert!(!has_caveat("shop/web:1", 8081, sidecar));
+        assert!(!has_caveat("haproxytech/kubernetes-ingress:3.1", 1042, ""));
     }
 
     #[test]
-    fn a_probe_finds_its_script() {
+    fn exec_probe_with_a_missing_file_gets_a_caveat() {
         let rows = [
             ("shop/web:1", "[/h/ready.sh]", ""),
             ("shop/web:1", "[sh, -c, /h/ready.sh 5]", ""),
@@ -115,8 +130,8 @@ mod tests {
                 "(vault operator unseal)",
             ),
         ];
-        for (image, command, wanted) in rows {
-            assert_eq!(told(image, command), wanted, "{image} {command}");
+        for (image, command, expected) in rows {
+            assert_eq!(exec_probe_caveat(image, command), expected, "{image} {command}");
         }
     }
 }

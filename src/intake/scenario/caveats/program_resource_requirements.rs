@@ -1,7 +1,7 @@
 //! Caveats for requirements of a pod's programs that the manifests do not guarantee: images,
 //! memory, disk space and node settings.
 
-use super::{Caveat, Turn};
+use super::{Caveat, CaveatKind};
 use crate::api::pod_volumes::EmptyDirVolumeSource;
 use crate::api::{Container, Object, PodSpec, Quantity};
 use crate::programs::Catalog;
@@ -9,43 +9,48 @@ use crate::programs::reference::{is_doubtful, tag};
 use crate::programs::rules::heap;
 use crate::programs::shell::is_namesake;
 
-/// Everything of an object's programs that could keep them from their work.
-pub(super) fn lacks(catalog: &Catalog, object: &Object, spec: &PodSpec) -> Vec<Caveat> {
-    let mut doubts = Vec::new();
-    let mut doubt = |field: String, turn| doubts.push(Caveat::new(object, &field, turn));
-    for own in spec.init_containers.iter().chain(&*spec.containers) {
-        let name = &own.name;
-        if is_doubtful(&own.image) || is_namesake(catalog, own) {
-            doubt(format!("spec.containers[{name}].image ({})", own.image), Turn::Unready);
-        }
-        if let Some(size) = heap_over_limit(catalog, own) {
-            doubt(
-                format!("spec.containers[{name}].resources.limits.memory (-Xmx{size})"),
-                Turn::Unready,
+pub(super) fn requirement_caveats(
+    catalog: &Catalog,
+    object: &Object,
+    spec: &PodSpec,
+) -> Vec<Caveat> {
+    let mut caveats = Vec::new();
+    let mut add_caveat = |field: String, turn| caveats.push(Caveat::new(object, &field, turn));
+    for container in spec.init_containers.iter().chain(&*spec.containers) {
+        let name = &container.name;
+        if is_doubtful(&container.image) || is_namesake(catalog, container) {
+            add_caveat(
+                format!("spec.containers[{name}].image ({})", container.image),
+                CaveatKind::Unready,
             );
         }
-        if asks_the_kernel(catalog, own, spec) {
-            let field = format!("spec.containers[{name}].image (vm.max_map_count)");
-            doubt(field, Turn::Unready);
+        if let Some(size) = heap_over_limit(catalog, container) {
+            add_caveat(
+                format!("spec.containers[{name}].resources.limits.memory (-Xmx{size})"),
+                CaveatKind::Unready,
+            );
         }
-        for field in overflowing(own, spec) {
-            doubt(format!("spec.containers[{name}]: {field}"), Turn::Evicts);
+        if needs_max_map_count(catalog, container, spec) {
+            let field = format!("spec.containers[{name}].image (vm.max_map_count)");
+            add_caveat(field, CaveatKind::Unready);
+        }
+        for field in exceeded_storage_limits(container, spec) {
+            add_caveat(format!("spec.containers[{name}]: {field}"), CaveatKind::Evicts);
         }
     }
-    doubts
+    caveats
 }
 
-/// Everything that a container is told: command, arguments, variables.
-fn told(container: &Container) -> impl Iterator<Item = &str> {
-    let words = container.command.iter().chain(&container.args).map(|own| own.as_str());
-    words.chain(container.env.iter().map(|own| own.value.as_str()))
+fn args_and_env(container: &Container) -> impl Iterator<Item = &str> {
+    let words = container.command.iter().chain(&container.args).map(|arg| arg.as_str());
+    words.chain(container.env.iter().map(|var| var.value.as_str()))
 }
 
-/// An amount as Java and `dd` write it: `2g`, `512M`, `1MiB` \[bytes\].
-fn amount(text: &str) -> Option<i128> {
-    let end = text.find(|letter: char| !letter.is_ascii_digit()).unwrap_or(text.len());
+/// Parses a Java or `dd` size (`2g`, `512M`, `1MiB`) into bytes.
+fn parse_size(text: &str) -> Option<i128> {
+    let end = text.find(|ch: char| !ch.is_ascii_digit()).unwrap_or(text.len());
     let number: i128 = text[..end].parse().ok()?;
-    let shift = match text[end..].chars().next().map(|letter| letter.to_ascii_lowercase()) {
+    let shift = match text[end..].chars().next().map(|ch| ch.to_ascii_lowercase()) {
         Some('k') => 10,
         Some('m') => 20,
         Some('g') => 30,
@@ -59,63 +64,63 @@ fn bytes(size: &Quantity) -> i128 {
     i128::from(size.value())
 }
 
-/// The heap that a program may take, when it is more than its container may.
+/// The maximum heap size, if it exceeds the container's memory limit.
 fn heap_over_limit<'c>(catalog: &Catalog, container: &'c Container) -> Option<&'c str> {
     let limit = bytes(container.resources.limits.get("memory")?);
-    // What is taken at once is sure to be too much.
-    if heap(catalog, &container.image, told(container)).is_some_and(|size| i128::from(size) > limit)
+    // An initial heap above the limit is a certain failure, not a caveat.
+    if heap(catalog, &container.image, args_and_env(container))
+        .is_some_and(|size| i128::from(size) > limit)
     {
         return None;
     }
-    let words = told(container).flat_map(str::split_whitespace);
+    let words = args_and_env(container).flat_map(str::split_whitespace);
     let mut sizes = words.filter_map(|word| word.strip_prefix("-Xmx"));
-    sizes.find(|size| amount(size).is_some_and(|size| size > limit))
+    sizes.find(|size| parse_size(size).is_some_and(|size| size > limit))
 }
 
-/// Whether a program starts only where the machine allows many maps of memory.
+/// Whether the program starts only if the node's `vm.max_map_count` is raised.
 ///
 /// Source: elastic.co/docs/deploy-manage/deploy/self-managed/bootstrap-checks.
-fn asks_the_kernel(catalog: &Catalog, container: &Container, spec: &PodSpec) -> bool {
-    let searches = catalog.program(&container.image).needs_max_map_count;
+fn needs_max_map_count(catalog: &Catalog, container: &Container, spec: &PodSpec) -> bool {
+    let requires = catalog.program(&container.image).needs_max_map_count;
     let is_single = || {
-        let single = |own: &str| own == "single-node" || own.contains("discovery.type=single-node");
-        told(container).any(single)
+        let single = |arg: &str| arg == "single-node" || arg.contains("discovery.type=single-node");
+        args_and_env(container).any(single)
     };
     let is_set = || {
-        let all = spec.init_containers.iter().flat_map(told);
-        all.into_iter().any(|own| own.contains("vm.max_map_count"))
+        let all = spec.init_containers.iter().flat_map(args_and_env);
+        all.into_iter().any(|arg| arg.contains("vm.max_map_count"))
     };
     let is_old = tag(&container.image).starts_with("5.");
-    // It may do without the maps.
-    let does_without = told(container).any(|own| own.contains("node.store"))
-        || container.env.iter().any(|own| own.name.starts_with("node.store"));
-    searches && !does_without && !is_old && !is_single() && !is_set()
+    // `node.store` settings can disable mmap.
+    let avoids_mmap = args_and_env(container).any(|arg| arg.contains("node.store"))
+        || container.env.iter().any(|var| var.name.starts_with("node.store"));
+    requires && !avoids_mmap && !is_old && !is_single() && !is_set()
 }
 
-/// Bounds on the disk that a command of a container writes over, as far as `dd` and `fallocate` say how
-/// much.
+/// The storage limits that the container's `dd` or `fallocate` commands exceed.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/eviction/eviction_manager.go `localStorageEviction`.
-fn overflowing(container: &Container, spec: &PodSpec) -> Vec<String> {
+fn exceeded_storage_limits(container: &Container, spec: &PodSpec) -> Vec<String> {
     let text: Vec<&str> =
-        container.command.iter().chain(&container.args).map(|own| own.as_str()).collect();
+        container.command.iter().chain(&container.args).map(|arg| arg.as_str()).collect();
     let mut found = Vec::new();
     for command in text.join(" ").split([';', '\n', '&', '|']) {
-        let Some((file, size)) = written(command) else { continue };
-        let mount = container.volume_mounts.iter().find(|own| {
-            file.strip_prefix(own.mount_path.as_str()).is_some_and(|rest| rest.starts_with('/'))
+        let Some((file, size)) = parse_file_write(command) else { continue };
+        let mount = container.volume_mounts.iter().find(|mount| {
+            file.strip_prefix(mount.mount_path.as_str()).is_some_and(|rest| rest.starts_with('/'))
         });
-        let volume = mount.and_then(|own| spec.volumes.iter().find(|it| it.name == own.name));
-        let bound = |own: &EmptyDirVolumeSource| own.size_limit.as_ref().map(bytes);
-        let empty = volume.and_then(|own| own.empty_dir.as_deref());
-        if let Some(volume) =
-            volume.filter(|_| empty.and_then(bound).is_some_and(|most| size > most))
+        let volume =
+            mount.and_then(|mount| spec.volumes.iter().find(|volume| volume.name == mount.name));
+        let bound = |dir: &EmptyDirVolumeSource| dir.size_limit.as_ref().map(bytes);
+        let empty = volume.and_then(|volume| volume.empty_dir.as_deref());
+        if let Some(volume) = volume.filter(|_| empty.and_then(bound).is_some_and(|max| size > max))
         {
             found.push(format!("volumes[{}].emptyDir.sizeLimit", volume.name));
         }
         let limit = container.resources.limits.get("ephemeral-storage").map(bytes);
-        let counts = volume.is_none() || empty.is_some_and(|own| own.medium != "Memory");
-        if counts && limit.is_some_and(|most| size > most) {
+        let counts = volume.is_none() || empty.is_some_and(|dir| dir.medium != "Memory");
+        if counts && limit.is_some_and(|max| size > max) {
             found.push("resources.limits.ephemeral-storage".to_owned());
         }
     }
@@ -124,20 +129,21 @@ fn overflowing(container: &Container, spec: &PodSpec) -> Vec<String> {
     found
 }
 
-/// The file that a command fills, and how much it writes \[bytes\].
-fn written(command: &str) -> Option<(&str, i128)> {
+/// The file that a command writes, and its size in bytes.
+fn parse_file_write(command: &str) -> Option<(&str, i128)> {
     let words: Vec<&str> = command.split_whitespace().collect();
-    let value = |name: &str| words.iter().find_map(|own| own.strip_prefix(name));
+    let value = |name: &str| words.iter().find_map(|arg| arg.strip_prefix(name));
     if words.contains(&"dd") {
-        let block = value("bs=").map_or(Some(512), amount)?;
+        let block = value("bs=").map_or(Some(512), parse_size)?;
         let is_endless = ["/dev/zero", "/dev/urandom"].contains(&value("if=")?);
         let size = match value("count=") {
-            Some(count) => block.checked_mul(amount(count)?)?,
+            Some(count) => block.checked_mul(parse_size(count)?)?,
             None => is_endless.then_some(i128::MAX)?,
         };
         return Some((value("of=").filter(|file| !file.starts_with("/dev/"))?, size));
     }
-    let place = words.iter().position(|own| *own == "fallocate")?;
-    let size = words[place..].iter().position(|own| *own == "-l").map(|own| place + own + 1)?;
-    Some((words.last()?, amount(words.get(size)?)?))
+    let start = words.iter().position(|arg| *arg == "fallocate")?;
+    let size =
+        words[start..].iter().position(|arg| *arg == "-l").map(|offset| start + offset + 1)?;
+    Some((words.last()?, parse_size(words.get(size)?)?))
 }

@@ -1,23 +1,26 @@
 //! Caveats for Services that select no pod of the manifests, when a program in them could create
 //! one.
 
-use super::object_index::Objects;
-use super::{Caveat, Turn, may, predict_generated_secrets};
+use super::object_index::ObjectIndex;
+use super::{Caveat, CaveatKind, predict_generated_secrets, role_allows};
 use crate::api::rbac::RbacPolicy;
 use crate::api::{Kind, Service};
 use crate::scenario::manifest::Manifest;
 
-/// Kinds whose objects are pods or make some.
-const MAKE_PODS: [Kind; 5] =
+const WORKLOAD_KINDS: [Kind; 5] =
     [Kind::Pod, Kind::DaemonSet, Kind::Deployment, Kind::ReplicaSet, Kind::StatefulSet];
 
-/// Services that mean no pod of the manifests, where a program of them may label pods or make some, as
-/// operators do.
-pub(super) fn services(manifests: &[&Manifest], objects: &Objects<'_>) -> Vec<Caveat> {
+/// Caveats for Services that match no pod, if an operator in the manifests may label or create pods.
+pub(super) fn unmatched_selector_caveats(
+    manifests: &[&Manifest],
+    objects: &ObjectIndex<'_>,
+) -> Vec<Caveat> {
     let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
-    let allowed = |verb: &str, kind: Kind| items().any(|it| may(&it.node, verb, kind));
-    let is_made = || {
-        let mut kinds = MAKE_PODS.into_iter().filter(|kind| allowed("create", *kind)).peekable();
+    let allowed =
+        |verb: &str, kind: Kind| items().any(|entry| role_allows(&entry.node, verb, kind));
+    let creates_pods = || {
+        let mut kinds =
+            WORKLOAD_KINDS.into_iter().filter(|kind| allowed("create", *kind)).peekable();
         if kinds.peek().is_none() {
             return false;
         }
@@ -26,12 +29,13 @@ pub(super) fn services(manifests: &[&Manifest], objects: &Objects<'_>) -> Vec<Ca
             items().any(|item| predict_generated_secrets::may_create(&item.object, &policy, kind))
         })
     };
-    if !allowed("patch", Kind::Pod) && !allowed("update", Kind::Pod) && !is_made() {
+    if !allowed("patch", Kind::Pod) && !allowed("update", Kind::Pod) && !creates_pods() {
         return Vec::new();
     }
-    let services = items().filter_map(|it| Some((&it.object, it.object.as_kind::<Service>()?)));
-    let alone = services.filter(|(_, service)| {
-        !service.spec.selector.is_empty() && objects.behind(service).is_empty()
+    let services =
+        items().filter_map(|entry| Some((&entry.object, entry.object.as_kind::<Service>()?)));
+    let unmatched = services.filter(|(_, service)| {
+        !service.spec.selector.is_empty() && objects.selected_by(service).is_empty()
     });
-    alone.map(|(object, _)| Caveat::new(object, "spec.selector", Turn::Brings)).collect()
+    unmatched.map(|(object, _)| Caveat::new(object, "spec.selector", CaveatKind::Brings)).collect()
 }

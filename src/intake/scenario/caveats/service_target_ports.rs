@@ -1,22 +1,19 @@
 //! Caveats for Service target ports that no container seems to open.
 //!
-//! What a container says of its ports is no promise: its program may open others. But it is the best
-//! that is known of a program of which nobody else knows anything.
+//! A program may open undeclared ports, but for an unknown program the declared ones are the best evidence.
 
-use super::object_index::Objects;
-use super::{Caveat, Turn};
+use super::object_index::ObjectIndex;
+use super::{Caveat, CaveatKind};
 use crate::api::{Container, IntOrString, Kind, Object, PodSpec, Str};
 use crate::programs::reference::repository;
 use crate::programs::{Catalog, Model, shell};
 
-/// The highest privileged port: by tradition only root can open those up to it.
+/// The highest port that traditionally requires root.
 const PRIVILEGED_MAX: i32 = 1023;
 
-/// How a text calls the machine that it is read on.
-const HERE: [&str; 7] = ["", "*", "0.0.0.0", "127.0.0.1", "::", "[::]", "localhost"];
+const LOCAL_HOSTS: [&str; 7] = ["", "*", "0.0.0.0", "127.0.0.1", "::", "[::]", "localhost"];
 
-/// Whether a container of an object seems not to listen on a port, by its image, by what its manifest says
-/// and by the `texts` that the pod mounts.
+/// Whether a container appears not to listen on `port`, based on its image, its spec and the mounted `texts`.
 fn is_closed(
     catalog: &Catalog,
     (object, spec): (&Object, &PodSpec),
@@ -24,7 +21,7 @@ fn is_closed(
     port: i32,
     texts: &[String],
 ) -> bool {
-    // Of known programs the run itself shows it.
+    // Known programs' ports are simulated.
     if shell::ports(catalog, container).is_some() {
         return false;
     }
@@ -34,145 +31,169 @@ fn is_closed(
     if shell::is_local(container) {
         return true;
     }
-    // Settings change the port for clients, and hardly ever those through which the replicas talk to each
-    // other.
+    // Configuration often changes the client port, but rarely the peer ports.
     let image = Container { image: container.image.clone(), ..Container::default() };
-    let usual = shell::ports(catalog, &image).unwrap_or_default();
-    if usual.len() > 1 && port > PRIVILEGED_MAX && usual.contains(&port) {
+    let defaults = shell::ports(catalog, &image).unwrap_or_default();
+    if defaults.len() > 1 && port > PRIVILEGED_MAX && defaults.contains(&port) {
         return false;
     }
     let number = port.to_string();
-    let is_told =
-        |text: &str| text.split(|letter: char| !letter.is_ascii_digit()).any(|own| own == number);
-    let words = container.command.iter().chain(&container.args).map(|own| own.as_str());
-    let mut told = words.clone().chain(container.env.iter().map(|own| own.value.as_str()));
+    let has_port =
+        |text: &str| text.split(|ch: char| !ch.is_ascii_digit()).any(|digits| digits == number);
+    let words = container.command.iter().chain(&container.args).map(|arg| arg.as_str());
+    let mut settings = words.clone().chain(container.env.iter().map(|var| var.value.as_str()));
     let is_switched = || {
         let mut all = words.clone().chain(texts.iter().map(String::as_str));
         let switch = catalog.program(&container.image).switch_of(port);
-        switch.is_some_and(|word| all.any(|own| own.contains(word)))
+        switch.is_some_and(|word| all.any(|text| text.contains(word)))
     };
-    let declares = container.ports.iter().any(|own| own.container_port > 0);
-    // Without a list of ports only a known program is known to open no others.
-    let is_known =
-        || !usual.is_empty() && !usual.contains(&port) && is_plain(catalog, spec, container, port);
-    // Its options count more than the list.
+    let declares = container.ports.iter().any(|declared| declared.container_port > 0);
+    // Without declared ports, only a known program's ports can be determined.
+    let is_known = || {
+        !defaults.is_empty()
+            && !defaults.contains(&port)
+            && has_visible_config(catalog, spec, container, port)
+    };
+    // Command-line options take precedence over declared ports.
     let is_shut = shell::opens_by_options(catalog, container, port) == Some(false);
-    let is_open = !is_shut && container.ports.iter().any(|own| own.container_port == port);
+    let is_open =
+        !is_shut && container.ports.iter().any(|declared| declared.container_port == port);
     (declares || is_shut || is_known())
         && !is_open
         && container.env_from.is_empty()
-        && !told.any(is_told)
+        && !settings.any(has_port)
         && !is_switched()
-        && !texts.iter().any(|own| is_named(own, &number, &object.meta().name))
+        && !texts.iter().any(|text| mentions_local_port(text, &number, &object.meta().name))
 }
 
-/// Whether a container runs the program of its well-known image, and all of its settings can be read here
-/// and name the ports that they open.
-fn is_plain(catalog: &Catalog, spec: &PodSpec, container: &Container, port: i32) -> bool {
+/// Whether the container runs its image's default program and all its port configuration is visible in the
+/// manifests.
+fn has_visible_config(catalog: &Catalog, spec: &PodSpec, container: &Container, port: i32) -> bool {
     let entry = catalog.mirrored(&container.image);
     let image = repository(&container.image);
     let name = image.rsplit('/').next().unwrap_or_default();
     let first = container.command.iter().chain(&container.args).next();
-    let is_own = first.is_none_or(|own| {
-        let program = own.rsplit('/').next().unwrap_or_default();
+    let is_default = first.is_none_or(|arg| {
+        let program = arg.rsplit('/').next().unwrap_or_default();
         let rest = program.strip_prefix(name);
-        own.starts_with('-') && container.command.is_empty()
+        arg.starts_with('-') && container.command.is_empty()
             || rest.is_some_and(|rest| ["", "d", "-server"].contains(&rest))
     });
     let is_readable = |name: &str| {
-        let volume = spec.volumes.iter().find(|own| own.name == name);
-        volume.is_some_and(|own| own.config_map.is_some() || own.secret.is_some())
+        let volume = spec.volumes.iter().find(|volume| volume.name == name);
+        volume.is_some_and(|volume| volume.config_map.is_some() || volume.secret.is_some())
     };
-    let mut mounts = container.volume_mounts.iter().filter(|own| !is_readable(&own.name));
-    let is_hidden = mounts.any(|own| ["/etc", "conf"].iter().any(|it| own.mount_path.contains(it)));
+    let mut mounts = container.volume_mounts.iter().filter(|mount| !is_readable(&mount.name));
+    let is_hidden =
+        mounts.any(|mount| ["/etc", "conf"].iter().any(|part| mount.mount_path.contains(part)));
     let mut env = container.env.iter();
-    let is_variable = env.any(|own| own.name.contains("PORT") && own.value_from.is_some());
-    // Traefik opens its inner port by a word of its settings.
+    let is_variable = env.any(|var| var.name.contains("PORT") && var.value_from.is_some());
+    // Traefik enables its internal port with a flag that does not contain the number.
     let is_inner = entry.is(Model::Traefik) && port == 8080;
     let is_inner = is_inner && shell::opens_by_options(catalog, container, port) != Some(false);
-    is_own && !is_hidden && !is_variable && !is_inner && !entry.opens_more_ports
+    is_default && !is_hidden && !is_variable && !is_inner && !entry.opens_more_ports
 }
 
-/// Whether a text names a port of the machine that it is read on: `listen 8080` and `0.0.0.0:8080`, and not
-/// `db:8080`. `home` begins the names of the pods that read it.
-fn is_named(text: &str, number: &str, home: &str) -> bool {
-    let is_digit = |letter: char| letter.is_ascii_digit();
-    let is_between = |letter: char| letter.is_whitespace() || "\"'/=,@(".contains(letter);
+/// Whether `text` mentions the port as a local one: `listen 8080` or `0.0.0.0:8080`, but not `db:8080`. Hosts
+/// that start with `pod_prefix` are local.
+fn mentions_local_port(text: &str, number: &str, pod_prefix: &str) -> bool {
+    let is_digit = |ch: char| ch.is_ascii_digit();
+    let is_separator = |ch: char| ch.is_whitespace() || "\"'/=,@(".contains(ch);
     text.match_indices(number).any(|(start, _)| {
         let (before, after) = (&text[..start], &text[start + number.len()..]);
-        let host = before.strip_suffix(':').and_then(|own| own.rsplit(is_between).next());
-        let is_here = host.is_none_or(|own| {
-            let is_field = own.to_lowercase().ends_with("port");
-            HERE.contains(&own) || own.contains('$') || own.starts_with(home) || is_field
+        let host = before.strip_suffix(':').and_then(|host| host.rsplit(is_separator).next());
+        let is_local = host.is_none_or(|host| {
+            let is_field = host.to_lowercase().ends_with("port");
+            LOCAL_HOSTS.contains(&host)
+                || host.contains('$')
+                || host.starts_with(pod_prefix)
+                || is_field
         });
-        !before.ends_with(is_digit) && !after.starts_with(is_digit) && is_here
+        !before.ends_with(is_digit) && !after.starts_with(is_digit) && is_local
     })
 }
 
-/// What stands in the ConfigMaps and Secrets that a pod mounts.
-fn texts(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<String> {
+/// The contents of the ConfigMaps and Secrets that a pod mounts.
+fn mounted_file_contents(
+    object: &Object,
+    spec: &PodSpec,
+    objects: &ObjectIndex<'_>,
+) -> Vec<String> {
     let mut named: Vec<(Kind, &Str)> = Vec::new();
     for volume in spec.volumes.iter() {
-        named.extend(volume.config_map.as_ref().map(|own| (Kind::ConfigMap, &own.name)));
-        named.extend(volume.secret.as_ref().map(|own| (Kind::Secret, &own.secret_name)));
-        for source in volume.projected.iter().flat_map(|own| &own.sources) {
-            named.extend(source.config_map.as_ref().map(|own| (Kind::ConfigMap, &own.name)));
-            named.extend(source.secret.as_ref().map(|own| (Kind::Secret, &own.name)));
+        named.extend(volume.config_map.as_ref().map(|source| (Kind::ConfigMap, &source.name)));
+        named.extend(volume.secret.as_ref().map(|source| (Kind::Secret, &source.secret_name)));
+        for source in volume.projected.iter().flat_map(|source| &source.sources) {
+            named.extend(source.config_map.as_ref().map(|source| (Kind::ConfigMap, &source.name)));
+            named.extend(source.secret.as_ref().map(|source| (Kind::Secret, &source.name)));
         }
     }
     let namespace = &object.meta().namespace;
-    let found = named.into_iter().filter_map(|(kind, name)| objects.named(kind, (namespace, name)));
+    let found =
+        named.into_iter().filter_map(|(kind, name)| objects.find_by_name(kind, (namespace, name)));
     found.flat_map(Object::texts).collect()
 }
 
-/// Whether it is known of all other containers of a pod that they do not listen on a port. The list of
-/// ports is no promise: many a program opens more than it names.
-pub(super) fn is_shut_inside(
+/// Whether all other containers are known not to listen on `port`. Declared ports are ignored, since programs
+/// may open more.
+pub(super) fn is_closed_in_other_containers(
     catalog: &Catalog,
     spec: &PodSpec,
     web: &Container,
     port: i32,
 ) -> bool {
-    let is_shut =
-        |own: &Container| shell::ports(catalog, own).is_some_and(|own| !own.contains(&port));
-    let beside = spec.init_containers.iter().filter(|own| own.restart_policy.is_some());
-    let mut all = spec.containers.iter().chain(beside).filter(|own| own.name != web.name);
+    let is_shut = |container: &Container| {
+        shell::ports(catalog, container).is_some_and(|ports| !ports.contains(&port))
+    };
+    let sidecars =
+        spec.init_containers.iter().filter(|container| container.restart_policy.is_some());
+    let mut all =
+        spec.containers.iter().chain(sidecars).filter(|container| container.name != web.name);
     // With `hostNetwork`, other programs of the machine may listen there.
     !spec.host_network && all.all(is_shut)
 }
 
-/// Services of an object's pods that seem to ask where nobody listens.
-pub(super) fn closed(object: &Object, spec: &PodSpec, objects: &Objects<'_>) -> Vec<Caveat> {
-    let mut doubts = Vec::new();
-    for service in objects.services_of(object) {
-        let Object::Service(own) = service else { continue };
-        for port in &own.spec.ports {
+/// Caveats for Services whose target port appears to be closed.
+pub(super) fn target_port_caveats(
+    object: &Object,
+    spec: &PodSpec,
+    objects: &ObjectIndex<'_>,
+) -> Vec<Caveat> {
+    let mut caveats = Vec::new();
+    for service in objects.services_selecting(object) {
+        let Object::Service(typed) = service else { continue };
+        for port in &typed.spec.ports {
             let target = port.target_port.clone().unwrap_or(IntOrString::Int(port.port));
             let number = spec.resolve_port(&target, &port.protocol).filter(|port| *port > 0);
             let is_udp = port.protocol == "UDP";
-            // Where it is the only port, nothing is ready behind the Service, and that is red.
-            let is_nobodys = || {
-                let behind = objects.behind(own);
-                let mut specs = behind.iter().filter_map(|it| it.pod_spec());
-                let has_it = |it: &PodSpec| it.resolve_port(&target, &port.protocol) > Some(0);
-                let is_name = matches!(target, IntOrString::String(_)) && !own.spec.is_headless();
-                is_name && own.spec.ports.len() > 1 && !specs.any(has_it)
+            // If this is the only port, the Service has no ready endpoints, which already fails.
+            let is_unresolved = || {
+                let backends = objects.selected_by(typed);
+                let mut specs = backends.iter().filter_map(|object| object.pod_spec());
+                let has_port =
+                    |spec: &PodSpec| spec.resolve_port(&target, &port.protocol) > Some(0);
+                let is_name = matches!(target, IntOrString::String(_)) && !typed.spec.is_headless();
+                is_name && typed.spec.ports.len() > 1 && !specs.any(has_port)
             };
             let all_closed = |port: i32, texts: &[String]| {
                 let mut all = spec.containers.iter();
-                all.all(|own| is_closed(objects.catalog, (object, spec), own, port, texts))
+                all.all(|container| {
+                    is_closed(objects.catalog, (object, spec), container, port, texts)
+                })
             };
-            // Texts can only name more ports, and are seldom needed.
+            // Mounted files can only add ports, so they are read last.
             let is_shut = |port| {
-                !is_udp && all_closed(port, &[]) && all_closed(port, &texts(object, spec, objects))
+                !is_udp
+                    && all_closed(port, &[])
+                    && all_closed(port, &mounted_file_contents(object, spec, objects))
             };
-            if number.map_or_else(is_nobodys, is_shut) {
+            if number.map_or_else(is_unresolved, is_shut) {
                 let field = format!("spec.ports[].targetPort ({target})");
-                doubts.push(Caveat::about(object, service, &field, Turn::Closed));
+                caveats.push(Caveat::with_source(object, service, &field, CaveatKind::Closed));
             }
         }
     }
-    doubts
+    caveats
 }
 
 #[cfg(test)]
@@ -181,11 +202,11 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn copies_speak_through_ports_that_nobody_declares() {
+    fn known_peer_ports_need_no_declaration() {
         let closed = |image: &str, port: i32| {
-            let own = json!({"name": "c", "image": image, "ports": [{"containerPort": 5672}],
+            let container = json!({"name": "c", "image": image, "ports": [{"containerPort": 5672}],
                 "volumeMounts": [{"name": "v", "mountPath": "/etc/rabbitmq"}]});
-            let pod = json!({"metadata": {"name": "p"}, "spec": {"containers": [own]}});
+            let pod = json!({"metadata": {"name": "p"}, "spec": {"containers": [container]}});
             let pod = Object::from_json(Kind::Pod, pod).expect("a pod");
             let spec = pod.pod_spec().expect("a pod");
             is_closed(Catalog::built_in(), (&pod, spec), &spec.containers[0], port, &[])
@@ -196,25 +217,29 @@ mod tests {
     }
 
     #[test]
-    fn a_port_by_a_name_that_no_container_gives_leads_nowhere() {
+    fn unknown_named_target_port_gets_a_caveat() {
         let read = |kind, json| Object::from_json(kind, json).expect("an object");
         let pod = json!({"metadata": {"name": "p", "namespace": "a", "labels": {"a": "b"}},
             "spec": {"containers": [{"name": "c", "image": "x:1",
                 "ports": [{"name": "web", "containerPort": 8000}]}]}});
         let pod = read(Kind::Pod, pod);
-        let told = |target: &str| {
+        let count = |target: &str| {
             let ports = json!([{"name": "a", "port": 80, "targetPort": target},
                 {"name": "b", "port": 81, "targetPort": 8000}]);
             let service = json!({"metadata": {"name": "s", "namespace": "a"},
                 "spec": {"selector": {"a": "b"}, "ports": ports}});
             let service = read(Kind::Service, service);
-            closed(&pod, pod.pod_spec().expect("a pod"), &Objects::of(vec![&pod, &service])).len()
+            target_port_caveats(
+                &pod,
+                pod.pod_spec().expect("a pod"),
+                &ObjectIndex::new(vec![&pod, &service]),
+            )
+            .len()
         };
-        assert_eq!((told("web"), told("http")), (0, 1));
+        assert_eq!((count("web"), count("http")), (0, 1));
     }
 
-    /// Whether a Service's port seems closed, of a container with some arguments and, mounted, some text.
-    fn is_doubted(image: &str, args: serde_json::Value, text: &str, port: i32) -> bool {
+    fn has_port_caveat(image: &str, args: serde_json::Value, text: &str, port: i32) -> bool {
         let read = |kind, json| Object::from_json(kind, json).expect("an object");
         let pod = json!({"metadata": {"name": "p", "namespace": "a", "labels": {"a": "b"}}, "spec": {
             "containers": [{"name": "c", "image": image, "args": args,
@@ -225,8 +250,8 @@ mod tests {
             "spec": {"selector": {"a": "b"}, "ports": [{"port": 80, "targetPort": port}]}});
         let (pod, map) = (read(Kind::Pod, pod), read(Kind::ConfigMap, map));
         let service = read(Kind::Service, service);
-        let all = Objects::of(vec![&pod, &map, &service]);
-        !closed(&pod, pod.pod_spec().expect("a pod"), &all).is_empty()
+        let all = ObjectIndex::new(vec![&pod, &map, &service]);
+        !target_port_caveats(&pod, pod.pod_spec().expect("a pod"), &all).is_empty()
     }
 
     #[test]
@@ -244,13 +269,17 @@ mod tests {
             ("traefik:v3.1", json!(["--api.insecure=true"]), 8080, false),
             ("shop/web:1", json!(["--verbose"]), 8081, false),
         ];
-        for (image, args, port, wanted) in rows {
-            assert_eq!(is_doubted(image, args.clone(), "", port), wanted, "{image} {args} {port}");
+        for (image, args, port, expected) in rows {
+            assert_eq!(
+                has_port_caveat(image, args.clone(), "", port),
+                expected,
+                "{image} {args} {port}"
+            );
         }
     }
 
     #[test]
-    fn a_mounted_text_names_ports() {
+    fn port_in_a_mounted_config_counts_as_open() {
         let rows = [
             ("endpoint: 0.0.0.0:5317", false),
             ("listen 5317;", false),
@@ -261,8 +290,12 @@ mod tests {
             ("proxy_pass http://db:5317;", true),
             ("listen 15317;", true),
         ];
-        for (text, wanted) in rows {
-            assert_eq!(is_doubted("redis:7", json!(["--save", ""]), text, 5317), wanted, "{text}");
+        for (text, expected) in rows {
+            assert_eq!(
+                has_port_caveat("redis:7", json!(["--save", ""]), text, 5317),
+                expected,
+                "{text}"
+            );
         }
     }
 }

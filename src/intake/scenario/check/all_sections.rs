@@ -1,14 +1,14 @@
 //! Checks each section of a scenario in turn.
 
-use super::first_count;
-use super::name_inventory::{NODES_REFUSED, machine_names, spare_names};
-use super::without_kubernetes::by_hand;
-use super::{Check, contradictions};
+use super::initial_node_count;
+use super::name_inventory::{NODE_LIMIT, machine_names, scale_up_node_names};
+use super::without_kubernetes::check_manual_deployment;
+use super::{ScenarioChecker, check_contradictions};
 use crate::cluster::KubernetesVersion;
 use crate::kernel::{OrderedMap, SimTime};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
-use crate::scenario::expect::Demand;
+use crate::scenario::expect::ExpectationSpec;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::manifest::rules::{is_dns_subdomain, is_label_key, is_label_value};
 use crate::scenario::plan::APPLY_AT;
@@ -18,76 +18,85 @@ use crate::scenario::schema::{
 };
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::diagnostics::{SecondaryLabel, api_validation, contradictions, unknown_names};
 use crate::wire::ingress_routing_table::Url;
 
 const NODES_MAX: usize = crate::scenario::limits::NODES_WARNING;
 
-/// Checks the whole scenario.
-pub(crate) fn scenario(scenario: &Scenario, manifests: &[&Manifest], check: &mut Check<'_>) {
-    version(scenario, check);
-    unique(scenario.traffic.iter().map(|traffic| &traffic.name), "traffic", check);
-    unique(scenario.bookmarks.iter().map(|mark| &mark.name), "bookmarks", check);
-    scenario.traffic.iter().for_each(|one| traffic(one, check));
+pub(crate) fn check_scenario(
+    scenario: &Scenario,
+    manifests: &[&Manifest],
+    check: &mut ScenarioChecker<'_>,
+) {
+    check_version_and_duration(scenario, check);
+    check_unique_names(scenario.traffic.iter().map(|traffic| &traffic.name), "traffic", check);
+    check_unique_names(scenario.bookmarks.iter().map(|mark| &mark.name), "bookmarks", check);
+    scenario.traffic.iter().for_each(|client| check_traffic(client, check));
     for step in &scenario.steps {
-        check.here = step.action.span;
+        check.current_span = step.action.span;
         let until = &scenario.until;
         if step.at.value > until.value {
-            let place = check.place(until.span);
+            let location = check.location(until.span);
             let late = check
-                .beyond_end(&contradictions::STEP_AFTER_END, step.at.span)
+                .after_end_diagnostic(&contradictions::STEP_AFTER_END, step.at.span)
                 .arg("at", step.at.value.to_string())
                 .arg("until", until.value.to_string())
-                .also_if(place, SecondaryLabel::UntilHere);
+                .also_if(location, SecondaryLabel::UntilHere);
             check.push(late);
         }
         step.action.value.check(check);
         if SimTime::ZERO + step.at.value.0 < APPLY_AT && step.action.value.is_of_objects() {
             let early =
-                Diagnostic::warning(&contradictions::STEP_TOO_EARLY, check.place(step.at.span));
+                Diagnostic::warning(&contradictions::STEP_TOO_EARLY, check.location(step.at.span));
             let begun = Duration(APPLY_AT.since(SimTime::ZERO));
             check.push(early.arg("at", step.at.value.to_string()).arg("begun", begun.to_string()));
         }
     }
-    by_hand(scenario, check);
-    super::etcd_alone::sections(scenario, manifests, check);
-    contradictions(&scenario.steps, check);
+    check_manual_deployment(scenario, check);
+    super::etcd_alone::check_etcd_only_sections(scenario, manifests, check);
+    check_contradictions(&scenario.steps, check);
     for expectation in &scenario.expect {
-        check.here = expectation.span;
+        check.current_span = expectation.span;
         expectation.value.check(check);
     }
-    scenario.bookmarks.iter().for_each(|mark| bookmark(mark, check));
-    if !check.world.stands {
-        capacity(scenario, manifests, check);
+    scenario.bookmarks.iter().for_each(|mark| check_bookmark(mark, check));
+    if !check.inventory.from_dump {
+        check_capacity(scenario, manifests, check);
     }
 }
 
-fn version(scenario: &Scenario, check: &mut Check<'_>) {
+fn check_version_and_duration(scenario: &Scenario, check: &mut ScenarioChecker<'_>) {
     let version = &scenario.version;
     if version.value == 0 || version.value > LANGUAGE_VERSION {
-        let found = Diagnostic::error(&unknown_names::LANGUAGE_VERSION, check.place(version.span))
-            .arg("found", version.value.to_string())
-            .arg("known", LANGUAGE_VERSION.to_string());
-        check.push(found);
+        let diagnostic =
+            Diagnostic::error(&unknown_names::LANGUAGE_VERSION, check.location(version.span))
+                .arg("found", version.value.to_string())
+                .arg("known", LANGUAGE_VERSION.to_string());
+        check.push(diagnostic);
     }
     if scenario.until.value.0.is_zero() {
-        let found =
-            Diagnostic::error(&contradictions::ZERO_DURATION, check.place(scenario.until.span));
-        check.push(found);
+        let diagnostic =
+            Diagnostic::error(&contradictions::ZERO_DURATION, check.location(scenario.until.span));
+        check.push(diagnostic);
     }
 }
 
-fn unique<'a>(all: impl Iterator<Item = &'a Spanned<String>>, list: &str, check: &mut Check<'_>) {
+fn check_unique_names<'a>(
+    all: impl Iterator<Item = &'a Spanned<String>>,
+    list: &str,
+    check: &mut ScenarioChecker<'_>,
+) {
     let mut first: OrderedMap<&str, Span> = OrderedMap::new();
     for name in all {
         if let Some(span) = first.get(name.value.as_str()) {
-            let place = check.place(*span);
-            let again = Diagnostic::error(&unknown_names::DUPLICATE_NAME, check.place(name.span))
-                .arg("name", name.value.as_str())
-                .arg("list", list)
-                .also(place, SecondaryLabel::FirstHere);
-            check.push(again);
+            let location = check.location(*span);
+            let duplicate =
+                Diagnostic::error(&unknown_names::DUPLICATE_NAME, check.location(name.span))
+                    .arg("name", name.value.as_str())
+                    .arg("list", list)
+                    .also(location, SecondaryLabel::FirstHere);
+            check.push(duplicate);
         } else {
             first.insert(&name.value, name.span);
         }
@@ -95,20 +104,20 @@ fn unique<'a>(all: impl Iterator<Item = &'a Spanned<String>>, list: &str, check:
 }
 
 /// Checks the cluster: machines, links, settings.
-pub(crate) fn cluster(cluster: &Cluster, check: &mut Check<'_>) {
+pub(crate) fn check_cluster(cluster: &Cluster, check: &mut ScenarioChecker<'_>) {
     let version = &cluster.kubernetes;
     if version.value.parse::<KubernetesVersion>().is_err() {
         let known: Vec<String> =
             KubernetesVersion::known().map(|version| version.to_string()).collect();
-        let found =
-            Diagnostic::error(&unknown_names::KUBERNETES_VERSION, check.place(version.span))
+        let diagnostic =
+            Diagnostic::error(&unknown_names::KUBERNETES_VERSION, check.location(version.span))
                 .arg("found", version.value.as_str())
                 .suggest(nearest(&version.value, known.iter().map(String::as_str)));
-        check.push(found.arg("known", known.join(", ")));
+        check.push(diagnostic.arg("known", known.join(", ")));
     }
-    members(cluster, check);
-    machines(&cluster.nodes, check);
-    autoscaled(cluster, check);
+    check_member_counts(cluster, check);
+    check_node_groups(&cluster.nodes, check);
+    check_autoscaling(cluster, check);
     for link in &cluster.links {
         for zone in [&link.between.0, &link.between.1] {
             if zone.value != "outside" {
@@ -116,202 +125,210 @@ pub(crate) fn cluster(cluster: &Cluster, check: &mut Check<'_>) {
             }
         }
     }
-    super::flags::settings(&cluster.settings, check);
+    super::flags::check_settings(&cluster.settings, check);
 }
 
-fn members(cluster: &Cluster, check: &mut Check<'_>) {
+fn check_member_counts(cluster: &Cluster, check: &mut ScenarioChecker<'_>) {
     let etcd = &cluster.etcd;
-    if super::etcd_alone::members(cluster, check) {
+    if super::etcd_alone::check_etcd_only_members(cluster, check) {
         return;
     }
     if !(1..=7).contains(&etcd.value) {
-        let found = Diagnostic::error(&unknown_names::ETCD_MEMBERS, check.place(etcd.span));
-        check.push(found.arg("found", etcd.value.to_string()));
+        let diagnostic = Diagnostic::error(&unknown_names::ETCD_MEMBERS, check.location(etcd.span));
+        check.push(diagnostic.arg("found", etcd.value.to_string()));
     } else if etcd.value.is_multiple_of(2) {
-        let found = Diagnostic::warning(&unknown_names::ETCD_EVEN, check.place(etcd.span));
+        let diagnostic = Diagnostic::warning(&unknown_names::ETCD_EVEN, check.location(etcd.span));
         let less = (etcd.value - 1).to_string();
-        check.push(found.arg("found", etcd.value.to_string()).arg("less", less));
+        check.push(diagnostic.arg("found", etcd.value.to_string()).arg("less", less));
     }
     let planes = &cluster.control_planes;
     if !(1..=7).contains(&planes.value) {
-        let found = Diagnostic::error(&unknown_names::CONTROL_PLANES, check.place(planes.span));
-        check.push(found.arg("found", planes.value.to_string()));
+        let diagnostic =
+            Diagnostic::error(&unknown_names::CONTROL_PLANES, check.location(planes.span));
+        check.push(diagnostic.arg("found", planes.value.to_string()));
     }
 }
 
-fn machines(groups: &[NodeGroup], check: &mut Check<'_>) {
-    let total: usize = groups.iter().map(count).fold(0, usize::saturating_add);
+fn check_node_groups(groups: &[NodeGroup], check: &mut ScenarioChecker<'_>) {
+    let total: usize = groups.iter().map(node_count).fold(0, usize::saturating_add);
     let mut first: OrderedMap<String, Span> = OrderedMap::new();
     for group in groups {
         let name = &group.name;
         if !is_dns_subdomain(&name.value) {
-            let found = Diagnostic::error(&api_validation::BAD_NAME, check.place(name.span));
-            check.push(found.arg("path", "cluster.nodes.name").arg("found", name.value.as_str()));
+            let diagnostic =
+                Diagnostic::error(&api_validation::BAD_NAME, check.location(name.span));
+            check.push(
+                diagnostic.arg("path", "cluster.nodes.name").arg("found", name.value.as_str()),
+            );
         }
         for (key, value) in &group.labels {
             if !is_label_key(&key.value) {
-                let found =
-                    Diagnostic::error(&api_validation::BAD_LABEL_KEY, check.place(key.span));
+                let diagnostic =
+                    Diagnostic::error(&api_validation::BAD_LABEL_KEY, check.location(key.span));
                 check.push(
-                    found.arg("path", "cluster.nodes.labels").arg("found", key.value.as_str()),
+                    diagnostic.arg("path", "cluster.nodes.labels").arg("found", key.value.as_str()),
                 );
             }
             if !is_label_value(&value.value) {
-                let found =
-                    Diagnostic::error(&api_validation::BAD_LABEL_VALUE, check.place(value.span));
+                let diagnostic =
+                    Diagnostic::error(&api_validation::BAD_LABEL_VALUE, check.location(value.span));
                 let path = format!("cluster.nodes.labels.{key}");
-                check.push(found.arg("path", path).arg("found", value.value.as_str()));
+                check.push(diagnostic.arg("path", path).arg("found", value.value.as_str()));
             }
         }
         let span = group.count.as_ref().map_or(name.span, |count| count.span);
-        if count(group) > NODES_REFUSED {
-            let found = Diagnostic::error(&contradictions::TOO_MANY_NODES, check.place(span));
-            check
-                .push(found.arg("count", total.to_string()).arg("most", NODES_REFUSED.to_string()));
+        if node_count(group) > NODE_LIMIT {
+            let diagnostic =
+                Diagnostic::error(&contradictions::TOO_MANY_NODES, check.location(span));
+            check.push(
+                diagnostic.arg("count", total.to_string()).arg("most", NODE_LIMIT.to_string()),
+            );
             continue;
         }
-        // Also those that it has only when it grows.
-        for machine in machine_names(group).into_iter().chain(spare_names(group)) {
+        // Include the nodes that the autoscaler may add.
+        for machine in machine_names(group).into_iter().chain(scale_up_node_names(group)) {
             if let Some(before) = first.get(&machine) {
-                let place = check.place(*before);
-                let again =
-                    Diagnostic::error(&unknown_names::DUPLICATE_NAME, check.place(name.span))
+                let location = check.location(*before);
+                let duplicate =
+                    Diagnostic::error(&unknown_names::DUPLICATE_NAME, check.location(name.span))
                         .arg("name", machine)
                         .arg("list", "cluster.nodes")
-                        .also(place, SecondaryLabel::FirstHere);
-                check.push(again);
+                        .also(location, SecondaryLabel::FirstHere);
+                check.push(duplicate);
                 break;
             }
             first.insert(machine, name.span);
         }
     }
-    if let Some(group) = groups.last().filter(|_| total > NODES_MAX && total <= NODES_REFUSED) {
+    if let Some(group) = groups.last().filter(|_| total > NODES_MAX && total <= NODE_LIMIT) {
         let span = group.count.as_ref().map_or(group.name.span, |count| count.span);
-        let found = Diagnostic::warning(&contradictions::MANY_NODES, check.place(span));
-        check.push(found.arg("count", total.to_string()));
+        let diagnostic = Diagnostic::warning(&contradictions::MANY_NODES, check.location(span));
+        check.push(diagnostic.arg("count", total.to_string()));
     }
 }
 
-fn count(group: &NodeGroup) -> usize {
-    first_count(group).map_or(1, |count| usize::try_from(count).unwrap_or(usize::MAX))
+fn node_count(group: &NodeGroup) -> usize {
+    initial_node_count(group).map_or(1, |count| usize::try_from(count).unwrap_or(usize::MAX))
 }
 
-/// Groups whose size may change, and who changes it.
-fn autoscaled(cluster: &Cluster, check: &mut Check<'_>) {
+fn check_autoscaling(cluster: &Cluster, check: &mut ScenarioChecker<'_>) {
     for group in &cluster.nodes {
         let Some(sizes) = &group.autoscale else { continue };
-        let (least, most) = (sizes.min, sizes.max.value);
-        let there = first_count(group).unwrap_or(1);
-        if least > there || there > most || most == 0 {
-            let found = Diagnostic::error(&unknown_names::GROUP_SIZES, check.place(sizes.max.span));
-            let found = found.arg("min", least.to_string()).arg("max", most.to_string());
-            check.push(found.arg("count", there.to_string()));
-        } else if most as usize > NODES_REFUSED {
-            let found =
-                Diagnostic::error(&contradictions::TOO_MANY_NODES, check.place(sizes.max.span));
-            check.push(found.arg("count", most.to_string()).arg("most", NODES_REFUSED.to_string()));
+        let (min, max) = (sizes.min, sizes.max.value);
+        let initial = initial_node_count(group).unwrap_or(1);
+        if min > initial || initial > max || max == 0 {
+            let diagnostic =
+                Diagnostic::error(&unknown_names::GROUP_SIZES, check.location(sizes.max.span));
+            let diagnostic = diagnostic.arg("min", min.to_string()).arg("max", max.to_string());
+            check.push(diagnostic.arg("count", initial.to_string()));
+        } else if max as usize > NODE_LIMIT {
+            let diagnostic =
+                Diagnostic::error(&contradictions::TOO_MANY_NODES, check.location(sizes.max.span));
+            check
+                .push(diagnostic.arg("count", max.to_string()).arg("most", NODE_LIMIT.to_string()));
         }
     }
-    let orders = cluster.addons.iter().find(|own| own.value == Addon::ClusterAutoscaler);
-    if let Some(addon) = orders.filter(|_| cluster.nodes.iter().all(|own| own.autoscale.is_none()))
+    let autoscaler = cluster.addons.iter().find(|addon| addon.value == Addon::ClusterAutoscaler);
+    if let Some(addon) =
+        autoscaler.filter(|_| cluster.nodes.iter().all(|group| group.autoscale.is_none()))
     {
-        check.push(Diagnostic::error(&unknown_names::NO_GROUP, check.place(addon.span)));
+        check.push(Diagnostic::error(&unknown_names::NO_GROUP, check.location(addon.span)));
     }
 }
 
-fn traffic(traffic: &Traffic, check: &mut Check<'_>) {
+fn check_traffic(traffic: &Traffic, check: &mut ScenarioChecker<'_>) {
     check.service(&traffic.service);
     traffic.through.iter().for_each(|service| check.service(service));
     if let Some(port) = &traffic.port {
-        check.port(&traffic.service, port);
+        check.check_port(&traffic.service, port);
     }
     if let Some(url) = traffic.url.as_ref().filter(|url| Url::read(&url.value).is_none()) {
-        let found = Diagnostic::error(&unknown_names::BAD_URL, check.place(url.span));
-        check.push(found.arg("found", url.value.as_str()));
+        let diagnostic = Diagnostic::error(&unknown_names::BAD_URL, check.location(url.span));
+        check.push(diagnostic.arg("found", url.value.as_str()));
     }
     traffic.via.iter().for_each(|node| check.node(node));
     if let Some(from) = &traffic.from {
         check.target(from);
-        // Who calls a node's port stands outside.
-        let inside = matches!(from.value, Target::Node(_)) && traffic.via.is_none();
-        if !inside && from.value != Target::Outside {
-            let found =
-                Diagnostic::error(&unknown_names::BAD_CLIENT_LOCATION, check.place(from.span));
-            check.push(found.arg("target", from.value.to_string()));
+        // A NodePort client must be external.
+        let inside = matches!(from.value, FaultTarget::Node(_)) && traffic.via.is_none();
+        if !inside && from.value != FaultTarget::Outside {
+            let diagnostic =
+                Diagnostic::error(&unknown_names::BAD_CLIENT_LOCATION, check.location(from.span));
+            check.push(diagnostic.arg("target", from.value.to_string()));
         }
     }
     check.rate(&traffic.rate);
     check.window(&traffic.start, traffic.until.as_ref().map(|until| (until, false)));
 }
 
-fn bookmark(bookmark: &Bookmark, check: &mut Check<'_>) {
-    check.here = bookmark.name.span;
+fn check_bookmark(bookmark: &Bookmark, check: &mut ScenarioChecker<'_>) {
+    check.current_span = bookmark.name.span;
     if bookmark.at.is_some() == bookmark.first.is_some() {
-        let found =
-            Diagnostic::error(&contradictions::BOOKMARK_MOMENT, check.place(bookmark.name.span));
-        check.push(found.arg("name", bookmark.name.value.as_str()));
+        let diagnostic =
+            Diagnostic::error(&contradictions::BOOKMARK_MOMENT, check.location(bookmark.name.span));
+        check.push(diagnostic.arg("name", bookmark.name.value.as_str()));
     }
-    if let Some(at) = bookmark.at.as_ref().filter(|at| at.value > check.world.until.value) {
-        let until = check.world.until.clone();
+    if let Some(at) = bookmark.at.as_ref().filter(|at| at.value > check.inventory.until.value) {
+        let until = check.inventory.until.clone();
         let late = check
-            .beyond_end(&contradictions::STEP_AFTER_END, at.span)
+            .after_end_diagnostic(&contradictions::STEP_AFTER_END, at.span)
             .arg("at", at.value.to_string())
             .arg("until", until.value.to_string());
         check.push(late);
     }
     if let Some(first) = &bookmark.first {
-        check.here = first.span;
+        check.current_span = first.span;
         first.value.check(check);
     }
 }
 
-/// More CPU, memory or pods asked for than the machines have: some pods will stay Pending.
-fn capacity(scenario: &Scenario, manifests: &[&Manifest], check: &mut Check<'_>) {
+/// Warns if the requested CPU, memory or pods exceed the nodes' capacity, which leaves pods Pending.
+fn check_capacity(scenario: &Scenario, manifests: &[&Manifest], check: &mut ScenarioChecker<'_>) {
     let (mut cpu, mut memory, mut pods) = (0i128, 0i128, 0i128);
-    let grows = scenario.cluster.addons.iter().any(|own| own.value == Addon::ClusterAutoscaler);
+    let grows = scenario.cluster.addons.iter().any(|addon| addon.value == Addon::ClusterAutoscaler);
     for group in &scenario.cluster.nodes {
-        let most = group.autoscale.as_ref().filter(|_| grows).map(|own| own.max.value as usize);
-        let count = i128::try_from(most.unwrap_or(count(group))).unwrap_or(i128::MAX);
+        let max = group.autoscale.as_ref().filter(|_| grows).map(|sizes| sizes.max.value as usize);
+        let count = i128::try_from(max.unwrap_or(node_count(group))).unwrap_or(i128::MAX);
         cpu += i128::from(group.cpu.0) * count;
         memory += i128::from(group.memory.0) * count;
         pods += i128::from(group.pods) * count;
     }
-    let (mut asked_cpu, mut asked_memory, mut asked_pods) = (0i128, 0i128, 0i128);
+    let (mut used_cpu, mut used_memory, mut used_pods) = (0i128, 0i128, 0i128);
     let objects = manifests.iter().flat_map(|manifest| &manifest.objects);
     for object in objects.map(|item| &item.object) {
-        let replicas = i128::from(super::numeric_limits::pods_at_once(object));
+        let replicas = i128::from(super::numeric_limits::concurrent_pods(object));
         let Some(spec) = object.pod_spec() else { continue };
-        asked_pods += replicas;
+        used_pods += replicas;
         for container in spec.containers.iter() {
             let request = |name: &str| container.resources.requests.get(name);
-            asked_cpu +=
+            used_cpu +=
                 replicas * request("cpu").map_or(0, |amount| i128::from(amount.milli_value()));
-            asked_memory +=
+            used_memory +=
                 replicas * request("memory").map_or(0, |amount| i128::from(amount.value()));
         }
     }
     let rows = [
-        (contradictions::ResourceLabel::Cpu, asked_cpu, cpu, 1000),
-        (contradictions::ResourceLabel::Memory, asked_memory, memory, 1 << 20),
-        (contradictions::ResourceLabel::Pods, asked_pods, pods, 1),
+        (contradictions::ResourceLabel::Cpu, used_cpu, cpu, 1000),
+        (contradictions::ResourceLabel::Memory, used_memory, memory, 1 << 20),
+        (contradictions::ResourceLabel::Pods, used_pods, pods, 1),
     ];
     let span = scenario.cluster.nodes.first().map_or(Span::default(), |group| group.name.span);
-    for (what, asked, there, unit) in rows {
-        if asked > there {
-            let over = Diagnostic::warning(&contradictions::OVER_CAPACITY, check.place(span))
-                .arg("what", what)
-                .arg("asked", amount(asked, unit, what))
-                .arg("there", amount(there, unit, what));
+    for (resource, requested, available, unit) in rows {
+        if requested > available {
+            let over = Diagnostic::warning(&contradictions::OVER_CAPACITY, check.location(span))
+                .arg("what", resource)
+                .arg("asked", format_amount(requested, unit, resource))
+                .arg("there", format_amount(available, unit, resource));
             check.push(over);
         }
     }
 }
 
-fn amount(number: i128, unit: i128, what: contradictions::ResourceLabel) -> String {
-    let whole = (number + unit - 1) / unit;
-    if what == contradictions::ResourceLabel::Memory {
-        format!("{whole}Mi")
+fn format_amount(number: i128, unit: i128, resource: contradictions::ResourceLabel) -> String {
+    let rounded = (number + unit - 1) / unit;
+    if resource == contradictions::ResourceLabel::Memory {
+        format!("{rounded}Mi")
     } else {
-        whole.to_string()
+        rounded.to_string()
     }
 }

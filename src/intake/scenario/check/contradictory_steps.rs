@@ -1,23 +1,23 @@
 //! Finds contradictory steps: ending what never began, or beginning what is already active.
 
-use super::Check;
+use super::ScenarioChecker;
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::{Arg, Diagnostic};
 use crate::scenario::schema::Step;
 use crate::scenario::source::Span;
-use crate::scenario::steps::{Action, Effect};
+use crate::scenario::steps::{Action, StepEffect};
 use crate::texts::diagnostics::{SecondaryLabel, contradictions};
 use crate::wire::etcd::{EtcdRequest, MemberChange};
 use crate::wire::etcdctl_commands::{Etcdctl, EtcdctlRequest};
 
-/// Something that lasts: since where in the text, and until when \[ns\].
-struct Lasting {
+/// An active fault: its source span and its end time in nanoseconds.
+struct OpenFault {
     span: Span,
     ends: Option<u64>,
 }
 
 /// Whether a step leaves an etcd member that `recover` alone may not bring back.
-fn shuts_a_member_out(action: &Action) -> bool {
+fn invalidates_etcd_member(action: &Action) -> bool {
     let Action::Etcdctl(step) = action else {
         return matches!(action, Action::LoseDisk(_) | Action::CorruptDisk(_) | Action::OldDisk(_));
     };
@@ -29,56 +29,58 @@ fn shuts_a_member_out(action: &Action) -> bool {
     })
 }
 
-/// Walks through the steps in the order of time and looks for contradictions.
-pub(crate) fn contradictions(steps: &[Step], check: &mut Check<'_>) {
+/// Checks the steps for contradictions in time order.
+pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'_>) {
     let mut ordered: Vec<&Step> = steps.iter().collect();
     ordered.sort_by_key(|step| step.at.value);
-    let mut open: OrderedMap<(&'static str, String), Lasting> = OrderedMap::new();
-    let shuts_out = steps.iter().any(|step| shuts_a_member_out(&step.action.value));
+    let mut active: OrderedMap<(&'static str, String), OpenFault> = OrderedMap::new();
+    let invalidates = steps.iter().any(|step| invalidates_etcd_member(&step.action.value));
     for step in ordered {
         let now = step.at.value.0.as_nanos();
         let (span, word) = (step.action.span, step.action.value.word());
         match step.action.value.effect() {
-            Effect::Once => {}
-            Effect::Begins { what, whom, lasting } => {
-                let key = (what, whom);
-                let runs = |old: &Lasting| old.ends.is_none_or(|end| end > now);
-                if let Some(old) = open.get(&key).filter(|old| runs(old) && !key.1.is_empty()) {
-                    let first = check.place(old.span);
+            StepEffect::Once => {}
+            StepEffect::Begins { what, whom: target, lasting: duration } => {
+                let key = (what, target);
+                let runs = |old: &OpenFault| old.ends.is_none_or(|end| end > now);
+                if let Some(old) = active.get(&key).filter(|old| runs(old) && !key.1.is_empty()) {
+                    let first = check.location(old.span);
                     let again =
-                        Diagnostic::warning(&contradictions::ALREADY_BEGUN, check.place(span))
+                        Diagnostic::warning(&contradictions::ALREADY_BEGUN, check.location(span))
                             .arg("what", word)
                             .arg("whom", key.1.as_str())
                             .also(first, SecondaryLabel::FirstHere);
                     check.push(again);
                 }
-                let ends = lasting.map(|length| now.saturating_add(length.0.as_nanos()));
-                open.insert(key, Lasting { span, ends });
+                let ends = duration.map(|length| now.saturating_add(length.0.as_nanos()));
+                active.insert(key, OpenFault { span, ends });
             }
-            Effect::Ends { what, whom } => {
-                let fits =
-                    |key: &(&str, String)| key.0 == what && (whom.is_empty() || key.1 == whom);
-                let late = |key: &(&str, String)| {
+            StepEffect::Ends { what, whom: target } => {
+                let matches =
+                    |key: &(&str, String)| key.0 == what && (target.is_empty() || key.1 == target);
+                let is_dynamic = |key: &(&str, String)| {
                     key.1.starts_with("leader(") || key.1.starts_with("host_of(")
                 };
-                let hit =
-                    open.iter().any(|(key, old)| fits(key) && old.ends.is_none_or(|end| end > now));
-                // Who led when the crash came is known only in the run.
-                let trust = open.keys().any(|key| key.0 == what && late(key));
-                // Who is shut out of etcd may be started in vain, and once more as a new member.
-                let trust = trust || what == "crash" && shuts_out;
-                // A name that nothing has is an error of its own.
-                let unknown =
-                    what == "partition" && !whom.is_empty() && !check.world.faults.contains(&whom);
-                if !hit && !trust && !unknown {
-                    let named = Arg::from(whom.as_str());
+                let hit = active
+                    .iter()
+                    .any(|(key, old)| matches(key) && old.ends.is_none_or(|end| end > now));
+                // The leader at the time of the crash is known only at run time.
+                let is_uncertain = active.keys().any(|key| key.0 == what && is_dynamic(key));
+                // An excluded etcd member may be started twice: unsuccessfully, then as a new member.
+                let is_uncertain = is_uncertain || what == "crash" && invalidates;
+                // An unknown name is reported separately.
+                let unknown = what == "partition"
+                    && !target.is_empty()
+                    && !check.inventory.faults.contains(&target);
+                if !hit && !is_uncertain && !unknown {
+                    let named = Arg::from(target.as_str());
                     let all = Arg::from(contradictions::ImplicitTarget::NetworkFaults);
                     let never =
-                        Diagnostic::warning(&contradictions::NEVER_BEGUN, check.place(span));
-                    let whom = if whom.is_empty() { all } else { named };
-                    check.push(never.arg("what", word).arg("whom", whom));
+                        Diagnostic::warning(&contradictions::NEVER_BEGUN, check.location(span));
+                    let target = if target.is_empty() { all } else { named };
+                    check.push(never.arg("what", word).arg("whom", target));
                 }
-                open.retain(|key, _| !fits(key));
+                active.retain(|key, _| !matches(key));
             }
         }
     }

@@ -1,8 +1,8 @@
-//! Checks a cluster of etcd alone, and the words of etcd's loads and properties.
+//! Checks etcd-only clusters, etcd loads and etcd property names.
 
 use std::fmt::Display;
 
-use super::{Check, World};
+use super::{NameInventory, ScenarioChecker};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
@@ -11,14 +11,14 @@ use crate::scenario::schema::{Cluster, Scenario};
 use crate::scenario::source::Span;
 use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::{Election, Target};
+use crate::scenario::target::{Election, FaultTarget};
 use crate::texts::diagnostics::etcd_alone as codes;
 use crate::wire::etcd_properties::Property;
 
 const MEMBERS_MAX: u32 = 9;
 
 /// Steps that need Kubernetes or its nodes, besides those that name objects.
-const OF_KUBERNETES: [&str; 15] = [
+const KUBERNETES_STEPS: [&str; 15] = [
     "apply",
     "authorization_webhook",
     "container_crash",
@@ -36,35 +36,39 @@ const OF_KUBERNETES: [&str; 15] = [
     "write",
 ];
 
-impl World {
-    pub(super) fn is_etcd_alone(&self) -> bool {
-        self.control_planes == 0 && !self.by_hand && self.nodes.is_empty()
+impl NameInventory {
+    pub(super) fn is_etcd_only(&self) -> bool {
+        self.control_planes == 0 && !self.without_kubernetes && self.nodes.is_empty()
     }
 }
 
-/// Checks the number of members if the cluster is etcd alone; whether it is.
-pub(super) fn members(cluster: &Cluster, check: &mut Check<'_>) -> bool {
+/// Checks the member count of an etcd-only cluster. Returns whether the cluster is etcd-only.
+pub(super) fn check_etcd_only_members(cluster: &Cluster, check: &mut ScenarioChecker<'_>) -> bool {
     let is_alone =
-        check.world.is_etcd_alone() && cluster.nodes.is_empty() && cluster.from.is_none();
+        check.inventory.is_etcd_only() && cluster.nodes.is_empty() && cluster.from.is_none();
     if is_alone && !(1..=MEMBERS_MAX).contains(&cluster.etcd.value) {
-        check.out_of_range("etcd", cluster.etcd.span, (1, MEMBERS_MAX));
+        check.report_out_of_range("etcd", cluster.etcd.span, (1, MEMBERS_MAX));
     }
     is_alone
 }
 
-/// Refuses everything in a scenario of etcd alone that needs Kubernetes, except targets and steps.
-pub(super) fn sections(scenario: &Scenario, manifests: &[&Manifest], check: &mut Check<'_>) {
-    if !check.world.is_etcd_alone() {
+/// Rejects the sections of an etcd-only scenario that need Kubernetes.
+pub(super) fn check_etcd_only_sections(
+    scenario: &Scenario,
+    manifests: &[&Manifest],
+    check: &mut ScenarioChecker<'_>,
+) {
+    if !check.inventory.is_etcd_only() {
         return;
     }
     for step in &scenario.steps {
-        check.has_kubernetes(&step.action.value, step.action.span);
+        check.check_step_is_supported(&step.action.value, step.action.span);
     }
     for object in manifests.iter().filter_map(|manifest| manifest.objects.first()) {
         check.push(Diagnostic::error(&codes::NEEDS_KUBERNETES, object.place).arg("what", "apply"));
     }
     for client in &scenario.traffic {
-        check.needs_kubernetes("traffic", client.name.span);
+        check.report_needs_kubernetes("traffic", client.name.span);
     }
     for expectation in &scenario.expect {
         let counts = matches!(
@@ -72,39 +76,46 @@ pub(super) fn sections(scenario: &Scenario, manifests: &[&Manifest], check: &mut
             Expectation::Count(_) | Expectation::Requests(_) | Expectation::Upkeep(_)
         );
         if counts {
-            check.needs_kubernetes(expectation.value.word(), expectation.span);
+            check.report_needs_kubernetes(expectation.value.word(), expectation.span);
         }
     }
 }
 
-impl Check<'_> {
-    fn needs_kubernetes(&mut self, what: &str, span: Span) {
-        self.push(Diagnostic::error(&codes::NEEDS_KUBERNETES, self.place(span)).arg("what", what));
+impl ScenarioChecker<'_> {
+    fn report_needs_kubernetes(&mut self, feature: &str, span: Span) {
+        self.push(
+            Diagnostic::error(&codes::NEEDS_KUBERNETES, self.location(span)).arg("what", feature),
+        );
     }
 
-    /// Refuses a step that a cluster of etcd alone cannot take.
-    pub(super) fn step_for_etcd(&mut self, action: &Action, span: Span) {
-        let needs = action.is_of_objects() || OF_KUBERNETES.contains(&action.word());
-        if needs && self.world.is_etcd_alone() {
-            self.needs_kubernetes(action.word(), span);
+    pub(super) fn check_etcd_only_step(&mut self, action: &Action, span: Span) {
+        let needs = action.is_of_objects() || KUBERNETES_STEPS.contains(&action.word());
+        if needs && self.inventory.is_etcd_only() {
+            self.report_needs_kubernetes(action.word(), span);
         }
     }
 
-    /// Refuses a target that a cluster of etcd alone does not have; whether it did.
-    pub(super) fn refuses_target(&mut self, target: &Spanned<Target>) -> bool {
-        let is_there = matches!(
+    /// Rejects a target that an etcd-only cluster lacks. Returns whether it was rejected.
+    pub(super) fn reject_kubernetes_target(&mut self, target: &Spanned<FaultTarget>) -> bool {
+        let exists = matches!(
             target.value,
-            Target::Etcd(_) | Target::Leader(Election::Etcd) | Target::Zone(_) | Target::Outside
+            FaultTarget::Etcd(_)
+                | FaultTarget::Leader(Election::Etcd)
+                | FaultTarget::Zone(_)
+                | FaultTarget::Outside
         );
-        let refuses = !is_there && self.world.is_etcd_alone();
+        let refuses = !exists && self.inventory.is_etcd_only();
         if refuses {
-            self.needs_kubernetes(&target.value.to_string(), target.span);
+            self.report_needs_kubernetes(&target.value.to_string(), target.span);
         }
         refuses
     }
 
-    /// Refuses a predicate about Kubernetes in a cluster of etcd alone; whether it did.
-    pub(in crate::scenario) fn refuses_predicate(&mut self, predicate: &Predicate) -> bool {
+    /// Rejects a Kubernetes predicate in an etcd-only cluster. Returns whether it was rejected.
+    pub(in crate::scenario) fn reject_kubernetes_predicate(
+        &mut self,
+        predicate: &Predicate,
+    ) -> bool {
         let is_possible = matches!(
             predicate,
             Predicate::Leader(Election::Etcd)
@@ -116,29 +127,31 @@ impl Check<'_> {
                 | Predicate::Any(_)
                 | Predicate::Not(_)
         );
-        let refuses = !is_possible && self.world.is_etcd_alone();
+        let refuses = !is_possible && self.inventory.is_etcd_only();
         if refuses {
-            self.push(Diagnostic::error(&codes::PREDICATE_NEEDS_KUBERNETES, self.place(self.here)));
+            self.push(Diagnostic::error(
+                &codes::PREDICATE_NEEDS_KUBERNETES,
+                self.location(self.current_span),
+            ));
         }
         refuses
     }
 
-    /// The name of a property of etcd.
-    pub(in crate::scenario) fn property(&mut self, name: &Spanned<String>) {
+    pub(in crate::scenario) fn check_etcd_property(&mut self, name: &Spanned<String>) {
         if Property::named(&name.value).is_none() {
             let known = Property::ALL.iter().map(|property| property.name());
-            self.unknown(&codes::UNKNOWN_PROPERTY, (&name.value, name.span), known);
+            self.report_unknown_name(&codes::UNKNOWN_PROPERTY, (&name.value, name.span), known);
         }
     }
 
-    /// A number outside its bounds.
-    pub(in crate::scenario) fn out_of_range(
+    pub(in crate::scenario) fn report_out_of_range(
         &mut self,
         field: &str,
         span: Span,
-        (least, most): (impl Display, impl Display),
+        (min, max): (impl Display, impl Display),
     ) {
-        let found = Diagnostic::error(&codes::OUT_OF_RANGE, self.place(span)).arg("field", field);
-        self.push(found.arg("least", least.to_string()).arg("most", most.to_string()));
+        let diagnostic =
+            Diagnostic::error(&codes::OUT_OF_RANGE, self.location(span)).arg("field", field);
+        self.push(diagnostic.arg("least", min.to_string()).arg("most", max.to_string()));
     }
 }

@@ -1,71 +1,84 @@
 //! Checks the names in etcd operations.
 
-use super::Check;
+use super::ScenarioChecker;
 use crate::api::Kind;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::{Election, Target};
+use crate::scenario::target::{Election, FaultTarget};
 use crate::texts::diagnostics::{contradictions, unknown_names};
 use crate::wire::etcdctl_commands::{Endpoints, Etcdctl, OUTPUT_FORMAT_ERROR};
 
-impl Check<'_> {
-    /// A snapshot that some step saves.
+impl ScenarioChecker<'_> {
+    /// Checks that some step saves the named snapshot.
     pub fn snapshot(&mut self, name: &Spanned<String>) {
-        if !self.world.snapshots.contains(&name.value) {
-            let known = self.world.snapshots.iter().map(String::as_str);
-            self.unknown(&unknown_names::UNKNOWN_SNAPSHOT, (&name.value, name.span), known);
+        if !self.inventory.snapshots.contains(&name.value) {
+            let known = self.inventory.snapshots.iter().map(String::as_str);
+            self.report_unknown_name(
+                &unknown_names::UNKNOWN_SNAPSHOT,
+                (&name.value, name.span),
+                known,
+            );
         }
     }
 
-    /// What an `EncryptionConfiguration` can name: one kind, or all of a group.
+    /// Checks an `EncryptionConfiguration` resource name, which may contain wildcards.
     pub fn resource(&mut self, resource: &Spanned<String>) {
         let (name, group) = resource.value.split_once('.').unwrap_or((&resource.value, ""));
-        let fits = |kind: &Kind| {
+        let matches = |kind: &Kind| {
             (name == "*" || name == kind.plural()) && (group == "*" || group == kind.group())
         };
-        if !Kind::ALL.iter().any(fits) {
-            let spelled = |kind: Kind| match kind.group() {
+        if !Kind::ALL.iter().any(matches) {
+            let qualified = |kind: Kind| match kind.group() {
                 "" => kind.plural().to_owned(),
                 group => format!("{}.{group}", kind.plural()),
             };
-            let known: Vec<String> = Kind::ALL.into_iter().map(spelled).collect();
+            let known: Vec<String> = Kind::ALL.into_iter().map(qualified).collect();
             let known = known.iter().map(String::as_str);
-            self.unknown(&unknown_names::UNKNOWN_RESOURCE, (&resource.value, resource.span), known);
+            self.report_unknown_name(
+                &unknown_names::UNKNOWN_RESOURCE,
+                (&resource.value, resource.span),
+                known,
+            );
         }
     }
 
-    /// A kind, by any name that kubectl takes for it.
+    /// Checks that kubectl accepts `name` as a kind.
     pub fn kind(&mut self, name: &Spanned<String>) {
         if name.value.parse::<Kind>().is_err() {
             let known = Kind::ALL.iter().map(|kind| kind.plural());
-            self.unknown(&unknown_names::UNKNOWN_RESOURCE, (&name.value, name.span), known);
+            self.report_unknown_name(
+                &unknown_names::UNKNOWN_RESOURCE,
+                (&name.value, name.span),
+                known,
+            );
         }
     }
 
-    /// Words for `etcdctl`, and the members that they name.
+    /// Checks an `etcdctl` command and its endpoints.
     pub fn etcdctl(&mut self, command: &Spanned<String>) {
-        let read: Result<Etcdctl, _> = command.value.parse();
-        let why = match read {
-            Err(why) => why.to_owned(),
+        let parsed: Result<Etcdctl, _> = command.value.parse();
+        let reason = match parsed {
+            Err(reason) => reason.to_owned(),
             Ok(Etcdctl { endpoints: Endpoints::Members(numbers), .. })
-                if numbers.iter().any(|number| *number > self.world.etcd) =>
+                if numbers.iter().any(|number| *number > self.inventory.etcd) =>
             {
-                format!("1 … {}", self.world.etcd)
+                format!("1 … {}", self.inventory.etcd)
             }
             Ok(_) => return,
         };
         // Release 0.1.0 accepted `-w` as a key or a value, and its scenarios must still load.
         let diagnostic =
-            if why == OUTPUT_FORMAT_ERROR { Diagnostic::warning } else { Diagnostic::error };
-        let found = diagnostic(&contradictions::BAD_ETCDCTL, self.place(command.span));
-        self.push(found.arg("command", command.value.as_str()).arg("why", why));
+            if reason == OUTPUT_FORMAT_ERROR { Diagnostic::warning } else { Diagnostic::error };
+        let diagnostic = diagnostic(&contradictions::BAD_ETCDCTL, self.location(command.span));
+        self.push(diagnostic.arg("command", command.value.as_str()).arg("why", reason));
     }
 
-    /// A member of etcd.
-    pub fn is_a_member(&mut self, target: &Spanned<Target>) {
-        if !matches!(target.value, Target::Etcd(_) | Target::Leader(Election::Etcd)) {
-            let found = Diagnostic::error(&contradictions::NOT_A_MEMBER, self.place(target.span));
-            self.push(found.arg("target", target.value.to_string()));
+    /// Checks that the target is an etcd member.
+    pub fn is_a_member(&mut self, target: &Spanned<FaultTarget>) {
+        if !matches!(target.value, FaultTarget::Etcd(_) | FaultTarget::Leader(Election::Etcd)) {
+            let diagnostic =
+                Diagnostic::error(&contradictions::NOT_A_MEMBER, self.location(target.span));
+            self.push(diagnostic.arg("target", target.value.to_string()));
         }
     }
 }

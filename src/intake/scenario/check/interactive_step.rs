@@ -6,40 +6,40 @@ use crate::kernel::OrderedSet;
 use crate::scenario::plan::Plan;
 use crate::scenario::steps::Action;
 
-use super::{Names, World};
+use super::{DeclaredNames, NameInventory};
 
-/// A running cluster, and what led to it.
+/// A running cluster with its plan and user actions.
 #[derive(Clone, Debug)]
-pub struct Now<'r> {
+pub struct LiveState<'r> {
     /// The plan of the run.
     pub plan: &'r Plan,
-    /// What was done by hand besides.
+    /// The actions that the user has performed so far.
     pub done: Vec<&'r Action>,
-    /// The cluster.
+    /// The current state of the cluster.
     pub cluster: &'r Cluster,
 }
 
-impl World {
-    /// Everything that a name can mean to `action` now. Who asks the API server for a node finds
-    /// only those that have registered; a machine can be struck before.
-    pub(crate) fn live(now: &Now<'_>, action: &Action) -> World {
+impl NameInventory {
+    /// The names that `action` can use now. API actions see only registered nodes; faults can also target
+    /// unregistered machines.
+    pub(crate) fn from_live_state(now: &LiveState<'_>, action: &Action) -> NameInventory {
         let plan = &now.plan.cluster;
-        let mut names = Names::default();
+        let mut names = DeclaredNames::default();
         let planned = now.plan.steps.iter().map(|step| &step.action.value);
         planned.chain(now.done.iter().copied()).for_each(|action| action.names(&mut names));
         let zones = plan.nodes.iter().filter_map(|node| node.zone.clone());
-        let mut world = World {
+        let mut world = NameInventory {
             zones: zones.chain(plan.control_plane_zones.iter().cloned()).collect(),
             control_planes: plan.control_planes,
             etcd: plan.etcd,
             external_etcd: plan.external_etcd,
             images: names.images.into_iter().chain(plan.images.keys().cloned()).collect(),
-            traffic: now.plan.traffic.iter().map(|one| one.name.value.clone()).collect(),
+            traffic: now.plan.traffic.iter().map(|client| client.name.value.clone()).collect(),
             faults: names.faults,
             snapshots: names.snapshots,
-            by_hand: now.plan.by_hand.is_some(),
+            without_kubernetes: now.plan.by_hand.is_some(),
             live: true,
-            ..World::default()
+            ..NameInventory::default()
         };
         for object in Kind::ALL.into_iter().flat_map(|kind| now.cluster.stored(kind)) {
             world.add(&object);

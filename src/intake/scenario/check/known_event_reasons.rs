@@ -1,7 +1,5 @@
 //! The reasons of the Events that the simulated components write.
 
-/// Every such reason.
-///
 /// Source: kubernetes/kubernetes:pkg/kubelet/events/event.go, pkg/kubelet/lifecycle/predicate.go,
 /// pkg/controller/*, pkg/scheduler.
 pub(super) const REASONS: &[&str] = &[

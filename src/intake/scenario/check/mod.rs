@@ -1,7 +1,7 @@
 //! Semantic checks of a scenario: every name is known, and every time lies within the run.
 //!
-//! The reader has made sure of the shape; here the values are held against each other and against
-//! the objects of the manifests. Every finding points at the word that the writer must change.
+//! The parser has validated the structure. This module checks the values against each other and against the
+//! manifests. Each diagnostic points at the token to change.
 
 mod all_sections;
 mod contradictory_steps;
@@ -19,16 +19,16 @@ mod webhooks;
 mod without_kubernetes;
 
 #[doc(hidden)]
-pub use super::steps::{Act, Effect};
-pub(crate) use all_sections::{cluster, scenario};
-use contradictory_steps::contradictions;
-pub(crate) use flags::set_options;
-pub use interactive_step::Now;
-use name_inventory::first_count;
-pub(crate) use name_inventory::{World, machine_names, spare_names};
+pub use super::steps::{StepAction, StepEffect};
+pub(crate) use all_sections::{check_cluster, check_scenario};
+use contradictory_steps::check_contradictions;
+pub(crate) use flags::apply_set_options;
+pub use interactive_step::LiveState;
+use name_inventory::initial_node_count;
+pub(crate) use name_inventory::{NameInventory, machine_names, scale_up_node_names};
 pub(crate) use name_resolution::split_service;
-pub(crate) use numeric_limits::amounts;
-pub(crate) use webhooks::webhooks;
+pub(crate) use numeric_limits::check_limits;
+pub(crate) use webhooks::check_webhooks;
 
 use crate::api::Kind;
 use crate::kernel::OrderedSet;
@@ -39,10 +39,13 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::CodeText;
 use crate::texts::diagnostics::{component_flags, contradictions as physics};
 
+#[doc(hidden)]
+pub use crate::aliases::scenario_check::*;
+
 /// Whether controllers create objects of this kind, so that their names cannot be checked before a run.
 #[doc(hidden)]
 #[must_use]
-pub const fn is_made_by_a_run(kind: Kind) -> bool {
+pub const fn is_created_by_controllers(kind: Kind) -> bool {
     matches!(
         kind,
         Kind::Pod
@@ -56,49 +59,46 @@ pub const fn is_made_by_a_run(kind: Kind) -> bool {
     )
 }
 
-/// Names that steps bring, for other steps to use.
+/// Names that steps declare for other steps to use.
 #[derive(Clone, Debug, Default)]
-pub struct Names {
-    /// Of partitions and slow links.
+pub struct DeclaredNames {
+    /// The names of partitions and slow links.
     pub faults: OrderedSet<String>,
-    /// Of images.
+    /// Image names.
     pub images: OrderedSet<String>,
-    /// Of snapshots of etcd.
+    /// The names of etcd snapshots.
     pub snapshots: OrderedSet<String>,
-    /// Of nodes that get manifests of static pods, whose names end with theirs.
+    /// The nodes that receive static pod manifests. Static pod names end with the node name.
     pub folders: OrderedSet<String>,
 }
 
-/// The checks of one scenario.
-pub struct Check<'w> {
-    /// What there is.
-    pub(crate) world: &'w World,
-    /// What has been found.
-    pub(crate) found: &'w mut Diagnostics,
-    /// The text of the scenario.
+/// Checks one scenario and collects diagnostics.
+pub struct ScenarioChecker<'w> {
+    pub(crate) inventory: &'w NameInventory,
+    pub(crate) diagnostics: &'w mut Diagnostics,
     pub(crate) file: FileId,
-    /// The step or expectation under check, for findings that concern the whole of it.
-    pub(crate) here: Span,
+    /// The span of the step or expectation being checked.
+    pub(crate) current_span: Span,
 }
 
-impl Check<'_> {
-    pub(crate) fn place(&self, span: Span) -> Place {
+impl ScenarioChecker<'_> {
+    pub(crate) fn location(&self, span: Span) -> Place {
         Place { file: self.file, span }
     }
 
-    pub(crate) fn push(&mut self, found: Diagnostic) {
-        self.found.push(found);
+    pub(crate) fn push(&mut self, diagnostic: Diagnostic) {
+        self.diagnostics.push(diagnostic);
     }
 
-    /// A window must begin before it ends and lie within the run.
+    /// Checks that a time window is not empty and lies within the run.
     ///
-    /// `end` is a length counted from the beginning (`true`) or a moment of the run (`false`).
+    /// `end` is relative to `from` (`true`) or absolute (`false`).
     pub fn window(&mut self, from: &Spanned<Duration>, end: Option<(&Spanned<Duration>, bool)>) {
-        let until = self.world.until.value;
-        let end_of_run = self.place(self.world.until.span);
+        let until = self.inventory.until.value;
+        let end_of_run = self.location(self.inventory.until.span);
         if from.value >= until && from.value.0.as_nanos() > 0 {
             let late = self
-                .beyond_end(&physics::WINDOW_AFTER_END, from.span)
+                .after_end_diagnostic(&physics::WINDOW_AFTER_END, from.span)
                 .arg("from", from.value.to_string())
                 .arg("until", until.to_string());
             return self.push(
@@ -109,10 +109,10 @@ impl Check<'_> {
         let base = if relative { from.value.0.as_nanos() } else { 0 };
         let moment = base.saturating_add(end.value.0.as_nanos());
         if moment <= from.value.0.as_nanos() {
-            let empty = Diagnostic::error(&physics::WINDOW_EMPTY, self.place(end.span));
+            let empty = Diagnostic::error(&physics::WINDOW_EMPTY, self.location(end.span));
             self.push(empty.arg("from", from.value.to_string()).arg("end", end.value.to_string()));
         } else if moment > until.0.as_nanos() {
-            let over = Diagnostic::warning(&physics::WINDOW_PAST_END, self.place(end.span))
+            let over = Diagnostic::warning(&physics::WINDOW_PAST_END, self.location(end.span))
                 .arg("until", until.to_string());
             self.push(
                 over.also_if(end_of_run, crate::texts::diagnostics::SecondaryLabel::UntilHere),
@@ -120,67 +120,68 @@ impl Check<'_> {
         }
     }
 
-    /// What lies after the end is a slip of the scenario, but no surprise when the command line
-    /// ended the run before the scenario did: then it is left out with a warning.
-    pub(crate) fn beyond_end(&self, code: &'static CodeText, span: Span) -> Diagnostic {
-        if self.world.shortened {
-            Diagnostic::warning(code, self.place(span))
+    /// A time after the end of the run is an error, or only a warning if the command line shortened the run.
+    pub(crate) fn after_end_diagnostic(&self, code: &'static CodeText, span: Span) -> Diagnostic {
+        if self.inventory.shortened {
+            Diagnostic::warning(code, self.location(span))
         } else {
-            Diagnostic::error(code, self.place(span))
+            Diagnostic::error(code, self.location(span))
         }
     }
 
-    /// What somebody may do is read from roles and bindings; where others decide, too, that is no answer.
+    /// Reports an error if authorizers other than Node and RBAC are enabled, since permissions are computed
+    /// from roles and bindings.
     pub fn roles_alone(&mut self) {
-        if let Some(mode) = self.world.other_authorizers.clone() {
-            let place = self.place(self.here);
+        if let Some(mode) = self.inventory.other_authorizers.clone() {
+            let location = self.location(self.current_span);
             self.push(
-                Diagnostic::error(&component_flags::ONLY_RBAC_CHECKED, place).arg("mode", mode),
+                Diagnostic::error(&component_flags::ONLY_RBAC_CHECKED, location).arg("mode", mode),
             );
         }
     }
 
-    /// What was written down is known only where somebody writes.
+    /// Reports an error unless audit logging is enabled.
     pub fn trail(&mut self) {
-        if !self.world.is_audited {
-            let place = self.place(self.here);
-            self.push(Diagnostic::error(&component_flags::NO_AUDIT_LOG, place));
+        if !self.inventory.is_audited {
+            let location = self.location(self.current_span);
+            self.push(Diagnostic::error(&component_flags::NO_AUDIT_LOG, location));
         }
     }
 
-    /// At least one bound must be written, and they must leave room.
+    /// Checks that at least one bound is set and that the range is not empty.
     pub fn bounds<const N: usize>(&mut self, bounds: [Option<u64>; N]) {
         if bounds.iter().all(Option::is_none) {
-            let place = self.place(self.here);
-            self.push(Diagnostic::error(&physics::NO_BOUND, place));
+            let location = self.location(self.current_span);
+            self.push(Diagnostic::error(&physics::NO_BOUND, location));
         }
-        if let [Some(least), Some(most), ..] = bounds.as_slice()
+        if let [Some(min), Some(max), ..] = bounds.as_slice()
             && N == 3
-            && least > most
+            && min > max
         {
-            let place = self.place(self.here);
-            let empty = Diagnostic::error(&physics::BOUNDS_EMPTY, place);
-            self.push(empty.arg("least", least.to_string()).arg("most", most.to_string()));
+            let location = self.location(self.current_span);
+            let empty = Diagnostic::error(&physics::BOUNDS_EMPTY, location);
+            self.push(empty.arg("least", min.to_string()).arg("most", max.to_string()));
         }
     }
 
-    /// A partition with nothing on one side.
+    /// Reports a partition with an empty side.
     pub fn empty_side(&mut self) {
-        let place = self.place(self.here);
-        self.push(Diagnostic::error(&physics::EMPTY_SIDE, place));
+        let location = self.location(self.current_span);
+        self.push(Diagnostic::error(&physics::EMPTY_SIDE, location));
     }
 
-    /// A fault that changes nothing. A value that could not be read counts as 0, so after an error in
-    /// the step this would mislead.
+    /// Warns about a fault with no effect. Skipped if the step has an error, because unparsable values
+    /// default to 0.
     pub fn does_nothing(&mut self, fields: &str) {
-        let (place, step) = (self.place(self.here), self.here.start..self.here.end);
-        let is_inside = |own: &Diagnostic| {
-            own.severity == Severity::Error
-                && own.place.file == place.file
-                && step.contains(&own.place.span.start)
+        let (location, step) =
+            (self.location(self.current_span), self.current_span.start..self.current_span.end);
+        let is_inside = |diagnostic: &Diagnostic| {
+            diagnostic.severity == Severity::Error
+                && diagnostic.place.file == location.file
+                && step.contains(&diagnostic.place.span.start)
         };
-        if !self.found.iter().any(is_inside) {
-            self.push(Diagnostic::warning(&physics::DOES_NOTHING, place).arg("fields", fields));
+        if !self.diagnostics.iter().any(is_inside) {
+            self.push(Diagnostic::warning(&physics::DOES_NOTHING, location).arg("fields", fields));
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Checks that every name in a scenario resolves.
 
-use super::Check;
+use super::ScenarioChecker;
 use super::known_event_reasons::REASONS;
 use crate::api::priority_class::SYSTEM_CLASSES;
 use crate::api::{Kind, ObjectKey, rbac};
@@ -9,15 +9,15 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::expect::field_path::FieldPath;
 use crate::scenario::manifest::rules::is_label_key;
-use crate::scenario::manifest::{SYSTEM_NAMESPACES, can_have};
+use crate::scenario::manifest::{SYSTEM_NAMESPACES, kind_has_field};
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::schema::{Rate, RatePoint};
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::diagnostics::{CodeText, SecondaryLabel, contradictions, unknown_names};
 
-/// A pod, and what makes pods.
+/// Pods and the workload kinds that own them.
 pub(super) const POD_OWNERS: &[Kind] = &[
     Kind::Pod,
     Kind::Deployment,
@@ -28,231 +28,249 @@ pub(super) const POD_OWNERS: &[Kind] = &[
     Kind::ReplicationController,
 ];
 
-/// What has a number of replicas.
 const SCALABLE: &[Kind] =
     &[Kind::Deployment, Kind::ReplicaSet, Kind::StatefulSet, Kind::ReplicationController];
 
-impl Check<'_> {
-    pub(in crate::scenario) fn unknown<'a>(
+impl ScenarioChecker<'_> {
+    pub(in crate::scenario) fn report_unknown_name<'a>(
         &mut self,
         code: &'static CodeText,
         word: (&str, Span),
         known: impl IntoIterator<Item = &'a str>,
     ) {
         let known: Vec<&str> = known.into_iter().collect();
-        let mut near = nearest(word.0, known.iter().copied());
-        if near.is_empty() && known.len() <= 4 {
-            near = known.iter().map(|name| (*name).to_owned()).collect();
+        let mut suggestions = nearest(word.0, known.iter().copied());
+        if suggestions.is_empty() && known.len() <= 4 {
+            suggestions = known.iter().map(|name| (*name).to_owned()).collect();
         }
-        let found = Diagnostic::error(code, self.place(word.1)).arg("name", word.0).suggest(near);
-        self.push(found);
+        let diagnostic =
+            Diagnostic::error(code, self.location(word.1)).arg("name", word.0).suggest(suggestions);
+        self.push(diagnostic);
     }
 
-    /// A node: a worker, or one of the control plane.
+    /// Checks that a worker or control plane node exists.
     pub fn node(&mut self, name: &Spanned<String>) {
-        let planes = self.world.control_plane_nodes();
-        if !self.world.nodes.contains(&name.value) && !planes.contains(&name.value) {
+        let planes = self.inventory.control_plane_nodes();
+        if !self.inventory.nodes.contains(&name.value) && !planes.contains(&name.value) {
             let planes = planes.iter().filter(|_| name.value.starts_with("cp"));
-            let known = self.world.nodes.iter().chain(planes).map(String::as_str);
-            self.unknown(&unknown_names::UNKNOWN_NODE, (&name.value, name.span), known);
+            let known = self.inventory.nodes.iter().chain(planes).map(String::as_str);
+            self.report_unknown_name(&unknown_names::UNKNOWN_NODE, (&name.value, name.span), known);
         }
     }
 
-    /// A zone.
+    /// Checks that a zone exists.
     pub fn zone(&mut self, name: &Spanned<String>) {
-        if !self.world.zones.contains(&name.value) {
-            let known = self.world.zones.iter().map(String::as_str);
-            self.unknown(&unknown_names::UNKNOWN_ZONE, (&name.value, name.span), known);
+        if !self.inventory.zones.contains(&name.value) {
+            let known = self.inventory.zones.iter().map(String::as_str);
+            self.report_unknown_name(&unknown_names::UNKNOWN_ZONE, (&name.value, name.span), known);
         }
     }
 
-    /// A numbered member of a group of `count`.
-    fn member(&mut self, what: &str, number: &Spanned<u32>, count: u32) {
+    fn check_member_number(&mut self, component: &str, number: &Spanned<u32>, count: u32) {
         if number.value == 0 || number.value > count {
-            let found = Diagnostic::error(&unknown_names::NO_SUCH_MEMBER, self.place(number.span))
-                .arg("what", what)
-                .arg("number", number.value.to_string())
-                .arg("count", count.to_string());
-            self.push(found);
+            let diagnostic =
+                Diagnostic::error(&unknown_names::NO_SUCH_MEMBER, self.location(number.span))
+                    .arg("what", component)
+                    .arg("number", number.value.to_string())
+                    .arg("count", count.to_string());
+            self.push(diagnostic);
         }
     }
 
-    /// Whatever a fault may strike.
-    pub fn target(&mut self, target: &Spanned<Target>) {
-        if self.world.by_hand && !target.value.is_of_machines() {
-            let found =
-                Diagnostic::error(&contradictions::NO_SUCH_COMPONENT, self.place(target.span));
-            return self.push(found.arg("target", target.value.to_string()));
+    /// Checks the target of a fault.
+    pub fn target(&mut self, target: &Spanned<FaultTarget>) {
+        if self.inventory.without_kubernetes && !target.value.is_of_machines() {
+            let diagnostic =
+                Diagnostic::error(&contradictions::NO_SUCH_COMPONENT, self.location(target.span));
+            return self.push(diagnostic.arg("target", target.value.to_string()));
         }
-        if self.refuses_target(target) {
+        if self.reject_kubernetes_target(target) {
             return;
         }
-        let (planes, members) = (self.world.control_planes, self.world.etcd);
+        let (planes, members) = (self.inventory.control_planes, self.inventory.etcd);
         match &target.value {
-            Target::Node(name)
-            | Target::Kubelet(name)
-            | Target::Runtime(name)
-            | Target::Proxy(name) => {
+            FaultTarget::Node(name)
+            | FaultTarget::Kubelet(name)
+            | FaultTarget::Runtime(name)
+            | FaultTarget::Proxy(name) => {
                 self.node(name);
             }
-            Target::Zone(name) => self.zone(name),
-            Target::Outside | Target::Leader(_) => {}
-            Target::ControlPlane(number) => self.member("control_plane", number, planes),
-            Target::Etcd(number) => self.member("etcd", number, members),
-            Target::Apiserver(number) => self.member("apiserver", number, planes),
-            Target::Scheduler(number) => self.member("scheduler", number, planes),
-            Target::ControllerManager(number) => self.member("controller_manager", number, planes),
-            Target::HostOf(object) => self.pod_owner(object),
+            FaultTarget::Zone(name) => self.zone(name),
+            FaultTarget::Outside | FaultTarget::Leader(_) => {}
+            FaultTarget::ControlPlane(number) => {
+                self.check_member_number("control_plane", number, planes)
+            }
+            FaultTarget::Etcd(number) => self.check_member_number("etcd", number, members),
+            FaultTarget::Apiserver(number) => self.check_member_number("apiserver", number, planes),
+            FaultTarget::Scheduler(number) => self.check_member_number("scheduler", number, planes),
+            FaultTarget::ControllerManager(number) => {
+                self.check_member_number("controller_manager", number, planes)
+            }
+            FaultTarget::HostOf(object) => self.pod_owner(object),
         }
     }
 
-    /// Something that can die: the world outside cannot.
-    pub fn is_a_program(&mut self, target: &Spanned<Target>) {
-        if target.value == Target::Outside {
-            let found = Diagnostic::error(&contradictions::NOT_A_PROGRAM, self.place(target.span));
-            self.push(found.arg("target", target.value.to_string()));
+    /// Checks that the target can crash, which `outside` cannot.
+    pub fn is_a_program(&mut self, target: &Spanned<FaultTarget>) {
+        if target.value == FaultTarget::Outside {
+            let diagnostic =
+                Diagnostic::error(&contradictions::NOT_A_PROGRAM, self.location(target.span));
+            self.push(diagnostic.arg("target", target.value.to_string()));
         }
     }
 
-    /// Something with a disk that can be slow.
-    pub fn has_a_disk(&mut self, target: &Spanned<Target>) {
+    /// Checks that the target has a disk.
+    pub fn has_a_disk(&mut self, target: &Spanned<FaultTarget>) {
         let has = matches!(
             target.value,
-            Target::Etcd(_)
-                | Target::Node(_)
-                | Target::ControlPlane(_)
-                | Target::Leader(_)
-                | Target::HostOf(_)
+            FaultTarget::Etcd(_)
+                | FaultTarget::Node(_)
+                | FaultTarget::ControlPlane(_)
+                | FaultTarget::Leader(_)
+                | FaultTarget::HostOf(_)
         );
         if !has {
-            let found = Diagnostic::error(&contradictions::NO_DISK, self.place(target.span));
-            self.push(found.arg("target", target.value.to_string()));
+            let diagnostic =
+                Diagnostic::error(&contradictions::NO_DISK, self.location(target.span));
+            self.push(diagnostic.arg("target", target.value.to_string()));
         }
     }
 
-    /// An object; those that only a run makes (pods of a Deployment, say) are taken on trust.
-    pub fn object(&mut self, of: &Spanned<ObjectRef>) {
-        let ObjectRef { kind, namespace, name } = &of.value;
-        if of.value.is_pattern() {
+    /// Checks that an object exists. Objects created during the run, such as a Deployment's pods, are assumed
+    /// to exist.
+    pub fn object(&mut self, reference: &Spanned<ObjectRef>) {
+        let ObjectRef { kind, namespace, name } = &reference.value;
+        if reference.value.is_pattern() {
             return;
         }
         let always = *kind == Kind::Namespace && SYSTEM_NAMESPACES.contains(&name.as_str());
-        let made = super::is_made_by_a_run(*kind) || self.is_made_by_the_cluster(&of.value);
-        if always || made && !self.world.live {
+        let is_generated =
+            super::is_created_by_controllers(*kind) || self.is_built_in_object(&reference.value);
+        if always || is_generated && !self.inventory.live {
             return;
         }
         if *kind == Kind::Node {
-            return self.node(&Spanned { value: name.clone(), span: of.span });
+            return self.node(&Spanned { value: name.clone(), span: reference.span });
         }
         let key = (namespace.clone(), name.clone());
-        if self.world.objects.get(kind).is_some_and(|known| known.contains(&key))
-            || self.world.mentioned.contains(name)
+        if self.inventory.objects.get(kind).is_some_and(|known| known.contains(&key))
+            || self.inventory.mentioned.contains(name)
         {
             return;
         }
         let word = kind.name().to_ascii_lowercase();
-        let known = self.world.names_of(*kind);
-        let mut near = nearest(name, known.iter().map(String::as_str));
-        if near.is_empty() && known.len() <= 4 {
-            near = known;
-            near.retain(|name| !name.starts_with("kube-system/"));
+        let known = self.inventory.names_of(*kind);
+        let mut suggestions = nearest(name, known.iter().map(String::as_str));
+        if suggestions.is_empty() && known.len() <= 4 {
+            suggestions = known;
+            suggestions.retain(|name| !name.starts_with("kube-system/"));
         }
-        let code = if self.world.live {
+        let code = if self.inventory.live {
             &unknown_names::OBJECT_NOT_FOUND
         } else {
             &unknown_names::UNKNOWN_OBJECT
         };
-        let found = Diagnostic::error(code, self.place(of.span))
+        let diagnostic = Diagnostic::error(code, self.location(reference.span))
             .arg("kind", kind.name())
-            .arg("name", of.value.to_string())
-            .suggest(near.into_iter().map(|name| format!("{word}/{name}")));
-        self.push(found);
+            .arg("name", reference.value.to_string())
+            .suggest(suggestions.into_iter().map(|name| format!("{word}/{name}")));
+        self.push(diagnostic);
     }
 
-    /// Whether the cluster makes an object by itself: some at the beginning, some in each namespace.
+    /// Whether the cluster creates the object automatically, at startup or in each namespace.
     ///
     /// Source: kubernetes/kubernetes:pkg/controller/serviceaccount/serviceaccounts_controller.go,
     /// pkg/controller/certificates/rootcacertpublisher/publisher.go.
-    fn is_made_by_the_cluster(&self, of: &ObjectRef) -> bool {
-        let ObjectRef { kind, namespace, name } = of;
-        let known = self.world.objects.get(&Kind::Namespace);
-        let is_there = SYSTEM_NAMESPACES.contains(&namespace.as_str())
+    fn is_built_in_object(&self, reference: &ObjectRef) -> bool {
+        let ObjectRef { kind, namespace, name } = reference;
+        let known = self.inventory.objects.get(&Kind::Namespace);
+        let exists = SYSTEM_NAMESPACES.contains(&namespace.as_str())
             || known.is_some_and(|all| all.iter().any(|(_, known)| known == namespace));
         match (kind, name.as_str()) {
-            (Kind::ServiceAccount, "default") | (Kind::ConfigMap, "kube-root-ca.crt") => is_there,
+            (Kind::ServiceAccount, "default") | (Kind::ConfigMap, "kube-root-ca.crt") => exists,
             (Kind::PriorityClass, name) => SYSTEM_CLASSES.iter().any(|(known, _)| *known == name),
             (Kind::StorageClass, name) => name == "standard",
             (kind, name) => {
-                let home = if kind.is_namespaced() { namespace.as_str() } else { "" };
-                rbac::is_default_object(*kind, &ObjectKey::new(home, name))
+                let scope = if kind.is_namespaced() { namespace.as_str() } else { "" };
+                rbac::is_default_object(*kind, &ObjectKey::new(scope, name))
             }
         }
     }
 
-    /// A field that objects of this kind can have.
-    pub fn field(&mut self, of: &Spanned<ObjectRef>, path: &Spanned<FieldPath>) {
-        let kind = of.value.kind;
-        if !can_have(kind, &path.value) {
-            let found = Diagnostic::error(&unknown_names::UNKNOWN_PATH, self.place(path.span));
-            self.push(found.arg("kind", kind.name()).arg("path", path.value.to_string()));
+    /// Checks that the object's kind has this field.
+    pub fn field(&mut self, reference: &Spanned<ObjectRef>, path: &Spanned<FieldPath>) {
+        let kind = reference.value.kind;
+        if !kind_has_field(kind, &path.value) {
+            let diagnostic =
+                Diagnostic::error(&unknown_names::UNKNOWN_PATH, self.location(path.span));
+            self.push(diagnostic.arg("kind", kind.name()).arg("path", path.value.to_string()));
         }
     }
 
-    pub(super) fn of_kind(&mut self, of: &Spanned<ObjectRef>, kinds: &[Kind]) -> bool {
-        if kinds.contains(&of.value.kind) {
+    pub(super) fn check_kind_is_one_of(
+        &mut self,
+        reference: &Spanned<ObjectRef>,
+        kinds: &[Kind],
+    ) -> bool {
+        if kinds.contains(&reference.value.kind) {
             return true;
         }
         let words: Vec<String> =
             kinds.iter().map(|kind| kind.name().to_ascii_lowercase()).collect();
-        let found = Diagnostic::error(&unknown_names::WRONG_KIND, self.place(of.span))
-            .arg("name", of.value.to_string())
-            .arg("kinds", words.join(", "));
-        self.push(found);
+        let diagnostic =
+            Diagnostic::error(&unknown_names::WRONG_KIND, self.location(reference.span))
+                .arg("name", reference.value.to_string())
+                .arg("kinds", words.join(", "));
+        self.push(diagnostic);
         false
     }
 
-    /// An object whose replicas can be set.
-    pub fn scalable(&mut self, of: &Spanned<ObjectRef>) {
-        if self.of_kind(of, SCALABLE) {
-            self.object(of);
+    /// Checks that the object exists and is scalable.
+    pub fn scalable(&mut self, reference: &Spanned<ObjectRef>) {
+        if self.check_kind_is_one_of(reference, SCALABLE) {
+            self.object(reference);
         }
     }
 
-    /// A Deployment.
-    pub fn deployment(&mut self, of: &Spanned<ObjectRef>) {
-        if self.of_kind(of, &[Kind::Deployment]) {
-            self.object(of);
+    /// Checks that the object is an existing Deployment.
+    pub fn deployment(&mut self, reference: &Spanned<ObjectRef>) {
+        if self.check_kind_is_one_of(reference, &[Kind::Deployment]) {
+            self.object(reference);
         }
     }
 
-    /// A service account.
-    pub fn service_account(&mut self, of: &Spanned<ObjectRef>) {
-        if self.of_kind(of, &[Kind::ServiceAccount]) {
-            self.object(of);
+    /// Checks that the object is an existing ServiceAccount.
+    pub fn service_account(&mut self, reference: &Spanned<ObjectRef>) {
+        if self.check_kind_is_one_of(reference, &[Kind::ServiceAccount]) {
+            self.object(reference);
         }
     }
 
-    /// What replaces its pods when its template changes.
-    pub fn rolling(&mut self, of: &Spanned<ObjectRef>) {
-        if self.of_kind(of, &[Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet]) {
-            self.object(of);
+    /// Checks that the object exists and supports rolling updates.
+    pub fn rolling(&mut self, reference: &Spanned<ObjectRef>) {
+        if self.check_kind_is_one_of(
+            reference,
+            &[Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet],
+        ) {
+            self.object(reference);
         }
     }
 
-    /// A pod, or what makes pods.
-    pub fn pod_owner(&mut self, of: &Spanned<ObjectRef>) {
-        if self.of_kind(of, POD_OWNERS) {
-            self.object(of);
+    /// Checks that the object is an existing pod or workload.
+    pub fn pod_owner(&mut self, reference: &Spanned<ObjectRef>) {
+        if self.check_kind_is_one_of(reference, POD_OWNERS) {
+            self.object(reference);
         }
     }
 
-    /// A container of a workload.
-    pub fn container(&mut self, of: &Spanned<ObjectRef>, container: &Spanned<String>) {
-        let key = (of.value.kind, of.value.namespace.clone(), of.value.name.clone());
-        let Some(known) = self.world.containers.get(&key) else { return };
+    /// Checks that the workload has this container.
+    pub fn container(&mut self, reference: &Spanned<ObjectRef>, container: &Spanned<String>) {
+        let key =
+            (reference.value.kind, reference.value.namespace.clone(), reference.value.name.clone());
+        let Some(known) = self.inventory.containers.get(&key) else { return };
         if !known.contains(&container.value) {
             let known = known.iter().map(String::as_str);
-            self.unknown(
+            self.report_unknown_name(
                 &unknown_names::UNKNOWN_CONTAINER,
                 (&container.value, container.span),
                 known,
@@ -260,108 +278,128 @@ impl Check<'_> {
         }
     }
 
-    /// A Service, written `frontend` or `shop/frontend`.
+    /// Checks a Service name, written as `frontend` or `shop/frontend`.
     pub fn service(&mut self, name: &Spanned<String>) {
         let (namespace, service) = split_service(&name.value);
         let key = (namespace.to_owned(), service.to_owned());
-        let is_known = self.world.objects.get(&Kind::Service).is_some_and(|it| it.contains(&key));
-        if !is_known && !self.world.mentioned.contains(service) {
-            let known = self.world.names_of(Kind::Service);
+        let is_known =
+            self.inventory.objects.get(&Kind::Service).is_some_and(|keys| keys.contains(&key));
+        if !is_known && !self.inventory.mentioned.contains(service) {
+            let known = self.inventory.names_of(Kind::Service);
             let known = known.iter().map(String::as_str);
-            self.unknown(&unknown_names::UNKNOWN_SERVICE, (&name.value, name.span), known);
+            self.report_unknown_name(
+                &unknown_names::UNKNOWN_SERVICE,
+                (&name.value, name.span),
+                known,
+            );
         }
     }
 
-    /// A port of a Service.
-    pub(super) fn port(&mut self, service: &Spanned<String>, port: &Spanned<u16>) {
+    pub(super) fn check_port(&mut self, service: &Spanned<String>, port: &Spanned<u16>) {
         let (namespace, name) = split_service(&service.value);
-        let Some(known) = self.world.ports.get(&(namespace.to_owned(), name.to_owned())) else {
+        let Some(known) = self.inventory.ports.get(&(namespace.to_owned(), name.to_owned())) else {
             return;
         };
         if !known.contains(&i32::from(port.value)) {
             let ports: Vec<String> = known.iter().map(ToString::to_string).collect();
-            let found = Diagnostic::error(&unknown_names::UNKNOWN_PORT, self.place(port.span))
-                .arg("service", service.value.as_str())
-                .arg("port", port.value.to_string())
-                .suggest(ports);
-            self.push(found);
+            let diagnostic =
+                Diagnostic::error(&unknown_names::UNKNOWN_PORT, self.location(port.span))
+                    .arg("service", service.value.as_str())
+                    .arg("port", port.value.to_string())
+                    .suggest(ports);
+            self.push(diagnostic);
         }
     }
 
-    /// Clients.
+    /// Checks the name of a traffic client.
     pub fn traffic(&mut self, name: &Spanned<String>) {
-        if !self.world.traffic.contains(&name.value) {
-            let known = self.world.traffic.iter().map(String::as_str);
-            self.unknown(&unknown_names::UNKNOWN_TRAFFIC, (&name.value, name.span), known);
+        if !self.inventory.traffic.contains(&name.value) {
+            let known = self.inventory.traffic.iter().map(String::as_str);
+            self.report_unknown_name(
+                &unknown_names::UNKNOWN_TRAFFIC,
+                (&name.value, name.span),
+                known,
+            );
         }
     }
 
-    /// A named partition or slow link.
+    /// Checks the name of a partition or slow link.
     pub fn fault_name(&mut self, name: &Spanned<String>) {
-        if !self.world.faults.contains(&name.value) {
-            let known = self.world.faults.iter().map(String::as_str);
-            self.unknown(&unknown_names::UNKNOWN_FAULT, (&name.value, name.span), known);
+        if !self.inventory.faults.contains(&name.value) {
+            let known = self.inventory.faults.iter().map(String::as_str);
+            self.report_unknown_name(
+                &unknown_names::UNKNOWN_FAULT,
+                (&name.value, name.span),
+                known,
+            );
         }
     }
 
-    /// An image that some pod uses; a pattern must match one.
+    /// Warns if no pod uses an image that matches.
     pub fn image(&mut self, image: &Spanned<String>) {
-        let images = &self.world.images;
-        if !images.iter().chain(&self.world.mentioned).any(|it| matches_image(&image.value, it)) {
-            let near = nearest(&image.value, images.iter().map(String::as_str));
-            let found = Diagnostic::warning(&unknown_names::UNKNOWN_IMAGE, self.place(image.span));
-            self.push(found.arg("name", image.value.as_str()).suggest(near));
+        let images = &self.inventory.images;
+        if !images
+            .iter()
+            .chain(&self.inventory.mentioned)
+            .any(|used| matches_image(&image.value, used))
+        {
+            let suggestions = nearest(&image.value, images.iter().map(String::as_str));
+            let diagnostic =
+                Diagnostic::warning(&unknown_names::UNKNOWN_IMAGE, self.location(image.span));
+            self.push(diagnostic.arg("name", image.value.as_str()).suggest(suggestions));
         }
     }
 
-    /// The reason of an Event; an unknown one may still be right.
+    /// Warns about an unknown Event reason.
     pub fn reason(&mut self, reason: &Spanned<String>) {
         if !REASONS.contains(&reason.value.as_str()) {
-            let near = nearest(&reason.value, REASONS.iter().copied());
-            let found =
-                Diagnostic::warning(&unknown_names::UNKNOWN_REASON, self.place(reason.span));
-            self.push(found.arg("name", reason.value.as_str()).suggest(near));
+            let suggestions = nearest(&reason.value, REASONS.iter().copied());
+            let diagnostic =
+                Diagnostic::warning(&unknown_names::UNKNOWN_REASON, self.location(reason.span));
+            self.push(diagnostic.arg("name", reason.value.as_str()).suggest(suggestions));
         }
     }
 
-    /// The key of a taint.
+    /// Checks that a taint key is a valid label key.
     pub fn label_key(&mut self, key: &Spanned<String>) {
         if !is_label_key(&key.value) {
-            let found = Diagnostic::error(
+            let diagnostic = Diagnostic::error(
                 &crate::texts::diagnostics::api_validation::BAD_LABEL_KEY,
-                self.place(key.span),
+                self.location(key.span),
             );
-            self.push(found.arg("path", "key").arg("found", key.value.as_str()));
+            self.push(diagnostic.arg("path", "key").arg("found", key.value.as_str()));
         }
     }
 
-    /// Points of a curve come one after the other.
+    /// Checks a rate's limit and that its points are in time order.
     pub fn rate(&mut self, rate: &Spanned<Rate>) {
-        super::numeric_limits::peak(rate, self);
+        super::numeric_limits::check_peak_rate(rate, self);
         let points: &[Spanned<RatePoint>] = match &rate.value {
             Rate::Constant(_) | Rate::Ramp(_) => return,
             Rate::Curve(points) => points,
             Rate::Cycle(cycle) => &cycle.points,
         };
         if points.is_empty() {
-            let found = Diagnostic::error(&contradictions::CURVE_EMPTY, self.place(rate.span));
-            self.push(found);
+            let diagnostic =
+                Diagnostic::error(&contradictions::CURVE_EMPTY, self.location(rate.span));
+            self.push(diagnostic);
         }
         for pair in points.windows(2) {
             let [before, after] = pair else { continue };
             if after.value.at <= before.value.at {
-                let first = self.place(before.span);
-                let found = Diagnostic::error(&contradictions::CURVE_ORDER, self.place(after.span))
-                    .arg("at", after.value.at.to_string())
-                    .arg("before", before.value.at.to_string())
-                    .also(first, SecondaryLabel::FirstHere);
-                self.push(found);
+                let first = self.location(before.span);
+                let diagnostic =
+                    Diagnostic::error(&contradictions::CURVE_ORDER, self.location(after.span))
+                        .arg("at", after.value.at.to_string())
+                        .arg("before", before.value.at.to_string())
+                        .also(first, SecondaryLabel::FirstHere);
+                self.push(diagnostic);
             }
         }
     }
 }
 
-/// `shop/frontend` is Service `frontend` in namespace `shop`; without a namespace `default`.
+/// Splits `shop/frontend` into namespace and name. The namespace defaults to `default`.
 pub(crate) fn split_service(text: &str) -> (&str, &str) {
     let text = text.strip_prefix("service/").unwrap_or(text);
     text.split_once('/').unwrap_or(("default", text))

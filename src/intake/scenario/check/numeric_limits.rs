@@ -1,6 +1,6 @@
 //! Checks the rates, durations and counts of a scenario against the table of limits.
 
-use super::{Check, first_count};
+use super::{ScenarioChecker, initial_node_count};
 use crate::api::Object;
 use crate::api::job::JobSpec;
 use crate::scenario::diagnostic::Diagnostic;
@@ -10,54 +10,59 @@ use crate::scenario::schema::{Rate, Scenario};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::diagnostics::{contradictions, input};
 
-/// The length of the run, the nodes of all groups together, and the pods of Jobs.
-pub(crate) fn amounts(scenario: &Scenario, manifests: &[&Manifest], check: &mut Check<'_>) {
+/// Checks the run length, the total node count and Job parallelism.
+pub(crate) fn check_limits(
+    scenario: &Scenario,
+    manifests: &[&Manifest],
+    check: &mut ScenarioChecker<'_>,
+) {
     for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
-        if job(&item.object).is_some_and(|job| parallelism(job) > limits::JOB_PARALLELISM) {
-            let found = Diagnostic::error(&input::PARALLELISM_TOO_HIGH, item.place);
-            check.push(found.arg("most", limits::JOB_PARALLELISM.to_string()));
+        if job_spec(&item.object).is_some_and(|job| parallelism(job) > limits::JOB_PARALLELISM) {
+            let diagnostic = Diagnostic::error(&input::PARALLELISM_TOO_HIGH, item.place);
+            check.push(diagnostic.arg("most", limits::JOB_PARALLELISM.to_string()));
         }
     }
     let until = &scenario.until;
     if until.value.0.as_secs() > limits::RUN_HOURS_WARNING * 3600 {
-        let long = Diagnostic::warning(&input::LONG_RUN, check.place(until.span));
+        let long = Diagnostic::warning(&input::LONG_RUN, check.location(until.span));
         let hours = limits::RUN_HOURS_WARNING.to_string();
         check.push(long.arg("until", until.value.to_string()).arg("hours", hours));
     }
     let groups = &scenario.cluster.nodes;
-    let counts = groups.iter().map(|group| first_count(group).unwrap_or(1) as usize);
+    let counts = groups.iter().map(|group| initial_node_count(group).unwrap_or(1) as usize);
     let total = counts.clone().fold(0, usize::saturating_add);
-    // A group that is too large by itself has its own finding.
+    // A single oversized group is reported elsewhere.
     let is_new = total > limits::NODES && counts.max() <= Some(limits::NODES);
     if let Some(last) = groups.last().filter(|_| is_new) {
-        let found = Diagnostic::error(&contradictions::TOO_MANY_NODES, check.place(last.name.span));
-        check.push(found.arg("count", total.to_string()).arg("most", limits::NODES.to_string()));
+        let diagnostic =
+            Diagnostic::error(&contradictions::TOO_MANY_NODES, check.location(last.name.span));
+        check.push(
+            diagnostic.arg("count", total.to_string()).arg("most", limits::NODES.to_string()),
+        );
     }
 }
 
-/// The highest point of a rate.
-pub(super) fn peak(rate: &Spanned<Rate>, check: &mut Check<'_>) {
+pub(super) fn check_peak_rate(rate: &Spanned<Rate>, check: &mut ScenarioChecker<'_>) {
     let points = rate.value.curve(false).points;
     // Rates are kept in thousandths.
     if points.iter().any(|(_, rate)| *rate > limits::REQUESTS_PER_SECOND * 1000) {
-        let found = Diagnostic::error(&input::RATE_TOO_HIGH, check.place(rate.span));
-        check.push(found.arg("most", limits::REQUESTS_PER_SECOND.to_string()));
+        let diagnostic = Diagnostic::error(&input::RATE_TOO_HIGH, check.location(rate.span));
+        check.push(diagnostic.arg("most", limits::REQUESTS_PER_SECOND.to_string()));
     }
 }
 
-fn job(object: &Object) -> Option<&JobSpec> {
-    if let Object::CronJob(own) = object {
-        return Some(&own.spec.job_template.spec);
+fn job_spec(object: &Object) -> Option<&JobSpec> {
+    if let Object::CronJob(cron_job) = object {
+        return Some(&cron_job.spec.job_template.spec);
     }
-    if let Object::Job(own) = object { Some(&own.spec) } else { None }
+    if let Object::Job(job) = object { Some(&job.spec) } else { None }
 }
 
 fn parallelism(job: &JobSpec) -> i32 {
     job.parallelism.unwrap_or(1).min(job.completions.unwrap_or(i32::MAX))
 }
 
-/// How many pods an object asks for at one time.
-pub(super) fn pods_at_once(object: &Object) -> i32 {
+pub(super) fn concurrent_pods(object: &Object) -> i32 {
     if let Object::Job(job) = object {
         return if job.spec.suspend { 0 } else { parallelism(&job.spec) };
     }

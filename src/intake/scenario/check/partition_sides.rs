@@ -1,44 +1,44 @@
 //! Checks the two sides of a partition: the network separates machines, not processes.
 
-use super::Check;
+use super::ScenarioChecker;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::diagnostics::{SecondaryLabel, contradictions};
 
-impl Check<'_> {
-    /// The machine of a program; any other target as it is.
+impl ScenarioChecker<'_> {
+    /// Maps a process target to its machine. Other targets are unchanged.
     #[must_use]
-    pub fn machine_of(&self, target: &Target) -> Target {
+    pub fn machine_of(&self, target: &FaultTarget) -> FaultTarget {
         match target {
-            Target::Kubelet(name) | Target::Runtime(name) | Target::Proxy(name) => {
-                Target::Node(name.clone())
+            FaultTarget::Kubelet(name) | FaultTarget::Runtime(name) | FaultTarget::Proxy(name) => {
+                FaultTarget::Node(name.clone())
             }
-            Target::Etcd(number)
-                if self.world.external_etcd || number.value > self.world.control_planes =>
+            FaultTarget::Etcd(number)
+                if self.inventory.external_etcd || number.value > self.inventory.control_planes =>
             {
                 target.clone()
             }
-            Target::Etcd(number)
-            | Target::Apiserver(number)
-            | Target::Scheduler(number)
-            | Target::ControllerManager(number) => Target::ControlPlane(number.clone()),
-            Target::Node(_)
-            | Target::Zone(_)
-            | Target::Outside
-            | Target::ControlPlane(_)
-            | Target::Leader(_)
-            | Target::HostOf(_) => target.clone(),
+            FaultTarget::Etcd(number)
+            | FaultTarget::Apiserver(number)
+            | FaultTarget::Scheduler(number)
+            | FaultTarget::ControllerManager(number) => FaultTarget::ControlPlane(number.clone()),
+            FaultTarget::Node(_)
+            | FaultTarget::Zone(_)
+            | FaultTarget::Outside
+            | FaultTarget::ControlPlane(_)
+            | FaultTarget::Leader(_)
+            | FaultTarget::HostOf(_) => target.clone(),
         }
     }
 
-    /// The same machine on both sides of a partition.
-    pub fn on_both_sides(&mut self, target: &Spanned<Target>, first: Span) {
-        let first = self.place(first);
-        let found = Diagnostic::error(&contradictions::BOTH_SIDES, self.place(target.span))
+    /// Reports a machine that is on both sides of a partition.
+    pub fn on_both_sides(&mut self, target: &Spanned<FaultTarget>, first: Span) {
+        let first = self.location(first);
+        let diagnostic = Diagnostic::error(&contradictions::BOTH_SIDES, self.location(target.span))
             .arg("target", self.machine_of(&target.value).to_string())
             .also(first, SecondaryLabel::FirstHere);
-        self.push(found);
+        self.push(diagnostic);
     }
 }

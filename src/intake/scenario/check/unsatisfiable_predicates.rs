@@ -1,14 +1,13 @@
-//! Refuses predicates about objects that could never satisfy them, so that what is accepted can be
-//! evaluated.
+//! Rejects predicates that their object could never satisfy.
 
-use super::Check;
+use super::ScenarioChecker;
 use super::name_resolution::POD_OWNERS;
 use crate::api::Kind;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
 /// The kinds that are ready, or count ready replicas.
-const READY: &[Kind] = &[
+const READY_KINDS: &[Kind] = &[
     Kind::Pod,
     Kind::Node,
     Kind::Deployment,
@@ -18,27 +17,28 @@ const READY: &[Kind] = &[
     Kind::ReplicationController,
 ];
 
-impl Check<'_> {
-    /// The object of `ready` or `available`.
-    pub(in crate::scenario) fn readiness(&mut self, of: &Spanned<ObjectRef>) {
-        if self.of_kind(of, READY) {
-            self.object(of);
+impl ScenarioChecker<'_> {
+    /// Checks the object of a `ready` or `available` predicate.
+    pub(in crate::scenario) fn check_readiness_target(&mut self, reference: &Spanned<ObjectRef>) {
+        if self.check_kind_is_one_of(reference, READY_KINDS) {
+            self.object(reference);
         }
     }
 
-    /// The object of `pods`: one that controls, selects, runs or contains pods. A custom resource may
-    /// control some.
-    pub(in crate::scenario) fn pod_source(&mut self, of: &Spanned<ObjectRef>) {
+    /// Checks that the object of a `pods` predicate can control, select, run or contain pods. Custom
+    /// resources are allowed.
+    pub(in crate::scenario) fn check_pod_source(&mut self, reference: &Spanned<ObjectRef>) {
         let kinds = [POD_OWNERS, &[Kind::CronJob, Kind::Service, Kind::Node, Kind::Namespace]];
-        if matches!(of.value.kind, Kind::Custom(_)) || self.of_kind(of, &kinds.concat()) {
-            self.object(of);
+        if matches!(reference.value.kind, Kind::Custom(_))
+            || self.check_kind_is_one_of(reference, &kinds.concat())
+        {
+            self.object(reference);
         }
     }
 
-    /// The object of `condition`.
-    pub(in crate::scenario) fn conditions(&mut self, of: &Spanned<ObjectRef>) {
-        self.object(of);
-        let path = Spanned { value: "status.conditions".to_owned().into(), span: of.span };
-        self.field(of, &path);
+    pub(in crate::scenario) fn check_condition_target(&mut self, reference: &Spanned<ObjectRef>) {
+        self.object(reference);
+        let path = Spanned { value: "status.conditions".to_owned().into(), span: reference.span };
+        self.field(reference, &path);
     }
 }

@@ -1,7 +1,7 @@
 //! Checks a scenario without Kubernetes: its machines and names are known, and nothing requires
 //! Kubernetes.
 
-use super::{Check, World};
+use super::{NameInventory, ScenarioChecker};
 use crate::api::Kind;
 use crate::kernel::OrderedMap;
 use crate::scenario::diagnostic::Diagnostic;
@@ -11,14 +11,13 @@ use crate::scenario::source::Span;
 use crate::scenario::steps::Action;
 use crate::texts::diagnostics::{SecondaryLabel, contradictions, unknown_names};
 
-/// Most containers that a person is given.
 const CONTAINERS_MAX: usize = crate::scenario::limits::MANUAL_CONTAINERS;
 
-impl World {
-    /// Names that containers started by hand have: for clients, they are Services.
-    pub(super) fn add_by_hand(&mut self, said: &BeforeKubernetes) {
-        self.by_hand = true;
-        for run in &said.containers {
+impl NameInventory {
+    /// Registers manually started containers as Services, so that clients can call them.
+    pub(super) fn add_manual_containers(&mut self, manual: &BeforeKubernetes) {
+        self.without_kubernetes = true;
+        for run in &manual.containers {
             let key = ("default".to_owned(), run.name.value.clone());
             self.ports.insert(key.clone(), vec![80]);
             self.objects.entry(Kind::Service).or_default().insert(key);
@@ -27,70 +26,72 @@ impl World {
     }
 }
 
-/// Checks what stands in `before_kubernetes`, and that nobody wants anything of Kubernetes.
-pub(super) fn by_hand(scenario: &Scenario, check: &mut Check<'_>) {
-    let Some(said) = &scenario.before_kubernetes else { return };
-    let here = said.span;
-    let said = &said.value;
-    for run in &said.containers {
+/// Checks the `before_kubernetes` section, and that nothing in the scenario needs Kubernetes.
+pub(super) fn check_manual_deployment(scenario: &Scenario, check: &mut ScenarioChecker<'_>) {
+    let Some(manual) = &scenario.before_kubernetes else { return };
+    let here = manual.span;
+    let manual = &manual.value;
+    for run in &manual.containers {
         run.on.iter().for_each(|machine| check.node(machine));
     }
-    for name in said.script.iter().flat_map(|script| &script.starts) {
+    for name in manual.script.iter().flat_map(|script| &script.starts) {
         check.service(name);
     }
-    for night in &said.asleep {
+    for night in &manual.asleep {
         check.window(&night.from, Some((&night.until, false)));
     }
-    let count = said.count(check.world.nodes.len());
+    let count = manual.count(check.inventory.nodes.len());
     if count == 0 || count > CONTAINERS_MAX {
-        let found = Diagnostic::error(&contradictions::MANUAL_CONTAINER_COUNT, check.place(here));
-        let most = CONTAINERS_MAX.to_string();
-        check.push(found.arg("count", count.to_string()).arg("most", most));
+        let diagnostic =
+            Diagnostic::error(&contradictions::MANUAL_CONTAINER_COUNT, check.location(here));
+        let max = CONTAINERS_MAX.to_string();
+        check.push(diagnostic.arg("count", count.to_string()).arg("most", max));
     } else {
-        unique(said, check);
+        check_unique_containers(manual, check);
     }
     for action in scenario.steps.iter().map(|step| &step.action) {
-        check.has_kubernetes(&action.value, action.span);
+        check.check_step_is_supported(&action.value, action.span);
     }
-    // Of objects, Events and leaders nothing can be told here, not even that they never come.
-    let asks = scenario
-        .expect
-        .iter()
-        .filter(|one| !matches!(one.value, Expectation::Requests(_) | Expectation::Upkeep(_)));
+    // Expectations about objects, Events or leaders cannot be evaluated, not even negative ones.
+    let unsupported = scenario.expect.iter().filter(|expectation| {
+        !matches!(expectation.value, Expectation::Requests(_) | Expectation::Upkeep(_))
+    });
     let marks = scenario.bookmarks.iter().filter_map(|mark| mark.first.as_ref());
     let apply = scenario.apply.iter().map(|apply| apply.span);
-    let spans = apply.chain(asks.map(|one| one.span)).chain(marks.map(|first| first.span));
+    let spans = apply
+        .chain(unsupported.map(|expectation| expectation.span))
+        .chain(marks.map(|first| first.span));
     for span in spans {
-        check.push(Diagnostic::error(&contradictions::NO_KUBERNETES, check.place(span)));
+        check.push(Diagnostic::error(&contradictions::NO_KUBERNETES, check.location(span)));
     }
 }
 
-/// A machine has each container once: `docker run` refuses a name that is taken.
-fn unique(said: &BeforeKubernetes, check: &mut Check<'_>) {
-    let machines: Vec<String> = check.world.nodes.iter().cloned().collect();
+/// Container names must be unique per machine, as `docker run` requires.
+fn check_unique_containers(manual: &BeforeKubernetes, check: &mut ScenarioChecker<'_>) {
+    let machines: Vec<String> = check.inventory.nodes.iter().cloned().collect();
     let mut first: OrderedMap<String, Span> = OrderedMap::new();
-    for run in &said.containers {
+    for run in &manual.containers {
         let span = run.name.span;
         let taken = run.names(&machines).find_map(|(_, name)| {
             let before = first.insert(name.clone(), span)?;
             Some((name, before))
         });
         if let Some((name, before)) = taken {
-            let before = check.place(before);
-            let again = Diagnostic::error(&unknown_names::DUPLICATE_NAME, check.place(span))
+            let before = check.location(before);
+            let duplicate = Diagnostic::error(&unknown_names::DUPLICATE_NAME, check.location(span))
                 .arg("name", name)
                 .arg("list", "before_kubernetes.containers");
-            check.push(again.also(before, SecondaryLabel::FirstHere));
+            check.push(duplicate.also(before, SecondaryLabel::FirstHere));
         }
     }
 }
 
-impl Check<'_> {
-    /// Without Kubernetes only machines, their network and their customers can be told anything.
-    pub(crate) fn has_kubernetes(&mut self, action: &Action, span: Span) {
-        self.step_for_etcd(action, span);
-        if self.world.by_hand && !action.is_for_plain_machines() {
-            self.push(Diagnostic::error(&contradictions::NO_KUBERNETES, self.place(span)));
+impl ScenarioChecker<'_> {
+    /// Without Kubernetes, steps can target only machines, the network and clients.
+    pub(crate) fn check_step_is_supported(&mut self, action: &Action, span: Span) {
+        self.check_etcd_only_step(action, span);
+        if self.inventory.without_kubernetes && !action.is_for_plain_machines() {
+            self.push(Diagnostic::error(&contradictions::NO_KUBERNETES, self.location(span)));
         }
     }
 }

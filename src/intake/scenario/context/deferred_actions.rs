@@ -8,100 +8,100 @@ use crate::kernel::Slot;
 use crate::kernel::Span;
 use crate::scenario::faults::recover;
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::steps::{Action, Telling};
+use crate::scenario::steps::{Action, FaultDescription};
 use crate::wire::node_machine_messages::RuntimeFault;
 
 use super::{MemberEnding, StepContext};
 
-/// Something that ends, or goes on, later.
+/// An action that runs after a delay.
 #[derive(Clone, Debug)]
-pub enum Later {
-    /// A fault ends by itself, and how that is told.
-    End(&'static Telling, Ending),
-    /// Another step is carried out.
+pub enum DeferredAction {
+    /// Ends a fault and reports it with this description.
+    End(&'static FaultDescription, FaultEnding),
+    /// Runs another step.
     Act(Box<Action>),
 }
 
 /// How a fault ends.
 #[derive(Clone, Debug)]
-pub enum Ending {
+pub enum FaultEnding {
     /// Crashed processes start again.
     Start(Vec<Slot>),
-    /// Frozen processes go on.
+    /// Paused processes resume.
     Resume(Vec<Slot>),
-    /// A cut or slow way is healed.
+    /// A partition or slow link is healed.
     Heal(CutId),
-    /// The disk of an etcd member is as fast as before.
+    /// An etcd member's disk latency is restored.
     Disk(u32, Dist),
-    /// A machine is told to behave again.
+    /// A runtime fault is cleared.
     Runtime(Slot, RuntimeFault),
-    /// Something that was told before goes on.
+    /// Continues a runtime fault that was already reported.
     More(EventId, Slot, RuntimeFault),
-    /// A machine goes off as soon as its kubelet lets it.
-    PowerOff(Off),
+    /// A machine powers off once its kubelet allows it.
+    PowerOff(PendingShutdown),
     /// A fault of an etcd member's clock, disk or messages ends.
     Member(MemberEnding),
 }
 
-/// A machine on its way off.
+/// A machine that is shutting down.
 #[derive(Clone, Debug)]
-pub struct Off {
-    /// The name of its node.
+pub struct PendingShutdown {
     pub(super) node: String,
-    /// Everything that runs on it.
+    /// The processes on the machine.
     pub(super) slots: Vec<Slot>,
-    /// It goes off then, whatever its kubelet wants.
-    pub(super) at_latest: SimTime,
-    /// How long it stays off; none: until a step ends it.
-    pub(super) lasting: Option<Duration>,
+    /// The machine powers off at this time even if its kubelet is not done.
+    pub(super) deadline: SimTime,
+    /// The downtime; `None` means until a step recovers the machine.
+    pub(super) duration: Option<Duration>,
 }
 
-/// How often it is looked whether a kubelet lets its machine go off.
-const LOOK: Span = Span::millis(500);
+const SHUTDOWN_POLL_INTERVAL: Span = Span::millis(500);
 
-impl Ending {
-    pub(super) fn carry_out(self, told: &'static Telling, hands: &mut StepContext<'_>) {
+impl FaultEnding {
+    pub(super) fn execute(self, description: &'static FaultDescription, cx: &mut StepContext<'_>) {
         match self {
-            // A late target meant nobody when the fault began.
-            Ending::Start(slots) | Ending::Resume(slots) if slots.is_empty() => {}
-            Ending::Member(ending) => ending.carry_out(told, hands),
-            Ending::Start(slots) => {
-                hands.tell(told, hands.name_of(&slots), &slots);
-                slots.into_iter().for_each(|slot| hands.start(slot));
+            // The target resolved to no process when the fault began.
+            FaultEnding::Start(slots) | FaultEnding::Resume(slots) if slots.is_empty() => {}
+            FaultEnding::Member(ending) => ending.execute(description, cx),
+            FaultEnding::Start(slots) => {
+                cx.tell(description, cx.describe_slots(&slots), &slots);
+                slots.into_iter().for_each(|slot| cx.start(slot));
             }
-            Ending::Resume(slots) => {
-                hands.tell(told, hands.name_of(&slots), &slots);
-                slots.into_iter().for_each(|slot| hands.resume(slot));
+            FaultEnding::Resume(slots) => {
+                cx.tell(description, cx.describe_slots(&slots), &slots);
+                slots.into_iter().for_each(|slot| cx.resume(slot));
             }
-            Ending::Heal(id) => {
+            FaultEnding::Heal(id) => {
                 // A step may have healed it before.
-                let Some(cut) = hands.active.cuts.remove(&id) else { return };
-                hands.tell(told, cut.name.unwrap_or(cut.between), &[]);
-                hands.sim.intervene(Slot::OUTSIDE, 20);
-                hands.sim.heal(id);
+                let Some(cut) = cx.active.cuts.remove(&id) else { return };
+                cx.tell(description, cut.name.unwrap_or(cut.between), &[]);
+                cx.sim.intervene(Slot::OUTSIDE, 20);
+                cx.sim.heal(id);
             }
-            Ending::Disk(member, fsync) => {
-                hands.tell(told, format!("etcd({})", member + 1), &[]);
-                hands.set_fsync(member, fsync);
+            FaultEnding::Disk(member, fsync) => {
+                cx.tell(description, format!("etcd({})", member + 1), &[]);
+                cx.set_fsync(member, fsync);
             }
-            Ending::More(event, slot, fault) => hands.tell_runtime(told, (event, slot), fault),
-            Ending::PowerOff(off) => {
-                if hands.sim.now() < off.at_latest && !hands.world().lets_go(&off.node) {
-                    let again = Later::End(told, Ending::PowerOff(off));
-                    return hands.later.push((LOOK, again));
+            FaultEnding::More(event, slot, fault) => {
+                cx.send_runtime_fault(description, (event, slot), fault)
+            }
+            FaultEnding::PowerOff(shutdown) => {
+                if cx.sim.now() < shutdown.deadline && !cx.world().lets_go(&shutdown.node) {
+                    let again = DeferredAction::End(description, FaultEnding::PowerOff(shutdown));
+                    return cx.deferred.push((SHUTDOWN_POLL_INTERVAL, again));
                 }
-                let Off { node, slots, lasting, .. } = off;
-                hands.tell(told, format!("node(\"{node}\")"), &slots);
-                slots.iter().for_each(|slot| hands.crash(*slot));
-                hands.ends(lasting, &recover::RECOVERED, Ending::Start(slots));
+                let PendingShutdown { node, slots, duration, .. } = shutdown;
+                cx.tell(description, format!("node(\"{node}\")"), &slots);
+                slots.iter().for_each(|slot| cx.crash(*slot));
+                cx.ends(duration, &recover::RECOVERED, FaultEnding::Start(slots));
             }
-            Ending::Runtime(slot, fault) => {
+            FaultEnding::Runtime(slot, fault) => {
                 let event = if let RuntimeFault::Behave { pod, .. } = &fault {
-                    hands.tell_of_pods(told, format!("pod/{}", pod.name), vec![pod.clone()])
+                    cx.tell_of_pods(description, format!("pod/{}", pod.name), vec![pod.clone()])
                 } else {
-                    hands.tell(told, hands.name_of(&[slot]), &[slot])
+                    cx.tell(description, cx.describe_slots(&[slot]), &[slot])
                 };
-                hands.tell_runtime(told, (event, slot), fault);
+                cx.send_runtime_fault(description, (event, slot), fault);
             }
         }
     }

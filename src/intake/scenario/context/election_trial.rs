@@ -3,16 +3,16 @@
 use crate::cluster::ActorRole;
 use crate::etcd::{Member, MemberFault};
 use crate::kernel::{ActorState, Slot};
-use crate::scenario::steps::Act as _;
-use crate::scenario::steps::election_trial::{ElectionTrial, OVER};
-use crate::scenario::target::{Election, Target};
+use crate::scenario::steps::StepAction as _;
+use crate::scenario::steps::election_trial::{ElectionTrial, TRIAL_OVER};
+use crate::scenario::target::{Election, FaultTarget};
 use crate::wire::etcd::{EtcdIn, EtcdTimer};
 
-use super::{Ending, Later, MemberEnding, StepContext};
+use super::{DeferredAction, FaultEnding, MemberEnding, StepContext};
 
 impl StepContext<'_> {
-    /// Looks once per heartbeat interval; `victim` is the leader that was told to crash, and its term.
-    pub(in crate::scenario) fn go_on_with_trial(
+    /// Runs once per heartbeat interval. `victim` is the leader chosen to crash, with its term.
+    pub(in crate::scenario) fn advance_trial(
         &mut self,
         trial: ElectionTrial,
         mut victim: Option<(Slot, u64)>,
@@ -28,28 +28,31 @@ impl StepContext<'_> {
         if has_crashed && !trial.freeze {
             return;
         }
-        match self.leader_known_to(&members) {
+        match self.agreed_leader(&members) {
             Some((leader, _)) if has_crashed => {
-                self.tell(&OVER, self.name_of(&[leader]), &[]);
+                self.tell(&TRIAL_OVER, self.describe_slots(&[leader]), &[]);
                 return members.into_iter().for_each(|slot| self.pause(slot));
             }
             Some((leader, term)) if !is_busy => {
-                self.tell(&ElectionTrial::TOLD[0], self.name_of(&[leader]), &[leader]);
+                self.tell(&ElectionTrial::TOLD[0], self.describe_slots(&[leader]), &[leader]);
                 let (uneven_logs, crash_after) =
-                    (trial.uneven_logs, trial.crash_after.map(|it| it.0));
-                self.strike_member(leader, MemberFault::ElectionTrial { uneven_logs, crash_after });
+                    (trial.uneven_logs, trial.crash_after.map(|delay| delay.0));
+                self.apply_member_fault(
+                    leader,
+                    MemberFault::ElectionTrial { uneven_logs, crash_after },
+                );
                 self.sim.inject(leader, EtcdIn::Timer(EtcdTimer::Trial));
                 victim = Some((leader, term));
             }
             Some(_) | None => {}
         }
-        let again = Ending::Member(MemberEnding::Trial(trial, victim));
-        self.later.push((interval, Later::End(&OVER, again)));
+        let again = FaultEnding::Member(MemberEnding::Trial(trial, victim));
+        self.deferred.push((interval, DeferredAction::End(&TRIAL_OVER, again)));
     }
 
     /// The leader and its term, if every running member follows it.
-    fn leader_known_to(&self, members: &[Slot]) -> Option<(Slot, u64)> {
-        let slot = *self.processes(&Target::Leader(Election::Etcd)).first()?;
+    fn agreed_leader(&self, members: &[Slot]) -> Option<(Slot, u64)> {
+        let slot = *self.processes(&FaultTarget::Leader(Election::Etcd)).first()?;
         let leader = self.member(slot)?;
         let running = members.iter().filter(|slot| self.sim.state(**slot) == ActorState::Running);
         let mut running = running.filter_map(|slot| self.member(*slot));

@@ -9,9 +9,9 @@ use super::StepContext;
 
 impl StepContext<'_> {
     /// The clients run on the workstation.
-    pub(in crate::scenario) fn start_etcd_load(&mut self, because: EventId, load: Load) {
+    pub(in crate::scenario) fn start_etcd_load(&mut self, cause: EventId, load: Load) {
         let workstation = self.world().directory().slot(ActorRole::Kubectl);
         let start = KubectlIn::EtcdLoad(LoadIn::Start(Box::new(load)));
-        self.sim.inject_because(because, workstation, start);
+        self.sim.inject_because(cause, workstation, start);
     }
 }

@@ -5,36 +5,35 @@ use crate::etcd::{Member, MemberFault};
 use crate::kernel::{ActorState, Slot};
 use crate::scenario::faults::{heal, recover};
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::steps::Telling;
+use crate::scenario::steps::FaultDescription;
 use crate::scenario::steps::election_trial::ElectionTrial;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::wire::etcd::{EtcdIn, EtcdTimer};
 
-use super::{Ending, StepContext};
+use super::{FaultEnding, StepContext};
 
-/// A fault of a member that lasts until it is healed. A later one of its kind takes its place.
+/// A member fault that is active until healed. A later fault of the same kind replaces it.
 #[derive(Clone, Debug)]
-pub(super) struct Lasting {
+pub(super) struct ActiveMemberFault {
     number: u64,
     slot: Slot,
-    /// The name by which a step can heal it alone.
+    /// The name that a `heal` step can refer to.
     name: Option<String>,
-    /// What ends it.
-    cure: MemberFault,
+    undo: MemberFault,
 }
 
 /// How a fault of a member ends.
 #[derive(Clone, Debug)]
 pub enum MemberEnding {
-    /// The lasting fault with this number is healed.
+    /// Heals the fault with this number.
     Heal(u64),
-    /// Its disk works again, and it starts if it has exited.
+    /// Repairs the disk and restarts the member if it has exited.
     Disk(Slot, MemberFault),
-    /// It starts after it was stopped in order.
+    /// Starts the member after a graceful stop.
     Start(Slot),
-    /// It starts from the copy of its disk.
+    /// Restarts the member from the saved copy of its disk.
     OldDisk(Slot),
-    /// An election trial goes on; with the leader that was told to crash, and its term.
+    /// Continues an election trial, with the leader chosen to crash and its term.
     Trial(ElectionTrial, Option<(Slot, u64)>),
 }
 
@@ -42,15 +41,15 @@ impl StepContext<'_> {
     /// Turns a disk fault of a member on, and off again after `duration`.
     pub(in crate::scenario) fn fail_member_disk(
         &mut self,
-        description: &'static Telling,
-        target: &Target,
+        description: &'static FaultDescription,
+        target: &FaultTarget,
         duration: Option<Duration>,
         fault: fn(bool) -> MemberFault,
     ) {
         for slot in self.strike(description, target) {
-            self.strike_member(slot, fault(true));
+            self.apply_member_fault(slot, fault(true));
             let ending = MemberEnding::Disk(slot, fault(false));
-            self.ends(duration, &heal::OVER, Ending::Member(ending));
+            self.ends(duration, &heal::FAULT_ENDED, FaultEnding::Member(ending));
         }
     }
 
@@ -61,7 +60,6 @@ impl StepContext<'_> {
         usize::try_from(number).ok()
     }
 
-    /// The member of etcd in a slot.
     pub(crate) fn member(&self, slot: Slot) -> Option<&Member> {
         self.world().etcd_member(self.member_number(slot)?)
     }
@@ -74,61 +72,67 @@ impl StepContext<'_> {
         }
     }
 
-    /// Begins or ends a fault of a member; nothing happens to another process.
-    pub(crate) fn strike_member(&mut self, slot: Slot, fault: MemberFault) {
+    /// Sets or clears a fault. A no-op if `slot` is not an etcd member.
+    pub(crate) fn apply_member_fault(&mut self, slot: Slot, fault: MemberFault) {
         let now = self.now();
         self.change_member(slot, |member| member.strike(fault, now));
     }
 
-    /// Tells that something strikes one member, or all, with `detail` beside its name.
-    pub(crate) fn strike_members(
+    /// Reports a fault on one member or all, with `detail` after the name. Returns their slots.
+    pub(crate) fn report_member_fault(
         &mut self,
-        told: &Telling,
-        target: Option<&Target>,
+        description: &FaultDescription,
+        target: Option<&FaultTarget>,
         detail: &str,
     ) -> Vec<Slot> {
         let all = || self.of_role(|role| matches!(role, ActorRole::Etcd(_)));
         let slots = target.map_or_else(all, |target| self.processes(target));
         if let Some(target) = target.filter(|_| slots.is_empty()) {
-            return self.strike(told, target);
+            return self.strike(description, target);
         }
-        let whom = if target.is_some() { self.name_of(&slots) } else { "etcd".to_owned() };
-        self.tell(told, format!("{whom} ({detail})"), &slots);
+        let target = if target.is_some() { self.describe_slots(&slots) } else { "etcd".to_owned() };
+        self.tell(description, format!("{target} ({detail})"), &slots);
         slots
     }
 
-    /// Begins a fault that lasts for its time, or until `heal` ends it with `cure`.
-    pub(crate) fn afflict(
+    /// Starts a fault that is active for `duration` or until a `heal` step.
+    pub(crate) fn start_member_fault(
         &mut self,
         slots: &[Slot],
-        (fault, cure): (MemberFault, MemberFault),
-        (name, lasting): (Option<&str>, Option<Duration>),
+        (fault, undo): (MemberFault, MemberFault),
+        (name, duration): (Option<&str>, Option<Duration>),
     ) {
         self.active.last_member_fault += 1;
         let number = self.active.last_member_fault;
         for slot in slots.iter().copied() {
-            self.active.members.retain(|old| (old.slot, old.cure) != (slot, cure));
-            self.active.members.push(Lasting { number, slot, name: name.map(str::to_owned), cure });
-            self.strike_member(slot, fault);
+            self.active.members.retain(|old| (old.slot, old.undo) != (slot, undo));
+            self.active.members.push(ActiveMemberFault {
+                number,
+                slot,
+                name: name.map(str::to_owned),
+                undo,
+            });
+            self.apply_member_fault(slot, fault);
         }
-        self.ends(lasting, &heal::OVER, Ending::Member(MemberEnding::Heal(number)));
+        self.ends(duration, &heal::FAULT_ENDED, FaultEnding::Member(MemberEnding::Heal(number)));
     }
 
     /// Heals the faults of members that have this name; all when none is given.
     pub(super) fn heal_members(&mut self, name: Option<&str>) {
-        self.cure(|fault| name.is_none() || fault.name.as_deref() == name);
+        self.clear_member_faults(|fault| name.is_none() || fault.name.as_deref() == name);
     }
 
-    fn cure(&mut self, is_meant: impl Fn(&Lasting) -> bool) -> Vec<Slot> {
-        let cured: Vec<Lasting> = self.active.members.extract_if(.., |it| is_meant(it)).collect();
-        cured.iter().for_each(|fault| self.strike_member(fault.slot, fault.cure));
-        cured.iter().map(|fault| fault.slot).collect()
+    fn clear_member_faults(&mut self, matches: impl Fn(&ActiveMemberFault) -> bool) -> Vec<Slot> {
+        let cleared: Vec<ActiveMemberFault> =
+            self.active.members.extract_if(.., |fault| matches(fault)).collect();
+        cleared.iter().for_each(|fault| self.apply_member_fault(fault.slot, fault.undo));
+        cleared.iter().map(|fault| fault.slot).collect()
     }
 
-    /// Whoever starts a member by hand has freed its disk, and ends a hand-over that hangs.
+    /// Before a manual start, clears disk faults and ends a stuck leadership transfer.
     pub(crate) fn prepare_member(&mut self, slot: Slot) {
-        self.strike_member(slot, MemberFault::FullDisk(false));
-        self.strike_member(slot, MemberFault::TornWrite(false));
+        self.apply_member_fault(slot, MemberFault::FullDisk(false));
+        self.apply_member_fault(slot, MemberFault::TornWrite(false));
         self.finish_stopping(slot);
     }
 
@@ -138,7 +142,7 @@ impl StepContext<'_> {
         }
     }
 
-    /// Sends SIGTERM to a member; nothing happens to another process.
+    /// Sends SIGTERM. A no-op if `slot` is not an etcd member.
     pub(crate) fn stop_member(&mut self, slot: Slot) {
         if self.member(slot).is_some() && self.sim.state(slot) != ActorState::Crashed {
             self.sim.inject(slot, EtcdIn::Timer(EtcdTimer::Stop));
@@ -154,43 +158,44 @@ impl StepContext<'_> {
 
     fn start_if_down(&mut self, slot: Slot) {
         if self.sim.state(slot) == ActorState::Crashed {
-            self.tell(&recover::RECOVERED, self.name_of(&[slot]), &[slot]);
+            self.tell(&recover::RECOVERED, self.describe_slots(&[slot]), &[slot]);
             self.start(slot);
         }
     }
 }
 
 impl MemberEnding {
-    pub(super) fn carry_out(self, told: &'static Telling, hands: &mut StepContext<'_>) {
+    pub(super) fn execute(self, description: &'static FaultDescription, cx: &mut StepContext<'_>) {
         match self {
             MemberEnding::Heal(number) => {
                 // A step may have healed it before.
-                let slots = hands.cure(|fault| fault.number == number);
-                let names: Vec<String> = slots.iter().map(|slot| hands.name_of(&[*slot])).collect();
+                let slots = cx.clear_member_faults(|fault| fault.number == number);
+                let names: Vec<String> =
+                    slots.iter().map(|slot| cx.describe_slots(&[*slot])).collect();
                 if !slots.is_empty() {
-                    hands.tell(told, names.join(", "), &slots);
+                    cx.tell(description, names.join(", "), &slots);
                 }
             }
-            MemberEnding::Disk(slot, cure) => {
-                hands.strike_member(slot, cure);
-                if hands.sim.state(slot) != ActorState::Crashed {
-                    hands.tell(told, hands.name_of(&[slot]), &[slot]);
+            MemberEnding::Disk(slot, undo) => {
+                cx.apply_member_fault(slot, undo);
+                if cx.sim.state(slot) != ActorState::Crashed {
+                    cx.tell(description, cx.describe_slots(&[slot]), &[slot]);
                 }
-                hands.start_if_down(slot);
+                cx.start_if_down(slot);
             }
             MemberEnding::Start(slot) => {
-                hands.finish_stopping(slot);
-                hands.start_if_down(slot);
+                cx.finish_stopping(slot);
+                cx.start_if_down(slot);
             }
-            MemberEnding::OldDisk(slot) if hands.member(slot).is_some_and(Member::has_old_disk) => {
-                hands.tell(told, hands.name_of(&[slot]), &[slot]);
-                hands.crash(slot);
-                hands.change_member(slot, Member::restore_old_disk);
-                hands.start_if_down(slot);
+            MemberEnding::OldDisk(slot) if cx.member(slot).is_some_and(Member::has_old_disk) => {
+                cx.tell(description, cx.describe_slots(&[slot]), &[slot]);
+                cx.crash(slot);
+                cx.change_member(slot, Member::restore_old_disk);
+                cx.start_if_down(slot);
             }
-            // The member was replaced, or its cluster restored, and the copy went with it.
+            // The copy was lost when the member was replaced or the cluster restored.
             MemberEnding::OldDisk(_) => {}
-            MemberEnding::Trial(trial, victim) => hands.go_on_with_trial(trial, victim),
+            MemberEnding::Trial(trial, victim) => cx.advance_trial(trial, victim),
         }
     }
 }

@@ -5,16 +5,16 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::cluster::{ActorRole, Encryption};
 use crate::kernel::{ActorState, OrderedSet, Slot};
-use crate::scenario::steps::Telling;
+use crate::scenario::steps::FaultDescription;
 use crate::wire::Note;
 use crate::wire::etcd::Revision;
 
 use super::StepContext;
 
 impl StepContext<'_> {
-    /// Saves what the first member that answers has applied, under a name; false when none does.
+    /// Saves a named snapshot from the first available member. Returns `false` if there is none.
     ///
-    /// A member without a leader answers, too.
+    /// A member can serve a snapshot without a leader.
     /// Source: etcd-io/etcd:server/etcdserver/api/v3rpc/maintenance.go, `Snapshot`.
     pub fn save_snapshot(&mut self, name: &str) -> bool {
         let at = self.sim.now();
@@ -27,17 +27,17 @@ impl StepContext<'_> {
         true
     }
 
-    /// Whether a member of etcd lives and belongs to its cluster.
+    /// Whether an etcd member is running and belongs to the cluster.
     pub fn serves(&self, slot: Slot) -> bool {
         self.sim.state(slot) == ActorState::Running && !self.world().is_shut_out(slot)
     }
 
-    /// Whether a process is an etcd member that cannot start, and that nobody waits for.
+    /// Whether the process is an etcd member that cannot start and is not expected to join.
     pub fn is_shut_out(&self, slot: Slot) -> bool {
         self.world().is_shut_out(slot) && !self.world().is_awaited(slot)
     }
 
-    /// A member of etcd dies, and its data directory with it.
+    /// Crashes an etcd member and erases its data directory.
     pub fn lose_disk(&mut self, slot: Slot) {
         self.crash(slot);
         let Some(ActorRole::Etcd(member)) = self.world().directory().role(slot) else { return };
@@ -47,22 +47,21 @@ impl StepContext<'_> {
         }
     }
 
-    /// With what a snapshot is encrypted that the API servers have no key for any more; none when there
-    /// is no such file.
+    /// The snapshot's encryption keys that the API servers no longer have; `None` if there is no such
+    /// snapshot.
     pub fn lacks_keys_of(&self, name: &str) -> Option<OrderedSet<Str>> {
         Some(self.world().lacks_keys_of(self.active.backups.get(name)?))
     }
 
-    /// Makes a new cluster of etcd out of a snapshot, as Kubernetes' documentation wants it: the API
-    /// servers stop first and start last. Gives how many members have started, and of how many; nothing
-    /// happens when there is no such file.
+    /// Restores etcd from a snapshot as the Kubernetes documentation describes: the API servers stop first
+    /// and start last. Returns the started and total member counts. Does nothing if the snapshot does not
+    /// exist.
     ///
-    /// Simplified: it takes no time; whoever wants to see the hours that a person needs writes the
-    /// step so much later.
+    /// Simplified: the restore is instantaneous. To model the operator's time, schedule the step later.
     /// Source: kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd.
     pub fn restore_snapshot(
         &mut self,
-        told: &Telling,
+        description: &FaultDescription,
         name: &str,
         bump: Revision,
     ) -> (usize, usize) {
@@ -75,7 +74,7 @@ impl StepContext<'_> {
         members.retain(|slot| up(slot) || self.has_machine(*slot));
         let counts = (members.len(), all.len());
         let touched: Vec<Slot> = servers.iter().chain(&members).copied().collect();
-        let event = self.tell(told, name.to_owned(), &touched);
+        let event = self.tell(description, name.to_owned(), &touched);
         servers.iter().chain(&all).for_each(|slot| self.crash(*slot));
         let restored = self.sim.world_mut().restore_snapshot(&backup, bump);
         self.sim.note(event, Note::Restored(Arc::new(restored)));
@@ -83,37 +82,36 @@ impl StepContext<'_> {
         counts
     }
 
-    /// The API servers start again with another way to encrypt what they store.
+    /// Restarts the API servers with a new encryption configuration.
     ///
-    /// # Errors
-    /// Something is stored that they could not read then: with what it is encrypted. Simplified: the
-    /// real ones would start, and fail whenever they are asked for it.
+    /// Errors: the missing keys, if stored data would become unreadable. Simplified: real API servers would
+    /// start and then fail to read that data.
     pub fn encrypt(
         &mut self,
-        told: &Telling,
+        description: &FaultDescription,
         target: String,
         encryption: &Encryption,
     ) -> Result<(), OrderedSet<Str>> {
         self.sim.world_mut().set_encryption(encryption)?;
         let mut servers = self.of_role(|role| matches!(role, ActorRole::ApiServer(_)));
         servers.retain(|slot| self.sim.state(*slot) != ActorState::Crashed);
-        self.tell(told, target, &servers);
+        self.tell(description, target, &servers);
         servers.iter().for_each(|slot| self.crash(*slot));
         servers.into_iter().for_each(|slot| self.start(slot));
         Ok(())
     }
 
-    /// Whether a member of etcd that is down has a machine to start on. One that has its machine alone gets it back.
+    /// Whether a crashed member has a machine to start on. A dedicated machine always counts.
     fn has_machine(&self, slot: Slot) -> bool {
         let machine = self.world().directory().machine_of(slot);
         let up = |other: &Slot| *other != slot && self.sim.state(*other) != ActorState::Crashed;
-        machine.is_none_or(|it| it.slots.len() == 1 || it.slots.iter().any(up))
+        machine.is_none_or(|machine| machine.slots.len() == 1 || machine.slots.iter().any(up))
     }
 
     /// Every process of a role, in the order of the machines.
-    pub fn of_role(&self, wanted: fn(ActorRole) -> bool) -> Vec<Slot> {
+    pub fn of_role(&self, has_role: fn(ActorRole) -> bool) -> Vec<Slot> {
         let directory = self.world().directory();
         let slots = directory.machines().iter().flat_map(|machine| machine.slots.clone());
-        slots.filter(|slot| directory.role(*slot).is_some_and(wanted)).collect()
+        slots.filter(|slot| directory.role(*slot).is_some_and(has_role)).collect()
     }
 }

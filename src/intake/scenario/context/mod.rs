@@ -1,8 +1,8 @@
 //! The execution context of a step: the operations that it can perform on a running cluster.
 //!
-//! A fault touches the kernel (lives, links) or tells a machine to misbehave; every other step is a
-//! command that the person with kubectl types. Both are stamped with virtual time and enter the
-//! run's digest. A fault with a length leaves its end for later.
+//! A fault changes the kernel's processes or links, or is injected into a machine. Every other step is a
+//! kubectl command. Both are timestamped and included in the run digest. A fault with a duration schedules
+//! its own end.
 
 mod deferred_actions;
 mod election_trial;
@@ -34,8 +34,8 @@ use crate::kernel::{CutId, OrderedMap};
 use crate::scenario::faults::{crash, lose_disk};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::steps::etcdctl::STAYS_REMOVED;
-use crate::scenario::steps::{Action, Telling};
-use crate::scenario::target::Target;
+use crate::scenario::steps::{Action, FaultDescription};
+use crate::scenario::target::FaultTarget;
 use crate::wire::Note;
 use crate::wire::apiserver_messages::{ApiServerIn, ExternalChange};
 use crate::wire::authorization_webhook_messages::AuthorizerIn;
@@ -45,106 +45,108 @@ use crate::wire::metrics_server_messages::MetricsIn;
 use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault, RuntimeIn};
 use crate::wire::traffic_client_messages::{RateCurve, TrafficIn};
 
-use deferred_actions::Off;
-pub use deferred_actions::{Ending, Later};
+use deferred_actions::PendingShutdown;
+pub use deferred_actions::{DeferredAction, FaultEnding};
 #[doc(hidden)]
 pub use etcd_member_faults::MemberEnding;
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_context::*;
 
-/// How often something that grows is a bit more.
-const GROWTH: Span = Span::secs(5);
+/// The interval between increments of a gradual fault.
+const GROWTH_INTERVAL: Span = Span::secs(5);
 
-/// A cut or slow way, until it is healed.
+/// An active partition or slow link.
 #[derive(Clone, Debug)]
-struct Cut {
-    /// The name by which a step can heal it alone.
+struct NetworkFault {
+    /// The name that a `heal` step can refer to.
     name: Option<String>,
-    /// Between whom.
+    /// A description of the two sides.
     between: String,
 }
 
-/// What steps leave behind for later ones: faults of the network and of members that last, to be ended by name,
-/// and files with snapshots of etcd.
+/// State shared between steps: active network and etcd member faults, and saved etcd snapshots.
 #[derive(Clone, Debug, Default)]
 pub struct ActiveFaults {
-    cuts: OrderedMap<CutId, Cut>,
-    members: Vec<etcd_member_faults::Lasting>,
+    cuts: OrderedMap<CutId, NetworkFault>,
+    members: Vec<etcd_member_faults::ActiveMemberFault>,
     last_member_fault: u64,
     backups: OrderedMap<String, Backup>,
 }
 
-/// What a step can do while it is carried out.
+/// The operations available to a step while it executes.
 #[derive(Debug)]
 pub struct StepContext<'r> {
     sim: &'r mut Sim<Cluster>,
     active: &'r mut ActiveFaults,
     /// The objects of an `apply`.
     objects: &'r [Object],
-    later: Vec<(Span, Later)>,
+    deferred: Vec<(Span, DeferredAction)>,
 }
 
 impl<'r> StepContext<'r> {
-    /// Hands on a run; `objects` are those of an `apply`.
+    /// Creates a context. `objects` are the objects of an `apply` step.
     pub fn new(
         sim: &'r mut Sim<Cluster>,
         active: &'r mut ActiveFaults,
         objects: &'r [Object],
     ) -> StepContext<'r> {
-        StepContext { sim, active, objects, later: Vec::new() }
+        StepContext { sim, active, objects, deferred: Vec::new() }
     }
 
-    /// Carries a step out; what is to come later comes back.
+    /// Executes a step and returns its deferred actions.
     #[must_use]
-    pub fn act(mut self, action: &Action) -> Vec<(Span, Later)> {
+    pub fn act(mut self, action: &Action) -> Vec<(Span, DeferredAction)> {
         action.carry_out(&mut self);
-        self.later
+        self.deferred
     }
 
-    /// Does what was left for now.
+    /// Executes a deferred action and returns any further ones.
     #[must_use]
-    pub fn go_on(mut self, later: Later) -> Vec<(Span, Later)> {
-        match later {
-            Later::End(told, ending) => ending.carry_out(told, &mut self),
-            Later::Act(action) => action.carry_out(&mut self),
+    pub fn go_on(mut self, deferred: DeferredAction) -> Vec<(Span, DeferredAction)> {
+        match deferred {
+            DeferredAction::End(description, ending) => ending.execute(description, &mut self),
+            DeferredAction::Act(action) => action.carry_out(&mut self),
         }
-        self.later
+        self.deferred
     }
 
-    /// The world as it is, to look at.
+    /// The current cluster state.
     pub fn world(&self) -> &Cluster {
         self.sim.world()
     }
 
-    /// The processes that a target means now; none when a late target means nobody at present.
-    pub fn processes(&self, target: &Target) -> Vec<Slot> {
-        resolve_targets::slots(self.sim, target)
+    /// Resolves a target to processes. Empty if a dynamic target, such as a leader, does not exist now.
+    pub fn processes(&self, target: &FaultTarget) -> Vec<Slot> {
+        resolve_targets::resolve_slots(self.sim, target)
     }
 
-    /// The places in the network that a target means.
-    pub fn sites(&self, target: &Target) -> Vec<SiteId> {
-        resolve_targets::sites(self.sim, target)
+    /// Resolves a target to network sites.
+    pub fn sites(&self, target: &FaultTarget) -> Vec<SiteId> {
+        resolve_targets::resolve_sites(self.sim, target)
     }
 
-    /// The first pods, at most so many, of an object that is or makes pods.
-    pub fn pods(&self, of: &ObjectRef, most: Option<u32>) -> Vec<Arc<Pod>> {
-        let most = most.map_or(usize::MAX, |count| count as usize);
-        resolve_targets::pods(self.sim, of).into_iter().take(most).collect()
+    /// The first `max` pods of a pod reference or workload.
+    pub fn pods(&self, reference: &ObjectRef, max: Option<u32>) -> Vec<Arc<Pod>> {
+        let max = max.map_or(usize::MAX, |count| count as usize);
+        resolve_targets::resolve_pods(self.sim, reference).into_iter().take(max).collect()
     }
 
-    /// The stored objects that a reference means, sorted by name.
-    pub fn objects(&self, of: &ObjectRef) -> Vec<Object> {
-        resolve_targets::objects(self.sim, of)
+    /// The stored objects that match a reference, sorted by name.
+    pub fn objects(&self, reference: &ObjectRef) -> Vec<Object> {
+        resolve_targets::resolve_objects(self.sim, reference)
     }
 
-    /// The objects that an `apply` brings.
+    /// The objects of the current `apply` step.
     pub fn brought(&self) -> Vec<Object> {
         self.objects.to_vec()
     }
 
-    /// Whether all targets are a leader, or the machine of a pod, that does not exist now; tells so.
-    pub(crate) fn finds_none<'t>(&mut self, targets: impl IntoIterator<Item = &'t Target>) -> bool {
+    /// If all targets are dynamic and none exists now, reports that and returns `true`.
+    pub(crate) fn report_if_unresolved<'t>(
+        &mut self,
+        targets: impl IntoIterator<Item = &'t FaultTarget>,
+    ) -> bool {
         let mut missing = None;
         for target in targets {
             if !target.is_late() || !self.processes(target).is_empty() {
@@ -152,52 +154,56 @@ impl<'r> StepContext<'r> {
             }
             missing = Some(target.to_string());
         }
-        missing.map(|text| self.tell(&crash::NOBODY, text, &[])).is_some()
+        missing.map(|text| self.tell(&crash::NO_TARGET, text, &[])).is_some()
     }
 
-    /// Tells that something strikes a target, and gives the processes that it strikes.
-    pub fn strike(&mut self, told: &Telling, target: &Target) -> Vec<Slot> {
+    /// Reports a fault on a target and returns the affected processes.
+    pub fn strike(&mut self, description: &FaultDescription, target: &FaultTarget) -> Vec<Slot> {
         let slots = self.processes(target);
         let mut text = target.to_string();
         if target.is_late() && slots.is_empty() {
-            self.tell(&crash::NOBODY, text, &[]);
+            self.tell(&crash::NO_TARGET, text, &[]);
             return slots;
         }
         if target.is_late() {
-            text = format!("{text} = {}", self.name_of(&slots));
+            text = format!("{text} = {}", self.describe_slots(&slots));
         }
-        self.tell(told, text, &slots);
+        self.tell(description, text, &slots);
         slots
     }
 
-    /// Tells what happens to whom: a text in the words of targets, and the processes that it
-    /// touches.
-    pub fn tell(&mut self, told: &Telling, target: String, slots: &[Slot]) -> EventId {
-        let machines = resolve_targets::machines(self.sim, slots);
-        self.note(told, target, (slots, machines), Vec::new())
+    /// Reports a fault, with its target's description and the affected processes.
+    pub fn tell(
+        &mut self,
+        description: &FaultDescription,
+        target: String,
+        slots: &[Slot],
+    ) -> EventId {
+        let machines = resolve_targets::machine_names(self.sim, slots);
+        self.record_fault(description, target, (slots, machines), Vec::new())
     }
 
-    /// Tells what happens to the programs of pods.
+    /// Reports a fault that affects pods.
     pub fn tell_of_pods(
         &mut self,
-        told: &Telling,
+        description: &FaultDescription,
         target: String,
         pods: Vec<ObjectKey>,
     ) -> EventId {
-        self.note(told, target, (&[], Vec::new()), pods)
+        self.record_fault(description, target, (&[], Vec::new()), pods)
     }
 
-    fn note(
+    fn record_fault(
         &mut self,
-        told: &Telling,
+        description: &FaultDescription,
         target: String,
         (actors, machines): (&[Slot], Vec<Str>),
         pods: Vec<ObjectKey>,
     ) -> EventId {
         let event = self.sim.intervene(Slot::OUTSIDE, 10);
         let note = Note::Fault {
-            name: told.name,
-            effect: told.effect,
+            name: description.name,
+            effect: description.effect,
             target: target.into(),
             actors: actors.into(),
             machines: machines.into(),
@@ -207,9 +213,9 @@ impl<'r> StepContext<'r> {
         event
     }
 
-    fn name_of(&self, slots: &[Slot]) -> String {
+    fn describe_slots(&self, slots: &[Slot]) -> String {
         let directory = self.sim.world().directory();
-        let machines = resolve_targets::machines(self.sim, slots);
+        let machines = resolve_targets::machine_names(self.sim, slots);
         match (slots, machines.as_slice()) {
             ([only], _) => directory.name(*only).to_string(),
             (_, [machine]) => machine.to_string(),
@@ -217,13 +223,13 @@ impl<'r> StepContext<'r> {
         }
     }
 
-    /// A process dies with all that it had in memory.
+    /// Crashes a process, discarding its in-memory state.
     pub fn crash(&mut self, slot: Slot) {
         self.sim.crash(slot);
     }
 
-    /// A process that died starts; not so a member of etcd whose data directory is gone, or what would
-    /// run on a machine that a cloud has not let.
+    /// Restarts a crashed process, unless it is an etcd member without a data directory or its machine is not
+    /// provisioned.
     pub fn start(&mut self, slot: Slot) {
         if self.world().has_no_machine(slot) {
             return;
@@ -231,28 +237,28 @@ impl<'r> StepContext<'r> {
         if self.world().is_shut_out(slot) {
             self.sim.crash(slot);
             if !self.sim.world_mut().join_etcd(slot) {
-                let name = self.name_of(&[slot]);
+                let name = self.describe_slots(&[slot]);
                 let is_removed = self.member(slot).is_some_and(|member| member.is_removed());
-                let why = if is_removed { &STAYS_REMOVED } else { &lose_disk::EMPTY };
-                self.tell(why, name, &[slot]);
+                let reason = if is_removed { &STAYS_REMOVED } else { &lose_disk::NO_DATA };
+                self.tell(reason, name, &[slot]);
                 return;
             }
         }
         self.sim.restart(slot);
     }
 
-    /// A process is frozen; what is sent to it waits.
+    /// Pauses a process. Messages to it are queued.
     pub fn pause(&mut self, slot: Slot) {
         Cluster::pause(self.sim, slot);
     }
 
-    /// A frozen process goes on.
+    /// Resumes a paused process.
     pub fn resume(&mut self, slot: Slot) {
         self.sim.resume(slot);
     }
 
-    /// Cuts the network between two groups of places, one way or both; `name` is for whoever heals
-    /// it, `between` for people.
+    /// Partitions two groups of sites in one or both directions. `name` is used by `heal`; `between` is for
+    /// display.
     pub fn cut(
         &mut self,
         (a, b): (&[SiteId], &[SiteId]),
@@ -260,11 +266,11 @@ impl<'r> StepContext<'r> {
         (name, between): (Option<&str>, String),
     ) -> CutId {
         let cut = self.sim.links_mut().cut(a, b, both_ways);
-        self.active.cuts.insert(cut, Cut { name: name.map(str::to_owned), between });
+        self.active.cuts.insert(cut, NetworkFault { name: name.map(str::to_owned), between });
         cut
     }
 
-    /// Makes the way between two groups of places worse.
+    /// Degrades the link between two groups of sites.
     pub fn slow(
         &mut self,
         (a, b): (&[SiteId], &[SiteId]),
@@ -272,42 +278,41 @@ impl<'r> StepContext<'r> {
         (name, between): (Option<&str>, String),
     ) -> CutId {
         let cut = self.sim.links_mut().slow(a, b, extra);
-        self.active.cuts.insert(cut, Cut { name: name.map(str::to_owned), between });
+        self.active.cuts.insert(cut, NetworkFault { name: name.map(str::to_owned), between });
         cut
     }
 
     /// Heals every fault of the network or of a member with this name; all when none is given.
     pub fn heal(&mut self, name: Option<&str>) {
         self.heal_members(name);
-        let named = |cut: &Cut| name.is_none() || cut.name.as_deref() == name;
+        let named = |cut: &NetworkFault| name.is_none() || cut.name.as_deref() == name;
         let all = self.active.cuts.iter();
-        let chosen: Vec<CutId> = all.filter(|(_, cut)| named(cut)).map(|(id, _)| *id).collect();
-        for cut in chosen {
+        let matching: Vec<CutId> = all.filter(|(_, cut)| named(cut)).map(|(id, _)| *id).collect();
+        for cut in matching {
             self.active.cuts.remove(&cut);
             self.sim.heal(cut);
         }
     }
 
-    /// Every sync of an etcd member's disk takes so long from now on; gives what it took before.
+    /// Sets an etcd member's fsync latency and returns the previous value.
     pub fn set_fsync(&mut self, member: u32, fsync: Dist) -> Option<Dist> {
         let slot = self.sim.world().directory().slot(ActorRole::Etcd(member));
         self.sim.intervene(slot, 21);
-        let found = self.sim.world_mut().etcd_member_mut(member as usize)?;
-        let before = found.config().fsync;
-        found.disk_mut().set_fsync(fsync);
+        let etcd = self.sim.world_mut().etcd_member_mut(member as usize)?;
+        let before = etcd.config().fsync;
+        etcd.disk_mut().set_fsync(fsync);
         Some(before)
     }
 
-    /// Somebody changes the folder with the manifests of static pods; the kubelet sees it at once, or
-    /// when it starts.
+    /// Changes a node's static pod manifests. The kubelet notices immediately, or when it next starts.
     pub fn change_manifests(
         &mut self,
-        told: &Telling,
+        description: &FaultDescription,
         node: &str,
         change: impl FnOnce(&mut Cluster) -> Option<Slot>,
     ) {
         let Some(slot) = change(self.sim.world_mut()) else { return };
-        let event = self.tell(told, node.to_owned(), &[slot]);
+        let event = self.tell(description, node.to_owned(), &[slot]);
         self.sim.inject_because(event, slot, KubeletIn::Manifests);
     }
 
@@ -316,59 +321,64 @@ impl<'r> StepContext<'r> {
         self.sim.world().runtime_of(node)
     }
 
-    /// Lets a machine misbehave, because of what was told.
-    pub fn misbehave(&mut self, because: EventId, runtime: Slot, fault: RuntimeFault) {
-        self.sim.inject_because(because, runtime, RuntimeIn::Fault(Box::new(fault)));
+    /// Injects a fault into a machine's runtime, attributed to the event `cause`.
+    pub fn misbehave(&mut self, cause: EventId, runtime: Slot, fault: RuntimeFault) {
+        self.sim.inject_because(cause, runtime, RuntimeIn::Fault(Box::new(fault)));
     }
 
-    /// Changes how the programs of some pods behave, for a while or for good.
+    /// Changes the behavior of some pods' programs, temporarily or permanently.
     pub fn behave(
         &mut self,
-        told: &Telling,
-        (of, pods): (&ObjectRef, Option<u32>),
-        lasting: Option<Duration>,
+        description: &FaultDescription,
+        (reference, pods): (&ObjectRef, Option<u32>),
+        duration: Option<Duration>,
         (on, off): (BehaviorChange, BehaviorChange),
     ) {
-        let pods = self.pods(of, pods);
+        let pods = self.pods(reference, pods);
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
-        let event = self.tell_of_pods(told, of.to_string(), keys);
+        let event = self.tell_of_pods(description, reference.to_string(), keys);
         for pod in pods {
             let Some(slot) = self.runtime_of(&pod.spec.node_name) else { continue };
             let fault = |change| RuntimeFault::Behave { pod: pod.metadata.key(), change };
             self.misbehave(event, slot, fault(on));
-            self.ends(lasting, &super::faults::heal::OVER, Ending::Runtime(slot, fault(off)));
+            self.ends(
+                duration,
+                &super::faults::heal::FAULT_ENDED,
+                FaultEnding::Runtime(slot, fault(off)),
+            );
         }
     }
 
-    /// Lets something grow in some pods, a bit every few seconds until it is `bytes` more.
+    /// Increases some pods' usage by `bytes`, in increments every few seconds.
     pub fn grows(
         &mut self,
-        told: &'static Telling,
-        (of, pods): (&ObjectRef, Option<u32>),
+        description: &'static FaultDescription,
+        (reference, pods): (&ObjectRef, Option<u32>),
         (bytes, over): (u64, Span),
         fault: impl Fn(ObjectKey, u64) -> RuntimeFault,
     ) {
-        let pods = self.pods(of, pods);
+        let pods = self.pods(reference, pods);
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
-        let event = self.tell_of_pods(told, of.to_string(), keys);
-        let steps = over.as_nanos().div_ceil(GROWTH.as_nanos()).max(1);
+        let event = self.tell_of_pods(description, reference.to_string(), keys);
+        let steps = over.as_nanos().div_ceil(GROWTH_INTERVAL.as_nanos()).max(1);
         for pod in pods {
             let Some(slot) = self.runtime_of(&pod.spec.node_name) else { continue };
             for step in 0..steps {
                 let part = bytes * (step + 1) / steps - bytes * step / steps;
-                let more = Ending::More(event, slot, fault(pod.metadata.key(), part));
-                self.later.push((GROWTH * step, Later::End(told, more)));
+                let more = FaultEnding::More(event, slot, fault(pod.metadata.key(), part));
+                self.deferred
+                    .push((GROWTH_INTERVAL * step, DeferredAction::End(description, more)));
             }
         }
     }
 
-    /// Asks a machine to go off, and lets it go when its kubelet does.
+    /// Starts a graceful shutdown. The machine powers off when its kubelet is done.
     pub fn shut_down(
         &mut self,
-        told: &'static Telling,
+        description: &'static FaultDescription,
         (node, slots): (&str, Vec<Slot>),
-        lasting: Option<Duration>,
-        because: EventId,
+        duration: Option<Duration>,
+        cause: EventId,
     ) {
         let directory = self.world().directory();
         let role = self.world().runtime_of(node).and_then(|slot| directory.role(slot));
@@ -376,45 +386,44 @@ impl<'r> StepContext<'r> {
             Some(ActorRole::Runtime(number)) => Some(directory.slot(ActorRole::Kubelet(number))),
             _ => None,
         };
-        let patience = self.world().shutdown_grace_period();
+        let grace = self.world().shutdown_grace_period();
         if let Some(kubelet) = kubelet {
-            self.sim.inject_because(because, kubelet, KubeletIn::ShutDown);
+            self.sim.inject_because(cause, kubelet, KubeletIn::ShutDown);
         }
-        if !patience.is_zero() {
+        if !grace.is_zero() {
             slots.iter().for_each(|slot| self.stop_member(*slot));
         }
-        let at_latest = self.sim.now() + patience;
-        let off = Off { node: node.to_owned(), slots, at_latest, lasting };
-        let wait = if patience.is_zero() { Span::ZERO } else { Span::millis(100) };
-        self.later.push((wait, Later::End(told, Ending::PowerOff(off))));
+        let deadline = self.sim.now() + grace;
+        let off = PendingShutdown { node: node.to_owned(), slots, deadline, duration };
+        let wait = if grace.is_zero() { Span::ZERO } else { Span::millis(100) };
+        self.deferred.push((wait, DeferredAction::End(description, FaultEnding::PowerOff(off))));
     }
 
-    /// A client changes its rate.
-    pub fn set_rate(&mut self, because: EventId, client: &str, curve: RateCurve) {
+    /// Sets a client's request rate.
+    pub fn set_rate(&mut self, cause: EventId, client: &str, curve: RateCurve) {
         if let Some(slot) = self.sim.world().directory().find(&format!("client:{client}")) {
-            self.sim.inject_because(because, slot, TrafficIn::SetRate(Box::new(curve)));
+            self.sim.inject_because(cause, slot, TrafficIn::SetRate(Box::new(curve)));
         }
     }
 
-    /// A custom or external metric has another value \[thousandths\].
-    pub fn set_metric(&mut self, because: EventId, name: &str, milli: i64) {
+    /// Sets a custom or external metric, in milli-units.
+    pub fn set_metric(&mut self, cause: EventId, name: &str, milli: i64) {
         let slot = self.sim.world().directory().slot(ActorRole::Metrics);
-        self.sim.inject_because(because, slot, MetricsIn::Set { name: name.into(), milli });
+        self.sim.inject_because(cause, slot, MetricsIn::Set { name: name.into(), milli });
     }
 
-    /// Every API server hears of something that it depends on.
-    pub fn tell_api_servers(&mut self, news: ExternalChange) {
+    /// Notifies every API server of a change in an external dependency.
+    pub fn tell_api_servers(&mut self, change: ExternalChange) {
         let directory = self.sim.world().directory();
         let servers = 0..directory.counts().control_planes;
         let servers: Vec<Slot> =
-            servers.map(|place| directory.slot(ActorRole::ApiServer(place))).collect();
+            servers.map(|index| directory.slot(ActorRole::ApiServer(index))).collect();
         for server in servers {
-            self.sim.inject(server, ApiServerIn::Outside(news));
+            self.sim.inject(server, ApiServerIn::Outside(change));
         }
     }
 
-    /// The webhook for authorization answers after so long from now on, or is down; nothing where there is
-    /// none.
+    /// Sets the authorization webhook's latency; `None` takes it down. A no-op if there is no webhook.
     pub fn set_authorizer(&mut self, latency: Option<Span>) {
         let counts = self.sim.world().directory().counts();
         if counts.authorizers > 0 {
@@ -422,39 +431,46 @@ impl<'r> StepContext<'r> {
         }
     }
 
-    /// The moment.
+    /// The current virtual time.
     pub fn now(&self) -> SimTime {
         self.sim.now()
     }
 
-    /// The person with kubectl types a command.
+    /// Runs a kubectl command.
     pub fn types(&mut self, command: KubectlCommand) {
         let kubectl = self.sim.world().directory().slot(ActorRole::Kubectl);
         self.sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
     }
 
-    /// The person with kubectl types the same command for every object that a reference means.
+    /// Runs a kubectl command for each object that matches a reference.
     pub fn type_for_each(
         &mut self,
-        of: &ObjectRef,
+        reference: &ObjectRef,
         make: impl Fn(Kind, ObjectKey) -> KubectlCommand,
     ) {
-        let found = self.objects(of);
-        if found.is_empty() && !of.is_pattern() {
-            // Let the API server say that it is not there.
-            let key = ObjectKey::new(of.namespace.as_str(), of.name.as_str());
-            return self.types(make(of.kind, key));
+        let objects = self.objects(reference);
+        if objects.is_empty() && !reference.is_pattern() {
+            // Let the API server return NotFound.
+            let key = ObjectKey::new(reference.namespace.as_str(), reference.name.as_str());
+            return self.types(make(reference.kind, key));
         }
-        found.iter().for_each(|object| self.types(make(object.kind(), object.key())));
+        objects.iter().for_each(|object| self.types(make(object.kind(), object.key())));
     }
 
-    /// What lasts only a while ends then; without a length it ends when a step ends it.
-    pub fn ends(&mut self, lasting: Option<Duration>, told: &'static Telling, ending: Ending) {
-        self.later.extend(lasting.map(|lasting| (lasting.0, Later::End(told, ending))));
+    /// Schedules the end of a fault. Without a duration, it lasts until a step ends it.
+    pub fn ends(
+        &mut self,
+        duration: Option<Duration>,
+        description: &'static FaultDescription,
+        ending: FaultEnding,
+    ) {
+        self.deferred.extend(
+            duration.map(|duration| (duration.0, DeferredAction::End(description, ending))),
+        );
     }
 
-    /// Carries out another step after a while.
+    /// Schedules another step after a delay.
     pub fn later(&mut self, after: Span, action: Action) {
-        self.later.push((after, Later::Act(Box::new(action))));
+        self.deferred.push((after, DeferredAction::Act(Box::new(action))));
     }
 }

@@ -1,26 +1,27 @@
-//! Ends faults properly where another fault is in the way.
+//! Ends faults correctly when they overlap with other faults.
 
 use crate::kernel::{ActorState, EventId, Slot, Span};
-use crate::scenario::steps::Telling;
+use crate::scenario::steps::FaultDescription;
 use crate::wire::node_machine_messages::RuntimeFault;
 
-use super::{Ending, Later, StepContext};
+use super::{DeferredAction, FaultEnding, StepContext};
 
-/// How often a machine that is down is tried again.
-const RETRY: Span = Span::secs(1);
+const RETRY_INTERVAL: Span = Span::secs(1);
 
 impl StepContext<'_> {
-    /// Tells a machine of a fault's end. One that is down would miss that the registry works again,
-    /// so it hears of that when it is back.
-    pub(super) fn tell_runtime(
+    /// Image pull failures survive a crash, so for them delivery is retried until the machine is up.
+    pub(super) fn send_runtime_fault(
         &mut self,
-        told: &'static Telling,
+        description: &'static FaultDescription,
         (event, slot): (EventId, Slot),
         fault: RuntimeFault,
     ) {
         let outlives_a_crash = matches!(fault, RuntimeFault::PullFails { .. });
         if outlives_a_crash && self.sim.state(slot) != ActorState::Running {
-            self.later.push((RETRY, Later::End(told, Ending::More(event, slot, fault))));
+            self.deferred.push((
+                RETRY_INTERVAL,
+                DeferredAction::End(description, FaultEnding::More(event, slot, fault)),
+            ));
         } else {
             self.misbehave(event, slot, fault);
         }

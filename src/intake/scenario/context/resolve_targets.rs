@@ -13,23 +13,23 @@ use crate::kernel::Sim;
 use crate::kernel::SiteId;
 use crate::kernel::Slot;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::scenario::target::{Election, Target};
+use crate::scenario::target::{Election, FaultTarget};
 
-/// The processes that a target means now; none when a late target means nobody at present.
-pub(super) fn slots(sim: &Sim<Cluster>, target: &Target) -> Vec<Slot> {
+/// Empty if a dynamic target, such as a leader, does not exist now.
+pub(super) fn resolve_slots(sim: &Sim<Cluster>, target: &FaultTarget) -> Vec<Slot> {
     let directory = sim.world().directory();
     let numbered = |role: fn(u32) -> ActorRole, number: u32| {
         number.checked_sub(1).map(|n| directory.slot(role(n))).into_iter().collect()
     };
-    let on_machine = |name: &str, wanted: fn(ActorRole) -> bool| -> Vec<Slot> {
+    let on_machine = |name: &str, has_role: fn(ActorRole) -> bool| -> Vec<Slot> {
         let slots =
             directory.machine(name).map(|machine| machine.slots.clone()).unwrap_or_default();
-        slots.into_iter().filter(|slot| directory.role(*slot).is_some_and(wanted)).collect()
+        slots.into_iter().filter(|slot| directory.role(*slot).is_some_and(has_role)).collect()
     };
     match target {
-        Target::Node(name) => on_machine(&name.value, |_| true),
-        Target::Zone(name) => {
-            let inside = directory.machines().iter().filter(|m| m.zone == name.value.as_str());
+        FaultTarget::Node(name) => on_machine(&name.value, |_| true),
+        FaultTarget::Zone(name) => {
+            let in_zone = directory.machines().iter().filter(|m| m.zone == name.value.as_str());
             let is_worker = |slot: &Slot| {
                 matches!(
                     directory.role(*slot),
@@ -41,55 +41,57 @@ pub(super) fn slots(sim: &Sim<Cluster>, target: &Target) -> Vec<Slot> {
                     )
                 )
             };
-            let workers = inside.filter(|machine| machine.slots.iter().all(is_worker));
+            let workers = in_zone.filter(|machine| machine.slots.iter().all(is_worker));
             workers.flat_map(|machine| machine.slots.clone()).collect()
         }
-        Target::Outside => Vec::new(),
-        Target::ControlPlane(number) => {
-            // They come first among the machines.
-            let place = number.value.checked_sub(1).and_then(|place| usize::try_from(place).ok());
-            let machine = place.and_then(|place| directory.machines().get(place));
+        FaultTarget::Outside => Vec::new(),
+        FaultTarget::ControlPlane(number) => {
+            // Control plane machines come first in the list.
+            let index = number.value.checked_sub(1).and_then(|index| usize::try_from(index).ok());
+            let machine = index.and_then(|index| directory.machines().get(index));
             machine.map(|machine| machine.slots.clone()).unwrap_or_default()
         }
-        Target::Etcd(number) => numbered(ActorRole::Etcd, number.value),
-        Target::Apiserver(number) => numbered(ActorRole::ApiServer, number.value),
-        Target::Scheduler(number) => numbered(ActorRole::Scheduler, number.value),
-        Target::ControllerManager(number) => numbered(ActorRole::Controllers, number.value),
-        Target::Kubelet(name) => {
+        FaultTarget::Etcd(number) => numbered(ActorRole::Etcd, number.value),
+        FaultTarget::Apiserver(number) => numbered(ActorRole::ApiServer, number.value),
+        FaultTarget::Scheduler(number) => numbered(ActorRole::Scheduler, number.value),
+        FaultTarget::ControllerManager(number) => numbered(ActorRole::Controllers, number.value),
+        FaultTarget::Kubelet(name) => {
             on_machine(&name.value, |role| matches!(role, ActorRole::Kubelet(_)))
         }
-        Target::Runtime(name) => {
+        FaultTarget::Runtime(name) => {
             on_machine(&name.value, |role| matches!(role, ActorRole::Runtime(_)))
         }
-        Target::Proxy(name) => on_machine(&name.value, |role| matches!(role, ActorRole::Proxy(_))),
-        Target::Leader(election) => {
+        FaultTarget::Proxy(name) => {
+            on_machine(&name.value, |role| matches!(role, ActorRole::Proxy(_)))
+        }
+        FaultTarget::Leader(election) => {
             let alive = |slot| sim.state(slot) == ActorState::Running;
-            sim.world().leader(group(*election), alive).into_iter().collect()
+            sim.world().leader(election_group(*election), alive).into_iter().collect()
         }
-        Target::HostOf(object) => {
-            host_of(sim, &object.value).map(|name| on_machine(&name, |_| true)).unwrap_or_default()
-        }
+        FaultTarget::HostOf(object) => first_pod_node(sim, &object.value)
+            .map(|name| on_machine(&name, |_| true))
+            .unwrap_or_default(),
     }
 }
 
-/// The places that a target means, for partitions and slow links.
-pub(super) fn sites(sim: &Sim<Cluster>, target: &Target) -> Vec<SiteId> {
+/// The target's network sites, for partitions and slow links.
+pub(super) fn resolve_sites(sim: &Sim<Cluster>, target: &FaultTarget) -> Vec<SiteId> {
     let directory = sim.world().directory();
     match target {
-        Target::Zone(name) => directory.zone(&name.value).into_iter().collect(),
-        Target::Outside => directory.zone(&OUTSIDE_ZONE).into_iter().collect(),
-        other @ (Target::Node(_)
-        | Target::ControlPlane(_)
-        | Target::Etcd(_)
-        | Target::Apiserver(_)
-        | Target::Scheduler(_)
-        | Target::ControllerManager(_)
-        | Target::Kubelet(_)
-        | Target::Runtime(_)
-        | Target::Proxy(_)
-        | Target::Leader(_)
-        | Target::HostOf(_)) => {
-            let mut sites: Vec<SiteId> = slots(sim, other)
+        FaultTarget::Zone(name) => directory.zone(&name.value).into_iter().collect(),
+        FaultTarget::Outside => directory.zone(&OUTSIDE_ZONE).into_iter().collect(),
+        other @ (FaultTarget::Node(_)
+        | FaultTarget::ControlPlane(_)
+        | FaultTarget::Etcd(_)
+        | FaultTarget::Apiserver(_)
+        | FaultTarget::Scheduler(_)
+        | FaultTarget::ControllerManager(_)
+        | FaultTarget::Kubelet(_)
+        | FaultTarget::Runtime(_)
+        | FaultTarget::Proxy(_)
+        | FaultTarget::Leader(_)
+        | FaultTarget::HostOf(_)) => {
+            let mut sites: Vec<SiteId> = resolve_slots(sim, other)
                 .into_iter()
                 .filter_map(|slot| directory.machine_of(slot))
                 .map(|machine| machine.site)
@@ -101,8 +103,7 @@ pub(super) fn sites(sim: &Sim<Cluster>, target: &Target) -> Vec<SiteId> {
     }
 }
 
-/// The names of the machines under some processes.
-pub(super) fn machines(sim: &Sim<Cluster>, slots: &[Slot]) -> Vec<crate::api::Str> {
+pub(super) fn machine_names(sim: &Sim<Cluster>, slots: &[Slot]) -> Vec<crate::api::Str> {
     let directory = sim.world().directory();
     let mut names: Vec<crate::api::Str> = slots
         .iter()
@@ -114,7 +115,7 @@ pub(super) fn machines(sim: &Sim<Cluster>, slots: &[Slot]) -> Vec<crate::api::St
     names
 }
 
-fn group(election: Election) -> ElectionGroup {
+fn election_group(election: Election) -> ElectionGroup {
     match election {
         Election::Etcd => ElectionGroup::Etcd,
         Election::Scheduler => ElectionGroup::Scheduler,
@@ -122,36 +123,35 @@ fn group(election: Election) -> ElectionGroup {
     }
 }
 
-/// The machine on which the first pod of an object runs.
-fn host_of(sim: &Sim<Cluster>, of: &ObjectRef) -> Option<String> {
-    pods(sim, of)
+fn first_pod_node(sim: &Sim<Cluster>, reference: &ObjectRef) -> Option<String> {
+    resolve_pods(sim, reference)
         .into_iter()
         .find(|pod| !pod.spec.node_name.is_empty() && !pod.metadata.is_terminating())
         .map(|pod| pod.spec.node_name.to_string())
 }
 
-/// The stored objects that a reference means, sorted by key.
-pub(super) fn objects(sim: &Sim<Cluster>, of: &ObjectRef) -> Vec<Object> {
-    if !of.is_pattern() {
-        let key = ObjectKey::new(of.namespace.as_str(), of.name.as_str());
-        return sim.world().find(of.kind, &key).into_iter().collect();
+/// The matching stored objects, sorted by key.
+pub(super) fn resolve_objects(sim: &Sim<Cluster>, reference: &ObjectRef) -> Vec<Object> {
+    if !reference.is_pattern() {
+        let key = ObjectKey::new(reference.namespace.as_str(), reference.name.as_str());
+        return sim.world().find(reference.kind, &key).into_iter().collect();
     }
-    let fits = |object: &Object| {
+    let matches = |object: &Object| {
         let meta = object.meta();
-        of.matches(of.kind, &meta.namespace, &meta.name)
+        reference.matches(reference.kind, &meta.namespace, &meta.name)
     };
-    sim.world().stored(of.kind).into_iter().filter(fits).collect()
+    sim.world().stored(reference.kind).into_iter().filter(matches).collect()
 }
 
-/// The stored pods that a reference means: by name, or those of every object it names.
-pub(super) fn pods(sim: &Sim<Cluster>, of: &ObjectRef) -> Vec<std::sync::Arc<Pod>> {
+/// The matching pods, or the pods of all matching workloads.
+pub(super) fn resolve_pods(sim: &Sim<Cluster>, reference: &ObjectRef) -> Vec<std::sync::Arc<Pod>> {
     use crate::api::Resource;
-    if of.kind == Kind::Pod {
-        return objects(sim, of).iter().filter_map(Pod::of).cloned().collect();
+    if reference.kind == Kind::Pod {
+        return resolve_objects(sim, reference).iter().filter_map(Pod::of).cloned().collect();
     }
     let mut owners: Vec<crate::api::Uid> =
-        objects(sim, of).iter().map(|object| object.meta().uid).collect();
-    if of.kind == Kind::Deployment {
+        resolve_objects(sim, reference).iter().map(|object| object.meta().uid).collect();
+    if reference.kind == Kind::Deployment {
         let owned = |object: &Object| {
             object.meta().controller().is_some_and(|owner| owners.contains(&owner.uid))
         };

@@ -1,55 +1,57 @@
 //! Fills in the fields that old servers do not write and that tools strip from a dump.
 //!
-//! An absent field is unknown, not false: each is derived from what the rest of the dump says.
+//! An absent field is unknown, not false, so it is inferred from the rest of the dump.
 
 use serde_json::{Value as Json, json};
 
-use super::syntax_tree_to_json::Unread;
+use super::syntax_tree_to_json::RawObject;
 use crate::api::{Kind, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, fnv};
 
-/// What the objects of a dump say about each other.
-pub(super) struct Filler {
+/// Cross-object information for inferring missing fields.
+pub(super) struct FieldFiller {
     /// The UID of each object, by kind, namespace and name.
     uids: OrderedMap<String, Json>,
-    /// The nodes on which one of the pods so far runs.
-    busy: OrderedSet<String>,
+    nodes_with_pods: OrderedSet<String>,
 }
 
-impl Filler {
-    pub(super) fn of(all: &[Unread]) -> Filler {
-        let uids = all.iter().map(|own| (format!("{}/{}", own.kind, own.key), uid(own))).collect();
-        Filler { uids, busy: OrderedSet::new() }
+impl FieldFiller {
+    pub(super) fn new(all: &[RawObject]) -> FieldFiller {
+        let uids = all
+            .iter()
+            .map(|raw| (format!("{}/{}", raw.kind, raw.key), uid_or_generated(raw)))
+            .collect();
+        FieldFiller { uids, nodes_with_pods: OrderedSet::new() }
     }
 
     /// Completes the JSON of one object. Nodes must come after all pods.
-    pub(super) fn fill(&mut self, unread: &Unread, json: &mut Json) {
-        default(&mut json["metadata"], "uid", uid(unread));
-        self.find_owners(&mut json["metadata"]);
-        if unread.kind == Kind::Pod && pod_status(json).is_some() {
-            self.busy.extend(json["spec"]["nodeName"].as_str().map(str::to_owned));
-        } else if unread.kind == Kind::Node {
-            node_status(json, self.busy.contains(&unread.key));
+    pub(super) fn fill(&mut self, raw: &RawObject, json: &mut Json) {
+        set_if_absent(&mut json["metadata"], "uid", uid_or_generated(raw));
+        self.resolve_owner_uids(&mut json["metadata"]);
+        if raw.kind == Kind::Pod && fill_pod_status(json).is_some() {
+            self.nodes_with_pods.extend(json["spec"]["nodeName"].as_str().map(str::to_owned));
+        } else if raw.kind == Kind::Node {
+            fill_node_status(json, self.nodes_with_pods.contains(&raw.key));
         }
     }
 
-    /// References without a UID find their owner by name.
-    fn find_owners(&self, meta: &mut Json) {
+    /// Fills in missing owner UIDs by name.
+    fn resolve_owner_uids(&self, meta: &mut Json) {
         let namespace = meta["namespace"].as_str().unwrap_or_default().to_owned();
         let owners = meta.get_mut("ownerReferences").and_then(Json::as_array_mut);
         for owner in owners.into_iter().flatten().filter(|owner| owner["uid"].is_null()) {
             let [kind, name] =
                 ["kind", "name"].map(|field| owner[field].as_str().unwrap_or_default());
-            let (near, global) = (format!("{kind}/{namespace}/{name}"), format!("{kind}/{name}"));
-            let uid = self.uids.get(&near).or_else(|| self.uids.get(&global)).cloned();
-            let made_up = || Uid::new(fnv::hash_64(&near)).to_string().into();
-            default(owner, "uid", uid.unwrap_or_else(made_up));
+            let (namespaced, global) =
+                (format!("{kind}/{namespace}/{name}"), format!("{kind}/{name}"));
+            let uid = self.uids.get(&namespaced).or_else(|| self.uids.get(&global)).cloned();
+            let generated = || Uid::new(fnv::hash_64(&namespaced)).to_string().into();
+            set_if_absent(owner, "uid", uid.unwrap_or_else(generated));
         }
     }
 }
 
-/// An object without a UID gets one.
-fn uid(object: &Unread) -> Json {
+fn uid_or_generated(object: &RawObject) -> Json {
     if !object.uid.is_null() {
         return object.uid.clone();
     }
@@ -57,7 +59,7 @@ fn uid(object: &Unread) -> Json {
 }
 
 /// Sets a field of an object where it is absent or null.
-fn default(object: &mut Json, field: &str, value: Json) {
+fn set_if_absent(object: &mut Json, field: &str, value: Json) {
     if let Some(fields) = object.as_object_mut()
         && fields.get(field).is_none_or(Json::is_null)
         && !value.is_null()
@@ -66,60 +68,60 @@ fn default(object: &mut Json, field: &str, value: Json) {
     }
 }
 
-/// The condition of this type in a status.
 fn condition<'a>(status: &'a Json, kind: &str) -> Option<&'a Json> {
-    status["conditions"].as_array()?.iter().find(|own| own["type"] == kind)
+    status["conditions"].as_array()?.iter().find(|condition| condition["type"] == kind)
 }
 
 fn add_condition(status: &mut Json, kind: &str, holds: bool) {
-    default(status, "conditions", json!([]));
+    set_if_absent(status, "conditions", json!([]));
     if let Some(all) = status.get_mut("conditions").and_then(Json::as_array_mut) {
         all.push(json!({"type": kind, "status": if holds { "True" } else { "False" }}));
     }
 }
 
 /// Completes the status of a pod whose containers have started; `None` for any other pod.
-fn pod_status(pod: &mut Json) -> Option<()> {
+fn fill_pod_status(pod: &mut Json) -> Option<()> {
     let fields = pod.as_object_mut()?;
     let spec = fields.get("spec")?;
     spec["nodeName"].as_str().filter(|name| !name.is_empty())?;
-    let containers = |list: &str| -> Vec<Container> {
+    let containers = |list: &str| -> Vec<ContainerSpecInfo> {
         let all = spec[list].as_array().into_iter().flatten();
-        all.map(|own| Container::of(own, list == "initContainers")).collect()
+        all.map(|container| ContainerSpecInfo::from_spec(container, list == "initContainers"))
+            .collect()
     };
     let (init, main) = (containers("initContainers"), containers("containers"));
     let status = fields.get_mut("status").filter(|status| status.is_object())?;
-    let said_ready = condition(status, "Ready").map(|own| own["status"] == "True");
+    let reported_ready = condition(status, "Ready").map(|condition| condition["status"] == "True");
     let mut statuses = status["containerStatuses"].as_array().into_iter().flatten();
-    let runs = statuses.any(|own| own["ready"] == true || own["state"]["running"].is_object());
-    if runs || said_ready == Some(true) {
-        default(status, "phase", "Running".into());
+    let runs =
+        statuses.any(|entry| entry["ready"] == true || entry["state"]["running"].is_object());
+    if runs || reported_ready == Some(true) {
+        set_if_absent(status, "phase", "Running".into());
     }
     if status["phase"] != "Running" {
         return None;
     }
     let first_ip = status["podIPs"][0]["ip"].clone();
-    default(status, "podIP", first_ip);
-    let is_ready = said_ready != Some(false);
-    let init_ready = container_statuses(status, ("initContainerStatuses", &init), is_ready);
-    let main_ready = container_statuses(status, ("containerStatuses", &main), is_ready);
-    if said_ready.is_none() {
+    set_if_absent(status, "podIP", first_ip);
+    let is_ready = reported_ready != Some(false);
+    let init_ready = fill_container_statuses(status, ("initContainerStatuses", &init), is_ready);
+    let main_ready = fill_container_statuses(status, ("containerStatuses", &main), is_ready);
+    if reported_ready.is_none() {
         add_condition(status, "Ready", init_ready && main_ready);
     }
     Some(())
 }
 
-/// What the spec of a container says about its status.
-struct Container {
+struct ContainerSpecInfo {
     name: Json,
     has_startup_probe: bool,
-    /// An init container that is no sidecar: in a running pod it has completed.
+    /// True for init containers other than sidecars, which have completed in a running pod.
     has_completed: bool,
 }
 
-impl Container {
-    fn of(spec: &Json, is_init: bool) -> Container {
-        Container {
+impl ContainerSpecInfo {
+    fn from_spec(spec: &Json, is_init: bool) -> ContainerSpecInfo {
+        ContainerSpecInfo {
             name: spec["name"].clone(),
             has_startup_probe: !spec["startupProbe"].is_null(),
             has_completed: is_init && spec["restartPolicy"] != "Always",
@@ -128,42 +130,46 @@ impl Container {
 }
 
 /// Completes one list of container statuses of a running pod; returns whether all are ready.
-fn container_statuses(
+fn fill_container_statuses(
     status: &mut Json,
-    (list, all): (&str, &[Container]),
+    (list, all): (&str, &[ContainerSpecInfo]),
     pod_ready: bool,
 ) -> bool {
-    default(status, list, json!([]));
+    set_if_absent(status, list, json!([]));
     let Some(statuses) = status.get_mut(list).and_then(Json::as_array_mut) else { return false };
     for container in all {
-        if statuses.iter().all(|own| own["name"] != container.name) {
+        if statuses.iter().all(|entry| entry["name"] != container.name) {
             statuses.push(json!({"name": container.name}));
         }
-        let Some(own) = statuses.iter_mut().find(|own| own["name"] == container.name) else {
+        let Some(entry) = statuses.iter_mut().find(|entry| entry["name"] == container.name) else {
             continue;
         };
         if container.has_completed {
-            default(own, "state", json!({"terminated": {"exitCode": 0, "reason": "Completed"}}));
-            default(own, "ready", true.into());
+            set_if_absent(
+                entry,
+                "state",
+                json!({"terminated": {"exitCode": 0, "reason": "Completed"}}),
+            );
+            set_if_absent(entry, "ready", true.into());
             continue;
         }
-        default(own, "state", json!({"running": {}}));
-        let runs = own["state"]["running"].is_object();
-        default(own, "ready", (runs && pod_ready).into());
+        set_if_absent(entry, "state", json!({"running": {}}));
+        let runs = entry["state"]["running"].is_object();
+        set_if_absent(entry, "ready", (runs && pod_ready).into());
         // Source: kubernetes/api:core/v1/types.go `ContainerStatus.Started`, new in 1.16.
-        let started = runs && (own["ready"] == true || !container.has_startup_probe);
-        default(own, "started", started.into());
+        let started = runs && (entry["ready"] == true || !container.has_startup_probe);
+        set_if_absent(entry, "started", started.into());
     }
-    statuses.iter().all(|own| own["ready"] == true)
+    statuses.iter().all(|entry| entry["ready"] == true)
 }
 
-/// A Node without a Ready condition is ready only where something shows that a kubelet works there.
-fn node_status(node: &mut Json, runs_pods: bool) {
-    default(node, "status", json!({}));
+/// A Node without a Ready condition counts as ready only if it runs pods or reports a kubelet version.
+fn fill_node_status(node: &mut Json, runs_pods: bool) {
+    set_if_absent(node, "status", json!({}));
     let Some(status) = node.get_mut("status").filter(|status| status.is_object()) else { return };
-    for (absent, given) in [("capacity", "allocatable"), ("allocatable", "capacity")] {
-        let amounts = status[given].clone();
-        default(status, absent, amounts);
+    for (absent, source) in [("capacity", "allocatable"), ("allocatable", "capacity")] {
+        let amounts = status[source].clone();
+        set_if_absent(status, absent, amounts);
     }
     let version = status["nodeInfo"]["kubeletVersion"].as_str().unwrap_or_default();
     if condition(status, "Ready").is_none() && (runs_pods || !version.is_empty()) {

@@ -1,6 +1,5 @@
-//! What the statuses of a dump tell of its programs, which nobody can run: a container that crashes
-//! again and again goes on so, one that is not ready does not become so, work that is under way goes
-//! on.
+//! Infers program behavior from a dump's container statuses: crash-looping containers keep crashing, unready
+//! ones stay unready, and running jobs keep running.
 
 use serde::Deserialize as _;
 use serde_json::Value as Json;
@@ -11,35 +10,32 @@ use crate::wire::node_machine_messages::AppModelOverrides;
 
 /// Longer than any run.
 const NEVER: Span = Span::hours(24 * 365 * 50);
-/// A container that is not ready after this time will not become so by itself \[ns\].
-const PATIENCE: u64 = 120_000_000_000;
+/// A container that is still not ready after this time is assumed to be stuck.
+const STUCK_AFTER_NANOS: u64 = 120_000_000_000;
 /// How long a container runs that started and ended in the same second: too short to be seen as ready.
 const SHORTEST_RUN: Span = Span::millis(10);
-/// Reasons to wait for an image that does not come.
-const NO_IMAGE: [&str; 3] = ["ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull"];
+const IMAGE_PULL_ERRORS: [&str; 3] = ["ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull"];
 
-/// What is known of containers, by their pod or its controller.
-pub(super) type Habits = OrderedMap<(Uid, Str), AppModelOverrides>;
+/// Container behavior, keyed by pod or controller UID and container name.
+pub(super) type InferredBehaviors = OrderedMap<(Uid, Str), AppModelOverrides>;
 
-/// What the objects of a dump have told so far.
 #[derive(Default)]
-pub(super) struct Observed {
-    /// Containers that are not ordinary, each with the controller of its pod.
+pub(super) struct BehaviorCollector {
+    /// Containers with non-default behavior, each with its pod's controller.
     unusual: Vec<((Uid, Str), Option<Uid>, AppModelOverrides)>,
-    /// How long containers ran that succeeded, by the controller of their pod \[ns\].
+    /// The run times of successful containers in nanoseconds, by controller.
     succeeded: Vec<((Uid, Str), u64)>,
     /// The number of pods of each controller.
     pods: OrderedMap<Uid, usize>,
     /// The controller of each Job.
     jobs: OrderedMap<Uid, Option<Uid>>,
-    lost_images: OrderedSet<Str>,
+    missing_images: OrderedSet<Str>,
 }
 
-impl Observed {
-    /// Looks at one object of a dump that was taken at `taken`.
-    pub(super) fn add(&mut self, kind: Kind, json: &Json, taken: u64) {
+impl BehaviorCollector {
+    pub(super) fn add(&mut self, kind: Kind, json: &Json, dumped_at: u64) {
         if kind == Kind::Pod {
-            self.add_pod(json, taken);
+            self.add_pod(json, dumped_at);
         } else if kind == Kind::Job
             && let Some(job) = uid(json, &["metadata", "uid"])
         {
@@ -47,11 +43,11 @@ impl Observed {
         }
     }
 
-    fn add_pod(&mut self, pod: &Json, taken: u64) {
+    fn add_pod(&mut self, pod: &Json, dumped_at: u64) {
         let controller = controller(pod);
         for status in statuses(pod) {
             if let (Some(ran), Some(owner)) = (time_to_succeed(status), controller) {
-                self.succeeded.push(((owner, text(status, &["name"]).into()), ran));
+                self.succeeded.push(((owner, str_at(status, &["name"]).into()), ran));
             }
         }
         let Some(uid) = uid(pod, &["metadata", "uid"]) else { return };
@@ -59,65 +55,65 @@ impl Observed {
             *self.pods.entry(owner).or_default() += 1;
         }
         for status in statuses(pod) {
-            let name = text(status, &["name"]);
-            if NO_IMAGE.contains(&text(status, &["state", "waiting", "reason"])) {
-                self.lost_images.insert(Str::from(image_of(pod, name)));
+            let name = str_at(status, &["name"]);
+            if IMAGE_PULL_ERRORS.contains(&str_at(status, &["state", "waiting", "reason"])) {
+                self.missing_images.insert(Str::from(image_of(pod, name)));
             }
-            if let Some(said) = habit(pod, status, taken) {
-                self.unusual.push(((uid, name.into()), controller, said));
+            if let Some(behavior) = infer_behavior(pod, status, dumped_at) {
+                self.unusual.push(((uid, name.into()), controller, behavior));
             }
         }
     }
 
-    /// What is known of containers, and the images that cannot be fetched.
-    pub(super) fn finish(self) -> (Habits, OrderedSet<Str>) {
-        // Whose work a pod does: that of a CronJob, if its Job has one.
-        let family = |owner: Uid| self.jobs.get(&owner).copied().flatten().unwrap_or(owner);
+    /// Returns the inferred behaviors and the images that cannot be pulled.
+    pub(super) fn finish(self) -> (InferredBehaviors, OrderedSet<Str>) {
+        // A Job's pods are grouped under its CronJob, if it has one.
+        let top_owner = |owner: Uid| self.jobs.get(&owner).copied().flatten().unwrap_or(owner);
         let mut longest: OrderedMap<(Uid, Str), u64> = OrderedMap::new();
         for ((owner, name), ran) in self.succeeded {
-            let known = longest.entry((family(owner), name)).or_default();
-            *known = ran.max(*known);
+            let entry = longest.entry((top_owner(owner), name)).or_default();
+            *entry = ran.max(*entry);
         }
-        let mut habits = Habits::new();
+        let mut behaviors = InferredBehaviors::new();
         let mut crashes: OrderedMap<(Uid, Str), (usize, AppModelOverrides)> = OrderedMap::new();
-        for ((uid, name), controller, mut said) in self.unusual {
-            // Work that is under way takes as long as the same work took at most.
-            if let Some(owner) = controller.filter(|_| said.runs_for == Some(NEVER))
-                && let Some(ran) = longest.get(&(family(owner), name.clone()))
+        for ((uid, name), controller, mut behavior) in self.unusual {
+            // A running job is assumed to take as long as its longest successful run.
+            if let Some(owner) = controller.filter(|_| behavior.runs_for == Some(NEVER))
+                && let Some(ran) = longest.get(&(top_owner(owner), name.clone()))
             {
-                said.runs_for = Some(Span::nanos(*ran).max(Span::secs(1)));
+                behavior.runs_for = Some(Span::nanos(*ran).max(Span::secs(1)));
             }
-            if let Some(owner) = controller.filter(|_| said.exit_code.is_some()) {
-                let (count, known) = crashes.entry((owner, name.clone())).or_default();
+            if let Some(owner) = controller.filter(|_| behavior.exit_code.is_some()) {
+                let (count, entry) = crashes.entry((owner, name.clone())).or_default();
                 *count += 1;
-                known.clone_from(&said);
+                entry.clone_from(&behavior);
             }
-            habits.insert((uid, name), said);
+            behaviors.insert((uid, name), behavior);
         }
-        // What strikes every pod of a controller will strike the next one, too.
-        for ((owner, name), (count, said)) in crashes {
+        // If all of a controller's pods crash, its future pods crash too.
+        for ((owner, name), (count, behavior)) in crashes {
             if self.pods.get(&owner) == Some(&count) {
-                habits.insert((owner, name), said);
+                behaviors.insert((owner, name), behavior);
             }
         }
-        (habits, self.lost_images)
+        (behaviors, self.missing_images)
     }
 }
 
-/// How long a container ran that has ended well \[ns\].
+/// The run time of a successful container, in nanoseconds.
 fn time_to_succeed(status: &Json) -> Option<u64> {
-    let end =
-        at(status, &["state", "terminated"]).filter(|end| end["exitCode"].as_i64() == Some(0))?;
-    Some(moment(end, &["finishedAt"])?.saturating_sub(moment(end, &["startedAt"])?))
+    let end = value_at(status, &["state", "terminated"])
+        .filter(|end| end["exitCode"].as_i64() == Some(0))?;
+    Some(timestamp_at(end, &["finishedAt"])?.saturating_sub(timestamp_at(end, &["startedAt"])?))
 }
 
-/// What one container does that an ordinary one would not.
-fn habit(pod: &Json, status: &Json, taken: u64) -> Option<AppModelOverrides> {
-    let ends = matches!(text(pod, &["spec", "restartPolicy"]), "Never" | "OnFailure");
-    if at(status, &["state", "running"]).is_some_and(Json::is_object) {
-        let since = moment(status, &["state", "running", "startedAt"]).unwrap_or_default();
+/// Returns `None` for a container with default behavior.
+fn infer_behavior(pod: &Json, status: &Json, dumped_at: u64) -> Option<AppModelOverrides> {
+    let ends = matches!(str_at(pod, &["spec", "restartPolicy"]), "Never" | "OnFailure");
+    if value_at(status, &["state", "running"]).is_some_and(Json::is_object) {
+        let since = timestamp_at(status, &["state", "running", "startedAt"]).unwrap_or_default();
         let ready = status.get("ready").and_then(Json::as_bool) == Some(true);
-        let stuck = !ready && taken.saturating_sub(since) > PATIENCE;
+        let stuck = !ready && dumped_at.saturating_sub(since) > STUCK_AFTER_NANOS;
         let runs_for = ends.then_some(NEVER);
         let ready_after = stuck.then_some(NEVER);
         let any = ends || stuck;
@@ -128,46 +124,45 @@ fn habit(pod: &Json, status: &Json, taken: u64) -> Option<AppModelOverrides> {
         });
     }
     let last = [&["state", "terminated"], &["lastState", "terminated"]];
-    let end = last.into_iter().find_map(|path| at(status, path))?;
-    let backs_off = text(status, &["state", "waiting", "reason"]) == "CrashLoopBackOff";
-    if !backs_off && (ends || at(status, &["state", "terminated"]).is_none()) {
+    let end = last.into_iter().find_map(|path| value_at(status, path))?;
+    let backs_off = str_at(status, &["state", "waiting", "reason"]) == "CrashLoopBackOff";
+    if !backs_off && (ends || value_at(status, &["state", "terminated"]).is_none()) {
         return None;
     }
-    let ran = moment(end, &["finishedAt"]).zip(moment(end, &["startedAt"]));
+    let ran = timestamp_at(end, &["finishedAt"]).zip(timestamp_at(end, &["startedAt"]));
     let ran = ran.map(|(finished, started)| finished.saturating_sub(started));
     let runs_for = Span::nanos(ran.or(backs_off.then_some(0))?).max(SHORTEST_RUN);
     let code = end.get("exitCode").and_then(Json::as_i64).unwrap_or_default();
-    let mut said = AppModelOverrides {
+    let mut behavior = AppModelOverrides {
         runs_for: Some(runs_for),
         exit_code: i32::try_from(code).ok(),
         ..AppModelOverrides::default()
     };
-    if text(end, &["reason"]) == "OOMKilled" {
-        let limit = limit_of(pod, text(status, &["name"]));
-        said.memory = limit.map(|limit| limit + 1);
-        (said.listens_after, said.ready_after) = (Some(runs_for), Some(runs_for));
+    if str_at(end, &["reason"]) == "OOMKilled" {
+        let limit = memory_limit(pod, str_at(status, &["name"]));
+        behavior.memory = limit.map(|limit| limit + 1);
+        (behavior.listens_after, behavior.ready_after) = (Some(runs_for), Some(runs_for));
     }
-    Some(said)
+    Some(behavior)
 }
 
 fn statuses(pod: &Json) -> impl Iterator<Item = &Json> {
     let lists = [&["status", "initContainerStatuses"], &["status", "containerStatuses"]];
-    lists.into_iter().filter_map(|path| at(pod, path)?.as_array()).flatten()
+    lists.into_iter().filter_map(|path| value_at(pod, path)?.as_array()).flatten()
 }
 
-/// The container of a pod called `name`.
 fn container<'a>(pod: &'a Json, name: &str) -> Option<&'a Json> {
     let lists = [&["spec", "initContainers"], &["spec", "containers"]];
-    let mut all = lists.into_iter().filter_map(|path| at(pod, path)?.as_array()).flatten();
-    all.find(|own| text(own, &["name"]) == name)
+    let mut all = lists.into_iter().filter_map(|path| value_at(pod, path)?.as_array()).flatten();
+    all.find(|spec| str_at(spec, &["name"]) == name)
 }
 
 fn image_of<'a>(pod: &'a Json, name: &str) -> &'a str {
-    container(pod, name).map_or("", |own| text(own, &["image"]))
+    container(pod, name).map_or("", |spec| str_at(spec, &["image"]))
 }
 
-fn limit_of(pod: &Json, name: &str) -> Option<u64> {
-    let limit = quantity(at(container(pod, name)?, &["resources", "limits", "memory"]))?;
+fn memory_limit(pod: &Json, name: &str) -> Option<u64> {
+    let limit = quantity(value_at(container(pod, name)?, &["resources", "limits", "memory"]))?;
     u64::try_from(limit.value()).ok()
 }
 
@@ -176,25 +171,26 @@ fn quantity(json: Option<&Json>) -> Option<Quantity> {
 }
 
 /// The value at a path of keys; [`Json::pointer`] would copy each key twice.
-fn at<'a>(json: &'a Json, path: &[&str]) -> Option<&'a Json> {
+fn value_at<'a>(json: &'a Json, path: &[&str]) -> Option<&'a Json> {
     path.iter().try_fold(json, |json, key| json.get(key))
 }
 
-fn text<'a>(json: &'a Json, path: &[&str]) -> &'a str {
-    at(json, path).and_then(Json::as_str).unwrap_or_default()
+fn str_at<'a>(json: &'a Json, path: &[&str]) -> &'a str {
+    value_at(json, path).and_then(Json::as_str).unwrap_or_default()
 }
 
-fn moment(json: &Json, path: &[&str]) -> Option<u64> {
-    Time::unix_nanos(text(json, path))
+fn timestamp_at(json: &Json, path: &[&str]) -> Option<u64> {
+    Time::unix_nanos(str_at(json, path))
 }
 
 fn uid(json: &Json, path: &[&str]) -> Option<Uid> {
-    Uid::deserialize(at(json, path)?).ok()
+    Uid::deserialize(value_at(json, path)?).ok()
 }
 
-/// The identity of the controller of an object.
+/// The UID of an object's controller.
 fn controller(json: &Json) -> Option<Uid> {
-    let owners = at(json, &["metadata", "ownerReferences"])?.as_array()?;
-    let own = owners.iter().find(|it| it.get("controller").and_then(Json::as_bool) == Some(true));
-    uid(own?, &["uid"])
+    let owners = value_at(json, &["metadata", "ownerReferences"])?.as_array()?;
+    let owner =
+        owners.iter().find(|owner| owner.get("controller").and_then(Json::as_bool) == Some(true));
+    uid(owner?, &["uid"])
 }

@@ -1,7 +1,7 @@
-//! Gives Deployments the ReplicaSets that were reconstructed from their pods.
+//! Links ReplicaSets that were reconstructed from pods to their Deployments.
 //!
-//! A pod's spec differs from its template by what admission has added. A Deployment would therefore take such
-//! a ReplicaSet for an old revision, and replace every pod.
+//! Admission makes a pod's spec differ from its template, so a Deployment would otherwise treat such a
+//! ReplicaSet as an old revision and replace every pod.
 
 use std::sync::Arc;
 
@@ -11,12 +11,15 @@ use crate::api::{
 };
 use crate::kernel::{OrderedMap, OrderedSet};
 
-/// Hands the ReplicaSets among `made` to the Deployments among `objects` that they are named after.
-pub(super) fn adopt(made: &mut [Object], objects: &[Object]) {
-    let deployments: OrderedMap<ObjectKey, &Arc<Deployment>> =
-        objects.iter().filter_map(Deployment::of).map(|own| (own.metadata.key(), own)).collect();
+/// Assigns each generated ReplicaSet to the Deployment that it is named after.
+pub(super) fn adopt(generated: &mut [Object], objects: &[Object]) {
+    let deployments: OrderedMap<ObjectKey, &Arc<Deployment>> = objects
+        .iter()
+        .filter_map(Deployment::of)
+        .map(|owner| (owner.metadata.key(), owner))
+        .collect();
     let mut owned: OrderedMap<Uid, (&Deployment, Vec<&mut ReplicaSet>)> = OrderedMap::new();
-    for object in made {
+    for object in generated {
         let Object::ReplicaSet(set) = object else { continue };
         let meta = &set.metadata;
         let name = meta.name.rsplit_once('-').map_or("", |(name, _)| name);
@@ -44,7 +47,7 @@ pub(super) fn adopt(made: &mut [Object], objects: &[Object]) {
             .filter(|set| may_be_newest(set, owner))
             .max_by_key(|set| set.spec.replicas == owner.status.updated_replicas)
         {
-            take_template(set, owner);
+            copy_template(set, owner);
         }
     }
 }
@@ -52,15 +55,15 @@ pub(super) fn adopt(made: &mut [Object], objects: &[Object]) {
 /// Whether the pods run the images of the Deployment's template, or its status counts all pods as updated (a
 /// webhook may rewrite images).
 fn may_be_newest(set: &ReplicaSet, owner: &Deployment) -> bool {
-    let runs: OrderedSet<_> =
-        set.spec.template.spec.containers.iter().map(|own| &own.image).collect();
+    let images: OrderedSet<_> =
+        set.spec.template.spec.containers.iter().map(|container| &container.image).collect();
     let status = &owner.status;
-    owner.spec.template.spec.containers.iter().all(|own| runs.contains(&own.image))
+    owner.spec.template.spec.containers.iter().all(|container| images.contains(&container.image))
         || status.updated_replicas > 0 && status.updated_replicas == status.replicas
 }
 
 /// Makes a ReplicaSet the newest revision of its Deployment.
-fn take_template(set: &mut ReplicaSet, owner: &Deployment) {
+fn copy_template(set: &mut ReplicaSet, owner: &Deployment) {
     let (mut template, mut selector) = (owner.spec.template.clone(), owner.spec.selector.clone());
     if let Some(hash) = set.metadata.labels.get(&LABEL_POD_TEMPLATE_HASH) {
         for labels in [&mut template.metadata.labels, &mut selector.match_labels] {

@@ -13,38 +13,37 @@ use crate::api::{
 };
 use crate::kernel::OrderedMap;
 
-/// Who has made volumes of which nothing is known.
-const UNKNOWN: &str = "nfs.example.com";
+const UNKNOWN_PROVISIONER: &str = "nfs.example.com";
 
-/// The volumes of bound claims, and the classes of claims, volumes and sets, as far as they are not
-/// among the objects.
-pub(super) fn missing(objects: &[&Object]) -> Vec<Object> {
-    let is_there = |kind: Kind, name: &str| {
-        objects.iter().any(|own| own.kind() == kind && own.meta().name == name)
+/// Generates the PersistentVolumes and StorageClasses that `objects` reference but do not contain.
+pub(super) fn missing_storage_objects(objects: &[&Object]) -> Vec<Object> {
+    let exists = |kind: Kind, name: &str| {
+        objects.iter().any(|object| object.kind() == kind && object.meta().name == name)
     };
-    let mut made = Vec::new();
-    let mut make = |kind: Kind, json: Json| made.extend(Object::from_json(kind, json));
+    let mut generated = Vec::new();
+    let mut add = |kind: Kind, json: Json| generated.extend(Object::from_json(kind, json));
     let mut classes: OrderedMap<Str, (Str, bool)> = OrderedMap::new();
     let mut default = None;
-    for claim in objects.iter().filter_map(|own| PersistentVolumeClaim::of(own)) {
+    for claim in objects.iter().filter_map(|object| PersistentVolumeClaim::of(object)) {
         let annotations = &claim.metadata.annotations;
-        let driver = annotations.get(&PROVISIONER).cloned().unwrap_or_else(|| UNKNOWN.into());
+        let driver =
+            annotations.get(&PROVISIONER).cloned().unwrap_or_else(|| UNKNOWN_PROVISIONER.into());
         let node = annotations.get(&SELECTED_NODE);
-        if claim.is_bound() && !is_there(Kind::PersistentVolume, &claim.spec.volume_name) {
+        if claim.is_bound() && !exists(Kind::PersistentVolume, &claim.spec.volume_name) {
             let zone = node
                 .filter(|_| !is_file_server_driver(&driver))
-                .and_then(|name| zone(objects, name));
-            make(Kind::PersistentVolume, volume(claim, &driver, zone));
+                .and_then(|name| node_zone(objects, name));
+            add(Kind::PersistentVolume, volume_for_claim(claim, &driver, zone));
         }
         if !claim.class().is_empty() {
-            let known = classes.entry(claim.class().into()).or_insert((driver, false));
-            known.1 |= node.is_some();
-            if has_no_class_in_its_set(objects, claim) {
+            let entry = classes.entry(claim.class().into()).or_insert((driver, false));
+            entry.1 |= node.is_some();
+            if uses_default_class(objects, claim) {
                 default = Some(Str::from(claim.class()));
             }
         }
     }
-    for volume in objects.iter().filter_map(|own| PersistentVolume::of(own)) {
+    for volume in objects.iter().filter_map(|object| PersistentVolume::of(object)) {
         let class = Str::from(volume.class());
         if let Some(driver) = volume.metadata.annotations.get(&PROVISIONED_BY)
             && !class.is_empty()
@@ -53,10 +52,10 @@ pub(super) fn missing(objects: &[&Object]) -> Vec<Object> {
         }
     }
     for (name, (driver, waits)) in classes {
-        if !is_there(Kind::StorageClass, &name) {
+        if !exists(Kind::StorageClass, &name) {
             let mode = if waits { "WaitForFirstConsumer" } else { "Immediate" };
             let is_default = (default.as_ref() == Some(&name)).to_string();
-            make(
+            add(
                 Kind::StorageClass,
                 json!({
                     "metadata": {"name": name.as_str(), "annotations":
@@ -66,18 +65,23 @@ pub(super) fn missing(objects: &[&Object]) -> Vec<Object> {
             );
         }
     }
-    let rooms: Vec<Object> = unpublished(objects, &made).collect();
-    made.extend(rooms);
-    made
+    let capacities: Vec<Object> = missing_capacities(objects, &generated).collect();
+    generated.extend(capacities);
+    generated
 }
 
-/// Room without end for the classes of drivers that publish theirs, where the dump has left all of that out.
-fn unpublished<'o>(objects: &'o [&'o Object], made: &'o [Object]) -> impl Iterator<Item = Object> {
-    let is_left_out = objects.iter().all(|own| own.kind() != Kind::CSIStorageCapacity);
-    let classes = objects.iter().copied().chain(made).filter_map(StorageClass::of);
+/// Generates unlimited capacity for drivers with capacity tracking, if the dump has no CSIStorageCapacity
+/// objects.
+fn missing_capacities<'o>(
+    objects: &'o [&'o Object],
+    generated: &'o [Object],
+) -> impl Iterator<Item = Object> {
+    let is_left_out = objects.iter().all(|object| object.kind() != Kind::CSIStorageCapacity);
+    let classes = objects.iter().copied().chain(generated).filter_map(StorageClass::of);
     let tracked = classes.filter(move |class| {
-        let mut drivers = objects.iter().filter(|own| own.kind() == Kind::CSIDriver);
-        is_left_out && drivers.any(|own| own.meta().name == class.driver() && tracks_capacity(own))
+        let mut drivers = objects.iter().filter(|object| object.kind() == Kind::CSIDriver);
+        is_left_out
+            && drivers.any(|object| object.meta().name == class.driver() && tracks_capacity(object))
     });
     tracked.filter_map(|class| {
         let name = class.metadata.name.as_str();
@@ -87,26 +91,26 @@ fn unpublished<'o>(objects: &'o [&'o Object], made: &'o [Object]) -> impl Iterat
     })
 }
 
-fn zone(objects: &[&Object], node: &str) -> Option<Str> {
-    let mut nodes = objects.iter().filter_map(|own| Node::of(own));
-    nodes.find(|own| own.metadata.name == node)?.metadata.labels.get(&LABEL_ZONE).cloned()
+fn node_zone(objects: &[&Object], node: &str) -> Option<Str> {
+    let mut nodes = objects.iter().filter_map(|object| Node::of(object));
+    nodes.find(|object| object.metadata.name == node)?.metadata.labels.get(&LABEL_ZONE).cloned()
 }
 
-/// Whether the claim was made from a template without a class: it got the default one.
-fn has_no_class_in_its_set(objects: &[&Object], claim: &PersistentVolumeClaim) -> bool {
-    let mut sets = objects.iter().filter_map(|own| StatefulSet::of(own));
+/// Whether the claim comes from a StatefulSet template that sets no class.
+fn uses_default_class(objects: &[&Object], claim: &PersistentVolumeClaim) -> bool {
+    let mut sets = objects.iter().filter_map(|object| StatefulSet::of(object));
     sets.any(|set| {
         set.metadata.namespace == claim.metadata.namespace
-            && set.spec.volume_claim_templates.iter().any(|own| {
-                let name = own.pointer("/metadata/name").and_then(Json::as_str).unwrap_or_default();
-                class_of_template(own).is_none()
+            && set.spec.volume_claim_templates.iter().any(|template| {
+                let name =
+                    template.pointer("/metadata/name").and_then(Json::as_str).unwrap_or_default();
+                class_of_template(template).is_none()
                     && claim.metadata.name.starts_with(&format!("{name}-{}-", set.metadata.name))
             })
     })
 }
 
-/// A bound volume as its claim tells of it.
-fn volume(claim: &PersistentVolumeClaim, driver: &str, zone: Option<Str>) -> Json {
+fn volume_for_claim(claim: &PersistentVolumeClaim, driver: &str, zone: Option<Str>) -> Json {
     let (meta, name) = (&claim.metadata, claim.spec.volume_name.as_str());
     let mut json = json!({
         "metadata": {"name": name},
@@ -120,8 +124,9 @@ fn volume(claim: &PersistentVolumeClaim, driver: &str, zone: Option<Str>) -> Jso
         "status": {"phase": "Bound"},
     });
     if let Some(zone) = zone {
-        let here = json!({"key": LABEL_ZONE.as_str(), "operator": "In", "values": [zone.as_str()]});
-        let terms = json!([{"matchExpressions": [here]}]);
+        let requirement =
+            json!({"key": LABEL_ZONE.as_str(), "operator": "In", "values": [zone.as_str()]});
+        let terms = json!([{"matchExpressions": [requirement]}]);
         json["spec"]["nodeAffinity"] = json!({"required": {"nodeSelectorTerms": terms}});
     }
     json

@@ -1,7 +1,7 @@
 //! Imports a cluster dump, as `kubectl get … -A -o yaml` prints it, as the initial state of a run.
 //!
-//! A dump is known by its nodes: they have been registered, which those of a manifest never are.
-//! Files beside it that came from an API server, too, belong to it; all others are manifests to apply.
+//! A dump is recognized by its registered nodes, which manifests never have. Other files exported from an API
+//! server are part of the dump; all remaining files are manifests to apply.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -46,64 +46,69 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::syntax_tree::{Node, Value};
 use crate::texts::diagnostics::cluster_dump as texts;
 
-use fill_missing_fields::Filler;
-use inferred_container_behavior::Observed;
-use shift_timestamps::Shift;
-use syntax_tree_to_json::Unread;
+use fill_missing_fields::FieldFiller;
+use inferred_container_behavior::BehaviorCollector;
+use shift_timestamps::TimestampShift;
+use syntax_tree_to_json::RawObject;
 
-pub(crate) use redact_secrets::{is_dump, is_of_a_dump, read as veiled};
+pub(crate) use redact_secrets::{has_server_metadata, is_dump, read as veiled};
 
-/// How many names a note spells out.
-const NAMES_SHOWN: usize = 8;
+#[doc(hidden)]
+pub use crate::aliases::scenario_dump::*;
 
-/// A cluster as it was left.
+const MAX_LISTED_NAMES: usize = 8;
+
+/// The state of a cluster, imported from a dump.
 #[derive(Clone, Debug, Default)]
-pub struct Standing {
-    /// Its objects, and what is known of its programs.
+pub struct ClusterDump {
+    /// The objects and the inferred program behavior.
     pub snapshot: Arc<InitialSnapshot>,
-    /// The machines of its control plane; those of a managed one are no nodes.
+    /// The control plane machines. Those of a managed control plane are not Nodes.
     pub control_plane: Vec<NodeSpec>,
-    /// Members of etcd.
+    /// The number of etcd members.
     pub etcd: u32,
-    /// Its other machines.
+    /// The worker machines.
     pub nodes: Vec<NodeSpec>,
-    /// The version of its kubelets: `1.33`.
+    /// The kubelet version, such as `1.33`.
     pub version: String,
-    /// Settings that follow from it, by their full names.
+    /// The settings inferred from the dump, by full name.
     pub settings: OrderedMap<String, String>,
 }
 
-/// The oldest version whose defaults are known, and one that is known in any case.
+/// The oldest supported version, and a lower bound for the newest.
 const VERSIONS: [&str; 2] = ["1.31", "1.34"];
 
-impl Standing {
-    /// What a scenario does not say of its cluster is as it was.
-    pub(crate) fn settle(&self, cluster: &mut Cluster) {
-        let usual = Cluster::default();
-        // Defaults have no place in the text.
+impl ClusterDump {
+    /// Uses the dump's values for the cluster fields that the scenario does not set.
+    pub(crate) fn apply_defaults(&self, cluster: &mut Cluster) {
+        let default = Cluster::default();
+        // Default values have an empty span.
         if cluster.nodes.iter().all(|group| group.name.span == Span::default()) {
             cluster.nodes.clear();
         }
         let planes = u32::try_from(self.control_plane.len()).unwrap_or(1);
         let numbers = [
-            (&mut cluster.control_planes, planes, &usual.control_planes),
-            (&mut cluster.etcd, self.etcd, &usual.etcd),
+            (&mut cluster.control_planes, planes, &default.control_planes),
+            (&mut cluster.etcd, self.etcd, &default.etcd),
         ];
-        for (own, was, usual) in numbers {
-            if own.span == Span::default() && own == usual {
-                own.value = was;
+        for (field, dumped, default) in numbers {
+            if field.span == Span::default() && field == default {
+                field.value = dumped;
             }
         }
         if cluster.kubernetes.span == Span::default() {
-            let minor = |version: &str| version.split_once('.').and_then(|it| it.1.parse().ok());
-            let own: Option<u32> = minor(&self.version);
-            let newest = minor(VERSIONS[1]).max(minor(&usual.kubernetes.value));
-            let within = own.and(own.clamp(minor(VERSIONS[0]), newest));
+            let minor =
+                |version: &str| version.split_once('.').and_then(|parts| parts.1.parse().ok());
+            let dumped: Option<u32> = minor(&self.version);
+            let newest = minor(VERSIONS[1]).max(minor(&default.kubernetes.value));
+            let within = dumped.and(dumped.clamp(minor(VERSIONS[0]), newest));
             cluster.kubernetes.value =
-                within.map_or(usual.kubernetes.value, |it| format!("1.{it}"));
+                within.map_or(default.kubernetes.value, |minor| format!("1.{minor}"));
         }
         for (name, value) in &self.settings {
-            let same = |known: &str| settings::find(known).is_ok_and(|it| it.full_name() == *name);
+            let same = |known: &str| {
+                settings::find(known).is_ok_and(|setting| setting.full_name() == *name)
+            };
             if !cluster.settings.keys().any(|known| same(&known.value)) {
                 let value = Spanned::bare(Scalar(value.clone()));
                 cluster.settings.insert(Spanned::bare(name.clone()), value);
@@ -111,17 +116,17 @@ impl Standing {
         }
     }
 
-    /// What manifests may refer to, as a manifest beside them; what they apply themselves is theirs.
-    pub(crate) fn beside(&self, manifests: &[Manifest]) -> Manifest {
-        let theirs = manifests.iter().flat_map(|manifest| &manifest.objects);
-        let theirs: OrderedSet<_> =
-            theirs.map(|item| (item.object.kind(), item.object.key())).collect();
-        let speaks = |object: &&Object| {
+    /// The dumped objects that manifests may reference, excluding those that the manifests redefine.
+    pub(crate) fn as_manifest(&self, manifests: &[Manifest]) -> Manifest {
+        let applied = manifests.iter().flat_map(|manifest| &manifest.objects);
+        let applied: OrderedSet<_> =
+            applied.map(|item| (item.object.kind(), item.object.key())).collect();
+        let is_included = |object: &&Object| {
             !matches!(object, Object::Service(_) | Object::HorizontalPodAutoscaler(_))
-                && !theirs.contains(&(object.kind(), object.key()))
+                && !applied.contains(&(object.kind(), object.key()))
                 && !matches!(object.kind(), Kind::Custom(_))
         };
-        let objects = self.snapshot.objects.iter().filter(speaks).map(|object| {
+        let objects = self.snapshot.objects.iter().filter(is_included).map(|object| {
             let node = Node { id: 0, span: Span::default(), value: Value::Null };
             ManifestObject { object: object.clone(), place: Place::default(), node }
         });
@@ -129,120 +134,134 @@ impl Standing {
     }
 }
 
-/// What reading a dump brings.
-pub(crate) struct Reading {
-    /// The cluster.
-    pub(crate) standing: Standing,
-    /// The texts from which secrets were taken out.
-    pub(crate) clean: Vec<FileId>,
-    /// Texts that only speak of objects of other texts: somebody has changed these, and wants them
-    /// applied.
-    pub(crate) changes: Vec<FileId>,
+pub(crate) struct DumpImport {
+    pub(crate) dump: ClusterDump,
+    pub(crate) redacted_files: Vec<FileId>,
+    /// Files that only repeat objects from other files. They are treated as edited copies to apply.
+    pub(crate) files_to_apply: Vec<FileId>,
 }
 
-/// Reads the texts of one dump; secrets are taken out of them before anything else.
+/// Reads the files of a dump, redacting secrets first.
 ///
-/// `progress` hears how many parts of the work are done, and how many there are.
-pub(crate) fn read(
+/// `progress` receives the completed and total units of work.
+pub(crate) fn read_dump(
     (files, ids): (&mut Files, &[FileId]),
-    found: &mut Diagnostics,
+    diagnostics: &mut Diagnostics,
     progress: &dyn Fn(u64, u64),
-) -> Reading {
-    let (mut all, mut clean, mut hidden) = (Vec::new(), Vec::new(), 0);
-    let (mut known, mut changes) = (OrderedSet::new(), Vec::new());
+) -> DumpImport {
+    let (mut all, mut redacted_files, mut redacted) = (Vec::new(), Vec::new(), 0);
+    let (mut known, mut files_to_apply) = (OrderedSet::new(), Vec::new());
     let size = |files: &Files, id: FileId| files.get(id).map_or(0, |file| file.text.len() as u64);
     // Reading and converting take about equally long.
     let (mut done, half) = (0, ids.iter().map(|id| size(files, *id)).sum::<u64>());
     for id in ids {
         let read = |bytes: usize| progress(done + bytes as u64, 2 * half);
-        let (mut own, veiled) = read_objects::read((files, *id), found, &read);
+        let (mut objects, redaction) = read_objects::read((files, *id), diagnostics, &read);
         done += size(files, *id);
-        hidden += veiled.hidden;
-        clean.extend((veiled.hidden > 0).then_some(*id));
-        let told = own.len();
-        own.retain(|object| known.insert((object.kind, object.key.clone())));
-        if told > 0 && own.is_empty() {
-            changes.push(*id);
+        redacted += redaction.count;
+        redacted_files.extend((redaction.count > 0).then_some(*id));
+        let total = objects.len();
+        objects.retain(|object| known.insert((object.kind, object.key.clone())));
+        if total > 0 && objects.is_empty() {
+            files_to_apply.push(*id);
         }
-        all.append(&mut own);
+        all.append(&mut objects);
     }
-    let place = Place { file: ids.first().copied().unwrap_or_default(), span: Span::default() };
-    tell_hidden(hidden, place, found);
-    let mut shift = Shift::of(all.iter().map(|object| &object.moments));
+    let location = Place { file: ids.first().copied().unwrap_or_default(), span: Span::default() };
+    report_redacted(redacted, location, diagnostics);
+    let mut shift = TimestampShift::new(all.iter().map(|object| &object.timestamps));
     let count = all.len() as u64;
     let converted = |done: u64| progress(half + half * done / count, 2 * half);
-    let (mut objects, observed) = convert(all, &mut shift, (place, found), &converted);
+    let (mut objects, observed) = convert(all, &mut shift, (location, diagnostics), &converted);
     let (mut habits, lost_images) = observed.finish();
-    usage_from_hpa::settle(&mut objects, &mut habits);
-    let assumed = placeholder_objects::add(&mut objects);
+    usage_from_hpa::infer_usage(&mut objects, &mut habits);
+    let assumed = placeholder_objects::add_placeholders(&mut objects);
     if !assumed.is_empty() {
-        let note = Diagnostic::note(&texts::ASSUMED_TO_EXIST, place);
-        found.push(note.arg("count", assumed.len().to_string()).arg("names", shown(&assumed)));
+        let note = Diagnostic::note(&texts::ASSUMED_TO_EXIST, location);
+        diagnostics.push(
+            note.arg("count", assumed.len().to_string()).arg("names", format_name_list(&assumed)),
+        );
     }
-    let mut standing = nodes_to_machines::of(&objects);
-    let machines = standing.nodes.iter().chain(&standing.control_plane);
-    let idle = machines.filter(|own| own.known.is_some() && !own.registers);
-    tell_without_kubelet(&idle.map(|own| own.name.to_string()).collect::<Vec<_>>(), place, found);
-    standing.settings.insert("kube-controller-manager.wall-clock".to_owned(), shift.clock());
-    standing.snapshot = Arc::new(InitialSnapshot { objects, habits, lost_images });
-    Reading { standing, clean, changes }
+    let mut dump = nodes_to_machines::dump_from_nodes(&objects);
+    let machines = dump.nodes.iter().chain(&dump.control_plane);
+    let idle = machines.filter(|node| node.known.is_some() && !node.registers);
+    warn_without_kubelet(
+        &idle.map(|node| node.name.to_string()).collect::<Vec<_>>(),
+        location,
+        diagnostics,
+    );
+    dump.settings.insert("kube-controller-manager.wall-clock".to_owned(), shift.clock());
+    dump.snapshot = Arc::new(InitialSnapshot { objects, habits, lost_images });
+    DumpImport { dump, redacted_files, files_to_apply }
 }
 
-/// Converts the objects one at a time, and keeps their order; `progress` hears how many are done.
+/// Converts the objects one at a time, preserving their order. `progress` receives the number converted.
 fn convert(
-    all: Vec<Unread>,
-    shift: &mut Shift,
-    (place, found): (Place, &mut Diagnostics),
+    all: Vec<RawObject>,
+    shift: &mut TimestampShift,
+    (location, diagnostics): (Place, &mut Diagnostics),
     progress: &dyn Fn(u64),
-) -> (Vec<Object>, Observed) {
-    let (mut filler, mut observed) = (Filler::of(&all), Observed::default());
+) -> (Vec<Object>, BehaviorCollector) {
+    let (mut filler, mut observed) = (FieldFiller::new(&all), BehaviorCollector::default());
     let mut results: Vec<Option<Result<Object, Box<Diagnostic>>>> = vec![None; all.len()];
     let (nodes, others): (Vec<_>, Vec<_>) =
-        all.into_iter().zip(&mut results).partition(|(unread, _)| unread.kind == Kind::Node);
-    let mut before: Option<Object> = None;
-    for (done, (unread, result)) in (0..).zip(others.into_iter().chain(nodes)) {
+        all.into_iter().zip(&mut results).partition(|(raw, _)| raw.kind == Kind::Node);
+    let mut previous: Option<Object> = None;
+    for (done, (raw, result)) in (0..).zip(others.into_iter().chain(nodes)) {
         progress(done);
-        let mut json = unread.json();
-        filler.fill(&unread, &mut json);
-        observed.add(unread.kind, &json, shift.taken);
+        let mut json = raw.json();
+        filler.fill(&raw, &mut json);
+        observed.add(raw.kind, &json, shift.dumped_at);
         shift.apply(&mut json);
-        *result = Some(match Object::from_json(unread.kind, json) {
+        *result = Some(match Object::from_json(raw.kind, json) {
             Ok(mut object) => {
                 object.complete();
-                before.iter().for_each(|before| share_pod_parts::share(&mut object, before));
-                Ok(before.insert(object).clone())
+                previous.iter().for_each(|previous| {
+                    share_pod_parts::share_equal_fields(&mut object, previous)
+                });
+                Ok(previous.insert(object).clone())
             }
-            Err(why) => {
-                let warning = Diagnostic::warning(&texts::OBJECT_LEFT_OUT, place);
-                let warning = warning.arg("kind", unread.kind.name()).arg("name", unread.key);
-                Err(Box::new(warning.arg("detail", why.to_string())))
+            Err(error) => {
+                let warning = Diagnostic::warning(&texts::OBJECT_LEFT_OUT, location);
+                let warning = warning.arg("kind", raw.kind.name()).arg("name", raw.key);
+                Err(Box::new(warning.arg("detail", error.to_string())))
             }
         });
     }
     let results = results.into_iter().flatten();
-    (results.filter_map(|result| result.map_err(|why| found.push(*why)).ok()).collect(), observed)
+    (
+        results
+            .filter_map(|result| result.map_err(|error| diagnostics.push(*error)).ok())
+            .collect(),
+        observed,
+    )
 }
 
-/// Says that secrets were taken out.
-pub(crate) fn tell_hidden(count: usize, place: Place, found: &mut Diagnostics) {
+pub(crate) fn report_redacted(count: usize, location: Place, diagnostics: &mut Diagnostics) {
     if count > 0 {
-        let note = Diagnostic::note(&texts::VALUES_DROPPED, place);
-        found.push(note.arg("count", count.to_string()));
+        let note = Diagnostic::note(&texts::VALUES_DROPPED, location);
+        diagnostics.push(note.arg("count", count.to_string()));
     }
 }
 
 /// Warns of Nodes for which no kubelet reports.
-pub(crate) fn tell_without_kubelet(names: &[String], place: Place, found: &mut Diagnostics) {
+pub(crate) fn warn_without_kubelet(
+    names: &[String],
+    location: Place,
+    diagnostics: &mut Diagnostics,
+) {
     if !names.is_empty() {
-        let warning = Diagnostic::warning(&texts::NO_KUBELET, place);
-        found.push(warning.arg("count", names.len().to_string()).arg("names", shown(names)));
+        let warning = Diagnostic::warning(&texts::NO_KUBELET, location);
+        diagnostics.push(
+            warning.arg("count", names.len().to_string()).arg("names", format_name_list(names)),
+        );
     }
 }
 
 /// The first names, and how many more there are.
-pub(crate) fn shown(names: &[String]) -> String {
-    let first = names[..names.len().min(NAMES_SHOWN)].join(", ");
-    match names.len().checked_sub(NAMES_SHOWN) {
+pub(crate) fn format_name_list(names: &[String]) -> String {
+    let first = names[..names.len().min(MAX_LISTED_NAMES)].join(", ");
+    match names.len().checked_sub(MAX_LISTED_NAMES) {
         Some(more) if more > 0 => format!("{first} … (+{more})"),
         _ => first,
     }

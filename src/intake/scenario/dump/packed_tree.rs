@@ -1,4 +1,4 @@
-//! A syntax tree without its places, in two allocations.
+//! A compact syntax tree without source spans, in two allocations.
 //!
 //! An object can be converted only when the whole dump has been read. Until then it takes about as
 //! much memory in this form as in the file; as JSON values it would take ten times as much.
@@ -7,37 +7,37 @@ use serde_json::{Map, Value as Json};
 
 use crate::scenario::syntax_tree::{Node, Value};
 
-/// A value, or the beginning of one, with a length or a count.
+/// A scalar, or the header of a string or collection with its length.
 #[derive(Clone, Copy, Debug)]
-enum Token {
+enum PackedToken {
     Null,
     Bool(bool),
     Int(i32),
-    /// The next of [`Packed::others`].
+    /// The next of [`PackedTree::others`].
     Other,
     Text(u32),
     Seq(u32),
     Map(u32),
 }
 
-/// The values of a tree in the order of its text.
+/// A tree's values in document order.
 #[derive(Debug, Default)]
-pub(super) struct Packed {
-    tokens: Vec<Token>,
-    /// All keys and texts, one after the other.
+pub(super) struct PackedTree {
+    tokens: Vec<PackedToken>,
+    /// All keys and strings, concatenated.
     texts: String,
     /// Rare values: fractions and large numbers.
     others: Vec<Json>,
 }
 
 /// The limits of an object keep every length and count far below the maximum.
-fn narrow(count: usize) -> u32 {
+fn to_u32(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
 }
 
-impl Packed {
-    pub(super) fn of(node: &Node) -> Packed {
-        let mut packed = Packed::default();
+impl PackedTree {
+    pub(super) fn from_node(node: &Node) -> PackedTree {
+        let mut packed = PackedTree::default();
         packed.push(node);
         packed.tokens.shrink_to_fit();
         packed.texts.shrink_to_fit();
@@ -50,7 +50,7 @@ impl Packed {
     }
 
     fn push_text(&mut self, text: &str) {
-        self.tokens.push(Token::Text(narrow(text.len())));
+        self.tokens.push(PackedToken::Text(to_u32(text.len())));
         self.texts.push_str(text);
     }
 
@@ -58,25 +58,25 @@ impl Packed {
         match &node.value {
             Value::Str(text) => self.push_text(text),
             Value::Map(entries) => {
-                self.tokens.push(Token::Map(narrow(entries.len())));
+                self.tokens.push(PackedToken::Map(to_u32(entries.len())));
                 for entry in entries {
                     self.push_text(&entry.key);
                     self.push(&entry.value);
                 }
             }
             Value::Seq(items) => {
-                self.tokens.push(Token::Seq(narrow(items.len())));
+                self.tokens.push(PackedToken::Seq(to_u32(items.len())));
                 items.iter().for_each(|item| self.push(item));
             }
-            Value::Null => self.tokens.push(Token::Null),
-            Value::Bool(value) => self.tokens.push(Token::Bool(*value)),
+            Value::Null => self.tokens.push(PackedToken::Null),
+            Value::Bool(value) => self.tokens.push(PackedToken::Bool(*value)),
             Value::Int(_)
             | Value::Float(_)
             | Value::Word(_)
             | Value::Tuple(..)
             | Value::Fields(..) => {
                 let small = node.int().and_then(|number| i32::try_from(number).ok());
-                self.tokens.push(small.map_or(Token::Other, Token::Int));
+                self.tokens.push(small.map_or(PackedToken::Other, PackedToken::Int));
                 if small.is_none() {
                     self.others.push(node.json());
                 }
@@ -85,9 +85,9 @@ impl Packed {
     }
 }
 
-/// What is not unpacked yet.
+/// The part of a tree that remains to be unpacked.
 struct Cursor<'p> {
-    tokens: &'p [Token],
+    tokens: &'p [PackedToken],
     texts: &'p str,
     others: &'p [Json],
 }
@@ -97,17 +97,17 @@ impl Cursor<'_> {
         let [token, rest @ ..] = self.tokens else { return Json::Null };
         self.tokens = rest;
         match *token {
-            Token::Null => Json::Null,
-            Token::Bool(value) => Json::Bool(value),
-            Token::Int(number) => Json::from(number),
-            Token::Other => self.others.split_off_first().cloned().unwrap_or_default(),
-            Token::Text(length) => {
+            PackedToken::Null => Json::Null,
+            PackedToken::Bool(value) => Json::Bool(value),
+            PackedToken::Int(number) => Json::from(number),
+            PackedToken::Other => self.others.split_off_first().cloned().unwrap_or_default(),
+            PackedToken::Text(length) => {
                 let (text, rest) = self.texts.split_at_checked(length as usize).unwrap_or_default();
                 self.texts = rest;
                 Json::String(text.to_owned())
             }
-            Token::Seq(count) => Json::Array((0..count).map(|_| self.value()).collect()),
-            Token::Map(count) => {
+            PackedToken::Seq(count) => Json::Array((0..count).map(|_| self.value()).collect()),
+            PackedToken::Map(count) => {
                 let mut fields = Map::new();
                 for _ in 0..count {
                     if let (Json::String(key), value) = (self.value(), self.value())
@@ -129,11 +129,11 @@ mod tests {
     use crate::scenario::source::{FileId, SourceFile};
 
     #[test]
-    fn a_packed_tree_gives_the_json_of_the_tree() {
+    fn packed_tree_round_trips_to_the_same_json() {
         let text = "b: [ğ, '', ~, 1.5, -7, 5000000000, 18446744073709551615, {}]\na: ~\nc: {d: no}";
         let file = SourceFile::new("a.yaml", text);
         let part = (FileId::default(), file.whole());
         let root = &crate::scenario::yaml::read(&file, part, &mut Diagnostics::new())[0].root;
-        assert_eq!(Packed::of(root).json(), root.json());
+        assert_eq!(PackedTree::from_node(root).json(), root.json());
     }
 }

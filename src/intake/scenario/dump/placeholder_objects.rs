@@ -10,64 +10,68 @@ use crate::api::well_known_constants::{NS_DEFAULT, NS_KUBE_NODE_LEASE, NS_KUBE_S
 use crate::api::{Kind, Object, ObjectKey, Pod, PodSpec, Resource as _, Str, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, fnv};
 
-/// What every namespace has by itself.
+/// The ConfigMap that exists in every namespace.
 const ROOT_CA: &str = "kube-root-ca.crt";
-/// The reason to wait of a container that misses a ConfigMap or a Secret.
-const MISSES_SOURCE: &str = "CreateContainerConfigError";
+/// The waiting reason of a container whose ConfigMap or Secret is missing.
+const CONFIG_ERROR_REASON: &str = "CreateContainerConfigError";
 
-/// What is referred to, with the keys that are asked for.
-type Wanted = OrderedMap<(Kind, ObjectKey), OrderedSet<Str>>;
+/// The referenced objects and their required keys.
+type ReferencedKeys = OrderedMap<(Kind, ObjectKey), OrderedSet<Str>>;
 
-/// Adds what is missing; gives its names.
-pub(in crate::scenario) fn add(objects: &mut Vec<Object>) -> Vec<String> {
-    let mut made = owners(objects);
-    super::link_replica_sets::adopt(&mut made, objects);
-    let known: OrderedSet<(Kind, ObjectKey)> =
-        objects.iter().chain(&made).map(|object| (object.kind(), object.key())).collect();
-    let mut wanted = Wanted::new();
+/// Returns the names of the added objects.
+pub(in crate::scenario) fn add_placeholders(objects: &mut Vec<Object>) -> Vec<String> {
+    let mut generated = reconstruct_owners(objects);
+    super::link_replica_sets::adopt(&mut generated, objects);
+    let existing: OrderedSet<(Kind, ObjectKey)> =
+        objects.iter().chain(&generated).map(|object| (object.kind(), object.key())).collect();
+    let mut required = ReferencedKeys::new();
     for object in objects.iter() {
         if let Some(spec) = object.pod_spec() {
-            sources(spec, &object.meta().namespace, &mut wanted);
-            others(spec, &object.meta().namespace, &mut wanted);
+            collect_config_refs(spec, &object.meta().namespace, &mut required);
+            collect_other_refs(spec, &object.meta().namespace, &mut required);
         }
     }
-    let missing = truly_missing(objects);
-    let is_there = |(kind, key): &(Kind, ObjectKey)| {
-        let own = *kind == Kind::ConfigMap && key.name == ROOT_CA
+    let missing = reported_missing(objects);
+    let exists = |(kind, key): &(Kind, ObjectKey)| {
+        let is_built_in = *kind == Kind::ConfigMap && key.name == ROOT_CA
             || *kind == Kind::ServiceAccount && key.name == DEFAULT_SERVICE_ACCOUNT;
-        own || known.contains(&(*kind, key.clone()))
+        is_built_in || existing.contains(&(*kind, key.clone()))
     };
-    wanted.retain(|place, _| !is_there(place) && !missing.contains(place));
+    required.retain(|id, _| !exists(id) && !missing.contains(id));
     let priorities = priorities(objects);
-    for ((kind, key), keys) in wanted {
+    for ((kind, key), keys) in required {
         let priority = priorities.get(&key.name).copied().unwrap_or_default();
-        made.extend(Object::from_json(kind, stand_in(kind, &key, (&keys, priority))));
+        generated.extend(Object::from_json(kind, placeholder_json(kind, &key, (&keys, priority))));
     }
-    let all: Vec<&Object> = objects.iter().chain(&made).collect();
-    let volumes = super::missing_volumes::missing(&all);
-    made.extend(volumes);
+    let all: Vec<&Object> = objects.iter().chain(&generated).collect();
+    let volumes = super::missing_volumes::missing_storage_objects(&all);
+    generated.extend(volumes);
     let mut names: Vec<String> =
-        made.iter().map(|object| format!("{} {}", object.kind(), object.key())).collect();
-    let homes = [NS_DEFAULT, NS_KUBE_SYSTEM, NS_KUBE_NODE_LEASE].into_iter();
-    let homes = homes.chain(objects.iter().chain(&made).map(|it| it.meta().namespace.clone()));
-    let homes: OrderedSet<Str> = homes.filter(|name| !name.is_empty()).collect();
-    for name in homes {
+        generated.iter().map(|object| format!("{} {}", object.kind(), object.key())).collect();
+    let namespaces = [NS_DEFAULT, NS_KUBE_SYSTEM, NS_KUBE_NODE_LEASE].into_iter();
+    let namespaces = namespaces
+        .chain(objects.iter().chain(&generated).map(|object| object.meta().namespace.clone()));
+    let namespaces: OrderedSet<Str> = namespaces.filter(|name| !name.is_empty()).collect();
+    for name in namespaces {
         let key = ObjectKey::new("", name);
-        if !known.contains(&(Kind::Namespace, key.clone())) {
+        if !existing.contains(&(Kind::Namespace, key.clone())) {
             names.push(format!("{} {key}", Kind::Namespace));
-            let json = stand_in(Kind::Namespace, &key, (&OrderedSet::new(), 0));
-            made.extend(Object::from_json(Kind::Namespace, json));
+            let json = placeholder_json(Kind::Namespace, &key, (&OrderedSet::new(), 0));
+            generated.extend(Object::from_json(Kind::Namespace, json));
         }
     }
-    for object in &mut made {
+    for object in &mut generated {
         object.complete();
     }
-    objects.append(&mut made);
+    objects.append(&mut generated);
     names
 }
 
-/// An object that is known by its name alone.
-fn stand_in(kind: Kind, key: &ObjectKey, (keys, priority): (&OrderedSet<Str>, i32)) -> Json {
+fn placeholder_json(
+    kind: Kind,
+    key: &ObjectKey,
+    (keys, priority): (&OrderedSet<Str>, i32),
+) -> Json {
     let uid = Uid::new(fnv::hash_64(&format!("{kind}/{key}")));
     let mut json = json!({"metadata": {
         "name": key.name.as_str(), "namespace": key.namespace.as_str(), "uid": uid.to_string(),
@@ -100,81 +104,98 @@ fn stand_in(kind: Kind, key: &ObjectKey, (keys, priority): (&OrderedSet<Str>, i3
     json
 }
 
-/// ConfigMaps and Secrets that containers and volumes cannot do without.
-fn sources(spec: &PodSpec, namespace: &Str, wanted: &mut Wanted) {
-    let mut want = |kind: Kind, name: &Str, optional: Option<bool>, keys: Vec<&Str>| {
+/// Collects the ConfigMaps and Secrets that a pod requires.
+fn collect_config_refs(spec: &PodSpec, namespace: &Str, required: &mut ReferencedKeys) {
+    let mut require = |kind: Kind, name: &Str, optional: Option<bool>, keys: Vec<&Str>| {
         if optional != Some(true) && !name.is_empty() {
             let key = ObjectKey::new(namespace.clone(), name.clone());
-            wanted.entry((kind, key)).or_default().extend(keys.into_iter().cloned());
+            required.entry((kind, key)).or_default().extend(keys.into_iter().cloned());
         }
     };
     for container in spec.init_containers.iter().chain(&*spec.containers) {
         for from in &container.env_from {
-            for (kind, own) in
+            for (kind, source) in
                 [(Kind::ConfigMap, &from.config_map_ref), (Kind::Secret, &from.secret_ref)]
             {
-                own.iter().for_each(|own| want(kind, &own.name, own.optional, Vec::new()));
+                source
+                    .iter()
+                    .for_each(|source| require(kind, &source.name, source.optional, Vec::new()));
             }
         }
-        for from in container.env.iter().filter_map(|own| own.value_from.as_deref()) {
-            for (kind, own) in
+        for from in container.env.iter().filter_map(|var| var.value_from.as_deref()) {
+            for (kind, source) in
                 [(Kind::ConfigMap, &from.config_map_key_ref), (Kind::Secret, &from.secret_key_ref)]
             {
-                own.iter().for_each(|own| want(kind, &own.name, own.optional, vec![&own.key]));
+                source.iter().for_each(|source| {
+                    require(kind, &source.name, source.optional, vec![&source.key])
+                });
             }
         }
     }
     let keys =
         |items: &'_ [KeyToPath]| items.iter().map(|item| item.key.clone()).collect::<Vec<_>>();
     for volume in spec.volumes.iter() {
-        if let Some(own) = &volume.config_map {
-            want(Kind::ConfigMap, &own.name, own.optional, keys(&own.items).iter().collect());
+        if let Some(source) = &volume.config_map {
+            require(
+                Kind::ConfigMap,
+                &source.name,
+                source.optional,
+                keys(&source.items).iter().collect(),
+            );
         }
-        if let Some(own) = &volume.secret {
-            want(Kind::Secret, &own.secret_name, own.optional, keys(&own.items).iter().collect());
+        if let Some(source) = &volume.secret {
+            require(
+                Kind::Secret,
+                &source.secret_name,
+                source.optional,
+                keys(&source.items).iter().collect(),
+            );
         }
-        for part in volume.projected.iter().flat_map(|own| &own.sources) {
-            for (kind, own) in [(Kind::ConfigMap, &part.config_map), (Kind::Secret, &part.secret)] {
-                let Some(own) = own else { continue };
-                want(kind, &own.name, own.optional, keys(&own.items).iter().collect());
+        for part in volume.projected.iter().flat_map(|source| &source.sources) {
+            for (kind, source) in
+                [(Kind::ConfigMap, &part.config_map), (Kind::Secret, &part.secret)]
+            {
+                let Some(source) = source else { continue };
+                require(kind, &source.name, source.optional, keys(&source.items).iter().collect());
             }
         }
     }
 }
 
-/// Accounts, claims, runtime classes and priorities.
-fn others(spec: &PodSpec, namespace: &Str, wanted: &mut Wanted) {
-    let claims = spec.volumes.iter().filter_map(|own| own.persistent_volume_claim.as_ref());
-    let claims = claims.map(|own| (Kind::PersistentVolumeClaim, &own.claim_name));
+/// Collects referenced ServiceAccounts, claims, RuntimeClasses and PriorityClasses.
+fn collect_other_refs(spec: &PodSpec, namespace: &Str, required: &mut ReferencedKeys) {
+    let claims = spec.volumes.iter().filter_map(|volume| volume.persistent_volume_claim.as_ref());
+    let claims = claims.map(|source| (Kind::PersistentVolumeClaim, &source.claim_name));
     let account = (Kind::ServiceAccount, &spec.service_account_name);
     for (kind, name) in claims.chain([account]).filter(|(_, name)| !name.is_empty()) {
-        wanted.entry((kind, ObjectKey::new(namespace.clone(), name.clone()))).or_default();
+        required.entry((kind, ObjectKey::new(namespace.clone(), name.clone()))).or_default();
     }
     if let Some(class) = spec.rest.get("runtimeClassName").and_then(Json::as_str) {
-        wanted.entry((Kind::RuntimeClass, ObjectKey::new("", class))).or_default();
+        required.entry((Kind::RuntimeClass, ObjectKey::new("", class))).or_default();
     }
     if !spec.priority_class_name.is_empty() {
         let key = ObjectKey::new("", spec.priority_class_name.clone());
-        wanted.entry((Kind::PriorityClass, key)).or_default();
+        required.entry((Kind::PriorityClass, key)).or_default();
     }
 }
 
-/// What each priority class is worth, by the pods that have it.
+/// The value of each PriorityClass, inferred from its pods.
 fn priorities(objects: &[Object]) -> OrderedMap<Str, i32> {
     let pods = objects.iter().filter_map(Pod::of).map(|pod| &pod.spec);
     pods.map(|spec| (spec.priority_class_name.clone(), spec.priority)).collect()
 }
 
-/// ConfigMaps and Secrets that a container waits for: they are not there.
-fn truly_missing(objects: &[Object]) -> OrderedSet<(Kind, ObjectKey)> {
+/// ConfigMaps and Secrets that container statuses report as missing.
+fn reported_missing(objects: &[Object]) -> OrderedSet<(Kind, ObjectKey)> {
     let mut missing = OrderedSet::new();
     for pod in objects.iter().filter_map(Pod::of) {
         let status = &pod.status;
         let all = status.init_container_statuses.iter().chain(&status.container_statuses);
-        let waiting = all.filter_map(|own| own.state.waiting.as_ref());
-        for waiting in waiting.filter(|own| own.reason == MISSES_SOURCE) {
+        let waiting = all.filter_map(|container| container.state.waiting.as_ref());
+        for waiting in waiting.filter(|state| state.reason == CONFIG_ERROR_REASON) {
             for (kind, word) in [(Kind::ConfigMap, "configmap \""), (Kind::Secret, "secret \"")] {
-                let name = waiting.message.split_once(word).and_then(|(_, it)| it.split_once('"'));
+                let name =
+                    waiting.message.split_once(word).and_then(|(_, rest)| rest.split_once('"'));
                 if let Some((name, _)) = name {
                     missing.insert((kind, ObjectKey::new(pod.metadata.namespace.clone(), name)));
                 }
@@ -184,26 +205,25 @@ fn truly_missing(objects: &[Object]) -> OrderedSet<(Kind, ObjectKey)> {
     missing
 }
 
-/// ReplicaSets and ReplicationControllers that own pods and were not listed: as many replicas as there
-/// are, of the template that the pods show. Other owners of Kubernetes' own kinds are let go of, since
-/// their pods would be taken for orphans.
-fn owners(objects: &mut [Object]) -> Vec<Object> {
-    let known: OrderedSet<Uid> = objects.iter().map(|object| object.meta().uid).collect();
-    let mut made: OrderedMap<Uid, (Kind, Json)> = OrderedMap::new();
+/// Reconstructs omitted ReplicaSets and ReplicationControllers from their pods. References to other missing
+/// built-in owners are removed, so that their dependents are not treated as orphans.
+fn reconstruct_owners(objects: &mut [Object]) -> Vec<Object> {
+    let existing: OrderedSet<Uid> = objects.iter().map(|object| object.meta().uid).collect();
+    let mut generated: OrderedMap<Uid, (Kind, Json)> = OrderedMap::new();
     for object in objects {
         let owners = object.meta().owner_references.clone();
-        for owner in owners.into_iter().filter(|owner| !known.contains(&owner.uid)) {
+        for owner in owners.into_iter().filter(|owner| !existing.contains(&owner.uid)) {
             if matches!(owner.kind, Kind::Custom(_)) {
                 continue;
             }
             let pod = object.as_kind::<Pod>().filter(|_| owner.controller);
             let sets = matches!(owner.kind, Kind::ReplicaSet | Kind::ReplicationController);
             let Some(pod) = pod.filter(|_| sets) else {
-                object.meta_mut().owner_references.retain(|it| it.uid != owner.uid);
+                object.meta_mut().owner_references.retain(|other| other.uid != owner.uid);
                 continue;
             };
             let count = i64::from(!pod.is_terminal() && !pod.metadata.is_terminating());
-            if let Some((_, json)) = made.get_mut(&owner.uid) {
+            if let Some((_, json)) = generated.get_mut(&owner.uid) {
                 let replicas = json["spec"]["replicas"].as_i64().unwrap_or_default() + count;
                 json["spec"]["replicas"] = replicas.into();
                 json["status"]["replicas"] = replicas.into();
@@ -222,8 +242,8 @@ fn owners(objects: &mut [Object]) -> Vec<Object> {
                     "template": {"metadata": {"labels": labels}, "spec": spec}},
                 "status": {"replicas": count, "observedGeneration": 1},
             });
-            made.insert(owner.uid, (owner.kind, json));
+            generated.insert(owner.uid, (owner.kind, json));
         }
     }
-    made.into_values().filter_map(|(kind, json)| Object::from_json(kind, json).ok()).collect()
+    generated.into_values().filter_map(|(kind, json)| Object::from_json(kind, json).ok()).collect()
 }

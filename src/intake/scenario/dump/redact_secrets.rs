@@ -9,108 +9,113 @@ use crate::scenario::source::{FileId, Files, Span};
 use crate::scenario::syntax_tree::{Entry, Node, Value};
 use crate::scenario::yaml::{self, Document};
 
-/// Annotations that hold a whole object in another form begin so: gzip in base64.
-const PACKED: &str = "H4sI";
+/// Marks annotations that hold a compressed copy of an object.
+const GZIP_BASE64_PREFIX: &str = "H4sI";
 
-/// The kind of a list whose items are Secrets without saying so.
+/// A list whose items are Secrets but have no `kind` field.
 pub(super) const SECRET_LIST: &str = "SecretList";
 
-/// Where a secret stood, and whether a program reads it: then it is not empty, but not told.
-pub(super) type Hidden = (Span, bool);
+/// A secret's span, and whether a program reads it. If so, it gets a non-empty placeholder.
+pub(super) type SecretSpan = (Span, bool);
 
-/// What was done to a text.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Veiled {
-    /// How many secrets were taken out.
-    pub(crate) hidden: usize,
-    /// Whether its syntax is broken.
+pub(crate) struct RedactionResult {
+    /// The number of redacted values.
+    pub(crate) count: usize,
+    /// Whether the file has syntax errors.
     pub(crate) is_broken: bool,
 }
 
-/// Reads a text that a cluster has exported, and puts one without secrets in its place.
-pub(crate) fn read(files: &mut Files, id: FileId, found: &mut Diagnostics) -> Veiled {
-    read_documents(files, id, found).1
+/// Reads an exported file and replaces its source with a redacted copy.
+pub(crate) fn read(
+    files: &mut Files,
+    id: FileId,
+    diagnostics: &mut Diagnostics,
+) -> RedactionResult {
+    read_documents(files, id, diagnostics).1
 }
 
-/// The same, with the documents that the text holds.
+/// Like `read`, but also returns the documents.
 ///
-/// Nobody can tell where secrets stand in a text whose syntax is broken: no word of it is shown.
+/// Secrets cannot be located in a file with syntax errors, so all of it is blanked.
 pub(super) fn read_documents(
     files: &mut Files,
     id: FileId,
-    found: &mut Diagnostics,
-) -> (Vec<Document>, Veiled) {
+    diagnostics: &mut Diagnostics,
+) -> (Vec<Document>, RedactionResult) {
     let Some(file) = files.get(id).cloned() else { return Default::default() };
-    let mut own = Diagnostics::new();
-    let mut documents = yaml::read(&file, (id, file.whole()), &mut own);
-    if own.has_errors() {
-        files.replace(id, covered(&file.text));
-        found.extend(own.iter().cloned().map(wordless));
-        return (Vec::new(), Veiled { hidden: 0, is_broken: true });
+    let mut local = Diagnostics::new();
+    let mut documents = yaml::read(&file, (id, file.whole()), &mut local);
+    if local.has_errors() {
+        files.replace(id, blank_all(&file.text));
+        diagnostics.extend(local.iter().cloned().map(strip_source_text));
+        return (Vec::new(), RedactionResult { count: 0, is_broken: true });
     }
-    found.extend(own.iter().cloned());
+    diagnostics.extend(local.iter().cloned());
     let mut secrets = Vec::new();
-    documents.iter_mut().for_each(|document| take(&mut document.root, &mut secrets));
-    (documents, blank_in(files, id, &secrets))
+    documents.iter_mut().for_each(|document| redact_tree(&mut document.root, &mut secrets));
+    (documents, redact_source(files, id, &secrets))
 }
 
-/// Puts a text without these secrets in the place of one.
-pub(super) fn blank_in(files: &mut Files, id: FileId, secrets: &[Hidden]) -> Veiled {
+pub(super) fn redact_source(
+    files: &mut Files,
+    id: FileId,
+    secrets: &[SecretSpan],
+) -> RedactionResult {
     if let Some(file) = files.get(id).filter(|_| !secrets.is_empty()) {
-        files.replace(id, blank(&file.text, secrets));
+        files.replace(id, blank_spans(&file.text, secrets));
     }
-    Veiled { hidden: secrets.len(), is_broken: false }
+    RedactionResult { count: secrets.len(), is_broken: false }
 }
 
-/// Nothing but the places of its lines.
-fn covered(text: &str) -> String {
+/// Replaces everything except line breaks with spaces.
+fn blank_all(text: &str) -> String {
     let cover = |byte| if matches!(byte, b'\n' | b'\r') { char::from(byte) } else { ' ' };
     text.bytes().map(cover).collect()
 }
 
-/// A finding that quotes nothing of the text.
-fn wordless(mut found: Diagnostic) -> Diagnostic {
-    let quotes = found.args.iter_mut().filter(|(name, _)| *name != "detail");
+fn strip_source_text(mut diagnostic: Diagnostic) -> Diagnostic {
+    let quotes = diagnostic.args.iter_mut().filter(|(name, _)| *name != "detail");
     quotes.for_each(|(_, arg)| *arg = "…".into());
-    found.suggestions.clear();
-    found
+    diagnostic.suggestions.clear();
+    diagnostic
 }
 
-/// Whether a text holds nodes that were registered, as only an API server shows them. Tools that shorten a
-/// dump strip `nodeInfo` or `resourceVersion`; one of the two is enough.
+/// Whether the text contains registered Nodes exported from an API server. Tools may strip `nodeInfo` or
+/// `resourceVersion`, so either is enough.
 pub(crate) fn is_dump(text: &str) -> bool {
     let has_info = text.contains("nodeInfo") && text.contains("kubeletVersion");
     let is_node = |rest: &str| {
-        let rest = value_of(rest).strip_prefix("Node");
+        let rest = skip_to_value(rest).strip_prefix("Node");
         rest.is_some_and(|rest| rest.starts_with("List") || !rest.starts_with(char::is_alphabetic))
     };
     let has_nodes = || text.split("kind").skip(1).any(is_node);
-    if is_of_a_dump(text) {
+    if has_server_metadata(text) {
         return has_info || text.contains("allocatable") && has_nodes();
     }
     let is_uuid = |rest: &str| {
-        let head = value_of(rest).as_bytes().get(..9).and_then(<[u8]>::split_last);
+        let head = skip_to_value(rest).as_bytes().get(..9).and_then(<[u8]>::split_last);
         head.is_some_and(|(dash, hex)| *dash == b'-' && hex.iter().all(u8::is_ascii_hexdigit))
     };
     has_info && has_nodes() && text.split("uid").skip(1).any(is_uuid)
 }
 
-/// What follows the name of a field in YAML or JSON, from its value on.
-fn value_of(rest: &str) -> &str {
+/// Skips the punctuation between a YAML or JSON key and its value.
+fn skip_to_value(rest: &str) -> &str {
     rest.trim_start_matches(['"', '\'', ':', ' ', '\t'])
 }
 
-/// Whether a text holds objects as an API server shows them: their versions are numbers. (The schema
-/// of a custom resource may speak of the field, too.)
-pub(crate) fn is_of_a_dump(text: &str) -> bool {
-    let is_number = |rest: &str| value_of(rest).starts_with(|first: char| first.is_ascii_digit());
+/// Whether the text has a numeric `resourceVersion`. The field name alone could come from a CRD schema.
+pub(crate) fn has_server_metadata(text: &str) -> bool {
+    let is_number =
+        |rest: &str| skip_to_value(rest).starts_with(|first: char| first.is_ascii_digit());
     text.contains("uid") && text.split("resourceVersion").skip(1).any(is_number)
 }
 
-/// Takes the secrets out of a tree, and tells where they stood.
-pub(super) fn take(node: &mut Node, found: &mut Vec<Hidden>) {
+/// Redacts the secrets in a tree and records their spans.
+pub(super) fn redact_tree(node: &mut Node, spans: &mut Vec<SecretSpan>) {
     if let Value::Seq(items) = &mut node.value {
-        items.iter_mut().for_each(|item| take(item, found));
+        items.iter_mut().for_each(|item| redact_tree(item, spans));
     }
     let Value::Map(entries) = &mut node.value else { return };
     let kind = entries.iter().find(|entry| matches!(entry.key.as_bytes(), b"kind"));
@@ -118,84 +123,83 @@ pub(super) fn take(node: &mut Node, found: &mut Vec<Hidden>) {
     let (secret, secrets) = (kind == Some("Secret"), kind == Some(SECRET_LIST));
     for Entry { key, value, .. } in entries {
         match key.as_str() {
-            // A probe's headers may carry the token that lets it in.
-            "env" | "httpHeaders" => environment(value, found),
-            "annotations" => annotations(value, found),
-            "data" | "stringData" if secret => each_value(value, (false, &mut *found)),
-            "items" if secrets => each_secret(value, found),
-            // The last words of a program.
-            "terminated" => field(value, "message", (false, &mut *found)),
-            _ => take(value, found),
+            // A probe's headers may contain an auth token.
+            "env" | "httpHeaders" => redact_env(value, spans),
+            "annotations" => redact_annotations(value, spans),
+            "data" | "stringData" if secret => redact_values(value, (false, &mut *spans)),
+            "items" if secrets => redact_secret_list(value, spans),
+            // A container's termination message.
+            "terminated" => redact_field(value, "message", (false, &mut *spans)),
+            _ => redact_tree(value, spans),
         }
     }
 }
 
-fn each_secret(node: &mut Node, found: &mut Vec<Hidden>) {
+fn redact_secret_list(node: &mut Node, spans: &mut Vec<SecretSpan>) {
     let Value::Seq(items) = &mut node.value else { return };
-    items.iter_mut().for_each(|item| take_from_item(SECRET_LIST, item, found));
+    items.iter_mut().for_each(|item| redact_list_item(SECRET_LIST, item, spans));
 }
 
-/// Takes the secrets out of an item of a list of this kind; Secrets need not say what they are there.
-pub(super) fn take_from_item(list: &str, item: &mut Node, found: &mut Vec<Hidden>) {
-    take(item, found);
+/// Items of a `SecretList` are treated as Secrets even without a `kind`.
+pub(super) fn redact_list_item(list: &str, item: &mut Node, spans: &mut Vec<SecretSpan>) {
+    redact_tree(item, spans);
     let (SECRET_LIST, Value::Map(entries)) = (list, &mut item.value) else { return };
     for entry in entries.iter_mut().filter(|entry| entry.key == "data") {
-        each_value(&mut entry.value, (false, &mut *found));
+        redact_values(&mut entry.value, (false, &mut *spans));
     }
 }
 
-/// A list of variables, or a mapping as some custom resources have it.
-fn environment(node: &mut Node, found: &mut Vec<Hidden>) {
+/// Accepts a list of variables or, as in some custom resources, a map.
+fn redact_env(node: &mut Node, spans: &mut Vec<SecretSpan>) {
     if let Value::Map(_) = &node.value {
-        return each_value(node, (true, &mut *found));
+        return redact_values(node, (true, &mut *spans));
     }
     let Value::Seq(items) = &mut node.value else { return };
-    items.iter_mut().for_each(|item| field(item, "value", (true, &mut *found)));
+    items.iter_mut().for_each(|item| redact_field(item, "value", (true, &mut *spans)));
 }
 
-/// Copies of whole objects say nothing that the object does not say.
-fn annotations(node: &mut Node, found: &mut Vec<Hidden>) {
+/// Removes annotations that are redundant copies of the whole object.
+fn redact_annotations(node: &mut Node, spans: &mut Vec<SecretSpan>) {
     let Value::Map(entries) = &mut node.value else { return };
     entries.retain_mut(|entry| {
         let text = entry.value.text().unwrap_or_default();
         let copy = entry.key == ANNOTATION_LAST_APPLIED.as_str()
-            || text.starts_with(PACKED)
+            || text.starts_with(GZIP_BASE64_PREFIX)
             || text.starts_with('{') && text.contains("\"spec\"");
         if copy {
-            hide(&mut entry.value, (false, &mut *found));
+            redact_value(&mut entry.value, (false, &mut *spans));
         }
         !copy
     });
 }
 
-fn each_value(node: &mut Node, (is_read, found): (bool, &mut Vec<Hidden>)) {
+fn redact_values(node: &mut Node, (is_read, spans): (bool, &mut Vec<SecretSpan>)) {
     let Value::Map(entries) = &mut node.value else { return };
-    entries.iter_mut().for_each(|entry| hide(&mut entry.value, (is_read, &mut *found)));
+    entries.iter_mut().for_each(|entry| redact_value(&mut entry.value, (is_read, &mut *spans)));
 }
 
-fn field(node: &mut Node, name: &str, (is_read, found): (bool, &mut Vec<Hidden>)) {
+fn redact_field(node: &mut Node, name: &str, (is_read, spans): (bool, &mut Vec<SecretSpan>)) {
     let Value::Map(entries) = &mut node.value else { return };
     for entry in entries.iter_mut().filter(|entry| entry.key == name) {
-        hide(&mut entry.value, (is_read, &mut *found));
+        redact_value(&mut entry.value, (is_read, &mut *spans));
     }
 }
 
-fn hide(node: &mut Node, (is_read, found): (bool, &mut Vec<Hidden>)) {
+fn redact_value(node: &mut Node, (is_read, spans): (bool, &mut Vec<SecretSpan>)) {
     if !matches!(&node.value, Value::Null) && !matches!(node.text(), Some("" | REDACTED_VALUE)) {
-        found.push((node.span, is_read));
+        spans.push((node.span, is_read));
         node.value = Value::Str(if is_read { REDACTED_VALUE } else { "" }.to_owned());
     }
 }
 
-/// The text with nothing but an empty value, or one that is not told, at each of these places. Every
-/// other word stays where it was.
-fn blank(text: &str, places: &[Hidden]) -> String {
+/// Replaces each span with an empty value or a placeholder, preserving all offsets.
+fn blank_spans(text: &str, spans: &[SecretSpan]) -> String {
     let mut bytes = text.as_bytes().to_vec();
-    for (place, is_read) in places {
-        let Some(part) = bytes.get_mut(place.start..place.end) else { continue };
-        // A block begins with a mark alone in its line.
+    for (span, is_read) in spans {
+        let Some(part) = bytes.get_mut(span.start..span.end) else { continue };
+        // A block scalar's first line holds only its indicator.
         let short = part.iter().take(3).take_while(|byte| !matches!(byte, b'\n' | b'\r')).count();
-        let instead = match (is_read, short) {
+        let replacement = match (is_read, short) {
             (true, 3..) => "\".\"",
             (true, _) => REDACTED_VALUE,
             (false, 2..) => "\"\"",
@@ -203,7 +207,7 @@ fn blank(text: &str, places: &[Hidden]) -> String {
         };
         for (at, byte) in part.iter_mut().enumerate() {
             if !matches!(*byte, b'\n' | b'\r') {
-                *byte = instead.as_bytes().get(at).copied().unwrap_or(b' ');
+                *byte = replacement.as_bytes().get(at).copied().unwrap_or(b' ');
             }
         }
     }
@@ -214,17 +218,17 @@ fn blank(text: &str, places: &[Hidden]) -> String {
 mod tests {
     use super::*;
 
-    /// What is left of a text, and how many secrets were taken out.
-    fn veiled(text: &str) -> (String, usize) {
-        let (mut files, mut found) = (Files::new(), Diagnostics::new());
+    /// The redacted text and the number of redacted values.
+    fn redact(text: &str) -> (String, usize) {
+        let (mut files, mut diagnostics) = (Files::new(), Diagnostics::new());
         let id = files.add("dump.yaml", text);
-        let veiled = read(&mut files, id, &mut found);
-        assert!(!found.has_errors(), "{text}");
-        (files.get(id).map(|file| file.text.clone()).unwrap_or_default(), veiled.hidden)
+        let result = read(&mut files, id, &mut diagnostics);
+        assert!(!diagnostics.has_errors(), "{text}");
+        (files.get(id).map(|file| file.text.clone()).unwrap_or_default(), result.count)
     }
 
     #[test]
-    fn secrets_go_however_they_are_written_and_nothing_else_does() {
+    fn redacts_only_secrets_in_every_yaml_style() {
         for text in [
             "env:\n- name: A\n  value: gizli\n- name: B\n  value: \"gizli\"\nkeep: me\n",
             "env:\n- name: A\n  value: |\n    gizli\n    gizli\n- name: B\n  value: x\nkeep: me\n",
@@ -236,43 +240,46 @@ mod tests {
             "httpHeaders:\n- {name: A, value: gizli}\nterminated:\n  message: gizli\nkeep: me\n",
             "{\"env\":[{\"name\":\"A\",\"value\":\"gizli\"},{\"value\":\"g\"}],\"keep\":\"me\"}",
         ] {
-            let (left, count) = veiled(text);
+            let (output, count) = redact(text);
             assert_eq!(count, 2, "{text}");
-            assert!(!left.contains("gizli") && left.contains("me"), "{left}");
-            assert_eq!(left.lines().count(), text.lines().count());
-            // What is left is read as before, without the secrets.
-            assert!(!veiled(&left).0.contains("gizli"));
+            assert!(!output.contains("gizli") && output.contains("me"), "{output}");
+            assert_eq!(output.lines().count(), text.lines().count());
+            // The redacted text must still parse.
+            assert!(!redact(&output).0.contains("gizli"));
         }
     }
 
     #[test]
-    fn copies_of_an_object_in_its_annotations_go_too() {
+    fn redacts_object_copies_in_annotations() {
         let text =
             "metadata:\n  annotations:\n    a: '{\"spec\":{\"env\":\"gizli\"}}'\n    b: stays\n";
-        let (left, count) = veiled(text);
-        assert_eq!((count, left.contains("gizli"), left.contains("stays")), (1, false, true));
+        let (output, count) = redact(text);
+        assert_eq!((count, output.contains("gizli"), output.contains("stays")), (1, false, true));
     }
     #[test]
-    fn the_copy_that_kubectl_keeps_goes_whatever_it_holds() {
+    fn redacts_the_last_applied_configuration() {
         let text = format!("annotations:\n  {ANNOTATION_LAST_APPLIED}: '{{\"data\":\"gizli\"}}'\n");
-        assert!(!veiled(&text).0.contains("gizli"));
+        assert!(!redact(&text).0.contains("gizli"));
     }
 
     #[test]
-    fn a_broken_text_shows_nothing() {
+    fn unparsable_file_is_blanked_entirely() {
         for text in ["env:\n- value: \"gizli", "env:\n- value: gizli: gizli\n", "a: !gizli b\n"] {
-            let (mut files, mut found) = (Files::new(), Diagnostics::new());
+            let (mut files, mut diagnostics) = (Files::new(), Diagnostics::new());
             let id = files.add("dump.yaml", text);
-            assert!(read(&mut files, id, &mut found).is_broken && found.has_errors(), "{text}");
-            let left = files.get(id).map(|file| file.text.clone()).unwrap_or_default();
-            assert_eq!((left.trim(), left.len()), ("", text.len()));
-            assert!(!format!("{found:?}").contains("gizli"), "{found:?}");
+            assert!(
+                read(&mut files, id, &mut diagnostics).is_broken && diagnostics.has_errors(),
+                "{text}"
+            );
+            let output = files.get(id).map(|file| file.text.clone()).unwrap_or_default();
+            assert_eq!((output.trim(), output.len()), ("", text.len()));
+            assert!(!format!("{diagnostics:?}").contains("gizli"), "{diagnostics:?}");
         }
     }
 
     #[test]
-    fn schemas_that_speak_of_versions_are_no_dump() {
-        assert!(!is_of_a_dump("resourceVersion:\n  type: string\nuid:\n  type: string\n"));
-        assert!(is_of_a_dump("{\"resourceVersion\": \"17\", \"uid\": \"a\"}"));
+    fn schema_with_a_resource_version_field_is_not_a_dump() {
+        assert!(!has_server_metadata("resourceVersion:\n  type: string\nuid:\n  type: string\n"));
+        assert!(has_server_metadata("{\"resourceVersion\": \"17\", \"uid\": \"a\"}"));
     }
 }

@@ -1,30 +1,33 @@
-//! Lets the pods of a dump share what is equal in them, as pods made from one template do.
+//! Deduplicates equal fields of a dump's pods, as for pods created from one template.
 
 use std::sync::Arc;
 
 use crate::api::Object;
 
-/// Gives a pod the equal parts of the pod before it; `kubectl` lists the pods of a workload together.
+/// Shares fields with the previous pod; `kubectl` lists a workload's pods together.
 ///
 /// Containers and volumes are not shared: their quantities are equal even when written differently.
-pub(super) fn share(object: &mut Object, before: &Object) {
-    let (Object::Pod(pod), Object::Pod(before)) = (object, before) else { return };
+pub(super) fn share_equal_fields(object: &mut Object, previous: &Object) {
+    let (Object::Pod(pod), Object::Pod(previous)) = (object, previous) else { return };
     let pod = Arc::make_mut(pod);
     let (meta, spec) = (&mut pod.metadata, &mut *pod.spec);
-    same(&mut meta.namespace, &before.metadata.namespace);
-    same(&mut meta.generate_name, &before.metadata.generate_name);
-    same(&mut meta.labels, &before.metadata.labels);
-    same(&mut meta.annotations, &before.metadata.annotations);
-    same(&mut meta.owner_references, &before.metadata.owner_references);
-    same(&mut spec.node_selector, &before.spec.node_selector);
-    same(&mut spec.affinity, &before.spec.affinity);
-    same(&mut spec.tolerations, &before.spec.tolerations);
-    same(&mut spec.topology_spread_constraints, &before.spec.topology_spread_constraints);
-    same(&mut spec.rest, &before.spec.rest);
+    share_if_equal(&mut meta.namespace, &previous.metadata.namespace);
+    share_if_equal(&mut meta.generate_name, &previous.metadata.generate_name);
+    share_if_equal(&mut meta.labels, &previous.metadata.labels);
+    share_if_equal(&mut meta.annotations, &previous.metadata.annotations);
+    share_if_equal(&mut meta.owner_references, &previous.metadata.owner_references);
+    share_if_equal(&mut spec.node_selector, &previous.spec.node_selector);
+    share_if_equal(&mut spec.affinity, &previous.spec.affinity);
+    share_if_equal(&mut spec.tolerations, &previous.spec.tolerations);
+    share_if_equal(
+        &mut spec.topology_spread_constraints,
+        &previous.spec.topology_spread_constraints,
+    );
+    share_if_equal(&mut spec.rest, &previous.spec.rest);
 }
 
-fn same<T: Clone + PartialEq>(own: &mut T, other: &T) {
-    if own == other {
-        *own = other.clone();
+fn share_if_equal<T: Clone + PartialEq>(field: &mut T, other: &T) {
+    if field == other {
+        *field = other.clone();
     }
 }

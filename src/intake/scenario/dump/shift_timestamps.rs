@@ -1,10 +1,9 @@
 //! Shifts a dump's timestamps to before the start of the run.
 //!
-//! Virtual time begins when the dump was taken, and nothing can be older than its beginning: all
-//! moments of the past come to lie in the first tenth of a second, in their order.
+//! Virtual time starts when the dump was taken and cannot be negative, so past timestamps are compressed into
+//! the first 100 ms, preserving their order.
 //!
-//! Simplified: what counts the time since a moment of the past (ages, `ttlSecondsAfterFinished`,
-//! back-offs) counts from the beginning of the run.
+//! Simplified: elapsed times (ages, `ttlSecondsAfterFinished`, back-offs) count from the start of the run.
 
 use serde_json::Value as Json;
 
@@ -14,15 +13,14 @@ use crate::kernel::{OrderedMap, SimTime};
 use crate::scenario::syntax_tree::{Node, Value};
 use crate::wire::setting_definition::SettingValue as _;
 
-/// Two moments of a short past lie so far apart \[ns\].
-const STEP: u64 = 1_000;
+/// The maximum spacing of compressed past timestamps.
+const STEP_NANOS: u64 = 1_000;
 
-/// Moments that lie ahead: a pod will be gone then.
-const AHEAD: &str = "deletionTimestamp";
+const FUTURE_FIELD: &str = "deletionTimestamp";
 
 /// The fields that record when something happened, besides those that begin with `last`. Others, such as the
 /// expiry of a certificate, may lie in the future.
-const HAPPENED: [&str; 9] = [
+const PAST_FIELDS: [&str; 9] = [
     "acquireTime",
     "completionTime",
     "creationTimestamp",
@@ -34,32 +32,32 @@ const HAPPENED: [&str; 9] = [
     "timeAdded",
 ];
 
-/// The moments in one object \[ns since 1970\].
+/// An object's timestamps, in Unix nanoseconds.
 #[derive(Debug, Default)]
-pub(super) struct Moments {
-    /// The latest at which something happened.
+pub(super) struct Timestamps {
+    /// The latest timestamp of a past event.
     newest: Option<u64>,
-    /// All but those that lie ahead by their nature.
+    /// All timestamps except `deletionTimestamp`.
     all: Vec<u64>,
 }
 
-impl Moments {
-    pub(super) fn of_json(json: &mut Json) -> Moments {
-        let mut moments = Moments::default();
-        each(json, "", &mut |key, text| moments.add(key, text));
-        moments
+impl Timestamps {
+    pub(super) fn from_json(json: &mut Json) -> Timestamps {
+        let mut timestamps = Timestamps::default();
+        for_each_timestamp(json, "", &mut |key, text| timestamps.add(key, text));
+        timestamps
     }
 
-    /// The same as of the tree's JSON, without making that.
-    pub(super) fn of_tree(node: &Node) -> Moments {
-        let mut moments = Moments::default();
-        moments.search("", node);
-        moments
+    /// Like `from_json`, without converting the tree.
+    pub(super) fn from_tree(node: &Node) -> Timestamps {
+        let mut timestamps = Timestamps::default();
+        timestamps.search("", node);
+        timestamps
     }
 
     fn search(&mut self, key: &str, node: &Node) {
         if let Value::Str(text) = &node.value {
-            if may_be_moment(text) {
+            if may_be_timestamp(text) {
                 self.add(key, text);
             }
         } else if let Value::Seq(items) = &node.value {
@@ -69,7 +67,7 @@ impl Moments {
                 // A text under `uid` is a UID in the JSON, whatever it looks like.
                 let is_uid =
                     matches!((entry.key.as_bytes(), &entry.value.value), (b"uid", Value::Str(_)));
-                if !is_uid && !is_written_by_people(&entry.key) {
+                if !is_uid && !is_user_data(&entry.key) {
                     self.search(&entry.key, &entry.value);
                 }
             }
@@ -78,69 +76,72 @@ impl Moments {
 
     fn add(&mut self, key: &str, text: &str) {
         let Some(at) = Time::unix_nanos(text) else { return };
-        if key.starts_with("last") || HAPPENED.contains(&key) {
+        if key.starts_with("last") || PAST_FIELDS.contains(&key) {
             self.newest = self.newest.max(Some(at));
         }
-        if key != AHEAD && self.all.last() != Some(&at) {
+        if key != FUTURE_FIELD && self.all.last() != Some(&at) {
             self.all.push(at);
         }
     }
 }
 
-/// Where the moments of a dump lie in the run.
-pub(super) struct Shift {
-    /// When the dump was taken, by the youngest past moment in it \[ns since 1970\].
-    pub(super) taken: u64,
+/// Maps a dump's timestamps to virtual time.
+pub(super) struct TimestampShift {
+    /// The time of the dump in Unix nanoseconds, estimated from its latest past timestamp.
+    pub(super) dumped_at: u64,
     past: OrderedMap<u64, u64>,
-    /// The last text that was moved, before and after; neighbors are often equal.
+    /// Caches the last conversion, since adjacent timestamps are often equal.
     last: (String, String),
 }
 
-impl Shift {
-    pub(super) fn of<'m>(objects: impl Iterator<Item = &'m Moments> + Clone) -> Shift {
-        let taken = objects.clone().filter_map(|own| own.newest).max().unwrap_or_default();
-        let all = objects.flat_map(|own| &own.all).filter(|at| **at <= taken);
+impl TimestampShift {
+    pub(super) fn new<'m>(objects: impl Iterator<Item = &'m Timestamps> + Clone) -> TimestampShift {
+        let dumped_at = objects.clone().filter_map(|times| times.newest).max().unwrap_or_default();
+        let all = objects.flat_map(|times| &times.all).filter(|at| **at <= dumped_at);
         let mut past: OrderedMap<u64, u64> = all.map(|at| (*at, 0)).collect();
-        let step = STEP.min(Time::PAST / (past.len() as u64 + 1)).max(1);
-        (0..).zip(past.values_mut()).for_each(|(place, at)| *at = place * step);
-        Shift { taken, past, last: Default::default() }
+        let step = STEP_NANOS.min(Time::PAST / (past.len() as u64 + 1)).max(1);
+        (0..).zip(past.values_mut()).for_each(|(index, at)| *at = index * step);
+        TimestampShift { dumped_at, past, last: Default::default() }
     }
 
-    /// Moves every moment to where it lies when `taken` is the beginning of the run.
+    /// Rewrites every timestamp so that the run starts at `dumped_at`.
     pub(super) fn apply(&mut self, json: &mut Json) {
-        each(json, "", &mut |_, text| {
+        for_each_timestamp(json, "", &mut |_, text| {
             if *text != self.last.0 {
                 let Some(at) = Time::unix_nanos(text) else { return };
-                let moved = self.past.get(&at).copied().unwrap_or(at.saturating_sub(self.taken));
-                self.last = (text.clone(), Time(SimTime::from_nanos(moved)).rfc3339());
+                let shifted =
+                    self.past.get(&at).copied().unwrap_or(at.saturating_sub(self.dumped_at));
+                self.last = (text.clone(), Time(SimTime::from_nanos(shifted)).rfc3339());
             }
             text.clone_from(&self.last.1);
         });
     }
 
-    /// The beginning of the run as a clock shows it.
+    /// The wall-clock time at the start of the run.
     pub(super) fn clock(&self) -> String {
-        WallClock(i64::try_from(self.taken / 1_000_000_000).unwrap_or_default()).write()
+        WallClock(i64::try_from(self.dumped_at / 1_000_000_000).unwrap_or_default()).write()
     }
 }
 
-fn may_be_moment(text: &str) -> bool {
+fn may_be_timestamp(text: &str) -> bool {
     text.len() >= 20 && text.as_bytes()[10] == b'T'
 }
 
-fn is_written_by_people(key: &str) -> bool {
+fn is_user_data(key: &str) -> bool {
     matches!(key.as_bytes(), b"annotations" | b"labels" | b"data" | b"env" | b"args" | b"command")
 }
 
-/// Every text that could be a moment; what people write into objects is none.
-fn each(json: &mut Json, key: &str, act: &mut impl FnMut(&str, &mut String)) {
+/// Visits every string that may be a timestamp, skipping user data.
+fn for_each_timestamp(json: &mut Json, key: &str, visit: &mut impl FnMut(&str, &mut String)) {
     match json {
-        Json::String(text) if may_be_moment(text) => act(key, text),
-        Json::Array(items) => items.iter_mut().for_each(|item| each(item, key, act)),
+        Json::String(text) if may_be_timestamp(text) => visit(key, text),
+        Json::Array(items) => {
+            items.iter_mut().for_each(|item| for_each_timestamp(item, key, visit))
+        }
         Json::Object(fields) => {
             for (name, value) in fields {
-                if !is_written_by_people(name) {
-                    each(value, name, act);
+                if !is_user_data(name) {
+                    for_each_timestamp(value, name, visit);
                 }
             }
         }

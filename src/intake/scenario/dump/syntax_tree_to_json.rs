@@ -3,44 +3,43 @@
 use serde::Deserialize as _;
 use serde_json::{Value as Json, json};
 
-use super::packed_tree::Packed;
-use super::shift_timestamps::Moments;
+use super::packed_tree::PackedTree;
+use super::shift_timestamps::Timestamps;
 use crate::api::{Kind, Uid};
 use crate::kernel::fnv;
 use crate::scenario::syntax_tree::{Node, Value};
 
-/// Metadata that says nothing here: who wrote which field.
-const LEFT_OUT: [&str; 3] = ["managedFields", "resourceVersion", "selfLink"];
+const IGNORED_METADATA: [&str; 3] = ["managedFields", "resourceVersion", "selfLink"];
 
-/// The kinds that have left the group `extensions` unchanged.
-const MOVED: [&str; 4] = ["DaemonSet", "Deployment", "NetworkPolicy", "ReplicaSet"];
+/// The kinds that moved out of the `extensions` group unchanged.
+const EXTENSIONS_KINDS: [&str; 4] = ["DaemonSet", "Deployment", "NetworkPolicy", "ReplicaSet"];
 
-/// An object that is not converted yet, and what other objects need to know of it before.
+/// An unconverted object, with the metadata needed to convert other objects.
 #[derive(Debug)]
-pub(super) struct Unread {
+pub(super) struct RawObject {
     pub(super) kind: Kind,
     /// Namespace and name.
     pub(super) key: String,
     /// Null where the dump has none.
     pub(super) uid: Json,
-    pub(super) moments: Moments,
+    pub(super) timestamps: Timestamps,
     is_autoscaling_v1: bool,
-    tree: Packed,
+    tree: PackedTree,
 }
 
-impl Unread {
+impl RawObject {
     /// The object as the API server would have sent it.
     pub(super) fn json(&self) -> Json {
         let mut json = self.tree.json();
         if self.is_autoscaling_v1 {
-            crate::scenario::manifest::from_v1(&mut json);
+            crate::scenario::manifest::convert_autoscaling_v1(&mut json);
             if let Some(percent) = json.pointer("/status/currentCPUUtilizationPercentage").cloned()
             {
                 let cpu = json!({"name": "cpu", "current": {"averageUtilization": percent}});
                 json["status"]["currentMetrics"] = json!([{"type": "Resource", "resource": cpu}]);
             }
         }
-        identify(&mut json);
+        normalize_uids(&mut json);
         json
     }
 }
@@ -55,78 +54,84 @@ fn field_mut<'n>(node: &'n mut Node, name: &str) -> Option<&'n mut Value> {
 }
 
 /// The objects of a document, which may be a list.
-pub(super) fn objects(root: &mut Node, all: &mut Vec<Unread>) {
+pub(super) fn collect_objects(root: &mut Node, out: &mut Vec<RawObject>) {
     let [version, kind] =
         ["apiVersion", "kind"].map(|field| text(root, &[field]).unwrap_or_default().to_owned());
     match field_mut(root, "items") {
         Some(Value::Seq(items)) => {
-            items.iter_mut().for_each(|own| item((&version, &kind), own, all))
+            items.iter_mut().for_each(|node| collect_list_item((&version, &kind), node, out))
         }
         Some(_) => {}
-        None => all.extend(object((&version, &kind), root)),
+        None => out.extend(raw_object((&version, &kind), root)),
     }
 }
 
 /// The objects of one item of a list of this version and kind.
-pub(super) fn item((version, list): (&str, &str), item: &mut Node, all: &mut Vec<Unread>) {
+pub(super) fn collect_list_item(
+    (version, list): (&str, &str),
+    item: &mut Node,
+    out: &mut Vec<RawObject>,
+) {
     if text(item, &["kind"]).is_some() {
-        objects(item, all);
+        collect_objects(item, out);
     } else if let Some(kind) = list.strip_suffix("List").filter(|kind| !kind.is_empty()) {
-        all.extend(object((version, kind), item));
+        out.extend(raw_object((version, kind), item));
     }
 }
 
-fn object((version, kind): (&str, &str), node: &mut Node) -> Option<Unread> {
+fn raw_object((version, kind): (&str, &str), node: &mut Node) -> Option<RawObject> {
     node.at(&["metadata", "name"])?;
     if let Some(Value::Map(meta)) = field_mut(node, "metadata") {
-        meta.retain(|entry| !LEFT_OUT.contains(&entry.key.as_str()));
+        meta.retain(|entry| !IGNORED_METADATA.contains(&entry.key.as_str()));
     }
     let [namespace, name, mut uid] = ["namespace", "name", "uid"]
         .map(|field| node.at(&["metadata", field]).map(Node::json).unwrap_or_default());
-    identity(&mut uid);
+    normalize_uid(&mut uid);
     let name = name.as_str().unwrap_or_default();
     let key = match namespace.as_str().unwrap_or_default() {
         "" => name.to_owned(),
         namespace => format!("{namespace}/{name}"),
     };
-    let mut unread = Unread {
+    let mut raw = RawObject {
         kind: kind_of(version, kind),
         key,
         uid,
-        moments: Moments::of_tree(node),
+        timestamps: Timestamps::from_tree(node),
         is_autoscaling_v1: version == "autoscaling/v1",
-        tree: Packed::of(node),
+        tree: PackedTree::from_node(node),
     };
-    if unread.is_autoscaling_v1 {
+    if raw.is_autoscaling_v1 {
         // That version keeps conditions in annotations.
-        unread.moments = Moments::of_json(&mut unread.json());
+        raw.timestamps = Timestamps::from_json(&mut raw.json());
     }
-    Some(unread)
+    Some(raw)
 }
 
 /// Clusters before 1.16 show workloads in the group `extensions`; the fields are those of today's groups.
 fn kind_of(version: &str, kind: &str) -> Kind {
-    let has_moved = version == "extensions/v1beta1" && MOVED.contains(&kind);
+    let has_moved = version == "extensions/v1beta1" && EXTENSIONS_KINDS.contains(&kind);
     Kind::in_version(if has_moved { "" } else { version }, kind)
 }
 
-/// Identities that are no UUIDs become such, the same everywhere: those of some static pods are
-/// hashes.
-fn identify(json: &mut Json) {
+/// Deterministically converts non-UUID UIDs, such as static pod hashes, to UUIDs.
+fn normalize_uids(json: &mut Json) {
     match json {
-        Json::Array(items) => items.iter_mut().for_each(identify),
+        Json::Array(items) => items.iter_mut().for_each(normalize_uids),
         Json::Object(fields) => {
             for (name, value) in fields {
-                if matches!(name.as_bytes(), b"uid") { identity(value) } else { identify(value) }
+                if matches!(name.as_bytes(), b"uid") {
+                    normalize_uid(value)
+                } else {
+                    normalize_uids(value)
+                }
             }
         }
         Json::Null | Json::Bool(_) | Json::Number(_) | Json::String(_) => {}
     }
 }
 
-/// The same for the value of a field `uid`.
-fn identity(value: &mut Json) {
-    let Some(text) = value.as_str() else { return identify(value) };
+fn normalize_uid(value: &mut Json) {
+    let Some(text) = value.as_str() else { return normalize_uids(value) };
     if Uid::deserialize(&*value).is_err() {
         *value = Uid::new(fnv::hash_64(text)).to_string().into();
     }

@@ -2,26 +2,26 @@
 
 use serde::Deserialize;
 
-use super::Demand;
+use super::ExpectationSpec;
 use super::predicate::Predicate;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 
 /// `before(first: event(reason: "NodeNotReady"), then: event(reason: "TaintManagerEviction"))`.
 ///
 /// Both must happen.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Before {
-    /// What comes first.
+    /// The predicate that must hold first.
     pub first: Predicate,
-    /// What comes after it.
+    /// The predicate that must hold afterwards.
     pub then: Predicate,
-    /// What it means, for people.
+    /// A human-readable description.
     #[serde(default)]
     pub note: String,
 }
 
-impl Demand for Before {
-    fn check(&self, check: &mut Check<'_>) {
+impl ExpectationSpec for Before {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         self.first.check(check);
         self.then.check(check);
     }

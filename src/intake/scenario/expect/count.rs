@@ -2,33 +2,33 @@
 
 use serde::Deserialize;
 
-use super::Demand;
+use super::ExpectationSpec;
 use super::event_filter::EventFilter;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
 /// `count(of: event(reason: "Scheduled"), at_least: 3)`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Count {
-    /// Which events.
+    /// The events to count.
     pub of: Events,
-    /// At least so many.
+    /// The minimum count.
     #[serde(default)]
     pub at_least: Option<u64>,
-    /// At most so many.
+    /// The maximum count.
     #[serde(default)]
     pub at_most: Option<u64>,
-    /// Exactly so many.
+    /// The exact count.
     #[serde(default)]
     pub exactly: Option<u64>,
-    /// From when. Default: the beginning.
+    /// The start of the window. Default: the start of the run.
     #[serde(default)]
     pub from: Spanned<Duration>,
-    /// Until when. Default: the end.
+    /// The end of the window. Default: the end of the run.
     #[serde(default)]
     pub until: Option<Spanned<Duration>>,
-    /// What it means, for people.
+    /// A human-readable description.
     #[serde(default)]
     pub note: String,
 }
@@ -37,12 +37,12 @@ pub struct Count {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Events {
-    /// Kubernetes Events that fit.
+    /// Kubernetes Events that match the filter.
     Event(EventFilter),
 }
 
-impl Demand for Count {
-    fn check(&self, check: &mut Check<'_>) {
+impl ExpectationSpec for Count {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         let Events::Event(filter) = &self.of;
         filter.check(check);
         check.bounds([self.at_least, self.at_most, self.exactly]);

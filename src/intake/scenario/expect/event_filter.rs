@@ -3,26 +3,26 @@
 use serde::Deserialize;
 
 use crate::api::EventType;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-/// Events by reason, object, type and wording; what is not written does not matter.
+/// Selects Events by reason, object, type and message. Unset fields match anything.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 pub struct EventFilter {
     /// The reason, such as `Scheduled`.
     pub reason: Option<Spanned<String>>,
-    /// The object it is about, such as `"pod/frontend-*"`.
+    /// The involved object, such as `"pod/frontend-*"`.
     pub about: Option<Spanned<ObjectRef>>,
     /// `Normal` or `Warning`.
     pub kind: Option<EventType>,
-    /// A part of the message.
+    /// A substring of the message.
     pub contains: Option<String>,
 }
 
 impl EventFilter {
-    pub(super) fn check(&self, check: &mut Check<'_>) {
+    pub(super) fn check(&self, check: &mut ScenarioChecker<'_>) {
         if let Some(reason) = &self.reason {
             check.reason(reason);
         }

@@ -1,7 +1,8 @@
 //! The path to a field of an object: `spec.template.spec.containers[0].image`.
 //!
-//! A key with a dot stands in a bracket, `metadata.annotations['deployment.kubernetes.io/revision']`,
-//! or has its dots escaped as in kubectl's jsonpath, `…annotations.deployment\.kubernetes\.io/revision`.
+//! A key that contains dots is written in brackets,
+//! `metadata.annotations['deployment.kubernetes.io/revision']`, or escaped as in kubectl's JSONPath,
+//! `…annotations.deployment\.kubernetes\.io/revision`.
 
 use std::fmt;
 use std::sync::LazyLock;
@@ -11,26 +12,29 @@ use serde_json::Value;
 
 use crate::api::omitempty_numbers::is_omitted_when_zero;
 
-/// One step of a way.
+#[doc(hidden)]
+pub use crate::aliases::scenario_expect_field_path::*;
+
+/// One segment of a field path.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Step {
-    /// Into a field or the value of a key.
+pub enum FieldPathSegment {
+    /// A field name or map key.
     Key(String),
-    /// To an item of a list, from 0.
+    /// A zero-based list index.
     Item(usize),
 }
 
-/// A way, with its text.
+/// A parsed field path and its source text.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(from = "String")]
 pub struct FieldPath {
     text: String,
-    steps: Vec<Step>,
+    steps: Vec<FieldPathSegment>,
 }
 
 impl From<String> for FieldPath {
     fn from(text: String) -> FieldPath {
-        let steps = steps(&text);
+        let steps = parse_segments(&text);
         FieldPath { text, steps }
     }
 }
@@ -41,54 +45,53 @@ impl fmt::Display for FieldPath {
     }
 }
 
-/// The steps of a text. What is no way leads nowhere, which the checks say.
-fn steps(text: &str) -> Vec<Step> {
+/// Never fails: a malformed path matches no field, which the checks report.
+fn parse_segments(text: &str) -> Vec<FieldPathSegment> {
     let mut steps = Vec::new();
     let mut key = String::new();
-    let mut letters = text.chars();
-    while let Some(letter) = letters.next() {
-        match letter {
-            '\\' => key.extend(letters.next()),
+    let mut chars = text.chars();
+    while let Some(ch) = chars.next() {
+        match ch {
+            '\\' => key.extend(chars.next()),
             '.' | '[' => {
                 if !key.is_empty() {
-                    steps.push(Step::Key(std::mem::take(&mut key)));
+                    steps.push(FieldPathSegment::Key(std::mem::take(&mut key)));
                 }
-                if letter == '[' {
-                    steps.push(bracket(&mut letters));
+                if ch == '[' {
+                    steps.push(parse_bracket(&mut chars));
                 }
             }
             other => key.push(other),
         }
     }
     if !key.is_empty() {
-        steps.push(Step::Key(key));
+        steps.push(FieldPathSegment::Key(key));
     }
     steps
 }
 
-/// What stands up to the closing bracket: a number, or a key in quotes of either kind.
-fn bracket(letters: &mut std::str::Chars<'_>) -> Step {
-    let rest = letters.as_str();
-    let quote = rest.chars().next().filter(|letter| matches!(letter, '\'' | '"'));
+/// Parses an index or a quoted key up to the closing bracket.
+fn parse_bracket(chars: &mut std::str::Chars<'_>) -> FieldPathSegment {
+    let rest = chars.as_str();
+    let quote = rest.chars().next().filter(|ch| matches!(ch, '\'' | '"'));
     let end = match quote {
         Some(quote) => rest.find(&format!("{quote}]")).map(|end| end + 1),
         None => rest.find(']'),
     };
-    let inside = &rest[..end.unwrap_or(rest.len())];
-    *letters = rest[inside.len()..].strip_prefix(']').unwrap_or_default().chars();
-    match (quote, inside.parse()) {
-        (None, Ok(number)) => Step::Item(number),
-        (None, Err(_)) => Step::Key(inside.to_owned()),
-        (Some(quote), _) => Step::Key(inside.trim_matches(quote).to_owned()),
+    let content = &rest[..end.unwrap_or(rest.len())];
+    *chars = rest[content.len()..].strip_prefix(']').unwrap_or_default().chars();
+    match (quote, content.parse()) {
+        (None, Ok(number)) => FieldPathSegment::Item(number),
+        (None, Err(_)) => FieldPathSegment::Key(content.to_owned()),
+        (Some(quote), _) => FieldPathSegment::Key(content.trim_matches(quote).to_owned()),
     }
 }
 
 impl FieldPath {
-    /// What stands at the end of the way; null where it leads nowhere, and 0 for a counter that
-    /// Kubernetes omits while it is zero.
+    /// The value at this path. Null if it is absent, or 0 for a counter that Kubernetes omits when zero.
     pub fn find<'v>(&self, object: &'v Value) -> &'v Value {
         static ZERO: LazyLock<Value> = LazyLock::new(|| Value::from(0));
-        if let ([Step::Key(part), Step::Key(field)], Some(kind)) =
+        if let ([FieldPathSegment::Key(part), FieldPathSegment::Key(field)], Some(kind)) =
             (self.steps.as_slice(), object["kind"].as_str())
             && object[part][field].is_null()
             && matches!(object["apiVersion"].as_str(), Some("apps/v1" | "v1"))
@@ -96,17 +99,19 @@ impl FieldPath {
         {
             return &ZERO;
         }
-        self.steps.iter().fold(object, |at, step| match step {
-            Step::Key(key) => &at[key],
-            Step::Item(number) => &at[number],
+        self.steps.iter().fold(object, |value, step| match step {
+            FieldPathSegment::Key(key) => &value[key],
+            FieldPathSegment::Item(number) => &value[number],
         })
     }
 
-    /// An object that has nothing but an empty value at the end of the way.
-    pub(crate) fn alone(&self) -> Value {
+    /// An object that contains only this path, with a null value.
+    pub(crate) fn skeleton_object(&self) -> Value {
         self.steps.iter().rev().fold(Value::Null, |value, step| match step {
-            Step::Key(key) => Value::Object([(key.clone(), value)].into_iter().collect()),
-            Step::Item(_) => Value::Array(vec![value]),
+            FieldPathSegment::Key(key) => {
+                Value::Object([(key.clone(), value)].into_iter().collect())
+            }
+            FieldPathSegment::Item(_) => Value::Array(vec![value]),
         })
     }
 }
@@ -118,7 +123,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keys_with_dots_are_reached() {
+    fn keys_with_dots_can_be_quoted_or_escaped() {
         let object = json!({"a": {"b.c/d": ["x", {"e": 1}]}});
         for path in ["a['b.c/d'][1].e", "a[\"b.c/d\"][1].e", r"a.b\.c/d[1].e", "['a'][b.c/d][1].e"]
         {

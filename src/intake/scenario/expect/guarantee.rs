@@ -2,8 +2,8 @@
 
 use serde::Deserialize;
 
-use super::Demand;
-use crate::scenario::check::Check;
+use super::ExpectationSpec;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
@@ -15,20 +15,20 @@ use crate::texts::diagnostics::unknown_names::UNKNOWN_GUARANTEE;
 pub struct Guarantee {
     /// The name of a [`Property`].
     pub name: Spanned<String>,
-    /// From when. Default: the beginning.
+    /// The start of the window. Default: the start of the run.
     #[serde(default)]
     pub from: Spanned<Duration>,
-    /// Until when. Default: the end.
+    /// The end of the window. Default: the end of the run.
     #[serde(default)]
     pub until: Option<Spanned<Duration>>,
-    /// What it means, for people.
+    /// A human-readable description.
     #[serde(default)]
     pub note: String,
 }
 
 macro_rules! properties {
     ($($variant:ident $name:literal { tr: $tr:literal, en: $en:literal })+) => {
-        /// What a [`Guarantee`] can name.
+        /// A property that a [`Guarantee`] can check.
         #[doc(hidden)]
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Property {
@@ -36,16 +36,16 @@ macro_rules! properties {
         }
 
         impl Property {
-            /// All, in the order of the manual.
+            /// All properties, in the order of the manual.
             pub const ALL: &[Property] = &[$(Property::$variant),+];
 
-            /// Its stable name.
+            /// The stable name used in scenarios.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self { $(Property::$variant => $name,)+ }
             }
 
-            /// What holds, as a clause.
+            /// A description of the property, as a clause.
             #[must_use]
             pub const fn text(self) -> LocalizedText {
                 match self { $(Property::$variant => LocalizedText { tr: $tr, en: $en },)+ }
@@ -86,19 +86,23 @@ properties! {
 }
 
 impl Guarantee {
-    /// The property that it names; none only before the scenario is checked.
+    /// The named property. Always `Some` once the scenario has been checked.
     #[doc(hidden)]
     #[must_use]
     pub fn property(&self) -> Option<Property> {
-        Property::ALL.iter().copied().find(|own| own.name() == self.name.value)
+        Property::ALL.iter().copied().find(|property| property.name() == self.name.value)
     }
 }
 
-impl Demand for Guarantee {
-    fn check(&self, check: &mut Check<'_>) {
+impl ExpectationSpec for Guarantee {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         if self.property().is_none() {
-            let known = Property::ALL.iter().map(|own| own.name());
-            check.unknown(&UNKNOWN_GUARANTEE, (&self.name.value, self.name.span), known);
+            let known = Property::ALL.iter().map(|property| property.name());
+            check.report_unknown_name(
+                &UNKNOWN_GUARANTEE,
+                (&self.name.value, self.name.span),
+                known,
+            );
         }
         check.window(&self.from, self.until.as_ref().map(|until| (until, false)));
     }

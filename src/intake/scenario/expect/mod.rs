@@ -1,7 +1,7 @@
 //! Expectations, which assert properties of a run over time: one file each.
 //!
-//! An expectation here is data; `observe` watches it and the laboratory turns it into a verdict.
-//! To add one: write its file, add a line to the list below.
+//! Expectations are plain data: `observe` evaluates them and `lab` produces the verdict. To add one, write
+//! its file and add it to the list below.
 
 pub mod before;
 pub mod count;
@@ -19,18 +19,18 @@ pub use crate::aliases::scenario_expect::*;
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::Duration;
 
-/// What every expectation can be asked before a run.
-pub trait Demand {
-    /// Checks every name and window in it.
-    fn check(&self, check: &mut Check<'_>);
+/// The interface shared by all expectations before a run.
+pub trait ExpectationSpec {
+    /// Checks the expectation's names and time windows.
+    fn check(&self, check: &mut ScenarioChecker<'_>);
 
-    /// What it means, for people; may be empty.
+    /// A human-readable description; may be empty.
     fn note(&self) -> &str;
 
-    /// When its window begins, counted from the beginning of the run.
+    /// The start of the time window, relative to the start of the run.
     fn begins(&self) -> Duration {
         Duration::default()
     }
@@ -38,30 +38,30 @@ pub trait Demand {
 
 macro_rules! expectations {
     ($($name:ident $word:literal ($what:ty)),+ $(,)?) => {
-        /// What must hold: see the file of each.
+        /// An assertion about a run. Each variant is documented in its own file.
         #[derive(Clone, Debug, PartialEq, Deserialize)]
         #[serde(rename_all = "snake_case")]
         pub enum Expectation {
             $(#[doc = concat!("`", $word, "`: see its file.")] $name($what),)+
         }
 
-        /// Every expectation, by the word that a scenario uses.
+        /// The scenario keywords of all expectations.
         pub const EXPECTATIONS: &[&str] = &[$($word),+];
 
         impl Expectation {
-            /// The word that a scenario uses.
+            /// The keyword used in scenarios.
             pub fn word(&self) -> &'static str {
                 match self { $(Expectation::$name(_) => $word,)+ }
             }
 
-            /// What it means, for people: to be said in another language.
+            /// The description, mutable so that it can be translated.
             pub fn note_mut(&mut self) -> &mut String {
                 match self { $(Expectation::$name(demand) => &mut demand.note,)+ }
             }
         }
 
-        impl Demand for Expectation {
-            fn check(&self, check: &mut Check<'_>) {
+        impl ExpectationSpec for Expectation {
+            fn check(&self, check: &mut ScenarioChecker<'_>) {
                 match self { $(Expectation::$name(demand) => demand.check(check),)+ }
             }
 

@@ -1,63 +1,66 @@
 //! Predicates on the state of a cluster at one point in time.
 //!
-//! A predicate here is data; `observe` answers it over the objects of the API server and over what
-//! it has seen. A name pattern needs at least one match, and every match must fit. Predicates about the past (`event`) become true once and stay true.
+//! Predicates are plain data; `observe` evaluates them against the API objects and its history. A name
+//! pattern needs at least one match, and every match must satisfy the predicate. Predicates about the past
+//! (`event`) stay true once they are true.
 
 use serde::Deserialize;
 
 use super::event_filter::EventFilter;
 use super::field_path::FieldPath;
 use crate::api::{ConditionStatus, PodPhase, TaintEffect};
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::target::Election;
 
-/// What can be true at a moment.
+#[doc(hidden)]
+pub use crate::aliases::scenario_expect_predicate::*;
+
+/// A condition on the cluster at one point in time.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Predicate {
-    /// So many pods of a workload (or the pod, or the node) are ready. A pod that
-    /// has done its work and is not to be started again counts, too.
+    /// Enough pods of a workload are ready, or the pod or node is. A completed pod that will not restart also
+    /// counts.
     Ready(Replicas),
-    /// So many pods of a workload have been ready for `minReadySeconds`.
+    /// Enough pods of a workload have been ready for `minReadySeconds`.
     Available(Replicas),
-    /// A Deployment, StatefulSet or DaemonSet has nothing but updated, available pods.
-    RolledOut(Whose),
-    /// So many pods of an object, in a phase, on a machine.
-    Pods(Pods),
+    /// All pods of a Deployment, StatefulSet or DaemonSet are updated and available.
+    RolledOut(ObjectArg),
+    /// The number of matching pods is within bounds.
+    Pods(PodsPredicate),
     /// A status condition has a value.
     Condition(HasCondition),
-    /// There is such an object.
-    Exists(Whose),
-    /// There is such an object, and all of them are encrypted in etcd.
-    Encrypted(Whose),
-    /// So many ready addresses stand behind a Service.
-    Endpoints(Endpoints),
-    /// Exactly one leads, and the others (or the API server) know it.
+    /// A matching object exists.
+    Exists(ObjectArg),
+    /// A matching object exists, and all matches are encrypted in etcd.
+    Encrypted(ObjectArg),
+    /// The number of a Service's ready endpoints is within bounds.
+    Endpoints(EndpointsPredicate),
+    /// There is exactly one leader, known to its peers or the API server.
     Leader(Election),
     /// A machine has a taint.
     Tainted(Tainted),
-    /// Pods may not be placed on a machine (`spec.unschedulable`).
+    /// A node is cordoned (`spec.unschedulable`).
     Cordoned(Spanned<String>),
-    /// Such an Event has been seen.
+    /// A matching Event has occurred.
     Event(EventFilter),
     /// A field of an object, in Kubernetes' JSON form, has a value.
-    Field(Field),
-    /// Somebody may do something: `kubectl auth can-i`.
-    Can(Access),
-    /// Exactly these may do something, besides the cluster's administrators.
+    Field(FieldPredicate),
+    /// A user is allowed to perform an action, as in `kubectl auth can-i`.
+    Can(AccessCheck),
+    /// Exactly these subjects may perform an action, apart from cluster administrators.
     WhoCan(WhoCan),
-    /// Every ready pod of an object finds this in a file.
-    Data(Data),
-    /// Such an entry stands in the audit trail. It becomes true once and stays true.
+    /// A file has the expected content in every ready pod of an object.
+    Data(FileContentPredicate),
+    /// The audit log contains a matching entry. Stays true once it is true.
     Audited(Audited),
-    /// A typed command was answered so. It becomes true once and stays true.
-    Answer(Answer),
-    /// One copy of an etcd key could have given all answers so far. It also holds before the first read
-    /// is answered.
+    /// A command produced matching output. Stays true once it is true.
+    Answer(CommandOutputPredicate),
+    /// The history of an etcd key is linearizable so far. Also holds before the first read.
     Linearizable(Linearizable),
-    /// A safety property of etcd, or each of them, has not been broken so far.
+    /// One or all of etcd's safety properties have not been violated so far.
     Holds(Holds),
     /// etcd is in this state.
     Etcd(EtcdState),
@@ -73,12 +76,12 @@ pub enum Predicate {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[non_exhaustive]
 pub struct Holds {
-    /// Its name: `linearizability`. Default: all of them.
+    /// The property name, such as `linearizability`. Default: all properties.
     #[serde(default)]
     pub property: Option<Spanned<String>>,
 }
 
-/// What etcd must come back to when the faults are over.
+/// A state that etcd must recover to after faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum EtcdState {
@@ -88,37 +91,38 @@ pub enum EtcdState {
     Serving,
 }
 
-/// What somebody wants to do.
+/// An action to check authorization for.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Access {
+#[serde(rename = "Access")]
+pub struct AccessCheck {
     /// The user name; that of a service account is `system:serviceaccount:NAMESPACE:NAME`.
     pub user: String,
     /// `get`, `list`, `create`, `delete` …
     pub verb: String,
-    /// With what, as rules spell it: `pods`, `pods/log`, `deployments.apps`; or a path, `/healthz`.
+    /// The RBAC resource (`pods`, `pods/log`, `deployments.apps`) or a path (`/healthz`).
     pub resource: String,
-    /// Where. Default: `default`; empty means the whole cluster.
+    /// The namespace. Default: `default`; empty means cluster-wide.
     #[serde(default = "default_namespace")]
     pub namespace: String,
-    /// The user's groups. Default: none but that of everybody who is known.
+    /// The user's groups. Default: only `system:authenticated`.
     #[serde(default)]
     pub groups: Vec<String>,
-    /// With which object. Default: with any.
+    /// The object name. Default: any.
     #[serde(default)]
     pub name: String,
 }
 
-/// Who may do something.
+/// The subjects that are allowed to perform an action.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct WhoCan {
     /// `get`, `list`, `create`, `delete` …
     pub verb: String,
-    /// With what, as rules spell it: `pods`, `pods/log`, `deployments.apps`.
+    /// The RBAC resource: `pods`, `pods/log`, `deployments.apps`.
     pub resource: String,
-    /// Where. Default: `default`; empty means the whole cluster.
+    /// The namespace. Default: `default`; empty means cluster-wide.
     #[serde(default = "default_namespace")]
     pub namespace: String,
-    /// Who: `user/ayse`, `group/dev`, `serviceaccount/shop/robot`. Default: nobody.
+    /// The expected subjects: `user/ayse`, `group/dev`, `serviceaccount/shop/robot`. Default: none.
     #[serde(default)]
     pub are: Vec<String>,
 }
@@ -130,43 +134,45 @@ fn default_namespace() -> String {
 /// An object and a number of replicas.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Replicas {
-    /// Which object.
+    /// The object to check.
     pub of: Spanned<ObjectRef>,
-    /// At least how many. Default: as many as it wants (`spec.replicas`).
+    /// The minimum number of replicas. Default: `spec.replicas`.
     #[serde(default)]
     pub replicas: Option<u32>,
 }
 
-/// An object.
+/// The argument of a predicate that takes only an object.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Whose {
-    /// Which object.
+#[serde(rename = "Whose")]
+pub struct ObjectArg {
+    /// The object to check.
     pub of: Spanned<ObjectRef>,
 }
 
-/// A number of pods.
+/// Bounds on the number of matching pods.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Pods {
-    /// Whose: a Deployment, ReplicaSet or Service, a namespace, or pods by name.
-    /// Default: all pods but those of the cluster itself, in `kube-system`.
+#[serde(rename = "Pods")]
+pub struct PodsPredicate {
+    /// A Deployment, ReplicaSet, Service, namespace or pod name. Default: all pods except the system pods in
+    /// `kube-system`.
     #[serde(default)]
     pub of: Option<Spanned<ObjectRef>>,
-    /// In this phase. Default: in any.
+    /// The pod phase. Default: any.
     #[serde(default)]
     pub phase: Option<PodPhase>,
-    /// Ready or not. Default: both.
+    /// The required readiness. Default: any.
     #[serde(default)]
     pub ready: Option<bool>,
-    /// On this machine. Default: on any or none.
+    /// The node that the pods run on. Default: any node or none.
     #[serde(default)]
     pub on: Option<Spanned<String>>,
-    /// At least so many.
+    /// The minimum count.
     #[serde(default)]
     pub at_least: Option<u64>,
-    /// At most so many.
+    /// The maximum count.
     #[serde(default)]
     pub at_most: Option<u64>,
-    /// Exactly so many.
+    /// The exact count.
     #[serde(default)]
     pub exactly: Option<u64>,
 }
@@ -174,29 +180,30 @@ pub struct Pods {
 /// A condition of an object.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct HasCondition {
-    /// Which object.
+    /// The object to check.
     pub of: Spanned<ObjectRef>,
     /// The condition, such as `Ready`.
     pub kind: String,
-    /// Its value.
+    /// The expected status.
     pub is: ConditionStatus,
-    /// Its reason. Default: any.
+    /// The expected reason. Default: any.
     #[serde(default)]
     pub reason: Option<String>,
 }
 
-/// A number of addresses behind a Service.
+/// Bounds on the number of a Service's ready endpoints.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Endpoints {
-    /// Which Service: `frontend` or `shop/frontend`.
+#[serde(rename = "Endpoints")]
+pub struct EndpointsPredicate {
+    /// The Service: `frontend` or `shop/frontend`.
     pub service: Spanned<String>,
-    /// At least so many.
+    /// The minimum count.
     #[serde(default)]
     pub at_least: Option<u64>,
-    /// At most so many.
+    /// The maximum count.
     #[serde(default)]
     pub at_most: Option<u64>,
-    /// Exactly so many.
+    /// The exact count.
     #[serde(default)]
     pub exactly: Option<u64>,
 }
@@ -204,105 +211,112 @@ pub struct Endpoints {
 /// A taint of a machine.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Tainted {
-    /// Which machine.
+    /// The node name.
     pub node: Spanned<String>,
     /// The key of the taint.
     pub key: String,
-    /// Its effect. Default: any.
+    /// The taint effect. Default: any.
     #[serde(default)]
     pub effect: Option<TaintEffect>,
 }
 
 /// A field of an object.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Field {
-    /// Which object.
+#[serde(rename = "Field")]
+pub struct FieldPredicate {
+    /// The object to check.
     pub of: Spanned<ObjectRef>,
-    /// The way to the field: `status.readyReplicas`, `spec.template.spec.containers[0].image`,
+    /// The field path: `status.readyReplicas`, `spec.template.spec.containers[0].image`,
     /// `metadata.annotations['deployment.kubernetes.io/revision']`.
     pub path: Spanned<FieldPath>,
-    /// Its value as text.
+    /// The expected value, as text.
     pub is: crate::scenario::schema::Scalar,
 }
 
-/// Entries of the audit trail; what is not written does not matter.
+/// Selects audit log entries. Unset fields match anything.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 pub struct Audited {
-    /// Who: the user name, also that of whom somebody acts as.
+    /// The authenticated or impersonated user name.
     pub user: Option<String>,
     /// `get`, `create`, `patch`, `delete` …
     pub verb: Option<String>,
-    /// With which object.
+    /// The object of the request.
     pub of: Option<Spanned<ObjectRef>>,
-    /// The HTTP code of the answer.
+    /// The HTTP status code.
     pub code: Option<u16>,
 }
 
-/// What the terminal shows for a command.
+/// The expected output of a command.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Answer {
-    /// How the command begins: `etcdctl get /registry/pods`, `kubectl scale`.
+#[serde(rename = "Answer")]
+pub struct CommandOutputPredicate {
+    /// The command's prefix: `etcdctl get /registry/pods`, `kubectl scale`.
     pub to: String,
-    /// A part of the answer, or of the error. Default: any.
+    /// A substring of the output or error. Default: any.
     #[serde(default)]
     pub says: Option<String>,
-    /// Whether it is an error. Default: either.
+    /// Whether the command failed. Default: either.
     #[serde(default)]
     pub failed: Option<bool>,
 }
 
-/// What `etcdctl` did with one key.
+/// Selects the `etcdctl` operations on one key.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Linearizable {
-    /// The key; nobody else writes it.
+    /// The key. No other client may write it.
     pub key: String,
-    /// Commands with these words do not count: `--consistency=s`. Default: all count.
+    /// Ignores commands that contain this text, such as `--consistency=s`. Default: none are ignored.
     #[serde(default)]
     pub without: Option<String>,
 }
 
-/// What pods find in a file. Without a ready pod it does not hold.
+/// The expected content of a file in pods. False if no pod is ready.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub struct Data {
-    /// Whose pods: a pod, or whatever has made them.
+#[serde(rename = "Data")]
+pub struct FileContentPredicate {
+    /// A pod or workload.
     pub of: Spanned<ObjectRef>,
-    /// The file, as the program sees it.
+    /// The path inside the container.
     pub path: String,
-    /// What is in it. Default: anything, as long as the file is there.
+    /// The expected content. Default: the file only has to exist.
     #[serde(default)]
     pub is: Option<crate::scenario::schema::Scalar>,
-    /// Which container looks. Default: the first.
+    /// The container name. Default: the first container.
     #[serde(default)]
     pub container: Option<String>,
 }
 
 impl Predicate {
-    /// Checks every name in it.
-    pub(in crate::scenario) fn check(&self, check: &mut Check<'_>) {
-        if check.refuses_predicate(self) {
+    /// Checks every name in the predicate.
+    pub(in crate::scenario) fn check(&self, check: &mut ScenarioChecker<'_>) {
+        if check.reject_kubernetes_predicate(self) {
             return;
         }
         match self {
-            Predicate::Ready(what) | Predicate::Available(what) => check.readiness(&what.of),
-            Predicate::RolledOut(what) => check.rolling(&what.of),
-            Predicate::Exists(what) | Predicate::Encrypted(what) => check.object(&what.of),
+            Predicate::Ready(args) | Predicate::Available(args) => {
+                check.check_readiness_target(&args.of)
+            }
+            Predicate::RolledOut(args) => check.rolling(&args.of),
+            Predicate::Exists(args) | Predicate::Encrypted(args) => check.object(&args.of),
             Predicate::Pods(pods) => {
                 if let Some(of) = &pods.of {
-                    check.pod_source(of);
+                    check.check_pod_source(of);
                 }
                 if let Some(node) = &pods.on {
                     check.node(node);
                 }
                 check.bounds([pods.at_least, pods.at_most, pods.exactly]);
             }
-            Predicate::Condition(condition) => check.conditions(&condition.of),
+            Predicate::Condition(condition) => check.check_condition_target(&condition.of),
             Predicate::Endpoints(endpoints) => {
                 check.service(&endpoints.service);
                 check.bounds([endpoints.at_least, endpoints.at_most, endpoints.exactly]);
             }
             Predicate::Leader(_) | Predicate::Answer(_) | Predicate::Linearizable(_) => {}
-            Predicate::Holds(what) => what.property.iter().for_each(|name| check.property(name)),
+            Predicate::Holds(args) => {
+                args.property.iter().for_each(|name| check.check_etcd_property(name))
+            }
             Predicate::Etcd(_) => {}
             Predicate::Can(_) | Predicate::WhoCan(_) => check.roles_alone(),
             Predicate::Tainted(tainted) => check.node(&tainted.node),

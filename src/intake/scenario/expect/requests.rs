@@ -2,51 +2,51 @@
 
 use serde::Deserialize;
 
-use super::Demand;
-use crate::scenario::check::Check;
+use super::ExpectationSpec;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::{Duration, Ratio};
 use crate::scenario::syntax_tree::spanned::Spanned;
 
 /// `requests(traffic: "customers", lost_at_most: 120, from: "60s")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Requests {
-    /// Which clients. Default: all.
+    /// The client name. Default: all clients.
     #[serde(default)]
     pub traffic: Option<Spanned<String>>,
-    /// At most so many requests fail or time out.
+    /// The maximum number of failed or timed-out requests.
     #[serde(default)]
     pub lost_at_most: Option<u64>,
-    /// At least so many fail: to show that a fault hurts.
+    /// The minimum number of failed requests, to show that a fault has an effect.
     #[serde(default)]
     pub lost_at_least: Option<u64>,
-    /// At least this share succeeds.
+    /// The minimum fraction of successful requests.
     #[serde(default)]
     pub availability_at_least: Option<Ratio>,
-    /// At most so many different pods answer: for Services that choose by the client or by the way.
+    /// The maximum number of distinct pods that respond, to test session affinity or topology routing.
     #[serde(default)]
     pub pods_at_most: Option<u64>,
-    /// At least so many different pods answer.
+    /// The minimum number of distinct pods that respond.
     #[serde(default)]
     pub pods_at_least: Option<u64>,
-    /// At least this share of the answers comes from a pod on the client's own machine.
+    /// The minimum fraction of responses from pods on the client's node.
     #[serde(default)]
     pub near_at_least: Option<Ratio>,
-    /// 99 of 100 answers come within this time.
+    /// The maximum 99th percentile latency.
     #[serde(default)]
     pub p99_at_most: Option<Duration>,
-    /// From when. Default: the beginning.
+    /// The start of the window. Default: the start of the run.
     #[serde(default)]
     pub from: Spanned<Duration>,
-    /// Until when. Default: the end.
+    /// The end of the window. Default: the end of the run.
     #[serde(default)]
     pub until: Option<Spanned<Duration>>,
-    /// What it means, for people.
+    /// A human-readable description.
     #[serde(default)]
     pub note: String,
 }
 
-impl Demand for Requests {
-    fn check(&self, check: &mut Check<'_>) {
+impl ExpectationSpec for Requests {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         if let Some(traffic) = &self.traffic {
             check.traffic(traffic);
         }

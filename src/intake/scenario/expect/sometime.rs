@@ -3,9 +3,9 @@
 
 use serde::Deserialize;
 
-use super::Demand;
+use super::ExpectationSpec;
 use super::predicate::Predicate;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
@@ -13,21 +13,21 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 /// `settles(that: rolled_out("deployment/frontend"), within: "5m")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Sometime {
-    /// What must hold.
+    /// The predicate that must become true.
     pub that: Predicate,
-    /// From when. Default: the beginning.
+    /// The start of the window. Default: the start of the run.
     #[serde(default)]
     pub from: Spanned<Duration>,
-    /// How long after `from` it may take. Default: until the end.
+    /// The time limit after `from`. Default: until the end of the run.
     #[serde(default)]
     pub within: Option<Spanned<Duration>>,
-    /// What it means, for people.
+    /// A human-readable description.
     #[serde(default)]
     pub note: String,
 }
 
-impl Demand for Sometime {
-    fn check(&self, check: &mut Check<'_>) {
+impl ExpectationSpec for Sometime {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         self.that.check(check);
         check.window(&self.from, self.within.as_ref().map(|within| (within, true)));
     }

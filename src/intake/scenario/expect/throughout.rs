@@ -2,30 +2,30 @@
 
 use serde::Deserialize;
 
-use super::Demand;
+use super::ExpectationSpec;
 use super::predicate::Predicate;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
 /// `always(that: leader(etcd), from: "5s")`, `never(that: event(reason: "OOMKilling"))`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Throughout {
-    /// What must hold, or must not.
+    /// The predicate that must always, or never, hold.
     pub that: Predicate,
-    /// From when. Default: the beginning.
+    /// The start of the window. Default: the start of the run.
     #[serde(default)]
     pub from: Spanned<Duration>,
-    /// Until when. Default: the end.
+    /// The end of the window. Default: the end of the run.
     #[serde(default)]
     pub until: Option<Spanned<Duration>>,
-    /// What it means, for people.
+    /// A human-readable description.
     #[serde(default)]
     pub note: String,
 }
 
-impl Demand for Throughout {
-    fn check(&self, check: &mut Check<'_>) {
+impl ExpectationSpec for Throughout {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         self.that.check(check);
         check.window(&self.from, self.until.as_ref().map(|until| (until, false)));
     }

@@ -2,43 +2,43 @@
 
 use serde::Deserialize;
 
-use super::Demand;
-use crate::scenario::check::Check;
+use super::ExpectationSpec;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
 /// `upkeep(actions_at_most: 0, downtime_at_most: "2m")`.
 ///
-/// Actions are commands that a person typed after the shop was set up: `docker start` as well as
-/// `kubectl`. The shop is down while one order after the other is lost, from the fifth in a row on.
+/// Actions are manual `docker start` or `kubectl` commands after the initial setup. The service counts as
+/// down from the fifth consecutive failed request.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Upkeep {
-    /// At most so many commands.
+    /// The maximum number of manual commands.
     #[serde(default)]
     pub actions_at_most: Option<u64>,
-    /// At least so many: to show what a world without Kubernetes costs.
+    /// The minimum number of manual commands, to show the cost of running without Kubernetes.
     #[serde(default)]
     pub actions_at_least: Option<u64>,
-    /// Down for at most so long in all.
+    /// The maximum total downtime.
     #[serde(default)]
     pub downtime_at_most: Option<Duration>,
-    /// Down for at least so long.
+    /// The minimum total downtime.
     #[serde(default)]
     pub downtime_at_least: Option<Duration>,
-    /// In so many databases lie the orders at the end.
+    /// The number of databases that hold orders at the end.
     #[serde(default)]
     pub databases: Option<u64>,
-    /// When it is judged. Default: at the end.
+    /// The time of evaluation. Default: the end of the run.
     #[serde(default)]
     pub until: Option<Spanned<Duration>>,
-    /// What it means, for people.
+    /// A human-readable description.
     #[serde(default)]
     pub note: String,
 }
 
-impl Demand for Upkeep {
-    fn check(&self, check: &mut Check<'_>) {
-        let span = |said: Option<Duration>| said.map(|span| span.0.as_nanos());
+impl ExpectationSpec for Upkeep {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
+        let span = |duration: Option<Duration>| duration.map(|span| span.0.as_nanos());
         check.bounds([
             self.actions_at_most,
             self.actions_at_least,

@@ -4,41 +4,45 @@ use serde::Deserialize;
 
 use crate::etcd::MemberFault;
 use crate::kernel::Stream;
-use crate::scenario::check::{Check, Names};
+use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, Targets, arg, call, heal, lasting, quoted, shorter};
+use crate::scenario::faults::{
+    Fault, FaultTargets, arg, format_call, halve_duration, heal, quoted, random_duration,
+};
 use crate::scenario::scalar_types::{Duration, Ratio};
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `clock_drift(target: etcd(1), slower: 0.5, for: "1m")`: its ticks, the leases that it ends as a leader and
-/// its time-outs follow that clock. Raft stays safe; lease reads do not.
+/// `clock_drift(target: etcd(1), slower: 0.5, for: "1m")`: affects the member's ticks, timeouts and, on a
+/// leader, lease expiry. Raft stays safe; lease reads do not.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct ClockDrift {
-    /// Which member.
-    pub target: Spanned<Target>,
-    /// By which share it is too fast: with 1, twice as fast. Default: not at all.
+    /// The etcd member.
+    pub target: Spanned<FaultTarget>,
+    /// The fraction by which the clock runs fast; 1 means twice as fast. Default: 0.
     #[serde(default)]
     pub faster: Ratio,
-    /// By which share it is too slow: with 1, it stands still. Default: not at all.
+    /// The fraction by which the clock runs slow; 1 stops it. Default: 0.
     #[serde(default)]
     pub slower: Ratio,
-    /// A name by which `heal` can end this one alone.
+    /// A name that `heal` can refer to.
     #[serde(default)]
     pub name: Option<Spanned<String>>,
-    /// How long it lasts; without it, until a step ends it.
+    /// The duration. Default: until a step ends the fault.
     #[serde(default, rename = "for")]
     pub lasting: Option<Duration>,
 }
 
-impl Act for ClockDrift {
+impl StepAction for ClockDrift {
     const NAME: LocalizedText = LocalizedText { tr: "saat kayması", en: "clock drift" };
-    const TOLD: &'static [Telling] = &[
-        Telling {
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
             name: "clock_drift",
             effect: FaultEffect::Harms,
             text: LocalizedText {
@@ -46,7 +50,7 @@ impl Act for ClockDrift {
                 en: "fault: a clock runs at the wrong speed: {target}",
             },
         },
-        Telling {
+        FaultDescription {
             name: "clock_warning",
             effect: FaultEffect::Changes,
             text: LocalizedText {
@@ -56,7 +60,7 @@ impl Act for ClockDrift {
         },
     ];
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.target(&self.target);
         check.is_a_member(&self.target);
         if self.faster == self.slower {
@@ -64,57 +68,60 @@ impl Act for ClockDrift {
         }
     }
 
-    fn effect(&self) -> Effect {
+    fn effect(&self) -> StepEffect {
         heal::until_healed(self.name.as_ref(), self.lasting)
     }
 
-    fn names(&self, names: &mut Names) {
+    fn names(&self, names: &mut DeclaredNames) {
         names.faults.extend(self.name.iter().map(|name| name.value.clone()));
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let (faster, slower) = (self.faster.0, self.slower.0);
         let speed = format!("{}x", Ratio(1_000_000 + faster - slower));
-        let slots = hands.strike_members(&Self::TOLD[0], Some(&self.target.value), &speed);
-        let cure = MemberFault::ClockDrift { faster: 0, slower: 0 };
+        let slots = cx.report_member_fault(&Self::TOLD[0], Some(&self.target.value), &speed);
+        let undo = MemberFault::ClockDrift { faster: 0, slower: 0 };
         let name = self.name.as_ref().map(|name| name.value.as_str());
-        hands.afflict(
+        cx.start_member_fault(
             &slots,
-            (MemberFault::ClockDrift { faster, slower }, cure),
+            (MemberFault::ClockDrift { faster, slower }, undo),
             (name, self.lasting),
         );
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Member { number, .. } = on else { return Vec::new() };
-        let words = format!("clock_drift(target: etcd({number}), slower: 0.5, for: \"60s\")");
-        vec![Offer::open("saatini kaydır …", "let its clock drift …", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { number, .. } = selection else { return Vec::new() };
+        let step = format!("clock_drift(target: etcd({number}), slower: 0.5, for: \"60s\")");
+        vec![OfferedAction::open("saatini kaydır …", "let its clock drift …", step)]
     }
 }
 
 impl Fault for ClockDrift {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        let share = Ratio(u32::try_from(chance.between(1, 10)).unwrap_or(1) * 100_000);
-        let is_fast = chance.happens(500_000);
+    fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
+        let share = Ratio(u32::try_from(rng.between(1, 10)).unwrap_or(1) * 100_000);
+        let is_fast = rng.happens(500_000);
         let (faster, slower) = if is_fast { (share, Ratio(0)) } else { (Ratio(0), share) };
         Some(Self {
-            target: on.member(chance),
+            target: targets.member(rng),
             faster,
             slower,
             name: None,
-            lasting: lasting(chance),
+            lasting: random_duration(rng),
         })
     }
 
     fn simpler(&self) -> Vec<Self> {
-        let shorter = shorter(self.lasting);
-        shorter.map(|lasting| Self { lasting: Some(lasting), ..self.clone() }).into_iter().collect()
+        let shorter = halve_duration(self.lasting);
+        shorter
+            .map(|duration| Self { lasting: Some(duration), ..self.clone() })
+            .into_iter()
+            .collect()
     }
 
     fn written(&self) -> String {
         let share = |name, share: Ratio| arg(name, share).filter(|_| share.0 > 0);
         let (faster, slower) = (share("faster", self.faster), share("slower", self.slower));
-        let (name, lasting) = (quoted("name", self.name.as_ref()), quoted("for", self.lasting));
-        call("clock_drift", [arg("target", &self.target), faster, slower, name, lasting])
+        let (name, duration) = (quoted("name", self.name.as_ref()), quoted("for", self.lasting));
+        format_call("clock_drift", [arg("target", &self.target), faster, slower, name, duration])
     }
 }

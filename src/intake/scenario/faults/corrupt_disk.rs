@@ -1,15 +1,17 @@
-//! The fault in which a synced record in the log of an etcd member no longer has its checksum.
+//! The fault in which a synced WAL record of an etcd member fails its checksum.
 
 use serde::Deserialize;
 
 use crate::etcd::MemberFault;
 use crate::kernel::Stream;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, Targets, arg, call};
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::faults::{Fault, FaultTargets, arg, format_call};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
@@ -18,13 +20,13 @@ use crate::wire::FaultEffect;
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct CorruptDisk {
-    /// Which member.
-    pub target: Spanned<Target>,
+    /// The etcd member.
+    pub target: Spanned<FaultTarget>,
 }
 
-impl Act for CorruptDisk {
+impl StepAction for CorruptDisk {
     const NAME: LocalizedText = LocalizedText { tr: "bozuk disk", en: "corrupted disk" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "corrupt_disk",
         effect: FaultEffect::Silences,
         text: LocalizedText {
@@ -33,35 +35,35 @@ impl Act for CorruptDisk {
         },
     }];
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.target(&self.target);
         check.is_a_member(&self.target);
     }
 
-    fn effect(&self) -> Effect {
-        Effect::Begins { what: "crash", whom: self.target.value.to_string(), lasting: None }
+    fn effect(&self) -> StepEffect {
+        StepEffect::Begins { what: "crash", whom: self.target.value.to_string(), lasting: None }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        for slot in hands.strike(&Self::TOLD[0], &self.target.value) {
-            hands.crash(slot);
-            hands.strike_member(slot, MemberFault::CorruptDisk);
-            if !hands.world().is_shut_out(slot) {
-                hands.start(slot);
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        for slot in cx.strike(&Self::TOLD[0], &self.target.value) {
+            cx.crash(slot);
+            cx.apply_member_fault(slot, MemberFault::CorruptDisk);
+            if !cx.world().is_shut_out(slot) {
+                cx.start(slot);
             }
         }
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Member { number, .. } = on else { return Vec::new() };
-        let words = format!("corrupt_disk(target: etcd({number}))");
-        vec![Offer::new("diskini boz", "corrupt its disk", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { number, .. } = selection else { return Vec::new() };
+        let step = format!("corrupt_disk(target: etcd({number}))");
+        vec![OfferedAction::new("diskini boz", "corrupt its disk", step)]
     }
 }
 
 impl Fault for CorruptDisk {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        Some(Self { target: on.member(chance) })
+    fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
+        Some(Self { target: targets.member(rng) })
     }
 
     fn simpler(&self) -> Vec<Self> {
@@ -69,6 +71,6 @@ impl Fault for CorruptDisk {
     }
 
     fn written(&self) -> String {
-        call("corrupt_disk", [arg("target", &self.target)])
+        format_call("corrupt_disk", [arg("target", &self.target)])
     }
 }

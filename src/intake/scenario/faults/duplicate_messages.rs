@@ -2,8 +2,8 @@
 
 use crate::etcd::MemberFault;
 use crate::kernel::Span;
-use crate::scenario::faults::message_fault::{Disturbance, MessageFault};
-use crate::scenario::steps::Telling;
+use crate::scenario::faults::message_fault::{MessageFault, MessageFaultKind};
+use crate::scenario::steps::FaultDescription;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
@@ -16,12 +16,12 @@ pub type DuplicateMessages = MessageFault<Duplicate>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Duplicate;
 
-impl Disturbance for Duplicate {
+impl MessageFaultKind for Duplicate {
     const NAME: LocalizedText =
         LocalizedText { tr: "yinelenen iletiler", en: "duplicated messages" };
-    const OFFER: LocalizedText =
+    const MENU_LABEL: LocalizedText =
         LocalizedText { tr: "iletilerini yinele …", en: "duplicate its messages …" };
-    const TOLD: Telling = Telling {
+    const DESCRIPTION: FaultDescription = FaultDescription {
         name: "duplicate_messages",
         effect: FaultEffect::Harms,
         text: LocalizedText {

@@ -6,43 +6,43 @@
 
 use crate::kernel::Stream;
 use crate::scenario::scalar_types::Size;
-use crate::scenario::steps::Act;
+use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 
-use super::{Fault, Targets, arg, call, half, lasting, quoted, shorter};
+use super::{Fault, FaultTargets, arg, format_call, half, halve_duration, quoted, random_duration};
 
 /// Faults that take `target` and `for`. `$draw` chooses a target, and `$shrink` a smaller one.
 macro_rules! outage {
     ([$($fault:ty),+], $draw:expr, $shrink:expr) => {$(
         impl Fault for $fault {
-            fn draw(rng: &mut Stream, targets: &Targets) -> Option<Self> {
-                Some(Self { target: $draw(targets, rng)?, lasting: lasting(rng) })
+            fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
+                Some(Self { target: $draw(targets, rng)?, lasting: random_duration(rng) })
             }
 
             fn simpler(&self) -> Vec<Self> {
                 let target = $shrink(&self.target.value).map(Spanned::bare);
                 let smaller = target.map(|target| Self { target, ..self.clone() });
-                let halved = shorter(self.lasting);
+                let halved = halve_duration(self.lasting);
                 let halved = halved.map(|span| Self { lasting: Some(span), ..self.clone() });
                 smaller.into_iter().chain(halved).collect()
             }
 
             fn written(&self) -> String {
-                call(Self::TOLD[0].name, [arg("target", &self.target), quoted("for", self.lasting)])
+                format_call(Self::TOLD[0].name, [arg("target", &self.target), quoted("for", self.lasting)])
             }
         }
     )+};
 }
 
-outage!([super::crash::Crash, super::pause::Pause], Targets::program, Target::simpler);
+outage!([super::crash::Crash, super::pause::Pause], FaultTargets::program, FaultTarget::simpler);
 outage!(
     [
         super::full_etcd_disk::FullEtcdDisk,
         super::stop_member::StopMember,
         super::torn_write::TornWrite
     ],
-    |targets: &Targets, rng: &mut Stream| Some(targets.member(rng)),
+    |targets: &FaultTargets, rng: &mut Stream| Some(targets.member(rng)),
     |_| None
 );
 
@@ -50,14 +50,14 @@ outage!(
 macro_rules! pod_outage {
     ($($fault:ty),+) => {$(
         impl Fault for $fault {
-            fn draw(rng: &mut Stream, targets: &Targets) -> Option<Self> {
+            fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
                 let pods = rng.happens(500_000).then_some(1);
-                Some(Self { of: targets.workload(rng)?, pods, lasting: lasting(rng) })
+                Some(Self { of: targets.workload(rng)?, pods, lasting: random_duration(rng) })
             }
 
             fn simpler(&self) -> Vec<Self> {
                 let fewer = self.pods.is_none().then(|| Self { pods: Some(1), ..self.clone() });
-                let halved = shorter(self.lasting);
+                let halved = halve_duration(self.lasting);
                 let halved = halved.map(|span| Self { lasting: Some(span), ..self.clone() });
                 fewer.into_iter().chain(halved).collect()
             }
@@ -65,7 +65,7 @@ macro_rules! pod_outage {
             fn written(&self) -> String {
                 let of = quoted("of", Some(&self.of));
                 let pods = self.pods.and_then(|pods| arg("pods", pods));
-                call(Self::TOLD[0].name, [of, pods, quoted("for", self.lasting)])
+                format_call(Self::TOLD[0].name, [of, pods, quoted("for", self.lasting)])
             }
         }
     )+};
@@ -78,11 +78,11 @@ pod_outage!(super::hang::Hang, super::not_ready::NotReady);
 macro_rules! leak {
     ($fault:ty, $max:expr, $unit:expr $(, $extra:ident)?) => {
         impl Fault for $fault {
-            fn draw(rng: &mut Stream, targets: &Targets) -> Option<Self> {
+            fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
                 let pods = rng.happens(500_000).then_some(1);
                 let by = LeakAmount::from_u64(rng.between(1, $max) * $unit)?;
                 let of = targets.workload(rng)?;
-                Some(Self { of, by, $($extra: None,)? over: lasting(rng), pods })
+                Some(Self { of, by, $($extra: None,)? over: random_duration(rng), pods })
             }
 
             fn simpler(&self) -> Vec<Self> {
@@ -99,7 +99,7 @@ macro_rules! leak {
                     quoted("over", self.over),
                     self.pods.and_then(|pods| arg("pods", pods)),
                 ];
-                call(Self::TOLD[0].name, args)
+                format_call(Self::TOLD[0].name, args)
             }
         }
     };

@@ -3,35 +3,35 @@
 use serde::Deserialize;
 
 use crate::kernel::Span;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
-use crate::scenario::steps::{Act, Chosen, Offer, Telling};
+use crate::scenario::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
 
-/// `fill_inodes(of: "deployment/sessions", by: 6500000, over: "2m")`: the program makes so many empty files
-/// in its container. A disk has an inode for every 16 KiB; when fewer than 5 % of them are free, the node has
-/// DiskPressure however much room there is, and pods are evicted by the number of their files.
+/// `fill_inodes(of: "deployment/sessions", by: 6500000, over: "2m")`: the program creates empty files in its
+/// container. A disk has one inode per 16 KiB. With under 5 % free, the node reports DiskPressure regardless
+/// of free space, and pods are evicted by file count.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct FillInodes {
-    /// Whose pods: a pod, or whatever made them.
+    /// The target pod or workload.
     pub of: Spanned<ObjectRef>,
-    /// How many files each container makes.
+    /// The number of files that each container creates.
     pub by: u32,
-    /// How long it takes. Default: no time at all.
+    /// The time over which usage grows. Default: immediately.
     #[serde(default)]
     pub over: Option<Duration>,
-    /// In how many of the pods (the first by name). Default: all.
+    /// The number of pods affected, in name order. Default: all.
     #[serde(default)]
     pub pods: Option<u32>,
 }
 
-impl Act for FillInodes {
+impl StepAction for FillInodes {
     const NAME: LocalizedText = LocalizedText { tr: "inode tükenmesi", en: "no inodes left" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "fill_inodes",
         effect: FaultEffect::Harms,
         text: LocalizedText {
@@ -41,13 +41,13 @@ impl Act for FillInodes {
     }];
     const OF_OBJECTS: bool = true;
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.pod_owner(&self.of);
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let over = self.over.map_or(Span::ZERO, |over| over.0);
-        hands.grows(
+        cx.grows(
             &Self::TOLD[0],
             (&self.of.value, self.pods),
             (u64::from(self.by), over),
@@ -55,9 +55,9 @@ impl Act for FillInodes {
         );
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Pod { object, .. } = on else { return Vec::new() };
-        let words = format!("fill_inodes(of: \"{object}\", by: 6500000, over: \"2m\")");
-        vec![Offer::open("inode'ları tüket …", "use up the inodes …", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Pod { object, .. } = selection else { return Vec::new() };
+        let step = format!("fill_inodes(of: \"{object}\", by: 6500000, over: \"2m\")");
+        vec![OfferedAction::open("inode'ları tüket …", "use up the inodes …", step)]
     }
 }

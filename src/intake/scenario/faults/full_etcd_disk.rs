@@ -3,30 +3,32 @@
 use serde::Deserialize;
 
 use crate::etcd::MemberFault;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `full_etcd_disk(target: etcd(1), for: "1m")`: the member exits at its next write. That differs from its
-/// quota, at which it goes on and refuses writes. `recover` frees the space and starts it.
+/// `full_etcd_disk(target: etcd(1), for: "1m")`: the member exits at its next write. This differs from
+/// exceeding the quota, where it keeps running and rejects writes. `recover` frees the space and restarts it.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct FullEtcdDisk {
-    /// Which member.
-    pub target: Spanned<Target>,
-    /// When space is freed and it starts again; without it, at `recover`.
+    /// The etcd member.
+    pub target: Spanned<FaultTarget>,
+    /// The time until space is freed and the member restarts. Default: until `recover`.
     #[serde(default, rename = "for")]
     pub lasting: Option<Duration>,
 }
 
-impl Act for FullEtcdDisk {
+impl StepAction for FullEtcdDisk {
     const NAME: LocalizedText = LocalizedText { tr: "dolu etcd diski", en: "full etcd disk" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "full_etcd_disk",
         effect: FaultEffect::Harms,
         text: LocalizedText {
@@ -35,17 +37,21 @@ impl Act for FullEtcdDisk {
         },
     }];
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.target(&self.target);
         check.is_a_member(&self.target);
     }
 
-    fn effect(&self) -> Effect {
-        Effect::Begins { what: "crash", whom: self.target.value.to_string(), lasting: self.lasting }
+    fn effect(&self) -> StepEffect {
+        StepEffect::Begins {
+            what: "crash",
+            whom: self.target.value.to_string(),
+            lasting: self.lasting,
+        }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.fail_member_disk(
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        cx.fail_member_disk(
             &Self::TOLD[0],
             &self.target.value,
             self.lasting,
@@ -53,9 +59,9 @@ impl Act for FullEtcdDisk {
         );
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Member { number, .. } = on else { return Vec::new() };
-        let words = format!("full_etcd_disk(target: etcd({number}), for: \"30s\")");
-        vec![Offer::new("diskini doldur", "fill its disk", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { number, .. } = selection else { return Vec::new() };
+        let step = format!("full_etcd_disk(target: etcd({number}), for: \"30s\")");
+        vec![OfferedAction::new("diskini doldur", "fill its disk", step)]
     }
 }

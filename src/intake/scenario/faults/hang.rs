@@ -2,31 +2,33 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::BehaviorChange;
 
-/// `hang(of: "deployment/backend", pods: 1)`: a deadlock. Only a liveness probe cures it.
+/// `hang(of: "deployment/backend", pods: 1)`: a deadlock, which only a liveness probe can resolve.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Hang {
-    /// Whose pods: a pod, or the Deployment or ReplicaSet that made them.
+    /// The target pod, Deployment or ReplicaSet.
     pub of: Spanned<ObjectRef>,
-    /// In how many of the pods (the first by name). Default: all.
+    /// The number of pods affected, in name order. Default: all.
     #[serde(default)]
     pub pods: Option<u32>,
-    /// How long it lasts. Default: to the end.
+    /// The duration. Default: until the end of the run.
     #[serde(default, rename = "for")]
     pub lasting: Option<Duration>,
 }
 
-impl Act for Hang {
+impl StepAction for Hang {
     const NAME: LocalizedText = LocalizedText { tr: "yanıtsız program", en: "hanging program" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "hang",
         effect: FaultEffect::Silences,
         text: LocalizedText {
@@ -36,23 +38,23 @@ impl Act for Hang {
     }];
     const OF_OBJECTS: bool = true;
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.pod_owner(&self.of);
     }
 
-    fn effect(&self) -> Effect {
-        let whom = self.of.value.to_string();
-        Effect::Begins { what: "hang", whom, lasting: self.lasting }
+    fn effect(&self) -> StepEffect {
+        let target = self.of.value.to_string();
+        StepEffect::Begins { what: "hang", whom: target, lasting: self.lasting }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let change = (BehaviorChange::Hang(true), BehaviorChange::Hang(false));
-        hands.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
+        cx.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Pod { object, .. } = on else { return Vec::new() };
-        let words = format!("hang(of: \"{object}\", for: \"60s\")");
-        vec![Offer::new("60 s yanıt vermesin", "let it hang for 60 s", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Pod { object, .. } = selection else { return Vec::new() };
+        let step = format!("hang(of: \"{object}\", for: \"60s\")");
+        vec![OfferedAction::new("60 s yanıt vermesin", "let it hang for 60 s", step)]
     }
 }

@@ -4,31 +4,33 @@ use serde::Deserialize;
 
 use crate::cluster::ActorRole;
 use crate::kernel::Stream;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, Targets, call};
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::faults::{Fault, FaultTargets, format_call};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `lose_disk(etcd(1))`: the member dies, and its data directory is gone; `recover` cannot bring it
-/// back. `lose_disk` alone strikes all members: then only `snapshot_restore` helps.
+/// `lose_disk(etcd(1))`: the member crashes and loses its data directory, so `recover` cannot restart it.
+/// Without a target all members are affected, and only `snapshot_restore` helps.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct LoseDisk {
-    /// Which member; without it, all.
+    /// The etcd member. Default: all members.
     #[serde(default)]
-    pub target: Option<Spanned<Target>>,
+    pub target: Option<Spanned<FaultTarget>>,
 }
 
-/// Every member of etcd, as a trace names them.
-const EVERYBODY: &str = "etcd";
+/// The target name that traces show for all members.
+const ALL_MEMBERS: &str = "etcd";
 
-impl Act for LoseDisk {
+impl StepAction for LoseDisk {
     const NAME: LocalizedText = LocalizedText { tr: "disk kaybı", en: "disk loss" };
-    const TOLD: &'static [Telling] = &[
-        Telling {
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
             name: "lose_disk",
             effect: FaultEffect::Silences,
             text: LocalizedText {
@@ -36,56 +38,59 @@ impl Act for LoseDisk {
                 en: "fault: etcd's data is gone with its disk: {target}",
             },
         },
-        EMPTY,
+        NO_DATA,
     ];
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         if let Some(target) = &self.target {
             check.target(target);
             check.is_a_member(target);
         }
     }
 
-    fn effect(&self) -> Effect {
-        let whom = self.target.as_ref().map(|target| target.value.to_string());
-        Effect::Begins { what: "crash", whom: whom.unwrap_or_default(), lasting: None }
+    fn effect(&self) -> StepEffect {
+        let target = self.target.as_ref().map(|target| target.value.to_string());
+        StepEffect::Begins { what: "crash", whom: target.unwrap_or_default(), lasting: None }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let slots = if let Some(target) = &self.target {
-            hands.strike(&Self::TOLD[0], &target.value)
+            cx.strike(&Self::TOLD[0], &target.value)
         } else {
-            let slots = hands.of_role(|role| matches!(role, ActorRole::Etcd(_)));
-            hands.tell(&Self::TOLD[0], EVERYBODY.to_owned(), &slots);
+            let slots = cx.of_role(|role| matches!(role, ActorRole::Etcd(_)));
+            cx.tell(&Self::TOLD[0], ALL_MEMBERS.to_owned(), &slots);
             slots
         };
-        slots.into_iter().for_each(|slot| hands.lose_disk(slot));
+        slots.into_iter().for_each(|slot| cx.lose_disk(slot));
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Member { number, .. } = on else { return Vec::new() };
-        let words = format!("lose_disk(etcd({number}))");
-        vec![Offer::new("diskini yok et", "destroy its disk", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { number, .. } = selection else { return Vec::new() };
+        let step = format!("lose_disk(etcd({number}))");
+        vec![OfferedAction::new("diskini yok et", "destroy its disk", step)]
     }
 }
 
 impl Fault for LoseDisk {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        Some(LoseDisk { target: Some(on.member(chance)) })
+    fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
+        Some(LoseDisk { target: Some(targets.member(rng)) })
     }
 
     fn simpler(&self) -> Vec<Self> {
-        let first = LoseDisk { target: Some(Spanned::bare(Target::Etcd(Spanned::bare(1)))) };
+        let first = LoseDisk { target: Some(Spanned::bare(FaultTarget::Etcd(Spanned::bare(1)))) };
         self.target.is_none().then_some(first).into_iter().collect()
     }
 
     fn written(&self) -> String {
-        call("lose_disk", [self.target.as_ref().map(|own| format!("target: {}", own.value))])
+        format_call(
+            "lose_disk",
+            [self.target.as_ref().map(|target| format!("target: {}", target.value))],
+        )
     }
 }
 
-/// How it is told that such a member cannot be started.
-pub(in crate::scenario) const EMPTY: Telling = Telling {
+/// Reported when a member without data cannot start.
+pub(in crate::scenario) const NO_DATA: FaultDescription = FaultDescription {
     name: "no_data",
     effect: FaultEffect::Harms,
     text: LocalizedText {

@@ -1,4 +1,4 @@
-//! What the faults of Raft messages share: whose messages, how many of them, and how late.
+//! The shared implementation of Raft message faults.
 
 use std::marker::PhantomData;
 
@@ -6,60 +6,61 @@ use serde::Deserialize;
 
 use crate::etcd::MemberFault;
 use crate::kernel::{Span, Stream};
-use crate::scenario::check::{Check, Names};
+use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, Targets, arg, call, half, heal, lasting, quoted, shorter};
+use crate::scenario::faults::{
+    Fault, FaultTargets, arg, format_call, half, halve_duration, heal, quoted, random_duration,
+};
 use crate::scenario::scalar_types::{Duration, Ratio};
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 
-/// The default of `delay`.
-const DELAY: Span = Span::millis(500);
+const DEFAULT_DELAY: Span = Span::millis(500);
 
-/// What happens to a message.
 #[doc(hidden)]
-pub trait Disturbance: Clone + std::fmt::Debug + PartialEq {
-    /// How it is told. Its name is the fault's word in a scenario.
-    const TOLD: Telling;
-    /// What the fault is called.
+pub trait MessageFaultKind: Clone + std::fmt::Debug + PartialEq {
+    /// Its `name` is the fault's keyword in scenarios.
+    const DESCRIPTION: FaultDescription;
+    /// The display name.
     const NAME: LocalizedText;
-    /// Its entry in a member's menu.
-    const OFFER: LocalizedText;
+    const MENU_LABEL: LocalizedText;
 
-    /// The member's fault for so many of a million messages and the longest delay.
+    /// Builds the member fault from a rate in parts per million and a maximum delay.
     fn fault(share: u32, delay: Span) -> MemberFault;
 }
 
-/// A fault that strikes a share of the Raft messages that members send. Raft must not mind.
+/// A fault that affects a fraction of outgoing Raft messages. Raft must tolerate it.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(bound = "")]
 #[non_exhaustive]
 pub struct MessageFault<D> {
-    /// Whose messages; without it, those of all members.
+    /// The sending member. Default: all members.
     #[serde(default)]
-    pub target: Option<Spanned<Target>>,
-    /// The share of the messages that it strikes.
+    pub target: Option<Spanned<FaultTarget>>,
+    /// The fraction of messages affected.
     pub share: Ratio,
     /// The longest delay. Default: 500 ms.
     #[serde(default)]
     pub delay: Option<Duration>,
-    /// A name by which `heal` can end this one alone.
+    /// A name that `heal` can refer to.
     #[serde(default)]
     pub name: Option<Spanned<String>>,
-    /// How long it lasts; without it, until a step ends it.
+    /// The duration. Default: until a step ends the fault.
     #[serde(default, rename = "for")]
     pub lasting: Option<Duration>,
     #[serde(skip)]
-    disturbance: PhantomData<D>,
+    kind: PhantomData<D>,
 }
 
-impl<D: Disturbance> Act for MessageFault<D> {
+impl<D: MessageFaultKind> StepAction for MessageFault<D> {
     const NAME: LocalizedText = D::NAME;
-    const TOLD: &'static [Telling] = &[D::TOLD];
+    const TOLD: &'static [FaultDescription] = &[D::DESCRIPTION];
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         if let Some(target) = &self.target {
             check.target(target);
             check.is_a_member(target);
@@ -69,49 +70,51 @@ impl<D: Disturbance> Act for MessageFault<D> {
         }
     }
 
-    fn effect(&self) -> Effect {
+    fn effect(&self) -> StepEffect {
         heal::until_healed(self.name.as_ref(), self.lasting)
     }
 
-    fn names(&self, names: &mut Names) {
+    fn names(&self, names: &mut DeclaredNames) {
         names.faults.extend(self.name.iter().map(|name| name.value.clone()));
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let target = self.target.as_ref().map(|target| &target.value);
-        let slots = hands.strike_members(&Self::TOLD[0], target, &self.share.to_string());
-        let fault = D::fault(self.share.0, self.delay.map_or(DELAY, |delay| delay.0));
+        let slots = cx.report_member_fault(&Self::TOLD[0], target, &self.share.to_string());
+        let fault = D::fault(self.share.0, self.delay.map_or(DEFAULT_DELAY, |delay| delay.0));
         let name = self.name.as_ref().map(|name| name.value.as_str());
-        hands.afflict(&slots, (fault, D::fault(0, Span::ZERO)), (name, self.lasting));
+        cx.start_member_fault(&slots, (fault, D::fault(0, Span::ZERO)), (name, self.lasting));
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Member { number, of: 2.., .. } = on else { return Vec::new() };
-        let words = format!("{}(target: etcd({number}), share: 0.3, for: \"60s\")", D::TOLD.name);
-        vec![Offer::open(D::OFFER.tr, D::OFFER.en, words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { number, of: 2.., .. } = selection else { return Vec::new() };
+        let step =
+            format!("{}(target: etcd({number}), share: 0.3, for: \"60s\")", D::DESCRIPTION.name);
+        vec![OfferedAction::open(D::MENU_LABEL.tr, D::MENU_LABEL.en, step)]
     }
 }
 
-impl<D: Disturbance> Fault for MessageFault<D> {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        let target = chance.happens(500_000).then(|| on.member(chance));
-        let share = Ratio(u32::try_from(chance.between(1, 5)).unwrap_or(1) * 100_000);
-        let delay = Some(Duration(Span::millis(50 << chance.below(8))));
-        let (lasting, disturbance) = (lasting(chance), PhantomData);
-        Some(Self { target, share, delay, name: None, lasting, disturbance })
+impl<D: MessageFaultKind> Fault for MessageFault<D> {
+    fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
+        let target = rng.happens(500_000).then(|| targets.member(rng));
+        let share = Ratio(u32::try_from(rng.between(1, 5)).unwrap_or(1) * 100_000);
+        let delay = Some(Duration(Span::millis(50 << rng.below(8))));
+        let (duration, kind) = (random_duration(rng), PhantomData);
+        Some(Self { target, share, delay, name: None, lasting: duration, kind })
     }
 
     fn simpler(&self) -> Vec<Self> {
-        let fewer = half(self.share.0.into(), 50_000).and_then(|it| u32::try_from(it).ok());
+        let fewer = half(self.share.0.into(), 50_000).and_then(|ppm| u32::try_from(ppm).ok());
         let fewer = fewer.map(|share| Self { share: Ratio(share), ..self.clone() });
-        let shorter = shorter(self.lasting).map(|it| Self { lasting: Some(it), ..self.clone() });
+        let shorter = halve_duration(self.lasting)
+            .map(|duration| Self { lasting: Some(duration), ..self.clone() });
         fewer.into_iter().chain(shorter).collect()
     }
 
     fn written(&self) -> String {
         let target = self.target.as_ref().and_then(|target| arg("target", target));
         let (share, delay) = (arg("share", self.share), quoted("delay", self.delay));
-        let (name, lasting) = (quoted("name", self.name.as_ref()), quoted("for", self.lasting));
-        call(D::TOLD.name, [target, share, delay, name, lasting])
+        let (name, duration) = (quoted("name", self.name.as_ref()), quoted("for", self.lasting));
+        format_call(D::DESCRIPTION.name, [target, share, delay, name, duration])
     }
 }

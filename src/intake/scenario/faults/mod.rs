@@ -1,8 +1,8 @@
 //! The faults that a scenario can inject: one file each.
 //!
-//! To add one, write its file, name the file below, and add a line to the list in
-//! [`crate::scenario::steps`]. Everything else is in the file: its checks, how it strikes, its words,
-//! how it is drawn at random and made smaller.
+//! To add one, write its file, declare the module below, and add it to the list in
+//! [`crate::scenario::steps`]. The file holds the rest: checks, execution, messages, random generation and
+//! shrinking.
 //!
 //! Faults that take the same arguments share their implementation of [`Fault`] in `families`.
 
@@ -44,21 +44,21 @@ pub use crate::aliases::scenario_faults::*;
 
 use crate::kernel::Stream;
 
-use super::steps::Act;
+use super::steps::StepAction;
 
-pub use random_fault_helpers::Targets;
-use random_fault_helpers::{arg, call, half, lasting, quoted, shorter};
+pub use random_fault_helpers::FaultTargets;
+use random_fault_helpers::{arg, format_call, half, halve_duration, quoted, random_duration};
 
-/// A step that breaks something; a storm is made of them.
-pub trait Fault: Act + Sized {
-    /// One at random that strikes something of what there is; none when there is nothing to strike.
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self>;
+/// A step that injects a failure. Storms are sequences of random faults.
+pub trait Fault: StepAction + Sized {
+    /// Generates a random fault, or `None` if there is no suitable target.
+    fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self>;
 
-    /// Faults like this one that do less, the least harmful first. Whoever goes on making a fault
-    /// simpler comes to one that cannot be: so a failing storm is reduced to what matters.
+    /// Milder variants of this fault, mildest first. Repeated shrinking terminates, so a failing storm can be
+    /// minimized.
     fn simpler(&self) -> Vec<Self>;
 
-    /// Itself in a scenario's words.
+    /// Formats the fault in scenario syntax.
     fn written(&self) -> String;
 }
 

@@ -2,10 +2,12 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
@@ -14,20 +16,20 @@ use crate::wire::node_machine_messages::BehaviorChange;
 /// `not_ready(of: "deployment/backend", pods: 1, for: "1m")`: its readiness probe fails.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct NotReady {
-    /// Whose pods: a pod, or the Deployment or ReplicaSet that made them.
+    /// The target pod, Deployment or ReplicaSet.
     pub of: Spanned<ObjectRef>,
-    /// In how many of the pods (the first by name). Default: all.
+    /// The number of pods affected, in name order. Default: all.
     #[serde(default)]
     pub pods: Option<u32>,
-    /// How long it lasts. Default: to the end.
+    /// The duration. Default: until the end of the run.
     #[serde(default, rename = "for")]
     pub lasting: Option<Duration>,
 }
 
-impl Act for NotReady {
+impl StepAction for NotReady {
     const NAME: LocalizedText =
         LocalizedText { tr: "hazır olmayan program", en: "program not ready" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "not_ready",
         effect: FaultEffect::Silences,
         text: LocalizedText {
@@ -37,23 +39,23 @@ impl Act for NotReady {
     }];
     const OF_OBJECTS: bool = true;
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.pod_owner(&self.of);
     }
 
-    fn effect(&self) -> Effect {
-        let whom = self.of.value.to_string();
-        Effect::Begins { what: "not_ready", whom, lasting: self.lasting }
+    fn effect(&self) -> StepEffect {
+        let target = self.of.value.to_string();
+        StepEffect::Begins { what: "not_ready", whom: target, lasting: self.lasting }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let change = (BehaviorChange::NotReady(true), BehaviorChange::NotReady(false));
-        hands.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
+        cx.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Pod { object, .. } = on else { return Vec::new() };
-        let words = format!("not_ready(of: \"{object}\", for: \"60s\")");
-        vec![Offer::new("60 s hazır olmasın", "let it be not ready for 60 s", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Pod { object, .. } = selection else { return Vec::new() };
+        let step = format!("not_ready(of: \"{object}\", for: \"60s\")");
+        vec![OfferedAction::new("60 s hazır olmasın", "let it be not ready for 60 s", step)]
     }
 }

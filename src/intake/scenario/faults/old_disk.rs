@@ -3,34 +3,35 @@
 use serde::Deserialize;
 
 use crate::kernel::{Span, Stream};
-use crate::scenario::check::Check;
-use crate::scenario::context::{Ending, MemberEnding, StepContext};
-use crate::scenario::faults::{Fault, Targets, arg, call, quoted, shorter};
+use crate::scenario::check::ScenarioChecker;
+use crate::scenario::context::{FaultEnding, MemberEnding, StepContext};
+use crate::scenario::faults::{Fault, FaultTargets, arg, format_call, halve_duration, quoted};
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::steps::{Act, Chosen, Offer, Telling};
+use crate::scenario::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `old_disk(target: etcd(2), after: "20s")`: the disk is copied now, and the member restarts from that copy
-/// later. A leader that remembers what it had acknowledged makes it exit; a later one sends it the rest.
+/// `old_disk(target: etcd(2), after: "20s")`: copies the disk now and later restarts the member from the
+/// copy. The member exits if the leader still tracks its earlier progress; a newer leader sends it the
+/// missing entries.
 ///
 /// This is outside Raft's fault model. The member forgets its votes and acknowledgements, so a committed
 /// entry can be lost, and a term can have two leaders, without any bug.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct OldDisk {
-    /// Which member.
-    pub target: Spanned<Target>,
-    /// When it restarts from the copy.
+    /// The etcd member.
+    pub target: Spanned<FaultTarget>,
+    /// The delay until the member restarts from the copy.
     pub after: Duration,
 }
 
-impl Act for OldDisk {
+impl StepAction for OldDisk {
     const NAME: LocalizedText = LocalizedText { tr: "eski disk", en: "old disk" };
-    const TOLD: &'static [Telling] = &[
-        Telling {
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
             name: "old_disk",
             effect: FaultEffect::Changes,
             text: LocalizedText {
@@ -38,7 +39,7 @@ impl Act for OldDisk {
                 en: "a disk is copied: {target}",
             },
         },
-        Telling {
+        FaultDescription {
             name: "old_disk_restored",
             effect: FaultEffect::Silences,
             text: LocalizedText {
@@ -48,7 +49,7 @@ impl Act for OldDisk {
         },
     ];
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.target(&self.target);
         check.is_a_member(&self.target);
     }
@@ -57,34 +58,37 @@ impl Act for OldDisk {
         self.target.value.to_string()
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        for slot in hands.strike(&Self::TOLD[0], &self.target.value) {
-            hands.copy_disk(slot);
-            hands.ends(
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        for slot in cx.strike(&Self::TOLD[0], &self.target.value) {
+            cx.copy_disk(slot);
+            cx.ends(
                 Some(self.after),
                 &Self::TOLD[1],
-                Ending::Member(MemberEnding::OldDisk(slot)),
+                FaultEnding::Member(MemberEnding::OldDisk(slot)),
             );
         }
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Member { number, .. } = on else { return Vec::new() };
-        let words = format!("old_disk(target: etcd({number}), after: \"10s\")");
-        vec![Offer::open("eski diskle başlat …", "restart it from an old disk …", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { number, .. } = selection else { return Vec::new() };
+        let step = format!("old_disk(target: etcd({number}), after: \"10s\")");
+        vec![OfferedAction::open("eski diskle başlat …", "restart it from an old disk …", step)]
     }
 }
 
 impl Fault for OldDisk {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        Some(Self { target: on.member(chance), after: Duration(Span::secs(chance.between(1, 30))) })
+    fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
+        Some(Self { target: targets.member(rng), after: Duration(Span::secs(rng.between(1, 30))) })
     }
 
     fn simpler(&self) -> Vec<Self> {
-        shorter(Some(self.after)).map(|after| Self { after, ..self.clone() }).into_iter().collect()
+        halve_duration(Some(self.after))
+            .map(|after| Self { after, ..self.clone() })
+            .into_iter()
+            .collect()
     }
 
     fn written(&self) -> String {
-        call("old_disk", [arg("target", &self.target), quoted("after", Some(self.after))])
+        format_call("old_disk", [arg("target", &self.target), quoted("after", Some(self.after))])
     }
 }

@@ -3,30 +3,32 @@
 use serde::Deserialize;
 
 use crate::kernel::ActorState;
-use crate::scenario::check::Check;
-use crate::scenario::context::{Ending, StepContext};
+use crate::scenario::check::ScenarioChecker;
+use crate::scenario::context::{FaultEnding, StepContext};
 use crate::scenario::faults::resume;
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `pause(etcd(1), …)`: like SIGSTOP, or a virtual machine that is moved. Messages wait for it, its
-/// leases run out, and when it resumes it believes that no time has passed.
+/// `pause(etcd(1), …)`: like SIGSTOP or a VM migration. Messages queue up and leases expire; on resuming, the
+/// process is unaware that time has passed.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Pause {
-    /// What is struck.
-    pub target: Spanned<Target>,
-    /// How long it lasts; without it, until a step ends it.
+    /// The machine or process to pause.
+    pub target: Spanned<FaultTarget>,
+    /// The duration. Default: until a step ends the fault.
     #[serde(default, rename = "for")]
     pub lasting: Option<Duration>,
 }
 
-impl Act for Pause {
+impl StepAction for Pause {
     const NAME: LocalizedText = LocalizedText { tr: "dondurma", en: "freeze" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "pause",
         effect: FaultEffect::Silences,
         text: LocalizedText { tr: "arıza: {target} donduruldu", en: "fault: frozen: {target}" },
@@ -34,27 +36,31 @@ impl Act for Pause {
 
     const ON_PLAIN_MACHINES: bool = true;
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.target(&self.target);
         check.is_a_program(&self.target);
     }
 
-    fn effect(&self) -> Effect {
-        Effect::Begins { what: "pause", whom: self.target.value.to_string(), lasting: self.lasting }
+    fn effect(&self) -> StepEffect {
+        StepEffect::Begins {
+            what: "pause",
+            whom: self.target.value.to_string(),
+            lasting: self.lasting,
+        }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let slots = hands.strike(&Self::TOLD[0], &self.target.value);
-        slots.iter().for_each(|slot| hands.pause(*slot));
-        hands.ends(self.lasting, &resume::RESUMED, Ending::Resume(slots));
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let slots = cx.strike(&Self::TOLD[0], &self.target.value);
+        slots.iter().for_each(|slot| cx.pause(*slot));
+        cx.ends(self.lasting, &resume::RESUMED, FaultEnding::Resume(slots));
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Some(target) = on.target_in(ActorState::Running) else { return Vec::new() };
-        let a_while = format!("pause(target: {target}, for: \"30s\")");
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let Some(target) = selection.target_in(ActorState::Running) else { return Vec::new() };
+        let timed = format!("pause(target: {target}, for: \"30s\")");
         vec![
-            Offer::new("dondur", "freeze", format!("pause({target})")),
-            Offer::new("30 s dondur", "freeze for 30 s", a_while),
+            OfferedAction::new("dondur", "freeze", format!("pause({target})")),
+            OfferedAction::new("30 s dondur", "freeze for 30 s", timed),
         ]
     }
 }

@@ -3,36 +3,36 @@
 use serde::Deserialize;
 
 use crate::kernel::Span;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
-use crate::scenario::steps::{Act, Chosen, Offer, Telling};
+use crate::scenario::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
 
-/// `process_leak(of: "deployment/report", by: 60000, over: "2m")`: the program starts so many processes that
-/// never end. A machine has room for one in every 128 KiB of its memory. Only with
-/// `kubelet.evictionHard.pid.available` does the node get PIDPressure; pods are evicted then, the least
-/// important first. A restart of the container ends them all.
+/// `process_leak(of: "deployment/report", by: 60000, over: "2m")`: the program spawns processes that never
+/// exit. A node has one PID per 128 KiB of memory. It reports PIDPressure only if
+/// `kubelet.evictionHard.pid.available` is set, and then evicts pods, lowest priority first. A container
+/// restart ends the processes.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct ProcessLeak {
-    /// Whose pods: a pod, or whatever made them.
+    /// The target pod or workload.
     pub of: Spanned<ObjectRef>,
     /// How many processes each container starts.
     pub by: u32,
-    /// How long it takes. Default: no time at all.
+    /// The time over which usage grows. Default: immediately.
     #[serde(default)]
     pub over: Option<Duration>,
-    /// In how many of the pods (the first by name). Default: all.
+    /// The number of pods affected, in name order. Default: all.
     #[serde(default)]
     pub pods: Option<u32>,
 }
 
-impl Act for ProcessLeak {
+impl StepAction for ProcessLeak {
     const NAME: LocalizedText = LocalizedText { tr: "süreç sızıntısı", en: "process leak" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "process_leak",
         effect: FaultEffect::Harms,
         text: LocalizedText {
@@ -42,13 +42,13 @@ impl Act for ProcessLeak {
     }];
     const OF_OBJECTS: bool = true;
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.pod_owner(&self.of);
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let over = self.over.map_or(Span::ZERO, |over| over.0);
-        hands.grows(
+        cx.grows(
             &Self::TOLD[0],
             (&self.of.value, self.pods),
             (u64::from(self.by), over),
@@ -56,9 +56,9 @@ impl Act for ProcessLeak {
         );
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Pod { object, .. } = on else { return Vec::new() };
-        let words = format!("process_leak(of: \"{object}\", by: 60000, over: \"2m\")");
-        vec![Offer::open("süreç sızdır …", "leak processes …", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Pod { object, .. } = selection else { return Vec::new() };
+        let step = format!("process_leak(of: \"{object}\", by: 60000, over: \"2m\")");
+        vec![OfferedAction::open("süreç sızdır …", "leak processes …", step)]
     }
 }

@@ -6,14 +6,16 @@ use crate::kernel::{Span, Stream};
 use crate::scenario::plan::Plan;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::{Election, Target};
+use crate::scenario::target::{Election, FaultTarget};
 
-/// The longest that a drawn fault lasts \[s\].
-const LASTING_MAX: u64 = 120;
+#[doc(hidden)]
+pub use crate::aliases::scenario_faults_random_fault_helpers::*;
 
-/// Everything in a plan that a fault can strike.
+const MAX_DURATION_SECS: u64 = 120;
+
+/// The possible fault targets in a plan.
 #[derive(Clone, Debug, Default)]
-pub struct Targets {
+pub struct FaultTargets {
     nodes: Vec<String>,
     zones: Vec<String>,
     control_planes: u32,
@@ -22,20 +24,20 @@ pub struct Targets {
     images: Vec<String>,
 }
 
-impl Targets {
-    /// What there is in a plan.
+impl FaultTargets {
+    /// Collects the targets of a plan.
     #[must_use]
-    pub fn of(plan: &Plan) -> Targets {
+    pub fn of(plan: &Plan) -> FaultTargets {
         let cluster = &plan.cluster;
         let mut zones: Vec<String> = cluster.nodes.iter().filter_map(|n| n.zone.clone()).collect();
         zones.sort_unstable();
         zones.dedup();
-        let mut targets = Targets {
+        let mut targets = FaultTargets {
             nodes: cluster.nodes.iter().map(|node| node.name.clone()).collect(),
             zones,
             control_planes: cluster.control_planes,
             etcd: cluster.etcd,
-            ..Targets::default()
+            ..FaultTargets::default()
         };
         plan.objects.iter().for_each(|object| targets.add(object));
         targets.images.sort_unstable();
@@ -54,99 +56,102 @@ impl Targets {
         }
     }
 
-    /// A machine or a program that can die.
-    pub fn program(&self, chance: &mut Stream) -> Option<Spanned<Target>> {
-        let node = |chance: &mut Stream| one_of(chance, &self.nodes).map(Spanned::bare);
-        let plane = |chance: &mut Stream| Spanned::bare(number(chance, self.control_planes));
-        let target = match chance.below(9) {
-            0 | 1 => Target::Node(node(chance)?),
-            2 => Target::Kubelet(node(chance)?),
-            3 => Target::Runtime(node(chance)?),
-            4 => Target::ControlPlane(plane(chance)),
-            5 => Target::Apiserver(plane(chance)),
-            6 => Target::Scheduler(plane(chance)),
-            7 => Target::ControllerManager(plane(chance)),
-            _ => return Some(self.member(chance)),
+    /// Picks a random machine or process.
+    pub fn program(&self, rng: &mut Stream) -> Option<Spanned<FaultTarget>> {
+        let node = |rng: &mut Stream| choose(rng, &self.nodes).map(Spanned::bare);
+        let plane = |rng: &mut Stream| Spanned::bare(random_ordinal(rng, self.control_planes));
+        let target = match rng.below(9) {
+            0 | 1 => FaultTarget::Node(node(rng)?),
+            2 => FaultTarget::Kubelet(node(rng)?),
+            3 => FaultTarget::Runtime(node(rng)?),
+            4 => FaultTarget::ControlPlane(plane(rng)),
+            5 => FaultTarget::Apiserver(plane(rng)),
+            6 => FaultTarget::Scheduler(plane(rng)),
+            7 => FaultTarget::ControllerManager(plane(rng)),
+            _ => return Some(self.member(rng)),
         };
         Some(Spanned::bare(target))
     }
 
-    /// The name of a node.
-    pub fn node(&self, chance: &mut Stream) -> Option<Spanned<String>> {
-        one_of(chance, &self.nodes).map(Spanned::bare)
+    /// Picks a random node name.
+    pub fn node(&self, rng: &mut Stream) -> Option<Spanned<String>> {
+        choose(rng, &self.nodes).map(Spanned::bare)
     }
 
-    /// A member of etcd, or its leader.
-    pub fn member(&self, chance: &mut Stream) -> Spanned<Target> {
-        let leader = chance.happens(250_000);
-        let number = number(chance, self.etcd);
-        let member = Target::Etcd(Spanned::bare(number));
-        Spanned::bare(if leader { Target::Leader(Election::Etcd) } else { member })
+    /// Picks a random etcd member, or the leader.
+    pub fn member(&self, rng: &mut Stream) -> Spanned<FaultTarget> {
+        let leader = rng.happens(250_000);
+        let number = random_ordinal(rng, self.etcd);
+        let member = FaultTarget::Etcd(Spanned::bare(number));
+        Spanned::bare(if leader { FaultTarget::Leader(Election::Etcd) } else { member })
     }
 
-    /// Two different places of the network.
-    pub fn two_places(&self, chance: &mut Stream) -> Option<(Spanned<Target>, Spanned<Target>)> {
-        let nodes = self.nodes.iter().map(|name| Target::Node(Spanned::bare(name.clone())));
-        let zones = self.zones.iter().map(|name| Target::Zone(Spanned::bare(name.clone())));
-        let planes = (1..=self.control_planes).map(|n| Target::ControlPlane(Spanned::bare(n)));
-        let mut places: Vec<Target> = nodes.chain(zones).chain(planes).collect();
-        places.push(Target::Outside);
-        let first = places.swap_remove(chance.index(places.len()));
-        if places.is_empty() {
+    /// Picks two distinct network sites.
+    pub fn two_places(
+        &self,
+        rng: &mut Stream,
+    ) -> Option<(Spanned<FaultTarget>, Spanned<FaultTarget>)> {
+        let nodes = self.nodes.iter().map(|name| FaultTarget::Node(Spanned::bare(name.clone())));
+        let zones = self.zones.iter().map(|name| FaultTarget::Zone(Spanned::bare(name.clone())));
+        let planes = (1..=self.control_planes).map(|n| FaultTarget::ControlPlane(Spanned::bare(n)));
+        let mut sites: Vec<FaultTarget> = nodes.chain(zones).chain(planes).collect();
+        sites.push(FaultTarget::Outside);
+        let first = sites.swap_remove(rng.index(sites.len()));
+        if sites.is_empty() {
             return None;
         }
-        let second = places.swap_remove(chance.index(places.len()));
+        let second = sites.swap_remove(rng.index(sites.len()));
         Some((Spanned::bare(first), Spanned::bare(second)))
     }
 
-    /// An object that is or makes pods.
-    pub fn workload(&self, chance: &mut Stream) -> Option<Spanned<ObjectRef>> {
-        one_of(chance, &self.workloads).map(Spanned::bare)
+    /// Picks a random pod or workload.
+    pub fn workload(&self, rng: &mut Stream) -> Option<Spanned<ObjectRef>> {
+        choose(rng, &self.workloads).map(Spanned::bare)
     }
 
-    /// An image that some pod uses.
-    pub fn image(&self, chance: &mut Stream) -> Option<Spanned<String>> {
-        one_of(chance, &self.images).map(Spanned::bare)
+    /// Picks a random image that some pod uses.
+    pub fn image(&self, rng: &mut Stream) -> Option<Spanned<String>> {
+        choose(rng, &self.images).map(Spanned::bare)
     }
 }
 
-fn one_of<T: Clone>(chance: &mut Stream, all: &[T]) -> Option<T> {
-    if all.is_empty() { None } else { all.get(chance.index(all.len())).cloned() }
+fn choose<T: Clone>(rng: &mut Stream, all: &[T]) -> Option<T> {
+    if all.is_empty() { None } else { all.get(rng.index(all.len())).cloned() }
 }
 
 /// One of `1..=count`.
-fn number(chance: &mut Stream, count: u32) -> u32 {
-    u32::try_from(chance.below(u64::from(count.max(1)))).unwrap_or(0) + 1
+fn random_ordinal(rng: &mut Stream, count: u32) -> u32 {
+    u32::try_from(rng.below(u64::from(count.max(1)))).unwrap_or(0) + 1
 }
 
-/// How long a drawn fault lasts: whole seconds, so that people can read them.
-pub fn lasting(chance: &mut Stream) -> Option<Duration> {
-    Some(Duration(Span::secs(chance.between(1, LASTING_MAX))))
+/// A random fault duration, in whole seconds for readability.
+pub fn random_duration(rng: &mut Stream) -> Option<Duration> {
+    Some(Duration(Span::secs(rng.between(1, MAX_DURATION_SECS))))
 }
 
-/// Half of a span in whole seconds; none when that would be nothing.
-pub fn shorter(lasting: Option<Duration>) -> Option<Duration> {
-    let half = lasting?.0.as_secs() / 2;
+/// Half of the duration in whole seconds, or `None` if that is zero.
+pub fn halve_duration(duration: Option<Duration>) -> Option<Duration> {
+    let half = duration?.0.as_secs() / 2;
     (half > 0).then(|| Duration(Span::secs(half)))
 }
 
-/// Half of an amount; none when that would be less than `least`.
-pub fn half(amount: u64, least: u64) -> Option<u64> {
-    Some(amount / 2).filter(|half| *half >= least)
+/// Half of an amount; none when that would be less than `min`.
+pub fn half(amount: u64, min: u64) -> Option<u64> {
+    Some(amount / 2).filter(|half| *half >= min)
 }
 
-/// A call in a scenario's words: `crash(target: node("n1"), for: "30s")`.
-pub fn call(word: &str, args: impl IntoIterator<Item = Option<String>>) -> String {
+/// Formats a call in scenario syntax: `crash(target: node("n1"), for: "30s")`.
+pub fn format_call(keyword: &str, args: impl IntoIterator<Item = Option<String>>) -> String {
     let args: Vec<String> = args.into_iter().flatten().collect();
-    format!("{word}({})", args.join(", "))
+    format!("{keyword}({})", args.join(", "))
 }
 
-/// `name: value`.
+/// Formats an argument as `name: value`.
 pub fn arg(name: &str, value: impl std::fmt::Display) -> Option<String> {
     Some(format!("{name}: {value}"))
 }
 
-/// `name: "value"`, when there is one.
+/// Formats an optional argument as `name: "value"`.
 pub fn quoted(name: &str, value: Option<impl std::fmt::Display>) -> Option<String> {
     value.map(|value| format!("{name}: {:?}", value.to_string()))
 }

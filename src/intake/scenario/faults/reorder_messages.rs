@@ -1,9 +1,9 @@
-//! The fault in which the Raft messages of etcd members overtake each other.
+//! The fault that reorders the Raft messages of etcd members.
 
 use crate::etcd::MemberFault;
 use crate::kernel::Span;
-use crate::scenario::faults::message_fault::{Disturbance, MessageFault};
-use crate::scenario::steps::Telling;
+use crate::scenario::faults::message_fault::{MessageFault, MessageFaultKind};
+use crate::scenario::steps::FaultDescription;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
@@ -16,12 +16,12 @@ pub type ReorderMessages = MessageFault<Reorder>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reorder;
 
-impl Disturbance for Reorder {
+impl MessageFaultKind for Reorder {
     const NAME: LocalizedText =
         LocalizedText { tr: "sırası bozulan iletiler", en: "reordered messages" };
-    const OFFER: LocalizedText =
+    const MENU_LABEL: LocalizedText =
         LocalizedText { tr: "iletilerinin sırasını boz …", en: "reorder its messages …" };
-    const TOLD: Telling = Telling {
+    const DESCRIPTION: FaultDescription = FaultDescription {
         name: "reorder_messages",
         effect: FaultEffect::Harms,
         text: LocalizedText {

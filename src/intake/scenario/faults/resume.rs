@@ -3,51 +3,53 @@
 use serde::Deserialize;
 
 use crate::kernel::ActorState;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `resume(etcd(1))`: like SIGCONT.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Resume {
-    /// What is struck.
-    pub target: Spanned<Target>,
+    /// The machine or process to resume.
+    pub target: Spanned<FaultTarget>,
 }
 
-impl Act for Resume {
+impl StepAction for Resume {
     const NAME: LocalizedText = LocalizedText { tr: "donmanın sonu", en: "thaw" };
-    const TOLD: &'static [Telling] = &[RESUMED];
+    const TOLD: &'static [FaultDescription] = &[RESUMED];
 
     const ON_PLAIN_MACHINES: bool = true;
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.target(&self.target);
         check.is_a_program(&self.target);
     }
 
-    fn effect(&self) -> Effect {
-        Effect::Ends { what: "pause", whom: self.target.value.to_string() }
+    fn effect(&self) -> StepEffect {
+        StepEffect::Ends { what: "pause", whom: self.target.value.to_string() }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        for slot in hands.strike(&RESUMED, &self.target.value) {
-            hands.resume(slot);
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        for slot in cx.strike(&RESUMED, &self.target.value) {
+            cx.resume(slot);
         }
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let frozen = on.target_in(ActorState::Paused);
-        let words = frozen.map(|target| format!("resume({target})"));
-        words.map(|words| Offer::new("donmayı bitir", "wake up", words)).into_iter().collect()
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let frozen = selection.target_in(ActorState::Paused);
+        let step = frozen.map(|target| format!("resume({target})"));
+        step.map(|step| OfferedAction::new("donmayı bitir", "wake up", step)).into_iter().collect()
     }
 }
 
-/// How the end of a pause is told.
-pub(super) const RESUMED: Telling = Telling {
+/// Reported when a paused target resumes.
+pub(super) const RESUMED: FaultDescription = FaultDescription {
     name: "resume",
     effect: FaultEffect::Mends,
     text: LocalizedText { tr: "{target} yeniden çalışıyor", en: "running again: {target}" },

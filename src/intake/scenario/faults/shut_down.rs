@@ -3,77 +3,86 @@
 use serde::Deserialize;
 
 use crate::kernel::{ActorState, Stream};
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, Targets, call, lasting, quoted, shorter};
+use crate::scenario::faults::{
+    Fault, FaultTargets, format_call, halve_duration, quoted, random_duration,
+};
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `shut_down(node: "n2", for: "5m")`: the machine goes off. With `kubelet.shutdownGracePeriod` the
-/// kubelet first ends its pods in order; without it, as Kubernetes comes, the pods die with the
-/// machine. `recover(node("n2"))` switches it on again.
+/// `shut_down(node: "n2", for: "5m")`: powers the machine off. With `kubelet.shutdownGracePeriod` the kubelet
+/// first terminates its pods gracefully; by default they are killed with the machine. `recover(node("n2"))`
+/// powers it on again.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct ShutDown {
     /// The name of the node.
     pub node: Spanned<String>,
-    /// How long it stays off; without it, until a step ends it.
+    /// The downtime. Default: until `recover`.
     #[serde(default, rename = "for")]
     pub lasting: Option<Duration>,
 }
 
-impl Act for ShutDown {
+impl StepAction for ShutDown {
     const NAME: LocalizedText = LocalizedText { tr: "düğümü kapatma", en: "shutdown" };
-    const TOLD: &'static [Telling] = &[
-        Telling {
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
             name: "shut_down",
             effect: FaultEffect::Changes,
             text: LocalizedText { tr: "{target} kapatılıyor", en: "{target} is being shut down" },
         },
-        Telling {
+        FaultDescription {
             name: "off",
             effect: FaultEffect::Silences,
             text: LocalizedText { tr: "{target} kapandı", en: "{target} is off" },
         },
     ];
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.node(&self.node);
     }
 
-    fn effect(&self) -> Effect {
-        let whom = Target::Node(self.node.clone()).to_string();
-        Effect::Begins { what: "crash", whom, lasting: self.lasting }
+    fn effect(&self) -> StepEffect {
+        let target = FaultTarget::Node(self.node.clone()).to_string();
+        StepEffect::Begins { what: "crash", whom: target, lasting: self.lasting }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let target = Target::Node(self.node.clone());
-        let slots = hands.processes(&target);
-        let event = hands.tell(&Self::TOLD[0], target.to_string(), &slots);
-        hands.shut_down(&Self::TOLD[1], (&self.node.value, slots), self.lasting, event);
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let target = FaultTarget::Node(self.node.clone());
+        let slots = cx.processes(&target);
+        let event = cx.tell(&Self::TOLD[0], target.to_string(), &slots);
+        cx.shut_down(&Self::TOLD[1], (&self.node.value, slots), self.lasting, event);
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Node { name, state: ActorState::Running, .. } = on else { return Vec::new() };
-        let words = format!("shut_down(node: \"{name}\")");
-        vec![Offer::new("düzgünce kapat", "shut down in order", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Node { name, state: ActorState::Running, .. } = selection else {
+            return Vec::new();
+        };
+        let step = format!("shut_down(node: \"{name}\")");
+        vec![OfferedAction::new("düzgünce kapat", "shut down in order", step)]
     }
 }
 
 impl Fault for ShutDown {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        Some(ShutDown { node: on.node(chance)?, lasting: lasting(chance) })
+    fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
+        Some(ShutDown { node: targets.node(rng)?, lasting: random_duration(rng) })
     }
 
     fn simpler(&self) -> Vec<Self> {
-        let shorter = shorter(self.lasting).into_iter();
-        shorter.map(|lasting| ShutDown { lasting: Some(lasting), ..self.clone() }).collect()
+        let shorter = halve_duration(self.lasting).into_iter();
+        shorter.map(|duration| ShutDown { lasting: Some(duration), ..self.clone() }).collect()
     }
 
     fn written(&self) -> String {
-        call("shut_down", [quoted("node", Some(&self.node.value)), quoted("for", self.lasting)])
+        format_call(
+            "shut_down",
+            [quoted("node", Some(&self.node.value)), quoted("for", self.lasting)],
+        )
     }
 }

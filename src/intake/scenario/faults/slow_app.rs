@@ -3,11 +3,13 @@
 use serde::Deserialize;
 
 use crate::kernel::{Span, Stream};
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted, shorter};
+use crate::scenario::faults::{
+    Fault, FaultTargets, arg, format_call, halve_duration, quoted, random_duration,
+};
 use crate::scenario::scalar_types::{Duration, ObjectRef};
-use crate::scenario::steps::{Act, Effect, Telling};
+use crate::scenario::steps::{FaultDescription, StepAction, StepEffect};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
@@ -16,21 +18,21 @@ use crate::wire::node_machine_messages::BehaviorChange;
 /// `slow_app(of: "deployment/database", by: "300ms", for: "2m")`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct SlowApp {
-    /// Whose pods: a pod, or the Deployment or ReplicaSet that made them.
+    /// The target pod, Deployment or ReplicaSet.
     pub of: Spanned<ObjectRef>,
-    /// How much longer every answer takes.
+    /// The latency added to every response.
     pub by: Duration,
-    /// In how many of the pods (the first by name). Default: all.
+    /// The number of pods affected, in name order. Default: all.
     #[serde(default)]
     pub pods: Option<u32>,
-    /// How long it lasts. Default: to the end.
+    /// The duration. Default: until the end of the run.
     #[serde(default, rename = "for")]
     pub lasting: Option<Duration>,
 }
 
-impl Act for SlowApp {
+impl StepAction for SlowApp {
     const NAME: LocalizedText = LocalizedText { tr: "yavaş program", en: "slow program" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "slow_app",
         effect: FaultEffect::Silences,
         text: LocalizedText {
@@ -40,38 +42,41 @@ impl Act for SlowApp {
     }];
     const OF_OBJECTS: bool = true;
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.pod_owner(&self.of);
     }
 
-    fn effect(&self) -> Effect {
-        let whom = self.of.value.to_string();
-        Effect::Begins { what: "slow_app", whom, lasting: self.lasting }
+    fn effect(&self) -> StepEffect {
+        let target = self.of.value.to_string();
+        StepEffect::Begins { what: "slow_app", whom: target, lasting: self.lasting }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let change = (BehaviorChange::Slow(self.by.0), BehaviorChange::Slow(Span::ZERO));
-        hands.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
+        cx.behave(&Self::TOLD[0], (&self.of.value, self.pods), self.lasting, change);
     }
 }
 
 impl Fault for SlowApp {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        let pods = chance.happens(500_000).then_some(1);
-        let by = Duration(Span::millis(chance.between(1, 40) * 50));
-        Some(SlowApp { of: on.workload(chance)?, by, pods, lasting: lasting(chance) })
+    fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
+        let pods = rng.happens(500_000).then_some(1);
+        let by = Duration(Span::millis(rng.between(1, 40) * 50));
+        Some(SlowApp { of: targets.workload(rng)?, by, pods, lasting: random_duration(rng) })
     }
 
     fn simpler(&self) -> Vec<Self> {
         let fewer = self.pods.is_none().then(|| SlowApp { pods: Some(1), ..self.clone() });
-        let shorter = shorter(self.lasting);
-        let shorter = shorter.map(|lasting| SlowApp { lasting: Some(lasting), ..self.clone() });
+        let shorter = halve_duration(self.lasting);
+        let shorter = shorter.map(|duration| SlowApp { lasting: Some(duration), ..self.clone() });
         fewer.into_iter().chain(shorter).collect()
     }
 
     fn written(&self) -> String {
         let pods = self.pods.and_then(|pods| arg("pods", pods));
         let by = quoted("by", Some(self.by));
-        call("slow_app", [quoted("of", Some(&self.of)), by, pods, quoted("for", self.lasting)])
+        format_call(
+            "slow_app",
+            [quoted("of", Some(&self.of)), by, pods, quoted("for", self.lasting)],
+        )
     }
 }

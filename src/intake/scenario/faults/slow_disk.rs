@@ -4,32 +4,36 @@ use serde::Deserialize;
 
 use crate::cluster::ActorRole;
 use crate::kernel::{Dist, Span, Stream};
-use crate::scenario::check::Check;
-use crate::scenario::context::{Ending, StepContext};
-use crate::scenario::faults::{Fault, Targets, arg, call, lasting, quoted, shorter};
+use crate::scenario::check::ScenarioChecker;
+use crate::scenario::context::{FaultEnding, StepContext};
+use crate::scenario::faults::{
+    Fault, FaultTargets, arg, format_call, halve_duration, quoted, random_duration,
+};
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
 /// `slow_disk(target: etcd(1), fsync: "800ms", for: "1m")`: every sync takes this long.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct SlowDisk {
-    /// What is struck.
-    pub target: Spanned<Target>,
+    /// The etcd member or machine.
+    pub target: Spanned<FaultTarget>,
     /// How long one sync takes.
     pub fsync: Duration,
-    /// How long it lasts; without it, until a step ends it.
+    /// The duration. Default: until a step ends the fault.
     #[serde(default, rename = "for")]
     pub lasting: Option<Duration>,
 }
 
-impl Act for SlowDisk {
+impl StepAction for SlowDisk {
     const NAME: LocalizedText = LocalizedText { tr: "yavaş disk", en: "slow disk" };
-    const TOLD: &'static [Telling] = &[
-        Telling {
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
             name: "slow_disk",
             effect: FaultEffect::Harms,
             text: LocalizedText {
@@ -37,7 +41,7 @@ impl Act for SlowDisk {
                 en: "fault: a disk is slow: {target}",
             },
         },
-        Telling {
+        FaultDescription {
             name: "fast_disk",
             effect: FaultEffect::Mends,
             text: LocalizedText {
@@ -47,48 +51,52 @@ impl Act for SlowDisk {
         },
     ];
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.target(&self.target);
         check.has_a_disk(&self.target);
     }
 
-    fn effect(&self) -> Effect {
-        let whom = self.target.value.to_string();
-        Effect::Begins { what: "slow_disk", whom, lasting: self.lasting }
+    fn effect(&self) -> StepEffect {
+        let target = self.target.value.to_string();
+        StepEffect::Begins { what: "slow_disk", whom: target, lasting: self.lasting }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        for slot in hands.strike(&Self::TOLD[0], &self.target.value) {
-            let Some(ActorRole::Etcd(member)) = hands.world().directory().role(slot) else {
-                continue;
-            };
-            let before = hands.set_fsync(member, Dist::Constant(self.fsync.0));
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        for slot in cx.strike(&Self::TOLD[0], &self.target.value) {
+            let Some(ActorRole::Etcd(member)) = cx.world().directory().role(slot) else { continue };
+            let before = cx.set_fsync(member, Dist::Constant(self.fsync.0));
             if let Some(before) = before {
-                hands.ends(self.lasting, &Self::TOLD[1], Ending::Disk(member, before));
+                cx.ends(self.lasting, &Self::TOLD[1], FaultEnding::Disk(member, before));
             }
         }
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Member { number, .. } = on else { return Vec::new() };
-        let words = format!("slow_disk(target: etcd({number}), fsync: \"200ms\", for: \"60s\")");
-        vec![Offer::open("diskini yavaşlat …", "slow its disk …", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { number, .. } = selection else { return Vec::new() };
+        let step = format!("slow_disk(target: etcd({number}), fsync: \"200ms\", for: \"60s\")");
+        vec![OfferedAction::open("diskini yavaşlat …", "slow its disk …", step)]
     }
 }
 
 impl Fault for SlowDisk {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        let fsync = Duration(Span::millis(chance.between(1, 20) * 50));
-        Some(SlowDisk { target: on.member(chance), fsync, lasting: lasting(chance) })
+    fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
+        let fsync = Duration(Span::millis(rng.between(1, 20) * 50));
+        Some(SlowDisk { target: targets.member(rng), fsync, lasting: random_duration(rng) })
     }
 
     fn simpler(&self) -> Vec<Self> {
-        let shorter = shorter(self.lasting);
-        shorter.map(|lasting| Self { lasting: Some(lasting), ..self.clone() }).into_iter().collect()
+        let shorter = halve_duration(self.lasting);
+        shorter
+            .map(|duration| Self { lasting: Some(duration), ..self.clone() })
+            .into_iter()
+            .collect()
     }
 
     fn written(&self) -> String {
         let target = arg("target", &self.target);
-        call("slow_disk", [target, quoted("fsync", Some(self.fsync)), quoted("for", self.lasting)])
+        format_call(
+            "slow_disk",
+            [target, quoted("fsync", Some(self.fsync)), quoted("for", self.lasting)],
+        )
     }
 }

@@ -3,50 +3,54 @@
 use serde::Deserialize;
 
 use crate::kernel::{LinkSpec, Span, Stream};
-use crate::scenario::check::{Check, Names};
-use crate::scenario::context::{Ending, StepContext};
-use crate::scenario::faults::{Fault, Targets, arg, call, heal, lasting, quoted, shorter};
+use crate::scenario::check::{DeclaredNames, ScenarioChecker};
+use crate::scenario::context::{FaultEnding, StepContext};
+use crate::scenario::faults::{
+    Fault, FaultTargets, arg, format_call, halve_duration, heal, quoted, random_duration,
+};
 use crate::scenario::scalar_types::{Duration, Ratio};
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `slow_link(a: zone("a"), b: zone("b"), latency: "80ms", loss: 0.01)`: on top of what the link
-/// does anyway.
+/// `slow_link(a: zone("a"), b: zone("b"), latency: "80ms", loss: 0.01)`: adds to the link's normal latency
+/// and loss.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct SlowLink {
     /// One end.
-    pub a: Spanned<Target>,
+    pub a: Spanned<FaultTarget>,
     /// The other end.
-    pub b: Spanned<Target>,
-    /// Further delay, one way. Default: none.
+    pub b: Spanned<FaultTarget>,
+    /// The added one-way latency. Default: none.
     #[serde(default)]
     pub latency: Duration,
-    /// Further delay by chance, at most. Default: none.
+    /// The maximum added random delay. Default: none.
     #[serde(default)]
     pub jitter: Duration,
-    /// Share of messages that are lost. Default: none.
+    /// The fraction of messages lost. Default: none.
     #[serde(default)]
     pub loss: Ratio,
-    /// Share of messages that arrive twice. Default: none.
+    /// The fraction of messages duplicated. Default: none.
     #[serde(default)]
     pub duplicate: Ratio,
-    /// Share of messages that overtake others. Default: none.
+    /// The fraction of messages reordered. Default: none.
     #[serde(default)]
     pub reorder: Ratio,
-    /// A name by which `heal` can end this one alone.
+    /// A name that `heal` can refer to.
     #[serde(default)]
     pub name: Option<Spanned<String>>,
-    /// How long it lasts; without it, until a step ends it.
+    /// The duration. Default: until a step ends the fault.
     #[serde(default, rename = "for")]
     pub lasting: Option<Duration>,
 }
 
-impl Act for SlowLink {
+impl StepAction for SlowLink {
     const NAME: LocalizedText = LocalizedText { tr: "yavaş bağlantı", en: "slow link" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "slow_link",
         effect: FaultEffect::Harms,
         text: LocalizedText {
@@ -57,30 +61,30 @@ impl Act for SlowLink {
 
     const ON_PLAIN_MACHINES: bool = true;
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.target(&self.a);
         check.target(&self.b);
-        let nothing = self.latency == Duration::default()
+        let is_no_op = self.latency == Duration::default()
             && self.jitter == Duration::default()
             && [self.loss, self.duplicate, self.reorder] == [Ratio::default(); 3];
-        if nothing {
+        if is_no_op {
             check.does_nothing("latency, jitter, loss, duplicate, reorder");
         }
     }
 
-    fn effect(&self) -> Effect {
+    fn effect(&self) -> StepEffect {
         heal::until_healed(self.name.as_ref(), self.lasting)
     }
 
-    fn names(&self, names: &mut Names) {
+    fn names(&self, names: &mut DeclaredNames) {
         names.faults.extend(self.name.iter().map(|name| name.value.clone()));
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        if hands.finds_none([&self.a.value]) || hands.finds_none([&self.b.value]) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        if cx.report_if_unresolved([&self.a.value]) || cx.report_if_unresolved([&self.b.value]) {
             return;
         }
-        let (a, b) = (hands.sites(&self.a.value), hands.sites(&self.b.value));
+        let (a, b) = (cx.sites(&self.a.value), cx.sites(&self.b.value));
         let extra = LinkSpec {
             latency: self.latency.0,
             jitter: self.jitter.0,
@@ -89,28 +93,28 @@ impl Act for SlowLink {
             reorder_ppm: self.reorder.0,
         };
         let between = format!("{} ~ {} (+{})", self.a, self.b, self.latency);
-        hands.tell(&Self::TOLD[0], between.clone(), &[]);
+        cx.tell(&Self::TOLD[0], between.clone(), &[]);
         let name = self.name.as_ref().map(|name| name.value.as_str());
-        let cut = hands.slow((&a, &b), extra, (name, between));
-        hands.ends(self.lasting, &heal::HEALED, Ending::Heal(cut));
+        let cut = cx.slow((&a, &b), extra, (name, between));
+        cx.ends(self.lasting, &heal::HEALED, FaultEnding::Heal(cut));
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Node { name, .. } = on else { return Vec::new() };
-        let way = format!("a: node(\"{name}\"), b: control_plane(1)");
-        let words = format!("slow_link({way}, latency: \"500ms\", for: \"60s\")");
-        vec![Offer::open("ağını yavaşlat …", "slow its network …", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Node { name, .. } = selection else { return Vec::new() };
+        let ends = format!("a: node(\"{name}\"), b: control_plane(1)");
+        let step = format!("slow_link({ends}, latency: \"500ms\", for: \"60s\")");
+        vec![OfferedAction::open("ağını yavaşlat …", "slow its network …", step)]
     }
 }
 
 impl Fault for SlowLink {
-    fn draw(chance: &mut Stream, on: &Targets) -> Option<Self> {
-        let (a, b) = on.two_places(chance)?;
-        let latency = Duration(Span::millis(chance.between(1, 20) * 50));
-        let loss = Ratio(u32::try_from(chance.below(11)).unwrap_or(0) * 10_000);
+    fn draw(rng: &mut Stream, targets: &FaultTargets) -> Option<Self> {
+        let (a, b) = targets.two_places(rng)?;
+        let latency = Duration(Span::millis(rng.between(1, 20) * 50));
+        let loss = Ratio(u32::try_from(rng.below(11)).unwrap_or(0) * 10_000);
         let (jitter, duplicate, reorder) = Default::default();
-        let (name, lasting) = (None, lasting(chance));
-        Some(SlowLink { a, b, latency, jitter, loss, duplicate, reorder, name, lasting })
+        let (name, duration) = (None, random_duration(rng));
+        Some(SlowLink { a, b, latency, jitter, loss, duplicate, reorder, name, lasting: duration })
     }
 
     fn simpler(&self) -> Vec<Self> {
@@ -119,8 +123,9 @@ impl Fault for SlowLink {
             simpler.push(SlowLink { loss: Ratio::default(), ..self.clone() });
             simpler.push(SlowLink { latency: Duration::default(), ..self.clone() });
         }
-        let shorter = shorter(self.lasting);
-        simpler.extend(shorter.map(|it| SlowLink { lasting: Some(it), ..self.clone() }));
+        let shorter = halve_duration(self.lasting);
+        simpler
+            .extend(shorter.map(|duration| SlowLink { lasting: Some(duration), ..self.clone() }));
         simpler
     }
 
@@ -130,7 +135,7 @@ impl Fault for SlowLink {
         let share = |name: &str, share: Ratio| {
             (share != Ratio::default()).then(|| format!("{name}: {share}"))
         };
-        call(
+        format_call(
             "slow_link",
             [
                 arg("a", &self.a),

@@ -1,38 +1,40 @@
-//! The fault that stops an etcd member in order: `systemctl stop etcd`.
+//! The fault that stops an etcd member gracefully: `systemctl stop etcd`.
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
-use crate::scenario::context::{Ending, MemberEnding, StepContext};
+use crate::scenario::check::ScenarioChecker;
+use crate::scenario::context::{FaultEnding, MemberEnding, StepContext};
 use crate::scenario::faults::recover;
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `stop_member(target: leader(etcd), for: "30s")`: SIGTERM. A leader hands over first, so nobody waits for an
-/// election time-out.
+/// `stop_member(target: leader(etcd), for: "30s")`: sends SIGTERM. A leader first transfers leadership, which
+/// avoids an election timeout.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct StopMember {
-    /// Which member.
-    pub target: Spanned<Target>,
-    /// When it starts again; without it, at `recover`.
+    /// The etcd member.
+    pub target: Spanned<FaultTarget>,
+    /// The time until the member restarts. Default: until `recover`.
     #[serde(default, rename = "for")]
     pub lasting: Option<Duration>,
 }
 
-impl Act for StopMember {
+impl StepAction for StopMember {
     const NAME: LocalizedText = LocalizedText { tr: "üyeyi durdurma", en: "member stop" };
-    const TOLD: &'static [Telling] = &[
-        Telling {
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
             name: "stop_member",
             effect: FaultEffect::Changes,
             text: LocalizedText { tr: "{target} durduruluyor", en: "{target} is being stopped" },
         },
-        Telling {
+        FaultDescription {
             name: "member_stopped",
             effect: FaultEffect::Silences,
             text: LocalizedText {
@@ -40,7 +42,7 @@ impl Act for StopMember {
                 en: "{target} stopped gracefully",
             },
         },
-        Telling {
+        FaultDescription {
             name: "member_exited",
             effect: FaultEffect::Silences,
             text: LocalizedText {
@@ -48,7 +50,7 @@ impl Act for StopMember {
                 en: "an etcd process has exited with an error: {target}",
             },
         },
-        Telling {
+        FaultDescription {
             name: "member_panicked",
             effect: FaultEffect::Silences,
             text: LocalizedText {
@@ -58,29 +60,33 @@ impl Act for StopMember {
         },
     ];
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.target(&self.target);
         check.is_a_member(&self.target);
     }
 
-    fn effect(&self) -> Effect {
-        Effect::Begins { what: "crash", whom: self.target.value.to_string(), lasting: self.lasting }
+    fn effect(&self) -> StepEffect {
+        StepEffect::Begins {
+            what: "crash",
+            whom: self.target.value.to_string(),
+            lasting: self.lasting,
+        }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        for slot in hands.strike(&Self::TOLD[0], &self.target.value) {
-            hands.stop_member(slot);
-            hands.ends(
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        for slot in cx.strike(&Self::TOLD[0], &self.target.value) {
+            cx.stop_member(slot);
+            cx.ends(
                 self.lasting,
                 &recover::RECOVERED,
-                Ending::Member(MemberEnding::Start(slot)),
+                FaultEnding::Member(MemberEnding::Start(slot)),
             );
         }
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Member { number, .. } = on else { return Vec::new() };
-        let words = format!("stop_member(target: etcd({number}))");
-        vec![Offer::new("düzgünce durdur", "stop in order", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { number, .. } = selection else { return Vec::new() };
+        let step = format!("stop_member(target: etcd({number}))");
+        vec![OfferedAction::new("düzgünce durdur", "stop in order", step)]
     }
 }

@@ -3,31 +3,33 @@
 use serde::Deserialize;
 
 use crate::etcd::MemberFault;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::steps::{Act, Chosen, Effect, Offer, Telling};
+use crate::scenario::steps::{
+    FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect,
+};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `torn_write(target: etcd(1), for: "10s")`: the member crashes during its next write, of which a part reaches
-/// the disk. When it starts again it cuts the broken record off. It had acknowledged none of it.
+/// `torn_write(target: etcd(1), for: "10s")`: the member crashes during its next write, which only partly
+/// reaches the disk. On restart it truncates the torn record, which it had not acknowledged.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct TornWrite {
-    /// Which member.
-    pub target: Spanned<Target>,
-    /// When it starts again; without it, at `recover`.
+    /// The etcd member.
+    pub target: Spanned<FaultTarget>,
+    /// The time until the member restarts. Default: until `recover`.
     #[serde(default, rename = "for")]
     pub lasting: Option<Duration>,
 }
 
-impl Act for TornWrite {
+impl StepAction for TornWrite {
     const NAME: LocalizedText = LocalizedText { tr: "yarım kalan yazma", en: "torn write" };
-    const TOLD: &'static [Telling] = &[
-        Telling {
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
             name: "torn_write",
             effect: FaultEffect::Harms,
             text: LocalizedText {
@@ -35,7 +37,7 @@ impl Act for TornWrite {
                 en: "fault: the power will fail in the middle of the next write: {target}",
             },
         },
-        Telling {
+        FaultDescription {
             name: "write_torn",
             effect: FaultEffect::Silences,
             text: LocalizedText {
@@ -43,7 +45,7 @@ impl Act for TornWrite {
                 en: "{target} crashed in the middle of a write; the last record of its log (WAL) is torn",
             },
         },
-        Telling {
+        FaultDescription {
             name: "log_repaired",
             effect: FaultEffect::Changes,
             text: LocalizedText {
@@ -53,17 +55,21 @@ impl Act for TornWrite {
         },
     ];
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.target(&self.target);
         check.is_a_member(&self.target);
     }
 
-    fn effect(&self) -> Effect {
-        Effect::Begins { what: "crash", whom: self.target.value.to_string(), lasting: self.lasting }
+    fn effect(&self) -> StepEffect {
+        StepEffect::Begins {
+            what: "crash",
+            whom: self.target.value.to_string(),
+            lasting: self.lasting,
+        }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.fail_member_disk(
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        cx.fail_member_disk(
             &Self::TOLD[0],
             &self.target.value,
             self.lasting,
@@ -71,9 +77,9 @@ impl Act for TornWrite {
         );
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Member { number, .. } = on else { return Vec::new() };
-        let words = format!("torn_write(target: etcd({number}), for: \"30s\")");
-        vec![Offer::new("yazarken elektriğini kes", "cut its power during a write", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { number, .. } = selection else { return Vec::new() };
+        let step = format!("torn_write(target: etcd({number}), for: \"30s\")");
+        vec![OfferedAction::new("yazarken elektriğini kes", "cut its power during a write", step)]
     }
 }

@@ -1,6 +1,6 @@
 //! Loads a scenario that starts from a cluster dump.
 
-use super::{Loading, common_mistake_hints};
+use super::{ScenarioLoader, common_mistake_hints};
 use crate::scenario::caveats::{dump_controllers, unreadable_dump_objects};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::dump;
@@ -12,116 +12,124 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::scenario::yaml::text_prescan;
 use crate::texts::diagnostics::cluster_dump as dump_texts;
 
-impl Loading<'_> {
-    /// Holds manifests against each other, and against what was there before.
+impl ScenarioLoader<'_> {
+    /// Checks the manifests against each other and against the dump.
     pub(super) fn check_together(&mut self, manifests: &[Manifest]) {
-        let standing = self.standing.as_ref().map(|(standing, _)| standing.beside(manifests));
-        let all: Vec<&Manifest> = standing.iter().chain(manifests).collect();
-        manifest::check_together(&all, &mut self.found);
-        let before = self.standing.as_ref().map(|(own, _)| own.snapshot.objects.as_slice());
-        common_mistake_hints::definitions_first(
+        let dump = self.dump.as_ref().map(|(dump, _)| dump.as_manifest(manifests));
+        let all: Vec<&Manifest> = dump.iter().chain(manifests).collect();
+        manifest::check_together(&all, &mut self.diagnostics);
+        let before = self.dump.as_ref().map(|(dump, _)| dump.snapshot.objects.as_slice());
+        common_mistake_hints::warn_crd_in_same_apply(
             before.unwrap_or_default(),
             manifests,
-            &mut self.found,
+            &mut self.diagnostics,
         );
-        if standing.is_none() {
-            common_mistake_hints::nodes_without_kubelet(manifests, &mut self.found);
-            common_mistake_hints::dump_without_nodes(manifests, &mut self.found);
+        if dump.is_none() {
+            common_mistake_hints::warn_nodes_without_kubelet(manifests, &mut self.diagnostics);
+            common_mistake_hints::warn_dump_without_nodes(manifests, &mut self.diagnostics);
         }
     }
 
-    /// Takes the dump of a cluster from among the texts of these names; the other names come back.
-    pub(super) fn dump<'n>(&mut self, names: &[&'n str]) -> Vec<&'n str> {
+    /// Imports the files that form a cluster dump, and returns the remaining names.
+    pub(super) fn extract_dump<'n>(&mut self, names: &[&'n str]) -> Vec<&'n str> {
         let texts: Vec<Option<String>> = names.iter().map(|name| self.read(name).ok()).collect();
-        let is_fit = |text: &&String| text_prescan::refusal(text, (FileId::default(), 0)).is_none();
-        if !texts.iter().flatten().filter(is_fit).any(|text| dump::is_dump(text)) {
+        let is_valid =
+            |text: &&String| text_prescan::refusal(text, (FileId::default(), 0)).is_none();
+        if !texts.iter().flatten().filter(is_valid).any(|text| dump::is_dump(text)) {
             let all = names.iter().zip(texts);
-            self.seen.extend(all.filter_map(|(name, text)| Some(((*name).to_owned(), text?))));
+            self.cached_texts
+                .extend(all.filter_map(|(name, text)| Some(((*name).to_owned(), text?))));
             return names.to_vec();
         }
         let texts = texts.into_iter().map(Option::unwrap_or_default);
         let all = names.iter().copied().zip(texts);
-        let (own, others): (Vec<_>, Vec<_>) =
-            all.partition(|(_, text)| dump::is_of_a_dump(text) || dump::is_dump(text));
-        let own_names: Vec<&str> = own.iter().map(|(name, _)| *name).collect();
+        let (dumps, others): (Vec<_>, Vec<_>) =
+            all.partition(|(_, text)| dump::has_server_metadata(text) || dump::is_dump(text));
+        let dump_names: Vec<&str> = dumps.iter().map(|(name, _)| *name).collect();
         let others: Vec<&str> = others.into_iter().map(|(name, _)| name).collect();
-        let changes =
-            self.begin_with(own.into_iter().map(|(name, text)| (name.to_owned(), text)).collect());
-        let changed = own_names.into_iter().filter(|name| changes.iter().any(|it| it == name));
+        let changes = self
+            .import_dump(dumps.into_iter().map(|(name, text)| (name.to_owned(), text)).collect());
+        let changed =
+            dump_names.into_iter().filter(|name| changes.iter().any(|other| other == name));
         others.into_iter().chain(changed).collect()
     }
 
-    /// Reads a dump, and sees to it that nobody keeps the secrets in it. Gives the names of texts that
-    /// only change what other texts tell.
-    pub(super) fn begin_with(&mut self, texts: Vec<(String, String)>) -> Vec<String> {
+    /// Imports a dump and redacts its secrets. Returns the files that only modify objects of other files.
+    pub(super) fn import_dump(&mut self, texts: Vec<(String, String)>) -> Vec<String> {
         let mut names: Vec<String> = texts.iter().map(|(name, _)| name.clone()).collect();
         let add = |(name, text): (String, String)| self.files.add(name, text);
         let ids: Vec<FileId> = texts.into_iter().map(add).collect();
         let progress = |done, total| self.sources.progress(done, total);
-        let read = dump::read((&mut self.files, &ids), &mut self.found, &progress);
-        read.clean.into_iter().for_each(|id| self.keep_clean(id));
+        let import = dump::read_dump((&mut self.files, &ids), &mut self.diagnostics, &progress);
+        import.redacted_files.into_iter().for_each(|id| self.store_redacted(id));
         let name = |id: FileId| self.files.get(id).map(|file| file.name.clone());
-        let changes: Vec<String> = read.changes.into_iter().filter_map(name).collect();
+        let changes: Vec<String> = import.files_to_apply.into_iter().filter_map(name).collect();
         names.retain(|name| !changes.contains(name));
-        self.standing = Some((read.standing, names));
+        self.dump = Some((import.dump, names));
         changes
     }
 
-    /// Gives a text from which secrets were taken out to whoever keeps texts.
-    fn keep_clean(&self, id: FileId) {
+    /// Replaces the source provider's copy of a file with the redacted text.
+    fn store_redacted(&self, id: FileId) {
         if let Some(file) = self.files.get(id) {
             self.sources.keep_instead(&file.name, &file.text);
         }
     }
 
-    /// Reads one manifest; the secrets of what a cluster has exported are taken out before.
-    pub(super) fn manifest_of(&mut self, id: FileId) -> Manifest {
-        if self.files.get(id).is_some_and(|file| dump::is_of_a_dump(&file.text)) {
-            let veiled = dump::veiled(&mut self.files, id, &mut self.found);
-            if veiled.is_broken {
+    /// Manifests exported from a cluster are redacted first.
+    pub(super) fn parse_manifest(&mut self, id: FileId) -> Manifest {
+        if self.files.get(id).is_some_and(|file| dump::has_server_metadata(&file.text)) {
+            let redaction = dump::veiled(&mut self.files, id, &mut self.diagnostics);
+            if redaction.is_broken {
                 return Manifest::default();
             }
-            let place = Place { file: id, ..Place::default() };
-            dump::tell_hidden(veiled.hidden, place, &mut self.found);
-            if veiled.hidden > 0 {
-                self.keep_clean(id);
+            let location = Place { file: id, ..Place::default() };
+            dump::report_redacted(redaction.count, location, &mut self.diagnostics);
+            if redaction.count > 0 {
+                self.store_redacted(id);
             }
         }
-        manifest::read(&self.files, (id, None), &mut self.found)
+        manifest::read(&self.files, (id, None), &mut self.diagnostics)
     }
 
-    /// The dump that a scenario names as its beginning.
-    pub(super) fn beginning(&mut self, from: (&str, FileId), cluster: &Cluster) {
-        let Some(dump) = cluster.from.as_ref().filter(|_| self.standing.is_none()) else { return };
-        let place = Place { file: from.1, span: dump.span };
-        let files = dump.value.0.iter().map(|one| Spanned { value: one.clone(), span: dump.span });
-        let texts: Vec<(String, String)> = files.filter_map(|one| self.text(from, &one)).collect();
+    /// Imports the dump named in `cluster.from`.
+    pub(super) fn load_scenario_dump(&mut self, from: (&str, FileId), cluster: &Cluster) {
+        let Some(dump) = cluster.from.as_ref().filter(|_| self.dump.is_none()) else { return };
+        let location = Place { file: from.1, span: dump.span };
+        let files =
+            dump.value.0.iter().map(|source| Spanned { value: source.clone(), span: dump.span });
+        let texts: Vec<(String, String)> =
+            files.filter_map(|source| self.manifest_source(from, &source)).collect();
         if texts.len() < dump.value.0.len() {
             return;
         }
         if texts.iter().any(|(_, text)| dump::is_dump(text)) {
-            self.begin_with(texts);
+            self.import_dump(texts);
             return;
         }
         let name = texts.first().map_or("", |(name, _)| name.as_str());
-        self.found.push(Diagnostic::error(&dump_texts::NOT_A_DUMP, place).arg("file", name));
+        self.diagnostics
+            .push(Diagnostic::error(&dump_texts::NOT_A_DUMP, location).arg("file", name));
     }
 
-    /// The cluster of the scenario, where nothing else is said, is like the one that was there before.
-    pub(super) fn stand(&self, cluster: &mut Cluster) {
-        if let Some((standing, _)) = &self.standing {
-            standing.settle(cluster);
+    pub(super) fn apply_dump_defaults(&self, cluster: &mut Cluster) {
+        if let Some((dump, _)) = &self.dump {
+            dump.apply_defaults(cluster);
         }
     }
 
-    /// The plan, beginning with what was there before.
-    pub(super) fn plan(&mut self, mut plan: Plan, catalog: crate::programs::Catalog) -> Plan {
+    /// Adds the catalog and the dump's state and caveats to the plan.
+    pub(super) fn finish_plan(
+        &mut self,
+        mut plan: Plan,
+        catalog: crate::programs::Catalog,
+    ) -> Plan {
         plan.cluster.catalog = catalog;
-        if let Some((standing, names)) = self.standing.take() {
-            plan.cluster.begin_with(&standing, names);
-            plan.doubts.extend(unreadable_dump_objects::of(&self.found));
+        if let Some((dump, names)) = self.dump.take() {
+            plan.cluster.start_from_dump(&dump, names);
+            plan.doubts.extend(unreadable_dump_objects::skipped_object_caveats(&self.diagnostics));
             if !plan.is_bare {
-                plan.doubts.extend(dump_controllers::of(&plan));
+                plan.doubts.extend(dump_controllers::dump_caveats(&plan));
             }
         }
         plan

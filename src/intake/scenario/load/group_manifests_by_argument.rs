@@ -2,36 +2,36 @@
 
 use std::path::Path;
 
-use super::Loading;
+use super::ScenarioLoader;
 use crate::scenario::manifest::Manifest;
 
-impl Loading<'_> {
-    /// Reads the manifests that the user names; the numbers of their arguments begin with `first`. The
-    /// files of a folder that was named whole are one argument, as they are for `kubectl apply -f folder`.
-    pub(super) fn arguments(
+impl ScenarioLoader<'_> {
+    /// Loads the named manifests, numbering the arguments from `first`. A directory counts as one argument,
+    /// as in `kubectl apply -f folder`.
+    pub(super) fn load_arguments(
         &mut self,
         names: &[&str],
         folders: &[String],
         first: usize,
     ) -> Vec<Manifest> {
         let names = self.without_charts(names);
-        let mut read = Vec::new();
+        let mut manifests = Vec::new();
         let mut argument = first;
-        for (place, name) in names.iter().enumerate() {
-            let before = place.checked_sub(1).and_then(|place| names.get(place));
-            let is_same = before.is_some_and(|before| are_of_one_folder(before, name, folders));
+        for (index, name) in names.iter().enumerate() {
+            let before = index.checked_sub(1).and_then(|index| names.get(index));
+            let is_same = before.is_some_and(|before| in_same_listed_folder(before, name, folders));
             argument += usize::from(before.is_some() && !is_same);
-            read.extend(self.manifest(name).map(|own| Manifest { argument, ..own }));
+            manifests
+                .extend(self.load_manifest(name).map(|manifest| Manifest { argument, ..manifest }));
         }
-        read
+        manifests
     }
 }
 
-/// Whether two files lie in one of these folders.
-fn are_of_one_folder(one: &str, other: &str, folders: &[String]) -> bool {
+fn in_same_listed_folder(first: &str, other: &str, folders: &[String]) -> bool {
     let folder = |name| Path::new(name).parent();
-    let lies_there = |own: &String| folder(one) == Some(Path::new(own));
-    folder(one) == folder(other) && folders.iter().any(lies_there)
+    let contains = |dir: &String| folder(first) == Some(Path::new(dir));
+    folder(first) == folder(other) && folders.iter().any(contains)
 }
 
 #[cfg(test)]
@@ -49,7 +49,7 @@ mod tests {
     const SETTINGS: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
 
     /// How many objects each `kubectl apply` has.
-    fn applies(names: &[&str], folders: &[&str]) -> Vec<usize> {
+    fn apply_sizes(names: &[&str], folders: &[&str]) -> Vec<usize> {
         let sources = Texts::new()
             .with("setup/shop.yaml", DEFINITION)
             .with("app/a.yaml", SETTINGS)
@@ -63,18 +63,21 @@ mod tests {
     }
 
     #[test]
-    fn what_uses_kinds_of_an_earlier_argument_is_applied_after_it() {
-        assert_eq!(applies(&["setup/shop.yaml", "app/a.yaml", "app/b.yaml"], &[]), [2, 1]);
-        assert_eq!(applies(&["setup/shop.yaml", "app/a.yaml", "app/b.yaml"], &["app/"]), [1, 2]);
-        assert_eq!(applies(&["app/a.yaml", "app/b.yaml", "setup/shop.yaml"], &[]), [3]);
-        assert_eq!(applies(&["s.ron"], &[]), [1, 1]);
-        assert_eq!(applies(&["s.ron", "app/a.yaml"], &[]), [1, 2]);
+    fn custom_resources_are_applied_after_earlier_crds() {
+        assert_eq!(apply_sizes(&["setup/shop.yaml", "app/a.yaml", "app/b.yaml"], &[]), [2, 1]);
+        assert_eq!(
+            apply_sizes(&["setup/shop.yaml", "app/a.yaml", "app/b.yaml"], &["app/"]),
+            [1, 2]
+        );
+        assert_eq!(apply_sizes(&["app/a.yaml", "app/b.yaml", "setup/shop.yaml"], &[]), [3]);
+        assert_eq!(apply_sizes(&["s.ron"], &[]), [1, 1]);
+        assert_eq!(apply_sizes(&["s.ron", "app/a.yaml"], &[]), [1, 2]);
     }
 
     #[test]
     fn a_folder_is_one_apply_even_if_it_defines_its_own_kinds() {
-        assert_eq!(applies(&["app/shop.yaml", "app/a.yaml", "app/b.yaml"], &["app"]), [3]);
-        assert!(are_of_one_folder("a.yaml", "b.yaml", &[String::new()]));
-        assert!(!are_of_one_folder("a/a.yaml", "b.yaml", &[String::new()]));
+        assert_eq!(apply_sizes(&["app/shop.yaml", "app/a.yaml", "app/b.yaml"], &["app"]), [3]);
+        assert!(in_same_listed_folder("a.yaml", "b.yaml", &[String::new()]));
+        assert!(!in_same_listed_folder("a/a.yaml", "b.yaml", &[String::new()]));
     }
 }

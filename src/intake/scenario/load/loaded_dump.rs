@@ -1,11 +1,11 @@
 //! A cluster dump that is read once, for many scenarios that start from it.
 
-use super::{Loaded, Loading, Overrides};
+use super::{Loaded, Overrides, ScenarioLoader};
 use crate::api::{Kind, Object};
 use crate::cluster::InitialSnapshot;
 use crate::scenario::caveats::{Caveat, unreadable_dump_objects};
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::dump::{self, Standing, placeholder_objects};
+use crate::scenario::dump::{self, ClusterDump, placeholder_objects};
 use crate::scenario::plan::Plan;
 use crate::scenario::source::{Place, Sources};
 use crate::texts::diagnostics::cluster_dump::NOT_A_DUMP;
@@ -14,61 +14,63 @@ use crate::texts::diagnostics::cluster_dump::NOT_A_DUMP;
 #[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct LoadedDump {
-    standing: Standing,
+    dump: ClusterDump,
     names: Vec<String>,
-    left_out: Vec<Caveat>,
+    caveats: Vec<Caveat>,
 }
 
 impl LoadedDump {
-    /// Reads the texts of these names as `cluster: (from: …)` does.
+    /// Reads the named files, as `cluster: (from: …)` does.
     pub fn read(names: &[&str], sources: &dyn Sources) -> Loaded<LoadedDump> {
-        let mut loading = Loading::new(sources);
-        let fetch = |name: &&str| Some(((*name).to_owned(), loading.fetch(name)?));
+        let mut loader = ScenarioLoader::new(sources);
+        let fetch = |name: &&str| Some(((*name).to_owned(), loader.fetch(name)?));
         let Some(texts) = names.iter().map(fetch).collect::<Option<Vec<_>>>() else {
-            return loading.finish(None);
+            return loader.finish(None);
         };
         if !texts.iter().any(|(_, text)| dump::is_dump(text)) {
-            // Its text is not shown: nobody can tell where secrets stand in it.
+            // Do not quote the file, since its secrets cannot be located.
             let name = names.first().copied().unwrap_or_default();
-            let place = Place { file: loading.files.add(name, ""), ..Place::default() };
-            loading.found.push(Diagnostic::error(&NOT_A_DUMP, place).arg("file", name));
-            return loading.finish(None);
+            let location = Place { file: loader.files.add(name, ""), ..Place::default() };
+            loader.diagnostics.push(Diagnostic::error(&NOT_A_DUMP, location).arg("file", name));
+            return loader.finish(None);
         }
-        loading.begin_with(texts);
-        let left_out = unreadable_dump_objects::of(&loading.found);
-        let read = loading.standing.take();
-        loading.finish(read.map(|(standing, names)| LoadedDump { standing, names, left_out }))
+        loader.import_dump(texts);
+        let caveats = unreadable_dump_objects::skipped_object_caveats(&loader.diagnostics);
+        let read = loader.dump.take();
+        loader.finish(read.map(|(dump, names)| LoadedDump { dump, names, caveats }))
     }
 
     /// Loads a scenario whose `cluster.from` names this dump, without reading the dump again.
     pub fn scenario(&self, name: &str, flags: &Overrides, sources: &dyn Sources) -> Loaded<Plan> {
-        let standing = Some((self.standing.clone(), self.names.clone()));
-        let mut loading = Loading { standing, ..Loading::new(sources) };
-        let mut plan = loading.scenario(name, &[], flags);
-        plan.iter_mut().for_each(|plan| plan.doubts.extend(self.left_out.iter().cloned()));
-        loading.finish(plan)
+        let dump = Some((self.dump.clone(), self.names.clone()));
+        let mut loader = ScenarioLoader { dump, ..ScenarioLoader::new(sources) };
+        let mut plan = loader.load_scenario(name, &[], flags);
+        plan.iter_mut().for_each(|plan| plan.doubts.extend(self.caveats.iter().cloned()));
+        loader.finish(plan)
     }
 
-    /// The names of its texts.
+    /// The dump's file names.
     #[must_use]
     pub fn names(&self) -> &[String] {
         &self.names
     }
 
-    /// Its objects, and what is known of its programs.
+    /// The objects and the inferred program behavior.
     #[must_use]
     pub fn snapshot(&self) -> &InitialSnapshot {
-        &self.standing.snapshot
+        &self.dump.snapshot
     }
 
-    /// Empty stand-ins for what `applied` needs, of the kinds that a dump usually leaves out.
+    /// Empty placeholders for the ConfigMaps, Secrets and ServiceAccounts that `applied` needs and the dump
+    /// omits.
     #[must_use]
-    pub fn stand_ins_for(&self, applied: &[Object]) -> Vec<Object> {
+    pub fn placeholders_for(&self, applied: &[Object]) -> Vec<Object> {
         const KINDS: [Kind; 3] = [Kind::ConfigMap, Kind::Secret, Kind::ServiceAccount];
-        let known = self.snapshot().objects.iter().filter(|own| KINDS.contains(&own.kind()));
-        let mut all: Vec<Object> = known.chain(applied).cloned().collect();
+        let existing =
+            self.snapshot().objects.iter().filter(|object| KINDS.contains(&object.kind()));
+        let mut all: Vec<Object> = existing.chain(applied).cloned().collect();
         let count = all.len();
-        placeholder_objects::add(&mut all);
-        all.into_iter().skip(count).filter(|own| KINDS.contains(&own.kind())).collect()
+        placeholder_objects::add_placeholders(&mut all);
+        all.into_iter().skip(count).filter(|object| KINDS.contains(&object.kind())).collect()
     }
 }

@@ -1,16 +1,16 @@
-//! Findings about manifests that show no value of a Secret or an environment variable.
+//! Removes Secret and environment values from manifest diagnostics.
 
 use super::Loaded;
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
 use crate::scenario::dump;
 use crate::scenario::source::{FileId, Span};
 
-/// A longer word is no name, and may hold anything.
+/// Longer tokens are not names and may be sensitive.
 const WORD_MAX: usize = 63;
 
 impl<T> Loaded<T> {
-    /// Of the manifests of these names, only the single words that findings point at stay visible, unless
-    /// they are secret. Lines and places stay.
+    /// Blanks these manifests except for the non-secret tokens that diagnostics point at. Offsets are
+    /// preserved.
     #[doc(hidden)]
     pub fn hide_values(&mut self, manifests: &[String]) {
         let texts: Vec<_> = self.files.iter().cloned().collect();
@@ -19,29 +19,31 @@ impl<T> Loaded<T> {
                 continue;
             }
             let is_broken = dump::veiled(&mut self.files, id, &mut Diagnostics::new()).is_broken;
-            let Some(clean) = self.files.get(id).cloned() else { continue };
-            let is_secret = |span: Span| is_broken || clean.slice(span) != file.slice(span);
+            let Some(redacted) = self.files.get(id).cloned() else { continue };
+            let is_secret = |span: Span| is_broken || redacted.slice(span) != file.slice(span);
             let cover = |byte| if matches!(byte, b'\n' | b'\r') { byte } else { b' ' };
-            let mut shown: Vec<u8> = file.text.bytes().map(cover).collect();
-            for found in self.diagnostics.iter_mut().filter(|own| own.place.file == id) {
-                let (span, word) = (found.place.span, file.slice(found.place.span));
+            let mut visible: Vec<u8> = file.text.bytes().map(cover).collect();
+            for diagnostic in
+                self.diagnostics.iter_mut().filter(|diagnostic| diagnostic.place.file == id)
+            {
+                let (span, word) = (diagnostic.place.span, file.slice(diagnostic.place.span));
                 if is_secret(span) {
-                    leave_out(found, if is_broken { &file.text } else { word });
+                    redact_diagnostic(diagnostic, if is_broken { &file.text } else { word });
                 } else if word.len() <= WORD_MAX && !word.contains(char::is_whitespace) {
-                    let place = shown.iter_mut().skip(span.start);
-                    place.zip(word.bytes()).for_each(|(own, byte)| *own = byte);
+                    let target = visible.iter_mut().skip(span.start);
+                    target.zip(word.bytes()).for_each(|(slot, byte)| *slot = byte);
                 }
             }
-            self.files.replace(id, String::from_utf8_lossy(&shown));
+            self.files.replace(id, String::from_utf8_lossy(&visible));
         }
     }
 }
 
-/// Takes the words of a finding out that quote `secret`.
-fn leave_out(found: &mut Diagnostic, secret: &str) {
+/// Removes `secret` from a diagnostic's arguments.
+fn redact_diagnostic(diagnostic: &mut Diagnostic, secret: &str) {
     let secret = secret.trim_matches(['"', '\'']);
-    found.suggestions.clear();
-    for (_, arg) in &mut found.args {
+    diagnostic.suggestions.clear();
+    for (_, arg) in &mut diagnostic.args {
         let Arg::Text(text) = arg else { continue };
         let is_part = secret.contains(text.trim_matches(['"', '\'', '`']));
         *text = if is_part { "…".to_owned() } else { text.replace(secret, "…") };

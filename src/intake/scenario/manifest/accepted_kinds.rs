@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use prova_protocol::schema::builtin_type_table;
 
-use super::schema_check::{Fits, Type};
+use super::schema_check::{SchemaValidator, Type};
 use crate::api::Kind;
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
 use crate::scenario::expect::field_path::FieldPath;
@@ -20,8 +20,7 @@ pub(super) struct KindRow {
     pub(super) kind: &'static str,
     /// The value of `apiVersion:`.
     pub(super) api_version: &'static str,
-    /// What its documents look like.
-    pub(super) shape: &'static Type,
+    pub(super) schema: &'static Type,
 }
 
 impl KindRow {
@@ -32,53 +31,57 @@ impl KindRow {
         Kind::in_version(if same { "v1" } else { self.api_version }, self.kind)
     }
 
-    /// Whether a document has the shape of the kind; what is wrong is told.
-    pub(super) fn fits(&'static self, node: &Node, cx: &mut Cx<'_>) -> bool {
-        deserializer::read_as(Fits(self.shape), (node, self.kind), cx).is_some()
+    /// Checks a document against the kind's schema and reports mismatches.
+    pub(super) fn validate_schema(&'static self, node: &Node, cx: &mut Cx<'_>) -> bool {
+        deserializer::read_as(SchemaValidator(self.schema), (node, self.kind), cx).is_some()
     }
 }
 
-/// Every kind that is read; a kind may have a row per version, the one to recommend first.
+/// All accepted kinds, one row per version, with the preferred version first.
 pub(super) fn all() -> &'static [KindRow] {
     static ROWS: LazyLock<Vec<KindRow>> = LazyLock::new(|| {
-        let kinds = builtin_type_table::kinds().iter().filter(|own| own.is_manifest);
+        let kinds = builtin_type_table::kinds().iter().filter(|entry| entry.is_manifest);
         kinds
-            .map(|own| KindRow { kind: own.kind, api_version: own.api_version, shape: &own.shape })
+            .map(|entry| KindRow {
+                kind: entry.kind,
+                api_version: entry.api_version,
+                schema: &entry.shape,
+            })
             .collect()
     });
     &ROWS
 }
 
-/// The row of a kind in a version; without a version the one to recommend.
+/// Without a version, returns the preferred one.
 pub(super) fn find(kind: &str, api_version: Option<&str>) -> Option<&'static KindRow> {
-    let fits = |row: &&KindRow| {
+    let matches = |row: &&KindRow| {
         row.kind == kind && api_version.is_none_or(|version| row.api_version == version)
     };
-    all().iter().find(fits)
+    all().iter().find(matches)
 }
 
-/// Whether objects of a kind can have a field there. Of custom kinds nobody knows.
+/// Always true for custom kinds, whose schema is unknown.
 ///
-/// An object with nothing but that field is read strictly, and must not be refused for its way.
-pub(crate) fn can_have(kind: Kind, path: &FieldPath) -> bool {
+/// Works by strictly validating an object that contains only this field.
+pub(crate) fn kind_has_field(kind: Kind, path: &FieldPath) -> bool {
     let Some(row) = find(kind.name(), Some(kind.api_version())) else { return true };
     let mut files = Files::new();
-    let id = files.add("", path.alone().to_string());
+    let id = files.add("", path.skeleton_object().to_string());
     let Some(file) = files.get(id).cloned() else { return true };
     let documents = yaml::read(&file, (id, file.whole()), &mut Diagnostics::new());
     let Some(document) = documents.first() else { return true };
     let mut cx = Cx::new(&file, id);
     cx.yaml = true;
-    row.fits(&document.root, &mut cx);
-    let leads_nowhere = |found: &Diagnostic| {
+    row.validate_schema(&document.root, &mut cx);
+    let is_path_error = |diagnostic: &Diagnostic| {
         let is_empty = |(name, value): &(&str, Arg)| {
             *name == "found" && *value == Arg::from(ValueTypeName::Nothing)
         };
-        std::ptr::eq(found.code, &schema_mismatch::UNKNOWN_FIELD)
-            || std::ptr::eq(found.code, &schema_mismatch::WRONG_TYPE)
-                && !found.args.iter().any(is_empty)
+        std::ptr::eq(diagnostic.code, &schema_mismatch::UNKNOWN_FIELD)
+            || std::ptr::eq(diagnostic.code, &schema_mismatch::WRONG_TYPE)
+                && !diagnostic.args.iter().any(is_empty)
     };
-    !cx.found.iter().any(leads_nowhere)
+    !cx.found.iter().any(is_path_error)
 }
 
 /// Is this an API group that Kubernetes itself has? Others belong to custom resources.
@@ -102,8 +105,9 @@ mod tests {
     }
 
     #[test]
-    fn a_kind_knows_which_fields_can_exist() {
-        let exists = |path: &str| can_have(Kind::Deployment, &FieldPath::from(path.to_owned()));
+    fn field_paths_are_checked_against_the_schema() {
+        let exists =
+            |path: &str| kind_has_field(Kind::Deployment, &FieldPath::from(path.to_owned()));
         for path in [
             "metadata.annotations['deployment.kubernetes.io/revision']",
             "metadata.labels.app",

@@ -1,7 +1,7 @@
 //! Checks across the objects of a file: duplicate names and dangling references.
 
 use super::document_to_object::{Manifest, ManifestObject};
-use super::prerequisites::Definitions;
+use super::prerequisites::CustomKinds;
 use crate::api::horizontal_pod_autoscaler::CrossVersionObjectReference;
 use crate::api::{Kind, Object, Pod, Service};
 use crate::kernel::{OrderedMap, OrderedSet};
@@ -15,71 +15,73 @@ use crate::texts::diagnostics::{SecondaryLabel, api_validation};
 pub(crate) const SYSTEM_NAMESPACES: &[&str] =
     &["default", "kube-system", "kube-public", "kube-node-lease"];
 
-/// Looks at all objects of one load together; they may stand in several files.
-pub(crate) fn check_together(manifests: &[&Manifest], found: &mut Diagnostics) {
-    duplicates(manifests, found);
-    Definitions::of(manifests.iter().copied()).missing(manifests, found);
-    if !found.has_errors() {
-        // A document with errors is not among the objects; what it would have brought is unknown.
-        namespaces(manifests, found);
-        references(manifests, found);
+/// Checks all objects of a load together, across files.
+pub(crate) fn check_together(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
+    check_duplicates(manifests, diagnostics);
+    CustomKinds::from_manifests(manifests.iter().copied())
+        .warn_missing_crds(manifests, diagnostics);
+    if !diagnostics.has_errors() {
+        // Invalid documents yield no objects, so references to them would appear dangling.
+        check_namespaces(manifests, diagnostics);
+        check_references(manifests, diagnostics);
     }
 }
 
 /// Two objects of one kind and name: kubectl applies the second over the first.
-fn duplicates(manifests: &[&Manifest], found: &mut Diagnostics) {
+fn check_duplicates(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
     let mut first: OrderedMap<(Kind, String), Place> = OrderedMap::new();
     for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
         let key = (item.object.kind(), item.object.key().to_string());
         if item.object.meta().name.is_empty() {
             continue;
         }
-        if let Some(place) = first.get(&key) {
-            let again = Diagnostic::warning(&api_validation::DUPLICATE_OBJECT, item.place)
+        if let Some(location) = first.get(&key) {
+            let duplicate = Diagnostic::warning(&api_validation::DUPLICATE_OBJECT, item.place)
                 .arg("kind", key.0.name())
                 .arg("name", key.1)
-                .also(*place, SecondaryLabel::FirstHere);
-            found.push(again);
+                .also(*location, SecondaryLabel::FirstHere);
+            diagnostics.push(duplicate);
         } else {
             first.insert(key, item.place);
         }
     }
 }
 
-/// The namespaces that the manifests make.
-fn made<'a>(manifests: &[&'a Manifest]) -> OrderedSet<&'a str> {
+fn declared_namespaces<'a>(manifests: &[&'a Manifest]) -> OrderedSet<&'a str> {
     let objects = manifests.iter().flat_map(|manifest| &manifest.objects);
-    let known = objects.filter(|item| item.object.kind() == Kind::Namespace);
-    known.map(|item| item.object.meta().name.as_str()).collect()
+    let declared = objects.filter(|item| item.object.kind() == Kind::Namespace);
+    declared.map(|item| item.object.meta().name.as_str()).collect()
 }
 
-/// The objects whose namespace nobody makes, with its name.
-fn homeless<'a>(manifests: &[&'a Manifest]) -> Vec<(&'a str, &'a ManifestObject)> {
-    let known = made(manifests);
+/// The objects whose namespace does not exist, each with that namespace's name.
+fn objects_without_namespace<'a>(manifests: &[&'a Manifest]) -> Vec<(&'a str, &'a ManifestObject)> {
+    let declared = declared_namespaces(manifests);
     let objects = manifests.iter().flat_map(|manifest| &manifest.objects);
     let namespaced = objects.filter(|item| item.object.kind().is_namespaced());
     let named = namespaced.map(|item| (item.object.meta().namespace.as_str(), item));
-    named.filter(|(name, _)| !SYSTEM_NAMESPACES.contains(name) && !known.contains(name)).collect()
+    named
+        .filter(|(name, _)| !SYSTEM_NAMESPACES.contains(name) && !declared.contains(name))
+        .collect()
 }
 
-/// The namespaces that the objects need and no manifest makes.
+/// The namespaces that are used but not declared.
 pub(crate) fn missing_namespaces<'a>(manifests: &[&'a Manifest]) -> OrderedSet<&'a str> {
-    homeless(manifests).into_iter().map(|(name, _)| name).collect()
+    objects_without_namespace(manifests).into_iter().map(|(name, _)| name).collect()
 }
 
-/// An object in a namespace that nobody creates is refused by the API server; one warning a name.
-fn namespaces(manifests: &[&Manifest], found: &mut Diagnostics) {
-    let known = made(manifests);
-    let mut told = OrderedSet::new();
-    for (namespace, item) in homeless(manifests) {
-        if !told.insert(namespace) {
+/// Warns once per missing namespace, since the API server would reject its objects.
+fn check_namespaces(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
+    let declared = declared_namespaces(manifests);
+    let mut reported = OrderedSet::new();
+    for (namespace, item) in objects_without_namespace(manifests) {
+        if !reported.insert(namespace) {
             continue;
         }
         let span = item.node.at(&["metadata", "namespace"]).map(|node| node.span);
-        let place = Place { span: span.unwrap_or(item.place.span), ..item.place };
-        let near = nearest(namespace, known.iter().copied());
-        let missing = Diagnostic::warning(&api_validation::NAMESPACE_MISSING, place);
-        found.push(missing.arg("name", namespace).suggest(near));
+        let location = Place { span: span.unwrap_or(item.place.span), ..item.place };
+        let suggestions = nearest(namespace, declared.iter().copied());
+        let missing = Diagnostic::warning(&api_validation::NAMESPACE_MISSING, location);
+        diagnostics.push(missing.arg("name", namespace).suggest(suggestions));
     }
 }
 
@@ -87,11 +89,12 @@ fn namespaces(manifests: &[&Manifest], found: &mut Diagnostics) {
 ///
 /// A Service and its pods may live in two files.
 #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds refer to nothing")]
-fn references(manifests: &[&Manifest], found: &mut Diagnostics) {
+fn check_references(manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
     let objects = || manifests.iter().flat_map(|manifest| &manifest.objects);
-    let made =
-        simulated_operator_outputs::made(&objects().map(|item| &item.object).collect::<Vec<_>>());
-    let pods = PodsByLabel::of(objects().map(|item| &item.object).chain(&made));
+    let generated = simulated_operator_outputs::generated_workloads(
+        &objects().map(|item| &item.object).collect::<Vec<_>>(),
+    );
+    let pods = PodsByLabel::new(objects().map(|item| &item.object).chain(&generated));
     let names: OrderedSet<(Kind, &str, &str)> = objects()
         .map(|item| (item.object.kind(), item.object.meta()))
         .map(|(kind, meta)| (kind, meta.namespace.as_str(), meta.name.as_str()))
@@ -99,21 +102,23 @@ fn references(manifests: &[&Manifest], found: &mut Diagnostics) {
     for item in objects() {
         let namespace = &item.object.meta().namespace;
         match &item.object {
-            Object::Service(service) if pods.has_none_for(service) => {
+            Object::Service(service) if pods.has_no_match(service) => {
                 let selector = item.node.at(&["spec", "selector"]);
                 let span = selector.map_or(item.place.span, |node| node.span);
-                let place = Place { span, ..item.place };
-                let warning = Diagnostic::warning(&api_validation::SERVICE_SELECTS_NOTHING, place);
-                found.push(warning.arg("name", service.metadata.name.as_str()));
+                let location = Place { span, ..item.place };
+                let warning =
+                    Diagnostic::warning(&api_validation::SERVICE_SELECTS_NOTHING, location);
+                diagnostics.push(warning.arg("name", service.metadata.name.as_str()));
             }
             Object::HorizontalPodAutoscaler(scaler) => {
                 let target = &scaler.spec.scale_target_ref;
                 if !names.contains(&(target.kind, namespace.as_str(), target.name.as_str())) {
                     let path = ["spec", "scaleTargetRef", "name"];
                     let span = item.node.at(&path).map_or(item.place.span, |node| node.span);
-                    let place = Place { span, ..item.place };
-                    let warning = Diagnostic::warning(&api_validation::SCALE_TARGET_MISSING, place);
-                    found.push(warning.arg("target", named(target)));
+                    let location = Place { span, ..item.place };
+                    let warning =
+                        Diagnostic::warning(&api_validation::SCALE_TARGET_MISSING, location);
+                    diagnostics.push(warning.arg("target", format_reference(target)));
                 }
             }
             _ => {}
@@ -121,11 +126,11 @@ fn references(manifests: &[&Manifest], found: &mut Diagnostics) {
     }
 }
 
-/// The objects that are or make pods, by namespace, label key and label value.
+/// Pods and workloads, by namespace, label key and label value.
 struct PodsByLabel<'a>(OrderedMap<(&'a str, &'a str, &'a str), Vec<&'a Object>>);
 
 impl<'a> PodsByLabel<'a> {
-    fn of(objects: impl Iterator<Item = &'a Object>) -> Self {
+    fn new(objects: impl Iterator<Item = &'a Object>) -> Self {
         let mut index: OrderedMap<_, Vec<_>> = OrderedMap::new();
         for object in objects {
             let Some((namespace, labels)) = template_labels(object) else { continue };
@@ -137,7 +142,7 @@ impl<'a> PodsByLabel<'a> {
     }
 
     /// Whether the Service has a selector, and it selects none of them.
-    fn has_none_for(&self, service: &'a Service) -> bool {
+    fn has_no_match(&self, service: &'a Service) -> bool {
         let namespace = service.metadata.namespace.as_str();
         let with_label = service.spec.selector.iter().map(|(key, value)| {
             self.0.get(&(namespace, key.as_str(), value.as_str())).map_or(&[][..], Vec::as_slice)
@@ -148,7 +153,7 @@ impl<'a> PodsByLabel<'a> {
 }
 
 /// `Deployment/web`; with its group where Kubernetes has no such kind: `Deployment.extensions/web`.
-fn named(target: &CrossVersionObjectReference) -> String {
+fn format_reference(target: &CrossVersionObjectReference) -> String {
     let (kind, name) = (target.kind.name(), &target.name);
     match target.kind.group() {
         group if matches!(target.kind, Kind::Custom(_)) && !group.is_empty() => {
@@ -158,7 +163,7 @@ fn named(target: &CrossVersionObjectReference) -> String {
     }
 }
 
-/// Whether the Service means this pod, or the pods that this object makes.
+/// Whether the Service selects this pod or this workload's pods.
 #[must_use]
 pub fn selects(service: &Service, object: &Object) -> bool {
     let selector = &service.spec.selector;
@@ -169,7 +174,7 @@ pub fn selects(service: &Service, object: &Object) -> bool {
     })
 }
 
-/// Namespace and labels of the pods that an object is or makes.
+/// The namespace and labels of a pod or pod template.
 fn template_labels(object: &Object) -> Option<(&str, &crate::api::Labels)> {
     let labels = match object.as_kind::<Pod>() {
         Some(pod) => &pod.metadata.labels,

@@ -1,7 +1,7 @@
 //! The fields that a manifest sets to `null`.
 //!
-//! A new object simply lacks them. When the object exists, `kubectl apply` clears them, whoever set
-//! them; so they stay in the configuration that kubectl keeps and merges.
+//! On creation they are omitted. On an existing object `kubectl apply` clears them, regardless of their
+//! owner, so they must stay in the last-applied configuration.
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/apply/apply.go `pruneNullsFromMap`;
 //! kubernetes/apimachinery:pkg/util/strategicpatch/patch.go `mergeMap`.
@@ -10,17 +10,16 @@ use serde_json::Value as Json;
 
 use crate::scenario::syntax_tree::{Node, Value};
 
-/// The fields of `metadata` that `null` clears as a whole. kubectl writes the annotations itself, and
-/// reads a `null` among them as an empty text; the other fields name the object or are the server's.
+/// The `metadata` fields that `null` can clear. kubectl treats a null annotation as an empty string; the
+/// other fields identify the object or are set by the server.
 const CLEARABLE_METADATA: [&str; 3] = ["finalizers", "labels", "ownerReferences"];
 
-/// Each such field: the JSON pointer of the map that holds it, and its name.
+/// The null fields, as (JSON pointer of the parent, field name).
 #[derive(Debug, Default)]
 pub(super) struct Nulls(Vec<(String, String)>);
 
 impl Nulls {
-    /// Finds them in a document, as it was written.
-    pub(super) fn of(root: &Node) -> Nulls {
+    pub(super) fn from_node(root: &Node) -> Nulls {
         let mut nulls = Nulls::default();
         nulls.collect(root, &mut String::new());
         nulls
@@ -28,10 +27,10 @@ impl Nulls {
 
     fn collect(&mut self, node: &Node, pointer: &mut String) {
         let length = pointer.len();
-        for (place, item) in node.items().iter().enumerate() {
-            if has_parts(item) {
+        for (index, item) in node.items().iter().enumerate() {
+            if is_collection(item) {
                 pointer.push('/');
-                pointer.push_str(&place.to_string());
+                pointer.push_str(&index.to_string());
                 self.collect(item, pointer);
                 pointer.truncate(length);
             }
@@ -45,7 +44,7 @@ impl Nulls {
             }
             if entry.value.value == Value::Null {
                 self.0.push((pointer.clone(), key.to_owned()));
-            } else if has_parts(&entry.value) {
+            } else if is_collection(&entry.value) {
                 pointer.push('/');
                 pointer.push_str(&key.replace('~', "~0").replace('/', "~1"));
                 self.collect(&entry.value, pointer);
@@ -54,7 +53,7 @@ impl Nulls {
         }
     }
 
-    /// Writes them into the JSON of the document, from which they were removed.
+    /// Adds the null fields back to the document's JSON.
     pub(super) fn restore(&self, json: &mut Json) {
         for (pointer, name) in &self.0 {
             if let Some(Json::Object(fields)) = json.pointer_mut(pointer) {
@@ -64,6 +63,6 @@ impl Nulls {
     }
 }
 
-const fn has_parts(node: &Node) -> bool {
+const fn is_collection(node: &Node) -> bool {
     matches!(node.value, Value::Map(_) | Value::Seq(_))
 }

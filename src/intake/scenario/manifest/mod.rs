@@ -1,9 +1,8 @@
 //! Kubernetes manifests: converts YAML trees to the objects of [`crate::api`].
 //!
-//! A document goes three ways at once. The types in `schema_check` say whether its *shape* is that of
-//! Kubernetes 1.37 (every unknown field and wrong type with its place); the tables in [`rules`] say what
-//! is missing, and whether its *values* are ones the API server would take; `crate::api`'s own
-//! types say what Prova simulates; everything else is kept, and listed as not simulated.
+//! Each document is checked in three ways. `schema_check` validates its structure against Kubernetes 1.37 and
+//! locates unknown fields and wrong types. [`rules`] checks for missing fields and invalid values. The types
+//! in `crate::api` determine what is simulated; other fields are kept and reported as not simulated.
 
 mod accepted_kinds;
 mod common_error_causes;
@@ -19,12 +18,12 @@ mod static_pod_checks;
 mod unsimulated_objects;
 mod validation_errors;
 
-pub(crate) use accepted_kinds::can_have;
+pub(crate) use accepted_kinds::kind_has_field;
 pub use cross_object_checks::selects;
 pub(crate) use cross_object_checks::{SYSTEM_NAMESPACES, check_together, missing_namespaces};
 pub use document_to_object::{Manifest, ManifestObject, read};
-pub(crate) use json_to_api_types::from_v1;
-pub(crate) use prerequisites::{Definitions, further_applies, judges};
-pub(crate) use static_pod_checks::check_folder;
+pub(crate) use json_to_api_types::convert_autoscaling_v1;
+pub(crate) use prerequisites::{CustomKinds, apply_boundaries, rules_match_create};
+pub(crate) use static_pod_checks::check_static_pods;
 pub(crate) use unsimulated_objects::note_stored_only;
-pub(crate) use validation_errors::check_defined;
+pub(crate) use validation_errors::check_custom_resources;

@@ -5,10 +5,9 @@
 use super::schema_check::Type;
 use crate::scenario::syntax_tree::{Entry, Node, Value};
 
-/// Choices that may be left empty: what holds them, and their names. An empty text (of a port also 0)
-/// is the same as none, so that the default is taken, or nothing is asked for.
+/// Fields for which an empty string (or port 0) means unset, as (parent keys, field names).
 ///
-/// Where Kubernetes tells the two apart, it refuses the empty text, and the field does not stand here.
+/// Fields for which Kubernetes rejects the empty string are not listed.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/{apps,batch,core,resource}/v1/defaults.go; the fields with
 /// `+default` in kubernetes/api:core/v1/types.go and resource/v1/types.go; `ValidateTolerations` and
@@ -42,14 +41,14 @@ const MAY_BE_EMPTY: &[(&[&str], &[&str])] = &[
     (&["tolerations"], &["effect", "operator"]),
 ];
 
-/// Takes out of an object's metadata what says nothing. An object without a namespace gets kubectl's,
-/// and one of a kind that has none loses it.
+/// Removes empty metadata fields, so that kubectl's default namespace applies. Cluster-scoped objects lose
+/// their namespace.
 ///
 /// Source: kubernetes/cli-runtime:pkg/resource/visitor.go `SetNamespace`, `FilterNamespace`.
-pub(super) fn metadata(root: &mut Node, is_namespaced: bool) {
+pub(super) fn normalize_metadata(root: &mut Node, is_namespaced: bool) {
     let Value::Map(entries) = &mut root.value else { return };
     let Some(meta) = entries.iter_mut().find(|entry| entry.key == "metadata") else { return };
-    values(&mut meta.value, "metadata");
+    normalize_values(&mut meta.value, "metadata");
     let Value::Map(fields) = &mut meta.value.value else { return };
     for field in fields.iter_mut() {
         let Value::Map(pairs) = &mut field.value.value else { continue };
@@ -70,10 +69,10 @@ pub(super) fn metadata(root: &mut Node, is_namespaced: bool) {
     });
 }
 
-/// An empty choice is none, and bytes in base64 may be wrapped, as `base64` and `openssl` write them.
-pub(super) fn values(node: &mut Node, owner: &str) {
+/// Treats empty enum values as unset, and removes line breaks from base64 data.
+pub(super) fn normalize_values(node: &mut Node, owner: &str) {
     if let Value::Seq(items) = &mut node.value {
-        items.iter_mut().for_each(|item| values(item, owner));
+        items.iter_mut().for_each(|item| normalize_values(item, owner));
     }
     let Value::Map(entries) = &mut node.value else { return };
     for entry in entries {
@@ -86,50 +85,48 @@ pub(super) fn values(node: &mut Node, owner: &str) {
         {
             *value = Value::Null;
         } else if let (Value::Str(text), true) = (value, bytes) {
-            text.retain(|letter| !matches!(letter, '\n' | '\r'));
+            text.retain(|ch| !matches!(ch, '\n' | '\r'));
         } else {
-            values(&mut entry.value, if bytes { "binaryData" } else { key });
+            normalize_values(&mut entry.value, if bytes { "binaryData" } else { key });
         }
     }
 }
 
-/// What Go makes of values of the type `of`: `1.0` is a whole number, since kubectl sends it as `1`; in a
-/// list `null` is the zero of its type; and a key of a map with the value `null` is not there, since
-/// `kubectl apply` removes it.
+/// Coerces values as Go and kubectl do: `1.0` becomes an integer, a `null` list item becomes the zero value,
+/// and a `null` map entry is removed.
 ///
 /// Source: kubernetes-sigs/yaml:yaml.go `YAMLToJSON`; kubernetes/apimachinery:pkg/api/resource/quantity.go
 /// `UnmarshalJSON`.
-pub(super) fn typed(node: &mut Node, of: &'static Type) {
-    let is_whole = matches!(of, Type::Int32 | Type::Int64 | Type::IntOrText);
-    if let (Value::Float(number), true) = (&node.value, is_whole)
-        && let Ok(whole) = number.to_string().parse()
+pub(super) fn coerce_to_schema(node: &mut Node, schema: &'static Type) {
+    let is_integer = matches!(schema, Type::Int32 | Type::Int64 | Type::IntOrText);
+    if let (Value::Float(number), true) = (&node.value, is_integer)
+        && let Ok(integer) = number.to_string().parse()
     {
-        node.value = Value::Int(whole);
+        node.value = Value::Int(integer);
     }
-    if let (Value::Seq(items), Type::List(item)) = (&mut node.value, of) {
-        items.iter_mut().for_each(|own| member(own, item));
+    if let (Value::Seq(items), Type::List(item)) = (&mut node.value, schema) {
+        items.iter_mut().for_each(|element| coerce_list_item(element, item));
     }
     let Value::Map(entries) = &mut node.value else { return };
-    if matches!(of, Type::Map(_)) {
+    if matches!(schema, Type::Map(_)) {
         entries.retain(|entry| !is_null(entry));
     }
     for entry in entries {
-        if let Some(inner) = of.under(&entry.key) {
-            typed(&mut entry.value, inner);
+        if let Some(inner) = schema.under(&entry.key) {
+            coerce_to_schema(&mut entry.value, inner);
         }
     }
 }
 
-/// The same for an item of a list.
-fn member(node: &mut Node, of: &'static Type) {
+fn coerce_list_item(node: &mut Node, schema: &'static Type) {
     if node.value == Value::Null && node.id != Node::BROKEN {
-        if matches!(of, Type::Text | Type::Bytes) {
+        if matches!(schema, Type::Text | Type::Bytes) {
             node.value = Value::Str(String::new());
-        } else if matches!(of, Type::Int32 | Type::Int64 | Type::Quantity) {
+        } else if matches!(schema, Type::Int32 | Type::Int64 | Type::Quantity) {
             node.value = Value::Int(0);
         }
     }
-    typed(node, of);
+    coerce_to_schema(node, schema);
 }
 
 fn is_null(entry: &Entry) -> bool {
@@ -152,15 +149,15 @@ mod tests {
 
     /// The objects of a text, if nothing is wrong with it.
     fn read(text: &str) -> Option<Vec<Object>> {
-        let (mut files, mut found) = (Files::new(), Diagnostics::new());
+        let (mut files, mut diagnostics) = (Files::new(), Diagnostics::new());
         let id = files.add("a.yaml", text.to_owned());
-        let manifest = super::super::read(&files, (id, None), &mut found);
+        let manifest = super::super::read(&files, (id, None), &mut diagnostics);
         let objects = manifest.objects.into_iter().map(|item| item.object).collect();
-        (!found.has_errors()).then_some(objects)
+        (!diagnostics.has_errors()).then_some(objects)
     }
 
-    /// The form of an object, with a sign where further fields of one of its parts can stand.
-    fn of(kind: &str, body: &str) -> String {
+    /// Builds a manifest in which `@` marks where a test inserts text.
+    fn manifest_template(kind: &str, body: &str) -> String {
         let version = match kind {
             "Deployment" | "StatefulSet" => "apps/v1",
             "Job" => "batch/v1",
@@ -175,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_choice_is_none() {
+    fn empty_enum_value_equals_unset() {
         let retention = "metadata: {name: a}, spec: {serviceName: a, selector: {matchLabels: {a: b}}, \
             persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete@}, TEMPLATE}";
         let conditions = "metadata: {name: a}, spec: {podFailurePolicy: {rules: [{action: Ignore, \
@@ -208,7 +205,7 @@ mod tests {
             ("Job", conditions, "status: \"\""),
             ("ResourceClaim", claim, "allocationMode: \"\""),
         ] {
-            let text = of(kind, body);
+            let text = manifest_template(kind, body);
             let without = read(&text.replace('@', ""));
             assert!(without.as_ref().is_some_and(|objects| objects.len() == 1), "{text}");
             assert_eq!(read(&text.replace('@', &format!(", {empty}"))), without, "{text}: {empty}");
@@ -216,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn values_are_read_as_go_reads_them() {
+    fn values_are_coerced_as_in_go() {
         let sized =
             "metadata: {name: a}, spec: {replicas: @, selector: {matchLabels: {a: b}}, TEMPLATE}";
         let pod = |fields: &str| {
@@ -225,22 +222,22 @@ mod tests {
             )
         };
         let args = pod("args: [a, @]");
-        for (kind, body, written, meant) in
+        for (kind, body, input, expected) in
             [("Deployment", sized, "2.0", "2"), ("Pod", &args, "null", "''")]
         {
-            let text = of(kind, body);
-            assert!(read(&text.replace('@', meant)).is_some(), "{text}");
+            let text = manifest_template(kind, body);
+            assert!(read(&text.replace('@', expected)).is_some(), "{text}");
             assert_eq!(
-                read(&text.replace('@', written)),
-                read(&text.replace('@', meant)),
+                read(&text.replace('@', input)),
+                read(&text.replace('@', expected)),
                 "{text}"
             );
         }
-        assert_eq!(read(&of("Deployment", sized).replace('@', "2.5")), None);
+        assert_eq!(read(&manifest_template("Deployment", sized).replace('@', "2.5")), None);
     }
 
     #[test]
-    fn leases_and_events_have_their_times_to_the_microsecond() {
+    fn micro_times_require_six_decimals() {
         let lease = |time: &str| {
             read(&format!(
                 "{{apiVersion: coordination.k8s.io/v1, kind: Lease, metadata: {{name: a}}, \
@@ -254,15 +251,15 @@ mod tests {
                 eventTime: '2026-01-01T00:00:00.000000Z', reportingController: a.b/c, reportingInstance: c, \
                 action: Look, reason: Seen, regarding: {{kind: Node, name: n1}}, {series}}}")).is_some()
         };
-        let whole = "series: {count: 2, lastObservedTime: '2026-01-01T00:01:00.000000Z'}";
+        let complete = "series: {count: 2, lastObservedTime: '2026-01-01T00:01:00.000000Z'}";
         assert_eq!(
-            ["", whole, "series: {count: 2}", "deprecatedCount: 2"].map(event),
+            ["", complete, "series: {count: 2}", "deprecatedCount: 2"].map(event),
             [true, true, false, false]
         );
     }
 
     #[test]
-    fn a_choice_that_must_be_made_is_not_empty() {
+    fn empty_required_enum_value_is_rejected() {
         for (kind, body) in [
             ("Node", "metadata: {name: a}, spec: {taints: [{key: a, effect: @}]}"),
             (
@@ -276,9 +273,9 @@ mod tests {
                  restartPolicy: @}]}",
             ),
         ] {
-            let text = of(kind, body);
-            let made = ["NoSchedule", "Exists", "Always"];
-            assert!(made.iter().any(|word| read(&text.replace('@', word)).is_some()), "{text}");
+            let text = manifest_template(kind, body);
+            let valid = ["NoSchedule", "Exists", "Always"];
+            assert!(valid.iter().any(|word| read(&text.replace('@', word)).is_some()), "{text}");
             assert_eq!(read(&text.replace('@', "\"\"")), None, "{text}");
         }
     }

@@ -10,31 +10,31 @@ use crate::texts::diagnostics::schema_mismatch;
 
 use super::document_to_object::Manifest;
 
-/// The kinds that CustomResourceDefinitions bring, one for each version that is served.
+/// The kinds that CRDs define, one per served version.
 #[derive(Debug, Default)]
-pub(crate) struct Definitions(Vec<Kind>);
+pub(crate) struct CustomKinds(Vec<Kind>);
 
-impl Definitions {
-    /// Those of all manifests of a load.
-    pub(crate) fn of<'a>(manifests: impl IntoIterator<Item = &'a Manifest>) -> Definitions {
+impl CustomKinds {
+    pub(crate) fn from_manifests<'a>(
+        manifests: impl IntoIterator<Item = &'a Manifest>,
+    ) -> CustomKinds {
         let objects = manifests.into_iter().flat_map(|manifest| &manifest.objects);
-        Definitions(objects.flat_map(|item| defined(&item.object)).collect())
+        CustomKinds(objects.flat_map(|item| served_kinds(&item.object)).collect())
     }
 
-    /// The objects of a manifest, as they are sent.
+    /// A manifest's objects, with their custom kinds resolved.
     pub(crate) fn objects(&self, manifest: &Manifest) -> Vec<Object> {
-        manifest.objects.iter().map(|item| self.settle(&item.object)).collect()
+        manifest.objects.iter().map(|item| self.resolve_kind(&item.object)).collect()
     }
 
-    /// The kind as it is defined in the version in which it is written.
-    pub(super) fn find(&self, written: Kind) -> Option<Kind> {
-        self.0.iter().copied().find(|kind| is_same_version(*kind, written))
+    /// The defined kind with the same name and API version.
+    pub(super) fn find(&self, requested: Kind) -> Option<Kind> {
+        self.0.iter().copied().find(|kind| is_same_version(*kind, requested))
     }
 
-    /// The object with the plural and the scope that its definition says; an object of the whole
-    /// cluster loses the namespace that it was given. In a version that is not served it stays as it is:
-    /// kubectl does not know what to do with it.
-    fn settle(&self, object: &Object) -> Object {
+    /// Applies the CRD's plural and scope; a cluster-scoped object loses its namespace. An unserved version
+    /// is left for kubectl to reject.
+    fn resolve_kind(&self, object: &Object) -> Object {
         let Object::Stored(stored) = object else { return object.clone() };
         let Some(kind) = self.find(stored.kind) else { return object.clone() };
         let mut stored = stored.as_ref().clone();
@@ -45,50 +45,50 @@ impl Definitions {
         Object::Stored(stored.into())
     }
 
-    /// Says which custom resources have no definition: kubectl does not know what to do with them.
+    /// Warns about custom resources without a CRD, which kubectl rejects.
     ///
-    /// A definition with errors is not among the objects. While there are any, nobody can say that one is
-    /// missing.
-    pub(super) fn missing(&self, manifests: &[&Manifest], found: &mut Diagnostics) {
-        if found.has_errors() {
+    /// Skipped if there are errors, since an invalid CRD would appear to be missing.
+    pub(super) fn warn_missing_crds(&self, manifests: &[&Manifest], diagnostics: &mut Diagnostics) {
+        if diagnostics.has_errors() {
             return;
         }
-        let mut told: Vec<Kind> = Vec::new();
+        let mut reported: Vec<Kind> = Vec::new();
         for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
             let kind = item.object.kind();
-            let known =
-                self.find(kind).is_some() || told.iter().any(|own| is_same_version(*own, kind));
+            let known = self.find(kind).is_some()
+                || reported.iter().any(|other| is_same_version(*other, kind));
             if known || !matches!(kind, Kind::Custom(_)) {
                 continue;
             }
-            told.push(kind);
+            reported.push(kind);
             let span = item.node.get("kind").map_or(item.place.span, |node| node.span);
-            let place = crate::scenario::source::Place { span, ..item.place };
-            let warning = Diagnostic::warning(&schema_mismatch::CUSTOM_KIND, place);
-            found.push(warning.arg("kind", kind.name()).arg("version", kind.api_version()));
+            let location = crate::scenario::source::Place { span, ..item.place };
+            let warning = Diagnostic::warning(&schema_mismatch::CUSTOM_KIND, location);
+            diagnostics.push(warning.arg("kind", kind.name()).arg("version", kind.api_version()));
         }
     }
 }
 
-/// The numbers of the manifests at which a further `kubectl apply` begins.
+/// The indexes of the manifests that start a new `kubectl apply`.
 ///
-/// Arguments are applied one after the other. That makes a difference only where one holds kinds that an
-/// earlier one defines, since kubectl looks up all kinds before it sends the first object, or that a webhook
-/// of an earlier one judges, since that has to answer by then. The others stay together.
-pub(crate) fn further_applies(manifests: &[Manifest]) -> Vec<usize> {
-    let (mut begins, mut place) = (Vec::new(), 0);
-    let (mut known, mut rules) = (Definitions::default(), Vec::new());
-    for argument in manifests.chunk_by(|one, other| one.argument == other.argument) {
+/// A separate apply matters only if an argument uses a kind that an earlier one defines (kubectl resolves all
+/// kinds up front), or is matched by an earlier webhook (which must be ready). Other arguments are applied
+/// together.
+pub(crate) fn apply_boundaries(manifests: &[Manifest]) -> Vec<usize> {
+    let (mut begins, mut index) = (Vec::new(), 0);
+    let (mut known, mut rules) = (CustomKinds::default(), Vec::new());
+    for argument in manifests.chunk_by(|first, other| first.argument == other.argument) {
         let objects = || argument.iter().flat_map(|manifest| &manifest.objects);
-        let waits =
-            |kind: Kind| known.find(kind).is_some() || rules.iter().any(|own| judges(own, kind));
+        let waits = |kind: Kind| {
+            known.find(kind).is_some() || rules.iter().any(|rules| rules_match_create(rules, kind))
+        };
         if objects().any(|item| waits(item.object.kind())) {
-            begins.push(place);
-            (known, rules) = (Definitions::default(), Vec::new());
+            begins.push(index);
+            (known, rules) = (CustomKinds::default(), Vec::new());
         }
-        known.0.extend(Definitions::of(argument).0);
+        known.0.extend(CustomKinds::from_manifests(argument).0);
         rules.extend(objects().flat_map(|item| webhook_rules(&item.object)));
-        place += argument.len();
+        index += argument.len();
     }
     begins
 }
@@ -102,28 +102,26 @@ fn webhook_rules(object: &Object) -> Vec<Value> {
     hooks.into_iter().flatten().filter_map(|hook| hook.get("rules").cloned()).collect()
 }
 
-/// Whether rules speak of making objects of this kind. No webhook or policy is asked about webhook
-/// configurations and admission policies themselves.
+/// Whether the rules match CREATE for this kind. Webhook configurations and admission policies are exempt.
 ///
 /// Source: kubernetes/apiserver:pkg/admission/plugin/webhook/predicates/rules/rules.go
 /// `IsExemptAdmissionConfigurationResource`.
-pub(crate) fn judges(rules: &Value, kind: Kind) -> bool {
+pub(crate) fn rules_match_create(rules: &Value, kind: Kind) -> bool {
     if kind.group() == Kind::ValidatingWebhookConfiguration.group() {
         return false;
     }
     let has = |rule: &Value, field: &str, word: &str| {
         let mut words = rule[field].as_array().into_iter().flatten().filter_map(Value::as_str);
-        words.any(|own| own == "*" || own == word || own == "*/*")
+        words.any(|value| value == "*" || value == word || value == "*/*")
     };
-    let is_of = |rule: &Value| {
+    let matches = |rule: &Value| {
         has(rule, "apiGroups", kind.group()) && has(rule, "resources", kind.facts().plural)
     };
     let mut rules = rules.as_array().into_iter().flatten();
-    rules.any(|rule| has(rule, "operations", "CREATE") && is_of(rule))
+    rules.any(|rule| has(rule, "operations", "CREATE") && matches(rule))
 }
 
-/// The kinds that an object defines, if it is a definition.
-fn defined(object: &Object) -> Vec<Kind> {
+fn served_kinds(object: &Object) -> Vec<Kind> {
     let Object::Stored(stored) = object else { return Vec::new() };
     stored.definition().map_or_else(Vec::new, |definition| definition.served())
 }
@@ -136,17 +134,18 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_definition_with_errors_is_not_missing() {
-        let told = |definition: &str| {
+    fn invalid_crd_is_not_reported_as_missing() {
+        let codes = |definition: &str| {
             let shop = "apiVersion: example.com/v1\nkind: Shop\nmetadata: {name: a}\n";
             let mut files = Files::new();
             let id = files.add("a.yaml", format!("{definition}{shop}"));
-            let mut found = Diagnostics::new();
-            let manifest = read(&files, (id, None), &mut found);
-            Definitions::of([&manifest]).missing(&[&manifest], &mut found);
-            found.iter().map(|own| own.code.code).collect::<Vec<_>>()
+            let mut diagnostics = Diagnostics::new();
+            let manifest = read(&files, (id, None), &mut diagnostics);
+            CustomKinds::from_manifests([&manifest])
+                .warn_missing_crds(&[&manifest], &mut diagnostics);
+            diagnostics.iter().map(|diagnostic| diagnostic.code.code).collect::<Vec<_>>()
         };
-        assert_eq!(told(""), [schema_mismatch::CUSTOM_KIND.code]);
+        assert_eq!(codes(""), [schema_mismatch::CUSTOM_KIND.code]);
         let definition = |scope: &str| {
             format!(
                 "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\n\
@@ -156,8 +155,8 @@ mod tests {
                  {{type: object}}}}}}\n---\n"
             )
         };
-        assert_eq!(told(&definition("Namespaced")), [""; 0]);
-        let refused = told(&definition("Everywhere"));
+        assert_eq!(codes(&definition("Namespaced")), [""; 0]);
+        let refused = codes(&definition("Everywhere"));
         assert!(
             !refused.is_empty() && !refused.contains(&schema_mismatch::CUSTOM_KIND.code),
             "{refused:?}"
@@ -165,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_webhook_judges_waits_for_it() {
+    fn objects_matched_by_a_webhook_start_a_new_apply() {
         let webhook = "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingWebhookConfiguration\n\
             metadata: {name: a}\nwebhooks:\n- name: a.example.com\n  admissionReviewVersions: [v1]\n  \
             sideEffects: None\n  clientConfig: {service: {name: a, namespace: default}}\n  rules:\n  - \
@@ -174,12 +173,12 @@ mod tests {
             spec: {defaultBackend: {service: {name: a, port: {number: 80}}}}\n";
         let map = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
         let begins = |texts: &[&str]| {
-            let (mut files, mut found) = (Files::new(), Diagnostics::new());
+            let (mut files, mut diagnostics) = (Files::new(), Diagnostics::new());
             let manifests = texts.iter().enumerate().map(|(argument, text)| {
                 let id = files.add("a.yaml", (*text).to_owned());
-                Manifest { argument, ..read(&files, (id, None), &mut found) }
+                Manifest { argument, ..read(&files, (id, None), &mut diagnostics) }
             });
-            further_applies(&manifests.collect::<Vec<_>>())
+            apply_boundaries(&manifests.collect::<Vec<_>>())
         };
         assert_eq!(begins(&[webhook, map, ingress, ingress]), [2]);
         assert_eq!(begins(&[ingress, webhook, map]), [0; 0]);
@@ -192,19 +191,19 @@ mod tests {
                 {"name": "v1alpha1", "served": false}, {"name": "v1beta1", "served": true},
                 {"name": "v1", "served": true, "storage": true}]}});
         let definition = Object::from_json(Kind::CustomResourceDefinition, json);
-        let definitions = Definitions(defined(&definition.expect("a definition")));
-        let settled = |version: &str| {
+        let definitions = CustomKinds(served_kinds(&definition.expect("a definition")));
+        let resolved = |version: &str| {
             let kind = Kind::in_version(version, "Proxy");
             let json = json!({"metadata": {"name": "a", "namespace": "b"}});
-            definitions.settle(&Object::from_json(kind, json).expect("an object")).kind()
+            definitions.resolve_kind(&Object::from_json(kind, json).expect("an object")).kind()
         };
         for version in ["example.com/v1beta1", "example.com/v1"] {
-            let kind = settled(version);
+            let kind = resolved(version);
             assert_eq!((kind.api_version(), kind.plural()), (version, "proxies"));
             assert!(!kind.is_namespaced());
         }
-        // Nobody serves this one: it is left to kubectl, which says so.
-        assert_eq!(settled("example.com/v1alpha1").api_version(), "example.com/v1alpha1");
+        // An unserved version is left for kubectl to reject.
+        assert_eq!(resolved("example.com/v1alpha1").api_version(), "example.com/v1alpha1");
         assert!(definitions.find(Kind::in_version("example.com/v1alpha1", "Proxy")).is_none());
     }
 }

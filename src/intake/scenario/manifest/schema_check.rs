@@ -1,7 +1,7 @@
-//! The check of a document against Kubernetes' types.
+//! Validates a document against the Kubernetes schemas.
 //!
-//! The table in `prova-protocol` says which fields a type has. The types of `k8s-openapi` would do here, but
-//! the compiler makes the reading of each of 500 types anew, which took a third of this package's time.
+//! The schemas come from a table in `prova-protocol`. `k8s-openapi` would work, but generating deserializers
+//! for its 500 types took a third of this package's build time.
 
 use std::fmt;
 
@@ -14,35 +14,37 @@ use serde::de::{
 use super::rules::is_base64;
 use crate::api::Time;
 
-/// Reads a value only to see whether it has a type.
+/// Deserializes a value only to check that it matches a type.
 #[derive(Clone, Copy)]
-pub(super) struct Fits(pub(super) &'static Type);
+pub(super) struct SchemaValidator(pub(super) &'static Type);
 
-impl<'de> DeserializeSeed<'de> for Fits {
+impl<'de> DeserializeSeed<'de> for SchemaValidator {
     type Value = ();
 
-    fn deserialize<D: Deserializer<'de>>(self, from: D) -> Result<(), D::Error> {
+    fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
         match self.0 {
-            Type::Text => String::deserialize(from).map(drop),
-            Type::Bool => bool::deserialize(from).map(drop),
-            Type::Int32 => i32::deserialize(from).map(drop),
-            Type::Int64 => i64::deserialize(from).map(drop),
-            Type::Number => f64::deserialize(from).map(drop),
-            Type::Bytes => from.deserialize_str(self),
-            Type::Time(_) | Type::Quantity => from.deserialize_newtype_struct(self.0.name(), self),
-            Type::IntOrText | Type::Either(..) => from.deserialize_any(self),
-            Type::Any => IgnoredAny::deserialize(from).map(drop),
-            Type::List(_) => from.deserialize_seq(self),
-            Type::Map(_) => from.deserialize_map(self),
+            Type::Text => String::deserialize(deserializer).map(drop),
+            Type::Bool => bool::deserialize(deserializer).map(drop),
+            Type::Int32 => i32::deserialize(deserializer).map(drop),
+            Type::Int64 => i64::deserialize(deserializer).map(drop),
+            Type::Number => f64::deserialize(deserializer).map(drop),
+            Type::Bytes => deserializer.deserialize_str(self),
+            Type::Time(_) | Type::Quantity => {
+                deserializer.deserialize_newtype_struct(self.0.name(), self)
+            }
+            Type::IntOrText | Type::Either(..) => deserializer.deserialize_any(self),
+            Type::Any => IgnoredAny::deserialize(deserializer).map(drop),
+            Type::List(_) => deserializer.deserialize_seq(self),
+            Type::Map(_) => deserializer.deserialize_map(self),
             Type::Struct(_) => {
-                let fields = self.0.as_struct().map_or(&[][..], |own| &own.names);
-                from.deserialize_struct(self.0.name(), fields, self)
+                let fields = self.0.as_struct().map_or(&[][..], |schema| &schema.names);
+                deserializer.deserialize_struct(self.0.name(), fields, self)
             }
         }
     }
 }
 
-impl<'de> Visitor<'de> for Fits {
+impl<'de> Visitor<'de> for SchemaValidator {
     type Value = ();
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -53,18 +55,22 @@ impl<'de> Visitor<'de> for Fits {
         Ok(())
     }
 
-    fn visit_some<D: Deserializer<'de>>(self, from: D) -> Result<(), D::Error> {
-        self.deserialize(from)
+    fn visit_some<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
+        self.deserialize(deserializer)
     }
 
-    fn visit_newtype_struct<D: Deserializer<'de>>(self, from: D) -> Result<(), D::Error> {
+    fn visit_newtype_struct<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
         let is_time = matches!(self.0, Type::Time(_));
-        if is_time { from.deserialize_str(self) } else { from.deserialize_any(self) }
+        if is_time {
+            deserializer.deserialize_str(self)
+        } else {
+            deserializer.deserialize_any(self)
+        }
     }
 
     fn visit_bool<E: Error>(self, value: bool) -> Result<(), E> {
-        let takes = matches!(self.0, Type::Either(_, other) if matches!(**other, Type::Bool));
-        if takes { Ok(()) } else { Err(E::invalid_type(Unexpected::Bool(value), &self)) }
+        let accepts = matches!(self.0, Type::Either(_, other) if matches!(**other, Type::Bool));
+        if accepts { Ok(()) } else { Err(E::invalid_type(Unexpected::Bool(value), &self)) }
     }
 
     fn visit_i64<E: Error>(self, value: i64) -> Result<(), E> {
@@ -72,13 +78,13 @@ impl<'de> Visitor<'de> for Fits {
         if is_int && i32::try_from(value).is_err() {
             return Err(E::invalid_value(Unexpected::Signed(value), &"a 32-bit integer"));
         }
-        let takes = is_int || matches!(self.0, Type::Quantity);
-        if takes { Ok(()) } else { Err(E::invalid_type(Unexpected::Signed(value), &self)) }
+        let accepts = is_int || matches!(self.0, Type::Quantity);
+        if accepts { Ok(()) } else { Err(E::invalid_type(Unexpected::Signed(value), &self)) }
     }
 
     fn visit_f64<E: Error>(self, value: f64) -> Result<(), E> {
-        let takes = matches!(self.0, Type::Quantity);
-        if takes { Ok(()) } else { Err(E::invalid_type(Unexpected::Float(value), &self)) }
+        let accepts = matches!(self.0, Type::Quantity);
+        if accepts { Ok(()) } else { Err(E::invalid_type(Unexpected::Float(value), &self)) }
     }
 
     fn visit_str<E: Error>(self, value: &str) -> Result<(), E> {
@@ -92,8 +98,8 @@ impl<'de> Visitor<'de> for Fits {
             return Err(E::custom("illegal base64 data"));
         }
         let is_text = matches!(self.0, Type::Time(_) | Type::Bytes);
-        let takes = is_text || matches!(self.0, Type::Quantity | Type::IntOrText);
-        if takes { Ok(()) } else { Err(E::invalid_type(Unexpected::Str(value), &self)) }
+        let accepts = is_text || matches!(self.0, Type::Quantity | Type::IntOrText);
+        if accepts { Ok(()) } else { Err(E::invalid_type(Unexpected::Str(value), &self)) }
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<(), A::Error> {
@@ -101,19 +107,19 @@ impl<'de> Visitor<'de> for Fits {
         let Type::List(item) = list else {
             return Err(A::Error::invalid_type(Unexpected::Seq, &self));
         };
-        while items.next_element_seed(Fits(item))?.is_some() {}
+        while items.next_element_seed(SchemaValidator(item))?.is_some() {}
         Ok(())
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<(), A::Error> {
-        let of = if let Type::Either(one, _) = self.0 { one } else { self.0 };
-        if let Type::Map(value) = of {
+        let schema = if let Type::Either(first, _) = self.0 { first } else { self.0 };
+        if let Type::Map(value) = schema {
             while entries.next_key::<IgnoredAny>()?.is_some() {
-                entries.next_value_seed(Fits(value))?;
+                entries.next_value_seed(SchemaValidator(value))?;
             }
             return Ok(());
         }
-        let Some(fields) = of.as_struct() else {
+        let Some(fields) = schema.as_struct() else {
             return Err(A::Error::invalid_type(Unexpected::Map, &self));
         };
         while let Some(key) = entries.next_key::<String>()? {
@@ -132,24 +138,24 @@ struct OrNull(&'static Type);
 impl<'de> DeserializeSeed<'de> for OrNull {
     type Value = ();
 
-    fn deserialize<D: Deserializer<'de>>(self, from: D) -> Result<(), D::Error> {
-        from.deserialize_option(Fits(self.0))
+    fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
+        deserializer.deserialize_option(SchemaValidator(self.0))
     }
 }
 
-/// Whether a text is a time as RFC 3339 has it, in whatever zone and year.
+/// Whether the text is an RFC 3339 timestamp, in any zone and year.
 fn is_time(text: &str) -> bool {
-    // What is before 1970 is a time, too: Go's own zero is in the year 1.
-    let digits = text.get(..4).filter(|own| own.bytes().all(|byte| byte.is_ascii_digit()));
-    let year = digits.and_then(|own| own.parse::<u32>().ok());
+    // Years before 1970 are valid: Go's zero time is in year 1.
+    let digits = text.get(..4).filter(|digits| digits.bytes().all(|byte| byte.is_ascii_digit()));
+    let year = digits.and_then(|digits| digits.parse::<u32>().ok());
     let (Some(year), Some(rest)) = (year, text.get(4..)) else { return false };
-    let same = if year.is_multiple_of(4) && (!year.is_multiple_of(100) || year.is_multiple_of(400))
-    {
-        2000
-    } else {
-        2001
-    };
-    Time::unix_nanos(&format!("{same}{rest}")).is_some()
+    let proxy_year =
+        if year.is_multiple_of(4) && (!year.is_multiple_of(100) || year.is_multiple_of(400)) {
+            2000
+        } else {
+            2001
+        };
+    Time::unix_nanos(&format!("{proxy_year}{rest}")).is_some()
 }
 
 /// Whether a time has exactly six decimals, as those of Leases and Events must.
@@ -165,7 +171,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_have_zones() {
+    fn timestamps_must_be_valid_rfc_3339() {
         for good in [
             "2026-12-24T10:00:00Z",
             "2026-12-24T10:00:00.123456+03:00",

@@ -1,4 +1,4 @@
-//! Checks static pod manifests for what a kubelet will not run.
+//! Checks for static pod manifests that a kubelet would not run.
 
 use super::document_to_object::Manifest;
 use crate::api::{Object, Pod, Resource as _};
@@ -6,14 +6,14 @@ use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::source::Place;
 use crate::texts::diagnostics::api_validation;
 
-/// Says of each object why its kubelet leaves it alone: only the log of the machine would tell.
+/// Warns about objects that the kubelet would skip with only a log message.
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/config/{common,file}.go.
-pub(crate) fn check_folder(manifests: &[Manifest], found: &mut Diagnostics) {
+pub(crate) fn check_static_pods(manifests: &[Manifest], diagnostics: &mut Diagnostics) {
     for item in manifests.iter().flat_map(|manifest| &manifest.objects) {
-        let why = match Pod::of(&item.object).map(|pod| pod.api_reference()) {
+        let reason = match Pod::of(&item.object).map(|pod| pod.api_reference()) {
             None => "couldn't parse as pod, please check config file".to_owned(),
-            Some(Some(what)) => format!("static pods may not reference {what}"),
+            Some(Some(reference)) => format!("static pods may not reference {reference}"),
             Some(None) => continue,
         };
         let span = item.node.get("kind").map_or(item.place.span, |node| node.span);
@@ -21,7 +21,7 @@ pub(crate) fn check_folder(manifests: &[Manifest], found: &mut Diagnostics) {
             &api_validation::STATIC_MANIFEST_IGNORED,
             Place { span, ..item.place },
         );
-        found.push(warning.arg("object", name(&item.object)).arg("reason", why));
+        diagnostics.push(warning.arg("object", name(&item.object)).arg("reason", reason));
     }
 }
 

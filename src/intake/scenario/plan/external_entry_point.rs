@@ -6,133 +6,142 @@ use crate::api::{Kind, Object, ObjectKey, Service};
 use crate::scenario::check::split_service;
 use crate::scenario::manifest::selects;
 use crate::scenario::schema::Traffic;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::wire::gateway_routing_table::{Course, GatewayProgram, GatewayTable};
 use crate::wire::ingress_routing_table::{IngressTable, Url, controller_for_image};
 
 use super::Plan;
 
-/// Where a client gets in.
+/// The entry point of an external client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Entry {
+pub struct ExternalEntryPoint {
     /// The Service of the ingress controller.
     pub service: ObjectKey,
-    /// What the client asks it for.
+    /// The URL that the client requests.
     pub url: Url,
 }
 
 impl Plan {
-    /// The way of a client whose Service has no door of its own, through an Ingress that leads to it; none
-    /// where the client says another way, or there is no ingress controller.
+    /// The Ingress or route through which a client reaches an unexposed Service. `None` if the client
+    /// specifies its own path or there is no controller.
     #[must_use]
-    pub fn entry(&self, client: &Traffic) -> Option<Entry> {
-        let all: Vec<&Object> = self.everything().collect();
-        Entry::of(client, &all)
+    pub fn entry(&self, client: &Traffic) -> Option<ExternalEntryPoint> {
+        let objects: Vec<&Object> = self.all_objects().collect();
+        ExternalEntryPoint::for_client(client, &objects)
     }
 }
 
-impl Entry {
-    /// The way of a client among these objects.
-    pub(in crate::scenario) fn of(client: &Traffic, all: &[&Object]) -> Option<Entry> {
-        let outside = client.from.as_ref().is_none_or(|from| from.value == Target::Outside);
+impl ExternalEntryPoint {
+    pub(in crate::scenario) fn for_client(
+        client: &Traffic,
+        objects: &[&Object],
+    ) -> Option<ExternalEntryPoint> {
+        let outside = client.from.as_ref().is_none_or(|from| from.value == FaultTarget::Outside);
         if !outside || client.via.is_some() || client.url.is_some() {
             return None;
         }
         let called = split_service(&client.service.value);
-        let services = || all.iter().filter_map(|own| own.as_kind::<Service>());
-        let key = |own: &Service| own.metadata.key();
-        let is_called = |own: &ObjectKey| (own.namespace.as_str(), own.name.as_str()) == called;
-        if services().any(|own| is_called(&key(own)) && own.is_on_nodes()) {
+        let services = || objects.iter().filter_map(|object| object.as_kind::<Service>());
+        let key = |service: &Service| service.metadata.key();
+        let is_called = |key: &ObjectKey| (key.namespace.as_str(), key.name.as_str()) == called;
+        if services().any(|service| is_called(&key(service)) && service.is_on_nodes()) {
             return None;
         }
-        if let Some(entry) = by_route(all, &is_called) {
+        if let Some(entry) = find_via_gateway(objects, &is_called) {
             return Some(entry);
         }
-        let (table, leading) = ingresses(all);
-        let leads = |own: &&IngressRules| own.backends().any(|it| is_called(&it.service));
-        leading.iter().filter(leads).find_map(|ingress| {
-            let service =
-                services().find(|own| own.is_on_nodes() && opens(own, ingress, (&table, all)))?;
-            let leads = |own: &&PathRule| is_called(&own.backend.service);
-            let url = url_of(ingress.paths.iter().find(leads))?;
-            Some(Entry { service: key(service), url })
+        let (table, rule_sets) = ingresses(objects);
+        let routes_to =
+            |ingress: &&IngressRules| ingress.backends().any(|backend| is_called(&backend.service));
+        rule_sets.iter().filter(routes_to).find_map(|ingress| {
+            let service = services().find(|service| {
+                service.is_on_nodes() && exposes_controller(service, ingress, (&table, objects))
+            })?;
+            let routes_to = |rule: &&PathRule| is_called(&rule.backend.service);
+            let url = url_for_rule(ingress.paths.iter().find(routes_to))?;
+            Some(ExternalEntryPoint { service: key(service), url })
         })
     }
 }
 
-/// The way through a route of the Gateway API: an address for which requests do come to the Service.
-fn by_route(all: &[&Object], is_called: &dyn Fn(&ObjectKey) -> bool) -> Option<Entry> {
+/// Finds a Gateway API route and a URL that it sends to the Service.
+fn find_via_gateway(
+    objects: &[&Object],
+    is_called: &dyn Fn(&ObjectKey) -> bool,
+) -> Option<ExternalEntryPoint> {
     let mut table = GatewayTable::default();
-    for object in all {
-        if let Object::Stored(own) = object {
-            table.set(own.kind, &own.metadata.key(), Some(own));
-        } else if let Object::Namespace(own) = object {
-            table.set_namespace(&own.metadata.name, Some(own));
+    for object in objects {
+        if let Object::Stored(stored) = object {
+            table.set(stored.kind, &stored.metadata.key(), Some(stored));
+        } else if let Object::Namespace(namespace) = object {
+            table.set_namespace(&namespace.metadata.name, Some(namespace));
         }
     }
     if table.is_empty() {
         return None;
     }
-    let services = all.iter().filter_map(|own| own.as_kind::<Service>());
-    let programs = services.filter(|own| own.is_on_nodes()).filter_map(|service| {
-        let behind = all.iter().filter(|own| selects(service, own));
-        let mut programs = behind.filter_map(|own| own.pod_spec()).filter_map(GatewayProgram::of);
+    let services = objects.iter().filter_map(|object| object.as_kind::<Service>());
+    let programs = services.filter(|service| service.is_on_nodes()).filter_map(|service| {
+        let backends = objects.iter().filter(|object| selects(service, object));
+        let mut programs =
+            backends.filter_map(|object| object.pod_spec()).filter_map(GatewayProgram::of);
         Some((service.metadata.key(), programs.next()?))
     });
     let programs: Vec<_> = programs.collect();
-    let ways = table.routes().flat_map(|route| {
-        let home = &route.key.namespace;
+    let candidates = table.routes().flat_map(|route| {
+        let namespace = &route.key.namespace;
         let rules = route.rules.iter();
         rules.filter_map(move |rule| {
-            let place = rule.place_of(|own| is_called(&own.service(home)))?;
-            Some((route, rule, place))
+            let index = rule.place_of(|backend| is_called(&backend.service(namespace)))?;
+            Some((route, rule, index))
         })
     });
-    ways.flat_map(|way| programs.iter().map(move |program| (way, program))).find_map(
-        |((route, rule, place), (service, program))| {
+    candidates
+        .flat_map(|candidate| programs.iter().map(move |program| (candidate, program)))
+        .find_map(|((route, rule, index), (service, program))| {
             let host = table.hosts(program, route).into_iter().next()?;
-            let url = url_at(&host, rule.path())?;
-            let Course::To(led, _) = table.lead(program, &url, |_| place)? else { return None };
-            is_called(&led.service).then(|| Entry { service: service.clone(), url })
-        },
-    )
+            let url = example_url(&host, rule.path())?;
+            let Course::To(matched, _) = table.lead(program, &url, |_| index)? else { return None };
+            is_called(&matched.service)
+                .then(|| ExternalEntryPoint { service: service.clone(), url })
+        })
 }
 
 /// All classes, and the rules of all Ingresses.
-fn ingresses(all: &[&Object]) -> (IngressTable, Vec<IngressRules>) {
+fn ingresses(objects: &[&Object]) -> (IngressTable, Vec<IngressRules>) {
     let (mut table, mut rules) = (IngressTable::default(), Vec::new());
-    for object in all {
-        let Object::Stored(own) = object else { continue };
-        if own.kind == Kind::IngressClass {
-            table.set_class(&own.metadata.name, Some(own));
-        } else if own.kind == Kind::Ingress {
-            rules.extend(IngressRules::of(own));
+    for object in objects {
+        let Object::Stored(stored) = object else { continue };
+        if stored.kind == Kind::IngressClass {
+            table.set_class(&stored.metadata.name, Some(stored));
+        } else if stored.kind == Kind::Ingress {
+            rules.extend(IngressRules::of(stored));
         }
     }
     (table, rules)
 }
 
-/// Whether the controller of an Ingress stands behind a Service.
-fn opens(
+/// Whether the Service selects the pods of the Ingress's controller.
+fn exposes_controller(
     service: &Service,
     ingress: &IngressRules,
-    (table, all): (&IngressTable, &[&Object]),
+    (table, objects): (&IngressTable, &[&Object]),
 ) -> bool {
-    let behind = all.iter().filter(|own| selects(service, own));
+    let backends = objects.iter().filter(|object| selects(service, object));
     let containers =
-        behind.filter_map(|own| own.pod_spec()).flat_map(|spec| spec.containers.iter());
-    let mut programs = containers.filter_map(|own| controller_for_image(&own.image));
+        backends.filter_map(|object| object.pod_spec()).flat_map(|spec| spec.containers.iter());
+    let mut programs = containers.filter_map(|container| controller_for_image(&container.image));
     programs.any(|program| table.belongs(ingress, program))
 }
 
-/// An address that a rule fits; the default backend takes every one.
-fn url_of(rule: Option<&PathRule>) -> Option<Url> {
-    let path = rule.map_or("/", |own| own.path.as_str());
-    url_at(rule.map_or("", |own| own.host.as_str()), path)
+/// A URL that matches the rule; `None` stands for the default backend.
+fn url_for_rule(rule: Option<&PathRule>) -> Option<Url> {
+    let path = rule.map_or("/", |rule| rule.path.as_str());
+    example_url(rule.map_or("", |rule| rule.host.as_str()), path)
 }
 
-/// An address of a host, which may have a wildcard or be any.
-fn url_at(host: &str, path: &str) -> Option<Url> {
+/// A concrete URL for a host that may be a wildcard or empty.
+fn example_url(host: &str, path: &str) -> Option<Url> {
     let host = match host.strip_prefix("*.") {
         Some(rest) => format!("www.{rest}"),
         None if host.is_empty() => "www.example".to_owned(),

@@ -6,58 +6,54 @@ use super::defaults;
 use crate::kernel::{OrderedMap, Span};
 use crate::scenario::scalar_types::{Duration, Rps};
 use crate::scenario::syntax_tree::spanned::Spanned;
-use crate::scenario::target::Target;
+use crate::scenario::target::FaultTarget;
 use crate::wire::traffic_client_messages::RateCurve;
 
-/// Clients of one kind.
+/// A group of identical clients.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Traffic {
-    /// What they are called in the narration and in expectations.
+    /// The name used in the narration and in expectations.
     pub name: Spanned<String>,
     /// The Service they call: `frontend` or `shop/frontend`.
     pub service: Spanned<String>,
-    /// What they ask for: `http://shop.example/cart`. Then the Service is that of an ingress controller,
-    /// whose pods send the request on by the rules of the Ingresses, or of the Gateway API. Default:
-    /// nothing in particular; a Service that has no door to the outside is reached through an Ingress that
-    /// leads to it, if there is a controller.
+    /// The URL to request, such as `http://shop.example/cart`. `service` is then an Ingress or Gateway API
+    /// controller, which routes the request. Default: none; an unexposed Service is reached through its
+    /// Ingress, if there is a controller.
     #[serde(default)]
     pub url: Option<Spanned<String>>,
-    /// What they say of themselves with `url`: `{"x-version": "next"}`. A route of the Gateway API may
-    /// choose by it. Default: nothing.
+    /// The headers sent with `url`, such as `{"x-version": "next"}`. Gateway API routes can match on them.
+    /// Default: none.
     #[serde(default)]
     pub headers: OrderedMap<String, String>,
     /// The port of the Service. Default: its first.
     #[serde(default)]
     pub port: Option<Spanned<u16>>,
-    /// Where they stand: `outside` or `node("n1")`. Default: outside if the Service has a door there
-    /// (`NodePort`, `LoadBalancer`), else in pods of the cluster.
+    /// The clients' location: `outside` or `node("n1")`. Default: outside for a `NodePort` or `LoadBalancer`
+    /// Service, otherwise in pods.
     #[serde(default)]
-    pub from: Option<Spanned<Target>>,
-    /// The node whose port clients outside call. Default: any node, or the address that a cloud gave
-    /// the Service.
+    pub from: Option<Spanned<FaultTarget>>,
+    /// The node whose NodePort external clients call. Default: any node, or the load balancer address.
     #[serde(default)]
     pub via: Option<Spanned<String>>,
-    /// From how many addresses they call: a Service with `sessionAffinity: ClientIP` sends each to one
-    /// pod. Default: 1.
+    /// The number of source addresses, for `sessionAffinity: ClientIP`. Default: 1.
     #[serde(default)]
     pub sources: Option<Spanned<u32>>,
-    /// The Services that each request passes after that one, in order, each called from the machine of
-    /// the one before. The last one keeps what the request brings: its order. Default: none.
+    /// The downstream Services of each request, in order, each called from the previous pod's node. The last
+    /// one stores the request's order. Default: none.
     #[serde(default)]
     pub through: Vec<Spanned<String>>,
-    /// How many requests a second.
+    /// The request rate per second.
     pub rate: Spanned<Rate>,
-    /// How long they wait for an answer. Default: 2 s.
+    /// The request timeout. Default: 2 s.
     #[serde(default = "defaults::timeout")]
     pub timeout: Duration,
-    /// When they begin. Default: at once.
+    /// The start time. Default: immediately.
     #[serde(default)]
     pub start: Spanned<Duration>,
-    /// When they stop. Default: never.
+    /// The stop time. Default: never.
     #[serde(default)]
     pub until: Option<Spanned<Duration>>,
-    /// Do requests come at even distances? Default: no, independently of each other, as requests
-    /// of many people do.
+    /// Whether requests are evenly spaced. Default: false, a Poisson process.
     #[serde(default)]
     pub even: bool,
 }
@@ -66,18 +62,18 @@ pub struct Traffic {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Rate {
-    /// Always the same.
+    /// A constant rate.
     Constant(Rps),
-    /// From one rate to another in a straight line, then the latter.
+    /// A linear change, after which the rate stays constant.
     Ramp(Ramp),
-    /// Points joined by straight lines; before the first and after the last the rate holds.
+    /// A piecewise linear curve, constant before the first point and after the last.
     Curve(Vec<Spanned<RatePoint>>),
-    /// A curve that begins again and again, such as a day.
+    /// A repeating curve, such as a daily pattern.
     Cycle(Cycle),
 }
 
 impl Rate {
-    /// The same as the clients know it; `even` spaces requests evenly.
+    /// Converts the rate to the engine's representation. `even` spaces requests evenly.
     #[must_use]
     pub fn curve(&self, even: bool) -> RateCurve {
         let points = |list: &[Spanned<RatePoint>]| {
@@ -96,9 +92,9 @@ impl Rate {
 /// A curve that repeats itself.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Cycle {
-    /// How long one round takes.
+    /// The period.
     pub every: Spanned<Duration>,
-    /// The points of one round.
+    /// The points of one period.
     pub points: Vec<Spanned<RatePoint>>,
 }
 
@@ -109,15 +105,15 @@ pub struct Ramp {
     pub from: Rps,
     /// The rate at the end.
     pub to: Rps,
-    /// How long it takes.
+    /// The duration of the ramp.
     pub over: Duration,
 }
 
 /// One point of a curve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 pub struct RatePoint {
-    /// When.
+    /// The time since the start of the curve.
     pub at: Duration,
-    /// How many requests a second.
+    /// Requests per second.
     pub rps: Rps,
 }

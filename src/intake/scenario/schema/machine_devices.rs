@@ -7,20 +7,20 @@ use super::Scalar;
 use crate::api::resource_claims::DriverDevices;
 use crate::kernel::OrderedMap;
 
-/// Equal devices of one driver: `(driver: "gpu.example.com", count: 2, attributes: {"model": "a100"})`.
+/// Identical devices of one driver: `(driver: "gpu.example.com", count: 2, attributes: {"model": "a100"})`.
 ///
-/// Each machine offers them in a ResourceSlice as soon as it has registered; pods get them by claims.
+/// Each node publishes them in a ResourceSlice once it has registered. Pods request them through claims.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Devices {
-    /// Who looks after them. The devices are called after its first word: `gpu-0`, `gpu-1`.
+    /// The driver name. Its first label names the devices: `gpu-0`, `gpu-1`.
     pub driver: String,
-    /// How many. Range: 0 ..= 255. Default: 1.
+    /// The number of devices. Range: 0 ..= 255. Default: 1.
     #[serde(default = "one")]
     pub count: u8,
-    /// What selectors can ask for: `device.attributes["gpu.example.com"].model`. Default: nothing.
+    /// The attributes for selectors, such as `device.attributes["gpu.example.com"].model`. Default: none.
     #[serde(default)]
     pub attributes: OrderedMap<String, Scalar>,
-    /// How much each has: `{"memory": "40Gi"}`. Default: nothing.
+    /// The capacity of each device, such as `{"memory": "40Gi"}`. Default: none.
     #[serde(default)]
     pub capacity: OrderedMap<String, Scalar>,
 }
@@ -29,27 +29,26 @@ fn one() -> u8 {
     1
 }
 
-/// An attribute with its type, as slices have it.
-fn typed(value: &Scalar) -> Value {
+fn typed_attribute(value: &Scalar) -> Value {
     let text = value.0.as_str();
     if let Ok(number) = text.parse::<i64>() {
         return json!({"int": number});
     }
-    text.parse::<bool>().map_or_else(|_| json!({"string": text}), |is| json!({"bool": is}))
+    text.parse::<bool>().map_or_else(|_| json!({"string": text}), |flag| json!({"bool": flag}))
 }
 
-/// What the drivers of a machine offer: one entry for each, with all its devices.
-pub(crate) fn offers(all: &[Devices]) -> Vec<DriverDevices> {
+pub(crate) fn devices_by_driver(all: &[Devices]) -> Vec<DriverDevices> {
     let mut offers: Vec<DriverDevices> = Vec::new();
-    for own in all {
-        let place = offers.iter().position(|offer| offer.driver == own.driver.as_str());
-        let place = place.unwrap_or_else(|| {
-            offers.push(DriverDevices { driver: own.driver.as_str().into(), devices: Vec::new() });
+    for group in all {
+        let index = offers.iter().position(|offer| offer.driver == group.driver.as_str());
+        let index = index.unwrap_or_else(|| {
+            offers
+                .push(DriverDevices { driver: group.driver.as_str().into(), devices: Vec::new() });
             offers.len() - 1
         });
-        for _ in 0..own.count {
-            let number = offers[place].devices.len();
-            offers[place].devices.push(own.entry(number));
+        for _ in 0..group.count {
+            let number = offers[index].devices.len();
+            offers[index].devices.push(group.entry(number));
         }
     }
     offers
@@ -58,13 +57,13 @@ pub(crate) fn offers(all: &[Devices]) -> Vec<DriverDevices> {
 impl Devices {
     /// The entry of one device in a slice.
     fn entry(&self, number: usize) -> Value {
-        let word = self.driver.split('.').next().unwrap_or_default();
+        let prefix = self.driver.split('.').next().unwrap_or_default();
         let fields = |all: &OrderedMap<String, Scalar>, read: fn(&Scalar) -> Value| -> Value {
             let all = all.iter().map(|(name, value)| (name.clone(), read(value)));
             Value::Object(all.collect::<Map<_, _>>())
         };
-        let attributes = fields(&self.attributes, typed);
+        let attributes = fields(&self.attributes, typed_attribute);
         let capacity = fields(&self.capacity, |amount| json!({"value": amount.0}));
-        json!({"name": format!("{word}-{number}"), "attributes": attributes, "capacity": capacity})
+        json!({"name": format!("{prefix}-{number}"), "attributes": attributes, "capacity": capacity})
     }
 }

@@ -9,29 +9,29 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 ///
 /// `"manifests/shop.yaml"`, `inline(r#"…"#)`, `many("manifests/app.yaml", {"ns": 50, "app": 30})`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Apply {
-    /// A file, seen from the folder of the scenario.
+pub enum ManifestSource {
+    /// A file path, relative to the scenario.
     File(String),
-    /// The text itself.
+    /// Inline YAML.
     Inline(String),
-    /// Copies with numbers put in.
+    /// Numbered copies of a template.
     Many(Many),
 }
 
 /// The files of a dump, or its text: `"cluster.yaml"`, `["nodes.yaml", "pods.yaml"]`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Dump(pub Vec<Apply>);
+pub struct Dump(pub Vec<ManifestSource>);
 
 impl<'de> Deserialize<'de> for Dump {
-    fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        struct Visitor;
-        impl<'de> serde::de::Visitor<'de> for Visitor {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        struct DumpVisitor;
+        impl<'de> serde::de::Visitor<'de> for DumpVisitor {
             type Value = Dump;
             fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
                 f.write_str("a manifest")
             }
             fn visit_str<E>(self, name: &str) -> Result<Dump, E> {
-                Ok(Dump(vec![Apply::File(name.to_owned())]))
+                Ok(Dump(vec![ManifestSource::File(name.to_owned())]))
             }
             fn visit_seq<A: serde::de::SeqAccess<'de>>(self, mut all: A) -> Result<Dump, A::Error> {
                 let mut files = Vec::new();
@@ -41,54 +41,57 @@ impl<'de> Deserialize<'de> for Dump {
                 Ok(Dump(files))
             }
             fn visit_enum<A: serde::de::EnumAccess<'de>>(self, data: A) -> Result<Dump, A::Error> {
-                let own = serde::de::value::EnumAccessDeserializer::new(data);
-                Ok(Dump(vec![Apply::deserialize(own)?]))
+                let access = serde::de::value::EnumAccessDeserializer::new(data);
+                Ok(Dump(vec![ManifestSource::deserialize(access)?]))
             }
         }
-        from.deserialize_any(Visitor)
+        deserializer.deserialize_any(DumpVisitor)
     }
 }
 
 /// One manifest, copied for every combination of some numbers.
 ///
-/// In the text `{ns}` stands for the number called `ns`, which runs from 1 to its value.
+/// A placeholder such as `{ns}` is replaced by each number from 1 to the value of `ns`.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Many {
     /// The manifest; not itself a `many`.
-    pub manifest: Box<Spanned<Apply>>,
-    /// The numbers by name, and how far each runs. Most copies: 100,000.
+    pub manifest: Box<Spanned<ManifestSource>>,
+    /// The count for each placeholder. At most 100,000 copies in total.
     pub numbers: OrderedMap<Spanned<String>, Spanned<u32>>,
 }
 
-impl<'de> Deserialize<'de> for Apply {
-    fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        /// The form with a word in front.
+impl<'de> Deserialize<'de> for ManifestSource {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         #[derive(Deserialize)]
         #[serde(rename_all = "snake_case")]
-        enum Named {
+        #[serde(rename = "Named")]
+        enum TaggedSource {
             File(String),
             Inline(String),
             Many(Many),
         }
-        struct Visitor;
-        impl<'de> serde::de::Visitor<'de> for Visitor {
-            type Value = Apply;
+        struct ManifestSourceVisitor;
+        impl<'de> serde::de::Visitor<'de> for ManifestSourceVisitor {
+            type Value = ManifestSource;
             fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
                 f.write_str("a manifest")
             }
-            fn visit_str<E>(self, name: &str) -> Result<Apply, E> {
-                Ok(Apply::File(name.to_owned()))
+            fn visit_str<E>(self, name: &str) -> Result<ManifestSource, E> {
+                Ok(ManifestSource::File(name.to_owned()))
             }
-            fn visit_enum<A: serde::de::EnumAccess<'de>>(self, data: A) -> Result<Apply, A::Error> {
+            fn visit_enum<A: serde::de::EnumAccess<'de>>(
+                self,
+                data: A,
+            ) -> Result<ManifestSource, A::Error> {
                 let named =
-                    Named::deserialize(serde::de::value::EnumAccessDeserializer::new(data))?;
+                    TaggedSource::deserialize(serde::de::value::EnumAccessDeserializer::new(data))?;
                 Ok(match named {
-                    Named::File(name) => Apply::File(name),
-                    Named::Inline(text) => Apply::Inline(text),
-                    Named::Many(many) => Apply::Many(many),
+                    TaggedSource::File(name) => ManifestSource::File(name),
+                    TaggedSource::Inline(text) => ManifestSource::Inline(text),
+                    TaggedSource::Many(many) => ManifestSource::Many(many),
                 })
             }
         }
-        from.deserialize_any(Visitor)
+        deserializer.deserialize_any(ManifestSourceVisitor)
     }
 }

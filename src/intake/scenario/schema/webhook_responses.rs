@@ -5,18 +5,18 @@ use serde::Deserialize;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-/// What a webhook answers; whatever is not written, it lets pass as it is.
+/// A webhook's configured response. By default it allows requests unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[serde(default)]
 pub struct Webhook {
-    /// How long it takes to answer; longer than its `timeoutSeconds` means no answer. Default: 5 ms.
+    /// The response latency; the call times out if it exceeds `timeoutSeconds`. Default: 5 ms.
     pub latency: Option<Duration>,
-    /// Which requests it denies or changes, as an expression in CEL over `object`, `oldObject` and
-    /// `request`. Default: all that it is asked about.
+    /// A CEL expression over `object`, `oldObject` and `request` that selects the requests to deny or patch.
+    /// Default: all.
     pub when: Option<Spanned<String>>,
-    /// Why it denies them.
+    /// The denial message.
     pub deny: Option<String>,
-    /// What a mutating webhook changes of them, as a JSON patch:
-    /// `[{"op": "add", "path": "/metadata/labels/team", "value": "shop"}]`.
+    /// The JSON patch that a mutating webhook applies: `[{"op": "add", "path": "/metadata/labels/team",
+    /// "value": "shop"}]`.
     pub patch: Option<Spanned<String>>,
 }

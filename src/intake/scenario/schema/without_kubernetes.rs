@@ -8,79 +8,81 @@ use crate::kernel::Span;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-/// `before_kubernetes: (containers: [(name: "frontend", image: "shop/frontend")])`: the machines of
-/// `cluster` run no Kubernetes. A person looks after them.
+/// `before_kubernetes: (containers: [(name: "frontend", image: "shop/frontend")])`: an administrator manages
+/// the machines by hand, without Kubernetes.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct BeforeKubernetes {
-    /// What the person starts.
-    pub containers: Vec<HandRun>,
-    /// How often the person looks at the machines while awake, at most once a second. Default: 10 min.
+    /// The containers that the administrator starts.
+    pub containers: Vec<ManualContainers>,
+    /// The interval between the administrator's checks, at least 1 s. Default: 10 min.
     #[serde(default = "defaults::looks_every")]
     pub looks_every: Duration,
     /// How long one task takes: reading, finding the machine, typing. Default: 3 min.
     #[serde(default = "defaults::task_takes")]
     pub task_takes: Duration,
-    /// The nights, from the beginning of the run, one after the other. Default: nobody sleeps.
+    /// The periods in which the administrator sleeps, in order. Default: none.
     #[serde(default)]
     pub asleep: Vec<Night>,
     /// The script that runs on every machine. Default: none.
     #[serde(default)]
-    pub script: Option<HandScript>,
+    pub script: Option<RestartScriptSpec>,
 }
 
 /// Containers of one image.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct HandRun {
-    /// What other containers call them.
+#[serde(rename = "HandRun")]
+pub struct ManualContainers {
+    /// The service name that other containers use.
     pub name: Spanned<String>,
-    /// What runs.
+    /// The container image.
     pub image: String,
     /// The machines they are on. Default: one copy on every machine.
     #[serde(default)]
     pub on: Vec<Spanned<String>>,
-    /// How many on each of these machines. Default: 1.
+    /// The number of copies per machine. Default: 1.
     #[serde(default = "defaults::one")]
     pub copies: u32,
-    /// Does Docker start them again by itself (`--restart=always`)? Default: no, as with Docker.
+    /// Whether Docker restarts them (`--restart=always`). Default: false, as in Docker.
     #[serde(default)]
     pub restart: bool,
-    /// When the person sets out to start them. Default: before the shop opens.
+    /// When the administrator starts them. Default: during the initial setup.
     #[serde(default)]
     pub at: Option<Spanned<Duration>>,
 }
 
-/// A stretch in which the person sleeps.
+/// A period in which the administrator sleeps.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Night {
-    /// From when.
+    /// The start time.
     pub from: Spanned<Duration>,
-    /// Until when.
+    /// The end time.
     pub until: Spanned<Duration>,
 }
 
-/// A script that starts what is down, if it knows it.
+/// A cron script that restarts the listed containers when they are down.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct HandScript {
+#[serde(rename = "HandScript")]
+pub struct RestartScriptSpec {
     /// How often cron runs it, at most once a second. Default: 1 min.
     #[serde(default = "defaults::script_every")]
     pub every: Duration,
-    /// The containers that are written in it, by name.
+    /// The names of the containers to restart.
     pub starts: Vec<Spanned<String>>,
 }
 
-/// Nobody looks, and nothing is run, more often than this.
-const AT_MOST_EVERY: Span = Span::secs(1);
+/// The minimum interval for checks and scripts.
+const MIN_INTERVAL: Span = Span::secs(1);
 
-impl HandRun {
-    /// The name of each of its containers, with its machine; `machines` are all there are.
+impl ManualContainers {
+    /// Each container's machine and name, given all `machines`.
     pub(crate) fn names<'a>(
         &'a self,
         machines: &'a [String],
     ) -> impl Iterator<Item = (&'a String, String)> {
         let named: Vec<&String> = self.on.iter().map(|name| &name.value).collect();
-        let on = if named.is_empty() { machines.iter().collect() } else { named };
+        let hosts = if named.is_empty() { machines.iter().collect() } else { named };
         let copies =
-            on.into_iter().flat_map(|machine| (1..=self.copies).map(move |n| (machine, n)));
+            hosts.into_iter().flat_map(|machine| (1..=self.copies).map(move |n| (machine, n)));
         copies.map(|(machine, copy)| {
             let number = if self.copies == 1 { String::new() } else { format!("-{copy}") };
             (machine, format!("{}-{machine}{number}", self.name.value))
@@ -89,16 +91,17 @@ impl HandRun {
 }
 
 impl BeforeKubernetes {
-    /// How many containers there are on so many machines.
+    /// The total number of containers for a given machine count.
     #[must_use]
     pub fn count(&self, machines: usize) -> usize {
-        let places = |run: &HandRun| if run.on.is_empty() { machines } else { run.on.len() };
-        let copies = |run: &HandRun| usize::try_from(run.copies).unwrap_or(usize::MAX);
-        let all = self.containers.iter().map(|run| places(run).saturating_mul(copies(run)));
+        let hosts =
+            |run: &ManualContainers| if run.on.is_empty() { machines } else { run.on.len() };
+        let copies = |run: &ManualContainers| usize::try_from(run.copies).unwrap_or(usize::MAX);
+        let all = self.containers.iter().map(|run| hosts(run).saturating_mul(copies(run)));
         all.fold(0, usize::saturating_add)
     }
 
-    /// Every container on its machine; `machines` are all there are.
+    /// Assigns each container to one of `machines`.
     #[must_use]
     pub fn plan(&self, machines: &[String]) -> hosts::ManualDeployment {
         let all = self.containers.iter().flat_map(|run| {
@@ -114,11 +117,15 @@ impl BeforeKubernetes {
         hosts::ManualDeployment {
             containers: all.collect(),
             doors: Vec::new(),
-            looks_every: self.looks_every.0.max(AT_MOST_EVERY),
+            looks_every: self.looks_every.0.max(MIN_INTERVAL),
             task_takes: self.task_takes.0,
-            asleep: self.asleep.iter().map(|one| (one.from.value.0, one.until.value.0)).collect(),
+            asleep: self
+                .asleep
+                .iter()
+                .map(|night| (night.from.value.0, night.until.value.0))
+                .collect(),
             script: self.script.as_ref().map(|script| hosts::RestartScript {
-                every: script.every.0.max(AT_MOST_EVERY),
+                every: script.every.0.max(MIN_INTERVAL),
                 starts: script.starts.iter().map(|name| name.value.as_str().into()).collect(),
             }),
         }

@@ -7,94 +7,95 @@ use crate::texts::diagnostics::component_flags::{self as texts, StartupRule};
 use crate::texts::diagnostics::unknown_names::ELECTION_TIMEOUT_TOO_SHORT;
 
 use super::resolve_assignments::error;
-use super::value_conversion::amount;
+use super::value_conversion::parse_amount;
 
-/// Settings that do not go together.
+/// A set of incompatible settings.
 #[derive(Clone, Debug)]
 pub(crate) struct Conflict {
-    /// Their full names.
+    /// The settings' full names.
     pub(crate) names: Vec<String>,
-    /// Without a place.
+    /// Has no location; the caller sets it.
     pub(crate) diagnostic: Diagnostic,
 }
 
 /// The settings of one component, and the conflicts found among them.
-struct Component<'a> {
+struct ComponentSettings<'a> {
     name: &'static str,
-    given: &'a OrderedMap<String, String>,
-    found: &'a mut Vec<Conflict>,
+    explicit: &'a OrderedMap<String, String>,
+    conflicts: &'a mut Vec<Conflict>,
 }
 
-/// The conflicts among settings that are given by their full names, in the engine's spelling.
-pub(crate) fn conflicts(given: &OrderedMap<String, String>) -> Vec<Conflict> {
-    type Check = fn(&mut Component<'_>);
-    let rules: [(&str, Check); 8] = [
-        ("kube-apiserver", admission),
-        ("kube-apiserver", access),
-        ("kube-controller-manager", leader_election),
-        ("kube-scheduler", leader_election),
-        ("kube-scheduler", backoff),
-        ("kubelet", kubelet),
-        ("kube-proxy", proxy),
-        ("etcd", etcd),
+/// Takes full setting names and values in the engine's format.
+pub(crate) fn find_conflicts(explicit: &OrderedMap<String, String>) -> Vec<Conflict> {
+    type ConflictCheck = fn(&mut ComponentSettings<'_>);
+    let rules: [(&str, ConflictCheck); 8] = [
+        ("kube-apiserver", check_admission),
+        ("kube-apiserver", check_auth),
+        ("kube-controller-manager", check_leader_election),
+        ("kube-scheduler", check_leader_election),
+        ("kube-scheduler", check_backoff),
+        ("kubelet", check_kubelet),
+        ("kube-proxy", check_proxy),
+        ("etcd", check_etcd),
     ];
-    let mut found = Vec::new();
+    let mut conflicts = Vec::new();
     for (name, rule) in rules {
-        rule(&mut Component { name, given, found: &mut found });
+        rule(&mut ComponentSettings { name, explicit, conflicts: &mut conflicts });
     }
-    found
+    conflicts
 }
 
-impl Component<'_> {
-    fn full(&self, flag: &str) -> String {
+impl ComponentSettings<'_> {
+    fn full_name(&self, flag: &str) -> String {
         format!("{}.{flag}", self.name)
     }
 
-    fn is_given(&self, flag: &str) -> bool {
-        self.given.contains_key(&self.full(flag))
+    fn is_set(&self, flag: &str) -> bool {
+        self.explicit.contains_key(&self.full_name(flag))
     }
 
     fn value(&self, flag: &str) -> String {
-        let full = self.full(flag);
+        let full = self.full_name(flag);
         let default = || super::find(&full).map(|setting| setting.default).unwrap_or_default();
-        self.given.get(&full).cloned().unwrap_or_else(default)
+        self.explicit.get(&full).cloned().unwrap_or_else(default)
     }
 
     fn amount(&self, flag: &str) -> u128 {
-        amount(&self.value(flag)).map_or(0, u128::from)
+        parse_amount(&self.value(flag)).map_or(0, u128::from)
     }
 
     fn items(&self, flag: &str) -> Vec<String> {
         let list = self.value(flag);
-        let items = list.split(',').map(str::trim).filter(|it| !matches!(*it, "" | "\"\""));
+        let items = list.split(',').map(str::trim).filter(|name| !matches!(*name, "" | "\"\""));
         items.map(str::to_owned).collect()
     }
 
     fn report(&mut self, flags: &[&str], diagnostic: Diagnostic) {
-        let names = flags.iter().map(|flag| self.full(flag)).collect();
-        self.found.push(Conflict { names, diagnostic });
+        let names = flags.iter().map(|flag| self.full_name(flag)).collect();
+        self.conflicts.push(Conflict { names, diagnostic });
     }
 
     fn require(&mut self, holds: bool, flags: &[&str], rule: StartupRule) {
         if holds {
             return;
         }
-        let shown = |flag: &&str| match self.value(flag) {
+        let describe = |flag: &&str| match self.value(flag) {
             _ if flag.ends_with("-file") => format!("`{flag}`"),
             value => format!("`{flag}={value}`"),
         };
-        let given = flags.iter().filter(|flag| self.is_given(flag) || self.amount(flag) > 0);
-        let found = given.map(shown).collect::<Vec<_>>().join(", ");
-        let refusal = error(&texts::DOES_NOT_START).arg("component", self.name).arg("found", found);
-        self.report(flags, refusal.arg("rule", rule));
+        let explicit = flags.iter().filter(|flag| self.is_set(flag) || self.amount(flag) > 0);
+        let values = explicit.map(describe).collect::<Vec<_>>().join(", ");
+        let diagnostic =
+            error(&texts::DOES_NOT_START).arg("component", self.name).arg("found", values);
+        self.report(flags, diagnostic.arg("rule", rule));
     }
 }
 
 /// Source: kubernetes/apiserver:pkg/server/options/admission.go `Validate`; `kube-apiserver --help`.
-fn admission(server: &mut Component<'_>) {
+fn check_admission(server: &mut ComponentSettings<'_>) {
     let lists @ [enable, disable] = ["enable-admission-plugins", "disable-admission-plugins"];
-    let overlap = server.items(enable).iter().any(|it| server.items(disable).contains(it));
-    server.require(!(server.is_given(enable) && overlap), &lists, StartupRule::PluginsOverlap);
+    let overlap = server.items(enable).iter().any(|name| server.items(disable).contains(name));
+    server.require(!(server.is_set(enable) && overlap), &lists, StartupRule::PluginsOverlap);
     let limits = ["max-requests-inflight", "max-mutating-requests-inflight"];
     let has_seats = limits.iter().any(|limit| server.amount(limit) > 0);
     let is_fair = server.value("enable-priority-and-fairness") == "true";
@@ -105,17 +106,13 @@ fn admission(server: &mut Component<'_>) {
 /// Source: kubernetes/kubernetes:pkg/kubeapiserver/options/authorization.go and authentication.go, `Validate`.
 ///
 /// Simplified: the mode Webhook needs no file, since the file holds what the service allows.
-fn access(server: &mut Component<'_>) {
+fn check_auth(server: &mut ComponentSettings<'_>) {
     let (mode, policy, webhook) =
         ("authorization-mode", "authorization-policy-file", "authorization-webhook-config-file");
     let modes = server.items(mode);
     let count = |name: &str| modes.iter().filter(|mode| *mode == name).count();
-    server.require(modes.iter().all(|it| count(it) == 1), &[mode], StartupRule::DuplicateMode);
-    server.require(
-        count("ABAC") == 0 || server.is_given(policy),
-        &[mode, policy],
-        StartupRule::Abac,
-    );
+    server.require(modes.iter().all(|name| count(name) == 1), &[mode], StartupRule::DuplicateMode);
+    server.require(count("ABAC") == 0 || server.is_set(policy), &[mode, policy], StartupRule::Abac);
     server.require(
         count("ABAC") > 0 || server.items(policy).is_empty(),
         &[policy, mode],
@@ -130,7 +127,7 @@ fn access(server: &mut Component<'_>) {
 }
 
 /// Source: kubernetes/client-go:tools/leaderelection/leaderelection.go `NewLeaderElector`, `JitterFactor`.
-fn leader_election(component: &mut Component<'_>) {
+fn check_leader_election(component: &mut ComponentSettings<'_>) {
     if component.value("leader-elect") != "true" {
         return;
     }
@@ -142,7 +139,7 @@ fn leader_election(component: &mut Component<'_>) {
 }
 
 /// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/validation/validation.go.
-fn backoff(scheduler: &mut Component<'_>) {
+fn check_backoff(scheduler: &mut ComponentSettings<'_>) {
     let flags = ["podInitialBackoffSeconds", "podMaxBackoffSeconds"];
     let [initial, max] = flags.map(|flag| scheduler.amount(flag));
     scheduler.require(initial <= max, &flags, StartupRule::Backoff);
@@ -150,7 +147,7 @@ fn backoff(scheduler: &mut Component<'_>) {
 
 /// Source: kubernetes/kubernetes:pkg/kubelet/apis/config/validation/validation.go,
 /// pkg/kubelet/eviction/helpers.go `ParseThresholdConfig`.
-fn kubelet(kubelet: &mut Component<'_>) {
+fn check_kubelet(kubelet: &mut ComponentSettings<'_>) {
     let flags = ["shutdownGracePeriodCriticalPods", "shutdownGracePeriod"];
     let [critical, all] = flags.map(|flag| kubelet.amount(flag));
     kubelet.require(critical <= all, &flags, StartupRule::Shutdown);
@@ -161,17 +158,17 @@ fn kubelet(kubelet: &mut Component<'_>) {
     let flags @ [soft, grace] =
         ["evictionSoft.memory.available", "evictionSoftGracePeriod.memory.available"];
     kubelet.require(
-        kubelet.amount(soft) == 0 || kubelet.is_given(grace),
+        kubelet.amount(soft) == 0 || kubelet.is_set(grace),
         &flags,
         StartupRule::SoftGrace,
     );
 }
 
-/// The period of another mode is not read.
-fn proxy(proxy: &mut Component<'_>) {
+/// Warns about a sync period for a proxy mode that is not in use.
+fn check_proxy(proxy: &mut ComponentSettings<'_>) {
     let mode = proxy.value("proxy-mode");
     for flag in ["ipvs.minSyncPeriod", "nftables.minSyncPeriod"] {
-        if proxy.is_given(flag) && !flag.starts_with(&mode) {
+        if proxy.is_set(flag) && !flag.starts_with(&mode) {
             let ignored = Diagnostic::warning(&texts::IGNORED_SETTING, Place::default());
             let ignored = ignored.arg("name", flag).arg("other", format!("proxy-mode={mode}"));
             proxy.report(&[flag, "proxy-mode"], ignored);
@@ -182,7 +179,7 @@ fn proxy(proxy: &mut Component<'_>) {
 /// Only a warning: lessons provoke elections with timeouts that are too short.
 ///
 /// Source: etcd-io/etcd:server/embed/config.go `Validate`.
-fn etcd(etcd: &mut Component<'_>) {
+fn check_etcd(etcd: &mut ComponentSettings<'_>) {
     let flags @ [timeout, interval] = ["election-timeout", "heartbeat-interval"];
     let range = "raft.election_timeout";
     if etcd.value(range) != "none" {
@@ -190,7 +187,7 @@ fn etcd(etcd: &mut Component<'_>) {
             etcd.require(etcd.value(flag) != lease, &[range, flag], StartupRule::LeaseTicks);
         }
         for flag in flags {
-            if etcd.is_given(flag) {
+            if etcd.is_set(flag) {
                 let ignored = Diagnostic::warning(&texts::IGNORED_SETTING, Place::default());
                 let other = format!("{range}={}", etcd.value(range));
                 etcd.report(&[flag, range], ignored.arg("name", flag).arg("other", other));

@@ -1,22 +1,27 @@
-//! The catalog that `prova settings` prints: defaults, other names, and which names are real.
+//! The catalog that `prova settings` prints: defaults, aliases and upstream names.
 
 use crate::api::{Quantity, quantity};
 use crate::texts::diagnostics::component_flags::SettingOrigin;
 
-use super::list_valued_flags::{GATES, MAPS};
-use super::upstream_flag_list::REAL;
-pub use super::upstream_flag_list::RealName;
-use super::value_conversion::{Unit, unit};
-use super::{ALL, Setting, aliases, plain, same};
+use super::list_valued_flags::{FEATURE_GATES_FLAG, MAP_FLAGS};
+use super::upstream_flag_list::UPSTREAM_NAMES;
+pub use super::upstream_flag_list::UpstreamName;
+use super::value_conversion::{SettingUnit, unit};
+use super::{ALL, SettingInfo, aliases, names_match, normalized_chars};
 
 /// The real flags and fields of a setting's component that are spelled like `name`.
-fn real(setting: &Setting, name: &'static str) -> impl Iterator<Item = &'static RealName> {
+fn upstream_names(
+    setting: &SettingInfo,
+    name: &'static str,
+) -> impl Iterator<Item = &'static UpstreamName> {
     let component = setting.component;
-    REAL.iter().filter(move |real| real.component == component && same(real.name, name))
+    UPSTREAM_NAMES
+        .iter()
+        .filter(move |real| real.component == component && names_match(real.name, name))
 }
 
-/// What kind of name a setting has.
-pub fn origin(setting: &Setting) -> SettingOrigin {
+/// Whether the setting is a flag, a configuration field, a feature gate or specific to Prova.
+pub fn origin(setting: &SettingInfo) -> SettingOrigin {
     // Fields inside the scheduler's `profiles`, and one of kubeadm's `ClusterConfiguration`.
     let is_nested = setting.component == "kube-scheduler" && setting.flag.contains('.');
     if setting.is_feature_gate() {
@@ -26,12 +31,12 @@ pub fn origin(setting: &Setting) -> SettingOrigin {
     } else if is_nested || setting.flag == "certificateValidityPeriod" {
         SettingOrigin::Field
     } else {
-        let exact = real(setting, setting.flag).find(|real| real.name == setting.flag);
+        let exact = upstream_names(setting, setting.flag).find(|real| real.name == setting.flag);
         exact.map_or(SettingOrigin::Prova, |real| real.origin)
     }
 }
 
-/// The name of a kind in JSON.
+/// The identifier used in JSON output.
 pub fn origin_id(origin: SettingOrigin) -> &'static str {
     match origin {
         SettingOrigin::Flag => "flag",
@@ -42,21 +47,25 @@ pub fn origin_id(origin: SettingOrigin) -> &'static str {
     }
 }
 
-/// Every name under which a setting can be given, its own first; a list that holds it is one of them.
-pub fn names(setting: &Setting) -> Vec<&'static str> {
+/// A setting's name, followed by its aliases and any list flag that contains it.
+pub fn names(setting: &SettingInfo) -> Vec<&'static str> {
     let mut names = vec![setting.flag];
-    names.extend(real(setting, setting.flag).map(|it| it.name).filter(|it| *it != setting.flag));
+    names.extend(
+        upstream_names(setting, setting.flag)
+            .map(|name| name.name)
+            .filter(|name| *name != setting.flag),
+    );
     names.extend(aliases(setting));
-    names.extend(MAPS.iter().filter(|map| map.holds(setting)).map(|map| map.flag));
-    names.extend(setting.is_feature_gate().then_some(GATES));
+    names.extend(MAP_FLAGS.iter().filter(|map| map.contains(setting)).map(|map| map.flag));
+    names.extend(setting.is_feature_gate().then_some(FEATURE_GATES_FLAG));
     names
 }
 
 /// The default with its unit, where the engine keeps a bare number.
-pub fn default(setting: &Setting) -> String {
+pub fn display_default(setting: &SettingInfo) -> String {
     match (unit(setting), setting.default.parse::<i64>()) {
-        (Unit::Percent, Ok(percent)) => format!("{percent}%"),
-        (Unit::Threshold, Ok(bytes)) => {
+        (SettingUnit::Percent, Ok(percent)) => format!("{percent}%"),
+        (SettingUnit::Threshold, Ok(bytes)) => {
             Quantity::from_units(bytes, quantity::Format::BinarySI).to_string()
         }
         _ => setting.default.clone(),
@@ -64,8 +73,9 @@ pub fn default(setting: &Setting) -> String {
 }
 
 fn matches(component: &str, name: &str, filter: &str) -> bool {
-    let full: String = plain(component).chain(['.']).chain(plain(name)).collect();
-    full.contains(&plain(filter).collect::<String>())
+    let full: String =
+        normalized_chars(component).chain(['.']).chain(normalized_chars(name)).collect();
+    full.contains(&normalized_chars(filter).collect::<String>())
 }
 
 /// The version of Kubernetes whose defaults are listed.
@@ -74,13 +84,15 @@ pub fn version() -> String {
 }
 
 /// The simulated settings that have `filter` in one of their names.
-pub fn simulated(filter: &str) -> Vec<Setting> {
-    let fits = |one: &&Setting| names(one).iter().any(|it| matches(one.component, it, filter));
-    ALL.iter().filter(fits).cloned().collect()
+pub fn simulated(filter: &str) -> Vec<SettingInfo> {
+    let is_match = |setting: &&SettingInfo| {
+        names(setting).iter().any(|name| matches(setting.component, name, filter))
+    };
+    ALL.iter().filter(is_match).cloned().collect()
 }
 
 /// The real names that contain `filter` and are not simulated.
-pub fn not_simulated(filter: &str) -> Vec<RealName> {
-    let fits = |real: &&RealName| matches(real.component, real.name, filter);
-    REAL.iter().filter(fits).filter(|real| !real.is_simulated()).copied().collect()
+pub fn not_simulated(filter: &str) -> Vec<UpstreamName> {
+    let is_match = |real: &&UpstreamName| matches(real.component, real.name, filter);
+    UPSTREAM_NAMES.iter().filter(is_match).filter(|real| !real.is_simulated()).copied().collect()
 }

@@ -1,4 +1,4 @@
-//! Translates values from the spelling of the real components into that of the engine, and bounds them.
+//! Converts upstream flag values to the engine's format and checks their upper limits.
 
 use crate::api::Quantity;
 use crate::kernel::Span;
@@ -6,14 +6,14 @@ use crate::texts::diagnostics::component_flags::FlagFormat;
 use crate::texts::{Key as _, Lang};
 use crate::wire::setting_definition::AT_LEAST;
 
-use super::Setting;
+use super::SettingInfo;
 
-/// How the error for a value that is too large begins; the limit follows.
+/// The prefix of the error for a value above the maximum.
 pub(super) const AT_MOST: &str = "at most ";
 
-/// What a real flag holds, where that is not simply a duration, a number or a boolean.
+/// The unit of a flag that is not a plain duration, number or boolean.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Unit {
+pub(super) enum SettingUnit {
     Millis,
     Seconds,
     /// An eviction threshold that the engine keeps in percent.
@@ -30,43 +30,51 @@ pub(super) enum Unit {
 }
 
 /// Source: the types in `--help` of the components; kubernetes/kubelet:config/v1beta1/types.go.
-pub(super) fn unit(setting: &Setting) -> Unit {
+pub(super) fn unit(setting: &SettingInfo) -> SettingUnit {
     match setting.flag {
-        "election-timeout" | "heartbeat-interval" => Unit::Millis,
+        "election-timeout" | "heartbeat-interval" => SettingUnit::Millis,
         "min-request-timeout" | "nodeLeaseDurationSeconds" | "evictionMaxPodGracePeriod" => {
-            Unit::Seconds
+            SettingUnit::Seconds
         }
-        "evictionHard.memory.available" | "evictionSoft.memory.available" => Unit::Threshold,
-        flag if flag.starts_with("evictionHard.") => Unit::Percent,
+        "evictionHard.memory.available" | "evictionSoft.memory.available" => SettingUnit::Threshold,
+        flag if flag.starts_with("evictionHard.") => SettingUnit::Percent,
         "systemReserved.memory" | "image-size-min" | "image-size-max" | "image-pull-bandwidth" => {
-            Unit::Bytes
+            SettingUnit::Bytes
         }
-        "systemReserved.cpu" => Unit::Cpu,
-        "kube-api-qps" | "clientConnection.qps" => Unit::Qps,
-        "cloud-provider" => Unit::Cloud,
-        _ => Unit::Other,
+        "systemReserved.cpu" => SettingUnit::Cpu,
+        "kube-api-qps" | "clientConnection.qps" => SettingUnit::Qps,
+        "cloud-provider" => SettingUnit::Cloud,
+        _ => SettingUnit::Other,
     }
 }
 
-/// The engine's spelling of a value that is written as the real component takes it.
-pub(super) fn translate(setting: &Setting, text: &str) -> Option<String> {
+/// Converts an upstream-style value to the engine's format.
+pub(super) fn translate(setting: &SettingInfo, text: &str) -> Option<String> {
     let quantity = || text.parse::<Quantity>().ok();
-    let with = |unit: &str| integer(text).filter(|it| *it >= 0).map(|it| format!("{it}{unit}"));
+    let with_unit = |unit: &str| {
+        parse_go_integer(text).filter(|value| *value >= 0).map(|value| format!("{value}{unit}"))
+    };
     let unit = unit(setting);
     match unit {
-        Unit::Millis => with("ms"),
-        Unit::Seconds => with("s"),
+        SettingUnit::Millis => with_unit("ms"),
+        SettingUnit::Seconds => with_unit("s"),
         // Source: kubernetes/kubelet:config/v1beta1/types.go `EvictionHard`: both turn a threshold off.
-        Unit::Percent | Unit::Threshold if matches!(text, "0%" | "100%") => Some("0".to_owned()),
-        Unit::Percent => whole(text.strip_suffix('%')?),
-        Unit::Threshold | Unit::Bytes => Some(quantity()?.value().to_string()),
-        Unit::Cpu => Some(quantity()?.milli_value().to_string()),
+        SettingUnit::Percent | SettingUnit::Threshold if matches!(text, "0%" | "100%") => {
+            Some("0".to_owned())
+        }
+        SettingUnit::Percent => float_to_integer(text.strip_suffix('%')?),
+        SettingUnit::Threshold | SettingUnit::Bytes => Some(quantity()?.value().to_string()),
+        SettingUnit::Cpu => Some(quantity()?.milli_value().to_string()),
         // Source: kubernetes/client-go:rest/config.go `Config.QPS`.
-        Unit::Qps if text.parse::<f64>().is_ok_and(|qps| qps < 0.0) => Some("0".to_owned()),
-        Unit::Qps => whole(text),
-        Unit::Cloud if matches!(text, "" | "external") => Some((text == "external").to_string()),
-        Unit::Cloud => None,
-        Unit::Other => special(setting, text).or_else(|| as_in_go(setting, text)),
+        SettingUnit::Qps if text.parse::<f64>().is_ok_and(|qps| qps < 0.0) => Some("0".to_owned()),
+        SettingUnit::Qps => float_to_integer(text),
+        SettingUnit::Cloud if matches!(text, "" | "external") => {
+            Some((text == "external").to_string())
+        }
+        SettingUnit::Cloud => None,
+        SettingUnit::Other => {
+            translate_special_value(setting, text).or_else(|| translate_go_syntax(setting, text))
+        }
     }
 }
 
@@ -74,10 +82,10 @@ pub(super) fn translate(setting: &Setting, text: &str) -> Option<String> {
 ///
 /// Source: `--help` of the components; etcd-io/etcd:server/storage/quota.go, server/etcdserver/server.go
 /// `start`; kubernetes/apimachinery:pkg/util/net/port_range.go.
-fn special(setting: &Setting, text: &str) -> Option<String> {
+fn translate_special_value(setting: &SettingInfo, text: &str) -> Option<String> {
     match setting.flag {
-        "quota-backend-bytes" => (integer(text)? < 0).then(|| i64::MAX.to_string()),
-        "terminated-pod-gc-threshold" => (integer(text)? < 0).then(|| "0".to_owned()),
+        "quota-backend-bytes" => (parse_go_integer(text)? < 0).then(|| i64::MAX.to_string()),
+        "terminated-pod-gc-threshold" => (parse_go_integer(text)? < 0).then(|| "0".to_owned()),
         "snapshot-count" | "snapshot-catchup-entries" => {
             (text == "0").then(|| setting.default.clone())
         }
@@ -91,9 +99,9 @@ fn special(setting: &Setting, text: &str) -> Option<String> {
     }
 }
 
-/// What Go's `ParseBool`, `ParseInt` and `ParseDuration` read beyond the engine.
-fn as_in_go(setting: &Setting, text: &str) -> Option<String> {
-    if setting.is_switch() {
+/// Converts the extra syntax that Go's `ParseBool`, `ParseInt` and `ParseDuration` accept.
+fn translate_go_syntax(setting: &SettingInfo, text: &str) -> Option<String> {
+    if setting.is_boolean() {
         return match text {
             "1" | "t" | "T" | "TRUE" | "True" => Some("true".to_owned()),
             "0" | "f" | "F" | "FALSE" | "False" => Some("false".to_owned()),
@@ -101,7 +109,7 @@ fn as_in_go(setting: &Setting, text: &str) -> Option<String> {
         };
     }
     if setting.default.parse::<i64>().is_ok() {
-        return integer(text).map(|number| number.to_string());
+        return parse_go_integer(text).map(|number| number.to_string());
     }
     // Go takes the Greek mu as well as the micro sign.
     let duration = text.strip_prefix('+').unwrap_or(text).replace('\u{3bc}', "µ");
@@ -109,7 +117,7 @@ fn as_in_go(setting: &Setting, text: &str) -> Option<String> {
 }
 
 /// An integer as a Go flag: also `0x10`, `0o20`, `0b10000` and `10_000`.
-fn integer(text: &str) -> Option<i64> {
+fn parse_go_integer(text: &str) -> Option<i64> {
     if text.starts_with('_') || text.ends_with('_') || text.contains("__") {
         return None;
     }
@@ -123,41 +131,47 @@ fn integer(text: &str) -> Option<i64> {
 }
 
 /// A float without a fraction, such as `50.0`, as an integer.
-fn whole(text: &str) -> Option<String> {
+fn float_to_integer(text: &str) -> Option<String> {
     let number: f64 = text.parse().ok()?;
     (number.fract() == 0.0).then(|| number.to_string())
 }
 
-/// What a setting expects, given what the engine expects of it.
-pub(super) fn expected(setting: &Setting, by_engine: &'static str) -> &'static str {
+/// The format to show to users, given the one that the engine expects.
+pub(super) fn expected_format(setting: &SettingInfo, by_engine: &'static str) -> &'static str {
     if by_engine.starts_with(AT_LEAST) {
         return by_engine;
     }
     let form = match unit(setting) {
-        Unit::Millis => FlagFormat::Millis,
-        Unit::Seconds => FlagFormat::Seconds,
-        Unit::Percent => FlagFormat::Percent,
-        Unit::Threshold | Unit::Bytes | Unit::Cpu => FlagFormat::Quantity,
-        Unit::Cloud => FlagFormat::Cloud,
-        Unit::Qps | Unit::Other => return by_engine,
+        SettingUnit::Millis => FlagFormat::Millis,
+        SettingUnit::Seconds => FlagFormat::Seconds,
+        SettingUnit::Percent => FlagFormat::Percent,
+        SettingUnit::Threshold | SettingUnit::Bytes | SettingUnit::Cpu => FlagFormat::Quantity,
+        SettingUnit::Cloud => FlagFormat::Cloud,
+        SettingUnit::Qps | SettingUnit::Other => return by_engine,
     };
     form.text(Lang::En)
 }
 
 /// Whether the real component takes a value that the engine cannot hold.
-pub(super) fn is_valid_upstream(setting: &Setting, text: &str) -> bool {
+pub(super) fn is_valid_upstream(setting: &SettingInfo, text: &str) -> bool {
     /// Source: kubernetes.io/docs/reference/networking/virtual-ips, IPVS proxy mode.
     const IPVS: [&str; 9] = ["wrr", "lc", "wlc", "lblc", "lblcr", "dh", "sed", "nq", "mh"];
     let percent = text.strip_suffix('%').and_then(|number| number.parse::<f64>().ok());
     let is_percent = percent.is_some_and(|percent| (0.0..=100.0).contains(&percent));
     match (unit(setting), setting.flag) {
-        (Unit::Percent, _) => is_percent || text.parse::<Quantity>().is_ok_and(|it| it.value() > 0),
-        (Unit::Threshold, _) => is_percent,
-        (Unit::Qps, _) => text.parse::<f64>().is_ok_and(f64::is_finite),
-        (_, "evictionMaxPodGracePeriod") => integer(text).is_some_and(|seconds| seconds < 0),
+        (SettingUnit::Percent, _) => {
+            is_percent || text.parse::<Quantity>().is_ok_and(|value| value.value() > 0)
+        }
+        (SettingUnit::Threshold, _) => is_percent,
+        (SettingUnit::Qps, _) => text.parse::<f64>().is_ok_and(f64::is_finite),
+        (_, "evictionMaxPodGracePeriod") => {
+            parse_go_integer(text).is_some_and(|seconds| seconds < 0)
+        }
         (_, "ipvs-scheduler") => IPVS.contains(&text),
         (_, "service-cluster-ip-range") => text.split(',').any(|range| {
-            range.split_once('/').is_some_and(|it| it.0.parse::<core::net::Ipv6Addr>().is_ok())
+            range
+                .split_once('/')
+                .is_some_and(|parts| parts.0.parse::<core::net::Ipv6Addr>().is_ok())
         }),
         _ => false,
     }
@@ -168,7 +182,7 @@ pub(super) fn is_valid_upstream(setting: &Setting, text: &str) -> bool {
 /// Source: etcd-io/etcd:server/embed/config.go `Validate` (five heartbeats must fit into the election timeout);
 /// kubernetes/kubernetes:pkg/kubelet/apis/config/validation, pkg/kubelet/eviction/helpers.go,
 /// pkg/scheduler/apis/config/validation, cmd/kube-controller-manager/app/options/endpointslicecontroller.go.
-fn limit(setting: &Setting) -> Option<&'static str> {
+fn limit(setting: &SettingInfo) -> Option<&'static str> {
     Some(match setting.flag {
         "election-timeout" => "at most 50s",
         "heartbeat-interval" => "at most 10s",
@@ -176,24 +190,24 @@ fn limit(setting: &Setting) -> Option<&'static str> {
         "percentageOfNodesToScore" | "InterPodAffinityArgs.hardPodAffinityWeight" => "at most 100",
         "max-endpoints-per-slice" => "at most 1000",
         "concurrent-service-endpoint-syncs" => "at most 50",
-        _ if unit(setting) == Unit::Percent => "at most 100%",
+        _ if unit(setting) == SettingUnit::Percent => "at most 100%",
         // These flags are 32-bit integers.
-        "maxPods" | "eventRecordQPS" | "eventBurst" | "kubeAPIQPS" | "kubeAPIBurst" => INT32,
-        flag if flag.starts_with("concurrent-") || flag == "kube-api-burst" => INT32,
+        "maxPods" | "eventRecordQPS" | "eventBurst" | "kubeAPIQPS" | "kubeAPIBurst" => INT32_LIMIT,
+        flag if flag.starts_with("concurrent-") || flag == "kube-api-burst" => INT32_LIMIT,
         _ => return None,
     })
 }
 
-const INT32: &str = "at most 2147483647";
+const INT32_LIMIT: &str = "at most 2147483647";
 
-/// Errors: the limit that a value in the engine's spelling exceeds.
-pub(super) fn check_limit(setting: &Setting, value: &str) -> Result<(), &'static str> {
+/// Returns the limit as an error if the converted value exceeds it.
+pub(super) fn check_limit(setting: &SettingInfo, value: &str) -> Result<(), &'static str> {
     let Some(limit) = limit(setting) else { return Ok(()) };
-    let most = limit.trim_start_matches(AT_MOST).trim_end_matches('%');
-    if amount(value) > amount(most) { Err(limit) } else { Ok(()) }
+    let max = limit.trim_start_matches(AT_MOST).trim_end_matches('%');
+    if parse_amount(value) > parse_amount(max) { Err(limit) } else { Ok(()) }
 }
 
 /// A count, or a duration in nanoseconds.
-pub(super) fn amount(text: &str) -> Option<u64> {
+pub(super) fn parse_amount(text: &str) -> Option<u64> {
     text.parse().ok().or_else(|| text.parse::<Span>().ok().map(Span::as_nanos))
 }

@@ -2,10 +2,10 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::schema::Apply;
-use crate::scenario::steps::Act;
+use crate::scenario::schema::ManifestSource;
+use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
@@ -14,15 +14,15 @@ use crate::wire::kubectl_messages::KubectlCommand;
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct ApplyManifest {
     /// The manifest.
-    pub manifest: Spanned<Apply>,
+    pub manifest: Spanned<ManifestSource>,
 }
 
-impl Act for ApplyManifest {
+impl StepAction for ApplyManifest {
     const NAME: LocalizedText = LocalizedText { tr: "uygulama (apply)", en: "apply" };
 
-    fn check(&self, _: &mut Check<'_>) {}
+    fn check(&self, _: &mut ScenarioChecker<'_>) {}
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.types(KubectlCommand::Apply(hands.brought()));
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        cx.types(KubectlCommand::Apply(cx.brought()));
     }
 }

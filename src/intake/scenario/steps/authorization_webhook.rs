@@ -2,27 +2,27 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::steps::{Act, Telling};
+use crate::scenario::steps::{FaultDescription, StepAction};
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `authorization_webhook(latency: "2s")`: it answers after so long. Without a time it is down, and nobody
-/// answers. It counts where the setting `authorization-mode` has `Webhook`.
+/// `authorization_webhook(latency: "2s")`: sets the webhook's latency. Without `latency` the webhook is down.
+/// Applies only if `authorization-mode` includes `Webhook`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct AuthorizationWebhook {
-    /// How long an answer takes. Default: there is none.
+    /// The response time. Default: no response.
     #[serde(default)]
     pub latency: Option<Duration>,
 }
 
-impl Act for AuthorizationWebhook {
+impl StepAction for AuthorizationWebhook {
     const NAME: LocalizedText =
         LocalizedText { tr: "yetki webhook'u", en: "authorization webhook" };
-    const TOLD: &'static [Telling] = &[
-        Telling {
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
             name: "authorization_webhook",
             effect: FaultEffect::Changes,
             text: LocalizedText {
@@ -30,7 +30,7 @@ impl Act for AuthorizationWebhook {
                 en: "the authorization webhook answers after {target}",
             },
         },
-        Telling {
+        FaultDescription {
             name: "authorization_webhook_down",
             effect: FaultEffect::Harms,
             text: LocalizedText {
@@ -40,13 +40,13 @@ impl Act for AuthorizationWebhook {
         },
     ];
 
-    fn check(&self, _check: &mut Check<'_>) {}
+    fn check(&self, _check: &mut ScenarioChecker<'_>) {}
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         match self.latency {
-            Some(latency) => hands.tell(&Self::TOLD[0], latency.to_string(), &[]),
-            None => hands.tell(&Self::TOLD[1], "connection refused".to_owned(), &[]),
+            Some(latency) => cx.tell(&Self::TOLD[0], latency.to_string(), &[]),
+            None => cx.tell(&Self::TOLD[1], "connection refused".to_owned(), &[]),
         };
-        hands.set_authorizer(self.latency.map(|latency| latency.0));
+        cx.set_authorizer(self.latency.map(|latency| latency.0));
     }
 }

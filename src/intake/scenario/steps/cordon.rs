@@ -2,39 +2,45 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::steps::{Act, Chosen, Effect, Offer};
+use crate::scenario::steps::{OfferedAction, SelectedTarget, StepAction, StepEffect};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-/// `cordon("n2")`: no new pods are placed there; those that run stay.
+/// `cordon("n2")`: marks the node unschedulable. Running pods are not affected.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Cordon {
     /// The name of the node.
     pub node: Spanned<String>,
 }
 
-impl Act for Cordon {
+impl StepAction for Cordon {
     const NAME: LocalizedText = LocalizedText { tr: "yerleşime kapatma", en: "cordon" };
     const OF_OBJECTS: bool = true;
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.node(&self.node);
     }
 
-    fn effect(&self) -> Effect {
-        Effect::Begins { what: "cordon", whom: self.node.value.clone(), lasting: None }
+    fn effect(&self) -> StepEffect {
+        StepEffect::Begins { what: "cordon", whom: self.node.value.clone(), lasting: None }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let node = self.node.value.as_str().into();
-        hands.types(KubectlCommand::Cordon { node, unschedulable: true });
+        cx.types(KubectlCommand::Cordon { node, unschedulable: true });
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Node { name, cordoned: false, .. } = on else { return Vec::new() };
-        vec![Offer::new("yerleşime kapat (cordon)", "cordon", format!("cordon(\"{name}\")"))]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Node { name, cordoned: false, .. } = selection else {
+            return Vec::new();
+        };
+        vec![OfferedAction::new(
+            "yerleşime kapat (cordon)",
+            "cordon",
+            format!("cordon(\"{name}\")"),
+        )]
     }
 }

@@ -2,40 +2,43 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::scenario::steps::{Act, Chosen, Offer};
+use crate::scenario::steps::{OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-/// `create_job("cronjob/nightly")`: the work of tonight is done now, once. The Job is called
-/// `nightly-manual`.
+/// `create_job("cronjob/nightly")`: runs the CronJob once, immediately, as the Job `nightly-manual`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct CreateJob {
     /// The CronJob.
     pub from: Spanned<ObjectRef>,
 }
 
-impl Act for CreateJob {
+impl StepAction for CreateJob {
     const NAME: LocalizedText = LocalizedText { tr: "işi elle başlatma", en: "create job" };
     const OF_OBJECTS: bool = true;
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.object(&self.from);
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.type_for_each(&self.from.value, |_, key| KubectlCommand::CreateJob { from: key });
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        cx.type_for_each(&self.from.value, |_, key| KubectlCommand::CreateJob { from: key });
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Object(object) = on else { return Vec::new() };
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Object(object) = selection else { return Vec::new() };
         if !object.starts_with("cronjob/") {
             return Vec::new();
         }
-        let words = format!("create_job(\"{object}\")");
-        vec![Offer::new("işini şimdi başlat (create job)", "do its work now (create job)", words)]
+        let source = format!("create_job(\"{object}\")");
+        vec![OfferedAction::new(
+            "işini şimdi başlat (create job)",
+            "do its work now (create job)",
+            source,
+        )]
     }
 }

@@ -3,33 +3,33 @@
 use serde::Deserialize;
 
 use crate::api::{ObjectKey, Str};
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
-use crate::scenario::steps::Act;
+use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::credentials::TokenRequest;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-/// `create_token("serviceaccount/shop/robot", duration: "10m")`: asks for a token of this account, and the
-/// next commands are sent with it, until it is too old. Whoever asks must be allowed to.
+/// `create_token("serviceaccount/shop/robot", duration: "10m")`: requests a token for the account and uses it
+/// for later commands until it expires. The current user needs permission to create it.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct CreateToken {
     /// The service account.
     pub of: Spanned<ObjectRef>,
-    /// `--duration`: how long it holds. Range: at least 10 min. Default: 1 h.
+    /// `--duration`: the token's lifetime. Range: at least 10 min. Default: 1 h.
     #[serde(default)]
     pub duration: Option<Duration>,
-    /// `--audience`: for whom it is meant. Default: for the API server.
+    /// `--audience`: the intended audiences. Default: the API server.
     #[serde(default)]
     pub audience: Vec<String>,
-    /// `--bound-object-name`: the pod that it dies with. Default: none.
+    /// `--bound-object-name`: the pod that the token is bound to. Default: none.
     #[serde(default)]
     pub pod: Option<String>,
 }
 
-impl Act for CreateToken {
+impl StepAction for CreateToken {
     const NAME: LocalizedText = LocalizedText { tr: "jeton alma", en: "create token" };
     const OF_OBJECTS: bool = true;
 
@@ -37,18 +37,18 @@ impl Act for CreateToken {
         self.of.value.to_string()
     }
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.service_account(&self.of);
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let ObjectRef { namespace, name, .. } = &self.of.value;
         let request = TokenRequest {
-            audiences: self.audience.iter().map(|one| one.as_str().into()).collect(),
+            audiences: self.audience.iter().map(|audience| audience.as_str().into()).collect(),
             lifetime: self.duration.map(|duration| duration.0),
             pod: self.pod.as_deref().map(Str::from),
         };
         let account = ObjectKey::new(namespace.as_str(), name.as_str());
-        hands.types(KubectlCommand::CreateToken { account, request });
+        cx.types(KubectlCommand::CreateToken { account, request });
     }
 }

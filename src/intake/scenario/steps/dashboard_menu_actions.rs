@@ -3,46 +3,46 @@
 use crate::kernel::ActorState;
 use crate::texts::LocalizedText;
 
-/// What is chosen, in the words that a scenario uses for it.
+/// The selected item, identified in scenario syntax.
 #[derive(Clone, Debug)]
-pub enum Chosen {
+pub enum SelectedTarget {
     /// A worker machine.
     Node {
-        /// Its name.
+        /// The node name.
         name: String,
-        /// Whether it is up.
+        /// Whether the machine is up.
         state: ActorState,
-        /// Whether it takes no new pods.
+        /// Whether the node is unschedulable.
         cordoned: bool,
     },
     /// One process: `apiserver(1)`, `kubelet("n2")`.
     Process {
-        /// Its target.
+        /// The process as a fault target.
         target: String,
-        /// Whether it is up.
+        /// Whether the process is up.
         state: ActorState,
     },
     /// A member of etcd.
     Member {
-        /// Its number, from 1.
+        /// The 1-based member number.
         number: u32,
-        /// How many members there are.
+        /// The total number of members.
         of: u32,
-        /// Whether it is up.
+        /// Whether the member is up.
         state: ActorState,
     },
     /// A pod.
     Pod {
         /// `pod/web-1`.
         object: String,
-        /// The machine on which it runs.
+        /// The pod's node.
         node: Option<String>,
     },
     /// A Deployment.
     Deployment {
         /// `deployment/web`.
         object: String,
-        /// How many replicas it wants.
+        /// The desired number of replicas.
         replicas: i32,
         /// The image of its first container.
         image: String,
@@ -51,52 +51,58 @@ pub enum Chosen {
     Object(String),
 }
 
-impl Chosen {
-    /// The target that is this very machine or process, and whether it is up.
+impl SelectedTarget {
+    /// The fault target and state of the selected machine or process.
     pub fn target(&self) -> Option<(String, ActorState)> {
         match self {
-            Chosen::Node { name, state, .. } => Some((format!("node(\"{name}\")"), *state)),
-            Chosen::Process { target, state } => Some((target.clone(), *state)),
-            Chosen::Member { number, state, .. } => Some((format!("etcd({number})"), *state)),
-            Chosen::Pod { .. } | Chosen::Deployment { .. } | Chosen::Object(_) => None,
+            SelectedTarget::Node { name, state, .. } => Some((format!("node(\"{name}\")"), *state)),
+            SelectedTarget::Process { target, state } => Some((target.clone(), *state)),
+            SelectedTarget::Member { number, state, .. } => {
+                Some((format!("etcd({number})"), *state))
+            }
+            SelectedTarget::Pod { .. }
+            | SelectedTarget::Deployment { .. }
+            | SelectedTarget::Object(_) => None,
         }
     }
 
-    /// The same when it is in this state.
-    pub fn target_in(&self, wanted: ActorState) -> Option<String> {
-        self.target().filter(|(_, state)| *state == wanted).map(|(target, _)| target)
+    /// The fault target, if the selection is in the given state.
+    pub fn target_in(&self, expected: ActorState) -> Option<String> {
+        self.target().filter(|(_, state)| *state == expected).map(|(target, _)| target)
     }
 
-    /// The object that it is; machines and processes are none here.
+    /// The selected object, or `None` for machines and processes.
     pub fn object(&self) -> Option<&str> {
         match self {
-            Chosen::Pod { object, .. }
-            | Chosen::Deployment { object, .. }
-            | Chosen::Object(object) => Some(object),
-            Chosen::Node { .. } | Chosen::Process { .. } | Chosen::Member { .. } => None,
+            SelectedTarget::Pod { object, .. }
+            | SelectedTarget::Deployment { object, .. }
+            | SelectedTarget::Object(object) => Some(object),
+            SelectedTarget::Node { .. }
+            | SelectedTarget::Process { .. }
+            | SelectedTarget::Member { .. } => None,
         }
     }
 }
 
-/// One thing that can be done.
+/// An entry of the dashboard's action menu.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Offer {
-    /// What it is, for people.
+pub struct OfferedAction {
+    /// The menu label.
     pub text: LocalizedText,
-    /// The same in a scenario's words.
+    /// The action in scenario syntax.
     pub words: String,
-    /// Whether a person shall look over the words first: a number or a name is only a guess.
+    /// Whether the user should edit the action first, because a number or name in it is only a suggestion.
     pub open: bool,
 }
 
-impl Offer {
-    /// Something that is done as it stands.
-    pub fn new(tr: &'static str, en: &'static str, words: String) -> Offer {
-        Offer { text: LocalizedText { tr, en }, words, open: false }
+impl OfferedAction {
+    /// Creates an action that runs without editing.
+    pub fn new(tr: &'static str, en: &'static str, words: String) -> OfferedAction {
+        OfferedAction { text: LocalizedText { tr, en }, words, open: false }
     }
 
-    /// Something whose words a person finishes.
-    pub fn open(tr: &'static str, en: &'static str, words: String) -> Offer {
-        Offer { open: true, ..Offer::new(tr, en, words) }
+    /// Creates an action that the user edits before it runs.
+    pub fn open(tr: &'static str, en: &'static str, words: String) -> OfferedAction {
+        OfferedAction { open: true, ..OfferedAction::new(tr, en, words) }
     }
 }

@@ -2,58 +2,62 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::steps::{Act, Chosen, Effect, Offer};
+use crate::scenario::steps::{OfferedAction, SelectedTarget, StepAction, StepEffect};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::{DrainFlags, KubectlCommand};
 
-/// `drain("n2")`: cordon, then evict every pod, as far as disruption budgets allow it; it waits for
-/// the rest. `uncordon` opens the node again.
+#[doc(hidden)]
+pub use crate::aliases::scenario_steps_drain::*;
+
+/// `drain("n2")`: cordons the node and evicts every pod, waiting where a disruption budget requires it.
+/// `uncordon` makes the node schedulable again.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Drain {
+#[serde(rename = "Drain")]
+pub struct DrainNode {
     /// The name of the node.
     pub node: Spanned<String>,
     /// `--ignore-daemonsets`: pods of DaemonSets stay. Default: true; with false they stop the drain.
-    #[serde(default = "yes")]
+    #[serde(default = "default_true")]
     pub ignore_daemonsets: bool,
-    /// `--force`: pods that nobody manages go, too, for ever. Default: false; they stop the drain.
+    /// `--force`: also delete pods that have no controller. Default: false; such pods block the drain.
     #[serde(default)]
     pub force: bool,
-    /// `--delete-emptydir-data`: pods with an emptyDir go, and its data is lost. Default: false; they
-    /// stop the drain.
+    /// `--delete-emptydir-data`: also evict pods with an emptyDir, losing its data. Default: false; such pods
+    /// block the drain.
     #[serde(default)]
     pub delete_emptydir_data: bool,
-    /// `--disable-eviction`: pods are deleted, and no budget is asked. Default: false.
+    /// `--disable-eviction`: delete pods directly, bypassing disruption budgets. Default: false.
     #[serde(default)]
     pub disable_eviction: bool,
-    /// `--grace-period`: time between SIGTERM and SIGKILL. Default: what each pod says.
+    /// `--grace-period`: time between SIGTERM and SIGKILL. Default: each pod's grace period.
     #[serde(default)]
     pub grace: Option<Duration>,
-    /// `--timeout`: when it gives up. Default: never.
+    /// `--timeout`: how long to wait before giving up. Default: no limit.
     #[serde(default)]
     pub timeout: Option<Duration>,
 }
 
-const fn yes() -> bool {
+const fn default_true() -> bool {
     true
 }
 
-impl Act for Drain {
+impl StepAction for DrainNode {
     const NAME: LocalizedText = LocalizedText { tr: "boşaltma", en: "drain" };
     const OF_OBJECTS: bool = true;
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.node(&self.node);
     }
 
-    fn effect(&self) -> Effect {
-        Effect::Begins { what: "cordon", whom: self.node.value.clone(), lasting: None }
+    fn effect(&self) -> StepEffect {
+        StepEffect::Begins { what: "cordon", whom: self.node.value.clone(), lasting: None }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let grace = self.grace.map(|grace| i64::try_from(grace.0.as_secs()).unwrap_or(i64::MAX));
         let flags = DrainFlags {
             ignore_daemonsets: self.ignore_daemonsets,
@@ -63,18 +67,18 @@ impl Act for Drain {
             grace_period_seconds: grace,
             timeout: self.timeout.map(|timeout| timeout.0),
         };
-        hands.types(KubectlCommand::Drain { node: self.node.value.as_str().into(), flags });
+        cx.types(KubectlCommand::Drain { node: self.node.value.as_str().into(), flags });
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Node { name, .. } = on else { return Vec::new() };
-        let all = "force: true, delete_emptydir_data: true";
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Node { name, .. } = selection else { return Vec::new() };
+        let flags = "force: true, delete_emptydir_data: true";
         vec![
-            Offer::new("boşalt (drain)", "drain", format!("drain(\"{name}\")")),
-            Offer::open(
+            OfferedAction::new("boşalt (drain)", "drain", format!("drain(\"{name}\")")),
+            OfferedAction::open(
                 "sahipsiz podları ve emptyDir verisini silerek boşalt …",
                 "drain with bare pods and emptyDir data …",
-                format!("drain(node: \"{name}\", {all})"),
+                format!("drain(node: \"{name}\", {flags})"),
             ),
         ]
     }

@@ -2,31 +2,31 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::steps::{Act, Telling};
+use crate::scenario::steps::{FaultDescription, StepAction};
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `election_trial(uneven_logs: true, freeze: true)`: as soon as there is a leader, it sends one last
-/// heartbeat to everybody and crashes. From this step on, a period without a leader lasts until every
-/// running member has heard the new one.
+/// `election_trial(uneven_logs: true, freeze: true)`: as soon as there is a leader, it broadcasts a last
+/// heartbeat and crashes. From this step on, a leaderless period lasts until every running member knows the
+/// new leader.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
 pub struct ElectionTrial {
-    /// Whether every follower first gets a log of another length. Default: no.
+    /// Whether the followers first get logs of different lengths. Default: no.
     pub uneven_logs: bool,
-    /// From the last heartbeat to the crash. Default: uniform within the heartbeat interval.
+    /// The time from the last heartbeat to the crash. Default: uniform within the heartbeat interval.
     pub crash_after: Option<Duration>,
     /// Whether all members are paused once they know the new leader, so that the rest of the run costs
     /// nothing. Default: no.
     pub freeze: bool,
 }
 
-/// How the end of a trial that freezes the members is told.
-pub(in crate::scenario) const OVER: Telling = Telling {
+/// Describes the end of a trial that freezes the members.
+pub(in crate::scenario) const TRIAL_OVER: FaultDescription = FaultDescription {
     name: "trial_over",
     effect: FaultEffect::Changes,
     text: LocalizedText {
@@ -35,10 +35,10 @@ pub(in crate::scenario) const OVER: Telling = Telling {
     },
 };
 
-impl Act for ElectionTrial {
+impl StepAction for ElectionTrial {
     const NAME: LocalizedText = LocalizedText { tr: "seçim denemesi", en: "election trial" };
-    const TOLD: &'static [Telling] = &[
-        Telling {
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
             name: "election_trial",
             effect: FaultEffect::Changes,
             text: LocalizedText {
@@ -46,7 +46,7 @@ impl Act for ElectionTrial {
                 en: "an election trial begins: {target} will send a last heartbeat and crash",
             },
         },
-        Telling {
+        FaultDescription {
             name: "trial_crash",
             effect: FaultEffect::Silences,
             text: LocalizedText {
@@ -54,12 +54,12 @@ impl Act for ElectionTrial {
                 en: "fault: the leader {target} crashed",
             },
         },
-        OVER,
+        TRIAL_OVER,
     ];
 
-    fn check(&self, _check: &mut Check<'_>) {}
+    fn check(&self, _check: &mut ScenarioChecker<'_>) {}
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.go_on_with_trial(*self, None);
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        cx.advance_trial(*self, None);
     }
 }

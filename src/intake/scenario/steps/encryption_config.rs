@@ -4,34 +4,34 @@ use serde::Deserialize;
 
 use crate::api::Str;
 use crate::cluster::{Encryption, EncryptionRule};
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::steps::{Act, Telling};
+use crate::scenario::steps::{FaultDescription, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `encryption_config(resources: ["secrets"], providers: [aescbc("key1"), identity])`: the API servers
-/// get this `EncryptionConfiguration` and start again. The first provider encrypts what is written from
-/// now on, all of them can read. It takes the place of the whole configuration before.
+/// `encryption_config(resources: ["secrets"], providers: [aescbc("key1"), identity])`: restarts the API
+/// servers with this `EncryptionConfiguration`, replacing the previous one. The first provider encrypts new
+/// writes; all providers can decrypt.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct EncryptionConfig {
-    /// What is encrypted: `secrets`, `deployments.apps`, `*.apps`, `*.*`. Default: `secrets`.
-    #[serde(default = "secrets")]
+    /// The resources to encrypt: `secrets`, `deployments.apps`, `*.apps`, `*.*`. Default: `secrets`.
+    #[serde(default = "default_resources")]
     pub resources: Vec<Spanned<String>>,
-    /// With what, the writer first.
+    /// The providers. The first is used for writes.
     pub providers: Vec<Provider>,
 }
 
-fn secrets() -> Vec<Spanned<String>> {
+fn default_resources() -> Vec<Spanned<String>> {
     vec![Spanned::bare("secrets".to_owned())]
 }
 
-/// A way to encrypt, with the name of its key.
+/// An encryption provider and its key name.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Provider {
-    /// Not at all.
+    /// No encryption.
     Identity,
     /// AES-CBC with PKCS#7 padding.
     Aescbc(String),
@@ -44,7 +44,7 @@ pub enum Provider {
 }
 
 impl Provider {
-    /// How its values begin on the disk; nothing where they are not encrypted.
+    /// The prefix of stored values; empty for `identity`.
     ///
     /// Source: kubernetes/apiserver:pkg/server/options/encryptionconfig/config.go.
     fn prefix(&self) -> Str {
@@ -59,10 +59,10 @@ impl Provider {
     }
 }
 
-impl Act for EncryptionConfig {
+impl StepAction for EncryptionConfig {
     const NAME: LocalizedText = LocalizedText { tr: "şifreleme ayarı", en: "encryption" };
-    const TOLD: &'static [Telling] = &[
-        Telling {
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
             name: "encryption_config",
             effect: FaultEffect::Changes,
             text: LocalizedText {
@@ -70,7 +70,7 @@ impl Act for EncryptionConfig {
                 en: "the API servers started again with another encryption: {target}",
             },
         },
-        Telling {
+        FaultDescription {
             name: "encryption_refused",
             effect: FaultEffect::Fails,
             text: LocalizedText {
@@ -80,25 +80,26 @@ impl Act for EncryptionConfig {
         },
     ];
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         self.resources.iter().for_each(|resource| check.resource(resource));
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let resources = self.resources.iter().map(|resource| resource.value.clone()).collect();
         let providers: Vec<Str> = self.providers.iter().map(Provider::prefix).collect();
-        let said = self.resources.iter().map(|resource| resource.value.as_str());
-        let with: Vec<&str> = providers.iter().map(|prefix| shown(prefix)).collect();
-        let target = format!("{}: {}", said.collect::<Vec<_>>().join(" "), with.join(", "));
+        let names = self.resources.iter().map(|resource| resource.value.as_str());
+        let provider_names: Vec<&str> =
+            providers.iter().map(|prefix| provider_name(prefix)).collect();
+        let target =
+            format!("{}: {}", names.collect::<Vec<_>>().join(" "), provider_names.join(", "));
         let encryption = Encryption::new(vec![EncryptionRule { resources, providers }]);
-        if let Err(lacks) = hands.encrypt(&Self::TOLD[0], target, &encryption) {
-            let lacks: Vec<&str> = lacks.iter().map(|prefix| shown(prefix)).collect();
-            hands.tell(&Self::TOLD[1], lacks.join(", "), &[]);
+        if let Err(missing) = cx.encrypt(&Self::TOLD[0], target, &encryption) {
+            let missing: Vec<&str> = missing.iter().map(|prefix| provider_name(prefix)).collect();
+            cx.tell(&Self::TOLD[1], missing.join(", "), &[]);
         }
     }
 }
 
-/// A provider as a person reads it.
-pub(super) fn shown(prefix: &str) -> &str {
+pub(super) fn provider_name(prefix: &str) -> &str {
     if prefix.is_empty() { "identity" } else { prefix.trim_end_matches(':') }
 }

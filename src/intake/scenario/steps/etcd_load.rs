@@ -4,11 +4,11 @@ use serde::Deserialize;
 
 use crate::cluster::ActorRole;
 use crate::kernel::Span;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::limits;
 use crate::scenario::scalar_types::{Duration, Rps};
-use crate::scenario::steps::{Act, Chosen, Offer, Telling};
+use crate::scenario::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
@@ -19,7 +19,7 @@ use crate::wire::etcd_load_messages::{Load, Operation};
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[non_exhaustive]
 pub struct EtcdLoad {
-    /// For how long.
+    /// How long the load runs.
     pub duration: Duration,
     /// How many clients send requests. Default: 6.
     #[serde(default)]
@@ -27,13 +27,13 @@ pub struct EtcdLoad {
     /// Operations per second of all clients together. Default: 20.
     #[serde(default)]
     pub rate: Option<Spanned<Rps>>,
-    /// How many keys they share. Default: 8.
+    /// The number of keys that the clients share. Default: 8.
     #[serde(default)]
     pub keys: Option<Spanned<u32>>,
-    /// How many further clients watch the keys. Default: 2.
+    /// The number of additional clients that watch the keys. Default: 2.
     #[serde(default)]
     pub watchers: Option<Spanned<u32>>,
-    /// How long a client waits for an answer. Default: 2 s.
+    /// The request timeout. Default: 2 s.
     #[serde(default)]
     pub timeout: Option<Duration>,
     /// The weights of the operations. Default: some of each.
@@ -41,7 +41,7 @@ pub struct EtcdLoad {
     pub mix: Option<Spanned<Mix>>,
 }
 
-/// The weights of the operations; one that is not written is 0.
+/// The weights of the operations. Omitted weights are 0.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
@@ -50,7 +50,7 @@ pub struct Mix {
     pub put: u32,
     /// Linearizable reads.
     pub get: u32,
-    /// Reads of a member's own state.
+    /// Serializable reads, served from a member's local state.
     pub serializable_get: u32,
     /// Deletions.
     pub delete: u32,
@@ -62,7 +62,7 @@ pub struct Mix {
     pub compact: u32,
 }
 
-const MIX: Mix =
+const DEFAULT_MIX: Mix =
     Mix { put: 30, get: 35, serializable_get: 10, delete: 5, txn: 15, lock: 4, compact: 1 };
 
 impl Mix {
@@ -79,9 +79,9 @@ impl Mix {
     }
 }
 
-impl Act for EtcdLoad {
+impl StepAction for EtcdLoad {
     const NAME: LocalizedText = LocalizedText { tr: "etcd yükü", en: "etcd load" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "etcd_load",
         effect: FaultEffect::Changes,
         text: LocalizedText {
@@ -94,21 +94,22 @@ impl Act for EtcdLoad {
         self.duration.to_string()
     }
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         let counts = [
             ("clients", &self.clients, 1, limits::ETCD_LOAD_CLIENTS),
             ("watchers", &self.watchers, 0, limits::ETCD_LOAD_CLIENTS),
             ("keys", &self.keys, 1, limits::ETCD_LOAD_KEYS),
         ];
-        for (field, count, least, most) in counts {
-            if let Some(count) = count.as_ref().filter(|it| !(least..=most).contains(&it.value)) {
-                check.out_of_range(field, count.span, (least, most));
+        for (field, count, min, max) in counts {
+            if let Some(count) = count.as_ref().filter(|count| !(min..=max).contains(&count.value))
+            {
+                check.report_out_of_range(field, count.span, (min, max));
             }
         }
         // Rates are kept in thousandths.
         let rates = 1..=limits::REQUESTS_PER_SECOND * 1000;
         if let Some(rate) = self.rate.as_ref().filter(|rate| !rates.contains(&rate.value.0)) {
-            check.out_of_range("rate", rate.span, ("0.001", limits::REQUESTS_PER_SECOND));
+            check.report_out_of_range("rate", rate.span, ("0.001", limits::REQUESTS_PER_SECOND));
         }
         let zeros = [
             ("mix", self.mix.as_ref().is_some_and(|mix| mix.value == Mix::default())),
@@ -120,28 +121,30 @@ impl Act for EtcdLoad {
         }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let count = |said: &Option<Spanned<u32>>, usual| said.as_ref().map_or(usual, |it| it.value);
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let count = |value: &Option<Spanned<u32>>, default| {
+            value.as_ref().map_or(default, |count| count.value)
+        };
         let rate = self.rate.as_ref().map_or(20_000, |rate| rate.value.0.max(1));
         let load = Load {
-            members: hands.of_role(|role| matches!(role, ActorRole::Etcd(_))),
+            members: cx.of_role(|role| matches!(role, ActorRole::Etcd(_))),
             clients: count(&self.clients, 6).max(1),
             watchers: count(&self.watchers, 2),
             keys: count(&self.keys, 8).max(1),
             interval: Span::secs(1000) / rate,
             timeout: self.timeout.map_or(Span::secs(2), |timeout| timeout.0),
             duration: self.duration.0,
-            mix: self.mix.as_ref().map_or(MIX, |mix| mix.value).weights(),
+            mix: self.mix.as_ref().map_or(DEFAULT_MIX, |mix| mix.value).weights(),
         };
         if !load.members.is_empty() {
-            let event = hands.tell(&Self::TOLD[0], self.whom(), &[]);
-            hands.start_etcd_load(event, load);
+            let event = cx.tell(&Self::TOLD[0], self.whom(), &[]);
+            cx.start_etcd_load(event, load);
         }
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Member { .. } = on else { return Vec::new() };
-        let words = "etcd_load(\"60s\")".to_owned();
-        vec![Offer::new("60 s istemci yükü başlat", "start a client load for 60 s", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { .. } = selection else { return Vec::new() };
+        let source = "etcd_load(\"60s\")".to_owned();
+        vec![OfferedAction::new("60 s istemci yükü başlat", "start a client load for 60 s", source)]
     }
 }

@@ -2,26 +2,26 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::schema::Rate;
-use crate::scenario::steps::{Act, Telling};
+use crate::scenario::steps::{FaultDescription, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `load_change("customers", constant(200))`; the rate counts from this moment.
+/// `load_change("customers", constant(200))`: the new rate curve starts at the time of the step.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct LoadChange {
-    /// Which clients.
+    /// The name of the traffic source.
     pub traffic: Spanned<String>,
-    /// Their new rate.
+    /// The new request rate.
     pub rate: Spanned<Rate>,
 }
 
-impl Act for LoadChange {
+impl StepAction for LoadChange {
     const NAME: LocalizedText = LocalizedText { tr: "yük değişimi", en: "load change" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "load_change",
         effect: FaultEffect::Changes,
         text: LocalizedText {
@@ -36,13 +36,13 @@ impl Act for LoadChange {
         self.traffic.value.clone()
     }
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.traffic(&self.traffic);
         check.rate(&self.rate);
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let event = hands.tell(&Self::TOLD[0], self.traffic.value.clone(), &[]);
-        hands.set_rate(event, &self.traffic.value, self.rate.value.curve(false));
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let event = cx.tell(&Self::TOLD[0], self.traffic.value.clone(), &[]);
+        cx.set_rate(event, &self.traffic.value, self.rate.value.curve(false));
     }
 }

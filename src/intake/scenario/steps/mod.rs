@@ -42,24 +42,27 @@ pub mod write;
 use serde::Deserialize;
 
 use crate::kernel::Stream;
-use crate::scenario::check::{Check, Names};
+use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::StepContext;
-use crate::scenario::faults::{self, Fault, Targets};
+use crate::scenario::faults::{self, Fault, FaultTargets};
 use crate::texts::Lang;
 use crate::texts::LocalizedText;
 
-pub use dashboard_menu_actions::{Chosen, Offer};
-pub use step_trait::{Act, Effect, Telling};
+pub use dashboard_menu_actions::{OfferedAction, SelectedTarget};
+pub use step_trait::{FaultDescription, StepAction, StepEffect};
 
-/// Draws a fault of one kind.
-type Draw = fn(&mut Stream, &Targets) -> Option<Action>;
+#[doc(hidden)]
+pub use crate::aliases::scenario_steps::*;
+
+/// Generates a random fault of one kind.
+type FaultGenerator = fn(&mut Stream, &FaultTargets) -> Option<Action>;
 
 macro_rules! actions {
     (
         faults { $($fault:ident $fault_word:literal ($fault_type:ty),)+ }
         steps { $($step:ident $step_word:literal ($step_type:ty),)+ }
     ) => {
-        /// What a step does: a fault of [`crate::scenario::faults`] or a step of this room.
+        /// The action of a step: a fault from [`crate::scenario::faults`] or a step from this module.
         #[derive(Clone, Debug, PartialEq, Deserialize)]
         #[serde(rename_all = "snake_case")]
         pub enum Action {
@@ -68,20 +71,20 @@ macro_rules! actions {
         }
 
         impl Action {
-            /// Every action, by the word that a scenario uses.
+            /// The scenario keyword of every action.
             pub const WORDS: &[&str] = &[$($fault_word,)+ $($step_word),+];
 
-            /// What each is called, in the same order.
+            /// The display names, in the same order.
             const NAMES: &[LocalizedText] = &[$(<$fault_type>::NAME,)+ $(<$step_type>::NAME),+];
 
-            /// How each is told, in the same order.
-            const TOLD: &[&[Telling]] = &[$(<$fault_type>::TOLD,)+ $(<$step_type>::TOLD),+];
+            /// The event descriptions, in the same order.
+            const TOLD: &[&[FaultDescription]] = &[$(<$fault_type>::TOLD,)+ $(<$step_type>::TOLD),+];
 
-            /// Every fault, to be drawn at random.
-            pub const FAULTS: &[Draw] =
+            /// The random generator of every fault.
+            pub const FAULTS: &[FaultGenerator] =
                 &[$(|chance, on| <$fault_type>::draw(chance, on).map(Action::$fault)),+];
 
-            /// The word that a scenario uses.
+            /// The action's scenario keyword.
             pub fn word(&self) -> &'static str {
                 match self {
                     $(Action::$fault(_) => $fault_word,)+
@@ -89,25 +92,25 @@ macro_rules! actions {
                 }
             }
 
-            /// Checks every name in it.
-            pub(crate) fn check(&self, check: &mut Check<'_>) {
+            /// Validates the names that the action refers to.
+            pub(crate) fn check(&self, check: &mut ScenarioChecker<'_>) {
                 match self {
                     $(Action::$fault(act) => act.check(check),)+
                     $(Action::$step(act) => act.check(check),)+
                 }
             }
 
-            /// What it begins or ends.
+            /// The condition that the action starts or ends.
             #[doc(hidden)]
             #[must_use]
-            pub fn effect(&self) -> Effect {
+            pub fn effect(&self) -> StepEffect {
                 match self {
                     $(Action::$fault(act) => act.effect(),)+
                     $(Action::$step(act) => act.effect(),)+
                 }
             }
 
-            /// Whom it is done to, in a scenario's words; empty where it names nobody.
+            /// The action's target in scenario syntax; empty if it has none.
             #[must_use]
             pub fn whom(&self) -> String {
                 match self {
@@ -116,7 +119,7 @@ macro_rules! actions {
                 }
             }
 
-            /// Whether it needs objects that the API server has.
+            /// Whether the action needs existing API objects.
             pub(crate) fn is_of_objects(&self) -> bool {
                 match self {
                     $(Action::$fault(_) => <$fault_type>::OF_OBJECTS,)+
@@ -124,7 +127,7 @@ macro_rules! actions {
                 }
             }
 
-            /// Whether it can be done to machines without Kubernetes.
+            /// Whether the action applies to machines without Kubernetes.
             pub(crate) fn is_for_plain_machines(&self) -> bool {
                 match self {
                     $(Action::$fault(_) => <$fault_type>::ON_PLAIN_MACHINES,)+
@@ -132,15 +135,15 @@ macro_rules! actions {
                 }
             }
 
-            /// Adds the names that other steps can use because of it.
-            pub(crate) fn names(&self, names: &mut Names) {
+            /// Registers the names that the action defines for other steps.
+            pub(crate) fn names(&self, names: &mut DeclaredNames) {
                 match self {
                     $(Action::$fault(act) => act.names(names),)+
                     $(Action::$step(act) => act.names(names),)+
                 }
             }
 
-            /// Does it to a running cluster.
+            /// Executes the action on a running cluster.
             pub(crate) fn carry_out(&self, hands: &mut StepContext<'_>) {
                 match self {
                     $(Action::$fault(act) => act.carry_out(hands),)+
@@ -148,7 +151,7 @@ macro_rules! actions {
                 }
             }
 
-            /// Faults that do less than this one; none for what is no fault.
+            /// Simpler variants of a fault, for shrinking. Empty for other actions.
             #[must_use]
             pub fn simpler(&self) -> Vec<Action> {
                 match self {
@@ -159,7 +162,7 @@ macro_rules! actions {
                 }
             }
 
-            /// A fault in a scenario's words; none for what is no fault.
+            /// Formats a fault in scenario syntax. Returns `None` for other actions.
             #[must_use]
             pub fn written(&self) -> Option<String> {
                 match self {
@@ -168,9 +171,9 @@ macro_rules! actions {
                 }
             }
 
-            /// Everything that can be done to what is chosen, in the order of the list.
+            /// The menu actions available for the selected item, in declaration order.
             #[must_use]
-            pub fn offers(on: &Chosen) -> Vec<Offer> {
+            pub fn offers(on: &SelectedTarget) -> Vec<OfferedAction> {
                 let all = [$(<$fault_type>::offers(on),)+ $(<$step_type>::offers(on)),+];
                 all.into_iter().flatten().collect()
             }
@@ -213,16 +216,16 @@ actions! {
         Apply "apply" (apply::ApplyManifest),
         Delete "delete" (delete::Delete),
         CreateJob "create_job" (create_job::CreateJob),
-        Scale "scale" (scale::Scale),
+        Scale "scale" (scale::ScaleWorkload),
         SetImage "set_image" (set_image::SetImage),
-        Resize "resize" (resize::Resize),
+        Resize "resize" (resize::ResizePod),
         Rollback "rollback" (rollback::Rollback),
         Restart "restart" (restart::Restart),
         PauseRollout "pause_rollout" (pause_rollout::PauseRollout),
         ResumeRollout "resume_rollout" (resume_rollout::ResumeRollout),
         Cordon "cordon" (cordon::Cordon),
         Uncordon "uncordon" (uncordon::Uncordon),
-        Drain "drain" (drain::Drain),
+        Drain "drain" (drain::DrainNode),
         Taint "taint" (taint::TaintNode),
         Untaint "untaint" (untaint::Untaint),
         LoadChange "load_change" (load_change::LoadChange),
@@ -230,14 +233,14 @@ actions! {
         UseContext "use_context" (use_context::UseContext),
         CreateToken "create_token" (create_token::CreateToken),
         RenewCertificates "renew_certificates" (renew_certificates::RenewCertificates),
-        Flood "flood" (flood::Flood),
+        Flood "flood" (flood::FloodApiServer),
         AuthorizationWebhook "authorization_webhook" (authorization_webhook::AuthorizationWebhook),
-        Write "write" (write::Write),
+        Write "write" (write::WriteFile),
         SnapshotSave "snapshot_save" (snapshot_save::SnapshotSave),
         SnapshotRestore "snapshot_restore" (snapshot_restore::SnapshotRestore),
         EncryptionConfig "encryption_config" (encryption_config::EncryptionConfig),
         Replace "replace" (replace::Replace),
-        Etcdctl "etcdctl" (etcdctl::Etcdctl),
+        Etcdctl "etcdctl" (etcdctl::RunEtcdctl),
         EtcdLoad "etcd_load" (etcd_load::EtcdLoad),
         ElectionTrial "election_trial" (election_trial::ElectionTrial),
         PutManifest "put_manifest" (put_manifest::PutManifest),
@@ -247,18 +250,17 @@ actions! {
     }
 }
 
-/// What a step is called where only a name has room, for the word that a scenario writes; the word
-/// itself when no step has it.
+/// Returns the display name for an action keyword, or the keyword itself if it is unknown.
 #[must_use]
-pub fn name_of(word: &str, lang: Lang) -> &str {
-    let place = Action::WORDS.iter().position(|known| *known == word);
-    place.map_or(word, |place| Action::NAMES[place].template(lang))
+pub fn action_label(word: &str, lang: Lang) -> &str {
+    let index = Action::WORDS.iter().position(|keyword| *keyword == word);
+    index.map_or(word, |index| Action::NAMES[index].template(lang))
 }
 
-/// How a fault, or its end, is told, by its name in traces.
+/// Looks up the description of a fault or recovery by its name in traces.
 #[must_use]
-pub fn telling(name: &str) -> Option<&'static Telling> {
-    Action::TOLD.iter().copied().flatten().find(|told| told.name == name)
+pub fn fault_description(name: &str) -> Option<&'static FaultDescription> {
+    Action::TOLD.iter().copied().flatten().find(|description| description.name == name)
 }
 
 /// The former list of the [`Action::WORDS`] that neither are faults nor end one.
@@ -275,44 +277,52 @@ mod tests {
     use crate::texts::assert_pair;
 
     #[test]
-    fn every_step_has_its_words_in_both_languages() {
+    fn every_step_has_texts_in_both_languages() {
         for (word, name) in Action::WORDS.iter().zip(Action::NAMES) {
             assert_pair(word, *name);
         }
-        for told in Action::TOLD.iter().copied().flatten() {
-            assert_pair(told.name, told.text);
-            assert_eq!(crate::texts::placeholders(told.text.en), ["target"], "{}", told.name);
+        for description in Action::TOLD.iter().copied().flatten() {
+            assert_pair(description.name, description.text);
+            assert_eq!(
+                crate::texts::placeholders(description.text.en),
+                ["target"],
+                "{}",
+                description.name
+            );
         }
-        let mut words = Action::WORDS.to_vec();
-        words.sort_unstable();
-        words.dedup();
-        assert_eq!(words.len(), Action::WORDS.len(), "each word once");
-        assert_eq!((name_of("drain", Lang::Tr), name_of("burst", Lang::Tr)), ("boşaltma", "burst"));
+        let mut keywords = Action::WORDS.to_vec();
+        keywords.sort_unstable();
+        keywords.dedup();
+        assert_eq!(keywords.len(), Action::WORDS.len(), "each word once");
+        assert_eq!(
+            (action_label("drain", Lang::Tr), action_label("burst", Lang::Tr)),
+            ("boşaltma", "burst")
+        );
     }
 
     #[test]
-    fn every_fault_is_drawn_told_written_and_made_simpler_until_nothing_is_left_to_take() {
+    fn random_faults_round_trip_and_shrinking_terminates() {
         let sources = Texts::new().with("t.ron", template(Lang::Tr));
         let plan = load(&["t.ron"], &Overrides::default(), &sources).value.expect("the template");
-        let targets = Targets::of(&plan);
-        let mut chance = Stream::new(1, Slot(0), Purpose::named("storm"));
+        let targets = FaultTargets::of(&plan);
+        let mut rng = Stream::new(1, Slot(0), Purpose::named("storm"));
         for (draw, word) in Action::FAULTS.iter().zip(Action::WORDS) {
             for _ in 0..50 {
-                let drawn = draw(&mut chance, &targets).expect("something to strike");
-                assert_eq!(drawn.word(), *word);
-                assert!(telling(word).is_some(), "{word} is not told");
-                let mut now = drawn;
+                let fault = draw(&mut rng, &targets).expect("something to strike");
+                assert_eq!(fault.word(), *word);
+                assert!(fault_description(word).is_some(), "{word} is not told");
+                let mut current = fault;
                 for round in 0.. {
-                    assert!(round < 40, "{now:?} is made simpler without end");
-                    let words = now.written().expect("a fault has words");
-                    assert_eq!(action(&words, Lang::En).as_ref(), Ok(&now), "{words}");
-                    let simpler = now.simpler();
-                    assert!(!simpler.contains(&now), "{now:?} is no simpler than itself");
-                    let Some(next) = simpler.get(chance.index(simpler.len())) else { break };
-                    now = next.clone();
+                    assert!(round < 40, "{current:?} is made simpler without end");
+                    let text = current.written().expect("a fault has words");
+                    assert_eq!(action(&text, Lang::En).as_ref(), Ok(&current), "{text}");
+                    let simpler = current.simpler();
+                    assert!(!simpler.contains(&current), "{current:?} is no simpler than itself");
+                    let Some(next) = simpler.get(rng.index(simpler.len())) else { break };
+                    current = next.clone();
                 }
             }
         }
-        assert_eq!(Targets::default().workload(&mut chance), None);
+        assert_eq!(FaultTargets::default().workload(&mut rng), None);
     }
 }

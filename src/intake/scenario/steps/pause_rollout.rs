@@ -2,22 +2,22 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::scenario::steps::Act;
+use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-/// `pause_rollout("deployment/frontend")`: changes of the template wait.
+/// `pause_rollout("deployment/frontend")`: template changes are not rolled out until the rollout resumes.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct PauseRollout {
     /// The Deployment.
     pub of: Spanned<ObjectRef>,
 }
 
-impl Act for PauseRollout {
+impl StepAction for PauseRollout {
     const NAME: LocalizedText = LocalizedText { tr: "güncellemeyi durdurma", en: "rollout pause" };
     const OF_OBJECTS: bool = true;
 
@@ -25,12 +25,12 @@ impl Act for PauseRollout {
         self.of.value.to_string()
     }
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.deployment(&self.of);
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.type_for_each(&self.of.value, |_, deployment| KubectlCommand::RolloutPause {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        cx.type_for_each(&self.of.value, |_, deployment| KubectlCommand::RolloutPause {
             deployment,
             paused: true,
         });

@@ -3,28 +3,28 @@
 use serde::Deserialize;
 
 use crate::api::{Pod, Resource as _};
-use crate::scenario::check::{Check, Names};
+use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::StepContext;
-use crate::scenario::schema::Apply;
-use crate::scenario::steps::{Act, Telling};
+use crate::scenario::schema::ManifestSource;
+use crate::scenario::steps::{FaultDescription, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `put_manifest(node: "n1", manifest: inline(r#"…"#))`: the pods of the manifest lie in
-/// `/etc/kubernetes/manifests` of the machine from now on, and its kubelet runs them by itself. In the
-/// API server the pod `web` is shown as `web-n1`. Objects of other kinds do nothing there.
+/// `put_manifest(node: "n1", manifest: inline(r#"…"#))`: writes the pods to the node's
+/// `/etc/kubernetes/manifests`, and its kubelet runs them as static pods. The mirror pod of `web` is
+/// `web-n1`. Other kinds are ignored.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct PutManifest {
     /// The name of the node.
     pub node: Spanned<String>,
     /// The manifest.
-    pub manifest: Spanned<Apply>,
+    pub manifest: Spanned<ManifestSource>,
 }
 
-impl Act for PutManifest {
+impl StepAction for PutManifest {
     const NAME: LocalizedText = LocalizedText { tr: "statik pod", en: "static pod" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "put_manifest",
         effect: FaultEffect::Changes,
         text: LocalizedText {
@@ -37,17 +37,17 @@ impl Act for PutManifest {
         self.node.value.clone()
     }
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.node(&self.node);
     }
 
-    fn names(&self, names: &mut Names) {
+    fn names(&self, names: &mut DeclaredNames) {
         names.folders.insert(self.node.value.clone());
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let (node, objects) = (&self.node.value, hands.brought());
-        hands.change_manifests(&Self::TOLD[0], node, |cluster| {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let (node, objects) = (&self.node.value, cx.brought());
+        cx.change_manifests(&Self::TOLD[0], node, |cluster| {
             let pods = objects.iter().filter_map(Pod::of);
             pods.filter_map(|pod| cluster.put_manifest(node, pod)).last()
         });

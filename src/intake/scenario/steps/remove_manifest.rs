@@ -4,28 +4,28 @@
 use serde::Deserialize;
 
 use crate::api::ObjectKey;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::scenario::steps::{Act, Telling};
+use crate::scenario::steps::{FaultDescription, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `remove_manifest(node: "n1", pod: "pod/web")`: the file that a step `put_manifest` has brought is
-/// gone, and the pod ends. The name is that of the manifest, without the node's.
+/// `remove_manifest(node: "n1", pod: "pod/web")`: deletes a file written by `put_manifest`, which stops the
+/// pod. Use the name in the manifest, without the node suffix.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct RemoveManifest {
     /// The name of the node.
     pub node: Spanned<String>,
-    /// The pod, as its manifest names it.
+    /// The pod's name in the manifest.
     pub pod: Spanned<ObjectRef>,
 }
 
-impl Act for RemoveManifest {
+impl StepAction for RemoveManifest {
     const NAME: LocalizedText =
         LocalizedText { tr: "statik podu kaldırma", en: "static pod removed" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "remove_manifest",
         effect: FaultEffect::Changes,
         text: LocalizedText {
@@ -38,15 +38,15 @@ impl Act for RemoveManifest {
         self.node.value.clone()
     }
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.node(&self.node);
         check.object(&self.pod);
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let ObjectRef { namespace, name, .. } = &self.pod.value;
         let pod = ObjectKey::new(namespace.as_str(), name.as_str());
         let node = &self.node.value;
-        hands.change_manifests(&Self::TOLD[0], node, |cluster| cluster.remove_manifest(node, &pod));
+        cx.change_manifests(&Self::TOLD[0], node, |cluster| cluster.remove_manifest(node, &pod));
     }
 }

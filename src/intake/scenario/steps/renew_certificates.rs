@@ -2,22 +2,22 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::steps::{Act, Telling};
+use crate::scenario::steps::{FaultDescription, StepAction};
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::apiserver_messages::ExternalChange;
 
-/// `renew_certificates()`: `kubeadm certs renew all`, and the control plane starts anew with them. They
-/// hold for `certificateValidityPeriod` again, a year if nobody says otherwise.
+/// `renew_certificates()`: runs `kubeadm certs renew all` and restarts the control plane. The new
+/// certificates are valid for `certificateValidityPeriod` (default: one year).
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct RenewCertificates {}
 
-impl Act for RenewCertificates {
+impl StepAction for RenewCertificates {
     const NAME: LocalizedText =
         LocalizedText { tr: "sertifika yenileme", en: "renew certificates" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "renew_certificates",
         effect: FaultEffect::Changes,
         text: LocalizedText {
@@ -26,10 +26,10 @@ impl Act for RenewCertificates {
         },
     }];
 
-    fn check(&self, _check: &mut Check<'_>) {}
+    fn check(&self, _check: &mut ScenarioChecker<'_>) {}
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.tell(&Self::TOLD[0], "all".to_owned(), &[]);
-        hands.tell_api_servers(ExternalChange::CertificatesRenewed);
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        cx.tell(&Self::TOLD[0], "all".to_owned(), &[]);
+        cx.tell_api_servers(ExternalChange::CertificatesRenewed);
     }
 }

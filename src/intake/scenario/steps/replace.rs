@@ -2,27 +2,27 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::scenario::steps::Act;
+use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-/// `replace("secret/*")`: `kubectl get … -o json | kubectl replace -f -`. Nothing changes but how the
-/// objects are stored: with the key that is the first one now.
+/// `replace("secret/*")`: `kubectl get … -o json | kubectl replace -f -`. The only effect is that the objects
+/// are re-encrypted with the current first key.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Replace {
-    /// Which objects.
+    /// The objects to rewrite.
     pub object: Spanned<ObjectRef>,
 }
 
-impl Act for Replace {
+impl StepAction for Replace {
     const NAME: LocalizedText = LocalizedText { tr: "yeniden yazma (replace)", en: "replace" };
     const OF_OBJECTS: bool = true;
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.object(&self.object);
     }
 
@@ -30,7 +30,7 @@ impl Act for Replace {
         self.object.value.to_string()
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.type_for_each(&self.object.value, |kind, key| KubectlCommand::Replace { kind, key });
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        cx.type_for_each(&self.object.value, |kind, key| KubectlCommand::Replace { kind, key });
     }
 }

@@ -5,10 +5,10 @@ use std::fmt::Write as _;
 use prova_protocol::message::{Caller, Credential, JSON, Request};
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::steps::Act;
+use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::texts::diagnostics::contradictions::BAD_REQUEST;
@@ -58,7 +58,8 @@ impl SendRequest {
             method: Spanned::bare(request.method.clone()),
             path: Spanned::bare(request.target.clone()),
             body: (!body.is_empty()).then(|| Spanned::bare(body)),
-            content_type: Some(request.content_type.clone()).filter(|it| it != JSON),
+            content_type: Some(request.content_type.clone())
+                .filter(|media_type| media_type != JSON),
             user,
             token,
             acts_as: Some(impersonate_user).filter(|user| !user.is_empty()),
@@ -89,19 +90,19 @@ impl SendRequest {
         }
     }
 
-    /// The step as a scenario writes it.
+    /// Formats the step in scenario syntax.
     #[doc(hidden)]
     #[must_use]
     pub fn written(&self) -> String {
         let mut text =
             format!("request(method: {:?}, path: {:?}", self.method.value, self.path.value);
-        let named = [
+        let optional = [
             ("content_type", &self.content_type),
             ("user", &self.user),
             ("token", &self.token),
             ("as", &self.acts_as),
         ];
-        for (name, value) in named {
+        for (name, value) in optional {
             if let Some(value) = value {
                 let _ = write!(text, ", {name}: {value:?}");
             }
@@ -110,15 +111,15 @@ impl SendRequest {
             let _ = write!(text, ", as_group: {:?}", self.as_group);
         }
         if let Some(body) = &self.body {
-            let _ = write!(text, ", body: {}", literal(&body.value));
+            let _ = write!(text, ", body: {}", string_literal(&body.value));
         }
         text + ")"
     }
 }
 
 /// A RON string: raw, so that JSON stays readable, unless the text has characters to escape.
-fn literal(text: &str) -> String {
-    let is_plain = |letter: char| letter.is_alphanumeric() || (' '..='~').contains(&letter);
+fn string_literal(text: &str) -> String {
+    let is_plain = |ch: char| ch.is_alphanumeric() || (' '..='~').contains(&ch);
     if text.chars().all(is_plain) && !text.contains("\"#") {
         format!("r#\"{text}\"#")
     } else {
@@ -126,24 +127,24 @@ fn literal(text: &str) -> String {
     }
 }
 
-impl Act for SendRequest {
+impl StepAction for SendRequest {
     const NAME: LocalizedText = LocalizedText { tr: "API isteği", en: "API request" };
 
-    fn check(&self, check: &mut Check<'_>) {
-        let mut refuse = |wrong: &Spanned<String>, expected: String| {
-            let found = Diagnostic::error(&BAD_REQUEST, check.place(wrong.span));
-            check.push(found.arg("expected", expected));
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
+        let mut reject = |field: &Spanned<String>, expected: String| {
+            let diagnostic = Diagnostic::error(&BAD_REQUEST, check.location(field.span));
+            check.push(diagnostic.arg("expected", expected));
         };
         if !["POST", "PUT", "PATCH", "DELETE"].contains(&self.method.value.as_str()) {
-            refuse(&self.method, "POST, PUT, PATCH, DELETE".to_owned());
+            reject(&self.method, "POST, PUT, PATCH, DELETE".to_owned());
         }
         if !self.path.value.starts_with("/api") {
-            refuse(&self.path, "/api/v1/…, /apis/…".to_owned());
+            reject(&self.path, "/api/v1/…, /apis/…".to_owned());
         }
         if let Some(body) = &self.body
             && let Err(error) = serde_json::from_str::<serde_json::Value>(&body.value)
         {
-            refuse(body, format!("JSON ({error})"));
+            reject(body, format!("JSON ({error})"));
         }
     }
 
@@ -152,6 +153,6 @@ impl Act for SendRequest {
         format!("{} {path}", self.method.value)
     }
 
-    // The run sends it: the REST layer lies above this one.
+    // Sent by the run, because the REST layer is above this one.
     fn carry_out(&self, _: &mut StepContext<'_>) {}
 }

@@ -2,10 +2,10 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::scenario::steps::{Act, Chosen, Offer};
+use crate::scenario::steps::{OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
@@ -17,7 +17,7 @@ pub struct Restart {
     pub of: Spanned<ObjectRef>,
 }
 
-impl Act for Restart {
+impl StepAction for Restart {
     const NAME: LocalizedText = LocalizedText { tr: "podları yenileme", en: "rollout restart" };
     const OF_OBJECTS: bool = true;
 
@@ -25,20 +25,20 @@ impl Act for Restart {
         self.of.value.to_string()
     }
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.rolling(&self.of);
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.type_for_each(&self.of.value, |kind, key| KubectlCommand::RolloutRestart {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        cx.type_for_each(&self.of.value, |kind, key| KubectlCommand::RolloutRestart {
             of: (kind, key),
         });
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Deployment { object, .. } = on else { return Vec::new() };
-        let words = format!("restart(\"{object}\")");
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Deployment { object, .. } = selection else { return Vec::new() };
+        let source = format!("restart(\"{object}\")");
         let (tr, en) = ("podlarını yenile (rollout restart)", "renew its pods (rollout restart)");
-        vec![Offer::new(tr, en, words)]
+        vec![OfferedAction::new(tr, en, source)]
     }
 }

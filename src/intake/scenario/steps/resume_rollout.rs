@@ -2,22 +2,22 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::scenario::steps::Act;
+use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-/// `resume_rollout("deployment/frontend")`: the changes that waited go out.
+/// `resume_rollout("deployment/frontend")`: rolls out the pending changes.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct ResumeRollout {
     /// The Deployment.
     pub of: Spanned<ObjectRef>,
 }
 
-impl Act for ResumeRollout {
+impl StepAction for ResumeRollout {
     const NAME: LocalizedText =
         LocalizedText { tr: "güncellemeyi sürdürme", en: "rollout resume" };
     const OF_OBJECTS: bool = true;
@@ -26,12 +26,12 @@ impl Act for ResumeRollout {
         self.of.value.to_string()
     }
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.deployment(&self.of);
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        hands.type_for_each(&self.of.value, |_, deployment| KubectlCommand::RolloutPause {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        cx.type_for_each(&self.of.value, |_, deployment| KubectlCommand::RolloutPause {
             deployment,
             paused: false,
         });

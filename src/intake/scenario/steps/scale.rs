@@ -2,24 +2,28 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::scenario::steps::{Act, Chosen, Offer};
+use crate::scenario::steps::{OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
+#[doc(hidden)]
+pub use crate::aliases::scenario_steps_scale::*;
+
 /// `scale("deployment/frontend", 5)`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Scale {
+#[serde(rename = "Scale")]
+pub struct ScaleWorkload {
     /// The Deployment or ReplicaSet.
     pub of: Spanned<ObjectRef>,
-    /// How many replicas it shall have.
+    /// The desired number of replicas.
     pub replicas: u32,
 }
 
-impl Act for Scale {
+impl StepAction for ScaleWorkload {
     const NAME: LocalizedText = LocalizedText { tr: "ölçekleme", en: "scale" };
     const OF_OBJECTS: bool = true;
 
@@ -27,26 +31,32 @@ impl Act for Scale {
         self.of.value.to_string()
     }
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.scalable(&self.of);
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let replicas = i32::try_from(self.replicas).unwrap_or(i32::MAX);
-        hands.type_for_each(&self.of.value, |kind, key| KubectlCommand::Scale {
-            kind,
-            key,
-            replicas,
-        });
+        cx.type_for_each(&self.of.value, |kind, key| KubectlCommand::Scale { kind, key, replicas });
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Deployment { object, replicas, .. } = on else { return Vec::new() };
-        let to = |count: i32| format!("scale(\"{object}\", {})", count.max(0));
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Deployment { object, replicas, .. } = selection else {
+            return Vec::new();
+        };
+        let scale_to = |count: i32| format!("scale(\"{object}\", {})", count.max(0));
         vec![
-            Offer::new("bir kopya ekle", "one replica more", to(replicas.saturating_add(1))),
-            Offer::new("bir kopya çıkar", "one replica less", to(replicas.saturating_sub(1))),
-            Offer::open("ölçekle …", "scale …", to(*replicas)),
+            OfferedAction::new(
+                "bir kopya ekle",
+                "one replica more",
+                scale_to(replicas.saturating_add(1)),
+            ),
+            OfferedAction::new(
+                "bir kopya çıkar",
+                "one replica less",
+                scale_to(replicas.saturating_sub(1)),
+            ),
+            OfferedAction::open("ölçekle …", "scale …", scale_to(*replicas)),
         ]
     }
 }

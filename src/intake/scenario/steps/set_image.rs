@@ -3,10 +3,10 @@
 use serde::Deserialize;
 
 use crate::api::Str;
-use crate::scenario::check::{Check, Names};
+use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
-use crate::scenario::steps::{Act, Chosen, Offer};
+use crate::scenario::steps::{OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
@@ -18,12 +18,12 @@ pub struct SetImage {
     pub of: Spanned<ObjectRef>,
     /// The new image.
     pub image: String,
-    /// Which container. Default: the first.
+    /// The container to update. Default: the first.
     #[serde(default)]
     pub container: Option<Spanned<String>>,
 }
 
-impl Act for SetImage {
+impl StepAction for SetImage {
     const NAME: LocalizedText = LocalizedText { tr: "imaj değişikliği", en: "new image" };
     const OF_OBJECTS: bool = true;
 
@@ -31,29 +31,29 @@ impl Act for SetImage {
         self.of.value.to_string()
     }
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.rolling(&self.of);
         if let Some(container) = &self.container {
             check.container(&self.of, container);
         }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let container = self.container.as_ref().map(|name| Str::from(name.value.as_str()));
-        hands.type_for_each(&self.of.value, |kind, key| KubectlCommand::SetImage {
+        cx.type_for_each(&self.of.value, |kind, key| KubectlCommand::SetImage {
             of: (kind, key),
             container: container.clone().unwrap_or_default(),
             image: self.image.as_str().into(),
         });
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Deployment { object, image, .. } = on else { return Vec::new() };
-        let words = format!("set_image(\"{object}\", \"{image}\")");
-        vec![Offer::open("imajını değiştir …", "change its image …", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Deployment { object, image, .. } = selection else { return Vec::new() };
+        let source = format!("set_image(\"{object}\", \"{image}\")");
+        vec![OfferedAction::open("imajını değiştir …", "change its image …", source)]
     }
 
-    fn names(&self, names: &mut Names) {
+    fn names(&self, names: &mut DeclaredNames) {
         names.images.insert(self.image.clone());
     }
 }

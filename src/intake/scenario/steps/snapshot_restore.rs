@@ -2,41 +2,40 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::steps::{Act, Telling};
+use crate::scenario::steps::{FaultDescription, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::etcd::Revision;
 
-use super::encryption_config::shown;
+use super::encryption_config::provider_name;
 
-/// `snapshot_restore(name: "night", bump_revision: 1000000000)`: the API servers stop, every member
-/// gets its data directory from the snapshot (`etcdutl snapshot restore`), the new cluster starts, then
-/// the API servers. A member whose machine is off starts when that does. What was written after the snapshot is unknown to it.
+/// `snapshot_restore(name: "night", bump_revision: 1000000000)`: stops the API servers, restores every
+/// member's data directory (`etcdutl snapshot restore`), then starts the new cluster and the API servers. A
+/// member whose machine is off starts with its machine. Writes made after the snapshot are lost.
 ///
-/// Simplified: a snapshot that the API servers have no keys for is not restored. In life it would be, and
-/// every request for what they cannot read would fail.
+/// Simplified: a snapshot that the API servers cannot decrypt is not restored. A real cluster would restore
+/// it and fail every request for the unreadable objects.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct SnapshotRestore {
-    /// The name of the file, as `snapshot_save` has it.
+    /// The file name passed to `snapshot_save`.
     pub name: Spanned<String>,
-    /// By how many revisions the new cluster begins later than the snapshot. Default: 0.
+    /// The amount to add to the snapshot's revision. Default: 0.
     ///
-    /// Without it revisions are given out a second time, and whoever watches from one that does not
-    /// exist yet hears nothing until the new cluster gets there. With it older revisions count as
-    /// compacted (`--mark-compacted`), so all clients list anew. etcd recommends 1000000000 for
-    /// Kubernetes: more than a week of 1,500 writes a second.
+    /// Without a bump, revisions are reused, and a watch from a future revision gets no events until the
+    /// cluster reaches it. With a bump, older revisions are marked compacted (`--mark-compacted`), so all
+    /// clients relist. etcd recommends 1000000000 for Kubernetes: more than a week of 1,500 writes a second.
     /// Source: etcd.io/docs, op-guide/recovery, "Restoring with revision bump".
     #[serde(default)]
     pub bump_revision: u32,
 }
 
-impl Act for SnapshotRestore {
+impl StepAction for SnapshotRestore {
     const NAME: LocalizedText = LocalizedText { tr: "etcd'yi geri yükleme", en: "etcd restore" };
-    const TOLD: &'static [Telling] = &[
-        Telling {
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
             name: "snapshot_restore",
             effect: FaultEffect::Changes,
             text: LocalizedText {
@@ -44,7 +43,7 @@ impl Act for SnapshotRestore {
                 en: "etcdutl snapshot restore: a new etcd cluster begins with a snapshot: {target}",
             },
         },
-        Telling {
+        FaultDescription {
             name: "snapshot_missing",
             effect: FaultEffect::Fails,
             text: LocalizedText {
@@ -52,7 +51,7 @@ impl Act for SnapshotRestore {
                 en: "etcdutl snapshot restore: there is no such snapshot: {target}",
             },
         },
-        Telling {
+        FaultDescription {
             name: "snapshot_sealed",
             effect: FaultEffect::Fails,
             text: LocalizedText {
@@ -60,7 +59,7 @@ impl Act for SnapshotRestore {
                 en: "the snapshot was not restored: it is encrypted with keys that the API servers no longer have, and nobody could read it: {target}",
             },
         },
-        Telling {
+        FaultDescription {
             name: "snapshot_minority",
             effect: FaultEffect::Fails,
             text: LocalizedText {
@@ -70,7 +69,7 @@ impl Act for SnapshotRestore {
         },
     ];
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.snapshot(&self.name);
     }
 
@@ -78,21 +77,22 @@ impl Act for SnapshotRestore {
         self.name.value.clone()
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let name = &self.name.value;
         let bump = Revision::from(self.bump_revision);
-        match hands.lacks_keys_of(name) {
+        match cx.lacks_keys_of(name) {
             None => {
-                hands.tell(&Self::TOLD[1], name.clone(), &[]);
+                cx.tell(&Self::TOLD[1], name.clone(), &[]);
             }
-            Some(lacks) if !lacks.is_empty() => {
-                let lacks: Vec<&str> = lacks.iter().map(|prefix| shown(prefix)).collect();
-                hands.tell(&Self::TOLD[2], format!("{name} ({})", lacks.join(", ")), &[]);
+            Some(missing) if !missing.is_empty() => {
+                let missing: Vec<&str> =
+                    missing.iter().map(|prefix| provider_name(prefix)).collect();
+                cx.tell(&Self::TOLD[2], format!("{name} ({})", missing.join(", ")), &[]);
             }
             Some(_) => {
-                let (started, all) = hands.restore_snapshot(&Self::TOLD[0], name, bump);
-                if started * 2 <= all {
-                    hands.tell(&Self::TOLD[3], format!("{started}/{all}"), &[]);
+                let (started, total) = cx.restore_snapshot(&Self::TOLD[0], name, bump);
+                if started * 2 <= total {
+                    cx.tell(&Self::TOLD[3], format!("{started}/{total}"), &[]);
                 }
             }
         }

@@ -2,25 +2,25 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::{Check, Names};
+use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::StepContext;
-use crate::scenario::steps::{Act, Chosen, Offer, Telling};
+use crate::scenario::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-/// `snapshot_save("night")`: everything that etcd contains now stands in a file outside the cluster.
-/// One member is asked, the first that lives.
+/// `snapshot_save("night")`: saves a snapshot from the first running etcd member to a file outside the
+/// cluster.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct SnapshotSave {
     /// The name of the file. A later snapshot of the same name replaces it.
     pub name: Spanned<String>,
 }
 
-impl Act for SnapshotSave {
+impl StepAction for SnapshotSave {
     const NAME: LocalizedText = LocalizedText { tr: "etcd yedeği", en: "etcd backup" };
-    const TOLD: &'static [Telling] = &[
-        Telling {
+    const TOLD: &'static [FaultDescription] = &[
+        FaultDescription {
             name: "snapshot_save",
             effect: FaultEffect::Changes,
             text: LocalizedText {
@@ -28,7 +28,7 @@ impl Act for SnapshotSave {
                 en: "etcdctl snapshot save: a snapshot of etcd was saved: {target}",
             },
         },
-        Telling {
+        FaultDescription {
             name: "snapshot_not_saved",
             effect: FaultEffect::Fails,
             text: LocalizedText {
@@ -38,25 +38,25 @@ impl Act for SnapshotSave {
         },
     ];
 
-    fn check(&self, _: &mut Check<'_>) {}
+    fn check(&self, _: &mut ScenarioChecker<'_>) {}
 
     fn whom(&self) -> String {
         self.name.value.clone()
     }
 
-    fn names(&self, names: &mut Names) {
+    fn names(&self, names: &mut DeclaredNames) {
         names.snapshots.insert(self.name.value.clone());
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let saved = hands.save_snapshot(&self.name.value);
-        let told = &Self::TOLD[usize::from(!saved)];
-        hands.tell(told, self.name.value.clone(), &[]);
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let saved = cx.save_snapshot(&self.name.value);
+        let description = &Self::TOLD[usize::from(!saved)];
+        cx.tell(description, self.name.value.clone(), &[]);
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Member { .. } = on else { return Vec::new() };
-        let words = "snapshot_save(\"snapshot\")".to_owned();
-        vec![Offer::new("etcd'nin yedeğini al", "back up etcd", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Member { .. } = selection else { return Vec::new() };
+        let source = "snapshot_save(\"snapshot\")".to_owned();
+        vec![OfferedAction::new("etcd'nin yedeğini al", "back up etcd", source)]
     }
 }

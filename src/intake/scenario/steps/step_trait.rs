@@ -1,87 +1,88 @@
-//! The `Act` trait that every step implements: its names, checks, execution and narration.
+//! The `StepAction` trait that every step implements: its names, checks, execution and narration.
 
-use crate::scenario::check::{Check, Names};
+use crate::scenario::check::{DeclaredNames, ScenarioChecker};
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 
-use super::Chosen;
-use super::Offer;
+use super::OfferedAction;
+use super::SelectedTarget;
 
-/// A step of a scenario. Its file says everything that other rooms must know of it.
-pub trait Act {
-    /// What it is called where only a name has room: on the timeline and in lists.
+/// The interface through which other modules validate, execute and describe a scenario step.
+pub trait StepAction {
+    /// The short name shown on the timeline and in lists.
     const NAME: LocalizedText;
 
-    /// How it is told, and its end; none for commands, which are told as they are typed.
-    const TOLD: &'static [Telling] = &[];
+    /// Descriptions of the step's events. Empty for commands, which are shown as command lines.
+    const TOLD: &'static [FaultDescription] = &[];
 
-    /// Whether it needs objects that the API server has: a node that has registered, a workload.
+    /// Whether the step needs existing API objects, such as a registered node or a workload.
     const OF_OBJECTS: bool = false;
 
-    /// Whether it can be done to machines without Kubernetes.
+    /// Whether the step applies to machines without Kubernetes.
     const ON_PLAIN_MACHINES: bool = false;
 
-    /// Checks every name in it.
-    fn check(&self, check: &mut Check<'_>);
+    /// Validates the names that the step refers to.
+    fn check(&self, check: &mut ScenarioChecker<'_>);
 
-    /// What it begins or ends; most steps do neither.
-    fn effect(&self) -> Effect {
-        Effect::Once
+    /// The condition that the step starts or ends, if any.
+    fn effect(&self) -> StepEffect {
+        StepEffect::Once
     }
 
-    /// Whom it is done to, in a scenario's words: `n2`, `deployment/web`, `node("n2")`; empty where it
-    /// names nobody.
+    /// The target in scenario syntax: `n2`, `deployment/web`, `node("n2")`. Empty if there is none.
     fn whom(&self) -> String {
         match self.effect() {
-            Effect::Begins { whom, .. } | Effect::Ends { whom, .. } => whom,
-            Effect::Once => String::new(),
+            StepEffect::Begins { whom: target, .. } | StepEffect::Ends { whom: target, .. } => {
+                target
+            }
+            StepEffect::Once => String::new(),
         }
     }
 
-    /// Adds the names that other steps can use because of it.
-    fn names(&self, _names: &mut Names) {}
+    /// Registers the names that this step defines for other steps.
+    fn names(&self, _names: &mut DeclaredNames) {}
 
-    /// Does it to a running cluster.
-    fn carry_out(&self, hands: &mut StepContext<'_>);
+    /// Executes the step on a running cluster.
+    fn carry_out(&self, cx: &mut StepContext<'_>);
 
-    /// What a person can do with it to what is chosen on the screen.
-    fn offers(_on: &Chosen) -> Vec<Offer> {
+    /// The menu actions that this step provides for the item selected in the dashboard.
+    fn offers(_selection: &SelectedTarget) -> Vec<OfferedAction> {
         Vec::new()
     }
 }
 
-/// How something that happens to the cluster is told.
+/// Describes a fault or another change to the cluster.
 #[derive(Debug)]
-pub struct Telling {
-    /// Its name in traces.
+pub struct FaultDescription {
+    /// The event's name in traces.
     pub name: &'static str,
-    /// What it does to whom it touches.
+    /// The effect on the target.
     pub effect: FaultEffect,
-    /// The sentence, with `{target}`.
+    /// The message template, with a `{target}` placeholder.
     pub text: LocalizedText,
 }
 
-/// Does a step begin or end something that lasts?
+/// Whether a step starts or ends an ongoing condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Effect {
-    /// Neither.
+pub enum StepEffect {
+    /// A one-time action.
     Once,
-    /// It begins something.
+    /// Starts a condition.
     Begins {
-        /// What: `crash`, `partition`, ….
+        /// The kind of condition: `crash`, `partition`, ….
         what: &'static str,
-        /// Of whom; empty when it has no name.
+        /// The target; empty if it has no name.
         whom: String,
-        /// How long, when it ends by itself.
+        /// The duration, if the condition ends automatically.
         lasting: Option<Duration>,
     },
-    /// It ends something.
+    /// Ends a condition.
     Ends {
-        /// What.
+        /// The kind of condition.
         what: &'static str,
-        /// Of whom; empty means all.
+        /// The target; empty means all.
         whom: String,
     },
 }

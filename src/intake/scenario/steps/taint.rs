@@ -3,9 +3,9 @@
 use serde::Deserialize;
 
 use crate::api::{Taint, TaintEffect};
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::steps::Act;
+use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
@@ -17,14 +17,14 @@ pub struct TaintNode {
     pub node: Spanned<String>,
     /// The key of the taint.
     pub key: Spanned<String>,
-    /// Its value. Default: empty.
+    /// The value of the taint. Default: empty.
     #[serde(default)]
     pub value: String,
-    /// What it does to pods that do not tolerate it.
+    /// The effect on pods that do not tolerate the taint.
     pub effect: TaintEffect,
 }
 
-impl Act for TaintNode {
+impl StepAction for TaintNode {
     const NAME: LocalizedText = LocalizedText { tr: "leke ekleme", en: "taint" };
     const OF_OBJECTS: bool = true;
 
@@ -32,12 +32,12 @@ impl Act for TaintNode {
         self.node.value.clone()
     }
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.node(&self.node);
         check.label_key(&self.key);
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let taint = Taint {
             key: self.key.value.as_str().into(),
             value: self.value.as_str().into(),
@@ -45,6 +45,6 @@ impl Act for TaintNode {
             time_added: None,
         };
         let node = self.node.value.as_str().into();
-        hands.types(KubectlCommand::Taint { node, taint, on: true });
+        cx.types(KubectlCommand::Taint { node, taint, on: true });
     }
 }

@@ -2,39 +2,45 @@
 
 use serde::Deserialize;
 
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::steps::{Act, Chosen, Effect, Offer};
+use crate::scenario::steps::{OfferedAction, SelectedTarget, StepAction, StepEffect};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-/// `uncordon("n2")`: pods may be placed there again.
+/// `uncordon("n2")`: marks the node schedulable again.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Uncordon {
     /// The name of the node.
     pub node: Spanned<String>,
 }
 
-impl Act for Uncordon {
+impl StepAction for Uncordon {
     const NAME: LocalizedText = LocalizedText { tr: "yerleşime açma", en: "uncordon" };
     const OF_OBJECTS: bool = true;
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.node(&self.node);
     }
 
-    fn effect(&self) -> Effect {
-        Effect::Ends { what: "cordon", whom: self.node.value.clone() }
+    fn effect(&self) -> StepEffect {
+        StepEffect::Ends { what: "cordon", whom: self.node.value.clone() }
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let node = self.node.value.as_str().into();
-        hands.types(KubectlCommand::Cordon { node, unschedulable: false });
+        cx.types(KubectlCommand::Cordon { node, unschedulable: false });
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Node { name, cordoned: true, .. } = on else { return Vec::new() };
-        vec![Offer::new("yerleşime aç (uncordon)", "uncordon", format!("uncordon(\"{name}\")"))]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Node { name, cordoned: true, .. } = selection else {
+            return Vec::new();
+        };
+        vec![OfferedAction::new(
+            "yerleşime aç (uncordon)",
+            "uncordon",
+            format!("uncordon(\"{name}\")"),
+        )]
     }
 }

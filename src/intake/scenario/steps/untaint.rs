@@ -3,9 +3,9 @@
 use serde::Deserialize;
 
 use crate::api::{Kind, Object, ObjectKey};
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
-use crate::scenario::steps::Act;
+use crate::scenario::steps::StepAction;
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::kubectl_messages::KubectlCommand;
@@ -19,7 +19,7 @@ pub struct Untaint {
     pub key: Spanned<String>,
 }
 
-impl Act for Untaint {
+impl StepAction for Untaint {
     const NAME: LocalizedText = LocalizedText { tr: "leke silme", en: "untaint" };
     const OF_OBJECTS: bool = true;
 
@@ -27,17 +27,17 @@ impl Act for Untaint {
         self.node.value.clone()
     }
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.node(&self.node);
     }
 
-    /// Takes off every taint of that key, whatever its effect.
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let found = hands.world().find(Kind::Node, &ObjectKey::new("", self.node.value.as_str()));
+    /// Removes every taint with the key, regardless of its effect.
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let found = cx.world().find(Kind::Node, &ObjectKey::new("", self.node.value.as_str()));
         let Some(Object::Node(object)) = found else { return };
         for taint in object.spec.taints.iter().filter(|taint| taint.key == self.key.value) {
             let node = self.node.value.as_str().into();
-            hands.types(KubectlCommand::Taint { node, taint: taint.clone(), on: false });
+            cx.types(KubectlCommand::Taint { node, taint: taint.clone(), on: false });
         }
     }
 }

@@ -6,19 +6,22 @@ use serde::Deserialize;
 
 use crate::api::Str;
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::steps::{Act, Effect};
+use crate::scenario::steps::{StepAction, StepEffect};
 use crate::texts::LocalizedText;
 use crate::wire::credentials::{ActsAs, CLUSTER_CA, Certificate, Credential, Login, TokenClaims};
 use crate::wire::kubectl_messages::KubectlCommand;
 
-/// `use_context(user: "ayse", groups: ["dev"])`: from now on every command is sent with the certificate of
-/// this user. What he may do, roles and bindings say. `use_context("kubernetes-admin")` brings the
-/// administrator back; a service account is `system:serviceaccount:NAMESPACE:NAME`.
+#[doc(hidden)]
+pub use crate::aliases::scenario_steps_use_context::*;
+
+/// `use_context(user: "ayse", groups: ["dev"])`: sends later commands with this user's certificate, subject
+/// to RBAC. `use_context("kubernetes-admin")` switches back to the administrator; a service account is
+/// `system:serviceaccount:NAMESPACE:NAME`.
 ///
-/// With `with` he shows something else, and the API server looks at it; with `as` he acts as somebody else.
+/// `with` selects another credential, which the API server verifies; `as` impersonates another user.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct UseContext {
     /// The name in the certificate (CN).
@@ -26,59 +29,63 @@ pub struct UseContext {
     /// The groups in the certificate (O). Default: none.
     #[serde(default)]
     pub groups: Vec<String>,
-    /// What he shows. Default: a certificate that the cluster has made for him, which is believed.
+    /// The credential to present. Default: a trusted certificate issued by the cluster.
     #[serde(default)]
-    pub with: Option<Proof>,
-    /// `--as`: whom he wants to be in each command. Default: himself.
+    pub with: Option<CredentialSpec>,
+    /// `--as`: the user to impersonate. Default: none.
     #[serde(default, rename = "as")]
     pub acts_as: Option<String>,
-    /// `--as-group`: with which groups. Default: none but those that everybody has.
+    /// `--as-group`: the groups to impersonate. Default: only the implicit groups.
     #[serde(default)]
     pub as_group: Vec<String>,
 }
 
-/// What somebody shows to say who he is.
+/// The credential that a user authenticates with.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Proof {
-    /// An x509 certificate with an end, or of another authority.
-    Certificate(CertificateProof),
-    /// A token that the server's `token-auth-file` may know.
-    Token(TokenProof),
+#[serde(rename = "Proof")]
+pub enum CredentialSpec {
+    /// An x509 certificate with a custom expiry or CA.
+    Certificate(ClientCertificateSpec),
+    /// A static token, checked against the server's `token-auth-file`.
+    Token(StaticTokenSpec),
     /// A token of an OpenID Connect provider.
-    Oidc(OidcProof),
-    /// The user name with a password.
+    Oidc(OidcTokenSpec),
+    /// Basic authentication.
     Password,
-    /// Nothing.
+    /// No credentials.
     Nothing,
 }
 
 /// A client certificate.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct CertificateProof {
-    /// How long it still holds. Default: a year.
+#[serde(rename = "CertificateProof")]
+pub struct ClientCertificateSpec {
+    /// The time until the certificate expires. Default: a year.
     #[serde(default)]
     pub expires: Option<Duration>,
-    /// Who signed it. Default: `kubernetes`, the cluster's own authority.
+    /// The signing CA. Default: `kubernetes`, the cluster CA.
     #[serde(default)]
     pub ca: Option<String>,
 }
 
-/// A token that says nothing by itself.
+/// An opaque bearer token.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct TokenProof {
-    /// Its text.
+#[serde(rename = "TokenProof")]
+pub struct StaticTokenSpec {
+    /// The token string.
     pub text: String,
 }
 
-/// A token of an OpenID Connect provider; the user is its `sub`, the groups stand in the claim `groups`.
+/// An OpenID Connect token, with the user in the `sub` claim and the groups in `groups`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct OidcProof {
-    /// The provider (`iss`): an address.
+#[serde(rename = "OidcProof")]
+pub struct OidcTokenSpec {
+    /// The issuer URL (`iss`).
     pub issuer: String,
-    /// For whom it is meant (`aud`): the client that has signed in.
+    /// The audience (`aud`): the client ID.
     pub audience: String,
-    /// How long it holds. Default: 1 h.
+    /// The token's lifetime. Default: 1 h.
     #[serde(default)]
     pub expires: Option<Duration>,
     /// Other claims: `{"email": "ayse@example.com"}`. Default: none.
@@ -86,8 +93,7 @@ pub struct OidcProof {
     pub claims: OrderedMap<String, String>,
 }
 
-/// How long a certificate holds if nobody says otherwise.
-const YEAR: Span = Span::hours(8760);
+const DEFAULT_VALIDITY: Span = Span::hours(8760);
 
 impl UseContext {
     fn groups(&self) -> Vec<Str> {
@@ -107,51 +113,51 @@ impl UseContext {
 
     fn credential(&self, now: SimTime) -> Credential {
         let user: Str = self.user.as_str().into();
-        let end = |given: Option<Duration>, usual| now + given.map_or(usual, |given| given.0);
+        let expiry = |ttl: Option<Duration>, default| now + ttl.map_or(default, |ttl| ttl.0);
         match &self.with {
             None => Credential::Own,
-            Some(Proof::Certificate(own)) => Credential::Certificate(Certificate {
+            Some(CredentialSpec::Certificate(cert)) => Credential::Certificate(Certificate {
                 user,
                 groups: self.groups(),
-                issuer: own.ca.as_deref().map_or(CLUSTER_CA, Str::from),
-                not_after: end(own.expires, YEAR),
+                issuer: cert.ca.as_deref().map_or(CLUSTER_CA, Str::from),
+                not_after: expiry(cert.expires, DEFAULT_VALIDITY),
             }),
-            Some(Proof::Token(own)) => Credential::Token(own.text.as_str().into()),
-            Some(Proof::Oidc(own)) => {
-                let others =
-                    own.claims.iter().map(|(name, value)| (name.clone(), vec![value.into()]));
+            Some(CredentialSpec::Token(token)) => Credential::Token(token.text.as_str().into()),
+            Some(CredentialSpec::Oidc(token)) => {
+                let claims =
+                    token.claims.iter().map(|(name, value)| (name.clone(), vec![value.into()]));
                 let groups = ("groups".to_owned(), self.groups());
-                let others = others.chain([groups]).map(|(name, values)| (name.into(), values));
+                let claims = claims.chain([groups]).map(|(name, values)| (name.into(), values));
                 Credential::Signed(TokenClaims {
-                    issuer: own.issuer.as_str().into(),
+                    issuer: token.issuer.as_str().into(),
                     subject: user,
-                    audiences: vec![own.audience.as_str().into()],
-                    expires: end(own.expires, Span::hours(1)),
-                    others: others.collect(),
+                    audiences: vec![token.audience.as_str().into()],
+                    expires: expiry(token.expires, Span::hours(1)),
+                    others: claims.collect(),
                     ..TokenClaims::default()
                 })
             }
-            Some(Proof::Password) => Credential::Password(user),
-            Some(Proof::Nothing) => Credential::Nothing,
+            Some(CredentialSpec::Password) => Credential::Password(user),
+            Some(CredentialSpec::Nothing) => Credential::Nothing,
         }
     }
 }
 
-impl Act for UseContext {
+impl StepAction for UseContext {
     const NAME: LocalizedText = LocalizedText { tr: "kullanıcı değiştirme", en: "use context" };
 
-    fn check(&self, _check: &mut Check<'_>) {}
+    fn check(&self, _check: &mut ScenarioChecker<'_>) {}
 
-    fn effect(&self) -> Effect {
-        Effect::Once
+    fn effect(&self) -> StepEffect {
+        StepEffect::Once
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
         let (user, groups) = (self.user.as_str().into(), self.groups());
         if self.with.is_none() && self.acts_as.is_none() {
-            return hands.types(KubectlCommand::UseContext { user, groups });
+            return cx.types(KubectlCommand::UseContext { user, groups });
         }
-        let login = Arc::new(self.login(hands.now()));
-        hands.types(KubectlCommand::SignIn { user, groups, login });
+        let login = Arc::new(self.login(cx.now()));
+        cx.types(KubectlCommand::SignIn { user, groups, login });
     }
 }

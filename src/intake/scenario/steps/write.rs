@@ -4,46 +4,50 @@ use serde::Deserialize;
 
 use crate::api::{Pod, Str};
 use crate::kernel::Span;
-use crate::scenario::check::Check;
+use crate::scenario::check::ScenarioChecker;
 use crate::scenario::context::StepContext;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::schema::Scalar;
-use crate::scenario::steps::{Act, Action, Chosen, Offer, Telling};
+use crate::scenario::steps::{Action, FaultDescription, OfferedAction, SelectedTarget, StepAction};
 use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::texts::LocalizedText;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
 
-/// `write(of: "pod/db-0", path: "/var/lib/db/rows", text: "42")`: the program has written this into the
-/// file, as soon as it runs. Where that lies follows from the pod's volumes; whether it is still there
-/// later, the expectation `data` asks.
+#[doc(hidden)]
+pub use crate::aliases::scenario_steps_write::*;
+
+/// `write(of: "pod/db-0", path: "/var/lib/db/rows", text: "42")`: writes the text to the file as soon as the
+/// container runs. The pod's volumes determine where it is stored. Use the `data` expectation to check that
+/// it survives.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Write {
-    /// Whose pods: a pod, or whatever has made them. All of them write.
+#[serde(rename = "Write")]
+pub struct WriteFile {
+    /// A pod or an owner of pods. Every matching pod writes the file.
     pub of: Spanned<ObjectRef>,
-    /// The file, as the program sees it.
+    /// The path inside the container.
     pub path: String,
-    /// What is in it then.
+    /// The file's new content.
     pub text: Scalar,
-    /// Which container. Default: the first.
+    /// The container that writes. Default: the first.
     #[serde(default)]
     pub container: Option<String>,
 }
 
-/// Before a program that does not run yet is looked at again.
-const AGAIN_AFTER: Span = Span::secs(1);
+/// The delay before retrying if the container is not running yet.
+const RETRY_INTERVAL: Span = Span::secs(1);
 
-impl Write {
-    fn runs_in(&self, pod: &Pod) -> bool {
-        let mut all = pod.status.container_statuses.iter();
-        let named = |name: &str| self.container.as_deref().is_none_or(|own| own == name);
-        all.any(|own| named(&own.name) && own.state.running.is_some())
+impl WriteFile {
+    fn is_container_running(&self, pod: &Pod) -> bool {
+        let mut statuses = pod.status.container_statuses.iter();
+        let is_target = |name: &str| self.container.as_deref().is_none_or(|target| target == name);
+        statuses.any(|status| is_target(&status.name) && status.state.running.is_some())
     }
 }
 
-impl Act for Write {
+impl StepAction for WriteFile {
     const NAME: LocalizedText = LocalizedText { tr: "dosya yazma", en: "writing a file" };
-    const TOLD: &'static [Telling] = &[Telling {
+    const TOLD: &'static [FaultDescription] = &[FaultDescription {
         name: "write",
         effect: FaultEffect::Changes,
         text: LocalizedText {
@@ -52,33 +56,33 @@ impl Act for Write {
         },
     }];
 
-    fn check(&self, check: &mut Check<'_>) {
+    fn check(&self, check: &mut ScenarioChecker<'_>) {
         check.pod_owner(&self.of);
     }
 
-    fn carry_out(&self, hands: &mut StepContext<'_>) {
-        let pods = hands.pods(&self.of.value, None);
-        if pods.is_empty() || !pods.iter().all(|pod| self.runs_in(pod)) {
-            return hands.later(AGAIN_AFTER, Action::Write(self.clone()));
+    fn carry_out(&self, cx: &mut StepContext<'_>) {
+        let pods = cx.pods(&self.of.value, None);
+        if pods.is_empty() || !pods.iter().all(|pod| self.is_container_running(pod)) {
+            return cx.later(RETRY_INTERVAL, Action::Write(self.clone()));
         }
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
         let target = format!("{}:{}", self.of.value, self.path);
-        let event = hands.tell_of_pods(&Self::TOLD[0], target, keys);
+        let event = cx.tell_of_pods(&Self::TOLD[0], target, keys);
         for pod in pods {
-            let Some(slot) = hands.runtime_of(&pod.spec.node_name) else { continue };
+            let Some(slot) = cx.runtime_of(&pod.spec.node_name) else { continue };
             let write = RuntimeFault::Write {
                 pod: pod.metadata.key(),
                 container: self.container.as_deref().map(Str::from),
                 path: self.path.as_str().into(),
                 text: self.text.0.as_str().into(),
             };
-            hands.misbehave(event, slot, write);
+            cx.misbehave(event, slot, write);
         }
     }
 
-    fn offers(on: &Chosen) -> Vec<Offer> {
-        let Chosen::Pod { object, .. } = on else { return Vec::new() };
-        let words = format!("write(of: \"{object}\", path: \"/data/file\", text: \"1\")");
-        vec![Offer::open("içine dosya yaz", "write a file in it", words)]
+    fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
+        let SelectedTarget::Pod { object, .. } = selection else { return Vec::new() };
+        let source = format!("write(of: \"{object}\", path: \"/data/file\", text: \"1\")");
+        vec![OfferedAction::open("içine dosya yaz", "write a file in it", source)]
     }
 }

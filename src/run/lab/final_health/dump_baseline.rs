@@ -5,7 +5,7 @@ use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::Model;
 use crate::scenario::Plan;
-use crate::scenario::default_scenario::is_well;
+use crate::scenario::default_scenario::is_healthy;
 
 use super::{Place, Why};
 
@@ -26,7 +26,7 @@ pub(super) fn compare(
     let had = working_pods(snapshot);
     let silent: OrderedSet<Uid> = silent.iter().map(|pod| pod.metadata.uid).collect();
     let mut exempt = Vec::new();
-    for object in snapshot.objects.iter().filter(|object| !is_well(object)) {
+    for object in snapshot.objects.iter().filter(|object| !is_healthy(object)) {
         let place = place(object);
         let Some(why) = down.get_mut(&place).filter(|_| !applied.contains(&place)) else {
             continue;

@@ -8,7 +8,7 @@ use crate::lab::operating_cost::OperatingCost;
 use crate::lab::predicate_evaluation::event_fits;
 use crate::observe::Observation;
 use crate::scenario::expect::count::{Count, Events};
-use crate::scenario::expect::{Demand as _, Expectation};
+use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 

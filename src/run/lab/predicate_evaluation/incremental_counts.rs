@@ -5,7 +5,7 @@
 
 use crate::api::{Kind, Object, Pod, Resource as _};
 use crate::observe::{Change, Model, is_of_system};
-use crate::scenario::expect::predicate::{Pods, Predicate, Replicas};
+use crate::scenario::expect::predicate::{PodsPredicate, Predicate, Replicas};
 
 use super::{Evaluation, is_ready, one, pod_count, pod_fits};
 
@@ -98,7 +98,7 @@ fn contribution(predicate: &Predicate, object: &Object, model: &Model) -> Option
     selects(what, pod, model).then(|| pod_fits(what, pod))
 }
 
-fn selects(what: &Pods, pod: &Pod, model: &Model) -> bool {
+fn selects(what: &PodsPredicate, pod: &Pod, model: &Model) -> bool {
     let Some(of) = what.of.as_ref().map(|of| &of.value) else { return !is_of_system(pod) };
     let meta = &pod.metadata;
     if of.kind != Kind::Service {

@@ -2,7 +2,7 @@
 
 use crate::kernel::SimTime;
 use crate::lab::etcd_properties;
-use crate::scenario::context::Later;
+use crate::scenario::context::DeferredAction;
 use crate::scenario::plan::APPLY_AT;
 use crate::scenario::steps::Action;
 
@@ -20,7 +20,7 @@ pub(super) enum Due {
     /// A bookmark with a time, by its number.
     Bookmark(usize),
     /// Something that ends or goes on.
-    Later(Later),
+    Later(DeferredAction),
     /// The end of a wait of a `kubectl` step.
     Wake,
 }

@@ -4,7 +4,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::lab::run::Run;
 use crate::observe::{Observation, What};
-use crate::scenario::caveats::{Caveat, Turn};
+use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
 use crate::scenario::plan::Plan;
 
@@ -26,7 +26,7 @@ impl<'p> Caveats<'p> {
     pub(super) fn new(plan: &'p Plan) -> Self {
         let decides = |number: &usize| {
             let caveat = &plan.doubts[*number];
-            !plan.is_bare || caveat.turn == Turn::Brings || caveat.is_left_out()
+            !plan.is_bare || caveat.turn == CaveatKind::Brings || caveat.is_left_out()
         };
         let deciding = (0..plan.doubts.len()).filter(decides).collect();
         Caveats { plan, deciding, relevant: OrderedSet::new(), failed: OrderedMap::new() }
@@ -69,11 +69,11 @@ impl<'p> Caveats<'p> {
         let created = run.seen().filter(|_| status == Status::Failed).map(Created::new);
         let is_moot = |caveat: &Caveat| {
             created.as_ref().is_some_and(|created| {
-                self.has_failed(caveat) || caveat.turn != Turn::Brings && !created.has(caveat)
+                self.has_failed(caveat) || caveat.turn != CaveatKind::Brings && !created.has(caveat)
             })
         };
         let counts = |(number, caveat): &(usize, &Caveat)| {
-            let is_general = self.plan.is_bare && caveat.turn != Turn::Brings;
+            let is_general = self.plan.is_bare && caveat.turn != CaveatKind::Brings;
             (is_general || self.relevant.contains(number)) && !is_moot(caveat)
         };
         let mut known = OrderedSet::new();
@@ -119,7 +119,7 @@ impl<'s> Created<'s> {
 #[doc(hidden)]
 #[must_use]
 pub fn standing_caveat(plan: &Plan) -> Option<&Caveat> {
-    plan.doubts.iter().filter(|caveat| caveat.turn != Turn::Brings).find(|caveat| {
+    plan.doubts.iter().filter(|caveat| caveat.turn != CaveatKind::Brings).find(|caveat| {
         plan.is_bare || plan.expect.iter().any(|expected| caveat.turns(&expected.value, false))
     })
 }

@@ -7,7 +7,7 @@ use crate::api::{Kind, Object, ObjectKey};
 use crate::lab::judge::predicate_dependencies::{Topic, read_by};
 use crate::lab::run::Run;
 use crate::observe::What;
-use crate::scenario::check::is_made_by_a_run;
+use crate::scenario::check::is_created_by_controllers;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::count::Events;
 use crate::scenario::expect::predicate::Predicate;
@@ -54,7 +54,7 @@ fn unknown(predicate: &Predicate, texts: &[&str], run: &Run) -> Option<(Kind, Ob
         let (Topic::Object(kind, key) | Topic::EventsOf(kind, key)) = topic else { return None };
         let is_mentioned = texts.iter().any(|text| text.contains(key.name.as_str()));
         let is_excused = kind == Kind::Node
-            || is_made_by_a_run(kind)
+            || is_created_by_controllers(kind)
             || matches!(predicate, Predicate::Exists(_)) && was_refused(&key, run);
         (is_mentioned && !is_excused && !is_known(kind, &key, run)).then_some((kind, key))
     })

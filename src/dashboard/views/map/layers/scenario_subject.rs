@@ -11,7 +11,7 @@ use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::{Plan, PlannedStep};
 use crate::scenario::steps::Action;
-use crate::scenario::target::{Election, Target};
+use crate::scenario::target::{Election, FaultTarget};
 
 const STEP_WEIGHT: usize = 3;
 const CHECK_WEIGHT: usize = 2;
@@ -128,20 +128,23 @@ fn step_vote(step: &PlannedStep) -> Option<(LayerKind, usize)> {
 }
 
 /// Stopping a single component, as opposed to its machine, is a vote for that component's topic.
-fn target_vote(target: &Target) -> (LayerKind, usize) {
+fn target_vote(target: &FaultTarget) -> (LayerKind, usize) {
     match target {
-        Target::Node(_) | Target::Zone(_) | Target::HostOf(_) | Target::Outside => {
-            (LayerKind::Machines, STEP_WEIGHT)
+        FaultTarget::Node(_)
+        | FaultTarget::Zone(_)
+        | FaultTarget::HostOf(_)
+        | FaultTarget::Outside => (LayerKind::Machines, STEP_WEIGHT),
+        FaultTarget::Etcd(_) | FaultTarget::Leader(Election::Etcd) => {
+            (LayerKind::Machines, 2 * STEP_WEIGHT)
         }
-        Target::Etcd(_) | Target::Leader(Election::Etcd) => (LayerKind::Machines, 2 * STEP_WEIGHT),
-        Target::Proxy(_) => (LayerKind::Services, 2 * STEP_WEIGHT),
-        Target::ControlPlane(_)
-        | Target::Apiserver(_)
-        | Target::Scheduler(_)
-        | Target::ControllerManager(_)
-        | Target::Kubelet(_)
-        | Target::Runtime(_)
-        | Target::Leader(Election::Scheduler | Election::ControllerManager) => {
+        FaultTarget::Proxy(_) => (LayerKind::Services, 2 * STEP_WEIGHT),
+        FaultTarget::ControlPlane(_)
+        | FaultTarget::Apiserver(_)
+        | FaultTarget::Scheduler(_)
+        | FaultTarget::ControllerManager(_)
+        | FaultTarget::Kubelet(_)
+        | FaultTarget::Runtime(_)
+        | FaultTarget::Leader(Election::Scheduler | Election::ControllerManager) => {
             (LayerKind::Components, 2 * STEP_WEIGHT)
         }
     }

@@ -8,7 +8,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::{Node, Value};
 use crate::texts::diagnostics::api_validation;
 
-/// The kind (none: every kind), and how the way to the field ends, without places in lists.
+/// Pairs of a kind (empty for any) and a field path suffix without list indexes.
 const NEVER_EMPTY: &[(&str, &str)] = &[
     ("", "spec.preemptionPolicy"),
     ("", "spec.volumeMode"),
@@ -23,26 +23,28 @@ const NEVER_EMPTY: &[(&str, &str)] = &[
     ("StorageClass", "volumeBindingMode"),
 ];
 
-/// Tells those of an object's fields that are written, and empty.
+/// Reports fields that are present but empty.
 pub(in super::super) fn check_empty(kind: &str, root: &Node, cx: &mut Cx<'_>) {
-    let ends = NEVER_EMPTY.iter().filter(|(own, _)| ["", kind].contains(own));
-    let ends: Vec<&str> = ends.map(|(_, end)| *end).collect();
-    look(root, &mut Vec::new(), &ends, cx);
+    let suffixes = NEVER_EMPTY.iter().filter(|(owner, _)| ["", kind].contains(owner));
+    let suffixes: Vec<&str> = suffixes.map(|(_, suffix)| *suffix).collect();
+    check_node(root, &mut Vec::new(), &suffixes, cx);
 }
 
-fn look<'n>(node: &'n Node, way: &mut Vec<&'n str>, ends: &[&str], cx: &mut Cx<'_>) {
+fn check_node<'n>(node: &'n Node, path: &mut Vec<&'n str>, suffixes: &[&str], cx: &mut Cx<'_>) {
     let is_empty = node.text() == Some("") || node.value == Value::Int(0);
-    if is_empty && ends.iter().any(|end| way.ends_with(&end.split('.').collect::<Vec<_>>())) {
+    if is_empty
+        && suffixes.iter().any(|suffix| path.ends_with(&suffix.split('.').collect::<Vec<_>>()))
+    {
         let refused = Diagnostic::error(&api_validation::REFUSED, cx.place(node.span));
         let reason = format!("Invalid value: {}", cx.file.slice(node.span));
-        push(cx, refused.arg("path", way.join(".")).arg("reason", reason));
+        push(cx, refused.arg("path", path.join(".")).arg("reason", reason));
     }
-    node.items().iter().for_each(|item| look(item, way, ends, cx));
-    // What stands under these is the writer's own, or the server's.
+    node.items().iter().for_each(|item| check_node(item, path, suffixes, cx));
+    // These fields hold user-defined or server-owned data.
     let is_free = |key: &str| ["data", "openAPIV3Schema", "parameters", "status"].contains(&key);
     for entry in node.entries().iter().filter(|entry| !is_free(&entry.key)) {
-        way.push(&entry.key);
-        look(&entry.value, way, ends, cx);
-        way.pop();
+        path.push(&entry.key);
+        check_node(&entry.value, path, suffixes, cx);
+        path.pop();
     }
 }

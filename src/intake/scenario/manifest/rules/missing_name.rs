@@ -5,7 +5,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::syntax_tree::Node;
 use crate::texts::diagnostics::schema_mismatch;
 
-/// An object has a name, or asks the server for one.
+/// Requires `name` or `generateName`.
 pub(in super::super) fn check_name(root: &Node, cx: &mut Cx<'_>) {
     let has = |field| root.at(&["metadata", field]).is_some();
     if has("name") || has("generateName") {

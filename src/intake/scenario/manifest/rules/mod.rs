@@ -1,8 +1,8 @@
 //! Manifest checks that precede API validation or lie outside it: a missing name, invalid base64, a
 //! node port that the allocator rejects, and a field that is present but empty.
 //!
-//! They are looked up by the name of Kubernetes' own struct (`ServicePort`). Every other rule stands in
-//! [`crate::api::validation`] alone (see `refused`).
+//! Checks are selected by the Kubernetes struct name (`ServicePort`). All other rules are in
+//! [`crate::api::validation`] (see `validation_errors`).
 
 mod empty_fields;
 mod missing_name;
@@ -27,28 +27,27 @@ use crate::texts::diagnostics::schema_mismatch;
 /// Applies every rule for the struct called `owner` to its node.
 pub fn check(owner: &str, node: &Node, path: &Path<'_>, cx: &mut Cx<'_>) {
     match owner {
-        "ServicePort" => node_port_range::node_port(node, cx),
-        "Secret" => secret_data::data(node, cx),
-        "Taint" => needs(node, &["effect"], path, cx),
-        "OwnerReference" => needs(node, &["apiVersion", "kind", "uid"], path, cx),
+        "ServicePort" => node_port_range::check_node_port(node, cx),
+        "Secret" => secret_data::check_secret_data(node, cx),
+        "Taint" => require_fields(node, &["effect"], path, cx),
+        "OwnerReference" => require_fields(node, &["apiVersion", "kind", "uid"], path, cx),
         "Event" if node.get("eventTime").is_some() && node.get("involvedObject").is_none() => {
-            needs(node, &["type"], path, cx);
+            require_fields(node, &["type"], path, cx);
         }
         _ => {}
     }
 }
 
-/// Fields that a stored object always has, so that no rule of the API server can miss them.
-fn needs(node: &Node, fields: &[&str], path: &Path<'_>, cx: &mut Cx<'_>) {
-    let lacks = |field: &&&str| node.get(field).and_then(Node::text).is_none_or(str::is_empty);
-    for field in fields.iter().filter(lacks) {
+/// Checks fields that the typed object always has, so API validation cannot detect their absence.
+fn require_fields(node: &Node, fields: &[&str], path: &Path<'_>, cx: &mut Cx<'_>) {
+    let is_missing = |field: &&&str| node.get(field).and_then(Node::text).is_none_or(str::is_empty);
+    for field in fields.iter().filter(is_missing) {
         let head = node.entries().first().map_or(node.span, |entry| entry.key_span);
         let missing = Diagnostic::error(&schema_mismatch::MISSING_FIELD, cx.place(head));
         push(cx, missing.arg("owner", path.to_string()).arg("field", *field));
     }
 }
 
-/// Keeps a finding.
-fn push(cx: &mut Cx<'_>, found: Diagnostic) {
-    cx.found.push(found);
+fn push(cx: &mut Cx<'_>, diagnostic: Diagnostic) {
+    cx.found.push(diagnostic);
 }

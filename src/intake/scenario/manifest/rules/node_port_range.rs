@@ -9,11 +9,11 @@ use crate::texts::diagnostics::api_validation;
 /// Source: kubernetes/kubernetes:pkg/kubeapiserver/options/options.go
 const NODE_PORTS: std::ops::RangeInclusive<i64> = 30_000..=32_767;
 
-/// Checks the node port of a port of a Service; zero is the same as none.
-pub(super) fn node_port(port: &Node, cx: &mut Cx<'_>) {
+/// Zero means unset.
+pub(super) fn check_node_port(port: &Node, cx: &mut Cx<'_>) {
     let Some(node) = port.get("nodePort") else { return };
-    let number = node.int().and_then(|own| i64::try_from(own).ok());
-    if let Some(number) = number.filter(|own| *own != 0 && !NODE_PORTS.contains(own)) {
+    let number = node.int().and_then(|number| i64::try_from(number).ok());
+    if let Some(number) = number.filter(|number| *number != 0 && !NODE_PORTS.contains(number)) {
         let bad = Diagnostic::error(&api_validation::NODE_PORT_RANGE, cx.place(node.span));
         push(cx, bad.arg("found", number.to_string()));
     }

@@ -7,7 +7,7 @@ use crate::scenario::syntax_tree::Node;
 use crate::texts::diagnostics::api_validation;
 
 /// Values under `data` are base64; plain text belongs under `stringData`.
-pub(super) fn data(secret: &Node, cx: &mut Cx<'_>) {
+pub(super) fn check_secret_data(secret: &Node, cx: &mut Cx<'_>) {
     for entry in secret.get("data").map(Node::entries).unwrap_or_default() {
         let Some(text) = entry.value.text().filter(|text| !is_base64(text)) else { continue };
         cx.spoil(&entry.value);
@@ -16,7 +16,7 @@ pub(super) fn data(secret: &Node, cx: &mut Cx<'_>) {
     }
 }
 
-/// Letters of the standard alphabet in groups of four, the last one padded.
+/// Whether the text is padded standard base64.
 pub(in crate::scenario::manifest) fn is_base64(text: &str) -> bool {
     base64::decode_wrapped(text).is_some()
 }

@@ -3,28 +3,27 @@
 use crate::scenario::source::Span;
 use crate::scenario::syntax_tree::{Entry, Node, Value};
 
-/// Where a way leads in a text.
-pub(super) struct Spot<'n> {
-    /// The way as people write it: `spec.template.metadata.labels`.
+/// The result of resolving a field path in a document.
+pub(super) struct FieldLocation<'n> {
+    /// The display path, such as `spec.template.metadata.labels`.
     pub(super) path: String,
-    /// The nodes on the way, as far as they are written.
-    trail: Vec<&'n Node>,
-    /// The last key on the way.
+    /// The nodes along the path that exist.
+    nodes: Vec<&'n Node>,
+    /// The last key that exists.
     key: Option<&'n Entry>,
-    /// How many steps of the way are not written.
+    /// The number of path segments that do not exist.
     missing: usize,
-    /// How much of `path` leads to the first of these.
+    /// The length of `path` up to and including the first missing segment.
     first_missing: usize,
 }
 
-/// One step: a field, or what stands in a bracket.
-enum Step<'a> {
+enum ErrorPathSegment<'a> {
     Field(&'a str),
     Bracket(&'a str),
 }
 
 /// Paths that upstream spells differently from the manifest.
-const ODD: [(&str, &str); 5] = [
+const PATH_ALIASES: [(&str, &str); 5] = [
     ("metadata.taints", "spec.taints"),
     ("spec.LoadBalancerSourceRanges", "spec.loadBalancerSourceRanges"),
     ("spec.HostPID", "spec.hostPID"),
@@ -32,56 +31,59 @@ const ODD: [(&str, &str); 5] = [
     (".persistentDisk", ".gcePersistentDisk"),
 ];
 
-/// `spec.containers[0].resources.limits[cpu]` step by step; keys in brackets may hold points.
-fn steps(path: &str) -> impl Iterator<Item = Step<'_>> {
+/// Splits a path such as `spec.containers[0].resources.limits[cpu]`. Bracketed keys may contain dots.
+fn path_segments(path: &str) -> impl Iterator<Item = ErrorPathSegment<'_>> {
     let mut rest = path;
     std::iter::from_fn(move || {
         rest = rest.strip_prefix('.').unwrap_or(rest);
         if let Some(inner) = rest.strip_prefix('[') {
-            let (inside, behind) = inner.split_once(']').unwrap_or((inner, ""));
-            rest = behind;
-            return Some(Step::Bracket(inside));
+            let (content, tail) = inner.split_once(']').unwrap_or((inner, ""));
+            rest = tail;
+            return Some(ErrorPathSegment::Bracket(content));
         }
         let end = rest.find(['.', '[']).unwrap_or(rest.len());
-        let (field, behind) = rest.split_at(end);
-        rest = behind;
-        (!field.is_empty()).then_some(Step::Field(field))
+        let (field, tail) = rest.split_at(end);
+        rest = tail;
+        (!field.is_empty()).then_some(ErrorPathSegment::Field(field))
     })
 }
 
-impl<'n> Spot<'n> {
-    /// Follows a way from the root of an object.
-    pub(super) fn find(root: &'n Node, path: &str) -> Spot<'n> {
-        let mut spot = Spot {
+impl<'n> FieldLocation<'n> {
+    /// Resolves a path from the root of an object.
+    pub(super) fn find(root: &'n Node, path: &str) -> FieldLocation<'n> {
+        let mut location = FieldLocation {
             path: String::new(),
-            trail: vec![root],
+            nodes: vec![root],
             key: None,
             missing: 0,
             first_missing: 0,
         };
-        let odd = ODD.iter().find(|(told, _)| path.contains(told));
-        let path = odd.map_or(path.into(), |(told, written)| path.replacen(told, written, 1));
-        for step in steps(&path) {
+        let alias = PATH_ALIASES.iter().find(|(upstream, _)| path.contains(upstream));
+        let path =
+            alias.map_or(path.into(), |(upstream, actual)| path.replacen(upstream, actual, 1));
+        for step in path_segments(&path) {
             match step {
-                // Upstream leaves `metadata` out where it speaks of a template.
-                Step::Field(field @ ("labels" | "annotations"))
-                    if spot.path.ends_with("template") =>
+                // Upstream omits `metadata` in template paths.
+                ErrorPathSegment::Field(field @ ("labels" | "annotations"))
+                    if location.path.ends_with("template") =>
                 {
-                    spot.enter("metadata");
-                    spot.enter(field);
+                    location.enter("metadata");
+                    location.enter(field);
                 }
-                Step::Field(field) => spot.enter(field),
-                Step::Bracket(inside) => match inside.parse::<usize>() {
-                    Ok(place) if !matches!(spot.last().value, Value::Map(_)) => spot.item(place),
-                    _ => spot.enter(inside),
+                ErrorPathSegment::Field(field) => location.enter(field),
+                ErrorPathSegment::Bracket(content) => match content.parse::<usize>() {
+                    Ok(index) if !matches!(location.last().value, Value::Map(_)) => {
+                        location.enter_item(index)
+                    }
+                    _ => location.enter(content),
                 },
             }
         }
-        spot
+        location
     }
 
     fn last(&self) -> &'n Node {
-        self.trail[self.trail.len() - 1]
+        self.nodes[self.nodes.len() - 1]
     }
 
     fn enter(&mut self, field: &str) {
@@ -93,71 +95,67 @@ impl<'n> Spot<'n> {
         match entry {
             Some(entry) => {
                 self.key = Some(entry);
-                self.trail.push(&entry.value);
+                self.nodes.push(&entry.value);
             }
-            None => self.miss(),
+            None => self.mark_missing(),
         }
     }
 
-    fn item(&mut self, place: usize) {
-        self.path.push_str(&format!("[{place}]"));
-        match self.last().items().get(place).filter(|_| self.missing == 0) {
+    fn enter_item(&mut self, index: usize) {
+        self.path.push_str(&format!("[{index}]"));
+        match self.last().items().get(index).filter(|_| self.missing == 0) {
             Some(item) => {
                 self.key = None;
-                self.trail.push(item);
+                self.nodes.push(item);
             }
-            None => self.miss(),
+            None => self.mark_missing(),
         }
     }
 
-    fn miss(&mut self) {
+    fn mark_missing(&mut self) {
         if self.missing == 0 {
             self.first_missing = self.path.len();
         }
         self.missing += 1;
     }
 
-    /// The way as far as its first step that is not written; all of it if all are.
+    /// The path up to its first missing segment, or the whole path.
     pub(super) fn first_missing(&self) -> &str {
         self.path.get(..self.first_missing).filter(|_| self.missing > 0).unwrap_or(&self.path)
     }
 
-    /// The value, if it is written.
     pub(super) fn node(&self) -> Option<&'n Node> {
         (self.missing == 0).then(|| self.last())
     }
 
-    /// The key of the value, if it is written.
     pub(super) fn key(&self) -> Option<&'n Entry> {
         self.key.filter(|_| self.missing == 0)
     }
 
-    /// The node `up` steps above the end of the way, as far as it is written.
-    pub(super) fn above(&self, up: usize) -> &'n Node {
-        let last = self.trail.len() - 1;
-        self.trail[last.saturating_sub(up.saturating_sub(self.missing))]
+    /// The ancestor `up` levels above the field, or the nearest one that exists.
+    pub(super) fn ancestor(&self, up: usize) -> &'n Node {
+        let last = self.nodes.len() - 1;
+        self.nodes[last.saturating_sub(up.saturating_sub(self.missing))]
     }
 
-    /// Whether what should hold the value is not written either.
-    pub(super) fn is_far(&self) -> bool {
+    pub(super) fn is_parent_missing(&self) -> bool {
         self.missing > 1
     }
 
-    /// The value, or the head of what should hold it.
+    /// The value's span, or its parent's first key if it is missing.
     pub(super) fn span(&self) -> Span {
-        self.node().map_or_else(|| self.head(), |node| node.span)
+        self.node().map_or_else(|| self.key_span(), |node| node.span)
     }
 
-    /// Where one looks for something that is not there: at its key, else at the first key beside it.
-    pub(super) fn head(&self) -> Span {
+    /// The field's key or, if it is missing, its first sibling's key.
+    pub(super) fn key_span(&self) -> Span {
         match self.key() {
             Some(entry) => entry.key_span,
-            None => head(self.last()),
+            None => first_key_span(self.last()),
         }
     }
 }
 
-/// The first key of a node.
-pub(super) fn head(node: &Node) -> Span {
+pub(super) fn first_key_span(node: &Node) -> Span {
     node.entries().first().map_or(node.span, |entry| entry.key_span)
 }
