@@ -1,17 +1,16 @@
 //! The address of an actor.
 //!
-//! Death is a number: an actor's address is its slot, and every crash gives the slot a new
-//! *life*. A message carries the life it was sent to; when that life is over, the message is
-//! dropped. So nobody ever has to search the queue for messages of the dead.
+//! An actor's address is its slot, and every crash starts a new *incarnation* of the slot. A message
+//! addressed to an earlier incarnation is dropped on delivery, so a crash never requires searching the queue.
 
 use std::fmt;
 
-/// The place of an actor on the stage; it stays the same over crashes.
+/// An actor's address, which is stable across crashes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Slot(pub u32);
 
 impl Slot {
-    /// The outside: scenario steps, faults, the person at the keyboard.
+    /// The sender of external events: scenario steps, faults and user input.
     pub const OUTSIDE: Slot = Slot(u32::MAX);
 
     /// The slot as an index into a table of actors.
@@ -21,12 +20,12 @@ impl Slot {
     }
 }
 
-/// One life of one actor.
+/// One incarnation of an actor.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ActorId {
-    /// Which actor.
+    /// The actor's slot.
     pub slot: Slot,
-    /// Which of its lives; the first is 0, every crash adds one.
+    /// The incarnation number: starts at 0 and increases with every crash.
     pub life: u32,
 }
 

@@ -1,8 +1,7 @@
 //! A chunked list that grows at the back, may shrink at the front, and is cheap to clone.
 //!
-//! Its entries lie in chunks behind `Arc`s: a clone copies one pointer per full chunk, and whoever
-//! changes an old entry copies the one chunk it lies in. Histories are kept in it, since a
-//! checkpoint clones them all.
+//! Entries are stored in chunks behind `Arc`s. A clone copies one pointer per full chunk, and modifying an
+//! entry copies only its chunk. Histories use this type because every checkpoint clones them.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -11,26 +10,26 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 pub struct Chunks<T, const N: usize = 128> {
     full: VecDeque<Arc<[T]>>,
-    /// What has come since the last full chunk; at most `N` entries.
-    open: Vec<T>,
-    /// Entries of the first chunk that were dropped.
-    gone: usize,
+    /// The entries after the last full chunk; at most `N`.
+    tail: Vec<T>,
+    /// The number of entries dropped from the first chunk.
+    dropped: usize,
 }
 
 impl<T, const N: usize> Default for Chunks<T, N> {
     fn default() -> Self {
-        Chunks { full: VecDeque::new(), open: Vec::new(), gone: 0 }
+        Chunks { full: VecDeque::new(), tail: Vec::new(), dropped: 0 }
     }
 }
 
 impl<T: Clone, const N: usize> Chunks<T, N> {
-    /// How many entries there are.
+    /// The number of entries.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.full.len() * N + self.open.len() - self.gone
+        self.full.len() * N + self.tail.len() - self.dropped
     }
 
-    /// Whether there is no entry.
+    /// Whether the list is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
@@ -39,31 +38,31 @@ impl<T: Clone, const N: usize> Chunks<T, N> {
     /// Adds an entry at the end.
     #[inline]
     pub fn push(&mut self, entry: T) {
-        if self.open.len() == N {
-            self.full.push_back(self.open.drain(..).collect());
+        if self.tail.len() == N {
+            self.full.push_back(self.tail.drain(..).collect());
         }
-        self.open.push(entry);
+        self.tail.push(entry);
     }
 
-    /// One entry, counted from the front.
+    /// Returns the entry at `index`.
     #[inline]
     #[must_use]
     pub fn get(&self, index: usize) -> Option<&T> {
-        let place = index + self.gone;
-        match self.full.get(place / N) {
-            Some(chunk) => chunk.get(place % N),
-            None => self.open.get(place - self.full.len() * N),
+        let pos = index + self.dropped;
+        match self.full.get(pos / N) {
+            Some(chunk) => chunk.get(pos % N),
+            None => self.tail.get(pos - self.full.len() * N),
         }
     }
 
-    /// One entry, to change in place.
+    /// Returns a mutable reference to the entry at `index`.
     #[inline]
     pub fn get_mut(&mut self, index: usize) -> Option<&mut T> {
-        let place = index + self.gone;
-        let beyond = self.full.len() * N;
-        match self.full.get_mut(place / N) {
-            Some(chunk) => Arc::make_mut(chunk).get_mut(place % N),
-            None => self.open.get_mut(place - beyond),
+        let pos = index + self.dropped;
+        let tail_start = self.full.len() * N;
+        match self.full.get_mut(pos / N) {
+            Some(chunk) => Arc::make_mut(chunk).get_mut(pos % N),
+            None => self.tail.get_mut(pos - tail_start),
         }
     }
 
@@ -73,20 +72,20 @@ impl<T: Clone, const N: usize> Chunks<T, N> {
         self.get(0)
     }
 
-    /// Drops the first entry, if there is one; its memory follows when its whole chunk is dropped.
+    /// Drops the first entry, if any. Its memory is freed when the whole chunk is dropped.
     pub fn drop_first(&mut self) {
         if self.is_empty() {
             return;
         }
-        self.gone += 1;
+        self.dropped += 1;
         if self.full.is_empty() {
-            if self.gone == self.open.len() {
-                self.open.clear();
-                self.gone = 0;
+            if self.dropped == self.tail.len() {
+                self.tail.clear();
+                self.dropped = 0;
             }
-        } else if self.gone == N {
+        } else if self.dropped == N {
             self.full.pop_front();
-            self.gone = 0;
+            self.dropped = 0;
         }
     }
 
@@ -97,19 +96,19 @@ impl<T: Clone, const N: usize> Chunks<T, N> {
 
     /// The entries from `index` on.
     pub fn from(&self, index: usize) -> impl DoubleEndedIterator<Item = &T> {
-        let place = index.min(self.len()) + self.gone;
-        let chunk = place / N;
+        let pos = index.min(self.len()) + self.dropped;
+        let chunk = pos / N;
         let (head, rest) = if chunk < self.full.len() {
-            (&self.full[chunk][place % N..], chunk + 1)
+            (&self.full[chunk][pos % N..], chunk + 1)
         } else {
             (&[][..], self.full.len())
         };
-        let tail = &self.open[place.saturating_sub(self.full.len() * N)..];
+        let tail = &self.tail[pos.saturating_sub(self.full.len() * N)..];
         let middle = self.full.range(rest..).flat_map(|chunk| chunk.iter());
         head.iter().chain(middle).chain(tail)
     }
 
-    /// How many entries at the front are `before`; those must come first.
+    /// The index of the first entry for which `before` is false. The list must be partitioned by `before`.
     pub fn partition_point(&self, before: impl Fn(&T) -> bool) -> usize {
         let (mut low, mut high) = (0, self.len());
         while low < high {
@@ -123,13 +122,13 @@ impl<T: Clone, const N: usize> Chunks<T, N> {
         low
     }
 
-    /// Puts `entry` at `index`; what is missing before it is filled with `filler`.
+    /// Stores `entry` at `index`, padding the list with `filler` if needed.
     pub fn set(&mut self, index: usize, entry: T, filler: &T) {
         while self.len() <= index {
             self.push(filler.clone());
         }
-        if let Some(place) = self.get_mut(index) {
-            *place = entry;
+        if let Some(slot) = self.get_mut(index) {
+            *slot = entry;
         }
     }
 }
@@ -142,12 +141,12 @@ mod tests {
 
     proptest! {
         #[test]
-        fn it_is_a_list(steps in prop::collection::vec((0u8..8, 0usize..60), 0..400)) {
+        fn matches_a_vec_deque(steps in prop::collection::vec((0u8..8, 0usize..60), 0..400)) {
             let mut chunks: Chunks<usize, 4> = Chunks::default();
             let mut model = VecDeque::new();
-            let (mut old, mut then) = (chunks.clone(), Vec::new());
-            for (step, (what, at)) in steps.into_iter().enumerate() {
-                match what {
+            let (mut snapshot, mut expected) = (chunks.clone(), Vec::new());
+            for (step, (op, index)) in steps.into_iter().enumerate() {
+                match op {
                     0..=3 => {
                         chunks.push(step);
                         model.push_back(step);
@@ -157,39 +156,39 @@ mod tests {
                         model.pop_front();
                     }
                     5 => {
-                        if let Some(entry) = chunks.get_mut(at) {
+                        if let Some(entry) = chunks.get_mut(index) {
                             *entry = step;
                         }
-                        if let Some(entry) = model.get_mut(at) {
+                        if let Some(entry) = model.get_mut(index) {
                             *entry = step;
                         }
                     }
                     6 => {
-                        chunks.set(at, step, &0);
-                        model.resize(model.len().max(at + 1), 0);
-                        model[at] = step;
+                        chunks.set(index, step, &0);
+                        model.resize(model.len().max(index + 1), 0);
+                        model[index] = step;
                     }
                     _ => {
-                        prop_assert_eq!(old.iter().copied().collect::<Vec<_>>(), then.clone());
-                        (old, then) = (chunks.clone(), model.iter().copied().collect());
+                        prop_assert_eq!(snapshot.iter().copied().collect::<Vec<_>>(), expected.clone());
+                        (snapshot, expected) = (chunks.clone(), model.iter().copied().collect());
                     }
                 }
                 prop_assert_eq!(chunks.len(), model.len());
                 prop_assert_eq!(chunks.first(), model.front());
-                prop_assert_eq!(chunks.get(at), model.get(at));
+                prop_assert_eq!(chunks.get(index), model.get(index));
                 prop_assert!(chunks.iter().eq(&model));
-                prop_assert!(chunks.from(at).eq(model.iter().skip(at)));
+                prop_assert!(chunks.from(index).eq(model.iter().skip(index)));
                 prop_assert!(chunks.iter().rev().eq(model.iter().rev()));
             }
         }
 
         #[test]
-        fn a_search_halves(count in 0usize..40, gone in 0usize..40, below in 0usize..50) {
+        fn partition_point_matches_a_linear_search(count in 0usize..40, dropped in 0usize..40, below in 0usize..50) {
             let mut chunks: Chunks<usize, 4> = Chunks::default();
             (0..count).for_each(|n| chunks.push(n));
-            (0..gone).for_each(|_| chunks.drop_first());
-            let want = chunks.iter().filter(|n| **n < below).count();
-            prop_assert_eq!(chunks.partition_point(|n| *n < below), want);
+            (0..dropped).for_each(|_| chunks.drop_first());
+            let expected = chunks.iter().filter(|n| **n < below).count();
+            prop_assert_eq!(chunks.partition_point(|n| *n < below), expected);
         }
     }
 }

@@ -5,10 +5,10 @@ use std::ops::{Deref, DerefMut};
 use serde::{Deserialize, Serialize};
 use triomphe::Arc;
 
-/// A value behind an `Arc`; writing copies it when a clone still looks at it.
+/// A value behind an `Arc` that is copied on write if it is shared.
 ///
-/// Whatever is many and mostly at rest (the pods of a kubelet, say) is kept in it, so that a
-/// checkpoint copies only what has moved since the last one.
+/// Used for numerous, rarely changing values (such as a kubelet's pods), so that a checkpoint copies only
+/// those that changed since the last one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Shared<T>(Arc<T>);
@@ -20,12 +20,12 @@ impl<T> From<T> for Shared<T> {
 }
 
 impl<T> Shared<T> {
-    /// A value that nobody shares yet.
+    /// Wraps a value.
     pub fn new(value: T) -> Self {
         Shared(Arc::new(value))
     }
 
-    /// Whether the two are one value in memory: a cheap "nothing changed".
+    /// Whether both point to the same allocation: a cheap check that nothing changed.
     #[inline]
     #[must_use]
     pub fn is(&self, other: &Self) -> bool {
@@ -34,7 +34,7 @@ impl<T> Shared<T> {
 }
 
 impl<T: Clone> Shared<T> {
-    /// The value itself; copied when a clone still looks at it.
+    /// Returns the inner value, cloning it if it is shared.
     #[must_use]
     pub fn into_inner(self) -> T {
         Arc::unwrap_or_clone(self.0)
@@ -62,11 +62,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_clone_stays_as_it_was() {
-        let mut one = Shared::new(vec![1]);
-        let two = one.clone();
-        one.push(2);
-        assert_eq!((&*one, &*two), (&vec![1, 2], &vec![1]));
-        assert_eq!(one.into_inner(), [1, 2]);
+    fn write_does_not_affect_a_clone() {
+        let mut original = Shared::new(vec![1]);
+        let copy = original.clone();
+        original.push(2);
+        assert_eq!((&*original, &*copy), (&vec![1, 2], &vec![1]));
+        assert_eq!(original.into_inner(), [1, 2]);
     }
 }

@@ -1,13 +1,11 @@
-//! A sorted map that is cheap to clone: its contents lie in pieces behind `Arc`s.
+//! A sorted map that is cheap to clone, stored in chunks behind `Arc`s.
 //!
-//! A clone copies one pointer per piece; whoever writes next copies the one piece it touches.
-//! A checkpoint of the world clones every store, so this is what checkpoints cost. Reading an
-//! interval walks through neighbouring memory.
+//! A clone copies one pointer per chunk, and the next write copies only the affected chunk. A checkpoint
+//! clones every store, so this determines its cost. Range scans read contiguous memory.
 //!
-//! Finding the place of a new key costs a walk over texts that lie all over the memory, and of most
-//! maps nobody ever asks for the order. So what is [added](SortedMap::add) waits, unsorted, until
-//! somebody reads; then new keys get their place at once for a while. Who reads cannot give places, so
-//! he puts a copy in order, once for all who read before the next change.
+//! Sorted insertion causes cache misses, and most maps are never read in order. So [added](SortedMap::add)
+//! entries stay unsorted until the first read, after which new keys are inserted eagerly for a while. Reads
+//! cannot modify the map, so they sort a copy and cache it until the next change.
 
 use std::borrow::Borrow;
 use std::iter::Peekable;
@@ -18,55 +16,51 @@ use triomphe::Arc;
 
 use super::chunked_list::Chunks;
 
-/// The most keys of a piece. Larger pieces make clones cheaper and first writes after a clone
-/// dearer. Unit: keys.
-const PIECE: usize = 128;
+/// Larger chunks make clones cheaper but the first write after a clone slower.
+const MAX_CHUNK_LEN: usize = 128;
 
-/// After somebody has read, so many new keys get their place at once. Unit: keys.
-const EAGER: u32 = 1024;
+/// The number of new keys that are inserted eagerly after a read.
+const EAGER_INSERTS: u32 = 1024;
 
 /// A sorted map from `K` to `V`.
 #[derive(Debug, Clone)]
 pub struct SortedMap<K, V> {
-    /// In order; none is empty.
-    pieces: Vec<Piece<K, V>>,
-    /// What was added and has no place yet; none of it is in the pieces.
-    waiting: Chunks<(K, V)>,
-    /// The same in order, if somebody has asked since the last one came.
-    ordered: OnceLock<Arc<Vec<(K, V)>>>,
-    eager: Eager,
+    /// Sorted and non-empty.
+    chunks: Vec<SortedChunk<K, V>>,
+    /// Added entries that are not in the chunks yet.
+    pending: Chunks<(K, V)>,
+    /// A sorted copy of `pending`, cached by the first read after a change.
+    sorted_pending: OnceLock<Arc<Vec<(K, V)>>>,
+    eager: EagerInsertBudget,
     len: usize,
 }
 
-/// How many new keys still get their place at once. It decides how long things take, and nothing
-/// else.
+/// The remaining number of eager inserts. Affects only performance.
 #[derive(Debug, Default)]
-struct Eager(AtomicU32);
+struct EagerInsertBudget(AtomicU32);
 
-impl Clone for Eager {
+impl Clone for EagerInsertBudget {
     fn clone(&self) -> Self {
-        Eager(AtomicU32::new(self.0.load(Ordering::Relaxed)))
+        EagerInsertBudget(AtomicU32::new(self.0.load(Ordering::Relaxed)))
     }
 }
 
-impl Eager {
-    /// Somebody wants the order.
-    fn wake(&self) {
-        self.0.store(EAGER, Ordering::Relaxed);
+impl EagerInsertBudget {
+    fn refill(&self) {
+        self.0.store(EAGER_INSERTS, Ordering::Relaxed);
     }
 
-    /// Whether one more key gets its place at once.
-    fn take(&mut self) -> bool {
-        let left = self.0.get_mut();
-        let is_eager = *left > 0;
-        *left = left.saturating_sub(1);
+    fn try_consume(&mut self) -> bool {
+        let remaining = self.0.get_mut();
+        let is_eager = *remaining > 0;
+        *remaining = remaining.saturating_sub(1);
         is_eager
     }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Piece<K, V> {
-    /// The first key, here too, so that a search touches only one piece.
+struct SortedChunk<K, V> {
+    /// A copy of the first key, so that a search touches only one chunk.
     first: K,
     items: Arc<Vec<(K, V)>>,
 }
@@ -74,10 +68,10 @@ struct Piece<K, V> {
 impl<K, V> Default for SortedMap<K, V> {
     fn default() -> Self {
         SortedMap {
-            pieces: Vec::new(),
-            waiting: Chunks::default(),
-            ordered: OnceLock::new(),
-            eager: Eager::default(),
+            chunks: Vec::new(),
+            pending: Chunks::default(),
+            sorted_pending: OnceLock::new(),
+            eager: EagerInsertBudget::default(),
             len: 0,
         }
     }
@@ -92,13 +86,13 @@ impl<K: Ord + Clone, V: Clone + PartialEq> PartialEq for SortedMap<K, V> {
 impl<K: Ord + Clone, V: Clone + Eq> Eq for SortedMap<K, V> {}
 
 impl<K: Ord + Clone, V: Clone> SortedMap<K, V> {
-    /// How many keys there are.
+    /// The number of entries.
     #[must_use]
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether there is no key.
+    /// Whether the map is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len == 0
@@ -111,135 +105,138 @@ impl<K: Ord + Clone, V: Clone> SortedMap<K, V> {
         K: Borrow<Q>,
         Q: Ord + ?Sized,
     {
-        let items = self.pieces.get(self.piece_of(key)).map(|piece| &piece.items);
+        let items = self.chunks.get(self.chunk_index(key)).map(|chunk| &chunk.items);
         let found = items.and_then(|items| Some(&items[search(items, key).ok()?].1));
-        if found.is_some() || self.waiting.is_empty() {
+        if found.is_some() || self.pending.is_empty() {
             return found;
         }
-        let waiting = self.asked();
-        search(waiting, key).ok().map(|place| &waiting[place].1)
+        let pending = self.pending_entries();
+        search(pending, key).ok().map(|pos| &pending[pos].1)
     }
 
-    /// What waits for its place, in order, for somebody who reads.
-    fn asked(&self) -> &[(K, V)] {
-        if self.waiting.is_empty() {
+    /// The pending entries, sorted by key.
+    fn pending_entries(&self) -> &[(K, V)] {
+        if self.pending.is_empty() {
             return &[];
         }
-        self.eager.wake();
-        self.ordered.get_or_init(|| Arc::new(in_order(&self.waiting)))
+        self.eager.refill();
+        self.sorted_pending.get_or_init(|| Arc::new(to_sorted_vec(&self.pending)))
     }
 
-    /// Puts a value under a key that is not there yet, in good time. It must not be there.
+    /// Inserts a new key, possibly deferring the sort. The key must not be present.
     pub fn add(&mut self, key: K, value: V) {
-        if self.eager.take() {
+        if self.eager.try_consume() {
             self.insert(key, value);
         } else {
-            self.waiting.push((key, value));
-            self.ordered.take();
+            self.pending.push((key, value));
+            self.sorted_pending.take();
             self.len += 1;
         }
     }
 
-    /// Gives everything its place that waits for one.
-    fn settle(&mut self) {
-        if self.waiting.is_empty() {
+    fn flush_pending(&mut self) {
+        if self.pending.is_empty() {
             return;
         }
-        let waiting = std::mem::take(&mut self.waiting);
-        let waiting = self.ordered.take().map_or_else(|| in_order(&waiting), Arc::unwrap_or_clone);
-        self.len -= waiting.len();
-        for (key, value) in waiting {
-            let before = self.place(key, value);
-            assert!(before.is_none(), "only new keys are added");
+        let pending = std::mem::take(&mut self.pending);
+        let pending = self
+            .sorted_pending
+            .take()
+            .map_or_else(|| to_sorted_vec(&pending), Arc::unwrap_or_clone);
+        self.len -= pending.len();
+        for (key, value) in pending {
+            let previous = self.insert_sorted(key, value);
+            assert!(previous.is_none(), "only new keys are added");
         }
     }
 
-    /// The value under a key, to change in place.
+    /// Returns a mutable reference to the value for `key`.
     pub fn get_mut<Q>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,
         Q: Ord + ?Sized,
     {
-        self.settle();
-        let number = self.piece_of(key);
-        let items = &mut self.pieces.get_mut(number)?.items;
-        let place = search(items, key).ok()?;
-        Arc::make_mut(items).get_mut(place).map(|(_, value)| value)
+        self.flush_pending();
+        let index = self.chunk_index(key);
+        let items = &mut self.chunks.get_mut(index)?.items;
+        let pos = search(items, key).ok()?;
+        Arc::make_mut(items).get_mut(pos).map(|(_, value)| value)
     }
 
-    /// Takes the lowest key out.
+    /// Removes and returns the entry with the smallest key.
     pub fn pop_first(&mut self) -> Option<(K, V)> {
-        self.settle();
-        let key = self.pieces.first()?.first.clone();
+        self.flush_pending();
+        let key = self.chunks.first()?.first.clone();
         let value = self.remove(&key)?;
         Some((key, value))
     }
 
-    /// Puts a value under a key, and returns what was there.
+    /// Inserts a value and returns the previous one.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
-        self.settle();
-        self.place(key, value)
+        self.flush_pending();
+        self.insert_sorted(key, value)
     }
 
-    fn place(&mut self, key: K, value: V) -> Option<V> {
-        if self.pieces.is_empty() {
-            self.pieces.push(Piece { first: key.clone(), items: Arc::new(vec![(key, value)]) });
+    fn insert_sorted(&mut self, key: K, value: V) -> Option<V> {
+        if self.chunks.is_empty() {
+            self.chunks
+                .push(SortedChunk { first: key.clone(), items: Arc::new(vec![(key, value)]) });
             self.len += 1;
             return None;
         }
-        let number = self.piece_of::<K>(&key);
-        let piece = &mut self.pieces[number];
-        match search::<K, V, K>(&piece.items, &key) {
-            Ok(place) => {
-                let items = Arc::make_mut(&mut piece.items);
-                Some(std::mem::replace(&mut items[place].1, value))
+        let index = self.chunk_index::<K>(&key);
+        let chunk = &mut self.chunks[index];
+        match search::<K, V, K>(&chunk.items, &key) {
+            Ok(pos) => {
+                let items = Arc::make_mut(&mut chunk.items);
+                Some(std::mem::replace(&mut items[pos].1, value))
             }
-            Err(place) => {
-                if place == 0 {
-                    piece.first = key.clone();
+            Err(pos) => {
+                if pos == 0 {
+                    chunk.first = key.clone();
                 }
-                Arc::make_mut(&mut piece.items).insert(place, (key, value));
+                Arc::make_mut(&mut chunk.items).insert(pos, (key, value));
                 self.len += 1;
-                if self.pieces[number].items.len() > PIECE {
-                    self.split(number, place);
+                if self.chunks[index].items.len() > MAX_CHUNK_LEN {
+                    self.split_chunk(index, pos);
                 }
                 None
             }
         }
     }
 
-    /// Takes a key out, and returns what was there.
+    /// Removes a key and returns its value.
     pub fn remove<Q>(&mut self, key: &Q) -> Option<V>
     where
         K: Borrow<Q>,
         Q: Ord + ?Sized,
     {
-        self.settle();
-        if self.pieces.is_empty() {
+        self.flush_pending();
+        if self.chunks.is_empty() {
             return None;
         }
-        let number = self.piece_of(key);
-        let piece = &mut self.pieces[number];
-        let place = search(&piece.items, key).ok()?;
-        let items = Arc::make_mut(&mut piece.items);
-        let (_, value) = items.remove(place);
+        let index = self.chunk_index(key);
+        let chunk = &mut self.chunks[index];
+        let pos = search(&chunk.items, key).ok()?;
+        let items = Arc::make_mut(&mut chunk.items);
+        let (_, value) = items.remove(pos);
         self.len -= 1;
         match items.first() {
-            Some((first, _)) if place == 0 => piece.first = first.clone(),
+            Some((first, _)) if pos == 0 => chunk.first = first.clone(),
             Some(_) => {}
             None => {
-                self.pieces.remove(number);
+                self.chunks.remove(index);
                 return Some(value);
             }
         }
-        self.join(number);
+        self.merge_small_chunks(index);
         Some(value)
     }
 
-    /// Everything, in order.
+    /// Iterates over the entries in key order.
     pub fn iter(&self) -> impl Iterator<Item = (&K, &V)> {
-        let placed = self.pieces.iter().flat_map(|piece| piece.items.iter());
-        Merged { placed: placed.peekable(), waiting: self.asked().iter().peekable() }
+        let stored = self.chunks.iter().flat_map(|chunk| chunk.items.iter());
+        MergeIter { stored: stored.peekable(), pending: self.pending_entries().iter().peekable() }
     }
 
     /// The keys, in order.
@@ -247,92 +244,92 @@ impl<K: Ord + Clone, V: Clone> SortedMap<K, V> {
         self.iter().map(|(key, _)| key)
     }
 
-    /// The keys, taken out in order.
+    /// Consumes the map and returns its keys in order.
     pub fn into_keys(mut self) -> impl Iterator<Item = K> {
-        self.settle();
-        self.pieces
+        self.flush_pending();
+        self.chunks
             .into_iter()
-            .flat_map(|piece| Arc::unwrap_or_clone(piece.items))
+            .flat_map(|chunk| Arc::unwrap_or_clone(chunk.items))
             .map(|(key, _)| key)
     }
 
-    /// Everything from `key` on, in order.
+    /// Iterates in key order, starting at `key`.
     pub fn from<Q>(&self, key: &Q) -> impl Iterator<Item = (&K, &V)> + use<'_, K, V, Q>
     where
         K: Borrow<Q>,
         Q: Ord + ?Sized,
     {
-        let number = if self.pieces.is_empty() { 0 } else { self.piece_of(key) };
+        let index = if self.chunks.is_empty() { 0 } else { self.chunk_index(key) };
         let skip = self
-            .pieces
-            .get(number)
-            .map_or(0, |piece| search(&piece.items, key).unwrap_or_else(|place| place));
-        let first = self.pieces.get(number).map_or(&[][..], |piece| &piece.items[skip..]);
-        let rest = self.pieces.get(number + 1..).unwrap_or(&[]);
-        let placed = first.iter().chain(rest.iter().flat_map(|piece| piece.items.iter()));
-        let waiting = self.asked();
-        let skip = search(waiting, key).unwrap_or_else(|place| place);
-        Merged { placed: placed.peekable(), waiting: waiting[skip..].iter().peekable() }
+            .chunks
+            .get(index)
+            .map_or(0, |chunk| search(&chunk.items, key).unwrap_or_else(|pos| pos));
+        let first = self.chunks.get(index).map_or(&[][..], |chunk| &chunk.items[skip..]);
+        let rest = self.chunks.get(index + 1..).unwrap_or(&[]);
+        let stored = first.iter().chain(rest.iter().flat_map(|chunk| chunk.items.iter()));
+        let pending = self.pending_entries();
+        let skip = search(pending, key).unwrap_or_else(|pos| pos);
+        MergeIter { stored: stored.peekable(), pending: pending[skip..].iter().peekable() }
     }
 
-    /// The piece where a key is or belongs. There must be one.
-    fn piece_of<Q>(&self, key: &Q) -> usize
+    /// The index of the chunk that does or would contain `key`. Requires at least one chunk.
+    fn chunk_index<Q>(&self, key: &Q) -> usize
     where
         K: Borrow<Q>,
         Q: Ord + ?Sized,
     {
-        self.pieces.partition_point(|piece| piece.first.borrow() <= key).saturating_sub(1)
+        self.chunks.partition_point(|chunk| chunk.first.borrow() <= key).saturating_sub(1)
     }
 
-    /// Cuts a piece that has become too large. Keys that come in order leave full pieces behind.
-    fn split(&mut self, number: usize, inserted: usize) {
-        let items = Arc::make_mut(&mut self.pieces[number].items);
+    /// Splits an oversized chunk. Ascending inserts produce full chunks.
+    fn split_chunk(&mut self, index: usize, inserted: usize) {
+        let items = Arc::make_mut(&mut self.chunks[index].items);
         let at = if inserted + 1 == items.len() { inserted } else { items.len() / 2 };
         let upper = items.split_off(at);
-        let piece = Piece { first: upper[0].0.clone(), items: Arc::new(upper) };
-        self.pieces.insert(number + 1, piece);
+        let chunk = SortedChunk { first: upper[0].0.clone(), items: Arc::new(upper) };
+        self.chunks.insert(index + 1, chunk);
     }
 
-    /// Joins a piece that has become small with its successor, if both are.
-    fn join(&mut self, number: usize) {
-        let Some(next) = self.pieces.get(number + 1) else { return };
-        if self.pieces[number].items.len() + next.items.len() > PIECE / 4 {
+    /// Merges a chunk with the next one if both are small.
+    fn merge_small_chunks(&mut self, index: usize) {
+        let Some(next) = self.chunks.get(index + 1) else { return };
+        if self.chunks[index].items.len() + next.items.len() > MAX_CHUNK_LEN / 4 {
             return;
         }
-        let next = self.pieces.remove(number + 1);
-        let items = Arc::make_mut(&mut self.pieces[number].items);
+        let next = self.chunks.remove(index + 1);
+        let items = Arc::make_mut(&mut self.chunks[index].items);
         items.extend(next.items.iter().cloned());
     }
 }
 
-/// What has its place in a map and what waits for one, in one order.
-struct Merged<'a, K, V, I: Iterator<Item = &'a (K, V)>> {
-    placed: Peekable<I>,
-    waiting: Peekable<std::slice::Iter<'a, (K, V)>>,
+/// Merges the stored and pending entries in key order.
+struct MergeIter<'a, K, V, I: Iterator<Item = &'a (K, V)>> {
+    stored: Peekable<I>,
+    pending: Peekable<std::slice::Iter<'a, (K, V)>>,
 }
 
-impl<'a, K: Ord, V, I: Iterator<Item = &'a (K, V)>> Iterator for Merged<'a, K, V, I> {
+impl<'a, K: Ord, V, I: Iterator<Item = &'a (K, V)>> Iterator for MergeIter<'a, K, V, I> {
     type Item = (&'a K, &'a V);
 
     #[inline]
     fn next(&mut self) -> Option<Self::Item> {
-        let comes_first = match (self.waiting.peek(), self.placed.peek()) {
+        let pending_first = match (self.pending.peek(), self.stored.peek()) {
             (None, _) => false,
             (Some(_), None) => true,
-            (Some((one, _)), Some((other, _))) => one < other,
+            (Some((a, _)), Some((b, _))) => a < b,
         };
-        let next = if comes_first { self.waiting.next() } else { self.placed.next() };
+        let next = if pending_first { self.pending.next() } else { self.stored.next() };
         next.map(|(key, value)| (key, value))
     }
 }
 
-fn in_order<K: Ord + Clone, V: Clone>(waiting: &Chunks<(K, V)>) -> Vec<(K, V)> {
-    let mut waiting: Vec<(K, V)> = waiting.iter().cloned().collect();
-    waiting.sort_unstable_by(|(one, _), (other, _)| one.cmp(other));
-    waiting
+fn to_sorted_vec<K: Ord + Clone, V: Clone>(pending: &Chunks<(K, V)>) -> Vec<(K, V)> {
+    let mut pending: Vec<(K, V)> = pending.iter().cloned().collect();
+    pending.sort_unstable_by(|(a, _), (b, _)| a.cmp(b));
+    pending
 }
 
-/// Where a key is in a piece, or where it belongs.
+/// Binary-searches a chunk for `key`.
 fn search<K, V, Q>(items: &[(K, V)], key: &Q) -> Result<usize, usize>
 where
     K: Borrow<Q>,

@@ -39,7 +39,7 @@ impl<K: Eq + Hash, V> FixedMap<K, V> {
         self.map.get(key)
     }
 
-    /// The value under `key`, to change in place.
+    /// Returns a mutable reference to the value for `key`.
     #[inline]
     pub fn get_mut<Q>(&mut self, key: &Q) -> Option<&mut V>
     where
@@ -59,12 +59,12 @@ impl<K: Eq + Hash, V> FixedMap<K, V> {
         self.map.contains_key(key)
     }
 
-    /// Stores `value`; returns what stood there.
+    /// Inserts `value` and returns the previous value.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         self.map.insert(key, value)
     }
 
-    /// Takes the value out.
+    /// Removes and returns the value for `key`.
     pub fn remove<Q>(&mut self, key: &Q) -> Option<V>
     where
         K: std::borrow::Borrow<Q>,
@@ -73,25 +73,25 @@ impl<K: Eq + Hash, V> FixedMap<K, V> {
         self.map.remove(key)
     }
 
-    /// The value under `key`, made by `make` when it is missing.
+    /// Returns the value for `key`, inserting the result of `make` if it is absent.
     #[inline]
     pub fn entry_or_insert_with(&mut self, key: K, make: impl FnOnce() -> V) -> &mut V {
         self.map.entry(key).or_insert_with(make)
     }
 
-    /// How many entries there are.
+    /// The number of entries.
     #[must_use]
     pub fn len(&self) -> usize {
         self.map.len()
     }
 
-    /// Whether there is no entry.
+    /// Whether the map is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.map.is_empty()
     }
 
-    /// Forgets everything.
+    /// Removes all entries.
     pub fn clear(&mut self) {
         self.map.clear();
     }

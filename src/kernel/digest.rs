@@ -1,7 +1,7 @@
 //! The digest of a run: a 64-bit hash of every delivery.
 //!
-//! Two runs are equal iff their digests are (up to a chance of 2^-64). It is no cryptographic
-//! hash: it guards against accidents, not against malice.
+//! Two runs are equal iff their digests are (with collision probability 2^-64). The hash is not
+//! cryptographic: it detects only accidental differences.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -20,22 +20,22 @@ impl Default for Digest {
 }
 
 impl Digest {
-    /// Folds one number in; order matters.
+    /// Hashes one number. The order of calls matters.
     #[inline]
     pub fn fold(&mut self, value: u64) {
         let mixed = (self.0 ^ value).wrapping_mul(MULTIPLIER);
         self.0 = mixed.rotate_left(29) ^ (mixed >> 32);
     }
 
-    /// Folds a text in, with its length, so that `ab`+`c` differs from `a`+`bc`.
+    /// Hashes a string and its length, so that `ab`+`c` differs from `a`+`bc`.
     pub fn fold_str(&mut self, text: &str) {
         self.fold(text.len() as u64);
         self.fold_bytes(text.as_bytes(), 0);
     }
 
-    /// Folds bytes in, eight at a time; `filler` stands for those that the last eight lack.
+    /// Hashes eight bytes at a time, filling the last word with `padding`.
     #[inline]
-    fn fold_bytes(&mut self, bytes: &[u8], filler: u8) {
+    fn fold_bytes(&mut self, bytes: &[u8], padding: u8) {
         let (words, rest) = bytes.as_chunks::<8>();
         words.iter().for_each(|word| self.fold(u64::from_le_bytes(*word)));
         if rest.is_empty() {
@@ -45,34 +45,33 @@ impl Digest {
             Some(last) => u64::from_le_bytes(*last) >> (64 - 8 * rest.len()),
             None => rest.iter().rev().fold(0, |word, byte| word << 8 | u64::from(*byte)),
         };
-        self.fold(last | u64::from_le_bytes([filler; 8]) << (8 * rest.len()));
+        self.fold(last | u64::from_le_bytes([padding; 8]) << (8 * rest.len()));
     }
 
-    /// Folds everything in that a value consists of.
+    /// Hashes a value through its `Hash` implementation.
     ///
-    /// The same number on every platform: lengths count as 64 bits, bytes in little-endian order.
+    /// The result is platform-independent: lengths are 64 bits and bytes are little-endian.
     pub fn fold_content(&mut self, content: &impl Hash) {
-        content.hash(&mut Content(self));
+        content.hash(&mut DigestHasher(self));
     }
 
-    /// The number itself.
+    /// The digest as an integer.
     #[must_use]
     pub const fn value(self) -> u64 {
         self.0
     }
 }
 
-/// A digest as the standard library's hashing sees it.
-struct Content<'a>(&'a mut Digest);
+struct DigestHasher<'a>(&'a mut Digest);
 
-impl Hasher for Content<'_> {
+impl Hasher for DigestHasher<'_> {
     fn finish(&self) -> u64 {
         self.0.0
     }
 
     fn write(&mut self, bytes: &[u8]) {
-        // The last byte says how many there are, with a value that no text has: otherwise a
-        // zero at the end would be no difference.
+        // The padding encodes the length with a byte that is invalid in UTF-8, so that trailing zeros change
+        // the hash.
         self.0.fold_bytes(bytes, 0xf8 | bytes.len().to_le_bytes()[0]);
     }
 
@@ -118,30 +117,42 @@ mod tests {
     use super::*;
 
     #[test]
-    fn content_is_seen_whole() {
-        let of = |content: &dyn Fn(&mut Digest)| {
+    fn any_content_change_changes_the_digest() {
+        let hash = |content: &dyn Fn(&mut Digest)| {
             let mut digest = Digest::default();
             content(&mut digest);
             digest
         };
-        let one = of(&|it| it.fold_content(&("ab", vec![1u16, 2], -1i64, Some(3u128))));
-        assert_eq!(one, of(&|it| it.fold_content(&("ab", vec![1u16, 2], -1i64, Some(3u128)))));
-        assert_ne!(one, of(&|it| it.fold_content(&("ab", vec![2u16, 1], -1i64, Some(3u128)))));
-        assert_ne!(one, of(&|it| it.fold_content(&("abc", vec![1u16, 2], -1i64, Some(3u128)))));
-        for (one, other) in [("a", "a\0"), ("", "\0"), ("abcdefg", "abcdefg\0")] {
-            assert_ne!(of(&|it| it.fold_content(&one)), of(&|it| it.fold_content(&other)));
+        let base = hash(&|digest| digest.fold_content(&("ab", vec![1u16, 2], -1i64, Some(3u128))));
+        assert_eq!(
+            base,
+            hash(&|digest| digest.fold_content(&("ab", vec![1u16, 2], -1i64, Some(3u128))))
+        );
+        assert_ne!(
+            base,
+            hash(&|digest| digest.fold_content(&("ab", vec![2u16, 1], -1i64, Some(3u128))))
+        );
+        assert_ne!(
+            base,
+            hash(&|digest| digest.fold_content(&("abc", vec![1u16, 2], -1i64, Some(3u128))))
+        );
+        for (a, b) in [("a", "a\0"), ("", "\0"), ("abcdefg", "abcdefg\0")] {
+            assert_ne!(
+                hash(&|digest| digest.fold_content(&a)),
+                hash(&|digest| digest.fold_content(&b))
+            );
         }
     }
 
     #[test]
     fn order_and_boundaries_matter() {
-        let of = |parts: &[&str]| {
+        let hash = |parts: &[&str]| {
             let mut digest = Digest::default();
             parts.iter().for_each(|part| digest.fold_str(part));
             digest
         };
-        assert_ne!(of(&["ab", "c"]), of(&["a", "bc"]));
-        assert_ne!(of(&["a", "b"]), of(&["b", "a"]));
-        assert_eq!(of(&["a", "b"]), of(&["a", "b"]));
+        assert_ne!(hash(&["ab", "c"]), hash(&["a", "bc"]));
+        assert_ne!(hash(&["a", "b"]), hash(&["b", "a"]));
+        assert_eq!(hash(&["a", "b"]), hash(&["a", "b"]));
     }
 }

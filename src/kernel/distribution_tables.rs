@@ -1,7 +1,7 @@
 //! Tables for the distributions, in units of 1/65536.
 //!
-//! Transcendental functions differ in their last bit between platforms, so the numbers stand
-//! here, computed once from the formulas in the comments, and only integers touch them.
+//! Transcendental functions differ in their last bit between platforms, so the values are precomputed from
+//! the formulas in the comments and used with integer arithmetic only.
 
 /// `-ln(1 - i/256)` for i in 0..256.
 pub(super) const EXPONENTIAL: [u64; 256] = [
@@ -27,7 +27,7 @@ pub(super) const EXPONENTIAL: [u64; 256] = [
     257933, 272557, 291410, 317983, 363409,
 ];
 
-/// The standard normal quantile at `1/2 + i/512`; the last entry closes the tail at 3.2.
+/// The standard normal quantile at `1/2 + i/512`. The last entry truncates the tail at 3.2.
 pub(super) const NORMAL: [u64; 257] = [
     0, 321, 642, 963, 1283, 1604, 1925, 2246, 2567, 2889, 3210, 3531, 3852, 4174, 4495, 4817, 5139,
     5461, 5783, 6105, 6427, 6750, 7072, 7395, 7718, 8041, 8365, 8688, 9012, 9336, 9660, 9985,

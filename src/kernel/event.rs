@@ -6,9 +6,9 @@ use super::actor::{ActorId, Slot};
 use super::digest::Digest;
 use super::time::SimTime;
 
-/// The number of an event: its place in the order of sending.
+/// An event's sequence number, in send order.
 ///
-/// It doubles as the name of a cause. Range: 1 ..; 0 means "nothing caused this".
+/// Also identifies causes. IDs start at 1; 0 means no cause.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct EventId(pub u64);
 
@@ -17,55 +17,55 @@ impl EventId {
     pub const NONE: EventId = EventId(0);
 }
 
-/// A message on its way, or a timer that will ring.
+/// A message in flight or a pending timer.
 ///
-/// `(at, id)` is a total order: within one instant, first sent is first served.
+/// `(at, id)` is a total order: events at the same instant are delivered in send order.
 #[derive(Clone, Debug)]
 pub struct Event<M> {
-    /// When it is delivered.
+    /// The delivery time.
     pub at: SimTime,
-    /// Its number.
+    /// The sequence number.
     pub id: EventId,
-    /// The event whose handling sent it.
+    /// The event whose handler sent this one.
     pub cause: EventId,
-    /// Who sent it.
+    /// The sender.
     pub from: ActorId,
-    /// Whom it is for, in which life.
+    /// The recipient and its incarnation.
     pub to: ActorId,
-    /// What it says.
+    /// The payload.
     pub msg: M,
 }
 
-/// What a message must offer to the engine.
+/// The trait that the engine requires of message types.
 pub trait Message: Clone + fmt::Debug {
-    /// Folds everything into `digest` that tells this message from another.
+    /// Hashes every field that distinguishes this message into `digest`.
     fn digest(&self, digest: &mut Digest);
 }
 
 /// Why a message did not arrive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LostWhy {
-    /// The life it was sent to is over.
+pub enum DropReason {
+    /// The recipient's incarnation has ended.
     Dead,
-    /// A partition lies between the two sites.
+    /// A partition separates the two sites.
     Cut,
-    /// The link lost it.
+    /// Random packet loss on the link.
     Lossy,
 }
 
-/// What the engine itself tells the observers.
+/// Notifications from the engine to observers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KernelNote {
-    /// A message was lost on the way or found nobody.
+    /// A message was dropped in transit or its recipient was down.
     Lost {
         /// The lost event.
         event: EventId,
-        /// Who sent it.
+        /// The sender.
         from: Slot,
-        /// Whom it was for.
+        /// The recipient.
         to: Slot,
-        /// Why.
-        why: LostWhy,
+        /// The reason for the drop.
+        why: DropReason,
     },
     /// A message waits because its receiver is paused.
     Held {
@@ -76,23 +76,23 @@ pub enum KernelNote {
     },
     /// An actor crashed; its volatile state is gone.
     Crashed(Slot),
-    /// A crashed actor began a new life.
+    /// A crashed actor restarted as a new incarnation.
     Restarted(Slot),
     /// An actor stopped handling events, but keeps its state.
     Paused(Slot),
-    /// A paused actor goes on.
+    /// A paused actor resumed.
     Resumed(Slot),
 }
 
-/// A fact for the observers, with its moment and its cause.
+/// A note for observers, with its time and cause.
 #[derive(Clone, Debug)]
-pub struct Noted<N> {
-    /// When it was noted.
+pub struct NoteRecord<N> {
+    /// The time at which the note was emitted.
     pub at: SimTime,
     /// The event that was being handled.
     pub event: EventId,
-    /// The actor that noted it.
+    /// The actor that emitted the note.
     pub actor: Slot,
-    /// The fact.
+    /// The note's content.
     pub note: N,
 }

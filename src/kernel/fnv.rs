@@ -2,7 +2,7 @@
 //!
 //! Invariant: names, UIDs, random streams and stored files depend on these values.
 
-/// The 64-bit hash of no bytes.
+/// The 64-bit offset basis.
 pub const OFFSET_64: u64 = 0xcbf2_9ce4_8422_2325;
 /// The multiplier of the 64-bit hash.
 pub const PRIME_64: u64 = 0x0100_0000_01b3;
@@ -43,7 +43,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hashes_are_those_of_fnv_1a_whole_or_in_parts() {
+    fn one_shot_and_incremental_hashes_match_reference_values() {
         assert_eq!(hash_32(b"foobar"), 0xbf9c_f968);
         assert_eq!(hash_64("foobar"), 0x8594_4171_f739_67e8);
         assert_eq!(extend_32(hash_32(b"foo"), b"bar"), hash_32(b"foobar"));

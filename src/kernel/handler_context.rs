@@ -7,79 +7,79 @@ use super::OrderedMap;
 
 use super::actor::{ActorId, Slot};
 use super::digest::Digest;
-use super::event::{Event, EventId, KernelNote, LostWhy, Message, Noted};
-use super::livelock::Standstill;
-use super::network_links::{Links, Passage};
+use super::event::{DropReason, Event, EventId, KernelNote, Message, NoteRecord};
+use super::livelock::Livelock;
+use super::network_links::{DeliveryOutcome, Links};
 use super::queue::Queue;
-use super::random_streams::{Chance, Purpose, Stream};
+use super::random_streams::{Purpose, RandomStreams, Stream};
 use super::sim::ActorState;
 use super::time::{SimTime, Span};
 
-/// Everything of a run but the actors' own state.
+/// All simulation state except that of the actors.
 #[derive(Clone, Debug)]
 pub struct Core<M, N> {
     pub(super) now: SimTime,
     pub(super) queue: Queue<Event<M>>,
     pub(super) last_id: u64,
-    pub(super) chance: Chance,
+    pub(super) rng: RandomStreams,
     pub(super) links: Links,
-    pub(super) lives: Vec<Living>,
+    pub(super) actors: Vec<ActorStatus>,
     /// Deliveries that wait for the end of their receiver's pause.
     pub(super) held: OrderedMap<Slot, Vec<Event<M>>>,
     pub(super) digest: Digest,
     pub(super) delivered: u64,
-    /// `delivered` when the present moment began.
+    /// The value of `delivered` at the start of the current instant.
     pub(super) delivered_before: u64,
-    pub(super) standstill: Option<Standstill>,
-    pub(super) notes: Vec<Noted<N>>,
+    pub(super) livelock: Option<Livelock>,
+    pub(super) notes: Vec<NoteRecord<N>>,
     pub(super) detail: Detail,
-    /// Actors that are switched on (true) or off when the present event is handled.
-    pub(super) switched: Vec<(Slot, bool)>,
+    /// Actors to power on (true) or off after the current event.
+    pub(super) power_changes: Vec<(Slot, bool)>,
 }
 
-/// How much the observers want to know. It changes nothing of the run.
+/// The level of detail reported to observers. It does not affect the run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Detail {
-    /// Nobody observes.
+    /// No notes are emitted.
     #[default]
     Nothing,
-    /// What a verdict needs: enough for a cluster of thousands of nodes.
+    /// Only the notes that a verdict needs, which scales to thousands of nodes.
     Brief,
-    /// Everything.
+    /// All notes.
     Full,
 }
 
-/// The engine's view of one actor: every message looks at it, so it is small.
+/// The engine's state for one actor. Kept small because it is read for every message.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Living {
-    pub(super) life: u32,
+pub(super) struct ActorStatus {
+    pub(super) incarnation: u32,
     pub(super) state: ActorState,
 }
 
-impl Living {
-    /// The first life.
-    pub(super) const BORN: Living = Living { life: 0, state: ActorState::Running };
+impl ActorStatus {
+    pub(super) const INITIAL: ActorStatus =
+        ActorStatus { incarnation: 0, state: ActorState::Running };
 }
 
-/// The hands of a handler while it handles one event.
+/// The context passed to an event handler.
 #[derive(Debug)]
 pub struct Cx<'a, M, N> {
     pub(super) core: &'a mut Core<M, N>,
     pub(super) me: ActorId,
     pub(super) event: EventId,
-    /// Who sent the event; the actor itself when it begins a life.
+    /// The sender of the event, or the actor itself at startup.
     pub(super) sender: ActorId,
 }
 
 impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
-    /// The moment.
+    /// The current virtual time.
     #[inline]
     #[must_use]
     pub fn now(&self) -> SimTime {
         self.core.now
     }
 
-    /// The address of the actor that is handling.
+    /// The address of the current actor.
     #[inline]
     #[must_use]
     pub fn me(&self) -> Slot {
@@ -93,43 +93,43 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
         self.event
     }
 
-    /// The same for those who only tell observers of it later, in a
-    /// [detailed note](Self::note_in_detail); none when nobody wants such notes.
+    /// The current event, for use in a later [detailed note](Self::note_in_detail). `None` if detailed notes
+    /// are disabled.
     #[inline]
     #[must_use]
     pub fn event_in_detail(&self) -> Option<EventId> {
         (self.core.detail == Detail::Full).then_some(self.event)
     }
 
-    /// Sends a datagram: it may be lost, doubled and overtaken, as the links say.
+    /// Sends a datagram, which the network may drop, duplicate or reorder.
     pub fn send(&mut self, to: Slot, msg: impl Into<M>) {
-        let passage = self.core.links.datagram(&mut self.core.chance, self.me.slot, to);
-        self.dispatch(self.core.address(to), msg.into(), passage);
+        let delivery = self.core.links.send_datagram(&mut self.core.rng, self.me.slot, to);
+        self.dispatch(self.core.address(to), msg.into(), delivery);
     }
 
     /// Sends on the ordered connection to `to`: only a partition loses it.
     pub fn stream(&mut self, to: Slot, msg: impl Into<M>) {
         let pair = (self.me.slot, to);
-        let passage = self.core.links.stream(&mut self.core.chance, self.core.now, pair);
-        self.dispatch(self.core.address(to), msg.into(), passage);
+        let delivery = self.core.links.send_on_stream(&mut self.core.rng, self.core.now, pair);
+        self.dispatch(self.core.address(to), msg.into(), delivery);
     }
 
-    /// Like [`Self::stream`], to the process that sent the present event. If that one has died,
-    /// its successor in the same slot gets nothing.
+    /// Like [`Self::stream`], but to the incarnation that sent the current event. The reply is dropped if the
+    /// sender has crashed since.
     #[doc(hidden)]
     pub fn reply(&mut self, msg: impl Into<M>) {
         let pair = (self.me.slot, self.sender.slot);
-        let passage = self.core.links.stream(&mut self.core.chance, self.core.now, pair);
-        self.dispatch(self.sender, msg.into(), passage);
+        let delivery = self.core.links.send_on_stream(&mut self.core.rng, self.core.now, pair);
+        self.dispatch(self.sender, msg.into(), delivery);
     }
 
-    /// Sends to oneself after `span`, without any link: a timer.
+    /// Sets a timer: delivers `msg` to this actor after `span`, bypassing the network.
     pub fn after(&mut self, span: Span, msg: impl Into<M>) {
         let at = self.core.now + span;
         self.core.push(at, self.event, (self.me, self.me), msg.into());
     }
 
-    /// Sends to a process on the same host after `span`, without any link: a local hand-over.
+    /// Delivers `msg` to a process on the same host after `span`, bypassing the network.
     pub fn hand_over(&mut self, to: Slot, span: Span, msg: impl Into<M>) {
         let at = self.core.now + span;
         let to = self.core.address(to);
@@ -138,20 +138,24 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
 
     /// The random stream of this actor for `purpose`.
     pub fn chance(&mut self, purpose: Purpose) -> &mut Stream {
-        self.core.chance.stream(self.me.slot, purpose)
+        self.core.rng.stream(self.me.slot, purpose)
     }
 
-    /// Tells the observers a fact; the note is not even made when nobody observes.
+    /// Emits a note to the observers. The closure is not called if there are none.
     #[inline]
     pub fn note(&mut self, note: impl FnOnce() -> N) {
         if self.core.detail != Detail::Nothing {
-            let noted =
-                Noted { at: self.core.now, event: self.event, actor: self.me.slot, note: note() };
-            self.core.notes.push(noted);
+            let record = NoteRecord {
+                at: self.core.now,
+                event: self.event,
+                actor: self.me.slot,
+                note: note(),
+            };
+            self.core.notes.push(record);
         }
     }
 
-    /// Tells the observers a fact that is large or frequent: only those who want full detail.
+    /// Emits a large or frequent note, only if full detail is enabled.
     #[inline]
     pub fn note_in_detail(&mut self, note: impl FnOnce() -> N) {
         if self.core.detail == Detail::Full {
@@ -159,43 +163,46 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
         }
     }
 
-    /// Whether anybody listens to [`Cx::note_in_detail`]; for what is dear to tell. It may decide
-    /// nothing else.
+    /// Whether [`Cx::note_in_detail`] is enabled. Use it only to skip building expensive notes; it must not
+    /// affect behavior.
     #[must_use]
     pub fn tells_details(&self) -> bool {
         self.core.detail == Detail::Full
     }
 
-    /// Switches another actor on or off as soon as this event is handled: what that one does in its new
-    /// life follows from this event. Only who owns machines can do so: a cloud.
+    /// Powers another actor on or off after this event, which becomes the cause of its startup. Only the
+    /// cloud provider may call this.
     pub fn switch(&mut self, slot: Slot, on: bool) {
-        self.core.switched.push((slot, on));
+        self.core.power_changes.push((slot, on));
     }
 
-    /// Whether `slot` is up (neither crashed nor paused). Only the routing room may ask: a
-    /// component learns of another's death by silence.
+    /// Whether `slot` is up (neither crashed nor paused). Only the routing module may call this; components
+    /// must detect failures through timeouts.
     #[must_use]
     pub fn is_up(&self, slot: Slot) -> bool {
         self.core.state(slot) == ActorState::Running
     }
 
-    /// Whether a datagram from `from` is sure to reach `to` within `span`. Only the routing room may ask.
+    /// Whether a datagram from `from` is guaranteed to reach `to` within `span`. Only the routing module may
+    /// call this.
     pub fn is_near(&mut self, (from, to): (Slot, Slot), span: Span) -> bool {
-        let link = self.core.links.between(from, to);
-        link.is_some_and(|own| own.loss_ppm == 0 && own.latency + own.jitter <= span)
+        let link = self.core.links.link_between(from, to);
+        link.is_some_and(|link| link.loss_ppm == 0 && link.latency + link.jitter <= span)
     }
 
-    fn dispatch(&mut self, to: ActorId, msg: M, passage: Passage) {
+    fn dispatch(&mut self, to: ActorId, msg: M, delivery: DeliveryOutcome) {
         let pair = (self.me, to);
         let now = self.core.now;
-        match passage {
-            Passage::Arrives(delay) => self.core.push(now + delay, self.event, pair, msg),
-            Passage::Twice(first, second) => {
+        match delivery {
+            DeliveryOutcome::Arrives(delay) => self.core.push(now + delay, self.event, pair, msg),
+            DeliveryOutcome::Duplicated(first, second) => {
                 self.core.push(now + first, self.event, pair, msg.clone());
                 self.core.push(now + second, self.event, pair, msg);
             }
-            Passage::Cut => self.core.lose(self.event, pair, LostWhy::Cut),
-            Passage::Lost => self.core.lose(self.event, pair, LostWhy::Lossy),
+            DeliveryOutcome::Partitioned => {
+                self.core.drop_message(self.event, pair, DropReason::Cut)
+            }
+            DeliveryOutcome::Lost => self.core.drop_message(self.event, pair, DropReason::Lossy),
         }
     }
 }
@@ -213,37 +220,41 @@ impl<M: Message, N: From<KernelNote>> Core<M, N> {
         self.queue.push(at, event);
     }
 
-    /// A message that never gets into the queue still has a number, so that it can be named.
-    fn lose(&mut self, cause: EventId, (from, to): (ActorId, ActorId), why: LostWhy) {
+    /// Records a lost message. It still gets an event ID, so that notes can refer to it.
+    fn drop_message(&mut self, cause: EventId, (from, to): (ActorId, ActorId), why: DropReason) {
         self.last_id += 1;
         self.digest.fold(self.last_id);
         let event = EventId(self.last_id);
-        self.kernel_note(cause, KernelNote::Lost { event, from: from.slot, to: to.slot, why });
+        self.emit_kernel_note(cause, KernelNote::Lost { event, from: from.slot, to: to.slot, why });
     }
 
-    /// Tells the observers a fact about the engine itself.
-    pub(super) fn kernel_note(&mut self, event: EventId, note: KernelNote) {
+    pub(super) fn emit_kernel_note(&mut self, event: EventId, note: KernelNote) {
         if self.detail != Detail::Nothing {
-            self.notes.push(Noted { at: self.now, event, actor: Slot::OUTSIDE, note: note.into() });
+            self.notes.push(NoteRecord {
+                at: self.now,
+                event,
+                actor: Slot::OUTSIDE,
+                note: note.into(),
+            });
         }
     }
 
-    /// The address of whoever lives at `slot` now.
+    /// The address of the current incarnation of `slot`.
     pub(super) fn address(&self, slot: Slot) -> ActorId {
-        let life = self.lives.get(slot.index()).map_or(0, |living| living.life);
-        ActorId { slot, life }
+        let incarnation = self.actors.get(slot.index()).map_or(0, |status| status.incarnation);
+        ActorId { slot, life: incarnation }
     }
 
     pub(super) fn state(&self, slot: Slot) -> ActorState {
-        self.lives.get(slot.index()).map_or(ActorState::Running, |living| living.state)
+        self.actors.get(slot.index()).map_or(ActorState::Running, |status| status.state)
     }
 
-    /// Makes room for `slot`.
-    pub(super) fn living(&mut self, slot: Slot) -> &mut Living {
+    /// Returns the status of `slot`, growing the table if needed.
+    pub(super) fn status_mut(&mut self, slot: Slot) -> &mut ActorStatus {
         assert!(slot != Slot::OUTSIDE, "the outside does not live on the stage");
-        while self.lives.len() <= slot.index() {
-            self.lives.push(Living::BORN);
+        while self.actors.len() <= slot.index() {
+            self.actors.push(ActorStatus::INITIAL);
         }
-        &mut self.lives[slot.index()]
+        &mut self.actors[slot.index()]
     }
 }

@@ -1,17 +1,17 @@
 //! The discrete-event simulation kernel, which is independent of Kubernetes.
 //!
-//! One loop takes the earliest event from a queue, moves the virtual clock to it and hands it
-//! to an actor; the actor changes only itself and sends messages, which become later events.
-//! Everything a run depends on is a value in here (clock, queue, chance, links, lives), so a
-//! clone of [`Sim`] is a checkpoint and the same seed gives the same run, bit for bit.
+//! The event loop pops the earliest event, advances the virtual clock and delivers it to an actor. The actor
+//! changes only its own state and sends messages, which become later events. All state (clock, queue, RNGs,
+//! links, incarnations) is plain data, so a clone of [`Sim`] is a checkpoint and the same seed gives a
+//! bit-identical run.
 //!
-//! | file | what lives there |
+//! | file | contents |
 //! |---|---|
 //! | `time` | [`SimTime`] and [`Span`] in whole nanoseconds; parsing and formatting |
 //! | `go_duration` | the syntax of Go's durations |
 //! | `queue` | the pending events, a stable monotone priority queue |
 //! | `actor` `event` `timer` | addresses, life numbers, events, timers |
-//! | `handler_context` | the context of a handler: now, send, after, chance, note |
+//! | `handler_context` | a handler's context: time, sending, timers, random numbers, notes |
 //! | `sim` | the loop, crash, pause, resume, restart |
 //! | `random_streams` | random numbers, one stream per (seed, actor, purpose) |
 //! | `duration_distributions` | integer, table-driven distributions |
@@ -32,6 +32,7 @@
 #![warn(missing_docs)]
 
 mod actor;
+mod aliases;
 #[doc(hidden)]
 pub mod calendar;
 mod chunked_list;
@@ -66,15 +67,18 @@ pub use cow_sorted_map::SortedMap;
 pub use deterministic_hash_map::FixedMap;
 pub use digest::Digest;
 pub use duration_distributions::Dist;
-pub use event::{Event, EventId, KernelNote, LostWhy, Message, Noted};
+pub use event::{DropReason, Event, EventId, KernelNote, Message, NoteRecord};
 pub use handler_context::{Core, Cx, Detail};
 pub use hashbrown::Equivalent;
-pub use livelock::Standstill;
+pub use livelock::Livelock;
 pub use network_links::{CutId, LinkSpec, Links, SiteId};
-pub use ordered_map::{Iter, Members, OrderedMap, OrderedSet};
+pub use ordered_map::{Iter, OrderedMap, OrderedSet, SetIter};
 pub use queue::Queue;
-pub use random_streams::{Chance, Purpose, Stream};
+pub use random_streams::{Purpose, RandomStreams, Stream};
 pub use shared_short_list::Few;
-pub use sim::{ActorState, Observer, Quiet, Sim, Start, World};
+pub use sim::{ActorState, NoopObserver, Observer, Sim, StartReason, World};
 pub use time::{ParseSpanError, SimTime, Span};
-pub use timer::{Ticket, Timer};
+pub use timer::{Timer, TimerToken};
+
+#[doc(hidden)]
+pub use crate::aliases::root::*;

@@ -1,7 +1,7 @@
 //! Livelock detection: finds an actor that is woken endlessly at one instant of virtual time.
 //!
-//! Such a run would never end and would eat the machine. The kernel counts what it delivers at one
-//! moment, and ends the run with the name of the actor that is woken most.
+//! Such a run would never end and would exhaust the host. The kernel counts deliveries per instant, and stops
+//! the run and reports the most frequently woken actor.
 
 use super::OrderedMap;
 
@@ -10,27 +10,27 @@ use super::event::{Event, Message};
 use super::handler_context::Core;
 use super::time::SimTime;
 
-/// So many deliveries at one nanosecond mean that there is no end of them.
+/// The number of deliveries at one instant that counts as a livelock.
 ///
-/// The boot of 5,000 nodes delivers some ten thousand at once.
+/// For comparison, booting 5,000 nodes delivers on the order of ten thousand at once.
 pub(super) const DELIVERIES_MAX: u64 = 1_000_000;
 
-/// How many of the deliveries that were still to come are looked at to name the actor.
-const LOOKED_AT: usize = 1_000;
+/// The number of pending events sampled to identify the actor.
+const SAMPLE_SIZE: usize = 1_000;
 
-/// The moment beyond which time does not get.
+/// A livelock: virtual time has stopped advancing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Standstill {
-    /// The moment.
+pub struct Livelock {
+    /// The time at which the clock stopped.
     pub at: SimTime,
-    /// The actor that most of the pending events of that moment are for.
+    /// The actor with the most pending events at that time.
     pub slot: Slot,
     /// How many events were delivered at that moment.
     pub deliveries: u64,
 }
 
 impl<M: Message, N> Core<M, N> {
-    /// Moves the clock forward; an earlier moment changes nothing.
+    /// Advances the clock. Earlier times are ignored.
     #[inline]
     pub(super) fn set_now(&mut self, at: SimTime) {
         if at > self.now {
@@ -39,25 +39,25 @@ impl<M: Message, N> Core<M, N> {
         }
     }
 
-    /// How many events were delivered at the present moment.
+    /// The number of events delivered at the current instant.
     #[inline]
     pub(super) const fn deliveries_now(&self) -> u64 {
         self.delivered - self.delivered_before
     }
 
-    /// Says who is woken without end; `next` is the event that is not delivered any more.
-    pub(super) fn name_standstill(&mut self, next: Event<M>) -> Standstill {
-        let mut woken = OrderedMap::from([(next.to.slot, 1)]);
-        while woken.values().sum::<usize>() < LOOKED_AT {
+    /// Identifies the livelocked actor. `next` is the first undelivered event.
+    pub(super) fn diagnose_livelock(&mut self, next: Event<M>) -> Livelock {
+        let mut wakeups = OrderedMap::from([(next.to.slot, 1)]);
+        while wakeups.values().sum::<usize>() < SAMPLE_SIZE {
             let Some((at, event)) = self.queue.pop() else { break };
             if at > self.now {
                 break;
             }
-            *woken.entry(event.to.slot).or_default() += 1;
+            *wakeups.entry(event.to.slot).or_default() += 1;
         }
-        let most = woken.into_iter().max_by_key(|(_, count)| *count);
-        let slot = most.map_or(next.to.slot, |(slot, _)| slot);
-        Standstill { at: self.now, slot, deliveries: self.deliveries_now() }
+        let busiest = wakeups.into_iter().max_by_key(|(_, count)| *count);
+        let slot = busiest.map_or(next.to.slot, |(slot, _)| slot);
+        Livelock { at: self.now, slot, deliveries: self.deliveries_now() }
     }
 }
 
@@ -65,13 +65,13 @@ impl<M: Message, N> Core<M, N> {
 mod tests {
     use super::super::digest::Digest;
     use super::super::network_links::Links;
-    use super::super::sim::{Quiet, Sim, Start, World};
+    use super::super::sim::{NoopObserver, Sim, StartReason, World};
     use super::super::{Cx, Event, KernelNote, Span};
     use super::*;
 
-    /// Two actors: one wakes itself each second, the other at once and for ever.
+    /// Two actors that wake themselves every second. From 3 s on, one does so without delay.
     #[derive(Clone, Debug)]
-    struct Restless;
+    struct SpinningWorld;
 
     #[derive(Clone, Copy, Debug)]
     struct Wake;
@@ -80,7 +80,7 @@ mod tests {
         fn digest(&self, _: &mut Digest) {}
     }
 
-    impl World for Restless {
+    impl World for SpinningWorld {
         type Msg = Wake;
         type Note = KernelNote;
 
@@ -90,7 +90,7 @@ mod tests {
             cx.after(span, Wake);
         }
 
-        fn start(&mut self, cx: &mut Cx<'_, Wake, KernelNote>, _: Slot, _: Start) {
+        fn start(&mut self, cx: &mut Cx<'_, Wake, KernelNote>, _: Slot, _: StartReason) {
             cx.after(Span::secs(1), Wake);
         }
 
@@ -100,12 +100,12 @@ mod tests {
     }
 
     #[test]
-    fn a_run_in_which_time_stands_still_ends_and_names_who_is_woken() {
-        let mut sim = Sim::new(Restless, 2, Links::default(), 1);
+    fn livelock_stops_the_run_and_reports_the_actor() {
+        let mut sim = Sim::new(SpinningWorld, 2, Links::default(), 1);
         sim.boot();
-        sim.run_until(SimTime::from_secs(10), &mut Quiet);
-        let found = sim.standstill().expect("time stands still at 3 s");
-        assert_eq!((found.at, found.slot), (SimTime::from_secs(3), Slot(1)));
-        assert!(!sim.step(&mut Quiet) && sim.now() == SimTime::from_secs(3));
+        sim.run_until(SimTime::from_secs(10), &mut NoopObserver);
+        let livelock = sim.standstill().expect("time stands still at 3 s");
+        assert_eq!((livelock.at, livelock.slot), (SimTime::from_secs(3), Slot(1)));
+        assert!(!sim.step(&mut NoopObserver) && sim.now() == SimTime::from_secs(3));
     }
 }

@@ -1,13 +1,12 @@
 //! Sites and the links between them: latency, jitter, loss, duplication, reordering, partitions.
 //!
-//! A host hangs on its zone by an uplink; zones form a graph (`petgraph`). A message climbs from
-//! its host to the zone, takes the cheapest way over the graph, and descends; its delay is the sum
-//! of the links' latencies plus jitter. What two sites pay each other is worked out once and kept
-//! until the graph or a cut changes.
+//! A host connects to its zone by an uplink, and zones form a graph (`petgraph`). A message goes up to its
+//! zone, along the shortest path, and down to the destination; its delay is the sum of the link latencies
+//! plus jitter. Routes are cached until the graph or a fault changes.
 //!
-//! Two manners of sending exist. A *datagram* can be lost, doubled and overtaken. A *stream*
-//! (a TCP connection) keeps its order; loss only delays it, since the sender repeats itself.
-//! Simplified: neither manner has a bandwidth; a big message is as fast as a small one.
+//! There are two transports. A *datagram* can be lost, duplicated and reordered. A *stream* (a TCP
+//! connection) preserves order; loss only delays it, because the sender retransmits.
+//! Simplified: bandwidth is not modeled, so large messages are as fast as small ones.
 
 mod resend_after_heal;
 
@@ -18,30 +17,29 @@ use petgraph::graph::{NodeIndex, UnGraph};
 
 use super::actor::Slot;
 use super::deterministic_hash_map::FixedMap;
-use super::random_streams::{Chance, Purpose, Stream};
+use super::random_streams::{Purpose, RandomStreams, Stream};
 use super::time::{SimTime, Span};
 
-/// A place in the topology: a host, a rack, a zone.
+/// A location in the topology: a host, rack or zone.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SiteId(pub u32);
 
-/// The number of a partition, to heal it by.
+/// Identifies a network fault, so that it can be healed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct CutId(pub u32);
 
-/// What one link does to a message.
+/// The latency and fault rates of a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LinkSpec {
     /// One-way delay.
     pub latency: Span,
-    /// Greatest extra delay; the extra is uniform in `0 ..= jitter`.
+    /// The maximum extra delay, drawn uniformly from `0 ..= jitter`.
     pub jitter: Span,
     /// Lost messages per million.
     pub loss_ppm: u32,
-    /// Doubled messages per million (datagrams only).
+    /// Duplicated messages per million (datagrams only).
     pub duplicate_ppm: u32,
-    /// Messages per million that are held back by another latency, so that later ones overtake
-    /// (datagrams only).
+    /// Messages per million that get an additional delay, so that they arrive out of order (datagrams only).
     pub reorder_ppm: u32,
 }
 
@@ -52,9 +50,9 @@ impl LinkSpec {
         LinkSpec { latency, jitter, loss_ppm: 0, duplicate_ppm: 0, reorder_ppm: 0 }
     }
 
-    /// The two links one after the other.
-    fn then(self, next: LinkSpec) -> LinkSpec {
-        // Chances are small, so adding them is exact to a rounding error; a cap keeps them chances.
+    /// Combines two links in series.
+    fn chain(self, next: LinkSpec) -> LinkSpec {
+        // The probabilities are small, so their sum is a good approximation. It is capped at 100%.
         let add = |a: u32, b: u32| (a + b).min(1_000_000);
         LinkSpec {
             latency: self.latency + next.latency,
@@ -66,87 +64,86 @@ impl LinkSpec {
     }
 }
 
-/// What becomes of one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Passage {
-    /// It arrives after this delay.
+pub(super) enum DeliveryOutcome {
+    /// The message arrives after this delay.
     Arrives(Span),
-    /// It arrives twice.
-    Twice(Span, Span),
-    /// A partition swallows it.
-    Cut,
-    /// The link loses it.
+    Duplicated(Span, Span),
+    Partitioned,
     Lost,
 }
 
-/// One fault between groups of sites: nothing passes, or what passes suffers more.
+/// A partition or a degraded link between groups of sites.
 #[derive(Clone, Debug)]
-struct Cut {
+struct LinkFault {
     from: OrderedSet<SiteId>,
     to: OrderedSet<SiteId>,
     both_ways: bool,
-    /// What a message suffers besides the links on its way; none means that nothing passes.
+    /// The additional latency and loss; `None` for a partition.
     extra: Option<LinkSpec>,
 }
 
-/// What two sites pay each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Route {
+enum RouteState {
     Open(LinkSpec),
-    Cut,
+    Unreachable,
 }
 
-/// Where a site is fastened.
 #[derive(Clone, Copy, Debug)]
-enum Hangs {
-    /// On a larger site.
-    On(SiteId, LinkSpec),
-    /// In the graph.
-    Free(NodeIndex),
+enum SiteAttachment {
+    /// Connected to a parent site by an uplink.
+    Child(SiteId, LinkSpec),
+    /// A node of the zone graph.
+    Root(NodeIndex),
 }
 
-/// How long a sender waits before it repeats a lost segment.
+/// The retransmission timeout.
 /// Source: Linux `TCP_RTO_MIN`, 200 ms.
 const RETRANSMIT_AFTER: Span = Span::millis(200);
 
-/// Two processes on one host.
+/// The link between two processes on the same host.
 const LOOPBACK: LinkSpec = LinkSpec::clean(Span::micros(30), Span::micros(10));
 
-/// The topology of a run and its present faults.
+/// The network topology and its active faults.
 #[derive(Clone, Debug, Default)]
 pub struct Links {
-    /// The sites that hang on nothing (zones), and the links between them.
+    /// The top-level sites (zones) and the links between them.
     graph: UnGraph<SiteId, LinkSpec>,
-    /// The site around a site (a host's zone) and the link to it; or its place in the graph.
-    sites_by_id: Vec<Hangs>,
-    /// Where each actor stands, by slot.
+    /// Each site's parent and uplink, or its node in the graph.
+    sites_by_id: Vec<SiteAttachment>,
+    /// The site of each actor, by slot.
     sites: Vec<SiteId>,
-    cuts: OrderedMap<CutId, Cut>,
+    cuts: OrderedMap<CutId, LinkFault>,
     next_cut: u32,
-    routes: FixedMap<(SiteId, SiteId), Route>,
-    streams: FixedMap<(Slot, Slot), Lane>,
-    /// The routes that streams take; there are few different ones.
-    ways: Vec<Route>,
-    /// Grows whenever the way between two sites may have changed.
+    routes: FixedMap<(SiteId, SiteId), RouteState>,
+    streams: FixedMap<(Slot, Slot), StreamState>,
+    /// The few distinct routes that streams use.
+    stream_routes: Vec<RouteState>,
+    /// Incremented whenever a route may have changed.
     epoch: u32,
 }
 
-/// One stream's way, found once for many messages. It is small, since a large cluster has many.
+/// A stream's ordering state and cached route. Kept small because a large cluster has many.
 #[derive(Clone, Copy, Debug, Default)]
-struct Lane {
-    /// When the last message arrives; the next one may not come earlier.
-    last: SimTime,
-    /// Its place among the routes.
-    way: u32,
-    /// One more than the epoch in which it was found; 0 when it was not.
-    found_in: u32,
+struct StreamState {
+    /// The next message must not arrive before this time.
+    last_arrival: SimTime,
+    /// An index into `stream_routes`.
+    route_index: u32,
+    /// The epoch in which the route was cached, plus one; 0 if none is cached.
+    route_epoch: u32,
 }
 
-impl Lane {
-    /// One message passes on its way from `from`.
-    fn pass(&mut self, route: Route, stream: &mut Stream, now: SimTime) -> Passage {
-        let Route::Open(link) = route else { return Passage::Cut };
-        let mut delay = jittered(stream, &link);
+impl StreamState {
+    /// Computes the delay of one message, including retransmissions.
+    fn transmit(
+        &mut self,
+        route: RouteState,
+        stream: &mut Stream,
+        now: SimTime,
+    ) -> DeliveryOutcome {
+        let RouteState::Open(link) = route else { return DeliveryOutcome::Partitioned };
+        let mut delay = sample_delay(stream, &link);
         let mut wait = RETRANSMIT_AFTER;
         // A segment that is lost ten times in a row has waited minutes; TCP gives up around then.
         for _ in 0..10 {
@@ -157,54 +154,56 @@ impl Lane {
             wait = wait * 2;
         }
         let at = now + delay;
-        self.last = at.max(self.last);
-        Passage::Arrives(self.last.since(now))
+        self.last_arrival = at.max(self.last_arrival);
+        DeliveryOutcome::Arrives(self.last_arrival.since(now))
     }
 }
 
 impl Links {
-    /// Adds a site; `within` is the larger site that it belongs to, joined by `uplink`.
+    /// Adds a site. `within` is its parent site and the uplink to it.
     pub fn add_site(&mut self, within: Option<(SiteId, LinkSpec)>) -> SiteId {
         let site = SiteId(u32::try_from(self.sites_by_id.len()).expect("fewer than 2^32 sites"));
-        let hangs = match within {
-            Some((outer, uplink)) => Hangs::On(outer, uplink),
-            None => Hangs::Free(self.graph.add_node(site)),
+        let attachment = match within {
+            Some((parent, uplink)) => SiteAttachment::Child(parent, uplink),
+            None => SiteAttachment::Root(self.graph.add_node(site)),
         };
-        self.sites_by_id.push(hangs);
+        self.sites_by_id.push(attachment);
         site
     }
 
-    /// Joins two sites that hang on nothing, or changes the link between them.
+    /// Adds or updates the link between two top-level sites.
     ///
-    /// Panics when one of them hangs on a larger site: its uplink is its only way.
+    /// Panics if either site has a parent.
     pub fn join(&mut self, a: SiteId, b: SiteId, link: LinkSpec) {
-        let (Hangs::Free(a), Hangs::Free(b)) = (self.hangs(a), self.hangs(b)) else {
+        let (SiteAttachment::Root(a), SiteAttachment::Root(b)) =
+            (self.attachment(a), self.attachment(b))
+        else {
             panic!("only sites that hang on nothing are joined");
         };
         self.graph.update_edge(a, b, link);
-        self.forget_routes();
+        self.invalidate_routes();
     }
 
-    fn forget_routes(&mut self) {
+    fn invalidate_routes(&mut self) {
         self.routes.clear();
         self.epoch += 1;
     }
 
-    /// The site around `site`.
+    /// The parent of `site`.
     #[must_use]
     pub fn parent(&self, site: SiteId) -> Option<SiteId> {
-        match self.hangs(site) {
-            Hangs::On(outer, _) => Some(outer),
-            Hangs::Free(_) => None,
+        match self.attachment(site) {
+            SiteAttachment::Child(parent, _) => Some(parent),
+            SiteAttachment::Root(_) => None,
         }
     }
 
-    fn hangs(&self, site: SiteId) -> Hangs {
-        let place = self.sites_by_id.get(site.0 as usize);
-        *place.expect("sites are made by add_site")
+    fn attachment(&self, site: SiteId) -> SiteAttachment {
+        let attachment = self.sites_by_id.get(site.0 as usize);
+        *attachment.expect("sites are made by add_site")
     }
 
-    /// Says where an actor stands.
+    /// Assigns an actor to a site.
     pub fn place(&mut self, slot: Slot, site: SiteId) {
         if slot.index() >= self.sites.len() {
             self.sites.resize(slot.index() + 1, SiteId::default());
@@ -213,18 +212,18 @@ impl Links {
         self.epoch += 1;
     }
 
-    /// Where an actor stands; actors that nobody placed share site 0.
+    /// The site of an actor. Unassigned actors are at site 0.
     #[must_use]
     pub fn site_of(&self, slot: Slot) -> SiteId {
         self.sites.get(slot.index()).copied().unwrap_or_default()
     }
 
-    /// Cuts everything from the sites `from` to the sites `to`; a zone stands for all its hosts.
+    /// Blocks all traffic from the sites `from` to the sites `to`. A zone includes all its hosts.
     pub fn cut(&mut self, from: &[SiteId], to: &[SiteId], both_ways: bool) -> CutId {
         self.add_cut((from, to), both_ways, None)
     }
 
-    /// Lets everything between the sites `a` and `b` suffer `extra` besides the links on its way.
+    /// Adds the latency and loss of `extra` to all traffic between the sites `a` and `b`.
     pub fn slow(&mut self, a: &[SiteId], b: &[SiteId], extra: LinkSpec) -> CutId {
         self.add_cut((a, b), true, Some(extra))
     }
@@ -238,38 +237,38 @@ impl Links {
         let id = CutId(self.next_cut);
         self.next_cut += 1;
         let set = |sites: &[SiteId]| sites.iter().copied().collect();
-        self.cuts.insert(id, Cut { from: set(from), to: set(to), both_ways, extra });
-        self.forget_routes();
+        self.cuts.insert(id, LinkFault { from: set(from), to: set(to), both_ways, extra });
+        self.invalidate_routes();
         id
     }
 
-    /// Heals one partition or slow way; false when it was healed before. Messages that are under
-    /// way keep their times of arrival.
+    /// Heals a partition or slow link. Returns false if it was already healed. Messages in flight keep their
+    /// arrival times.
     pub fn heal(&mut self, id: CutId) -> bool {
-        self.forget_routes();
+        self.invalidate_routes();
         self.cuts.remove(&id).is_some()
     }
 
-    /// Heals every partition and every slow way.
+    /// Heals all partitions and slow links.
     pub fn heal_all(&mut self) {
-        self.forget_routes();
+        self.invalidate_routes();
         self.cuts.clear();
     }
 
-    /// Whether a message from `a` to `b` would be swallowed by a partition or finds no path.
+    /// Whether `b` is unreachable from `a`, because of a partition or a missing path.
     pub fn is_cut(&mut self, a: Slot, b: Slot) -> bool {
-        matches!(self.route(self.site_of(a), self.site_of(b)), Route::Cut)
+        matches!(self.route(self.site_of(a), self.site_of(b)), RouteState::Unreachable)
     }
 
-    /// What a message from `a` to `b` suffers at present; none when it does not arrive.
-    pub(super) fn between(&mut self, a: Slot, b: Slot) -> Option<LinkSpec> {
+    /// The current combined link from `a` to `b`, or `None` if `b` is unreachable.
+    pub(super) fn link_between(&mut self, a: Slot, b: Slot) -> Option<LinkSpec> {
         match self.route(self.site_of(a), self.site_of(b)) {
-            Route::Open(link) => Some(link),
-            Route::Cut => None,
+            RouteState::Open(link) => Some(link),
+            RouteState::Unreachable => None,
         }
     }
 
-    /// Whether a partition lies between `a` and `b`, in either direction; for who may only look.
+    /// Whether a partition separates `a` and `b` in either direction. Needs no mutable access.
     #[must_use]
     pub fn severs(&self, a: Slot, b: Slot) -> bool {
         let (a, b) = (self.site_of(a), self.site_of(b));
@@ -277,53 +276,59 @@ impl Links {
         cuts.into_iter().any(|cut| self.cut_applies(cut, a, b) || self.cut_applies(cut, b, a))
     }
 
-    /// Sends a datagram: it may be lost, doubled or overtaken.
-    pub(super) fn datagram(&mut self, chance: &mut Chance, from: Slot, to: Slot) -> Passage {
-        let Route::Open(link) = self.route(self.site_of(from), self.site_of(to)) else {
-            return Passage::Cut;
+    /// Sends a datagram, which may be lost, duplicated or reordered.
+    pub(super) fn send_datagram(
+        &mut self,
+        rng: &mut RandomStreams,
+        from: Slot,
+        to: Slot,
+    ) -> DeliveryOutcome {
+        let RouteState::Open(link) = self.route(self.site_of(from), self.site_of(to)) else {
+            return DeliveryOutcome::Partitioned;
         };
-        let stream = chance.stream(from, Purpose::LINK);
+        let stream = rng.stream(from, Purpose::LINK);
         if stream.happens(link.loss_ppm) {
-            return Passage::Lost;
+            return DeliveryOutcome::Lost;
         }
-        let mut delay = jittered(stream, &link);
+        let mut delay = sample_delay(stream, &link);
         if stream.happens(link.reorder_ppm) {
-            delay += link.latency + jittered(stream, &link);
+            delay += link.latency + sample_delay(stream, &link);
         }
         if stream.happens(link.duplicate_ppm) {
-            return Passage::Twice(delay, jittered(stream, &link));
+            return DeliveryOutcome::Duplicated(delay, sample_delay(stream, &link));
         }
-        Passage::Arrives(delay)
+        DeliveryOutcome::Arrives(delay)
     }
 
-    /// Sends on a stream: never overtaken, never doubled; loss costs a repetition.
-    pub(super) fn stream(
+    /// Sends on a stream, without reordering or duplication. Loss causes a retransmission delay.
+    pub(super) fn send_on_stream(
         &mut self,
-        chance: &mut Chance,
+        rng: &mut RandomStreams,
         now: SimTime,
         (from, to): (Slot, Slot),
-    ) -> Passage {
-        // One look nearly always: the lanes of a large cluster take more memory than is near.
-        let found_in = self.epoch + 1;
-        let stream = chance.stream(from, Purpose::LINK);
-        let lane = self.streams.entry_or_insert_with((from, to), Lane::default);
-        if lane.found_in == found_in {
-            return lane.pass(self.ways[lane.way as usize], stream, now);
+    ) -> DeliveryOutcome {
+        // The common case needs one lookup, which matters because a large cluster's streams exceed the CPU
+        // cache.
+        let route_epoch = self.epoch + 1;
+        let stream = rng.stream(from, Purpose::LINK);
+        let state = self.streams.entry_or_insert_with((from, to), StreamState::default);
+        if state.route_epoch == route_epoch {
+            return state.transmit(self.stream_routes[state.route_index as usize], stream, now);
         }
         let route = self.route(self.site_of(from), self.site_of(to));
-        let known = self.ways.iter().position(|way| *way == route);
-        let way = known.unwrap_or_else(|| {
-            self.ways.push(route);
-            self.ways.len() - 1
+        let existing = self.stream_routes.iter().position(|cached| *cached == route);
+        let route_index = existing.unwrap_or_else(|| {
+            self.stream_routes.push(route);
+            self.stream_routes.len() - 1
         });
-        let way = u32::try_from(way).expect("fewer than 2^32 routes");
-        let lane = self.streams.entry_or_insert_with((from, to), Lane::default);
-        (lane.way, lane.found_in) = (way, found_in);
-        lane.pass(route, stream, now)
+        let route_index = u32::try_from(route_index).expect("fewer than 2^32 routes");
+        let state = self.streams.entry_or_insert_with((from, to), StreamState::default);
+        (state.route_index, state.route_epoch) = (route_index, route_epoch);
+        state.transmit(route, stream, now)
     }
 
-    /// What the way from `a` to `b` costs at present.
-    fn route(&mut self, a: SiteId, b: SiteId) -> Route {
+    /// The current route from `a` to `b`, cached.
+    fn route(&mut self, a: SiteId, b: SiteId) -> RouteState {
         if let Some(route) = self.routes.get(&(a, b)) {
             return *route;
         }
@@ -332,32 +337,34 @@ impl Links {
         route
     }
 
-    fn find_route(&self, a: SiteId, b: SiteId) -> Route {
+    fn find_route(&self, a: SiteId, b: SiteId) -> RouteState {
         if a == b {
-            return Route::Open(LOOPBACK);
+            return RouteState::Open(LOOPBACK);
         }
         let mut extra = LinkSpec::clean(Span::ZERO, Span::ZERO);
         for cut in self.cuts.values().filter(|cut| self.cut_applies(cut, a, b)) {
             match cut.extra {
-                Some(more) => extra = extra.then(more),
-                None => return Route::Cut,
+                Some(penalty) => extra = extra.chain(penalty),
+                None => return RouteState::Unreachable,
             }
         }
-        self.way(a, b).map_or(Route::Cut, |way| Route::Open(way.then(extra)))
+        self.shortest_path(a, b)
+            .map_or(RouteState::Unreachable, |link| RouteState::Open(link.chain(extra)))
     }
 
-    /// The cheapest way from `a` to `b`, without regard to cuts.
-    fn way(&self, a: SiteId, b: SiteId) -> Option<LinkSpec> {
-        let (climb_a, climb_b) = (self.climb(a), self.climb(b));
-        // Where both climbs meet first, they need not go on.
-        let meets = climb_a.iter().find_map(|(site, up)| {
-            climb_b.iter().find(|(other, _)| other == site).map(|(_, down)| up.then(*down))
+    /// The lowest-latency path from `a` to `b`, ignoring faults.
+    fn shortest_path(&self, a: SiteId, b: SiteId) -> Option<LinkSpec> {
+        let (path_a, path_b) = (self.ancestors(a), self.ancestors(b));
+        // Route through the lowest common ancestor, if there is one.
+        let common = path_a.iter().find_map(|(site, up)| {
+            path_b.iter().find(|(other, _)| other == site).map(|(_, down)| up.chain(*down))
         });
-        if meets.is_some() {
-            return meets;
+        if common.is_some() {
+            return common;
         }
-        let ((top_a, up), (top_b, down)) = (climb_a.last()?, climb_b.last()?);
-        let (Hangs::Free(from), Hangs::Free(goal)) = (self.hangs(*top_a), self.hangs(*top_b))
+        let ((top_a, up), (top_b, down)) = (path_a.last()?, path_b.last()?);
+        let (SiteAttachment::Root(from), SiteAttachment::Root(goal)) =
+            (self.attachment(*top_a), self.attachment(*top_b))
         else {
             return None;
         };
@@ -365,40 +372,39 @@ impl Links {
             edge.weight().latency.as_nanos() + 1
         };
         let (_, path) = astar(&self.graph, from, |node| node == goal, cost, |_| 0)?;
-        Some(up.then(self.along(&path)).then(*down))
+        Some(up.chain(self.path_link(&path)).chain(*down))
     }
 
-    /// Every site from `site` up to the one that hangs on nothing, and the way there.
-    fn climb(&self, site: SiteId) -> Vec<(SiteId, LinkSpec)> {
-        let mut way = LinkSpec::clean(Span::ZERO, Span::ZERO);
-        let mut climbed = vec![(site, way)];
-        let mut now = site;
-        while let Hangs::On(outer, uplink) = self.hangs(now) {
-            way = way.then(uplink);
-            climbed.push((outer, way));
-            now = outer;
+    /// Returns `site` and its ancestors, each with the combined link from `site`.
+    fn ancestors(&self, site: SiteId) -> Vec<(SiteId, LinkSpec)> {
+        let mut link = LinkSpec::clean(Span::ZERO, Span::ZERO);
+        let mut path = vec![(site, link)];
+        let mut current = site;
+        while let SiteAttachment::Child(parent, uplink) = self.attachment(current) {
+            link = link.chain(uplink);
+            path.push((parent, link));
+            current = parent;
         }
-        climbed
+        path
     }
 
     /// The links along a path, joined into one.
-    fn along(&self, path: &[NodeIndex]) -> LinkSpec {
+    fn path_link(&self, path: &[NodeIndex]) -> LinkSpec {
         let edges = path.windows(2).filter_map(|pair| self.graph.find_edge(pair[0], pair[1]));
-        edges.fold(LinkSpec::clean(Span::ZERO, Span::ZERO), |sum, edge| sum.then(self.graph[edge]))
+        edges.fold(LinkSpec::clean(Span::ZERO, Span::ZERO), |sum, edge| sum.chain(self.graph[edge]))
     }
 
-    fn cut_applies(&self, cut: &Cut, a: SiteId, b: SiteId) -> bool {
+    fn cut_applies(&self, cut: &LinkFault, a: SiteId, b: SiteId) -> bool {
         let inside = |set: &OrderedSet<SiteId>, site: SiteId| {
             std::iter::successors(Some(site), |inner| self.parent(*inner))
-                .any(|around| set.contains(&around))
+                .any(|ancestor| set.contains(&ancestor))
         };
         inside(&cut.from, a) && inside(&cut.to, b)
             || cut.both_ways && inside(&cut.from, b) && inside(&cut.to, a)
     }
 }
 
-/// One crossing's delay.
-fn jittered(stream: &mut Stream, link: &LinkSpec) -> Span {
+fn sample_delay(stream: &mut Stream, link: &LinkSpec) -> Span {
     if link.jitter.is_zero() {
         return link.latency;
     }

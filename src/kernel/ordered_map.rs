@@ -1,9 +1,8 @@
 //! An ordered map and an ordered set that compile to little code.
 //!
-//! They do what `BTreeMap` and `BTreeSet` do, under the same names; only a range that ends before it begins
-//! is empty here, and no panic. `BTreeMap` becomes some 7,500 lines of LLVM IR for each pair of types, and
-//! the engine has two hundred such pairs: more than a quarter of all that the compiler had to optimise.
-//! This tree has two levels and a sixth of the code.
+//! They have the API of `BTreeMap` and `BTreeSet`, except that an inverted range is empty instead of
+//! panicking. `BTreeMap` generates about 7,500 lines of LLVM IR per instantiation, and the engine has two
+//! hundred: over a quarter of all code to optimize. This two-level tree generates a sixth as much.
 //!
 //! [`SortedMap`](super::SortedMap) is for large maps that every checkpoint clones, and for those that are
 //! seldom read in order.
@@ -18,34 +17,34 @@ use std::borrow::Borrow;
 use std::ops::{Bound, RangeBounds};
 
 pub use iter::Iter;
-pub use set::{Members, OrderedSet};
+pub use set::{OrderedSet, SetIter};
 
-/// The most entries of a piece; a full one is split in half. Unit: entries.
-const PIECE: usize = 64;
+/// A chunk is split when it would exceed this many entries.
+const MAX_CHUNK_LEN: usize = 64;
 
-/// Where an entry lies, or would lie: its piece, and its place there.
-type At = (usize, usize);
+/// A chunk index and an index within that chunk.
+type EntryPos = (usize, usize);
 
 /// An ordered map from `K` to `V`.
 #[derive(Clone)]
 pub struct OrderedMap<K, V> {
-    /// In order; none is empty.
-    pieces: Vec<Vec<(K, V)>>,
+    /// Sorted and non-empty.
+    chunks: Vec<Vec<(K, V)>>,
     len: usize,
 }
 
 impl<K, V> OrderedMap<K, V> {
     /// An empty map.
     pub const fn new() -> Self {
-        OrderedMap { pieces: Vec::new(), len: 0 }
+        OrderedMap { chunks: Vec::new(), len: 0 }
     }
 
-    /// How many entries it has.
+    /// The number of entries.
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether it has none.
+    /// Whether the map is empty.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
@@ -55,14 +54,14 @@ impl<K, V> OrderedMap<K, V> {
         *self = OrderedMap::new();
     }
 
-    /// All entries, by key.
+    /// Iterates over the entries in key order.
     pub fn iter(&self) -> Iter<'_, K, V> {
-        Iter::over(&self.pieces)
+        Iter::new(&self.chunks)
     }
 
-    /// All entries, by key, their values to change.
+    /// Iterates over the entries in key order, with mutable values.
     pub fn iter_mut(&mut self) -> impl DoubleEndedIterator<Item = (&K, &mut V)> {
-        self.pieces.iter_mut().flatten().map(|(key, value)| (&*key, value))
+        self.chunks.iter_mut().flatten().map(|(key, value)| (&*key, value))
     }
 
     /// All keys, in order.
@@ -70,111 +69,111 @@ impl<K, V> OrderedMap<K, V> {
         self.iter().map(|(key, _)| key)
     }
 
-    /// All values, by key.
+    /// Iterates over the values in key order.
     pub fn values(&self) -> impl DoubleEndedIterator<Item = &V> + ExactSizeIterator + Clone {
         self.iter().map(|(_, value)| value)
     }
 
-    /// All values, by key, to change.
+    /// Iterates mutably over the values in key order.
     pub fn values_mut(&mut self) -> impl DoubleEndedIterator<Item = &mut V> {
-        self.pieces.iter_mut().flatten().map(|(_, value)| value)
+        self.chunks.iter_mut().flatten().map(|(_, value)| value)
     }
 
     /// All keys, in order.
     pub fn into_keys(self) -> impl DoubleEndedIterator<Item = K> {
-        self.pieces.into_iter().flatten().map(|(key, _)| key)
+        self.chunks.into_iter().flatten().map(|(key, _)| key)
     }
 
-    /// All values, by key.
+    /// Consumes the map and returns its values in key order.
     pub fn into_values(self) -> impl DoubleEndedIterator<Item = V> {
-        self.pieces.into_iter().flatten().map(|(_, value)| value)
+        self.chunks.into_iter().flatten().map(|(_, value)| value)
     }
 
-    /// The entry with the least key.
+    /// The entry with the smallest key.
     pub fn first_key_value(&self) -> Option<(&K, &V)> {
-        self.pieces.first()?.first().map(|(key, value)| (key, value))
+        self.chunks.first()?.first().map(|(key, value)| (key, value))
     }
 
     /// The entry with the greatest key.
     pub fn last_key_value(&self) -> Option<(&K, &V)> {
-        self.pieces.last()?.last().map(|(key, value)| (key, value))
+        self.chunks.last()?.last().map(|(key, value)| (key, value))
     }
 
-    /// Removes the entry with the least key.
+    /// Removes and returns the entry with the smallest key.
     pub fn pop_first(&mut self) -> Option<(K, V)> {
-        (self.len > 0).then(|| self.take((0, 0)))
+        (self.len > 0).then(|| self.remove_at((0, 0)))
     }
 
     /// Keeps the entries for which `keep` holds.
     pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
-        for piece in &mut self.pieces {
-            piece.retain_mut(|(key, value)| keep(key, value));
+        for chunk in &mut self.chunks {
+            chunk.retain_mut(|(key, value)| keep(key, value));
         }
-        self.settle();
+        self.prune_and_recount();
     }
 
-    /// Drops empty pieces and counts the entries.
-    fn settle(&mut self) {
-        self.pieces.retain(|piece| !piece.is_empty());
-        self.len = self.pieces.iter().map(Vec::len).sum();
+    /// Drops empty chunks and recomputes `len`.
+    fn prune_and_recount(&mut self) {
+        self.chunks.retain(|chunk| !chunk.is_empty());
+        self.len = self.chunks.iter().map(Vec::len).sum();
     }
 
-    fn take(&mut self, (piece, place): At) -> (K, V) {
-        let own = &mut self.pieces[piece];
-        let entry = own.remove(place);
-        if own.is_empty() {
-            self.pieces.remove(piece);
+    fn remove_at(&mut self, (chunk, index): EntryPos) -> (K, V) {
+        let entries = &mut self.chunks[chunk];
+        let entry = entries.remove(index);
+        if entries.is_empty() {
+            self.chunks.remove(chunk);
         }
         self.len -= 1;
         entry
     }
 
-    /// Makes room for one more, and says where.
-    fn room(&mut self, (piece, place): At) -> At {
-        let Some(own) = self.pieces.get_mut(piece) else {
-            // Most maps never need a second piece.
-            self.pieces.reserve_exact(1);
-            self.pieces.push(Vec::new());
-            return (piece, place);
+    /// Splits the chunk if it is full, and returns the adjusted insert position.
+    fn reserve_slot(&mut self, (chunk, index): EntryPos) -> EntryPos {
+        let Some(entries) = self.chunks.get_mut(chunk) else {
+            // Most maps never need a second chunk.
+            self.chunks.reserve_exact(1);
+            self.chunks.push(Vec::new());
+            return (chunk, index);
         };
-        if own.len() < PIECE {
-            return (piece, place);
+        if entries.len() < MAX_CHUNK_LEN {
+            return (chunk, index);
         }
-        // Keys that come in order leave full pieces behind.
-        let is_last = piece + 1 == self.pieces.len() && place == PIECE;
-        let half = if is_last { PIECE } else { PIECE / 2 };
-        let rest = self.pieces[piece].split_off(half);
-        self.pieces.insert(piece + 1, rest);
-        if place < half { (piece, place) } else { (piece + 1, place - half) }
+        // Ascending inserts produce full chunks.
+        let is_last = chunk + 1 == self.chunks.len() && index == MAX_CHUNK_LEN;
+        let half = if is_last { MAX_CHUNK_LEN } else { MAX_CHUNK_LEN / 2 };
+        let rest = self.chunks[chunk].split_off(half);
+        self.chunks.insert(chunk + 1, rest);
+        if index < half { (chunk, index) } else { (chunk + 1, index - half) }
     }
 
-    fn put(&mut self, at: At, key: K, value: V) -> &mut V {
-        let (piece, place) = self.room(at);
+    fn insert_at(&mut self, pos: EntryPos, key: K, value: V) -> &mut V {
+        let (chunk, index) = self.reserve_slot(pos);
         self.len += 1;
-        let own = &mut self.pieces[piece];
-        own.insert(place, (key, value));
-        &mut own[place].1
+        let entries = &mut self.chunks[chunk];
+        entries.insert(index, (key, value));
+        &mut entries[index].1
     }
 }
 
 impl<K: Ord, V> OrderedMap<K, V> {
-    /// Where `key` lies, or else where it would.
-    fn find<Q: Ord + ?Sized>(&self, key: &Q) -> Result<At, At>
+    /// The position of `key`, or its insert position as `Err`.
+    fn find<Q: Ord + ?Sized>(&self, key: &Q) -> Result<EntryPos, EntryPos>
     where
         K: Borrow<Q>,
     {
-        let piece = match self.pieces.len() {
+        let chunk = match self.chunks.len() {
             0 => return Err((0, 0)),
             // Most maps are small.
             1 => 0,
             _ => {
-                let after = self.pieces.partition_point(|piece| piece[0].0.borrow() <= key);
+                let after = self.chunks.partition_point(|chunk| chunk[0].0.borrow() <= key);
                 after.saturating_sub(1)
             }
         };
-        let own = &self.pieces[piece];
-        let found = own.binary_search_by(|(here, _)| here.borrow().cmp(key));
-        found.map(|place| (piece, place)).map_err(|place| (piece, place))
+        let entries = &self.chunks[chunk];
+        let found = entries.binary_search_by(|(other, _)| other.borrow().cmp(key));
+        found.map(|index| (chunk, index)).map_err(|index| (chunk, index))
     }
 
     /// The value of `key`.
@@ -182,18 +181,18 @@ impl<K: Ord, V> OrderedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.find(key).ok().map(|(piece, place)| &self.pieces[piece][place].1)
+        self.find(key).ok().map(|(chunk, index)| &self.chunks[chunk][index].1)
     }
 
-    /// The value of `key`, to change.
+    /// Returns a mutable reference to the value for `key`.
     pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,
     {
-        self.find(key).ok().map(|(piece, place)| &mut self.pieces[piece][place].1)
+        self.find(key).ok().map(|(chunk, index)| &mut self.chunks[chunk][index].1)
     }
 
-    /// Whether `key` is there.
+    /// Whether the map contains `key`.
     pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where
         K: Borrow<Q>,
@@ -201,42 +200,42 @@ impl<K: Ord, V> OrderedMap<K, V> {
         self.find(key).is_ok()
     }
 
-    /// Gives `key` that value. Returns the one that it had.
+    /// Inserts a value and returns the previous one.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.find(&key) {
-            Ok((piece, place)) => Some(std::mem::replace(&mut self.pieces[piece][place].1, value)),
-            Err(at) => {
-                self.put(at, key, value);
+            Ok((chunk, index)) => Some(std::mem::replace(&mut self.chunks[chunk][index].1, value)),
+            Err(pos) => {
+                self.insert_at(pos, key, value);
                 None
             }
         }
     }
 
-    /// Removes `key`. Returns the value that it had.
+    /// Removes `key` and returns its value.
     pub fn remove<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<V>
     where
         K: Borrow<Q>,
     {
-        let at = self.find(key).ok()?;
-        Some(self.take(at).1)
+        let pos = self.find(key).ok()?;
+        Some(self.remove_at(pos).1)
     }
 
-    /// The place of `key`, to fill it if it is empty.
+    /// Returns the entry for `key`, for in-place insertion or update.
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
-        let at = self.find(&key);
-        Entry { map: self, key, at }
+        let pos = self.find(&key);
+        Entry { map: self, key, pos }
     }
 
-    /// The entries whose keys lie in `range`.
+    /// Iterates over the entries with keys in `range`.
     pub fn range<Q: Ord + ?Sized, R: RangeBounds<Q>>(&self, range: R) -> Iter<'_, K, V>
     where
         K: Borrow<Q>,
     {
         let (from, to) = self.bounds(&range);
-        Iter::between(&self.pieces, from, to)
+        Iter::between(&self.chunks, from, to)
     }
 
-    /// The entries whose keys lie in `range`, their values to change.
+    /// Iterates over the entries with keys in `range`, with mutable values.
     pub fn range_mut<Q: Ord + ?Sized>(
         &mut self,
         range: impl RangeBounds<Q>,
@@ -245,75 +244,75 @@ impl<K: Ord, V> OrderedMap<K, V> {
         K: Borrow<Q>,
     {
         let (from, to) = self.bounds(&range);
-        let pieces = self.pieces.iter_mut().enumerate().take(to.0 + 1).skip(from.0);
-        let entries = pieces.flat_map(move |(piece, own)| {
-            let start = if piece == from.0 { from.1 } else { 0 };
-            let end = if piece == to.0 { to.1 } else { own.len() };
-            own[start.min(end)..end].iter_mut()
+        let chunks = self.chunks.iter_mut().enumerate().take(to.0 + 1).skip(from.0);
+        let entries = chunks.flat_map(move |(chunk, entries)| {
+            let start = if chunk == from.0 { from.1 } else { 0 };
+            let end = if chunk == to.0 { to.1 } else { entries.len() };
+            entries[start.min(end)..end].iter_mut()
         });
         entries.map(|(key, value)| (&*key, value))
     }
 
-    /// The first place in `range`, and the first after it.
-    fn bounds<Q: Ord + ?Sized>(&self, range: &impl RangeBounds<Q>) -> (At, At)
+    /// The start and exclusive end positions of `range`.
+    fn bounds<Q: Ord + ?Sized>(&self, range: &impl RangeBounds<Q>) -> (EntryPos, EntryPos)
     where
         K: Borrow<Q>,
     {
-        let at = |key: &Q, and_it: bool| match self.find(key) {
-            Ok((piece, place)) => (piece, place + usize::from(and_it)),
-            Err(at) => at,
+        let locate = |key: &Q, skip_key: bool| match self.find(key) {
+            Ok((chunk, index)) => (chunk, index + usize::from(skip_key)),
+            Err(pos) => pos,
         };
         let from = match range.start_bound() {
-            Bound::Included(key) => at(key, false),
-            Bound::Excluded(key) => at(key, true),
+            Bound::Included(key) => locate(key, false),
+            Bound::Excluded(key) => locate(key, true),
             Bound::Unbounded => (0, 0),
         };
         let to = match range.end_bound() {
-            Bound::Included(key) => at(key, true),
-            Bound::Excluded(key) => at(key, false),
-            Bound::Unbounded => (self.pieces.len(), 0),
+            Bound::Included(key) => locate(key, true),
+            Bound::Excluded(key) => locate(key, false),
+            Bound::Unbounded => (self.chunks.len(), 0),
         };
         (from, to)
     }
 
-    /// Takes the entries from `key` on out of it.
+    /// Removes and returns the entries with keys greater than or equal to `key`.
     pub fn split_off<Q: Ord + ?Sized>(&mut self, key: &Q) -> Self
     where
         K: Borrow<Q>,
     {
-        let (piece, place) = self.find(key).unwrap_or_else(|at| at);
-        let Some(own) = self.pieces.get_mut(piece) else { return OrderedMap::new() };
-        let mut pieces = vec![own.split_off(place)];
-        pieces.extend(self.pieces.drain(piece + 1..));
-        let mut rest = OrderedMap { pieces, len: 0 };
-        self.settle();
-        rest.settle();
+        let (chunk, index) = self.find(key).unwrap_or_else(|pos| pos);
+        let Some(entries) = self.chunks.get_mut(chunk) else { return OrderedMap::new() };
+        let mut chunks = vec![entries.split_off(index)];
+        chunks.extend(self.chunks.drain(chunk + 1..));
+        let mut rest = OrderedMap { chunks, len: 0 };
+        self.prune_and_recount();
+        rest.prune_and_recount();
         rest
     }
 }
 
-/// The place of a key in a map, empty or not.
+/// A vacant or occupied entry of a map.
 pub struct Entry<'a, K, V> {
     map: &'a mut OrderedMap<K, V>,
     key: K,
-    at: Result<At, At>,
+    pos: Result<EntryPos, EntryPos>,
 }
 
 impl<'a, K, V> Entry<'a, K, V> {
-    /// The value that is there, or else that one.
+    /// Returns the value, inserting the result of `value` if the entry is vacant.
     pub fn or_insert_with(self, value: impl FnOnce() -> V) -> &'a mut V {
-        match self.at {
-            Ok((piece, place)) => &mut self.map.pieces[piece][place].1,
-            Err(at) => self.map.put(at, self.key, value()),
+        match self.pos {
+            Ok((chunk, index)) => &mut self.map.chunks[chunk][index].1,
+            Err(pos) => self.map.insert_at(pos, self.key, value()),
         }
     }
 
-    /// The value that is there, or else that one.
+    /// Returns the value, inserting `value` if the entry is vacant.
     pub fn or_insert(self, value: V) -> &'a mut V {
         self.or_insert_with(|| value)
     }
 
-    /// The value that is there, or else the type's own.
+    /// Returns the value, inserting the default if the entry is vacant.
     pub fn or_default(self) -> &'a mut V
     where
         V: Default,
@@ -321,10 +320,10 @@ impl<'a, K, V> Entry<'a, K, V> {
         self.or_insert_with(V::default)
     }
 
-    /// Changes the value that is there, if one is.
+    /// Modifies the value if the entry is occupied.
     pub fn and_modify(self, change: impl FnOnce(&mut V)) -> Self {
-        if let Ok((piece, place)) = self.at {
-            change(&mut self.map.pieces[piece][place].1);
+        if let Ok((chunk, index)) = self.pos {
+            change(&mut self.map.chunks[chunk][index].1);
         }
         self
     }

@@ -1,42 +1,41 @@
 //! The pending events: a stable monotone priority queue.
 //!
-//! The clock never goes back, so nothing is ever pushed before the last popped instant. A radix
-//! heap uses that: an entry lies in the bucket of the highest hexadecimal digit in which its time
-//! differs from the last popped one. When the near buckets are empty, the lowest filled one is spread
-//! over the buckets below it, so an entry moves at most 16 times in its life and usually once or twice,
-//! while a binary heap compares and swaps along its whole depth at every pop.
+//! The clock never goes back, so nothing is ever pushed before the last popped instant. A radix heap exploits
+//! this: an entry is stored in the bucket of the highest hex digit in which its time differs from the last
+//! popped time. When the near buckets are empty, the lowest non-empty one is redistributed. An entry moves at
+//! most 16 times and usually once or twice, whereas a binary heap sifts through its whole depth on every pop.
 //!
-//! Invariant: entries of one instant leave in the order in which they came (FIFO). They always
-//! share a bucket, and spreading a bucket keeps the order within it.
+//! Invariant: entries with the same time pop in FIFO order. They always share a bucket, and redistribution
+//! preserves their order.
 
 use super::time::SimTime;
 
-/// One for each value of each of the 16 digits of a time. A later time never has a 0 where it first
-/// differs, so bucket 0 is free to hold "now".
+/// One bucket per value of each of a time's 16 hex digits. A later time's first differing digit is never 0,
+/// so bucket 0 holds the current instant.
 const BUCKETS: usize = 16 * 16;
 
-/// One waiting entry: when, and where its item rests.
+/// A due time and an index into `items`.
 #[derive(Clone, Copy, Debug)]
-struct Entry {
+struct BucketEntry {
     at: u64,
-    rest: u32,
+    index: u32,
 }
 
-/// A priority queue for times that never go back; first in, first out within an instant.
+/// A monotone priority queue, FIFO within an instant.
 #[derive(Clone, Debug)]
 pub struct Queue<T> {
     /// The instant that was popped last; nothing may be pushed before it.
     last: u64,
-    buckets: Vec<Vec<Entry>>,
-    /// The earliest time in each bucket that holds something, so that nobody searches for it.
+    buckets: Vec<Vec<BucketEntry>>,
+    /// The cached earliest time of each non-empty bucket.
     earliest: Vec<u64>,
-    /// How far bucket 0 has been read.
+    /// The read position in bucket 0.
     front: usize,
-    /// One bit for each bucket but that of "now": whether it holds something.
+    /// A bitmap of the non-empty buckets, excluding bucket 0.
     filled: [u64; BUCKETS / 64],
-    /// The items rest here while their entries move.
+    /// Items are stored separately, so that only the small entries move between buckets.
     items: Vec<Option<T>>,
-    /// Free places in `items`.
+    /// Free indices in `items`.
     free: Vec<u32>,
     len: usize,
 }
@@ -63,13 +62,13 @@ impl<T> Queue<T> {
         Queue::default()
     }
 
-    /// How many entries wait.
+    /// The number of entries.
     #[must_use]
     pub const fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether nothing waits.
+    /// Whether the queue is empty.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.len == 0
@@ -77,17 +76,17 @@ impl<T> Queue<T> {
 
     /// Adds `item` at `at`.
     ///
-    /// Panics when `at` lies before the last popped instant: time never goes back.
+    /// Panics if `at` is before the last popped instant.
     #[inline]
     pub fn push(&mut self, at: SimTime, item: T) {
         let at = at.as_nanos();
         assert!(at >= self.last, "an event may not be scheduled in the past");
-        let rest = self.settle(item);
-        self.place(Entry { at, rest });
+        let index = self.store_item(item);
+        self.insert_into_bucket(BucketEntry { at, index });
         self.len += 1;
     }
 
-    /// Takes the earliest entry out.
+    /// Removes and returns the earliest entry.
     #[inline]
     pub fn pop(&mut self) -> Option<(SimTime, T)> {
         if self.front == self.buckets[0].len() && !self.refill() {
@@ -96,8 +95,8 @@ impl<T> Queue<T> {
         let entry = self.buckets[0][self.front];
         self.front += 1;
         self.len -= 1;
-        self.free.push(entry.rest);
-        let item = self.items[entry.rest as usize].take();
+        self.free.push(entry.index);
+        let item = self.items[entry.index as usize].take();
         Some((SimTime::from_nanos(entry.at), item.expect("every entry has its item")))
     }
 
@@ -108,19 +107,20 @@ impl<T> Queue<T> {
         if self.front < self.buckets[0].len() {
             return Some(SimTime::from_nanos(self.last));
         }
-        self.lowest().map(|bucket| SimTime::from_nanos(self.earliest[bucket]))
+        self.lowest_filled_bucket().map(|bucket| SimTime::from_nanos(self.earliest[bucket]))
     }
 
-    /// Takes out the entries later than `after` that are `wanted`; those of one instant in order.
-    pub(super) fn take_later(&mut self, after: SimTime, wanted: impl Fn(&T) -> bool) -> Vec<T> {
+    /// Removes the items later than `after` that match `filter`, keeping FIFO order within an instant.
+    pub(super) fn take_later(&mut self, after: SimTime, filter: impl Fn(&T) -> bool) -> Vec<T> {
         let mut taken = Vec::new();
         for (bucket, entries) in self.buckets.iter_mut().enumerate().skip(1) {
             entries.retain(|entry| {
                 let is_later = entry.at > after.as_nanos();
-                let item = self.items[entry.rest as usize].take_if(|item| is_later && wanted(item));
+                let item =
+                    self.items[entry.index as usize].take_if(|item| is_later && filter(item));
                 let Some(item) = item else { return true };
                 taken.push(item);
-                self.free.push(entry.rest);
+                self.free.push(entry.index);
                 false
             });
             self.earliest[bucket] = entries.iter().map(|entry| entry.at).min().unwrap_or(u64::MAX);
@@ -132,21 +132,21 @@ impl<T> Queue<T> {
         taken
     }
 
-    /// Lets the item rest in a free place.
+    /// Stores the item in a free slot and returns its index.
     #[inline]
-    fn settle(&mut self, item: T) -> u32 {
-        if let Some(place) = self.free.pop() {
-            self.items[place as usize] = Some(item);
-            return place;
+    fn store_item(&mut self, item: T) -> u32 {
+        if let Some(index) = self.free.pop() {
+            self.items[index as usize] = Some(item);
+            return index;
         }
-        let place = u32::try_from(self.items.len()).expect("fewer than 2^32 events wait at once");
+        let index = u32::try_from(self.items.len()).expect("fewer than 2^32 events wait at once");
         self.items.push(Some(item));
-        place
+        index
     }
 
     /// Puts an entry into the bucket of its highest differing digit.
     #[inline]
-    fn place(&mut self, entry: Entry) {
+    fn insert_into_bucket(&mut self, entry: BucketEntry) {
         let Some(bit) = (entry.at ^ self.last).checked_ilog2() else {
             return self.buckets[0].push(entry);
         };
@@ -157,25 +157,25 @@ impl<T> Queue<T> {
         self.buckets[bucket].push(entry);
     }
 
-    /// The lowest bucket from 1 on that holds something.
+    /// The lowest non-empty bucket, excluding bucket 0.
     #[inline]
-    fn lowest(&self) -> Option<usize> {
+    fn lowest_filled_bucket(&self) -> Option<usize> {
         let word = self.filled.iter().position(|word| *word != 0)?;
         Some(word * 64 + self.filled[word].trailing_zeros() as usize)
     }
 
-    /// Moves the earliest instant into bucket 0; false when nothing waits.
+    /// Moves the earliest entries into bucket 0. Returns false if the queue is empty.
     fn refill(&mut self) -> bool {
         self.buckets[0].clear();
         self.front = 0;
-        let Some(bucket) = self.lowest() else { return false };
+        let Some(bucket) = self.lowest_filled_bucket() else { return false };
         let mut entries = std::mem::take(&mut self.buckets[bucket]);
         self.filled[bucket / 64] &= !(1 << (bucket % 64));
         self.last = std::mem::replace(&mut self.earliest[bucket], u64::MAX);
         for entry in entries.drain(..) {
-            self.place(entry);
+            self.insert_into_bucket(entry);
         }
-        // The emptied bucket gets its memory back, so that steady state allocates nothing.
+        // Reuse the bucket's allocation, so that the steady state allocates nothing.
         self.buckets[bucket] = entries;
         true
     }
@@ -191,7 +191,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_instant_is_first_in_first_out() {
+    fn entries_at_the_same_instant_pop_in_fifo_order() {
         let mut queue = Queue::new();
         queue.push(SimTime::from_nanos(5), 'a');
         queue.push(SimTime::from_nanos(3), 'b');
@@ -203,18 +203,18 @@ mod tests {
     }
 
     proptest! {
-        /// Against the obvious queue: a binary heap over (time, order of arrival).
+        /// The reference model is a binary heap ordered by (time, insertion order).
         #[test]
-        fn order_is_that_of_a_binary_heap(steps in prop::collection::vec((0u64..3, 0u32..64, any::<u64>()), 1..400)) {
+        fn pop_order_matches_a_binary_heap(steps in prop::collection::vec((0u64..3, 0u32..64, any::<u64>()), 1..400)) {
             let mut queue = Queue::new();
             let mut model = BinaryHeap::new();
             let mut now = 0u64;
             for (order, (kind, shift, noise)) in steps.into_iter().enumerate() {
                 if kind == 0 {
                     prop_assert_eq!(queue.next_at().map(SimTime::as_nanos), model.peek().map(|Reverse((at, _))| *at));
-                    let want = model.pop().map(|Reverse(entry)| entry);
-                    prop_assert_eq!(queue.pop().map(|(at, item)| (at.as_nanos(), item)), want);
-                    now = want.map_or(now, |(at, _)| at);
+                    let expected = model.pop().map(|Reverse(entry)| entry);
+                    prop_assert_eq!(queue.pop().map(|(at, item)| (at.as_nanos(), item)), expected);
+                    now = expected.map_or(now, |(at, _)| at);
                 } else {
                     let at = now.saturating_add(noise >> shift).min(SimTime::MAX.as_nanos());
                     queue.push(SimTime::from_nanos(at), order);

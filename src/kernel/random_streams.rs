@@ -1,8 +1,8 @@
 //! Random numbers: one stream per (seed, actor, purpose).
 //!
-//! Because every purpose of every actor has a stream of its own, one more draw in the scheduler
-//! does not move the kubelets, and two variants of a scenario can be compared like with like.
-//! The generator is ChaCha with 8 rounds: specified, portable, and good far beyond our need.
+//! Each purpose of each actor has its own stream, so an extra draw in the scheduler does not affect the
+//! kubelets, and variants of a scenario stay comparable. The generator is ChaCha8, which is specified,
+//! portable and of ample quality.
 
 use rand::{Rng, SeedableRng};
 use rand_chacha::ChaCha8Rng;
@@ -10,7 +10,7 @@ use rand_chacha::ChaCha8Rng;
 use super::actor::Slot;
 use super::fnv;
 
-/// What a stream is for; made from a name, at compile time.
+/// Identifies what a stream is used for. Derived from a name at compile time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Purpose(u32);
 
@@ -25,13 +25,13 @@ impl Purpose {
     }
 }
 
-/// All random streams of a run; a clone continues exactly where the original stood.
+/// All random streams of a run. A clone continues with the same sequences.
 #[derive(Clone, Debug)]
-pub struct Chance {
+pub struct RandomStreams {
     seed: u64,
     /// Streams by slot; a slot has few purposes, so a short list beats a map.
     streams: Vec<Vec<(Purpose, Stream)>>,
-    /// Those for links, by slot: every message that is sent draws from one.
+    /// The link streams by slot, stored separately because every sent message uses one.
     links: Vec<Option<Stream>>,
 }
 
@@ -39,11 +39,11 @@ pub struct Chance {
 #[derive(Clone, Debug)]
 pub struct Stream(ChaCha8Rng);
 
-impl Chance {
-    /// Chance for a run with `seed`.
+impl RandomStreams {
+    /// Creates the streams for a run with `seed`.
     #[must_use]
     pub fn new(seed: u64) -> Self {
-        Chance { seed, streams: Vec::new(), links: Vec::new() }
+        RandomStreams { seed, streams: Vec::new(), links: Vec::new() }
     }
 
     /// The seed all streams come from.
@@ -52,10 +52,10 @@ impl Chance {
         self.seed
     }
 
-    /// The stream of `slot` for `purpose`, made at the first use.
+    /// The stream of `slot` for `purpose`, created on first use.
     #[inline]
     pub fn stream(&mut self, slot: Slot, purpose: Purpose) -> &mut Stream {
-        let index = place(slot);
+        let index = slot_index(slot);
         if purpose == Purpose::LINK {
             if index >= self.links.len() {
                 self.links.resize(index + 1, None);
@@ -66,19 +66,19 @@ impl Chance {
         if index >= self.streams.len() {
             self.streams.resize_with(index + 1, Vec::new);
         }
-        let of_slot = &mut self.streams[index];
-        let found = of_slot.iter().position(|(known, _)| *known == purpose);
-        let place = found.unwrap_or_else(|| {
-            of_slot.push((purpose, Stream::new(self.seed, slot, purpose)));
-            of_slot.len() - 1
+        let streams = &mut self.streams[index];
+        let found = streams.iter().position(|(other, _)| *other == purpose);
+        let pos = found.unwrap_or_else(|| {
+            streams.push((purpose, Stream::new(self.seed, slot, purpose)));
+            streams.len() - 1
         });
-        &mut of_slot[place].1
+        &mut streams[pos].1
     }
 }
 
-/// The outside has the place after nobody: all others are shifted by one.
+/// Maps `Slot::OUTSIDE` to 0 and shifts all other slots by one.
 #[inline]
-fn place(slot: Slot) -> usize {
+fn slot_index(slot: Slot) -> usize {
     if slot == Slot::OUTSIDE { 0 } else { slot.index() + 1 }
 }
 
@@ -101,8 +101,8 @@ impl Stream {
 
     /// A number in `0 .. bound`; 0 when `bound` is 0.
     ///
-    /// Multiply-and-shift: the bias is below 2^-32 for the bounds used here, and there is no
-    /// loop whose length depends on chance.
+    /// Uses multiply-and-shift: the bias is below 2^-32 for the bounds used here, and no rejection loop is
+    /// needed.
     #[inline]
     pub fn below(&mut self, bound: u64) -> u64 {
         let product = u128::from(self.0.next_u64()) * u128::from(bound);
@@ -125,7 +125,7 @@ impl Stream {
         }
     }
 
-    /// True in `per_million` of a million draws.
+    /// Returns true with probability `per_million` / 1,000,000.
     #[inline]
     pub fn happens(&mut self, per_million: u32) -> bool {
         per_million > 0 && self.below(1_000_000) < u64::from(per_million)
@@ -137,19 +137,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn streams_do_not_disturb_each_other() {
+    fn streams_are_independent() {
         let (a, b) = (Purpose::named("a"), Purpose::named("b"));
-        let mut one = Chance::new(7);
-        let mut two = Chance::new(7);
-        one.stream(Slot(3), b).bits();
-        one.stream(Slot(4), a).bits();
-        let left: Vec<u64> = (0..8).map(|_| one.stream(Slot(3), a).bits()).collect();
-        let right: Vec<u64> = (0..8).map(|_| two.stream(Slot(3), a).bits()).collect();
+        let mut first = RandomStreams::new(7);
+        let mut second = RandomStreams::new(7);
+        first.stream(Slot(3), b).bits();
+        first.stream(Slot(4), a).bits();
+        let left: Vec<u64> = (0..8).map(|_| first.stream(Slot(3), a).bits()).collect();
+        let right: Vec<u64> = (0..8).map(|_| second.stream(Slot(3), a).bits()).collect();
         assert_eq!(left, right);
     }
 
     #[test]
-    fn slots_purposes_and_seeds_all_count() {
+    fn stream_depends_on_seed_slot_and_purpose() {
         let draw = |seed, slot, name| Stream::new(seed, Slot(slot), Purpose::named(name)).bits();
         let base = draw(1, 1, "x");
         assert_ne!(base, draw(2, 1, "x"));
@@ -162,8 +162,8 @@ mod tests {
         let mut stream = Stream::new(1, Slot(0), Purpose::LINK);
         let mut seen = [false; 5];
         for _ in 0..1000 {
-            let drawn = stream.between(10, 14);
-            seen[usize::try_from(drawn - 10).unwrap_or(9)] = true;
+            let value = stream.between(10, 14);
+            seen[usize::try_from(value - 10).unwrap_or(9)] = true;
         }
         assert_eq!(seen, [true; 5]);
         assert_eq!(stream.below(0), 0);

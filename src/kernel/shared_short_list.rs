@@ -8,8 +8,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::copy_on_write::Shared;
 
-/// A list that takes one pointer in its object, and nothing else while it is empty. Clones share it
-/// until one of them writes: every change of an object makes a new one, and most change no list.
+/// A pointer-sized, copy-on-write list that does not allocate while empty. Every update clones the containing
+/// object, and most updates leave its lists unchanged.
 #[derive(Clone)]
 pub struct Few<T>(Option<Shared<Vec<T>>>);
 
@@ -127,7 +127,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_empty_list_is_empty_however_it_came_to_be() {
+    fn cleared_list_equals_the_default() {
         let mut list: Few<u8> = vec![1].into();
         let before = list.clone();
         list.clear();

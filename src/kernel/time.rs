@@ -1,7 +1,7 @@
 //! Virtual time: whole nanoseconds in a `u64`, never a float.
 //!
-//! Integers compare exactly, so two events are simultaneous or they are not; engines that keep
-//! time in an `f64` need an epsilon for ties, and ties then depend on rounding.
+//! Integers compare exactly. Engines that keep time in an `f64` need an epsilon for ties, which then depend
+//! on rounding.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -16,8 +16,8 @@ use super::go_duration::{self, Term};
 ///
 /// Range: 0 ..= about 584 years.
 ///
-/// Inside stands one more than that number, so that a time that may be missing takes no more room:
-/// large clusters keep millions of them.
+/// Stored as the value plus one, so that `Option<SimTime>` needs no extra space: large clusters hold millions
+/// of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SimTime(NonZeroU64);
 
@@ -40,17 +40,17 @@ impl Hash for SimTime {
 impl SimTime {
     /// The start of every run.
     pub const ZERO: SimTime = SimTime(NonZeroU64::MIN);
-    /// Later than anything that happens.
+    /// The latest representable time.
     pub const MAX: SimTime = SimTime(NonZeroU64::MAX);
 
-    /// The point `nanos` \[ns\] after the start.
+    /// The time `nanos` nanoseconds after the start.
     #[must_use]
     #[inline]
     pub const fn from_nanos(nanos: u64) -> Self {
         SimTime(NonZeroU64::MIN.saturating_add(nanos))
     }
 
-    /// The point `secs` \[s\] after the start, or the last there is.
+    /// The time `secs` seconds after the start, saturating on overflow.
     #[must_use]
     pub const fn from_secs(secs: u64) -> Self {
         SimTime::from_nanos(secs.saturating_mul(1_000_000_000))
@@ -69,30 +69,30 @@ impl SimTime {
         self.as_nanos() / 1_000_000_000
     }
 
-    /// Seconds since the start; for people and charts only, never for decisions.
+    /// Seconds since the start. For display only, never for simulation logic.
     #[must_use]
     pub fn as_secs_f64(self) -> f64 {
         Span(self.as_nanos()).as_secs_f64()
     }
 
-    /// How long ago `earlier` was; zero when it lies in the future.
+    /// The time elapsed since `earlier`, or zero if it is in the future.
     #[must_use]
     pub const fn since(self, earlier: SimTime) -> Span {
         Span(self.0.get().saturating_sub(earlier.0.get()))
     }
 
-    /// This point minus `span`, but not before the start.
+    /// Subtracts `span`, saturating at the start of the run.
     #[must_use]
     pub const fn saturating_sub(self, span: Span) -> SimTime {
         SimTime::from_nanos(self.as_nanos().saturating_sub(span.0))
     }
 }
 
-/// Whoever names more than the clock can hold gets the longest span.
+/// All constructors saturate at the maximum span.
 impl Span {
-    /// No time at all.
+    /// A span of zero length.
     pub const ZERO: Span = Span(0);
-    /// Longer than any run.
+    /// The longest representable span.
     pub const MAX: Span = Span(u64::MAX);
 
     /// `n` nanoseconds.
@@ -149,31 +149,31 @@ impl Span {
         self.0 / 1_000_000_000
     }
 
-    /// Seconds; for people and charts only, never for decisions.
+    /// The length in seconds. For display only, never for simulation logic.
     #[must_use]
     pub fn as_secs_f64(self) -> f64 {
         self.0 as f64 / 1e9
     }
 
-    /// Whether this is no time at all.
+    /// Whether the span is zero.
     #[must_use]
     pub const fn is_zero(self) -> bool {
         self.0 == 0
     }
 
-    /// The difference, or zero.
+    /// Subtracts `other`, saturating at zero.
     #[must_use]
     pub const fn saturating_sub(self, other: Span) -> Span {
         Span(self.0.saturating_sub(other.0))
     }
 
-    /// The product, or the longest span.
+    /// Multiplies by `factor`, saturating on overflow.
     #[must_use]
     pub const fn saturating_mul(self, factor: u64) -> Span {
         Span(self.0.saturating_mul(factor))
     }
 
-    /// `self * numerator / denominator` without overflow in between.
+    /// `self * numerator / denominator` without intermediate overflow.
     #[must_use]
     pub fn scaled(self, numerator: u64, denominator: u64) -> Span {
         assert!(denominator > 0, "a span is scaled by a fraction with a denominator");
@@ -236,7 +236,7 @@ impl Sum for Span {
 }
 
 impl Span {
-    /// As Go prints a duration, without parts of a millisecond: `312ms`, `1m2.5s`, `5m0s`.
+    /// Formats the span as Go does, truncated to milliseconds: `312ms`, `1m2.5s`, `5m0s`.
     #[doc(hidden)]
     #[must_use]
     pub fn to_go_string(self) -> String {
@@ -294,16 +294,16 @@ impl fmt::Display for Span {
     }
 }
 
-/// Why a text is not a duration.
+/// An error from parsing a duration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ParseSpanError {
-    /// Nothing stands there.
+    /// The string is empty.
     Empty,
     /// A number was expected.
     Number,
     /// A unit (`ns`, `us`, `ms`, `s`, `m`, `h`) was expected after the number.
     Unit,
-    /// Longer than the clock can hold.
+    /// The duration overflows the clock.
     TooLong,
 }
 
@@ -331,7 +331,7 @@ impl FromStr for Span {
     }
 }
 
-/// One `number unit` pair in nanoseconds; digits finer than a nanosecond are cut.
+/// Parses one number and unit, truncated to nanoseconds.
 fn parse_part(term: Term<'_>) -> Result<i128, ParseSpanError> {
     let unit_nanos = term.unit_nanos().ok_or(ParseSpanError::Unit)?;
     let term = Term { fraction: term.fraction.get(..9).unwrap_or(term.fraction), ..term };
@@ -343,9 +343,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_are_written_as_go_writes_them() {
-        let rows = [(0, "0s"), (312, "312ms"), (2000, "2s"), (2001, "2.001s"), (62_500, "1m2.5s")];
-        for (millis, text) in rows {
+    fn to_go_string_matches_go() {
+        let cases = [(0, "0s"), (312, "312ms"), (2000, "2s"), (2001, "2.001s"), (62_500, "1m2.5s")];
+        for (millis, text) in cases {
             assert_eq!(Span::millis(millis).to_go_string(), text);
         }
         assert_eq!(Span::mins(5).to_go_string(), "5m0s");
@@ -353,9 +353,9 @@ mod tests {
     }
 
     #[test]
-    fn durations_read_as_go_reads_them() {
-        let check = |text: &str, want: Result<Span, ParseSpanError>| {
-            assert_eq!(text.parse::<Span>(), want, "{text}");
+    fn parses_go_duration_syntax() {
+        let check = |text: &str, expected: Result<Span, ParseSpanError>| {
+            assert_eq!(text.parse::<Span>(), expected, "{text}");
         };
         check("50s", Ok(Span::secs(50)));
         check("1m30s", Ok(Span::secs(90)));
@@ -371,14 +371,14 @@ mod tests {
     }
 
     #[test]
-    fn more_than_the_clock_can_hold_is_the_longest_span() {
-        let most = i64::MAX.cast_unsigned();
-        assert_eq!([Span::secs(most), Span::millis(u64::MAX), Span::hours(most)], [Span::MAX; 3]);
-        assert_eq!(SimTime::from_secs(most), SimTime::MAX);
+    fn constructors_saturate_on_overflow() {
+        let max = i64::MAX.cast_unsigned();
+        assert_eq!([Span::secs(max), Span::millis(u64::MAX), Span::hours(max)], [Span::MAX; 3]);
+        assert_eq!(SimTime::from_secs(max), SimTime::MAX);
     }
 
     #[test]
-    fn spans_are_spelled_without_loss() {
+    fn span_round_trips_through_display() {
         for (span, text) in [
             (Span::secs(90), "1m30s"),
             (Span::millis(1500), "1s500ms"),

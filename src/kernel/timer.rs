@@ -4,37 +4,36 @@ use super::Cx;
 use super::event::{KernelNote, Message};
 use super::time::Span;
 
-/// The number on a timer; only the newest ticket of a [`Timer`] counts.
+/// Identifies one arming of a [`Timer`]. Only the latest token is valid.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Ticket(pub u32);
+pub struct TimerToken(pub u32);
 
-/// A timer that can be moved or stopped.
+/// A timer that can be rescheduled or cancelled.
 ///
-/// Arming sends a message to oneself that carries a ticket; when it arrives,
-/// [`Timer::rings`] says whether the ticket is still the newest. Old ones are ignored, so the
-/// queue never has to be searched.
+/// Arming schedules a message to the actor itself that carries a token. On delivery, [`Timer::rings`] checks
+/// whether the token is current. Stale ones are ignored, so the queue is never searched.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Timer {
-    ticket: u32,
+    token: u32,
     armed: bool,
 }
 
 impl Timer {
-    /// Rings after `span`; an earlier arming is forgotten.
+    /// Schedules the timer to fire after `span`, replacing any earlier deadline.
     pub fn arm<M: Message, N: From<KernelNote>>(
         &mut self,
         cx: &mut Cx<'_, M, N>,
         span: Span,
-        msg: impl FnOnce(Ticket) -> M,
+        msg: impl FnOnce(TimerToken) -> M,
     ) {
-        self.ticket = self.ticket.wrapping_add(1);
+        self.token = self.token.wrapping_add(1);
         self.armed = true;
-        cx.after(span, msg(Ticket(self.ticket)));
+        cx.after(span, msg(TimerToken(self.token)));
     }
 
-    /// Forgets the arming, if there is one.
+    /// Cancels the timer if it is armed.
     pub fn stop(&mut self) {
-        self.ticket = self.ticket.wrapping_add(1);
+        self.token = self.token.wrapping_add(1);
         self.armed = false;
     }
 
@@ -44,12 +43,12 @@ impl Timer {
         self.armed
     }
 
-    /// Whether `ticket` is the newest one; the timer then is no longer armed.
-    pub fn rings(&mut self, ticket: Ticket) -> bool {
-        let rings = self.armed && self.ticket == ticket.0;
-        if rings {
+    /// Returns whether `token` is current, and if so disarms the timer.
+    pub fn rings(&mut self, token: TimerToken) -> bool {
+        let fires = self.armed && self.token == token.0;
+        if fires {
             self.armed = false;
         }
-        rings
+        fires
     }
 }

@@ -8,7 +8,7 @@ use crate::api::ObjectKey;
 use crate::api::Pod;
 use crate::api::Resource as _;
 use crate::api::Str;
-use crate::kernel::Noted;
+use crate::kernel::NoteRecord;
 use crate::kernel::SimTime;
 use crate::kernel::Span;
 use crate::kernel::{Chunks, OrderedMap, OrderedSet};
@@ -163,7 +163,7 @@ impl Metrics {
     }
 
     /// A note was taken.
-    pub(super) fn note(&mut self, noted: &Noted<Note>) {
+    pub(super) fn note(&mut self, noted: &NoteRecord<Note>) {
         match &noted.note {
             Note::Request(request) => {
                 let of_service = self.requests.entry(request.service.clone()).or_default();

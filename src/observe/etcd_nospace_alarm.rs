@@ -1,7 +1,7 @@
 //! Notices when etcd raises its NOSPACE alarm. No object records that, since nothing can be written any more.
 
 use crate::cluster::Cluster;
-use crate::kernel::{Event, EventId, Noted, SimTime, Slot};
+use crate::kernel::{Event, EventId, NoteRecord, SimTime, Slot};
 use crate::wire::etcd::AlarmType;
 use crate::wire::{FaultEffect, Msg, Note};
 
@@ -43,7 +43,7 @@ impl Observation {
                 machines: [].into(),
                 pods: [].into(),
             };
-            self.facts.note(&Noted { at, event: EventId::NONE, actor, note }, &self.directory);
+            self.facts.note(&NoteRecord { at, event: EventId::NONE, actor, note }, &self.directory);
         }
     }
 

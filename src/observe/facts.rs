@@ -16,7 +16,7 @@ use crate::api::service::SERVICE_NAME_LABEL;
 use crate::cluster::Directory;
 use crate::kernel::Event;
 use crate::kernel::EventId;
-use crate::kernel::Noted;
+use crate::kernel::NoteRecord;
 use crate::kernel::SharedMap;
 use crate::kernel::SimTime;
 use crate::kernel::Slot;
@@ -188,7 +188,12 @@ impl Facts {
     }
 
     /// A new etcd begins with the revision after this one. That is the newest to be told of all that it changes.
-    pub(super) fn restored(&mut self, noted: &Noted<Note>, revision: Revision, changes: &[Change]) {
+    pub(super) fn restored(
+        &mut self,
+        noted: &NoteRecord<Note>,
+        revision: Revision,
+        changes: &[Change],
+    ) {
         let id = self.add(noted, What::Noted(noted.note.clone()));
         for change in changes.iter().filter(|own| own.kind != Kind::Event && matters(own)) {
             self.newest.insert((change.kind, change.key.clone()), id);
@@ -239,7 +244,7 @@ impl Facts {
     }
 
     /// A note was taken that is not a change of objects.
-    pub(super) fn note(&mut self, noted: &Noted<Note>, directory: &Directory) {
+    pub(super) fn note(&mut self, noted: &NoteRecord<Note>, directory: &Directory) {
         let has_causes = !self.is_incomplete();
         if has_causes && let Note::Call(call) = &noted.note {
             self.adopt(call);
@@ -291,7 +296,12 @@ impl Facts {
     }
 
     /// An object changed.
-    pub(super) fn change(&mut self, noted: &Noted<Note>, change: &Change, directory: &Directory) {
+    pub(super) fn change(
+        &mut self,
+        noted: &NoteRecord<Note>,
+        change: &Change,
+        directory: &Directory,
+    ) {
         let routine = matches!(
             change.kind,
             Kind::Pod | Kind::Event | Kind::EndpointSlice | Kind::ReplicaSet | Kind::Lease
@@ -332,7 +342,7 @@ impl Facts {
         }
     }
 
-    fn add(&mut self, noted: &Noted<Note>, what: What) -> FactId {
+    fn add(&mut self, noted: &NoteRecord<Note>, what: What) -> FactId {
         // A name for a moment brings nothing about.
         let brings_about = !matches!(what, What::Noted(Note::Bookmark(_)));
         let fact = Fact { at: noted.at, event: noted.event, actor: noted.actor, what };

@@ -14,7 +14,7 @@ use crate::api::Pod;
 use crate::api::Resource;
 use crate::api::Str;
 use crate::api::well_known_constants;
-use crate::kernel::Noted;
+use crate::kernel::NoteRecord;
 use crate::kernel::SimTime;
 use crate::kernel::{EventId, KernelNote, OrderedMap, SharedMap, Slot};
 use crate::wire::Note;
@@ -68,7 +68,7 @@ impl Invariants {
     }
 
     /// A note was taken.
-    pub(super) fn note(&mut self, noted: &Noted<Note>) {
+    pub(super) fn note(&mut self, noted: &NoteRecord<Note>) {
         if self.skips_raft {
             return;
         }
@@ -97,7 +97,7 @@ impl Invariants {
         *self = Invariants { violations, asked, named, ..Invariants::default() };
     }
 
-    fn raft(&mut self, noted: &Noted<Note>, note: &RaftNote) {
+    fn raft(&mut self, noted: &NoteRecord<Note>, note: &RaftNote) {
         match note {
             RaftNote::Role { member, term, role, .. } => self.role(noted, *member, *term, *role),
             RaftNote::Voted { member, term, candidate } => {
@@ -134,7 +134,7 @@ impl Invariants {
         }
     }
 
-    fn role(&mut self, noted: &Noted<Note>, member: u64, term: u64, role: RaftRole) {
+    fn role(&mut self, noted: &NoteRecord<Note>, member: u64, term: u64, role: RaftRole) {
         self.roles.insert(member, (term, role));
         if role != RaftRole::Leader {
             return;
@@ -160,7 +160,7 @@ impl Invariants {
 
     fn appended(
         &mut self,
-        noted: &Noted<Note>,
+        noted: &NoteRecord<Note>,
         member: u64,
         entries: &[(u64, u64)],
         truncated_from: Option<u64>,
@@ -187,7 +187,7 @@ impl Invariants {
         }
     }
 
-    fn committed(&mut self, noted: &Noted<Note>, member: u64, index: u64, term: u64) {
+    fn committed(&mut self, noted: &NoteRecord<Note>, member: u64, index: u64, term: u64) {
         let before = self.commit_of.insert(member, index).unwrap_or(0);
         let log = self.logs.entry(member).or_default();
         // Nearly always all that is new lies in the leader's own term, as did what was decided last.
@@ -282,7 +282,12 @@ impl Invariants {
         }
     }
 
-    fn broken(&mut self, law: &'static str, noted: &Noted<Note>, seen: impl FnOnce() -> String) {
+    fn broken(
+        &mut self,
+        law: &'static str,
+        noted: &NoteRecord<Note>,
+        seen: impl FnOnce() -> String,
+    ) {
         self.violations.push(Violation { law, at: noted.at, event: noted.event, seen: seen() });
     }
 

@@ -111,7 +111,7 @@ use crate::kernel::Chunks;
 use crate::kernel::Detail;
 use crate::kernel::Event;
 use crate::kernel::KernelNote;
-use crate::kernel::Noted;
+use crate::kernel::NoteRecord;
 use crate::kernel::Observer;
 use crate::kernel::Sim;
 use crate::kernel::SimTime;
@@ -288,7 +288,7 @@ impl Observation {
     }
 
     /// Takes one note in.
-    fn take(&mut self, noted: &Noted<Note>) {
+    fn take(&mut self, noted: &NoteRecord<Note>) {
         self.invariants.note(noted);
         self.metrics.note(noted);
         self.upkeep.note(noted);
@@ -362,7 +362,7 @@ impl Observer<Cluster> for Observation {
         }
     }
 
-    fn after(&mut self, world: &Cluster, notes: &mut Vec<Noted<Note>>) {
+    fn after(&mut self, world: &Cluster, notes: &mut Vec<NoteRecord<Note>>) {
         self.journal.trim();
         self.run_etcd_checks(world, notes);
         for noted in notes.iter() {

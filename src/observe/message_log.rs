@@ -9,11 +9,11 @@ use std::sync::Arc;
 use crate::api::Kind;
 use crate::api::Object;
 use crate::api::ObjectKey;
+use crate::kernel::DropReason;
 use crate::kernel::Event;
 use crate::kernel::EventId;
 use crate::kernel::KernelNote;
-use crate::kernel::LostWhy;
-use crate::kernel::Noted;
+use crate::kernel::NoteRecord;
 use crate::kernel::SimTime;
 use crate::kernel::Slot;
 use crate::raft::Body;
@@ -58,7 +58,7 @@ pub struct Delivery {
     /// The object it is about; a list or a watch has an empty name.
     pub object: Option<(Kind, ObjectKey)>,
     /// Why it never arrived.
-    pub lost: Option<LostWhy>,
+    pub lost: Option<DropReason>,
 }
 
 impl Delivery {
@@ -144,7 +144,7 @@ impl MessageLog {
     }
 
     /// A note was taken.
-    pub(super) fn note(&mut self, noted: &Noted<Note>) {
+    pub(super) fn note(&mut self, noted: &NoteRecord<Note>) {
         if self.brief {
             return;
         }
@@ -157,7 +157,7 @@ impl MessageLog {
         }
     }
 
-    fn lost(&mut self, noted: &Noted<Note>, what: (EventId, Slot, Slot), why: LostWhy) {
+    fn lost(&mut self, noted: &NoteRecord<Note>, what: (EventId, Slot, Slot), why: DropReason) {
         let (id, from, to) = what;
         // Who finds its receiver dead was seen on its way a moment ago.
         if let Some(last) = self.deliveries.open.iter_mut().rev().find(|seen| seen.id == id) {

@@ -2,7 +2,7 @@
 //!
 //! The same rules for a world with Kubernetes and one without, so that the two can stand side by side.
 
-use crate::kernel::Noted;
+use crate::kernel::NoteRecord;
 use crate::kernel::SimTime;
 use crate::kernel::Span;
 use crate::wire::Note;
@@ -29,7 +29,7 @@ pub struct Upkeep {
 
 impl Upkeep {
     /// A note was taken.
-    pub(super) fn note(&mut self, noted: &Noted<Note>) {
+    pub(super) fn note(&mut self, noted: &NoteRecord<Note>) {
         if let Note::Hand(hand) = &noted.note {
             self.set_up += u64::from(hand.what.is_set_up());
             self.actions += u64::from(hand.what.is_human_action());

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use crate::api::Str;
-use crate::kernel::{Noted, OrderedMap, SimTime, Slot};
+use crate::kernel::{NoteRecord, OrderedMap, SimTime, Slot};
 use crate::wire::Note;
 use crate::wire::dns::DnsAnswer;
 use crate::wire::observer_notes::{RequestLost, RequestNote};
@@ -55,7 +55,7 @@ impl Ways {
     }
 
     /// A note was taken.
-    pub(super) fn note(&mut self, noted: &Noted<Note>) {
+    pub(super) fn note(&mut self, noted: &NoteRecord<Note>) {
         if self.brief {
             return;
         }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use prova::etcd::{EtcdConfig, Member};
 use prova::kernel::{
-    Cx, Dist, Event, LinkSpec, Links, Noted, Observer, Sim, SimTime, SiteId, Slot, Span, Start,
-    World,
+    Cx, Dist, Event, LinkSpec, Links, NoteRecord, Observer, Sim, SimTime, SiteId, Slot, Span,
+    StartReason, World,
 };
 use prova::raft::Role;
 use prova::wire::apiserver_messages::ApiServerIn;
@@ -57,7 +57,7 @@ impl World for Theatre {
         }
     }
 
-    fn start(&mut self, cx: &mut Cx<'_, Msg, Note>, slot: Slot, start: Start) {
+    fn start(&mut self, cx: &mut Cx<'_, Msg, Note>, slot: Slot, start: StartReason) {
         if let Some(member) = self.members.get_mut(slot.index()) {
             member.start(cx, start);
         }
@@ -85,11 +85,11 @@ pub(crate) struct Stage {
 }
 
 /// Keeps nothing but may look at every note.
-struct Listener<'a>(&'a mut dyn FnMut(&Noted<Note>));
+struct Listener<'a>(&'a mut dyn FnMut(&NoteRecord<Note>));
 
 impl Observer<Theatre> for Listener<'_> {
     fn before(&mut self, _event: &Event<Msg>) {}
-    fn after(&mut self, _world: &Theatre, notes: &mut Vec<Noted<Note>>) {
+    fn after(&mut self, _world: &Theatre, notes: &mut Vec<NoteRecord<Note>>) {
         notes.drain(..).for_each(|note| (self.0)(&note));
     }
 }
@@ -163,7 +163,7 @@ impl Stage {
         }
     }
 
-    pub(crate) fn run(&mut self, span: Span, hear: &mut dyn FnMut(&Noted<Note>)) {
+    pub(crate) fn run(&mut self, span: Span, hear: &mut dyn FnMut(&NoteRecord<Note>)) {
         let until = self.sim.now() + span;
         self.sim.run_until(until, &mut Listener(hear));
     }

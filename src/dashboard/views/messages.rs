@@ -7,7 +7,7 @@ use crate::dashboard::page_model::{
 use crate::dashboard::page_model::{SizeTier, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::{EventId, LostWhy, OrderedMap, OrderedSet, SimTime, Slot};
+use crate::kernel::{DropReason, EventId, OrderedMap, OrderedSet, SimTime, Slot};
 use crate::narration::fact_sentence;
 use crate::narration::number_format;
 use crate::observe::Delivery;
@@ -337,9 +337,9 @@ fn detail_fields(
 
 fn delivery_status(cx: &ViewContext<'_>, delivery: &Delivery) -> Text {
     let (role, key) = match delivery.lost {
-        Some(LostWhy::Dead) => (Role::Bad, W::Dead),
-        Some(LostWhy::Cut) => (Role::Bad, W::Cut),
-        Some(LostWhy::Lossy) => (Role::Bad, W::Lossy),
+        Some(DropReason::Dead) => (Role::Bad, W::Dead),
+        Some(DropReason::Cut) => (Role::Bad, W::Cut),
+        Some(DropReason::Lossy) => (Role::Bad, W::Lossy),
         None if delivery.is_timer() => (Role::Good, W::Local),
         None => (Role::Good, W::Delivered),
     };

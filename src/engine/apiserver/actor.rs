@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::api::rbac::RbacPolicy;
 use crate::api::{Kind, KindSupport, Str};
-use crate::kernel::{FixedMap, OrderedMap, OrderedSet, Purpose, SimTime, Slot, Span, Start};
+use crate::kernel::{FixedMap, OrderedMap, OrderedSet, Purpose, SimTime, Slot, Span, StartReason};
 use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::api::StatusReason;
@@ -149,8 +149,8 @@ impl ApiServer {
     }
 
     /// Starts or restarts the process.
-    pub fn start(&mut self, cx: &mut Cx<'_>, start: Start) {
-        if start == Start::Restart {
+    pub fn start(&mut self, cx: &mut Cx<'_>, start: StartReason) {
+        if start == StartReason::Restart {
             self.etcd.close_streams(cx);
         }
         for kind in self.watched_kinds() {

@@ -74,7 +74,7 @@ impl ApiLoadBalancer {
     }
 
     /// Starts the process and runs the first health check immediately.
-    pub fn start(&mut self, cx: &mut Cx<'_>, _start: crate::kernel::Start) {
+    pub fn start(&mut self, cx: &mut Cx<'_>, _start: crate::kernel::StartReason) {
         self.send_health_checks(cx);
     }
 

@@ -15,7 +15,7 @@ use crate::client::{
     ApiClient, ClientConfig, Delta, EventDetails, EventRecorder, EventsConfig, Incoming, Informer,
     InformerId,
 };
-use crate::kernel::{OrderedSet, SimTime, Slot, Span, Start, Timer};
+use crate::kernel::{OrderedSet, SimTime, Slot, Span, StartReason, Timer};
 use crate::wire::api::{ApiCall, DeleteOptions};
 use crate::wire::autoscaler_messages::AutoscalerIn;
 use crate::wire::cloud_provider_messages::{
@@ -146,7 +146,7 @@ impl SimulatedCloud {
     }
 
     /// Starts watching Nodes.
-    pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
+    pub fn start(&mut self, cx: &mut Cx<'_>, _start: StartReason) {
         self.client.start(cx);
         self.client.inform(cx, &self.nodes);
     }

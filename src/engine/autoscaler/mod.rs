@@ -42,7 +42,7 @@ use crate::api::{Kind, Node, ObjectReference, Str, Uid, well_known_constants};
 use crate::client::{
     ApiClient, ClientConfig, DeadlineTimer, EventDetails, EventRecorder, EventsConfig, Incoming,
 };
-use crate::kernel::{OrderedMap, SimTime, Slot, Start, Timer};
+use crate::kernel::{OrderedMap, SimTime, Slot, StartReason, Timer};
 use crate::scheduler::framework::Profile;
 use crate::wire::Cx;
 use crate::wire::api::{ApiOk, Status};
@@ -148,7 +148,7 @@ impl Autoscaler {
     }
 
     /// Starts the informers and schedules the first scan.
-    pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
+    pub fn start(&mut self, cx: &mut Cx<'_>, _start: StartReason) {
         self.client.start(cx);
         self.snapshot.start(cx, &mut self.client);
         self.arm_scan(cx);

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use crate::api::{Kind, Node, ObjectKey, ObjectReference, Pod, Str, Taint, Uid};
 use crate::client::EventDetails;
-use crate::kernel::{SimTime, Span, Ticket};
+use crate::kernel::{SimTime, Span, TimerToken};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Patch, Status, StatusReason};
 use crate::wire::autoscaler_messages::AutoscalerIn;
@@ -106,7 +106,7 @@ impl Autoscaler {
     }
 
     /// Advances the removals that are due.
-    pub(super) fn on_removal_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    pub(super) fn on_removal_timer(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) {
         if !self.removal_timer.rings(ticket) {
             return;
         }

@@ -13,7 +13,7 @@ use crate::wire::Msg;
 use crate::wire::cloud_provider_messages::CloudInstanceInfo;
 
 impl TestComponent for SimulatedCloud {
-    fn start(&mut self, cx: &mut Cx<'_>, start: Start) {
+    fn start(&mut self, cx: &mut Cx<'_>, start: StartReason) {
         SimulatedCloud::start(self, cx, start);
     }
 

@@ -1,6 +1,6 @@
 //! One connection to one API server: dialing, keepalives, and message counts.
 
-use crate::kernel::{Purpose, SimTime, Slot, Span, Ticket};
+use crate::kernel::{Purpose, SimTime, Slot, Span, TimerToken};
 use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::api::{ApiReply, ClientTimer, ConnectionCounters};
@@ -194,7 +194,7 @@ impl ServerConnection {
     pub(super) fn on_timer(
         &mut self,
         cx: &mut Cx<'_>,
-        ticket: Ticket,
+        ticket: TimerToken,
         config: &ClientConfig,
     ) -> ConnectionEvent {
         if !self.attempt.rings(ticket) {

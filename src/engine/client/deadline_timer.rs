@@ -1,6 +1,6 @@
 //! One timer for many deadlines: it fires at the earliest.
 
-use crate::kernel::{SimTime, Ticket, Timer};
+use crate::kernel::{SimTime, Timer, TimerToken};
 use crate::wire::Cx;
 use crate::wire::Msg;
 
@@ -17,7 +17,7 @@ pub struct DeadlineTimer {
 
 impl DeadlineTimer {
     /// Makes the timer fire no later than `at`. A time in the past means now.
-    pub fn set(&mut self, cx: &mut Cx<'_>, at: SimTime, msg: impl FnOnce(Ticket) -> Msg) {
+    pub fn set(&mut self, cx: &mut Cx<'_>, at: SimTime, msg: impl FnOnce(TimerToken) -> Msg) {
         if !self.timer.armed() || at < self.at {
             self.at = at;
             self.timer.arm(cx, at.since(cx.now()), msg);
@@ -29,7 +29,7 @@ impl DeadlineTimer {
         &mut self,
         cx: &mut Cx<'_>,
         at: Option<SimTime>,
-        msg: impl FnOnce(Ticket) -> Msg,
+        msg: impl FnOnce(TimerToken) -> Msg,
     ) {
         if let Some(at) = at {
             self.set(cx, at, msg);
@@ -37,7 +37,7 @@ impl DeadlineTimer {
     }
 
     /// Returns whether `ticket` is the current one, and disarms the timer if so.
-    pub fn rings(&mut self, ticket: Ticket) -> bool {
+    pub fn rings(&mut self, ticket: TimerToken) -> bool {
         self.timer.rings(ticket)
     }
 

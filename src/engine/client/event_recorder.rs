@@ -12,7 +12,7 @@ use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::api::small_core_kinds::EventSource;
 use crate::api::well_known_constants::NS_DEFAULT;
 use crate::api::{Event, EventType, Kind, ObjectMeta, ObjectReference, Resource, Str, Time};
-use crate::kernel::{EventId, Purpose, Shared, SimTime, Span, Ticket};
+use crate::kernel::{EventId, Purpose, Shared, SimTime, Span, TimerToken};
 use crate::wire::Cx;
 use crate::wire::Note;
 use crate::wire::api::{ApiCall, ApiOk, ClientTimer, Patch, Status, StatusReason};
@@ -30,7 +30,7 @@ pub enum EventsInput {
     /// The response to the write with this ID.
     Answer(u64, Result<ApiOk, Status>),
     /// The recorder's timer fired.
-    Timer(Ticket),
+    Timer(TimerToken),
 }
 
 impl EventsInput {

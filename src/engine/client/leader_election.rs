@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use crate::api::small_core_kinds::LeaseSpec;
 use crate::api::{Kind, Lease, ObjectKey, ObjectMeta, Resource, Str, Time, Uid};
-use crate::kernel::{Purpose, SimTime, Span, Ticket};
+use crate::kernel::{Purpose, SimTime, Span, TimerToken};
 use crate::wire::Cx;
 use crate::wire::Note;
 use crate::wire::api::{ApiCall, ApiOk, ClientTimer, ObjectPart, Status, StatusReason};
@@ -31,7 +31,7 @@ pub enum LeaderInput {
     /// The response to the in-flight call.
     Answer(Result<ApiOk, Status>),
     /// The elector's timer fired.
-    Timer(Ticket),
+    Timer(TimerToken),
 }
 
 /// The leader election settings.
@@ -191,7 +191,7 @@ impl LeaderElector {
         &mut self,
         cx: &mut Cx<'_>,
         client: &mut ApiClient<T>,
-        ticket: Ticket,
+        ticket: TimerToken,
     ) -> LeadershipChange {
         if !self.alarm.rings(ticket) || self.phase == ElectorPhase::Stopped {
             return LeadershipChange::Unchanged;

@@ -2,7 +2,9 @@
 //! receives.
 
 use crate::api::{Kind, Node, Object, ObjectKey, Pod, Resource};
-use crate::kernel::{OrderedMap, Purpose, Quiet, Sim, SimTime, Slot, Span, Start, Stream};
+use crate::kernel::{
+    NoopObserver, OrderedMap, Purpose, Sim, SimTime, Slot, Span, StartReason, Stream,
+};
 use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::api::{ApiCall, ApiOk, ApiReply, ClientTimer, Status, StatusReason};
@@ -75,7 +77,7 @@ impl Mirror {
 }
 
 impl TestComponent for Mirror {
-    fn start(&mut self, cx: &mut Cx<'_>, _: Start) {
+    fn start(&mut self, cx: &mut Cx<'_>, _: StartReason) {
         self.client.start(cx);
         self.client.inform(cx, &self.pods);
         self.client.inform(cx, &self.nodes);
@@ -337,7 +339,7 @@ fn informer_converges_after_random_faults() {
             }
             let pause = Span::millis(rng.below(8000));
             let until = sim.now() + pause;
-            sim.run_until(until, &mut Quiet);
+            sim.run_until(until, &mut NoopObserver);
         }
         sim.links_mut().heal_all();
         for n in 0..3 {

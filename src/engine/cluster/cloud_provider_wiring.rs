@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::api::Str;
 use crate::autoscaler::{Autoscaler, Config, NodeGroup, NodeGroupLimits, SimulatedCloud};
-use crate::kernel::{OrderedSet, Sim, SimTime, Slot, Start};
+use crate::kernel::{OrderedSet, Sim, SimTime, Slot, StartReason};
 use crate::wire::Cx;
 
 use super::actor_directory::{ActorCounts, ActorRole};
@@ -96,9 +96,9 @@ impl Cluster {
     }
 
     /// Clears the disk state of a newly provisioned machine.
-    pub(super) fn wipe_if_fresh(&mut self, cx: &Cx<'_>, slot: Slot, start: Start) {
+    pub(super) fn wipe_if_fresh(&mut self, cx: &Cx<'_>, slot: Slot, start: StartReason) {
         let is_fresh = |provider: &Provisioning, now: SimTime| provider.cloud.is_fresh(slot, now);
-        let provider = self.provisioning.as_ref().filter(|_| start == Start::Restart);
+        let provider = self.provisioning.as_ref().filter(|_| start == StartReason::Restart);
         if !provider.is_some_and(|provider| is_fresh(provider, cx.now())) {
             return;
         }

@@ -9,7 +9,7 @@ use crate::hosts::Hosts;
 use crate::kernel::Event;
 use crate::kernel::Shared;
 use crate::kernel::Slot;
-use crate::kernel::Start;
+use crate::kernel::StartReason;
 use crate::kernel::World;
 use crate::kubelet::Kubelet;
 use crate::metrics::MetricsServer;
@@ -241,7 +241,7 @@ impl World for Cluster {
         }
     }
 
-    fn start(&mut self, cx: &mut Cx<'_>, slot: Slot, start: Start) {
+    fn start(&mut self, cx: &mut Cx<'_>, slot: Slot, start: StartReason) {
         let role = self.role(slot);
         if let Some(hosts) = &mut self.hosts {
             match role {

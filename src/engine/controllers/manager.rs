@@ -8,7 +8,7 @@ use crate::client::{
     ApiClient, ClientConfig, DeadlineTimer, EventDetails, EventRecorder, EventsConfig, Incoming,
     LeaderConfig, LeaderElector, LeadershipChange, Signer,
 };
-use crate::kernel::{EventId, SimTime, Slot, Span, Start, Ticket, Timer};
+use crate::kernel::{EventId, SimTime, Slot, Span, StartReason, Timer, TimerToken};
 use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::Note;
@@ -115,7 +115,7 @@ impl ControllerManager {
     }
 
     /// Connects and starts leader election.
-    pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
+    pub fn start(&mut self, cx: &mut Cx<'_>, _start: StartReason) {
         self.client.start(cx);
         if self.config.leader_elect {
             self.elector.start(cx, &mut self.client);
@@ -206,7 +206,7 @@ impl ControllerManager {
             }
             ControllersTimer::Restart(ticket) => {
                 if self.restart.rings(ticket) {
-                    self.start(cx, Start::Restart);
+                    self.start(cx, StartReason::Restart);
                 }
             }
         }
@@ -285,7 +285,7 @@ impl ControllerManager {
         });
     }
 
-    fn tick(&mut self, cx: &mut Cx<'_>, controller: usize, ticket: Ticket) {
+    fn tick(&mut self, cx: &mut Cx<'_>, controller: usize, ticket: TimerToken) {
         if !self.ticks.get_mut(controller).is_some_and(|timer| timer.rings(ticket)) {
             return;
         }

@@ -36,7 +36,7 @@ use crate::etcd::config::EtcdConfig;
 use crate::etcd::disk::MemberDisk;
 use crate::etcd::store::MvccStore;
 use crate::etcd::watch::{PROGRESS_REPORT_INTERVAL, WatchHub};
-use crate::kernel::{Dist, Purpose, SimTime, Slot, Span, Start};
+use crate::kernel::{Dist, Purpose, SimTime, Slot, Span, StartReason};
 use crate::raft::{self, Index, Node, NodeId, Role, Storage, VoterSet};
 use crate::wire::Cx;
 use crate::wire::apiserver_messages::ApiServerIn;
@@ -178,8 +178,8 @@ impl Member {
     }
 
     /// Starts or restarts the process.
-    pub fn start(&mut self, cx: &mut Cx<'_>, start: Start) {
-        if start == Start::Restart {
+    pub fn start(&mut self, cx: &mut Cx<'_>, start: StartReason) {
+        if start == StartReason::Restart {
             self.crash();
         }
         if self.removed {

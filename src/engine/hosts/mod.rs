@@ -22,7 +22,7 @@ mod manual_repair_actor;
 use std::sync::Arc;
 
 use crate::api::Str;
-use crate::kernel::{SimTime, Slot, Start};
+use crate::kernel::{SimTime, Slot, StartReason};
 use crate::wire::Cx;
 use crate::wire::Note;
 use crate::wire::kubelet_messages::KubeletIn;
@@ -60,12 +60,12 @@ impl Hosts {
     }
 
     /// Starts the administrator actor.
-    pub fn start_person(&mut self, cx: &mut Cx<'_>, _start: Start) {
+    pub fn start_person(&mut self, cx: &mut Cx<'_>, _start: StartReason) {
         self.admin.start(cx);
     }
 
     /// Starts the Docker engine of machine `number`.
-    pub fn start_machine(&mut self, cx: &mut Cx<'_>, number: usize, _start: Start) {
+    pub fn start_machine(&mut self, cx: &mut Cx<'_>, number: usize, _start: StartReason) {
         if let Some(machine) = self.machines.get_mut(number) {
             machine.start(cx);
         }

@@ -19,7 +19,7 @@ use crate::api::certificate_signing_request::{
     BACKDATE, NODES, certificate_expiry, kubelet_client_csr, node_user_name,
 };
 use crate::api::{Kind, Object, ObjectKey};
-use crate::kernel::{SimTime, Span, Ticket, Timer};
+use crate::kernel::{SimTime, Span, Timer, TimerToken};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, Status};
 use crate::wire::credentials::{CLUSTER_CA, Certificate, Credential, Login};
@@ -86,7 +86,7 @@ impl WorkerContext {
         self.certificate.timer.arm(cx, wait, message);
     }
 
-    pub(super) fn on_certificate_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    pub(super) fn on_certificate_timer(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) {
         if !self.certificate.timer.rings(ticket) {
             return;
         }

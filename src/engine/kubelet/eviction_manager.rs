@@ -13,7 +13,7 @@ use crate::api::pod_status::QosClass;
 use crate::api::well_known_constants::TAINT_MEMORY_PRESSURE;
 use crate::api::{Pod, Str, Uid};
 use crate::client::EventDetails;
-use crate::kernel::{SimTime, Span, Ticket};
+use crate::kernel::{SimTime, Span, TimerToken};
 use crate::wire::Cx;
 use crate::wire::cri::CriCall;
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
@@ -48,7 +48,7 @@ impl Kubelet {
         }
     }
 
-    pub(super) fn on_eviction_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    pub(super) fn on_eviction_timer(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) {
         if !self.worker_cx.pressure.timer.rings(ticket) {
             return;
         }

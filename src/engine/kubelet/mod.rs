@@ -91,7 +91,7 @@ use std::sync::Arc;
 
 use crate::api::{Node, ObjectKey, Pod, Time, Uid};
 use crate::client::{Incoming, Informer, InformerId};
-use crate::kernel::{OrderedMap, Shared, Slot, Start};
+use crate::kernel::{OrderedMap, Shared, Slot, StartReason};
 use crate::wire::Cx;
 use crate::wire::api::{FieldSelector, Scope};
 use crate::wire::cri::{CriCall, RuntimeReply, SandboxInfo};
@@ -151,7 +151,7 @@ impl Kubelet {
     }
 
     /// Starts the process: connects, registers the node and lists the runtime's sandboxes.
-    pub fn start(&mut self, cx: &mut Cx<'_>, start: Start) {
+    pub fn start(&mut self, cx: &mut Cx<'_>, start: StartReason) {
         if self.worker_cx.facts.registers {
             self.worker_cx.start(cx, start);
         }

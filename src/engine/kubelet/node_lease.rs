@@ -10,7 +10,7 @@ use crate::api::{
     Kind, Lease, Object, ObjectKey, ObjectMeta, OwnerReference, Time, well_known_constants,
 };
 use crate::client::{CallOptions, jitter};
-use crate::kernel::{Span, Ticket};
+use crate::kernel::{Span, TimerToken};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, ObjectPart, Status, StatusReason};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
@@ -22,7 +22,7 @@ use super::pod_worker_context::{KubeletRequestTag, SPREAD, WorkerContext};
 const RENEW_JITTER_PERMILLE: u32 = 40;
 
 impl WorkerContext {
-    pub(super) fn on_lease_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    pub(super) fn on_lease_timer(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) {
         if self.node.renew.rings(ticket) {
             self.renew(cx);
         }

@@ -10,7 +10,7 @@ use crate::api::{
     well_known_constants,
 };
 use crate::client::{CallOptions, EventDetails};
-use crate::kernel::{SimTime, Span, Ticket, Timer};
+use crate::kernel::{SimTime, Span, Timer, TimerToken};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, Status, StatusReason};
 use crate::wire::cri::CriCall;
@@ -88,7 +88,7 @@ impl WorkerContext {
     }
 
     /// Registers the node. Returns true on the first attempt of this process.
-    pub(super) fn on_register_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) -> bool {
+    pub(super) fn on_register_timer(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) -> bool {
         if !self.node.register.rings(ticket) {
             return false;
         }

@@ -8,7 +8,7 @@
 
 use crate::api::{Pod, Str, Uid};
 use crate::client::EventDetails;
-use crate::kernel::{SimTime, Span, Ticket, Timer};
+use crate::kernel::{SimTime, Span, Timer, TimerToken};
 use crate::wire::Cx;
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
@@ -119,7 +119,7 @@ impl Kubelet {
         }
     }
 
-    pub(super) fn on_shutdown_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    pub(super) fn on_shutdown_timer(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) {
         let Shutdown { stage: Some(phase), deadline, .. } = self.worker_cx.shutdown else { return };
         if !self.worker_cx.shutdown.timer.rings(ticket) {
             return;

@@ -12,7 +12,7 @@ use crate::api::{
     ConditionStatus, Kind, Node, Object, ObjectMeta, Str, Time, well_known_constants,
 };
 use crate::client::{Delta, EventDetails};
-use crate::kernel::{SimTime, Span, Ticket};
+use crate::kernel::{SimTime, Span, TimerToken};
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason};
 use crate::wire::cri::CriCall;
@@ -179,7 +179,7 @@ impl WorkerContext {
         reported.is_none_or(|mut conditions| self.set_node_conditions(&mut conditions, now))
     }
 
-    pub(super) fn on_node_status_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    pub(super) fn on_node_status_timer(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) {
         if self.node.status.rings(ticket) {
             self.post_node_status(cx);
         }

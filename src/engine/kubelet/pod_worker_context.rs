@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::api::{Kind, ObjectReference, Pod, Str, Uid};
 use crate::client::{ApiClient, ClientConfig, EventDetails, EventRecorder, EventsConfig};
-use crate::kernel::{OrderedSet, Purpose, SimTime, Slot, Span, Start, Timer};
+use crate::kernel::{OrderedSet, Purpose, SimTime, Slot, Span, StartReason, Timer};
 use crate::wire::Cx;
 use crate::wire::cri::CriCall;
 use crate::wire::kubelet_messages::KubeletIn;
@@ -121,9 +121,9 @@ impl WorkerContext {
         }
     }
 
-    pub(super) fn start(&mut self, cx: &mut Cx<'_>, start: Start) {
+    pub(super) fn start(&mut self, cx: &mut Cx<'_>, start: StartReason) {
         self.started_at = cx.now();
-        self.is_preexisting = start == Start::Boot && self.facts.stands;
+        self.is_preexisting = start == StartReason::Boot && self.facts.stands;
         let period = self.config.pleg_relist_period;
         self.relist.phase = self.random_delay(cx, period);
         self.load_certificate(cx);

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use crate::api::pod::PodStatus;
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Condition, Kind, Object, ObjectMeta, Pod, PodPhase, Time};
-use crate::kernel::Ticket;
+use crate::kernel::TimerToken;
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Patch as ApiPatch, Status, StatusReason};
 use crate::wire::cri::ContainerIndex;
@@ -293,7 +293,7 @@ const fn is_permanent_error(reason: StatusReason) -> bool {
 }
 
 impl Kubelet {
-    pub(super) fn sync_statuses(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    pub(super) fn sync_statuses(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) {
         if !self.worker_cx.statuses.rings(ticket) {
             return;
         }

@@ -22,7 +22,7 @@ mod shared_workload_cpu;
 use std::sync::Arc;
 
 use crate::api::{Str, Time};
-use crate::kernel::{OrderedMap, SimTime, Slot, Start, Timer};
+use crate::kernel::{OrderedMap, SimTime, Slot, StartReason, Timer};
 use crate::wire::Cx;
 use crate::wire::controller_manager_messages::ControllersIn;
 use crate::wire::kubelet_messages::KubeletIn;
@@ -76,7 +76,7 @@ impl MetricsServer {
     }
 
     /// Starts the first scrape immediately.
-    pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
+    pub fn start(&mut self, cx: &mut Cx<'_>, _start: StartReason) {
         self.scrape(cx);
     }
 

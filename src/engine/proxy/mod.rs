@@ -30,7 +30,7 @@ use std::sync::Arc;
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::client::{ApiClient, ClientConfig, Incoming};
-use crate::kernel::{OrderedSet, Purpose, SimTime, Slot, Span, Start, Ticket, Timer};
+use crate::kernel::{OrderedSet, Purpose, SimTime, Slot, Span, StartReason, Timer, TimerToken};
 use crate::wire::api::WatchPace;
 use crate::wire::kube_proxy_messages::ProxyIn;
 use crate::wire::node_machine_messages::RuntimeIn;
@@ -132,7 +132,7 @@ impl Proxy {
     }
 
     /// Starts the proxy after a random delay within `start_spread`.
-    pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
+    pub fn start(&mut self, cx: &mut Cx<'_>, _start: StartReason) {
         let wait = cx.chance(SPREAD).below(self.config.start_spread.as_nanos());
         self.arm_sync_timer(cx, Span::nanos(wait));
     }
@@ -208,7 +208,7 @@ impl Proxy {
         self.sync.arm(cx, wait, |ticket| ProxyIn::Sync(ticket).into());
     }
 
-    fn on_sync_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    fn on_sync_timer(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) {
         if !self.sync.rings(ticket) {
             return;
         }

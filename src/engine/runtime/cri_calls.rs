@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::api::{Container, Pod, PodSpec, Str};
-use crate::kernel::{Shared, SimTime, Span, Ticket};
+use crate::kernel::{Shared, SimTime, Span, TimerToken};
 use crate::wire::Cx;
 use crate::wire::cri::{
     ContainerId, ContainerIndex, ContainerInfo, CriCall, RunState, RuntimeReply, SandboxId,
@@ -245,7 +245,7 @@ impl Runtime {
         }
     }
 
-    pub(super) fn on_exit_timer(&mut self, cx: &mut Cx<'_>, id: ContainerId, ticket: Ticket) {
+    pub(super) fn on_exit_timer(&mut self, cx: &mut Cx<'_>, id: ContainerId, ticket: TimerToken) {
         let Some(process) = self.containers.get_mut(&id) else { return };
         if process.exit.rings(ticket)
             && let Some(end) = process.end

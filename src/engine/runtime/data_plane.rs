@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::api::ObjectKey;
-use crate::kernel::{Slot, Ticket};
+use crate::kernel::{Slot, TimerToken};
 use crate::wire::cri::ContainerId;
 use crate::wire::dns::Lookup;
 use crate::wire::node_machine_messages::{
@@ -219,7 +219,7 @@ impl Runtime {
         &mut self,
         cx: &mut Cx<'_>,
         id: ContainerId,
-        ticket: Ticket,
+        ticket: TimerToken,
     ) {
         let now = cx.now();
         let Some(process) = self.containers.get_mut(&id) else { return };

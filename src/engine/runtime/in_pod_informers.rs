@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::api::service_account::user_of_pods;
 use crate::api::{Container, Kind, ObjectKey, Pod, Str};
-use crate::kernel::{Purpose, Span, Ticket, Timer};
+use crate::kernel::{Purpose, Span, Timer, TimerToken};
 use crate::programs::reference::repository;
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, Scope};
@@ -137,7 +137,7 @@ impl Runtime {
     }
 
     /// Relists after a watch timeout or backoff.
-    pub(super) fn relist(&mut self, cx: &mut Cx<'_>, key: InformerKey, ticket: Ticket) {
+    pub(super) fn relist(&mut self, cx: &mut Cx<'_>, key: InformerKey, ticket: TimerToken) {
         if self.informers_mut(key).is_some_and(|informer| informer.relist_timer.rings(ticket)) {
             self.send_list_calls(cx, key, false);
         }

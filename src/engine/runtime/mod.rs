@@ -71,7 +71,7 @@ mod watches_required_by_image;
 use std::sync::Arc;
 
 use crate::api::{ObjectKey, Str, Uid};
-use crate::kernel::{OrderedMap, OrderedSet, Shared, Slot, Start};
+use crate::kernel::{OrderedMap, OrderedSet, Shared, Slot, StartReason};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
 use crate::wire::kubelet_messages::KubeletIn;
@@ -180,12 +180,12 @@ impl Runtime {
     }
 
     /// Boots the machine. After a crash it notifies the kubelet, which may still be waiting for replies.
-    pub fn start(&mut self, cx: &mut Cx<'_>, start: Start) {
-        let is_clean = start == Start::Boot || self.containers.is_empty();
+    pub fn start(&mut self, cx: &mut Cx<'_>, start: StartReason) {
+        let is_clean = start == StartReason::Boot || self.containers.is_empty();
         assert!(is_clean, "a machine begins a new life with nothing running");
         self.resume_restored_containers(cx);
         self.init_proxy_state(cx);
-        if start == Start::Restart {
+        if start == StartReason::Restart {
             self.reply(cx, self.config.call, RuntimeReply::Available);
         }
     }

@@ -13,7 +13,7 @@ use crate::client::{
     ApiClient, DeadlineTimer, EventRecorder, EventsConfig, Incoming, Informer, InformerId,
     LeaderElector, LeadershipChange,
 };
-use crate::kernel::{Purpose, Slot, Start, Timer};
+use crate::kernel::{Purpose, Slot, StartReason, Timer};
 use crate::wire::Cx;
 use crate::wire::Msg;
 use crate::wire::api::{ApiOk, Status};
@@ -176,7 +176,7 @@ impl Scheduler {
     }
 
     /// Starts the informers. Scheduling begins once this instance is the leader.
-    pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
+    pub fn start(&mut self, cx: &mut Cx<'_>, _start: StartReason) {
         self.snapshot.hides_taints = self.hides_taints;
         self.snapshot.ignores_declared_features = !self.config.node_declared_features;
         self.snapshot.devices.ignores_extended = !self.config.extended_resources_by_class;
@@ -339,7 +339,7 @@ impl Scheduler {
                 // The real process exits here and is started again.
                 LeadershipChange::Lost => {
                     self.crash();
-                    self.start(cx, Start::Restart);
+                    self.start(cx, StartReason::Restart);
                 }
             },
             Incoming::Events(input) => self.recorder.handle(cx, &mut self.client, input),

@@ -9,7 +9,7 @@ use crate::api::{
     ResourceList, Str, Taint, TaintEffect,
 };
 use crate::client::testing::{ClientHarness, TestComponent, cut_off, write};
-use crate::kernel::{Sim, Slot, Span, Start};
+use crate::kernel::{Sim, Slot, Span, StartReason};
 use crate::scheduler::{Config, Scheduler};
 use crate::wire::Cx;
 use crate::wire::Msg;
@@ -17,7 +17,7 @@ use crate::wire::scheduler_messages::SchedulerIn;
 use serde_json::{Value, json};
 
 impl TestComponent for Scheduler {
-    fn start(&mut self, cx: &mut Cx<'_>, start: Start) {
+    fn start(&mut self, cx: &mut Cx<'_>, start: StartReason) {
         Scheduler::start(self, cx, start);
     }
 

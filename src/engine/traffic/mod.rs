@@ -15,7 +15,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::api::{ObjectKey, Str};
-use crate::kernel::{Dist, Purpose, SimTime, Slot, Span, Start, Ticket, Timer};
+use crate::kernel::{Dist, Purpose, SimTime, Slot, Span, StartReason, Timer, TimerToken};
 use crate::wire::Cx;
 use crate::wire::ingress_routing_table::{MatchedRoute, Url};
 use crate::wire::network_policy_table::PolicyDenial;
@@ -130,7 +130,7 @@ impl TrafficGenerator {
     }
 
     /// Starts sending requests.
-    pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
+    pub fn start(&mut self, cx: &mut Cx<'_>, _start: StartReason) {
         self.began = cx.now();
         self.remaining = self.draw_gap(cx);
         self.schedule_arrival(cx);
@@ -256,7 +256,7 @@ impl TrafficGenerator {
         self.arrival.arm(cx, wait, |ticket| TrafficIn::Timer(TrafficTimer::Arrival(ticket)).into());
     }
 
-    fn on_arrival_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    fn on_arrival_timer(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) {
         if !self.arrival.rings(ticket) {
             return;
         }
@@ -403,7 +403,7 @@ impl TrafficGenerator {
         self.timeout.arm(cx, wait, |ticket| TrafficIn::Timer(TrafficTimer::Timeout(ticket)).into());
     }
 
-    fn on_timeout_timer(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    fn on_timeout_timer(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) {
         if !self.timeout.rings(ticket) {
             return;
         }

@@ -8,7 +8,7 @@
 //! numbers only.
 
 use crate::api::ObjectKey;
-use crate::kernel::{Purpose, Slot, Span, Ticket, Timer};
+use crate::kernel::{Purpose, Slot, Span, Timer, TimerToken};
 use crate::wire::Cx;
 use crate::wire::node_machine_messages::{EntryPoint, RuntimeIn};
 use crate::wire::traffic_client_messages::{TrafficIn, TrafficTimer};
@@ -83,7 +83,7 @@ impl NodeLoadBalancer {
         });
     }
 
-    pub(super) fn timer_fires(&mut self, ticket: Ticket) -> bool {
+    pub(super) fn timer_fires(&mut self, ticket: TimerToken) -> bool {
         self.check_timer.rings(ticket)
     }
 

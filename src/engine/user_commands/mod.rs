@@ -36,7 +36,7 @@ use crate::api::Str;
 use crate::client::ApiClient;
 use crate::client::ClientConfig;
 use crate::client::Incoming;
-use crate::kernel::Start;
+use crate::kernel::StartReason;
 use crate::kernel::{OrderedMap, Slot};
 use crate::wire::Cx;
 use crate::wire::Note;
@@ -86,7 +86,7 @@ impl Kubectl {
     }
 
     /// Starts the API client.
-    pub fn start(&mut self, cx: &mut Cx<'_>, _start: Start) {
+    pub fn start(&mut self, cx: &mut Cx<'_>, _start: StartReason) {
         self.client.start(cx);
     }
 

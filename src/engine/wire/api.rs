@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use crate::api::conditions::Condition;
 use crate::api::{Kind, LabelSelector, Object, ObjectKey, ResourceList, Str, Taint, Uid};
-use crate::kernel::{Digest, Span, Ticket};
+use crate::kernel::{Digest, Span, TimerToken};
 
 use super::credentials::{Login, TokenRequest};
 
@@ -282,21 +282,21 @@ impl ApiCall {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClientTimer {
     /// The token bucket has a token again, so a waiting call may go.
-    Send(Ticket),
+    Send(TimerToken),
     /// Check the connection and time out pending calls.
-    Health(Ticket),
+    Health(TimerToken),
     /// Connect (again), or give up an attempt.
-    Connect(Ticket),
+    Connect(TimerToken),
     /// Start a list or a watch again after a failure; by the number of the informer.
-    Relist(u16, Ticket),
+    Relist(u16, TimerToken),
     /// Resync an informer.
-    Resync(u16, Ticket),
+    Resync(u16, TimerToken),
     /// Try to get or to keep the leader's Lease.
-    Leader(Ticket),
+    Leader(TimerToken),
     /// Write a waiting Event.
-    Events(Ticket),
+    Events(TimerToken),
     /// Retry a throttled call.
-    Again(Ticket),
+    Again(TimerToken),
 }
 
 impl ClientTimer {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::kernel::{Digest, Ticket};
+use crate::kernel::{Digest, TimerToken};
 
 use super::api::{ApiReply, ClientTimer};
 use super::cloud_provider_messages::NodeGroupInfo;
@@ -17,9 +17,9 @@ pub enum AutoscalerIn {
     /// The state of the node groups, from the cloud provider.
     Groups(Arc<[NodeGroupInfo]>),
     /// The periodic scan timer.
-    Scan(Ticket),
+    Scan(TimerToken),
     /// The timer that continues node removals.
-    Removal(Ticket),
+    Removal(TimerToken),
 }
 
 impl AutoscalerIn {

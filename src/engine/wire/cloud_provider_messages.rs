@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::api::{ObjectKey, Str};
-use crate::kernel::{Digest, SimTime, Ticket};
+use crate::kernel::{Digest, SimTime, TimerToken};
 
 use super::api::{ApiReply, ClientTimer};
 
@@ -48,10 +48,10 @@ pub enum CloudTimer {
         /// The machine's index in the group.
         machine: u32,
         /// Identifies stale timers.
-        ticket: Ticket,
+        ticket: TimerToken,
     },
     /// Check for nodes whose machines no longer exist.
-    Look(Ticket),
+    Look(TimerToken),
 }
 
 /// A node group as reported by the cloud provider.

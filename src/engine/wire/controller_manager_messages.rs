@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::kernel::{Digest, Ticket};
+use crate::kernel::{Digest, TimerToken};
 
 use super::api::{ApiReply, ClientTimer};
 use super::metrics_server_messages::MetricsResponse;
@@ -28,12 +28,12 @@ pub enum ControllersTimer {
     Tick {
         controller: u8,
         /// Identifies stale timers.
-        ticket: Ticket,
+        ticket: TimerToken,
     },
     /// A delayed key is due, or a token of a controller's rate limit.
-    Wake(Ticket),
+    Wake(TimerToken),
     /// Restarts the process after it lost leadership.
-    Restart(Ticket),
+    Restart(TimerToken),
 }
 
 impl ControllersIn {

@@ -1,6 +1,6 @@
 //! Messages to kube-proxy, and its proxy modes.
 
-use crate::kernel::{Digest, Ticket};
+use crate::kernel::{Digest, TimerToken};
 
 use super::api::{ApiReply, ClientTimer};
 use super::pod_api_calls::PodCalls;
@@ -14,7 +14,7 @@ pub enum ProxyIn {
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
     /// Sync the pending rule changes.
-    Sync(Ticket),
+    Sync(TimerToken),
     /// Injected by the simulation: start watching NetworkPolicies.
     Guard,
     /// Injected by the simulation: start watching Ingresses.

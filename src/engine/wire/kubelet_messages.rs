@@ -1,7 +1,7 @@
 //! Messages to a kubelet.
 
 use crate::api::Uid;
-use crate::kernel::{Digest, Ticket};
+use crate::kernel::{Digest, TimerToken};
 
 use super::api::{ApiReply, ClientTimer};
 use super::cri::{ContainerId, ProbeKind, RuntimeReply};
@@ -30,25 +30,25 @@ pub enum KubeletIn {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KubeletTimer {
     /// Renew the node's Lease.
-    Lease(Ticket),
+    Lease(TimerToken),
     /// Post the node's status.
-    NodeStatus(Ticket),
+    NodeStatus(TimerToken),
     /// Register the node (again).
-    Register(Ticket),
+    Register(TimerToken),
     /// Process container state changes (PLEG relist).
     Relist,
     /// A pod's back-off or deadline is over.
-    Pod(Uid, Ticket),
+    Pod(Uid, TimerToken),
     /// Probe a container.
     Probe(Uid, ContainerId, ProbeKind),
     /// Retry failed pod status updates.
-    SyncStatuses(Ticket),
+    SyncStatuses(TimerToken),
     /// Check the memory and disk eviction thresholds.
-    Eviction(Ticket),
+    Eviction(TimerToken),
     /// Continue the graceful node shutdown.
-    ShutDown(Ticket),
+    ShutDown(TimerToken),
     /// Request a new client certificate, or check whether it has been issued.
-    Certificate(Ticket),
+    Certificate(TimerToken),
 }
 
 impl KubeletIn {

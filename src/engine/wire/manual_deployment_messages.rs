@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::api::Str;
-use crate::kernel::{Digest, OrderedMap, Span, Ticket};
+use crate::kernel::{Digest, OrderedMap, Span, TimerToken};
 
 #[doc(hidden)]
 pub use crate::aliases::wire_manual_deployment_messages::*;
@@ -51,15 +51,15 @@ pub enum HostsTimer {
     /// Run the next stage of the initial setup.
     SetUp(u8),
     /// The administrator's next check of the machines.
-    Look(Ticket),
+    Look(TimerToken),
     /// The check timed out; machines that have not replied count as unreachable.
     Missed,
     /// The administrator finished the current task.
-    Done(Ticket),
+    Done(TimerToken),
     /// Start the scheduled container with this index.
     Planned(u32),
     /// The script on the machine runs again.
-    Script(Ticket),
+    Script(TimerToken),
 }
 
 /// An action or observation of the administrator, a script or a Docker engine.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::api::{ObjectKey, Str, Time};
-use crate::kernel::{Digest, OrderedMap, Span, Ticket};
+use crate::kernel::{Digest, OrderedMap, Span, TimerToken};
 
 use super::api::{ApiReply, ClientTimer};
 
@@ -43,7 +43,7 @@ pub enum MetricsIn {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MetricsTimer {
-    Scrape(Ticket),
+    Scrape(TimerToken),
 }
 
 /// A pod and the node on which it runs.

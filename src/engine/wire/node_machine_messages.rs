@@ -13,7 +13,7 @@ mod app_model;
 use std::sync::Arc;
 
 use crate::api::{EndpointSlice, ObjectKey, Service, Str};
-use crate::kernel::{Digest, SharedMap, Slot, Span, Ticket};
+use crate::kernel::{Digest, SharedMap, Slot, Span, TimerToken};
 
 use super::admission_webhook_messages::Review;
 use super::cri::{ContainerId, CriCall};
@@ -286,12 +286,12 @@ pub enum BehaviorChange {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RuntimeTimer {
     /// The process of a container ends, if the ticket is still valid.
-    Exit(ContainerId, Ticket),
+    Exit(ContainerId, TimerToken),
     /// Requests in a container are done.
-    Done(ContainerId, Ticket),
+    Done(ContainerId, TimerToken),
     Pulled(u32),
     /// A program relists, because its watches ended or a list failed.
-    Relist(ContainerId, InformerGroup, Ticket),
+    Relist(ContainerId, InformerGroup, TimerToken),
 }
 
 impl RuntimeIn {

@@ -1,6 +1,6 @@
 //! Messages to the scheduler.
 
-use crate::kernel::{Digest, Ticket};
+use crate::kernel::{Digest, TimerToken};
 
 use super::api::{ApiReply, ClientTimer};
 
@@ -12,9 +12,9 @@ pub enum SchedulerIn {
     /// A timer of the API client (see `client`).
     Client(ClientTimer),
     /// A scheduling cycle completes.
-    Cycle(Ticket),
+    Cycle(TimerToken),
     /// Requeue pods whose backoff expired or that have been unschedulable for too long.
-    Flush(Ticket),
+    Flush(TimerToken),
 }
 
 impl SchedulerIn {

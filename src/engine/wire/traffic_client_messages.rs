@@ -1,7 +1,7 @@
 //! Messages to a Service client.
 
 use crate::api::ObjectKey;
-use crate::kernel::{Digest, Slot, Span, Ticket};
+use crate::kernel::{Digest, Slot, Span, TimerToken};
 
 use super::ingress_routing_table::MatchedRoute;
 use super::network_policy_table::PolicyDenial;
@@ -61,11 +61,11 @@ pub enum TrafficIn {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TrafficTimer {
     /// The next request is due.
-    Arrival(Ticket),
+    Arrival(TimerToken),
     /// The oldest requests time out.
-    Timeout(Ticket),
+    Timeout(TimerToken),
     /// The external load balancer checks the nodes' health.
-    CheckHealth(Ticket),
+    CheckHealth(TimerToken),
 }
 
 /// A piecewise linear request rate over time.

@@ -12,12 +12,12 @@ fn pairs(map: &SortedMap<String, u16>) -> Vec<(String, u16)> {
 
 proptest! {
     #[test]
-    fn it_is_a_sorted_map(
+    fn matches_a_btree_map(
         steps in proptest::collection::vec((any::<bool>(), 0..400_u16), 0..1500),
     ) {
         let mut map = SortedMap::default();
         let mut model = OrderedMap::new();
-        let (mut old, mut then) = (SortedMap::default(), Vec::new());
+        let (mut snapshot, mut snapshot_pairs) = (SortedMap::default(), Vec::new());
         for (step, (insert, n)) in steps.iter().enumerate() {
             let key = format!("{n}");
             // The first half grows, the second half shrinks.
@@ -39,7 +39,7 @@ proptest! {
             }
             model.entry(format!("{}", n / 2)).and_modify(|value| *value /= 2);
             if step == 700 {
-                (old, then) = (map.clone(), pairs(&map));
+                (snapshot, snapshot_pairs) = (map.clone(), pairs(&map));
             }
         }
         prop_assert_eq!(map.len(), model.len());
@@ -48,85 +48,85 @@ proptest! {
             prop_assert_eq!(map.get(start), model.get(start));
         }
         for start in ["", "1", "15", "2x", "399", "4", "~"] {
-            let got: Vec<_> = map.from(start).map(|(k, v)| (k.to_string(), *v)).collect();
-            let wanted = model.range(start.to_owned()..);
-            prop_assert_eq!(got, wanted.map(|(k, v)| (k.clone(), *v)).collect::<Vec<_>>());
+            let actual: Vec<_> = map.from(start).map(|(k, v)| (k.to_string(), *v)).collect();
+            let expected = model.range(start.to_owned()..);
+            prop_assert_eq!(actual, expected.map(|(k, v)| (k.clone(), *v)).collect::<Vec<_>>());
         }
-        prop_assert_eq!(pairs(&old), then, "a clone stays as it was");
+        prop_assert_eq!(pairs(&snapshot), snapshot_pairs, "a clone stays as it was");
     }
 }
 
 #[test]
-fn what_was_added_is_there_in_its_order_before_it_has_its_place() {
+fn pending_entries_are_readable_in_key_order() {
     let mut map: SortedMap<u32, u32> = SortedMap::default();
     for n in [5, 1, 9] {
         map.insert(n, n);
     }
-    map.eager = Eager::default();
+    map.eager = EagerInsertBudget::default();
     [7, 3, 2].into_iter().for_each(|n| map.add(n, n));
-    assert_eq!((map.waiting.len(), map.len()), (3, 6));
+    assert_eq!((map.pending.len(), map.len()), (3, 6));
     assert_eq!((map.get(&3), map.get(&4)), (Some(&3), None));
     assert!(map.keys().eq(&[1, 2, 3, 5, 7, 9]) && map.from(&3).count() == 4);
     map.add(4, 4);
-    assert!(map.waiting.is_empty(), "somebody has read");
+    assert!(map.pending.is_empty(), "somebody has read");
     assert!(map.keys().eq(&[1, 2, 3, 4, 5, 7, 9]));
 }
 
 /// A key that counts how often it is compared.
 #[derive(Clone, Debug)]
-struct Counted(u32, Arc<AtomicU32>);
+struct CountingKey(u32, Arc<AtomicU32>);
 
-impl Ord for Counted {
+impl Ord for CountingKey {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
         self.1.fetch_add(1, Ordering::Relaxed);
         self.0.cmp(&other.0)
     }
 }
 
-impl PartialOrd for Counted {
+impl PartialOrd for CountingKey {
     fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl PartialEq for Counted {
+impl PartialEq for CountingKey {
     fn eq(&self, other: &Self) -> bool {
         self.cmp(other).is_eq()
     }
 }
 
-impl Eq for Counted {}
+impl Eq for CountingKey {}
 
 #[test]
-fn many_who_read_what_waits_put_it_in_order_once() {
-    const MANY: u32 = 4096;
-    let compared = Arc::new(AtomicU32::new(0));
-    let key = |n: u32| Counted(n, Arc::clone(&compared));
+fn repeated_reads_sort_pending_entries_once() {
+    const KEYS: u32 = 4096;
+    let comparisons = Arc::new(AtomicU32::new(0));
+    let key = |n: u32| CountingKey(n, Arc::clone(&comparisons));
     let mut map = SortedMap::default();
-    (0..MANY).for_each(|n| map.add(key(n.reverse_bits()), n));
-    assert_eq!(map.waiting.len(), MANY as usize);
-    for n in 0..MANY {
+    (0..KEYS).for_each(|n| map.add(key(n.reverse_bits()), n));
+    assert_eq!(map.pending.len(), KEYS as usize);
+    for n in 0..KEYS {
         assert_eq!(map.get(&key(n.reverse_bits())), Some(&n));
         let next = map.from(&key(n.reverse_bits())).next();
         assert_eq!(next.map(|(_, value)| *value), Some(n));
     }
-    // Some dozens for each, not thousands.
-    let compared = compared.load(Ordering::Relaxed);
-    assert!(compared < 100 * MANY, "{compared}");
+    // Expect dozens of comparisons per key, not thousands.
+    let comparisons = comparisons.load(Ordering::Relaxed);
+    assert!(comparisons < 100 * KEYS, "{comparisons}");
 }
 
 #[test]
-fn keys_that_come_in_order_fill_the_pieces() {
+fn ascending_inserts_fill_chunks() {
     let mut map: SortedMap<String, ()> = SortedMap::default();
     assert_eq!(map.pop_first(), None);
-    for n in 0..10 * PIECE {
+    for n in 0..10 * MAX_CHUNK_LEN {
         map.insert(format!("{n:06}"), ());
     }
-    assert_eq!(map.pieces.len(), 10);
-    for n in 0..10 * PIECE - 1 {
+    assert_eq!(map.chunks.len(), 10);
+    for n in 0..10 * MAX_CHUNK_LEN - 1 {
         assert_eq!(map.remove(format!("{n:06}").as_str()), Some(()));
     }
-    assert_eq!((map.pieces.len(), map.len()), (1, 1));
-    assert_eq!(map.pop_first(), Some((format!("{:06}", 10 * PIECE - 1), ())));
+    assert_eq!((map.chunks.len(), map.len()), (1, 1));
+    assert_eq!(map.pop_first(), Some((format!("{:06}", 10 * MAX_CHUNK_LEN - 1), ())));
     assert!(map.is_empty() && map.pop_first().is_none());
 }

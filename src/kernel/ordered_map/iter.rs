@@ -2,41 +2,40 @@
 
 use std::slice;
 
-use super::At;
+use super::EntryPos;
 
-/// Entries of a map, by key.
+/// An iterator over a map's entries, in key order.
 pub struct Iter<'a, K, V> {
     front: slice::Iter<'a, (K, V)>,
-    pieces: slice::Iter<'a, Vec<(K, V)>>,
+    chunks: slice::Iter<'a, Vec<(K, V)>>,
     back: slice::Iter<'a, (K, V)>,
 }
 
 impl<'a, K, V> Iter<'a, K, V> {
-    /// All of them.
-    pub(super) fn over(pieces: &'a [Vec<(K, V)>]) -> Self {
-        Iter { front: [].iter(), pieces: pieces.iter(), back: [].iter() }
+    pub(super) fn new(chunks: &'a [Vec<(K, V)>]) -> Self {
+        Iter { front: [].iter(), chunks: chunks.iter(), back: [].iter() }
     }
 
-    /// Those from the first place on, up to the second.
-    pub(super) fn between(pieces: &'a [Vec<(K, V)>], from: At, to: At) -> Self {
-        let part = |piece: usize, from: usize, to: usize| {
-            let own = pieces.get(piece).map_or(&[][..], Vec::as_slice);
-            let to = to.min(own.len());
-            own[from.min(to)..to].iter()
+    /// Iterates from `from` up to but excluding `to`.
+    pub(super) fn between(chunks: &'a [Vec<(K, V)>], from: EntryPos, to: EntryPos) -> Self {
+        let part = |chunk: usize, from: usize, to: usize| {
+            let entries = chunks.get(chunk).map_or(&[][..], Vec::as_slice);
+            let to = to.min(entries.len());
+            entries[from.min(to)..to].iter()
         };
         if from.0 >= to.0 {
             let front = if from.0 == to.0 { part(from.0, from.1, to.1) } else { [].iter() };
-            return Iter { front, pieces: [].iter(), back: [].iter() };
+            return Iter { front, chunks: [].iter(), back: [].iter() };
         }
         let (front, back) = (part(from.0, from.1, usize::MAX), part(to.0, 0, to.1));
-        Iter { front, pieces: pieces[from.0 + 1..to.0].iter(), back }
+        Iter { front, chunks: chunks[from.0 + 1..to.0].iter(), back }
     }
 }
 
 impl<K, V> Clone for Iter<'_, K, V> {
     fn clone(&self) -> Self {
-        let (front, pieces, back) = (self.front.clone(), self.pieces.clone(), self.back.clone());
-        Iter { front, pieces, back }
+        let (front, chunks, back) = (self.front.clone(), self.chunks.clone(), self.back.clone());
+        Iter { front, chunks, back }
     }
 }
 
@@ -48,8 +47,8 @@ impl<'a, K, V> Iterator for Iter<'a, K, V> {
             if let Some(entry) = self.front.next() {
                 break entry;
             }
-            match self.pieces.next() {
-                Some(piece) => self.front = piece.iter(),
+            match self.chunks.next() {
+                Some(chunk) => self.front = chunk.iter(),
                 None => break self.back.next()?,
             }
         };
@@ -57,10 +56,10 @@ impl<'a, K, V> Iterator for Iter<'a, K, V> {
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {
-        // Counted when asked: most who walk want only the first entries.
-        let between: usize = self.pieces.clone().map(Vec::len).sum();
-        let left = self.front.len() + between + self.back.len();
-        (left, Some(left))
+        // Computed on demand, because most callers read only the first entries.
+        let middle: usize = self.chunks.clone().map(Vec::len).sum();
+        let len = self.front.len() + middle + self.back.len();
+        (len, Some(len))
     }
 }
 
@@ -70,8 +69,8 @@ impl<K, V> DoubleEndedIterator for Iter<'_, K, V> {
             if let Some(entry) = self.back.next_back() {
                 break entry;
             }
-            match self.pieces.next_back() {
-                Some(piece) => self.back = piece.iter(),
+            match self.chunks.next_back() {
+                Some(chunk) => self.back = chunk.iter(),
                 None => break self.front.next_back()?,
             }
         };

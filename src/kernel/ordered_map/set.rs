@@ -12,8 +12,8 @@ use super::{Iter, OrderedMap};
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct OrderedSet<T>(OrderedMap<T, ()>);
 
-/// Members of a set, in order.
-pub type Members<'a, T> = std::iter::Map<Iter<'a, T, ()>, fn((&'a T, &'a ())) -> &'a T>;
+/// An iterator over a set, in ascending order.
+pub type SetIter<'a, T> = std::iter::Map<Iter<'a, T, ()>, fn((&'a T, &'a ())) -> &'a T>;
 
 impl<T> OrderedSet<T> {
     /// An empty set.
@@ -21,12 +21,12 @@ impl<T> OrderedSet<T> {
         OrderedSet(OrderedMap::new())
     }
 
-    /// How many members it has.
+    /// The number of members.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether it has none.
+    /// Whether the set is empty.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -37,11 +37,11 @@ impl<T> OrderedSet<T> {
     }
 
     /// All members, in order.
-    pub fn iter(&self) -> Members<'_, T> {
+    pub fn iter(&self) -> SetIter<'_, T> {
         self.0.iter().map(|(member, ())| member)
     }
 
-    /// The least member.
+    /// The smallest member.
     pub fn first(&self) -> Option<&T> {
         self.iter().next()
     }
@@ -51,7 +51,7 @@ impl<T> OrderedSet<T> {
         self.iter().next_back()
     }
 
-    /// Removes the least member.
+    /// Removes and returns the smallest member.
     pub fn pop_first(&mut self) -> Option<T> {
         self.0.pop_first().map(|(member, ())| member)
     }
@@ -63,7 +63,7 @@ impl<T> OrderedSet<T> {
 }
 
 impl<T: Ord> OrderedSet<T> {
-    /// Whether `member` is one.
+    /// Whether the set contains `member`.
     pub fn contains<Q: Ord + ?Sized>(&self, member: &Q) -> bool
     where
         T: Borrow<Q>,
@@ -71,12 +71,12 @@ impl<T: Ord> OrderedSet<T> {
         self.0.contains_key(member)
     }
 
-    /// Adds a member. Returns whether it was none before.
+    /// Adds a member. Returns whether it was newly inserted.
     pub fn insert(&mut self, member: T) -> bool {
         self.0.insert(member, ()).is_none()
     }
 
-    /// Removes a member. Returns whether it was one.
+    /// Removes a member. Returns whether it was present.
     pub fn remove<Q: Ord + ?Sized>(&mut self, member: &Q) -> bool
     where
         T: Borrow<Q>,
@@ -85,7 +85,7 @@ impl<T: Ord> OrderedSet<T> {
     }
 
     /// The members in `range`.
-    pub fn range<Q: Ord + ?Sized, R: RangeBounds<Q>>(&self, range: R) -> Members<'_, T>
+    pub fn range<Q: Ord + ?Sized, R: RangeBounds<Q>>(&self, range: R) -> SetIter<'_, T>
     where
         T: Borrow<Q>,
     {
@@ -97,7 +97,7 @@ impl<T: Ord> OrderedSet<T> {
         self.iter().filter(|member| !other.contains(*member))
     }
 
-    /// Whether `other` has all of its members.
+    /// Whether every member is also in `other`.
     pub fn is_subset(&self, other: &Self) -> bool {
         self.iter().all(|member| other.contains(member))
     }
@@ -144,7 +144,7 @@ impl<T> IntoIterator for OrderedSet<T> {
 
 impl<'a, T> IntoIterator for &'a OrderedSet<T> {
     type Item = &'a T;
-    type IntoIter = Members<'a, T>;
+    type IntoIter = SetIter<'a, T>;
 
     fn into_iter(self) -> Self::IntoIter {
         self.iter()

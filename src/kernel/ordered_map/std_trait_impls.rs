@@ -61,7 +61,7 @@ impl<K, V> IntoIterator for OrderedMap<K, V> {
     type IntoIter = Flatten<vec::IntoIter<Vec<(K, V)>>>;
 
     fn into_iter(self) -> Self::IntoIter {
-        self.pieces.into_iter().flatten()
+        self.chunks.into_iter().flatten()
     }
 }
 
@@ -109,20 +109,20 @@ impl<K: Hash, V: Hash> Hash for OrderedMap<K, V> {
     }
 }
 
-type Changed<'a, K, V> = fn(&'a mut (K, V)) -> (&'a K, &'a mut V);
+type EntryMutFn<'a, K, V> = fn(&'a mut (K, V)) -> (&'a K, &'a mut V);
 
 impl<'a, K, V> IntoIterator for &'a mut OrderedMap<K, V> {
     type Item = (&'a K, &'a mut V);
-    type IntoIter = Map<Flatten<slice::IterMut<'a, Vec<(K, V)>>>, Changed<'a, K, V>>;
+    type IntoIter = Map<Flatten<slice::IterMut<'a, Vec<(K, V)>>>, EntryMutFn<'a, K, V>>;
 
     fn into_iter(self) -> Self::IntoIter {
-        self.pieces.iter_mut().flatten().map(|(key, value)| (&*key, value))
+        self.chunks.iter_mut().flatten().map(|(key, value)| (&*key, value))
     }
 }
 
-struct Entries<K, V>(PhantomData<(K, V)>);
+struct OrderedMapVisitor<K, V>(PhantomData<(K, V)>);
 
-impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Visitor<'de> for Entries<K, V> {
+impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Visitor<'de> for OrderedMapVisitor<K, V> {
     type Value = OrderedMap<K, V>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -140,6 +140,6 @@ impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Visitor<'de> for Entri
 
 impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Deserialize<'de> for OrderedMap<K, V> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_map(Entries(PhantomData))
+        deserializer.deserialize_map(OrderedMapVisitor(PhantomData))
     }
 }

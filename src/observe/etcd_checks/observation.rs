@@ -2,7 +2,7 @@
 
 use crate::cluster::{ActorRole, Cluster, Directory};
 use crate::etcd::Member;
-use crate::kernel::{Event, EventId, KernelNote, LostWhy, Noted, Slot};
+use crate::kernel::{DropReason, Event, EventId, KernelNote, NoteRecord, Slot};
 use crate::raft::{Body, Position, VoteKind};
 use crate::wire::etcd::{EtcdIn, EtcdRequest};
 use crate::wire::{FaultEffect, Msg, Note};
@@ -55,7 +55,7 @@ impl Observation {
     }
 
     #[inline]
-    pub(crate) fn run_etcd_checks(&mut self, world: &Cluster, notes: &[Noted<Note>]) {
+    pub(crate) fn run_etcd_checks(&mut self, world: &Cluster, notes: &[NoteRecord<Note>]) {
         let Some(checks) = &mut self.etcd_checks else { return };
         checks.after(world, notes);
         // `before` finds violations too, so the last summary is that of the event before.
@@ -110,7 +110,7 @@ impl EtcdChecks {
         }
     }
 
-    fn after(&mut self, world: &Cluster, notes: &[Noted<Note>]) {
+    fn after(&mut self, world: &Cluster, notes: &[NoteRecord<Note>]) {
         let mut is_disturbed = false;
         for noted in notes {
             is_disturbed |= self.take_disturbance(noted, world);
@@ -141,7 +141,7 @@ impl EtcdChecks {
     }
 
     /// Takes in a fault or a change in the life of a process; whether a member may have changed.
-    fn take_disturbance(&mut self, noted: &Noted<Note>, world: &Cluster) -> bool {
+    fn take_disturbance(&mut self, noted: &NoteRecord<Note>, world: &Cluster) -> bool {
         self.findings.now = noted.at;
         let place = |slot: Slot| place_of(slot, world.directory());
         if let Note::Kernel(kernel) = &noted.note {
@@ -150,7 +150,7 @@ impl EtcdChecks {
                 KernelNote::Restarted(slot) => (slot, true, true),
                 KernelNote::Paused(slot) => (slot, false, false),
                 KernelNote::Resumed(slot) => (slot, true, false),
-                KernelNote::Lost { from, to, why: LostWhy::Cut, .. } => {
+                KernelNote::Lost { from, to, why: DropReason::Cut, .. } => {
                     if place(from).and(place(to)).is_some() {
                         self.elections.last_cut = Some(noted.at);
                     }

@@ -3,7 +3,7 @@
 use crate::api::service::dns_service;
 use crate::api::{Kind, Object, ObjectKey};
 use crate::cluster::Directory;
-use crate::kernel::{KernelNote, Noted, SimTime};
+use crate::kernel::{KernelNote, NoteRecord, SimTime};
 use crate::wire::Note;
 use crate::wire::etcd::Revision;
 use crate::wire::observer_notes::{CallNote, RaftNote, RaftRole, RequestLost, RequestNote};
@@ -35,7 +35,7 @@ pub(super) enum Story {
 impl Facts {
     /// Where the cause of a note lies: the event it stands in may stem from what its actor did
     /// before, which has nothing to do with it.
-    pub(super) fn story(&self, noted: &Noted<Note>, directory: &Directory) -> Story {
+    pub(super) fn story(&self, noted: &NoteRecord<Note>, directory: &Directory) -> Story {
         match &noted.note {
             Note::Decision(decision) => Story::Own(self.newest(Kind::Pod, &decision.pod)),
             Note::Request(request) => Story::Own(self.loss(noted, request, directory)),
@@ -89,7 +89,7 @@ impl Facts {
 
     /// A member asks for votes because it hears no leader, and silence sends no message: the cause is
     /// the fault that struck the last leader, or that cut off the member itself.
-    pub(super) fn tie_election(&mut self, id: FactId, noted: &Noted<Note>) {
+    pub(super) fn tie_election(&mut self, id: FactId, noted: &NoteRecord<Note>) {
         let Note::Raft(RaftNote::Role { role, .. }) = &noted.note else { return };
         // Who has asked first whether it would get votes has told why.
         let has_probed = self.web.causes(id).filter_map(|cause| self.get(cause)).any(|cause| {
@@ -113,7 +113,7 @@ impl Facts {
     /// else what is told of the pod or of the endpoints. A fault elsewhere is no reason.
     fn loss(
         &self,
-        noted: &Noted<Note>,
+        noted: &NoteRecord<Note>,
         request: &RequestNote,
         directory: &Directory,
     ) -> Option<FactId> {

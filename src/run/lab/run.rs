@@ -20,13 +20,13 @@ use crate::cluster::BuildError;
 use crate::cluster::Cluster;
 use crate::cluster::build;
 use crate::kernel::Digest;
+use crate::kernel::Livelock;
+use crate::kernel::NoopObserver;
 use crate::kernel::Observer;
-use crate::kernel::Quiet;
 use crate::kernel::Sim;
 use crate::kernel::SimTime;
 use crate::kernel::Slot;
 use crate::kernel::Span;
-use crate::kernel::Standstill;
 use crate::kernel::{Detail, OrderedMap};
 use crate::observe::Observation;
 use crate::observe::Violation;
@@ -314,7 +314,7 @@ impl Run {
         }
     }
 
-    fn time_stands_still(&self, found: Standstill) -> Violation {
+    fn time_stands_still(&self, found: Livelock) -> Violation {
         let who = self.sim.world().directory().name(found.slot);
         let seen = format!("{who} is woken without end: {} events at one moment", found.deliveries);
         let event = self.sim.last_event();
@@ -398,7 +398,7 @@ impl Run {
                 self.look();
                 moved
             }
-            None => self.sim.step(&mut Quiet),
+            None => self.sim.step(&mut NoopObserver),
         }
     }
 
@@ -435,7 +435,7 @@ impl Run {
     fn flush(&mut self) {
         match &mut self.seen {
             Some(seen) => self.sim.flush(seen.as_mut()),
-            None => self.sim.flush(&mut Quiet),
+            None => self.sim.flush(&mut NoopObserver),
         }
         self.look();
     }

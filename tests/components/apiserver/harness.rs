@@ -7,7 +7,8 @@ use prova::api::Object;
 use prova::apiserver::{ApiLoadBalancer, ApiServer, BalancerConfig, Config};
 use prova::etcd::{EtcdConfig, Member};
 use prova::kernel::{
-    Cx, Dist, Event, LinkSpec, Links, Noted, Observer, Sim, SiteId, Slot, Span, Start, World,
+    Cx, Dist, Event, LinkSpec, Links, NoteRecord, Observer, Sim, SiteId, Slot, Span, StartReason,
+    World,
 };
 use prova::wire::api::{
     ApiCall, ApiOk, ApiReply, ApiRequest, Scope, Status, WatchChange, WatchEvent, WatchPace,
@@ -83,7 +84,7 @@ impl World for Theatre {
         }
     }
 
-    fn start(&mut self, cx: &mut Cx<'_, Msg, Note>, slot: Slot, start: Start) {
+    fn start(&mut self, cx: &mut Cx<'_, Msg, Note>, slot: Slot, start: StartReason) {
         let (place, servers) = (slot.index(), self.first_server());
         if let Some(member) = self.members.get_mut(place) {
             member.start(cx, start);
@@ -123,12 +124,12 @@ impl World for Theatre {
 
 /// Keeps the notes that a test wants to look at.
 #[derive(Clone, Default)]
-pub(crate) struct Ears(pub(crate) Vec<Noted<Note>>);
+pub(crate) struct Ears(pub(crate) Vec<NoteRecord<Note>>);
 
 impl Observer<Theatre> for Ears {
     fn before(&mut self, _event: &Event<Msg>) {}
-    fn after(&mut self, _world: &Theatre, notes: &mut Vec<Noted<Note>>) {
-        let calls = |noted: &Noted<Note>| matches!(noted.note, Note::Call(_));
+    fn after(&mut self, _world: &Theatre, notes: &mut Vec<NoteRecord<Note>>) {
+        let calls = |noted: &NoteRecord<Note>| matches!(noted.note, Note::Call(_));
         self.0.extend(notes.drain(..).filter(calls));
     }
 }

@@ -8,7 +8,7 @@ use prova::api::{
     Container, EndpointSlice, Event as Told, Kind, Labels, Object, ObjectKey, Pod, Service, Time,
     Uid,
 };
-use prova::kernel::{Event, LinkSpec, Links, Sim, SimTime, Slot, Span, Start, World};
+use prova::kernel::{Event, LinkSpec, Links, Sim, SimTime, Slot, Span, StartReason, World};
 use prova::kubelet::{Config as KubeletConfig, Kubelet, NodeFacts};
 use prova::proxy::{CacheUpdateMemo, Config as ProxyConfig, Proxy};
 use prova::runtime::{Config as RuntimeConfig, MachineSpec, Routes, Runtime};
@@ -320,7 +320,7 @@ impl World for Stage {
         }
     }
 
-    fn start(&mut self, cx: &mut Cx<'_>, slot: Slot, start: Start) {
+    fn start(&mut self, cx: &mut Cx<'_>, slot: Slot, start: StartReason) {
         match slot {
             KUBELET => self.kubelet.start(cx, start),
             MACHINE => self.machine.start(cx, start),

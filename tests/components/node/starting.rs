@@ -2,7 +2,7 @@
 
 use prova::api::pod::ContainerStateWaiting;
 use prova::api::{ConfigMap, Container, Labels, ObjectMeta, Str};
-use prova::kernel::{Detail, Noted, Observer, SimTime, Span};
+use prova::kernel::{Detail, NoteRecord, Observer, SimTime, Span};
 use prova::wire::node_machine_messages::RuntimeFault;
 use prova::wire::{Msg, Note};
 use serde_json::{Value, json};
@@ -172,7 +172,7 @@ struct Renewals(Vec<SimTime>);
 impl Observer<Stage> for Renewals {
     fn before(&mut self, _event: &prova::kernel::Event<Msg>) {}
 
-    fn after(&mut self, _world: &Stage, notes: &mut Vec<Noted<Note>>) {
+    fn after(&mut self, _world: &Stage, notes: &mut Vec<NoteRecord<Note>>) {
         let files = notes.drain(..).filter(|own| matches!(own.note, Note::Files { .. }));
         self.0.extend(files.map(|own| own.at));
     }

@@ -8,7 +8,7 @@ mod schedules;
 use std::collections::{BTreeMap, BTreeSet};
 
 use prova::etcd::{EtcdConfig, Member};
-use prova::kernel::{ActorState, Dist, Noted, Slot, Span};
+use prova::kernel::{ActorState, Dist, NoteRecord, Slot, Span};
 use prova::wire::Note;
 use prova::wire::etcd::{
     EtcdRequest, EtcdResponse, KeyRange, LeaseGrantRequest, PutRequest, RangeRequest, Revision,
@@ -43,7 +43,7 @@ struct Ghost {
 }
 
 impl Ghost {
-    fn hear(&mut self, noted: &Noted<Note>) {
+    fn hear(&mut self, noted: &NoteRecord<Note>) {
         if let Note::Raft(RaftNote::Role { member, term, role, .. }) = &noted.note {
             let before = self.terms.insert(*member, *term).unwrap_or(0);
             assert!(before <= *term, "member {member} went back from term {before} to {term}");

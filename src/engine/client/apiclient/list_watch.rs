@@ -1,6 +1,6 @@
 //! The lists and watches that keep informers up to date.
 
-use crate::kernel::Ticket;
+use crate::kernel::TimerToken;
 use crate::wire::Cx;
 use crate::wire::api::{ApiCall, ApiOk, ClientTimer, Status, WatchEvent, WatchStart};
 use crate::wire::apiserver_messages::ApiServerIn;
@@ -75,14 +75,14 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         reflector.retry_alarm.set(cx, at, |ticket| wrap(ClientTimer::Relist(id, ticket)));
     }
 
-    pub(super) fn relist(&mut self, cx: &mut Cx<'_>, informer: InformerId, ticket: Ticket) {
+    pub(super) fn relist(&mut self, cx: &mut Cx<'_>, informer: InformerId, ticket: TimerToken) {
         let Some(index) = self.reflector_index(informer) else { return };
         if self.reflectors[index].retry_alarm.rings(ticket) && self.connection.server().is_some() {
             self.list_or_watch(cx, index);
         }
     }
 
-    pub(super) fn resync(&mut self, cx: &mut Cx<'_>, informer: InformerId, ticket: Ticket) {
+    pub(super) fn resync(&mut self, cx: &mut Cx<'_>, informer: InformerId, ticket: TimerToken) {
         let Some(index) = self.reflector_index(informer) else { return };
         if self.reflectors[index].resync_alarm.rings(ticket) {
             self.incoming.push_back(Incoming::Feed(informer, InformerUpdate::Resync));

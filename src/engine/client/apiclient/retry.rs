@@ -3,7 +3,7 @@
 //! Source: kubernetes/client-go:rest/with_retry.go, rest/request.go `newUnstructuredResponseError`;
 //! kubernetes/apimachinery:pkg/api/errors/errors.go `NewGenericServerResponse`.
 
-use crate::kernel::Ticket;
+use crate::kernel::TimerToken;
 use crate::wire::Cx;
 use crate::wire::api::{ApiRequest, CallId, ClientTimer, Retry, Status, StatusReason};
 use crate::wire::apiserver_messages::ApiServerIn;
@@ -29,7 +29,7 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
     }
 
     /// Resends the calls that are due, unless they have been abandoned.
-    pub(super) fn send_due_retries(&mut self, cx: &mut Cx<'_>, ticket: Ticket) {
+    pub(super) fn send_due_retries(&mut self, cx: &mut Cx<'_>, ticket: TimerToken) {
         if !self.retry_timer.rings(ticket) {
             return;
         }

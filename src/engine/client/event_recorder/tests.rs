@@ -4,7 +4,7 @@ use super::*;
 use crate::api::Object;
 use crate::client::testing::{BALANCER, ClientHarness, TestComponent, cut_off};
 use crate::client::{ClientConfig, Incoming};
-use crate::kernel::{Sim, Slot, Start};
+use crate::kernel::{Sim, Slot, StartReason};
 use crate::wire::Msg;
 use crate::wire::api::ApiReply;
 use crate::wire::apiserver_balancer_messages::BalancerIn;
@@ -19,7 +19,7 @@ struct EventEmitter {
 }
 
 impl TestComponent for EventEmitter {
-    fn start(&mut self, cx: &mut Cx<'_>, _: Start) {
+    fn start(&mut self, cx: &mut Cx<'_>, _: StartReason) {
         self.client.start(cx);
     }
 

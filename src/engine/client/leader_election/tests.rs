@@ -3,7 +3,7 @@
 use super::*;
 use crate::client::testing::{BALANCER, ClientHarness, TestComponent, cut_off};
 use crate::client::{ClientConfig, Incoming};
-use crate::kernel::{Sim, Slot, Start};
+use crate::kernel::{Sim, Slot, StartReason};
 use crate::wire::Msg;
 use crate::wire::api::ApiReply;
 use crate::wire::scheduler_messages::SchedulerIn;
@@ -35,7 +35,7 @@ impl ElectionCandidate {
 }
 
 impl TestComponent for ElectionCandidate {
-    fn start(&mut self, cx: &mut Cx<'_>, _: Start) {
+    fn start(&mut self, cx: &mut Cx<'_>, _: StartReason) {
         self.client.start(cx);
         self.elector.start(cx, &mut self.client);
     }
@@ -54,7 +54,7 @@ impl TestComponent for ElectionCandidate {
                 LeadershipChange::Lost => {
                     self.end_term(cx.now());
                     self.crash();
-                    self.start(cx, Start::Restart);
+                    self.start(cx, StartReason::Restart);
                 }
             }
         }

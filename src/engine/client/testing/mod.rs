@@ -5,7 +5,8 @@
 //! components, reply)`.
 
 use crate::kernel::{
-    Event, LinkSpec, Links, Noted, Observer, OrderedMap, Sim, SiteId, Slot, Span, Start, World,
+    Event, LinkSpec, Links, NoteRecord, Observer, OrderedMap, Sim, SiteId, Slot, Span, StartReason,
+    World,
 };
 use crate::wire::Cx;
 use crate::wire::Msg;
@@ -23,7 +24,7 @@ pub use fake_server_store::FakeStore;
 /// A component under test.
 pub trait TestComponent: Clone + std::fmt::Debug {
     /// Starts or restarts the component.
-    fn start(&mut self, cx: &mut Cx<'_>, start: Start);
+    fn start(&mut self, cx: &mut Cx<'_>, start: StartReason);
     fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: Msg);
     /// Discards the in-memory state.
     fn crash(&mut self);
@@ -120,7 +121,7 @@ impl<C: TestComponent> World for ClientHarness<C> {
         }
     }
 
-    fn start(&mut self, cx: &mut Cx<'_>, slot: Slot, start: Start) {
+    fn start(&mut self, cx: &mut Cx<'_>, slot: Slot, start: StartReason) {
         let first = 1 + self.servers.len();
         if slot.index() >= first {
             self.components[slot.index() - first].start(cx, start);
@@ -183,7 +184,7 @@ impl<C: TestComponent> Observer<ClientHarness<C>> for MessageCounts {
         *self.0.entry(event.msg.label()).or_default() += 1;
     }
 
-    fn after(&mut self, _: &ClientHarness<C>, notes: &mut Vec<Noted<Note>>) {
+    fn after(&mut self, _: &ClientHarness<C>, notes: &mut Vec<NoteRecord<Note>>) {
         notes.clear();
     }
 }

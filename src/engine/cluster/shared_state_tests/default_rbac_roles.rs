@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::application;
 use crate::api::{Kind, Object, ObjectKey, Pod, PodPhase, Resource as _, Str, rbac};
 use crate::cluster::{ActorRole, Cluster, ClusterSpec, InitialSnapshot, build};
-use crate::kernel::{Detail, Event, Noted, Observer, OrderedSet, Sim, Span};
+use crate::kernel::{Detail, Event, NoteRecord, Observer, OrderedSet, Sim, Span};
 use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 use crate::wire::{Msg, Note};
 
@@ -16,7 +16,7 @@ struct DeniedUsers(OrderedSet<Str>);
 
 impl Observer<Cluster> for DeniedUsers {
     fn before(&mut self, _event: &Event<Msg>) {}
-    fn after(&mut self, _world: &Cluster, notes: &mut Vec<Noted<Note>>) {
+    fn after(&mut self, _world: &Cluster, notes: &mut Vec<NoteRecord<Note>>) {
         for noted in notes.drain(..) {
             if let Note::Denied(denial) = &noted.note {
                 self.0.insert(denial.user.clone());
