@@ -7,7 +7,7 @@ use crate::argument_parser::DryRun;
 use crate::context::{Context, unexpected_answer};
 use crate::error::{Error, Result, fail};
 use crate::go_formatting::{quote, url_encode};
-use crate::invocation_state_machine::{Answer, Need};
+use crate::invocation_state_machine::{IoReply, IoRequest};
 use crate::json_field_access::Json;
 
 pub(crate) const MERGE_PATCH: &str = "application/merge-patch+json";
@@ -17,7 +17,7 @@ pub(crate) const JSON_PATCH: &str = "application/json-patch+json";
 /// The release of kubectl whose behaviour is reproduced.
 pub(crate) const VERSION: &str = "v1.34.3";
 
-/// How often client-go follows `Retry-After`.
+/// The number of times client-go retries after `Retry-After`.
 const RETRIES_MAX: u32 = 10;
 
 /// Appends the parameters that are not empty.
@@ -36,7 +36,7 @@ pub(crate) fn decode(body: &[u8]) -> Result<Value> {
 }
 
 /// The items of a list, each with the `apiVersion` and `kind` that the server leaves out.
-pub(crate) fn items_of(mut list: Value) -> Vec<Value> {
+pub(crate) fn into_list_items(mut list: Value) -> Vec<Value> {
     let kind = list.text("kind").strip_suffix("List").unwrap_or_default().to_owned();
     let api_version = list.text("apiVersion").to_owned();
     let mut items: Vec<Value> = list.list_mut("items").iter_mut().map(Value::take).collect();
@@ -47,7 +47,7 @@ pub(crate) fn items_of(mut list: Value) -> Vec<Value> {
     items
 }
 
-fn failure(response: &Response) -> Error {
+fn error_from_response(response: &Response) -> Error {
     let status = decode(&response.body).ok().filter(|body| body["kind"] == "Status");
     Error::Status(status.unwrap_or_else(|| {
         let body = String::from_utf8_lossy(&response.body);
@@ -65,8 +65,8 @@ fn failure(response: &Response) -> Error {
             ),
             _ => {
                 let body = quote(body.trim());
-                let what = "has prevented the request from succeeding";
-                ("InternalError", format!("an error on the server ({body}) {what}"))
+                let suffix = "has prevented the request from succeeding";
+                ("InternalError", format!("an error on the server ({body}) {suffix}"))
             }
         };
         json!({"code": response.status, "reason": reason, "message": message})
@@ -82,47 +82,47 @@ impl Context<'_> {
                 Credential::Token(crate::go_formatting::join(token.split('.').take(2), "."))
             }
         };
-        let groups = self.args.every("as-group").into_iter().map(str::to_owned);
+        let groups = self.args.get_all("as-group").into_iter().map(str::to_owned);
         let impersonate_user = self.args.text("as").to_owned();
         Caller { credential, impersonate_user, impersonate_groups: groups.collect() }
     }
 
-    /// Sends a request once, as `Need::Send` or `Need::Open`. A failure is an error.
-    fn attempt(&mut self, request: &Request, need: fn(Request) -> Need) -> Result<Response> {
+    /// Sends a request once, as `IoRequest::Send` or `IoRequest::Open`. A failure is an error.
+    fn send_once(&mut self, request: &Request, need: fn(Request) -> IoRequest) -> Result<Response> {
         let (caller, user_agent) = (self.caller(), format!("kubectl/{VERSION} (prova)"));
-        let answer = self.ask(|| need(Request { caller, user_agent, ..request.clone() }))?;
-        if *answer == Answer::Refused {
+        let answer = self.request_io(|| need(Request { caller, user_agent, ..request.clone() }))?;
+        if *answer == IoReply::Refused {
             let text = "The connection to the server 127.0.0.1:6443 was refused - did you specify \
                         the right host or port?";
             return Err(Error::Exit(text.to_owned(), 1));
         }
-        let Answer::Response(response) = &*answer else { return Err(unexpected_answer()) };
+        let IoReply::Response(response) = &*answer else { return Err(unexpected_answer()) };
         response.warnings.iter().for_each(|warning| self.warn(warning));
         Ok(response.clone())
     }
 
-    /// Sends a request, as `Need::Send` or `Need::Open`, and again while the server asks for it.
-    pub(crate) fn exchange(
+    /// Sends a request as `IoRequest::Send` or `IoRequest::Open`, retrying on `Retry-After`.
+    pub(crate) fn send_with_retries(
         &mut self,
         request: &Request,
-        need: fn(Request) -> Need,
+        need: fn(Request) -> IoRequest,
     ) -> Result<Response> {
         let mut retries = 0;
         loop {
-            let response = self.attempt(request, need)?;
+            let response = self.send_once(request, need)?;
             match (response.status, response.retry_after) {
                 (200..300, _) => return Ok(response),
                 (429 | 500.., Some(seconds)) if retries < RETRIES_MAX => {
                     self.sleep(u64::from(seconds) * 1000)?;
                 }
-                _ => return Err(failure(&response)),
+                _ => return Err(error_from_response(&response)),
             }
             retries += 1;
         }
     }
 
     pub(crate) fn send(&mut self, request: Request) -> Result<Value> {
-        decode(&self.exchange(&request, Need::Send)?.body)
+        decode(&self.send_with_retries(&request, IoRequest::Send)?.body)
     }
 
     pub(crate) fn get(&mut self, target: &str) -> Result<Value> {
@@ -132,12 +132,12 @@ impl Context<'_> {
     /// The objects of a collection that match a label selector and a field selector.
     pub(crate) fn list(&mut self, path: &str, labels: &str, fields: &str) -> Result<Vec<Value>> {
         let target = with_query(path, &[("fieldSelector", fields), ("labelSelector", labels)]);
-        Ok(items_of(self.get(&target)?))
+        Ok(into_list_items(self.get(&target)?))
     }
 
     /// The query of a write, from `--dry-run`, `--field-manager` and `--validate`.
     fn write_target(&self, target: &str, manager: &str) -> Result<String> {
-        let flags = crate::argument_parser::Flag::of(self.args.verb);
+        let flags = crate::argument_parser::Flag::for_verb(self.args.verb);
         let validation = match self.args.get("validate") {
             None if !flags.iter().any(|flag| flag.name == "validate") => "",
             None | Some("strict" | "true") => "Strict",

@@ -1,11 +1,11 @@
 //! Parses words into a verb, its flags and its operands, with the errors of kubectl's parser.
 
-use crate::error::{Error, Result, fail, not_built_in};
+use crate::error::{Error, Result, fail, not_built_in_message};
 use crate::go_formatting::{parse_duration, quote};
 use crate::verbs::{self, Verb};
 
 /// The flags of every verb, in the notation of [`Flag`].
-pub(crate) const GLOBAL: &str = "n/namespace= as= as-group= context= token= h/help !as-uid= !cache-dir= \
+pub(crate) const GLOBAL_FLAGS: &str = "n/namespace= as= as-group= context= token= h/help !as-uid= !cache-dir= \
      !certificate-authority= !client-certificate= !client-key= !cluster= !disable-compression \
      !insecure-skip-tls-verify !kubeconfig= !kuberc= !log-flush-frequency= !match-server-version \
      !password= !profile= !profile-output= !request-timeout= !s/server= !tls-server-name= !user= \
@@ -13,9 +13,9 @@ pub(crate) const GLOBAL: &str = "n/namespace= as= as-group= context= token= h/he
 
 /// A flag, written as `[!][x/]name[=TYPE]`.
 ///
-/// `!` marks a flag of kubectl that is not built in, and `x/` is the shorthand. Without `=` the flag
-/// is a boolean. TYPE is empty for text, `int`, `duration`, or `?VALUE` for a flag that means VALUE
-/// when it stands alone.
+/// `!` marks a kubectl flag that is not built in, and `x/` is the shorthand. Without `=` the flag is a
+/// boolean. TYPE is empty for a string, `int`, `duration`, or `?VALUE` for a flag whose value is optional and
+/// defaults to VALUE.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Flag {
     pub(crate) name: &'static str,
@@ -25,8 +25,7 @@ pub(crate) struct Flag {
 }
 
 impl Flag {
-    /// The flags of one list.
-    pub(crate) fn all(notation: &'static str) -> impl Iterator<Item = Flag> {
+    pub(crate) fn parse_list(notation: &'static str) -> impl Iterator<Item = Flag> {
         notation.split_whitespace().map(|word| {
             let rest = word.trim_start_matches('!');
             let (short, rest) = rest.split_once('/').unwrap_or(("", rest));
@@ -38,29 +37,29 @@ impl Flag {
     }
 
     /// The flags that a verb accepts.
-    pub(crate) fn of(verb: Option<&Verb>) -> Vec<Flag> {
-        let own = verb.map_or(&[][..], |verb| verb.flags);
-        own.iter().copied().chain([GLOBAL]).flat_map(Flag::all).collect()
+    pub(crate) fn for_verb(verb: Option<&Verb>) -> Vec<Flag> {
+        let verb_flags = verb.map_or(&[][..], |verb| verb.flags);
+        verb_flags.iter().copied().chain([GLOBAL_FLAGS]).flat_map(Flag::parse_list).collect()
     }
 
-    /// The value of the flag when it stands alone; `None` when it takes the next word.
-    pub(crate) fn implied(self) -> Option<&'static str> {
+    /// The value used when none is given; `None` if the flag consumes the next argument.
+    pub(crate) fn implied_value(self) -> Option<&'static str> {
         self.value_type.map_or(Some("true"), |value_type| value_type.strip_prefix('?'))
     }
 
-    fn check(self, value: &str) -> std::result::Result<(), String> {
+    fn validate_value(self, value: &str) -> std::result::Result<(), String> {
         let syntax =
             |function| format!("strconv.{function}: parsing {}: invalid syntax", quote(value));
-        let problem = match self.value_type {
+        let error = match self.value_type {
             None if parse_bool(value).is_none() => Some(syntax("ParseBool")),
             Some("int") if value.parse::<i64>().is_err() => Some(syntax("ParseInt")),
             Some("duration") => parse_duration(value).err(),
             _ => None,
         };
-        problem.map_or(Ok(()), |problem| {
+        error.map_or(Ok(()), |error| {
             let short = self.short.map(|short| format!("-{short}, ")).unwrap_or_default();
             let (value, name) = (quote(value), self.name);
-            Err(format!("invalid argument {value} for \"{short}--{name}\" flag: {problem}"))
+            Err(format!("invalid argument {value} for \"{short}--{name}\" flag: {error}"))
         })
     }
 }
@@ -75,19 +74,19 @@ fn parse_bool(text: &str) -> Option<bool> {
 
 /// A parsed command line.
 #[derive(Debug)]
-pub(crate) struct Arguments {
+pub(crate) struct KubectlArgs {
     /// The verb's words, such as `rollout status`, or those of a group, such as `rollout`.
     pub(crate) path: String,
     /// `None` for a group of verbs.
     pub(crate) verb: Option<&'static Verb>,
     /// The words that are not flags, including those after `--`.
     pub(crate) operands: Vec<String>,
-    /// How many operands stand before `--`.
+    /// The number of operands before `--`.
     pub(crate) dash: Option<usize>,
     flags: Vec<(Flag, String)>,
 }
 
-/// Takes the words of the verb out of a command line. Flags may stand before and between them.
+/// Extracts the subcommand path from a command line. Flags may appear before and between its words.
 pub(crate) fn find_verb(words: &[String]) -> (String, Vec<&str>) {
     let (mut path, mut rest) = (String::new(), Vec::new());
     let mut words = words.iter().map(String::as_str);
@@ -97,14 +96,15 @@ pub(crate) fn find_verb(words: &[String]) -> (String, Vec<&str>) {
             let name = word.trim_start_matches('-');
             let is_named =
                 |flag: &&Flag| flag.name == name || flag.short.into_iter().eq(name.chars());
-            let flags = Flag::of(verbs::find(&path));
-            let stands_alone =
-                flags.iter().find(is_named).and_then(|flag| flag.implied()).is_some();
-            if !stands_alone && !word.contains('=') && (word.starts_with("--") || word.len() == 2) {
+            let flags = Flag::for_verb(verbs::find(&path));
+            let takes_no_value =
+                flags.iter().find(is_named).and_then(|flag| flag.implied_value()).is_some();
+            if !takes_no_value && !word.contains('=') && (word.starts_with("--") || word.len() == 2)
+            {
                 rest.extend(words.next());
             }
-        } else if let Some(longer) = verbs::extend(&path, word) {
-            path = longer;
+        } else if let Some(extended) = verbs::resolve_subcommand(&path, word) {
+            path = extended;
         } else {
             rest.push(word);
             break;
@@ -114,8 +114,8 @@ pub(crate) fn find_verb(words: &[String]) -> (String, Vec<&str>) {
     (path, rest)
 }
 
-impl Arguments {
-    pub(crate) fn parse(words: &[String]) -> std::result::Result<Arguments, String> {
+impl KubectlArgs {
+    pub(crate) fn parse(words: &[String]) -> std::result::Result<KubectlArgs, String> {
         let is_help = words.first().is_some_and(|word| word == "help");
         let (path, mut rest) = find_verb(&words[usize::from(is_help)..]);
         if is_help {
@@ -123,27 +123,28 @@ impl Arguments {
         }
         let verb = verbs::find(&path);
         let mut args =
-            Arguments { path, verb, operands: Vec::new(), dash: None, flags: Vec::new() };
-        let parsed = args.read(&rest);
+            KubectlArgs { path, verb, operands: Vec::new(), dash: None, flags: Vec::new() };
+        let parsed = args.parse_flags_and_operands(&rest);
         let unknown = args.operands.first().filter(|word| match verb {
             None => true,
-            Some(_) => verbs::is_absent(&format!("{} {word}", args.path)),
+            Some(_) => verbs::is_unsupported(&format!("{} {word}", args.path)),
         });
         if let Some(word) = unknown {
-            return Err(crate::help::unknown_verb(&args.path, word));
+            return Err(crate::help::unknown_verb_message(&args.path, word));
         }
         let command = args.command();
-        parsed.map_err(|problem| format!("error: {problem}\nSee '{command} --help' for usage."))?;
+        parsed.map_err(|error| format!("error: {error}\nSee '{command} --help' for usage."))?;
         match args.flags.iter().find(|(flag, _)| !flag.is_built_in) {
-            Some((flag, _)) => {
-                Err(format!("error: {}", not_built_in(&format!("{command} --{}", flag.name))))
-            }
+            Some((flag, _)) => Err(format!(
+                "error: {}",
+                not_built_in_message(&format!("{command} --{}", flag.name))
+            )),
             None => Ok(args),
         }
     }
 
-    fn read(&mut self, words: &[&str]) -> std::result::Result<(), String> {
-        let known = Flag::of(self.verb);
+    fn parse_flags_and_operands(&mut self, words: &[&str]) -> std::result::Result<(), String> {
+        let flags = Flag::for_verb(self.verb);
         let mut words = words.iter().copied();
         while let Some(word) = words.next() {
             if self.dash.is_some() || word == "-" || !word.starts_with('-') {
@@ -153,54 +154,61 @@ impl Arguments {
             } else if let Some(long) = word.strip_prefix("--") {
                 let (name, value) =
                     long.split_once('=').map_or((long, None), |(n, v)| (n, Some(v)));
-                let flag = known.iter().find(|flag| flag.name == name);
+                let flag = flags.iter().find(|flag| flag.name == name);
                 let flag = *flag.ok_or_else(|| format!("unknown flag: --{name}"))?;
-                let value = value.or(flag.implied()).or_else(|| words.next());
-                self.add(flag, value.ok_or_else(|| format!("flag needs an argument: {word}"))?)?;
+                let value = value.or(flag.implied_value()).or_else(|| words.next());
+                self.add_flag(
+                    flag,
+                    value.ok_or_else(|| format!("flag needs an argument: {word}"))?,
+                )?;
             } else {
                 let mut rest = &word[1..];
                 while let Some(short) = rest.chars().next() {
-                    let place = format!("'{short}' in -{rest}");
-                    let flag = known.iter().find(|flag| flag.short == Some(short));
-                    let flag = *flag.ok_or_else(|| format!("unknown shorthand flag: {place}"))?;
+                    let location = format!("'{short}' in -{rest}");
+                    let flag = flags.iter().find(|flag| flag.short == Some(short));
+                    let flag =
+                        *flag.ok_or_else(|| format!("unknown shorthand flag: {location}"))?;
                     rest = &rest[short.len_utf8()..];
-                    let value = match flag.implied() {
+                    let value = match flag.implied_value() {
                         _ if rest.starts_with('=') => Some(&std::mem::take(&mut rest)[1..]),
                         None if rest.is_empty() => words.next(),
                         None => Some(std::mem::take(&mut rest)),
                         implied => implied,
                     };
-                    self.add(flag, value.ok_or(format!("flag needs an argument: {place}"))?)?;
+                    self.add_flag(
+                        flag,
+                        value.ok_or(format!("flag needs an argument: {location}"))?,
+                    )?;
                 }
             }
         }
         Ok(())
     }
 
-    fn add(&mut self, flag: Flag, value: &str) -> std::result::Result<(), String> {
-        flag.check(value)?;
+    fn add_flag(&mut self, flag: Flag, value: &str) -> std::result::Result<(), String> {
+        flag.validate_value(value)?;
         self.flags.push((flag, value.to_owned()));
         Ok(())
     }
 
-    /// `kubectl` with the words of the verb.
+    /// The full command name, such as `kubectl rollout status`.
     pub(crate) fn command(&self) -> String {
         format!("kubectl {}", self.path).trim_end().to_owned()
     }
 
     /// Every value of a flag that may be repeated.
-    pub(crate) fn every(&self, name: &str) -> Vec<&str> {
-        let given = self.flags.iter().filter(|(flag, _)| flag.name == name);
-        given.map(|(_, value)| value.as_str()).collect()
+    pub(crate) fn get_all(&self, name: &str) -> Vec<&str> {
+        let matching = self.flags.iter().filter(|(flag, _)| flag.name == name);
+        matching.map(|(_, value)| value.as_str()).collect()
     }
 
     /// Every value of a flag that may be repeated or hold a comma-separated list.
     pub(crate) fn list(&self, name: &str) -> Vec<&str> {
-        self.every(name).iter().flat_map(|value| value.split_terminator(',')).collect()
+        self.get_all(name).iter().flat_map(|value| value.split_terminator(',')).collect()
     }
 
     pub(crate) fn get(&self, name: &str) -> Option<&str> {
-        self.every(name).pop()
+        self.get_all(name).pop()
     }
 
     pub(crate) fn text(&self, name: &str) -> &str {
@@ -229,7 +237,7 @@ impl Arguments {
     }
 
     pub(crate) fn namespace(&self) -> &str {
-        crate::go_formatting::or(self.text("namespace"), "default")
+        crate::go_formatting::non_empty_or(self.text("namespace"), "default")
     }
 
     /// The namespace to list in; empty with `--all-namespaces`.
@@ -238,17 +246,17 @@ impl Arguments {
     }
 
     /// The operands before and after `--`.
-    pub(crate) fn around_dash(&self) -> (&[String], &[String]) {
+    pub(crate) fn split_at_dash(&self) -> (&[String], &[String]) {
         self.operands.split_at(self.dash.unwrap_or(self.operands.len()))
     }
 
     /// Fails with a message and a pointer to the verb's help.
-    pub(crate) fn usage<T>(&self, message: impl AsRef<str>) -> Result<T> {
+    pub(crate) fn usage_error<T>(&self, message: impl AsRef<str>) -> Result<T> {
         let (message, command) = (message.as_ref(), self.command());
         fail(format!("{message}\nSee '{command} -h' for help and examples"))
     }
 
-    /// Fails as kubectl does without one of the flags that the verb requires.
+    /// Fails with kubectl's message if a required flag is missing.
     pub(crate) fn require(&self, names: &[&str]) -> Result {
         let missing = names.iter().filter(|name| self.get(name).is_none());
         match crate::go_formatting::join(missing.map(|name| quote(name)), ", ") {
@@ -278,7 +286,7 @@ pub(crate) enum DryRun {
 }
 
 impl DryRun {
-    /// What follows the report of a change.
+    /// The suffix appended to the result message.
     pub(crate) fn suffix(self) -> &'static str {
         match self {
             DryRun::None => "",

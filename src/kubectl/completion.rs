@@ -13,7 +13,7 @@ const TYPES: &str = "clusterrolebindings clusterroles configmaps,cm cronjobs,cj 
      replicasets,rs resourcequotas,quota rolebindings roles secrets serviceaccounts,sa \
      services,svc statefulsets,sts storageclasses,storageclass,sc";
 
-/// The candidates for the last word, which may be empty. Each replaces that word whole.
+/// Returns the completions for the last word, which may be empty. Each replaces the entire word.
 ///
 /// `words` follow `kubectl`. `names` lists the objects of a resource type, given by its plural, in
 /// a namespace; for a custom type it gets the spelling that was typed.
@@ -21,7 +21,7 @@ pub fn complete(words: &[String], names: &dyn Fn(&str, &str) -> Vec<String>) -> 
     let (last, before) = words.split_last().map_or(("", words), |(last, rest)| (last, rest));
     let (path, rest) = find_verb(before);
     let verb = verbs::find(&path);
-    let flags = Flag::of(verb);
+    let flags = Flag::for_verb(verb);
     let (mut operands, mut namespace, mut pending) = (Vec::new(), "default", None::<Flag>);
     for word in rest {
         if word == "--" {
@@ -32,8 +32,8 @@ pub fn complete(words: &[String], names: &dyn Fn(&str, &str) -> Vec<String>) -> 
             None if word.starts_with('-') => {
                 let (name, value) =
                     word.split_once('=').map_or((word, None), |(n, v)| (n, Some(v)));
-                let flag = flag_named(&flags, name);
-                pending = flag.filter(|flag| value.is_none() && flag.implied().is_none());
+                let flag = find_flag(&flags, name);
+                pending = flag.filter(|flag| value.is_none() && flag.implied_value().is_none());
                 flag.zip(value)
             }
             None => {
@@ -46,18 +46,21 @@ pub fn complete(words: &[String], names: &dyn Fn(&str, &str) -> Vec<String>) -> 
         }
     }
     let mut candidates = if let Some(flag) = pending {
-        values(flag, names)
+        complete_flag_value(flag, names)
     } else if let Some((name, _)) = last.split_once('=').filter(|_| last.starts_with('-')) {
-        let values = flag_named(&flags, name).map(|flag| values(flag, names)).unwrap_or_default();
+        let values = find_flag(&flags, name)
+            .map(|flag| complete_flag_value(flag, names))
+            .unwrap_or_default();
         values.iter().map(|value| format!("{name}={value}")).collect()
     } else if last.starts_with('-') {
         flags.iter().filter(|flag| flag.is_built_in).map(|f| format!("--{}", f.name)).collect()
     } else if let Some((kind, _)) = last.split_once('/') {
-        names(plural(kind), namespace).iter().map(|name| format!("{kind}/{name}")).collect()
+        names(to_plural(kind), namespace).iter().map(|name| format!("{kind}/{name}")).collect()
     } else {
-        let mut found = verb.map(|verb| operand(verb, &operands, &|kind| names(kind, namespace)));
-        let below = verbs::children(&path).into_iter().filter(|_| operands.is_empty());
-        found.get_or_insert_default().extend(below.map(str::to_owned));
+        let mut found =
+            verb.map(|verb| complete_operand(verb, &operands, &|kind| names(kind, namespace)));
+        let subcommands = verbs::subcommands(&path).into_iter().filter(|_| operands.is_empty());
+        found.get_or_insert_default().extend(subcommands.map(str::to_owned));
         found.unwrap_or_default()
     };
     candidates.retain(|candidate| candidate.starts_with(last));
@@ -66,12 +69,12 @@ pub fn complete(words: &[String], names: &dyn Fn(&str, &str) -> Vec<String>) -> 
     candidates
 }
 
-fn flag_named(flags: &[Flag], word: &str) -> Option<Flag> {
+fn find_flag(flags: &[Flag], word: &str) -> Option<Flag> {
     let is_short = |flag: &Flag| flag.short.is_some_and(|short| word == format!("-{short}"));
     flags.iter().copied().find(|flag| word.strip_prefix("--") == Some(flag.name) || is_short(flag))
 }
 
-fn values(flag: Flag, names: &dyn Fn(&str, &str) -> Vec<String>) -> Vec<String> {
+fn complete_flag_value(flag: Flag, names: &dyn Fn(&str, &str) -> Vec<String>) -> Vec<String> {
     let words = match flag.name {
         "namespace" => return names("namespaces", ""),
         "output" => "custom-columns= json jsonpath= name wide yaml",
@@ -82,24 +85,30 @@ fn values(flag: Flag, names: &dyn Fn(&str, &str) -> Vec<String>) -> Vec<String> 
     words.split_whitespace().map(str::to_owned).collect()
 }
 
-/// The first word of a verb's usage tells what its operands are.
-fn operand(verb: &Verb, given: &[&str], names: &dyn Fn(&str) -> Vec<String>) -> Vec<String> {
+/// The first word of the verb's usage string determines the kind of operand.
+fn complete_operand(
+    verb: &Verb,
+    operands: &[&str],
+    names: &dyn Fn(&str) -> Vec<String>,
+) -> Vec<String> {
     let first = verb.usage.trim_start_matches(['(', '[']).split([' ', '/', ']', '[', '.']).next();
-    match (first, given) {
+    match (first, operands) {
         (Some("POD"), []) => names("pods"),
         (Some("NODE"), _) => names("nodes"),
-        (Some("TYPE"), []) => spellings().filter_map(|mut s| s.next()).map(str::to_owned).collect(),
-        (Some("TYPE"), [kind, ..]) if !kind.contains('/') => names(plural(kind)),
+        (Some("TYPE"), []) => {
+            resource_aliases().filter_map(|mut s| s.next()).map(str::to_owned).collect()
+        }
+        (Some("TYPE"), [kind, ..]) if !kind.contains('/') => names(to_plural(kind)),
         _ => Vec::new(),
     }
 }
 
-fn spellings() -> impl Iterator<Item = std::str::Split<'static, char>> {
+fn resource_aliases() -> impl Iterator<Item = std::str::Split<'static, char>> {
     TYPES.split_whitespace().map(|entry| entry.split(','))
 }
 
-fn plural(typed: &str) -> &str {
-    let is_typed = |spelling: &str| spelling == typed || spelling.strip_suffix('s') == Some(typed);
-    let found = spellings().find(|spellings| spellings.clone().any(is_typed));
-    found.and_then(|mut spellings| spellings.next()).unwrap_or(typed)
+fn to_plural(typed: &str) -> &str {
+    let matches = |alias: &str| alias == typed || alias.strip_suffix('s') == Some(typed);
+    let found = resource_aliases().find(|aliases| aliases.clone().any(matches));
+    found.and_then(|mut aliases| aliases.next()).unwrap_or(typed)
 }

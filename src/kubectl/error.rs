@@ -1,4 +1,4 @@
-//! Failures, and how kubectl words them.
+//! Errors and kubectl's formatting of them.
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/util/helpers.go `checkErr`.
 
@@ -7,16 +7,16 @@ use std::fmt;
 use serde_json::Value;
 
 use crate::go_formatting::quote;
-use crate::invocation_state_machine::Need;
+use crate::invocation_state_machine::IoRequest;
 use crate::json_field_access::Json;
 
 pub(crate) type Result<T = ()> = std::result::Result<T, Error>;
 
-/// Why a verb does not go on.
+/// The reason a verb stopped: a failure or a suspension.
 #[derive(Clone, Debug)]
 pub(crate) enum Error {
     /// Not a failure: the verb waits for an answer. See [`Catch`].
-    Suspended(Box<Need>),
+    Suspended(Box<IoRequest>),
     /// A `Status` from the server.
     Status(Value),
     Message(String),
@@ -27,26 +27,26 @@ pub(crate) enum Error {
 
 /// Separates failures, which a verb may handle, from a suspension, which it must pass on.
 pub(crate) trait Catch<T> {
-    fn caught(self) -> Result<Result<T>>;
-    /// Rewords a failure.
-    fn or_say(self, reword: impl FnOnce(Error) -> String) -> Result<T>;
+    fn catch_failure(self) -> Result<Result<T>>;
+    /// Replaces the message of a failure.
+    fn map_err_message(self, reword: impl FnOnce(Error) -> String) -> Result<T>;
     /// `None` for a 404.
-    fn if_found(self) -> Result<Option<T>>;
+    fn ignore_not_found(self) -> Result<Option<T>>;
 }
 
 impl<T> Catch<T> for Result<T> {
-    fn caught(self) -> Result<Result<T>> {
+    fn catch_failure(self) -> Result<Result<T>> {
         match self {
             Err(Error::Suspended(need)) => Err(Error::Suspended(need)),
             other => Ok(other),
         }
     }
 
-    fn or_say(self, reword: impl FnOnce(Error) -> String) -> Result<T> {
-        self.caught()?.map_err(|error| Error::Message(reword(error)))
+    fn map_err_message(self, reword: impl FnOnce(Error) -> String) -> Result<T> {
+        self.catch_failure()?.map_err(|error| Error::Message(reword(error)))
     }
 
-    fn if_found(self) -> Result<Option<T>> {
+    fn ignore_not_found(self) -> Result<Option<T>> {
         match self {
             Err(error) if error.code() == 404 => Ok(None),
             other => other.map(Some),
@@ -59,12 +59,12 @@ pub(crate) fn fail<T>(message: impl Into<String>) -> Result<T> {
 }
 
 /// The message for something that only the real kubectl has.
-pub(crate) fn not_built_in(what: &str) -> String {
-    format!("{what} is not built in; use kubectl with `prova serve`")
+pub(crate) fn not_built_in_message(feature: &str) -> String {
+    format!("{feature} is not built in; use kubectl with `prova serve`")
 }
 
 /// Succeeds when the list is empty.
-pub(crate) fn all_of(mut errors: Vec<Error>) -> Result {
+pub(crate) fn aggregate_errors(mut errors: Vec<Error>) -> Result {
     match errors.len() {
         0 => Ok(()),
         1 => Err(errors.remove(0)),
@@ -88,8 +88,8 @@ impl Error {
         if let Error::Exit(_, code) = self { *code } else { 1 }
     }
 
-    /// Puts a text before the message. A `Status` keeps its reason.
-    pub(crate) fn prefixed(mut self, prefix: &str) -> Error {
+    /// Prepends `prefix` to the message. A `Status` keeps its reason.
+    pub(crate) fn with_prefix(mut self, prefix: &str) -> Error {
         match &mut self {
             Error::Suspended(_) | Error::Exit(..) => {}
             Error::Status(status) => {
@@ -100,37 +100,38 @@ impl Error {
         self
     }
 
-    /// Says what was being done with which file.
-    pub(crate) fn when(self, action: &str, source: &str) -> Error {
+    /// Adds the failed action and the source file to the message.
+    pub(crate) fn with_source(self, action: &str, source: &str) -> Error {
         if source.is_empty() {
             return self;
         }
-        self.prefixed(&format!("error when {action} {}: ", quote(source)))
+        self.with_prefix(&format!("error when {action} {}: ", quote(source)))
     }
 
-    /// The text for standard error.
-    pub(crate) fn report(&self) -> String {
+    pub(crate) fn to_stderr_text(&self) -> String {
         let text = match self {
-            Error::Status(status) if status.text("reason") == "Invalid" => invalid(status),
+            Error::Status(status) if status.text("reason") == "Invalid" => {
+                format_invalid_status(status)
+            }
             Error::Message(text) if !text.starts_with("error: ") => format!("error: {text}"),
             Error::Suspended(_)
             | Error::Status(_)
             | Error::Message(_)
             | Error::Exit(..)
-            | Error::Many(_) => self.line(),
+            | Error::Many(_) => self.to_line(),
         };
         if text.is_empty() || text.ends_with('\n') { text } else { text + "\n" }
     }
 
-    /// The text as one of several errors.
-    fn line(&self) -> String {
+    /// Formats the error as one line of an error list.
+    fn to_line(&self) -> String {
         match self {
             Error::Status(status) => match status.text("reason") {
                 "Unauthorized" => format!("error: You must be logged in to the server ({self})"),
                 "" => format!("Error from server: {self}"),
                 reason => format!("Error from server ({reason}): {self}"),
             },
-            Error::Many(errors) => errors.iter().map(Error::line).collect::<Vec<_>>().join("\n"),
+            Error::Many(errors) => errors.iter().map(Error::to_line).collect::<Vec<_>>().join("\n"),
             Error::Suspended(_) | Error::Message(_) | Error::Exit(..) => self.to_string(),
         }
     }
@@ -143,8 +144,8 @@ impl fmt::Display for Error {
             Error::Status(status) => f.write_str(status.text("message")),
             Error::Message(text) | Error::Exit(text, _) => f.write_str(text),
             Error::Many(errors) => match &distinct(errors.iter().map(Error::to_string))[..] {
-                [only] => f.write_str(only),
-                several => write!(f, "[{}]", several.join(", ")),
+                [message] => f.write_str(message),
+                messages => write!(f, "[{}]", messages.join(", ")),
             },
         }
     }
@@ -155,7 +156,7 @@ fn distinct(texts: impl Iterator<Item = String>) -> Vec<String> {
     texts.filter(|text| seen.insert(text.clone())).collect()
 }
 
-fn invalid(status: &Value) -> String {
+fn format_invalid_status(status: &Value) -> String {
     let (kind, name) = (status.text("details.kind"), status.text("details.name"));
     let causes = status.list("details.causes").iter();
     let causes = distinct(causes.map(|c| format!("{}: {}", c.text("field"), c.text("message"))));
@@ -168,7 +169,7 @@ fn invalid(status: &Value) -> String {
     };
     match &causes[..] {
         [] => subject,
-        [only] => format!("{subject}: {only}"),
-        several => format!("{subject}: \n* {}", several.join("\n* ")),
+        [message] => format!("{subject}: {message}"),
+        messages => format!("{subject}: \n* {}", messages.join("\n* ")),
     }
 }

@@ -1,4 +1,4 @@
-//! Go's ways to write and read strings, durations and times.
+//! Go-compatible formatting and parsing of strings, durations and times.
 
 use prova_kernel::{Span, go_duration};
 use prova_protocol::time;
@@ -7,13 +7,13 @@ pub(crate) const SECOND_NANOS: i64 = 1_000_000_000;
 
 pub(crate) use prova_protocol::go_formatting::quote;
 
-/// Keeps the text of an object from controlling the terminal.
+/// Escapes the characters with which object data could control the terminal.
 pub(crate) fn escape_terminal(text: &str) -> String {
     text.replace('\x1b', "^[").replace('\r', "\\r")
 }
 
 /// The text, or `fallback` when it is empty.
-pub(crate) fn or<'a>(text: &'a str, fallback: &'a str) -> &'a str {
+pub(crate) fn non_empty_or<'a>(text: &'a str, fallback: &'a str) -> &'a str {
     if text.is_empty() { fallback } else { text }
 }
 
@@ -59,7 +59,7 @@ pub(crate) fn format_duration(nanos: i64) -> String {
 }
 
 /// The time since an RFC 3339 timestamp, as in the column AGE.
-pub(crate) fn age(timestamp: &str, now_nanos: i64) -> String {
+pub(crate) fn format_age(timestamp: &str, now_nanos: i64) -> String {
     let Some((seconds, nanos)) = time::parse(timestamp) else { return "<unknown>".to_owned() };
     let then = seconds.saturating_mul(SECOND_NANOS).saturating_add(nanos.into());
     time::human_duration(now_nanos.saturating_sub(then) / SECOND_NANOS)

@@ -1,30 +1,31 @@
 //! Help texts, derived from the list of verbs.
 
-use crate::argument_parser::{Arguments, Flag, GLOBAL};
-use crate::error::not_built_in;
+use crate::argument_parser::{Flag, GLOBAL_FLAGS, KubectlArgs};
+use crate::error::not_built_in_message;
 use crate::go_formatting::{join, quote};
 use crate::tab_writer;
-use crate::verbs::{self, ABSENT, VERBS};
+use crate::verbs::{self, UNSUPPORTED, VERBS};
 
 /// The help of a verb, of a group of verbs, or of kubectl.
-pub(crate) fn text(args: &Arguments) -> String {
+pub(crate) fn help_text(args: &KubectlArgs) -> String {
     let mut text = String::new();
     if let Some(verb) = args.verb {
         let usage = format!("kubectl {} {}", verb.name, verb.usage);
         text += &format!("{}\n\nUsage:\n  {}\n\n", verb.summary, usage.trim_end());
-        text += &flags("Options", verb.flags.iter().copied().flat_map(Flag::all));
+        text += &format_flags("Options", verb.flags.iter().copied().flat_map(Flag::parse_list));
     }
     let prefix = format!("{} ", args.path);
-    let below = VERBS.iter().filter(|verb| verb.name.starts_with(prefix.trim_start()));
-    let below: String = below.map(|verb| format!("  {}\t{}\n", verb.name, verb.summary)).collect();
-    if !below.is_empty() {
-        text += &format!("Commands:\n{}\n", tab_writer::table(&below));
+    let subcommands = VERBS.iter().filter(|verb| verb.name.starts_with(prefix.trim_start()));
+    let subcommands: String =
+        subcommands.map(|verb| format!("  {}\t{}\n", verb.name, verb.summary)).collect();
+    if !subcommands.is_empty() {
+        text += &format!("Commands:\n{}\n", tab_writer::align_table(&subcommands));
     }
-    text += &flags("Options of all commands", Flag::all(GLOBAL));
+    text += &format_flags("Options of all commands", Flag::parse_list(GLOBAL_FLAGS));
     text + "This is Prova's built-in kubectl. For anything else, use kubectl with `prova serve`.\n"
 }
 
-fn flags(title: &str, flags: impl Iterator<Item = Flag>) -> String {
+fn format_flags(title: &str, flags: impl Iterator<Item = Flag>) -> String {
     let line = |flag: Flag| {
         let short = flag.short.map_or("    ".to_owned(), |short| format!("-{short}, "));
         let value = match flag.value_type {
@@ -41,20 +42,23 @@ fn flags(title: &str, flags: impl Iterator<Item = Flag>) -> String {
     if lines.is_empty() { lines } else { format!("{title}:\n{lines}\n") }
 }
 
-/// The error for a word that is no verb below `path`.
-pub(crate) fn unknown_verb(path: &str, word: &str) -> String {
+/// The error for an unknown subcommand of `path`.
+pub(crate) fn unknown_verb_message(path: &str, word: &str) -> String {
     let full = format!("{path} {word}");
-    if verbs::is_absent(full.trim_start()) {
-        return format!("error: {}", not_built_in(&format!("kubectl {}", full.trim_start())));
+    if verbs::is_unsupported(full.trim_start()) {
+        return format!(
+            "error: {}",
+            not_built_in_message(&format!("kubectl {}", full.trim_start()))
+        );
     }
     if !path.is_empty() {
         let hint = format!("See 'kubectl {path} -h' for help and examples");
         return format!("error: unknown command {}\n{hint}", quote(word));
     }
-    let mut similar = verbs::children("");
-    similar.extend(ABSENT.iter().filter(|name| !name.contains(' ')));
+    let mut similar = verbs::subcommands("");
+    similar.extend(UNSUPPORTED.iter().filter(|name| !name.contains(' ')));
     let typed = word.to_lowercase();
-    similar.retain(|name| distance(&typed, name) <= 2 || name.starts_with(&typed));
+    similar.retain(|name| levenshtein_distance(&typed, name) <= 2 || name.starts_with(&typed));
     let message = format!("error: unknown command {} for \"kubectl\"", quote(word));
     match similar.is_empty() {
         true => message,
@@ -62,8 +66,7 @@ pub(crate) fn unknown_verb(path: &str, word: &str) -> String {
     }
 }
 
-/// The Levenshtein distance.
-fn distance(from: &str, to: &str) -> usize {
+fn levenshtein_distance(from: &str, to: &str) -> usize {
     let mut row: Vec<usize> = (0..=to.len()).collect();
     for (i, a) in from.bytes().enumerate() {
         let mut diagonal = std::mem::replace(&mut row[0], i + 1);

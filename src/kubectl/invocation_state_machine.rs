@@ -5,33 +5,33 @@ use std::sync::Arc;
 use prova_protocol::message::{Request, Response};
 use serde_json::Value;
 
-use crate::argument_parser::Arguments;
-use crate::context::{Context, Memory};
+use crate::argument_parser::KubectlArgs;
+use crate::context::{Context, ReplayState};
 use crate::error::Error;
 use crate::help;
 
 /// One command line in progress. A clone continues independently from the same point.
 #[derive(Clone, Debug)]
 pub struct Invocation {
-    arguments: Arc<Arguments>,
-    memory: Memory,
+    arguments: Arc<KubectlArgs>,
+    replay: ReplayState,
     exit_code: Option<i32>,
 }
 
 /// The output since the previous step, and what must happen next.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Step {
+pub struct InvocationStep {
     /// New standard output.
     pub stdout: String,
     /// New standard error.
     pub stderr: String,
-    /// What the driver must answer.
-    pub need: Need,
+    /// The next request for the driver.
+    pub need: IoRequest,
 }
 
-/// What an invocation asks of its driver.
+/// An I/O operation that an invocation requests from its driver.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Need {
+pub enum IoRequest {
     /// Send a request. Answer with `Response` or `Refused`.
     Send(Request),
     /// Open a stream, in place of any open one. Answer with `Response` (the head, or an error)
@@ -42,11 +42,8 @@ pub enum Need {
         /// How long to wait; `None` waits without a limit.
         timeout_millis: Option<u64>,
     },
-    /// Let time pass. Answer with `Slept`.
-    Sleep {
-        /// How long.
-        millis: u64,
-    },
+    /// Sleep. Answer with `Slept`.
+    Sleep { millis: u64 },
     /// Parse the manifests of a file, a folder or `-`. Answer with `Documents` or `Failed`.
     Manifests(String),
     /// Read a file. Answer with `Bytes` or `Failed`.
@@ -57,10 +54,10 @@ pub enum Need {
     Exit(i32),
 }
 
-/// The driver's answer to a [`Need`].
+/// The driver's answer to a [`IoRequest`].
 #[derive(Clone, Debug, PartialEq)]
-pub enum Answer {
-    /// The first call, which answers nothing.
+pub enum IoReply {
+    /// Starts the invocation.
     Start,
     /// A response, or the head of a stream.
     Response(Response),
@@ -72,13 +69,13 @@ pub enum Answer {
     End,
     /// The timeout of a read has passed.
     TimedOut,
-    /// The time of a sleep has passed.
+    /// The sleep has finished.
     Slept,
     /// Parsed documents, each with the name of its file.
     Documents(Vec<(String, Value)>),
     /// The content of a file.
     Bytes(Vec<u8>),
-    /// Why the need cannot be met. It is printed after `error: `.
+    /// The request failed. The message is printed after `error: `.
     Failed(String),
 }
 
@@ -89,43 +86,47 @@ impl Invocation {
     /// The whole text that kubectl prints for a usage error, without the final newline. The exit
     /// code is 1.
     pub fn new(args: &[String]) -> Result<Invocation, String> {
-        let arguments = Arc::new(Arguments::parse(args)?);
-        Ok(Invocation { arguments, memory: Memory::default(), exit_code: None })
+        let arguments = Arc::new(KubectlArgs::parse(args)?);
+        Ok(Invocation { arguments, replay: ReplayState::default(), exit_code: None })
     }
 
-    /// Continues until the next need. The first answer is [`Answer::Start`].
-    pub fn resume(&mut self, now_unix_nanos: i64, answer: Answer) -> Step {
+    /// Runs until the next I/O request. The first answer must be [`IoReply::Start`].
+    pub fn resume(&mut self, now_unix_nanos: i64, answer: IoReply) -> InvocationStep {
         if let Some(code) = self.exit_code {
-            return Step { stdout: String::new(), stderr: String::new(), need: Need::Exit(code) };
+            return InvocationStep {
+                stdout: String::new(),
+                stderr: String::new(),
+                need: IoRequest::Exit(code),
+            };
         }
-        self.memory.record(now_unix_nanos, answer);
-        let mut cx = Context::new(&self.arguments, &mut self.memory);
+        self.replay.record(now_unix_nanos, answer);
+        let mut cx = Context::new(&self.arguments, &mut self.replay);
         let result = match self.arguments.verb {
             Some(verb) if !self.arguments.is_on("help") => (verb.run)(&mut cx),
-            _ => cx.print(help::text(&self.arguments)),
+            _ => cx.print(help::help_text(&self.arguments)),
         };
         let (stdout, mut stderr) = cx.into_output();
         let need = match result {
-            Ok(()) => Need::Exit(0),
+            Ok(()) => IoRequest::Exit(0),
             Err(Error::Suspended(need)) => *need,
             Err(error) => {
-                stderr.push_str(&error.report());
-                Need::Exit(error.exit_code())
+                stderr.push_str(&error.to_stderr_text());
+                IoRequest::Exit(error.exit_code())
             }
         };
-        if let Need::Exit(code) = need {
+        if let IoRequest::Exit(code) = need {
             self.exit_code = Some(code);
-            self.memory = Memory::default();
+            self.replay = ReplayState::default();
         }
-        Step { stdout, stderr, need }
+        InvocationStep { stdout, stderr, need }
     }
 
     /// The files and folders that the command line names.
     #[must_use]
     pub fn files(&self) -> Vec<String> {
         let args = &self.arguments;
-        let whole = ["filename", "from-env-file", "patch-file", "cert", "key"];
-        let mut files: Vec<&str> = whole.iter().flat_map(|flag| args.list(flag)).collect();
+        let file_flags = ["filename", "from-env-file", "patch-file", "cert", "key"];
+        let mut files: Vec<&str> = file_flags.iter().flat_map(|flag| args.list(flag)).collect();
         for source in args.list("from-file") {
             files.push(source.split_once('=').map_or(source, |(_, path)| path));
         }

@@ -2,21 +2,21 @@
 
 use serde_json::{Value, json};
 
-use crate::go_formatting::{join, or};
+use crate::go_formatting::{join, non_empty_or};
 use crate::json_field_access::Json;
 
 /// `a=b,c=d`; empty for no labels.
-pub(crate) fn set_text(labels: &Value) -> String {
+pub(crate) fn format_labels(labels: &Value) -> String {
     join(labels.pairs("").iter().map(|(key, value)| format!("{key}={value}")), ",")
 }
 
-/// Like [`set_text`], with `<none>` for no labels.
-pub(crate) fn set_or_none(labels: &Value) -> String {
-    or(&set_text(labels), "<none>").to_owned()
+/// Like [`format_labels`], with `<none>` for no labels.
+pub(crate) fn format_labels_or_none(labels: &Value) -> String {
+    non_empty_or(&format_labels(labels), "<none>").to_owned()
 }
 
 /// A `LabelSelector` in the syntax of `-l`.
-pub(crate) fn selector_text(selector: &Value) -> String {
+pub(crate) fn format_selector(selector: &Value) -> String {
     let equal = selector.pairs("matchLabels").into_iter();
     let mut terms: Vec<_> = equal.map(|(key, value)| (key, format!("{key}={value}"))).collect();
     for expression in selector.list("matchExpressions") {
@@ -36,8 +36,8 @@ pub(crate) fn selector_text(selector: &Value) -> String {
 /// The selector with which a workload or a Service finds its pods.
 pub(crate) fn pod_selector(object: &Value) -> String {
     match object.text("kind") {
-        "Service" | "ReplicationController" => set_text(object.at("spec.selector")),
-        _ => selector_text(object.at("spec.selector")),
+        "Service" | "ReplicationController" => format_labels(object.at("spec.selector")),
+        _ => format_selector(object.at("spec.selector")),
     }
 }
 
@@ -76,7 +76,7 @@ pub(crate) fn parse_selector(text: &str) -> Result<Value, String> {
 }
 
 pub(crate) fn matches(selector: &Value, labels: &Value) -> bool {
-    let holds = |expression: &Value| {
+    let is_satisfied = |expression: &Value| {
         let label = &labels[expression.text("key")];
         match expression.text("operator") {
             "In" => expression.list("values").contains(label),
@@ -85,11 +85,11 @@ pub(crate) fn matches(selector: &Value, labels: &Value) -> bool {
         }
     };
     selector.pairs("matchLabels").iter().all(|(key, value)| labels[key] == *value)
-        && selector.list("matchExpressions").iter().all(holds)
+        && selector.list("matchExpressions").iter().all(is_satisfied)
 }
 
 /// Parses `a=b,c=d`, as the flags of `run` and `expose` take it.
-pub(crate) fn parse_set(text: &str) -> Result<Value, String> {
+pub(crate) fn parse_labels(text: &str) -> Result<Value, String> {
     let mut labels = json!({});
     for pair in text.split(',') {
         match pair.split('=').collect::<Vec<_>>()[..] {

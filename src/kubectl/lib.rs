@@ -1,6 +1,6 @@
 //! The built-in kubectl: a client of the Kubernetes API that prints what kubectl 1.34 prints.
 //!
-//! It has no socket, file or clock. An [`Invocation`] says what it needs, and its driver answers.
+//! It has no access to sockets, files or clocks. An [`Invocation`] requests I/O, and its driver performs it.
 //!
 //! | File | Subject |
 //! |---|---|
@@ -11,7 +11,7 @@
 //! | `api_client`, `resource_discovery`, `watch` | requests, resource types and streams |
 //! | `object_selection` | the objects that arguments, selectors and files name |
 //! | `output_formats`, `table_output`, `tab_writer` | output formats and column layout |
-//! | `error` | failures and how kubectl words them |
+//! | `error` | errors and their messages |
 //! | `json_field_access`, `label_selector_text`, `quantity`, `go_formatting` | helpers for values |
 //! | `verbs/` | one file or folder for each verb, and the list of them |
 
@@ -39,5 +39,5 @@ mod watch;
 use prova_protocol::json_field_access;
 
 pub use completion::complete;
-pub use invocation_state_machine::{Answer, Invocation, Need, Step};
+pub use invocation_state_machine::{Invocation, InvocationStep, IoReply, IoRequest};
 pub use shell_words::split;

@@ -8,19 +8,19 @@ use prova_protocol::message::Request;
 use prova_protocol::schema::Schema;
 use serde_json::Value;
 
-use crate::api_client::{items_of, with_query};
+use crate::api_client::{into_list_items, with_query};
 use crate::context::Context;
-use crate::error::{Catch, Error, Result, all_of, fail, not_built_in};
-use crate::go_formatting::{or, quote};
-use crate::invocation_state_machine::Need;
+use crate::error::{Catch, Error, Result, aggregate_errors, fail, not_built_in_message};
+use crate::go_formatting::{non_empty_or, quote};
+use crate::invocation_state_machine::IoRequest;
 use crate::json_field_access::Json;
 use crate::label_selector_text;
-use crate::resource_discovery::{self, Resource};
+use crate::resource_discovery::{self, ApiResource};
 
-/// One object. In a table or an unflattened list, one collection.
+/// A selected object, or a whole collection for tables and unflattened lists.
 #[derive(Clone, Debug)]
-pub(crate) struct Item {
-    pub(crate) resource: Arc<Resource>,
+pub(crate) struct ResourceInfo {
+    pub(crate) resource: Arc<ApiResource>,
     pub(crate) namespace: String,
     pub(crate) name: String,
     /// The file that it came from, or empty.
@@ -28,7 +28,7 @@ pub(crate) struct Item {
     pub(crate) object: Value,
 }
 
-impl Item {
+impl ResourceInfo {
     pub(crate) fn path(&self) -> String {
         self.resource.path(&self.namespace, &self.name)
     }
@@ -48,49 +48,48 @@ impl Item {
     }
 }
 
-/// The objects that were found, and the failures on the way.
+/// The objects that were found and the errors encountered.
 #[derive(Debug, Default)]
-pub(crate) struct Selection {
-    pub(crate) items: Vec<Item>,
+pub(crate) struct ObjectSelection {
+    pub(crate) items: Vec<ResourceInfo>,
     pub(crate) errors: Vec<Error>,
     /// The command line names exactly one object.
     pub(crate) is_single: bool,
 }
 
-impl Selection {
-    /// Whether `item` is the first of [`Selection::items`] itself.
-    pub(crate) fn is_first(&self, item: &Item) -> bool {
+impl ObjectSelection {
+    /// Whether `item` is the first of [`ObjectSelection::items`] itself.
+    pub(crate) fn is_first(&self, item: &ResourceInfo) -> bool {
         self.items.first().is_some_and(|first| std::ptr::eq(first, item))
     }
 }
 
-/// How a verb selects.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Select<'a> {
+pub(crate) struct SelectOptions<'a> {
     pub(crate) operands: &'a [String],
     /// A type without a name or a selector means all of its objects.
     pub(crate) lists_by_default: bool,
-    /// Named objects are not requested: those of files stay as written, and others are null.
+    /// Do not fetch named objects: those from files are used as written, and others are null.
     pub(crate) is_offline: bool,
-    /// A list stays one item.
+    /// Keep a list as one item instead of flattening it.
     pub(crate) keeps_lists: bool,
-    /// `--selector` has another meaning.
+    /// Set for verbs where `--selector` does not filter objects.
     pub(crate) ignores_selector: bool,
     /// Requests tables.
     pub(crate) as_table: bool,
 }
 
-impl<'a> Select<'a> {
-    pub(crate) fn named(operands: &'a [String]) -> Select<'a> {
-        Select { operands, ..Select::default() }
+impl<'a> SelectOptions<'a> {
+    pub(crate) fn by_name(operands: &'a [String]) -> SelectOptions<'a> {
+        SelectOptions { operands, ..SelectOptions::default() }
     }
 
-    pub(crate) fn listed(operands: &'a [String]) -> Select<'a> {
-        Select { operands, lists_by_default: true, ..Select::default() }
+    pub(crate) fn by_name_or_all(operands: &'a [String]) -> SelectOptions<'a> {
+        SelectOptions { operands, lists_by_default: true, ..SelectOptions::default() }
     }
 }
 
-const NOTHING_NAMED: &str = "You must provide one or more resources by argument or filename.
+const NO_RESOURCES_MESSAGE: &str = "You must provide one or more resources by argument or filename.
 Example resource specifications include:
    '-f rsrc.yaml'
    '--filename=rsrc.json'
@@ -98,7 +97,7 @@ Example resource specifications include:
    '<resource>'";
 
 /// Splits `TYPE/NAME`.
-pub(crate) fn type_and_name(operand: &str) -> Result<(&str, &str)> {
+pub(crate) fn split_type_and_name(operand: &str) -> Result<(&str, &str)> {
     match operand.split('/').collect::<Vec<_>>()[..] {
         [kind, name] if !kind.is_empty() && !name.is_empty() && !kind.contains(',') => {
             Ok((kind, name))
@@ -114,45 +113,48 @@ pub(crate) fn type_and_name(operand: &str) -> Result<(&str, &str)> {
 }
 
 impl Context<'_> {
-    /// Finds the objects. What makes the whole command line wrong is an error.
-    pub(crate) fn select(&mut self, select: Select<'_>) -> Result<Arc<Selection>> {
-        self.once(|cx| {
-            let mut named = cx.targets(select)?;
-            let mut found =
-                Selection { items: Vec::new(), errors: std::mem::take(&mut named.errors), ..named };
-            for item in named.items {
+    /// Finds the objects. Fails only for errors that affect the whole command.
+    pub(crate) fn select(&mut self, select: SelectOptions<'_>) -> Result<Arc<ObjectSelection>> {
+        self.run_once(|cx| {
+            let mut targets = cx.resolve_targets(select)?;
+            let mut selection = ObjectSelection {
+                items: Vec::new(),
+                errors: std::mem::take(&mut targets.errors),
+                ..targets
+            };
+            for item in targets.items {
                 if select.is_offline && !(item.name.is_empty() && item.source.is_empty()) {
-                    found.items.push(item);
+                    selection.items.push(item);
                     continue;
                 }
-                match &*cx.once(|cx| cx.load(select, &item).caught())? {
-                    Ok(items) => found.items.extend_from_slice(items),
+                match &*cx.run_once(|cx| cx.load(select, &item).catch_failure())? {
+                    Ok(items) => selection.items.extend_from_slice(items),
                     Err(error @ Error::Exit(..)) => return Err(error.clone()),
-                    Err(error) => found.errors.push(error.clone()),
+                    Err(error) => selection.errors.push(error.clone()),
                 }
             }
-            Ok(found)
+            Ok(selection)
         })
     }
 
     /// Like [`Context::select`], but any failure is an error.
-    pub(crate) fn select_all(&mut self, select: Select<'_>) -> Result<Arc<Selection>> {
+    pub(crate) fn select_all(&mut self, select: SelectOptions<'_>) -> Result<Arc<ObjectSelection>> {
         let selection = self.select(select)?;
-        all_of(selection.errors.clone()).map(|()| selection)
+        aggregate_errors(selection.errors.clone()).map(|()| selection)
     }
 
-    /// Calls `body` for every object that was found, and then fails with all failures.
+    /// Calls `body` for every selected object and returns the aggregated errors.
     pub(crate) fn visit(
         &mut self,
-        selection: &Selection,
-        mut body: impl FnMut(&mut Self, &Item) -> Result,
+        selection: &ObjectSelection,
+        mut body: impl FnMut(&mut Self, &ResourceInfo) -> Result,
     ) -> Result {
-        let errors = self.each(&selection.items, &mut body)?;
-        all_of([selection.errors.clone(), errors].concat())
+        let errors = self.for_each(&selection.items, &mut body)?;
+        aggregate_errors([selection.errors.clone(), errors].concat())
     }
 
-    /// What to request: objects, or collections as items without a name.
-    fn targets(&mut self, select: Select<'_>) -> Result<Selection> {
+    /// Resolves the objects to request. A collection is an item with an empty name.
+    fn resolve_targets(&mut self, select: SelectOptions<'_>) -> Result<ObjectSelection> {
         let (args, operands) = (self.args, select.operands);
         if args.get("filename").is_some() {
             if !operands.is_empty() {
@@ -161,7 +163,7 @@ impl Context<'_> {
                      resource arguments as well",
                 );
             }
-            return self.manifests(if select.ignores_selector {
+            return self.load_manifests(if select.ignores_selector {
                 ""
             } else {
                 args.text("selector")
@@ -172,12 +174,12 @@ impl Context<'_> {
         let selects = has_selector && !select.ignores_selector || args.is_on("all");
         let Some((types, names)) = operands.split_first() else {
             let no_type = "at least one resource must be specified to use a selector";
-            return fail(if selects { no_type } else { NOTHING_NAMED });
+            return fail(if selects { no_type } else { NO_RESOURCES_MESSAGE });
         };
-        self.warn_of_ambiguity(types)?;
+        self.warn_if_ambiguous(types)?;
         let mut pairs = Vec::new();
         if operands.iter().any(|operand| operand.contains('/')) {
-            let split: Result<Vec<_>> = operands.iter().map(|o| type_and_name(o)).collect();
+            let split: Result<Vec<_>> = operands.iter().map(|o| split_type_and_name(o)).collect();
             for (kind, name) in split? {
                 pairs.push((self.discovery()?.find(kind)?, name));
             }
@@ -203,20 +205,26 @@ impl Context<'_> {
             }
         }
         let is_single = matches!(&pairs[..], [(_, name)] if !name.is_empty());
-        let mut selection = Selection { is_single, ..Selection::default() };
+        let mut selection = ObjectSelection { is_single, ..ObjectSelection::default() };
         for (resource, name) in pairs {
             if resource.is_namespaced && !name.is_empty() && args.scope().is_empty() {
                 return fail("a resource cannot be retrieved by name across all namespaces");
             }
             let namespace = if resource.is_namespaced { args.scope() } else { "" }.to_owned();
             let (name, source) = (name.to_owned(), String::new());
-            selection.items.push(Item { resource, namespace, name, source, object: Value::Null });
+            selection.items.push(ResourceInfo {
+                resource,
+                namespace,
+                name,
+                source,
+                object: Value::Null,
+            });
         }
         Ok(selection)
     }
 
-    /// The request for an item as `select` wants it.
-    pub(crate) fn read_request(&self, select: Select<'_>, target: &str) -> Request {
+    /// Builds the GET request for an item, as a table if `select` requires one.
+    pub(crate) fn read_request(&self, select: SelectOptions<'_>, target: &str) -> Request {
         if !select.as_table {
             return Request::new("GET", target);
         }
@@ -225,36 +233,42 @@ impl Context<'_> {
         Request { accept, ..Request::new("GET", with_query(target, &[("includeObject", include)])) }
     }
 
-    fn load(&mut self, select: Select<'_>, item: &Item) -> Result<Vec<Item>> {
+    fn load(
+        &mut self,
+        select: SelectOptions<'_>,
+        item: &ResourceInfo,
+    ) -> Result<Vec<ResourceInfo>> {
         if item.name.is_empty() && !item.source.is_empty() {
             return fail("resource name may not be empty");
         }
         if !item.name.is_empty() {
             let path = format!("{}/{}", item.path(), self.args.text("subresource"));
-            let found =
-                self.send(self.read_request(select, path.trim_end_matches('/'))).caught()?;
-            if found.as_ref().is_err_and(|error| error.code() == 404)
+            let result =
+                self.send(self.read_request(select, path.trim_end_matches('/'))).catch_failure()?;
+            if result.as_ref().is_err_and(|error| error.code() == 404)
                 && !["", "default"].contains(&&*item.namespace)
             {
-                // A missing namespace explains more than a missing object.
+                // Report a missing namespace in preference to a missing object.
                 let namespace =
                     self.get(&resource_discovery::path("v1", "namespaces", "", &item.namespace));
-                if let Some(error) = namespace.caught()?.err().filter(|error| error.code() == 404) {
+                if let Some(error) =
+                    namespace.catch_failure()?.err().filter(|error| error.code() == 404)
+                {
                     return Err(error);
                 }
             }
-            return Ok(vec![Item { object: found?, ..item.clone() }]);
+            return Ok(vec![ResourceInfo { object: result?, ..item.clone() }]);
         }
         let (labels, fields) = (self.args.text("selector"), self.args.text("field-selector"));
         let target =
             with_query(&item.path(), &[("fieldSelector", fields), ("labelSelector", labels)]);
         let list = self.send(self.read_request(select, &target)).map_err(|error| {
-            let subject = quote(&item.resource.long_name());
+            let subject = quote(&item.resource.format_gvr());
             match error.code() {
                 400 | 404 if labels.is_empty() && fields.is_empty() => {
-                    error.prefixed(&format!("Unable to list {subject}: "))
+                    error.with_prefix(&format!("Unable to list {subject}: "))
                 }
-                400 | 404 => error.prefixed(&format!(
+                400 | 404 => error.with_prefix(&format!(
                     "Unable to find {subject} that match label selector {}, field selector {}: ",
                     quote(labels),
                     quote(fields)
@@ -263,30 +277,30 @@ impl Context<'_> {
             }
         })?;
         if select.keeps_lists {
-            return Ok(vec![Item { object: list, ..item.clone() }]);
+            return Ok(vec![ResourceInfo { object: list, ..item.clone() }]);
         }
-        let member = |object: Value| {
+        let to_item = |object: Value| {
             let (namespace, name) = (object.namespace().to_owned(), object.name().to_owned());
-            Item { namespace, name, object, ..item.clone() }
+            ResourceInfo { namespace, name, object, ..item.clone() }
         };
-        Ok(items_of(list).into_iter().map(member).collect())
+        Ok(into_list_items(list).into_iter().map(to_item).collect())
     }
 
     /// The objects in the files of `-f`, filtered by `-l`.
-    fn manifests(&mut self, selector: &str) -> Result<Selection> {
-        let (mut documents, mut selection) = (Vec::new(), Selection::default());
+    fn load_manifests(&mut self, selector: &str) -> Result<ObjectSelection> {
+        let (mut documents, mut selection) = (Vec::new(), ObjectSelection::default());
         let paths = self.args.list("filename");
         for path in &paths {
             if path.starts_with("http://") || path.starts_with("https://") {
-                return fail(not_built_in("reading a URL"));
+                return fail(not_built_in_message("reading a URL"));
             }
-            let found = self.documents(Need::Manifests((*path).to_owned()))?;
+            let parsed = self.read_documents(IoRequest::Manifests((*path).to_owned()))?;
             selection.is_single = paths.len() == 1
-                && matches!(&found[..], [(file, only)] if !only.has("items") && (file == path || *path == "-"));
-            for (file, document) in found.into_iter().filter(|(_, document)| !document.is_null()) {
+                && matches!(&parsed[..], [(file, document)] if !document.has("items") && (file == path || *path == "-"));
+            for (file, document) in parsed.into_iter().filter(|(_, document)| !document.is_null()) {
                 let source = if *path == "-" { "STDIN".to_owned() } else { file };
                 let is_list = document.text("kind").ends_with("List") && document.has("items");
-                let objects = if is_list { items_of(document) } else { vec![document] };
+                let objects = if is_list { into_list_items(document) } else { vec![document] };
                 documents.extend(objects.into_iter().map(|object| (source.clone(), object)));
             }
         }
@@ -294,7 +308,7 @@ impl Context<'_> {
         let selector = label_selector_text::parse_selector(selector)?;
         for (source, object) in documents {
             if label_selector_text::matches(&selector, object.at("metadata.labels")) {
-                match self.manifest_item(source, object).caught()? {
+                match self.manifest_item(source, object).catch_failure()? {
                     Ok(item) => selection.items.push(item),
                     Err(error) => selection.errors.push(error),
                 }
@@ -304,9 +318,11 @@ impl Context<'_> {
     }
 
     /// Finds the resource type and the namespace of a manifest.
-    fn manifest_item(&mut self, source: String, mut object: Value) -> Result<Item> {
+    fn manifest_item(&mut self, source: String, mut object: Value) -> Result<ResourceInfo> {
         let missing = ["apiVersion", "kind"].into_iter().filter(|key| object.text(key).is_empty());
-        if let Err(error) = all_of(missing.map(|key| format!("{key} not set").into()).collect()) {
+        if let Err(error) =
+            aggregate_errors(missing.map(|key| format!("{key} not set").into()).collect())
+        {
             return fail(format!(
                 "error validating {}: error validating data: {error}; if you choose to ignore \
                  these errors, turn validation off with --validate=false",
@@ -314,7 +330,7 @@ impl Context<'_> {
             ));
         }
         let (api_version, kind) = (object.text("apiVersion"), object.text("kind"));
-        let Some(resource) = self.discovery()?.of_kind(api_version, kind) else {
+        let Some(resource) = self.discovery()?.find_by_kind(api_version, kind) else {
             let [name, namespace, source, kind, version] =
                 [object.name(), object.namespace(), &source, kind, api_version].map(quote);
             return fail(format!(
@@ -325,20 +341,20 @@ impl Context<'_> {
         };
         let mut namespace = String::new();
         if resource.is_namespaced {
-            let wanted = self.args.text("namespace");
-            namespace = or(object.namespace(), self.args.namespace()).to_owned();
-            if !wanted.is_empty() && namespace != wanted {
+            let requested = self.args.text("namespace");
+            namespace = non_empty_or(object.namespace(), self.args.namespace()).to_owned();
+            if !requested.is_empty() && namespace != requested {
                 return fail(format!(
                     "the namespace from the provided object {} does not match the namespace {}. \
                      You must pass '--namespace={namespace}' to perform this operation.",
                     quote(&namespace),
-                    quote(wanted)
+                    quote(requested)
                 ));
             }
             object.set("metadata.namespace", namespace.as_str());
         } else {
             object.remove("metadata", "namespace");
         }
-        Ok(Item { resource, namespace, name: object.name().to_owned(), source, object })
+        Ok(ResourceInfo { resource, namespace, name: object.name().to_owned(), source, object })
     }
 }

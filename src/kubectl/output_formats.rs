@@ -3,12 +3,12 @@
 use prova_protocol::{jsonpath, yaml};
 use serde_json::{Value, json};
 
-use crate::argument_parser::{Arguments, DryRun};
+use crate::argument_parser::{DryRun, KubectlArgs};
 use crate::context::Context;
-use crate::error::{Result, fail, not_built_in};
-use crate::go_formatting::{or, quote};
+use crate::error::{Result, fail, not_built_in_message};
+use crate::go_formatting::{non_empty_or, quote};
 use crate::json_field_access::{Json, go_json};
-use crate::resource_discovery::qualified;
+use crate::resource_discovery::qualified_name;
 
 /// The flags of a verb that prints objects.
 pub(crate) const FLAGS: &str =
@@ -18,8 +18,8 @@ const FORMATS: &str = "go-template,go-template-file,json,jsonpath,jsonpath-as-js
                        name,template,templatefile,yaml";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Format {
-    /// No `-o`: the name and what was done.
+pub(crate) enum PrintFormat {
+    /// No `-o`: prints the name and the operation.
     Report,
     Name,
     Json,
@@ -28,10 +28,10 @@ pub(crate) enum Format {
     JsonPathAsJson(String),
 }
 
-/// Prints objects as the flags ask.
+/// Prints objects in the format selected by the flags.
 #[derive(Clone, Debug)]
 pub(crate) struct Printer {
-    pub(crate) format: Format,
+    pub(crate) format: PrintFormat,
     pub(crate) dry_run: DryRun,
     allows_missing_keys: bool,
     shows_managed_fields: bool,
@@ -42,18 +42,17 @@ pub(crate) struct Printer {
 /// As in `deployment.apps/web`.
 pub(crate) fn kind_and_name(object: &Value) -> String {
     let group = object.text("apiVersion").rsplit_once('/').map_or("", |(group, _)| group);
-    let kind = qualified(&object.text("kind").to_lowercase(), group);
-    format!("{kind}/{}", or(object.name(), "<unknown>"))
+    let kind = qualified_name(&object.text("kind").to_lowercase(), group);
+    format!("{kind}/{}", non_empty_or(object.name(), "<unknown>"))
 }
 
-/// Several objects as one.
-pub(crate) fn list_of(items: Vec<Value>) -> Value {
+pub(crate) fn to_list_object(items: Vec<Value>) -> Value {
     let mut list = json!({"apiVersion": "v1", "kind": "List", "metadata": {"resourceVersion": ""}});
     list.set("items", items);
     list
 }
 
-fn unknown_format(args: &Arguments) -> String {
+fn unknown_format_message(args: &KubectlArgs) -> String {
     let formats = match args.path.as_str() {
         "get" => {
             format!("custom-columns,custom-columns-file,{}", FORMATS.replace("yaml", "wide,yaml"))
@@ -73,22 +72,25 @@ impl Printer {
         let output = args.text("output");
         let (name, template) = output.split_once('=').unwrap_or((output, args.text("template")));
         let format = match name.to_lowercase().as_str() {
-            "" if template.is_empty() => Format::Report,
-            "name" => Format::Name,
-            "json" => Format::Json,
-            "yaml" => Format::Yaml,
+            "" if template.is_empty() => PrintFormat::Report,
+            "name" => PrintFormat::Name,
+            "json" => PrintFormat::Json,
+            "yaml" => PrintFormat::Yaml,
             "jsonpath" | "jsonpath-file" | "jsonpath-as-json" if template.is_empty() => {
                 return fail("template format specified but no template given");
             }
-            "jsonpath" => Format::JsonPath(template.to_owned()),
-            "jsonpath-as-json" => Format::JsonPathAsJson(template.to_owned()),
+            "jsonpath" => PrintFormat::JsonPath(template.to_owned()),
+            "jsonpath-as-json" => PrintFormat::JsonPathAsJson(template.to_owned()),
             "jsonpath-file" => {
-                Format::JsonPath(String::from_utf8_lossy(&cx.file(template)?).into())
+                PrintFormat::JsonPath(String::from_utf8_lossy(&cx.read_file(template)?).into())
             }
             "" | "go-template" | "go-template-file" | "template" | "templatefile" | "kyaml" => {
-                return fail(not_built_in(&format!("-o {}", or(name, "go-template"))));
+                return fail(not_built_in_message(&format!(
+                    "-o {}",
+                    non_empty_or(name, "go-template")
+                )));
             }
-            _ => return fail(unknown_format(args)),
+            _ => return fail(unknown_format_message(args)),
         };
         if args.get("dry-run") == Some("unchanged") {
             cx.warn("--dry-run is deprecated and can be replaced with --dry-run=client.");
@@ -130,7 +132,7 @@ impl Printer {
         operation: &str,
         is_first: bool,
     ) -> Result {
-        cx.print(if self.format == Format::Yaml && !is_first { "---\n" } else { "" })?;
+        cx.print(if self.format == PrintFormat::Yaml && !is_first { "---\n" } else { "" })?;
         self.print(cx, object, operation)
     }
 
@@ -150,29 +152,29 @@ impl Printer {
             object
         };
         Ok(match &self.format {
-            Format::Report if operation.is_empty() => names(""),
-            Format::Report => names(&format!(" {operation}{}", self.dry_run.suffix())),
-            Format::Name => names(""),
-            Format::Json => pretty(&visible(), self.is_typed),
-            Format::Yaml => yaml::to_string(&visible()),
-            Format::JsonPath(template) => {
+            PrintFormat::Report if operation.is_empty() => names(""),
+            PrintFormat::Report => names(&format!(" {operation}{}", self.dry_run.suffix())),
+            PrintFormat::Name => names(""),
+            PrintFormat::Json => to_pretty_json(&visible(), self.is_typed),
+            PrintFormat::Yaml => yaml::to_string(&visible()),
+            PrintFormat::JsonPath(template) => {
                 jsonpath::render(template, object, self.allows_missing_keys)
-                    .map_err(|problem| template_error(template, &problem))?
+                    .map_err(|error| template_error(template, &error))?
             }
-            Format::JsonPathAsJson(template) => {
+            PrintFormat::JsonPathAsJson(template) => {
                 let found = jsonpath::find(template, object);
-                let found = found.map_err(|problem| template_error(template, &problem))?;
-                pretty(&found.into_iter().cloned().collect(), false)
+                let found = found.map_err(|error| template_error(template, &error))?;
+                to_pretty_json(&found.into_iter().cloned().collect(), false)
             }
         })
     }
 }
 
-/// Simplified: kubectl adds a dump of the object in Go's syntax to an error of execution.
-fn template_error(template: &str, problem: &str) -> String {
+/// Simplified: kubectl also appends a Go-syntax dump of the object to execution errors.
+fn template_error(template: &str, error: &str) -> String {
     match jsonpath::check(template) {
-        Err(problem) => format!("error parsing jsonpath {template}, {problem}"),
-        Ok(()) => format!("error executing jsonpath {}: {problem}", quote(template)),
+        Err(error) => format!("error parsing jsonpath {template}, {error}"),
+        Ok(()) => format!("error executing jsonpath {}: {error}", quote(template)),
     }
 }
 
@@ -184,7 +186,7 @@ const FIELD_ORDER: &str = "kind apiVersion metadata name namespace uid resourceV
                            restartPolicy dnsPolicy schedule jobTemplate subjects roleRef";
 
 /// Indented JSON, as `-o json` prints it.
-pub(crate) fn pretty(value: &Value, is_typed: bool) -> String {
+pub(crate) fn to_pretty_json(value: &Value, is_typed: bool) -> String {
     let mut text = String::new();
     write_pretty(&mut text, value, 0, is_typed);
     text + "\n"
@@ -198,7 +200,7 @@ fn write_pretty(text: &mut String, value: &Value, depth: usize, is_typed: bool) 
         return text.push_str(&go_json(value));
     }
     if is_typed {
-        let rank = |key: &String| FIELD_ORDER.split_whitespace().position(|known| known == key);
+        let rank = |key: &String| FIELD_ORDER.split_whitespace().position(|field| field == key);
         members.sort_by_key(|(key, _)| key.and_then(rank).unwrap_or(usize::MAX));
     }
     let (open, close) = if value.is_array() { ('[', ']') } else { ('{', '}') };

@@ -17,16 +17,15 @@ pub(crate) trait QuantityExt {
         (has_digit && quantity.nano.abs() < i128::MAX).then_some(quantity)
     }
 
-    /// Zero when the text is no quantity.
-    fn of(text: &str) -> Quantity {
+    fn parse_or_zero(text: &str) -> Quantity {
         Quantity::parse(text).unwrap_or_default()
     }
 
     /// Like `milli_value`, but does not saturate at 64 bits.
     fn millis(self) -> i128;
 
-    /// The share of `whole` in percent, rounded down; 0 of nothing.
-    fn percent_of(self, whole: Quantity) -> i128;
+    /// This amount as a percentage of `total`, rounded down; 0 if `total` is zero.
+    fn percent_of(self, total: Quantity) -> i128;
 }
 
 impl QuantityExt for Quantity {
@@ -34,7 +33,7 @@ impl QuantityExt for Quantity {
         self.nano / 1_000_000 + (self.nano % 1_000_000).signum()
     }
 
-    fn percent_of(self, whole: Quantity) -> i128 {
-        self.millis().saturating_mul(100).checked_div(whole.millis()).unwrap_or_default()
+    fn percent_of(self, total: Quantity) -> i128 {
+        self.millis().saturating_mul(100).checked_div(total.millis()).unwrap_or_default()
     }
 }

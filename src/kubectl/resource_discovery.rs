@@ -1,4 +1,4 @@
-//! The server's resource types, and the spellings that name them.
+//! API discovery, and the resolution of resource type names.
 
 use std::sync::Arc;
 
@@ -10,12 +10,12 @@ use crate::error::{Result, fail};
 use crate::go_formatting::{quote, url_encode};
 use crate::json_field_access::Json;
 
-const AGGREGATED: &str =
+const AGGREGATED_ACCEPT: &str =
     "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";
 
 /// One version of a resource type.
 #[derive(Debug, Default)]
-pub(crate) struct Resource {
+pub(crate) struct ApiResource {
     pub(crate) group: String,
     pub(crate) version: String,
     pub(crate) kind: String,
@@ -43,11 +43,11 @@ pub(crate) fn path(api_version: &str, plural: &str, namespace: &str, name: &str)
 }
 
 /// `name.group`, or `name` in the core group.
-pub(crate) fn qualified(name: &str, group: &str) -> String {
+pub(crate) fn qualified_name(name: &str, group: &str) -> String {
     if group.is_empty() { name.to_owned() } else { format!("{name}.{group}") }
 }
 
-impl Resource {
+impl ApiResource {
     pub(crate) fn api_version(&self) -> String {
         format!("{}/{}", self.group, self.version).trim_start_matches('/').to_owned()
     }
@@ -59,16 +59,16 @@ impl Resource {
 
     /// As in `deployment.apps`.
     pub(crate) fn qualified_kind(&self) -> String {
-        qualified(&self.kind.to_lowercase(), &self.group)
+        qualified_name(&self.kind.to_lowercase(), &self.group)
     }
 
     /// As in `apps/v1, Resource=deployments`.
-    pub(crate) fn long_name(&self) -> String {
+    pub(crate) fn format_gvr(&self) -> String {
         format!("{}/{}, Resource={}", self.group, self.version, self.plural)
     }
 
     /// As in `apps/v1, Kind=Deployment`.
-    pub(crate) fn long_kind(&self) -> String {
+    pub(crate) fn format_gvk(&self) -> String {
         format!("{}/{}, Kind={}", self.group, self.version, self.kind)
     }
 }
@@ -76,7 +76,7 @@ impl Resource {
 /// All resource types, in the server's order of preference.
 #[derive(Debug, Default)]
 pub(crate) struct Discovery {
-    pub(crate) resources: Vec<Arc<Resource>>,
+    pub(crate) resources: Vec<Arc<ApiResource>>,
     pub(crate) api_versions: Vec<String>,
 }
 
@@ -89,7 +89,7 @@ impl Discovery {
                 let resources = version.list("resources").iter();
                 for entry in resources.filter(|entry| !entry.text("responseKind.kind").is_empty()) {
                     let texts = |key| entry.texts(key).into_iter().map(str::to_owned).collect();
-                    self.resources.push(Arc::new(Resource {
+                    self.resources.push(Arc::new(ApiResource {
                         group: group.name().to_owned(),
                         version: version.text("version").to_owned(),
                         kind: entry.text("responseKind.kind").to_owned(),
@@ -110,47 +110,47 @@ impl Discovery {
     }
 
     /// Every resource type once, in its preferred version.
-    pub(crate) fn preferred(&self) -> Vec<&Arc<Resource>> {
+    pub(crate) fn preferred_resources(&self) -> Vec<&Arc<ApiResource>> {
         let mut seen = std::collections::BTreeSet::new();
         self.resources.iter().filter(|r| seen.insert((&r.group, &r.plural))).collect()
     }
 
-    /// Resolves `NAME`, `NAME.GROUP` or `NAME.VERSION.GROUP`. NAME is a plural, a singular, a kind or
-    /// a short name, and GROUP may be cut short.
-    pub(crate) fn find(&self, spelling: &str) -> Result<Arc<Resource>> {
-        let lower = spelling.to_lowercase();
+    /// Resolves `NAME`, `NAME.GROUP` or `NAME.VERSION.GROUP`. NAME is a plural, singular, kind or short name,
+    /// and GROUP may be a prefix.
+    pub(crate) fn find(&self, type_name: &str) -> Result<Arc<ApiResource>> {
+        let lower = type_name.to_lowercase();
         let (name, rest) = lower.split_once('.').unwrap_or((&lower, ""));
-        let is_full = |r: &Resource| {
+        let is_full = |r: &ApiResource| {
             [&r.plural, &r.singular, &r.kind.to_lowercase()].contains(&&name.to_owned())
         };
         let full = self.resources.iter().filter(|r| is_full(r));
         let short = self.resources.iter().filter(|r| r.short_names.iter().any(|s| s == name));
-        let named: Vec<_> = full.chain(short).collect();
-        let exact = |r: &Resource| rest.split_once('.') == Some((&r.version, &r.group));
-        let found = (named.iter().find(|r| exact(r)))
-            .or_else(|| named.iter().find(|r| r.group == rest))
-            .or_else(|| named.iter().find(|r| r.group.starts_with(rest)));
+        let matching: Vec<_> = full.chain(short).collect();
+        let exact = |r: &ApiResource| rest.split_once('.') == Some((&r.version, &r.group));
+        let found = (matching.iter().find(|r| exact(r)))
+            .or_else(|| matching.iter().find(|r| r.group == rest))
+            .or_else(|| matching.iter().find(|r| r.group.starts_with(rest)));
         match found {
             Some(resource) => Ok(Arc::clone(resource)),
             None => {
-                let name = spelling.split('.').next().unwrap_or_default();
+                let name = type_name.split('.').next().unwrap_or_default();
                 fail(format!("the server doesn't have a resource type {}", quote(name)))
             }
         }
     }
 
-    pub(crate) fn of_kind(&self, api_version: &str, kind: &str) -> Option<Arc<Resource>> {
+    pub(crate) fn find_by_kind(&self, api_version: &str, kind: &str) -> Option<Arc<ApiResource>> {
         self.resources.iter().find(|r| r.kind == kind && r.api_version() == api_version).cloned()
     }
 
     /// Resolves a comma-separated list of resource types and categories, such as `all,ing`.
-    pub(crate) fn find_all(&self, spellings: &str) -> Result<Vec<Arc<Resource>>> {
-        let mut found: Vec<Arc<Resource>> = Vec::new();
-        for spelling in spellings.split(',') {
-            let mut members: Vec<_> = self.preferred().into_iter().cloned().collect();
-            members.retain(|resource| resource.categories.iter().any(|c| c == spelling));
+    pub(crate) fn find_all(&self, type_names: &str) -> Result<Vec<Arc<ApiResource>>> {
+        let mut found: Vec<Arc<ApiResource>> = Vec::new();
+        for type_name in type_names.split(',') {
+            let mut members: Vec<_> = self.preferred_resources().into_iter().cloned().collect();
+            members.retain(|resource| resource.categories.iter().any(|c| c == type_name));
             if members.is_empty() {
-                members.push(self.find(spelling)?);
+                members.push(self.find(type_name)?);
             }
             members.retain(|new| !found.iter().any(|old| Arc::ptr_eq(old, new)));
             found.extend(members);
@@ -161,15 +161,15 @@ impl Discovery {
 
 impl Context<'_> {
     /// Warns when the short name in `TYPE` or `TYPE/NAME` belongs to several resource types.
-    pub(crate) fn warn_of_ambiguity(&mut self, operand: &str) -> Result {
+    pub(crate) fn warn_if_ambiguous(&mut self, operand: &str) -> Result {
         let discovery = self.discovery()?;
         for name in operand.split('/').take(1).flat_map(|types| types.split(',')) {
-            let named = discovery
-                .preferred()
+            let matching = discovery
+                .preferred_resources()
                 .into_iter()
                 .filter(|r| r.short_names.iter().any(|short| short == name));
-            for other in named.skip(1) {
-                let (name, other) = (quote(name), qualified(&other.plural, &other.group));
+            for other in matching.skip(1) {
+                let (name, other) = (quote(name), qualified_name(&other.plural, &other.group));
                 self.warn(&format!(
                     "short name {name} could also match lower priority resource {other}"
                 ));
@@ -180,15 +180,16 @@ impl Context<'_> {
 
     /// The server's resource types, requested once for each invocation.
     pub(crate) fn discovery(&mut self) -> Result<Arc<Discovery>> {
-        if let Some(discovery) = &self.memory.discovery {
+        if let Some(discovery) = &self.replay.discovery {
             return Ok(discovery.clone());
         }
-        let lists = self.unlogged(|cx| {
-            let request = |path| Request { accept: AGGREGATED.into(), ..Request::new("GET", path) };
+        let lists = self.run_unlogged(|cx| {
+            let request =
+                |path| Request { accept: AGGREGATED_ACCEPT.into(), ..Request::new("GET", path) };
             Ok([cx.send(request("/api"))?, cx.send(request("/apis"))?])
         })?;
         let mut discovery = Discovery::default();
         lists.iter().for_each(|list| discovery.add(list));
-        Ok(self.memory.discovery.insert(Arc::new(discovery)).clone())
+        Ok(self.replay.discovery.insert(Arc::new(discovery)).clone())
     }
 }

@@ -2,26 +2,26 @@
 
 /// Aligns columns. A column is as wide as its widest cell among adjacent lines that have it.
 #[derive(Clone, Debug)]
-pub(crate) struct Tabs {
+pub(crate) struct TabWriter {
     width_min: usize,
     padding: usize,
     /// The widths so far, in a table that grows while it is printed.
-    remembered: Option<Vec<usize>>,
+    saved_widths: Option<Vec<usize>>,
 }
 
 /// The layout of `kubectl get`.
-pub(crate) fn table(text: &str) -> String {
-    Tabs::for_table().align(text)
+pub(crate) fn align_table(text: &str) -> String {
+    TabWriter::for_table().align(text)
 }
 
 /// The layout of `kubectl describe`.
-pub(crate) fn description(text: &str) -> String {
-    Tabs { width_min: 0, padding: 2, remembered: None }.align(text)
+pub(crate) fn align_description(text: &str) -> String {
+    TabWriter { width_min: 0, padding: 2, saved_widths: None }.align(text)
 }
 
-impl Tabs {
-    pub(crate) fn for_table() -> Tabs {
-        Tabs { width_min: 6, padding: 3, remembered: Some(Vec::new()) }
+impl TabWriter {
+    pub(crate) fn for_table() -> TabWriter {
+        TabWriter { width_min: 6, padding: 3, saved_widths: Some(Vec::new()) }
     }
 
     pub(crate) fn align(&mut self, text: &str) -> String {
@@ -32,7 +32,8 @@ impl Tabs {
             for column in widths[row].len()..cells.len() - 1 {
                 let block = lines[row..].iter().take_while(|cells| column + 1 < cells.len());
                 let block: Vec<usize> = block.map(|cells| cells[column].chars().count()).collect();
-                let width = self.width(column, block.iter().copied().max().unwrap_or_default());
+                let width =
+                    self.column_width(column, block.iter().copied().max().unwrap_or_default());
                 widths[row..row + block.len()].iter_mut().for_each(|line| line.push(width));
             }
             if row > 0 {
@@ -47,11 +48,11 @@ impl Tabs {
         aligned
     }
 
-    fn width(&mut self, column: usize, widest: usize) -> usize {
+    fn column_width(&mut self, column: usize, widest: usize) -> usize {
         let width = self.width_min.max(widest + self.padding);
-        let Some(remembered) = &mut self.remembered else { return width };
-        remembered.resize(remembered.len().max(column + 1), 0);
-        remembered[column] = remembered[column].max(width);
-        remembered[column]
+        let Some(saved_widths) = &mut self.saved_widths else { return width };
+        saved_widths.resize(saved_widths.len().max(column + 1), 0);
+        saved_widths[column] = saved_widths[column].max(width);
+        saved_widths[column]
     }
 }

@@ -1,15 +1,15 @@
-//! Tables: those of the server, custom columns, and sorting by a JSONPath.
+//! Table output: server-side tables, custom columns, and sorting by JSONPath.
 
 use std::cmp::Ordering;
 
 use prova_protocol::jsonpath;
 use serde_json::{Value, json};
 
-use crate::api_client::items_of;
-use crate::argument_parser::Arguments;
+use crate::api_client::into_list_items;
+use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
 use crate::error::{Result, fail};
-use crate::go_formatting::{age, escape_terminal, join, quote};
+use crate::go_formatting::{escape_terminal, format_age, join, quote};
 use crate::json_field_access::{Json, go_format};
 use crate::label_selector_text;
 use crate::quantity::{Quantity, QuantityExt};
@@ -18,7 +18,7 @@ use crate::quantity::{Quantity, QuantityExt};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TablePrinter {
     pub(crate) with_namespace: bool,
-    /// What precedes each name, such as `pod/`.
+    /// The prefix of each name, such as `pod/`.
     pub(crate) name_prefix: String,
     /// Later events of a watch come without column definitions.
     columns: Vec<Value>,
@@ -31,13 +31,13 @@ impl TablePrinter {
     }
 
     /// The lines of a table. `event` fills the column EVENT unless it is empty.
-    pub(crate) fn lines(&mut self, args: &Arguments, table: &Value, event: &str) -> String {
+    pub(crate) fn format_rows(&mut self, args: &KubectlArgs, table: &Value, event: &str) -> String {
         if !table.list("columnDefinitions").is_empty() {
             self.columns = table.list("columnDefinitions").to_vec();
         }
         let is_wide = args.text("output") == "wide";
-        let shown = self.columns.iter().enumerate();
-        let shown: Vec<_> = shown.filter(|(_, c)| is_wide || c.int("priority") == 0).collect();
+        let visible = self.columns.iter().enumerate();
+        let visible: Vec<_> = visible.filter(|(_, c)| is_wide || c.int("priority") == 0).collect();
         let name_column = self.columns.iter().position(|column| column.text("format") == "name");
         let (keys, shows_labels) = (args.list("label-columns"), args.is_on("show-labels"));
         let mut text = String::new();
@@ -45,19 +45,21 @@ impl TablePrinter {
             let (mut cells, object) = (Vec::new(), &row["object"]);
             cells.extend((!event.is_empty()).then(|| ("EVENT", format!("{event:<8}"))));
             cells.extend(self.with_namespace.then(|| ("NAMESPACE", object.namespace().to_owned())));
-            for (index, column) in &shown {
+            for (index, column) in &visible {
                 let prefix = if name_column == Some(*index) { &self.name_prefix } else { "" };
                 let cell = row["cells"][index].shown("");
-                let cut =
+                let truncated =
                     cell.split_once(['\x0c', '\n', '\r']).map(|(first, _)| format!("{first}..."));
-                cells.push((column.text("name"), format!("{prefix}{}", cut.unwrap_or(cell))));
+                cells.push((column.text("name"), format!("{prefix}{}", truncated.unwrap_or(cell))));
             }
             let labels = object.at("metadata.labels");
             for key in &keys {
                 cells.push((key.rsplit('/').next().unwrap_or(key), labels[key].shown("")));
             }
-            cells
-                .extend(shows_labels.then(|| ("LABELS", label_selector_text::set_or_none(labels))));
+            cells.extend(
+                shows_labels
+                    .then(|| ("LABELS", label_selector_text::format_labels_or_none(labels))),
+            );
             if !args.is_on("no-headers") && !std::mem::replace(&mut self.has_printed_header, true) {
                 text += &(join(cells.iter().map(|(title, _)| title.to_uppercase()), "\t") + "\n");
             }
@@ -72,10 +74,13 @@ pub(crate) fn as_table(response: &Value, now_nanos: i64) -> Value {
     if response.text("kind") == "Table" {
         return response.clone();
     }
-    let objects =
-        if response.has("items") { items_of(response.clone()) } else { vec![response.clone()] };
+    let objects = if response.has("items") {
+        into_list_items(response.clone())
+    } else {
+        vec![response.clone()]
+    };
     let row = |object: &Value| {
-        let age = age(object.text("metadata.creationTimestamp"), now_nanos);
+        let age = format_age(object.text("metadata.creationTimestamp"), now_nanos);
         json!({"cells": [object.name(), age], "object": object})
     };
     let rows: Vec<Value> = objects.iter().map(row).collect();
@@ -83,7 +88,7 @@ pub(crate) fn as_table(response: &Value, now_nanos: i64) -> Value {
 }
 
 /// Accepts `a.b`, `.a.b`, `{a.b}` and `{.a.b}`.
-pub(crate) fn relaxed_path(path: &str) -> Result<String> {
+pub(crate) fn relaxed_jsonpath(path: &str) -> Result<String> {
     let inner = path.strip_prefix('{').and_then(|rest| rest.strip_suffix('}')).unwrap_or(path);
     if inner.contains(['{', '}']) {
         return fail(
@@ -95,10 +100,10 @@ pub(crate) fn relaxed_path(path: &str) -> Result<String> {
 }
 
 /// The titles and paths of `-o custom-columns`; `None` for another format.
-pub(crate) fn custom_columns(cx: &mut Context<'_>) -> Result<Option<Vec<(String, String)>>> {
+pub(crate) fn parse_custom_columns(cx: &mut Context<'_>) -> Result<Option<Vec<(String, String)>>> {
     let output = cx.args.text("output");
     let (format, spec) = output.split_once('=').unwrap_or((output, ""));
-    let column = |(title, path): (&str, &str)| Ok((title.to_owned(), relaxed_path(path)?));
+    let column = |(title, path): (&str, &str)| Ok((title.to_owned(), relaxed_jsonpath(path)?));
     let columns: Result<Vec<_>> = match format {
         "custom-columns" | "custom-columns-file" if spec.is_empty() => {
             fail("custom-columns format specified but no custom columns given")
@@ -112,7 +117,7 @@ pub(crate) fn custom_columns(cx: &mut Context<'_>) -> Result<Option<Vec<(String,
             })
             .collect(),
         "custom-columns-file" => {
-            let text = String::from_utf8_lossy(&cx.file(spec)?).into_owned();
+            let text = String::from_utf8_lossy(&cx.read_file(spec)?).into_owned();
             let line = |n| text.lines().nth(n).unwrap_or_default().split_whitespace();
             let (titles, paths) = (line(0).count(), line(1).count());
             if titles != paths {
@@ -128,7 +133,7 @@ pub(crate) fn custom_columns(cx: &mut Context<'_>) -> Result<Option<Vec<(String,
 }
 
 /// The tab-separated lines of custom columns.
-pub(crate) fn custom_lines(
+pub(crate) fn format_custom_columns(
     columns: &[(String, String)],
     objects: &[Value],
     with_header: bool,
@@ -155,7 +160,7 @@ pub(crate) fn sort_by(items: &mut [Value], object_path: &str, path: &str) -> Res
     if path.is_empty() || items.is_empty() {
         return Ok(());
     }
-    let path = relaxed_path(path)?;
+    let path = relaxed_jsonpath(path)?;
     let mut keyed = Vec::new();
     for item in items.iter_mut() {
         let key = jsonpath::find(&path, item.at(object_path))?.first().map(|key| (*key).clone());
@@ -167,19 +172,24 @@ pub(crate) fn sort_by(items: &mut [Value], object_path: &str, path: &str) -> Res
             quote(&path)
         ));
     }
-    // kubectl calls an object without the field less than any other, which reverses such objects.
+    // kubectl treats an object without the field as less than any other, which reverses the order of such
+    // objects.
     let (mut sorted, mut present): (Vec<_>, Vec<_>) =
         keyed.into_iter().partition(|(key, _)| key.is_none());
     sorted.reverse();
     let key = |entry: &(Option<Value>, Value)| entry.0.as_ref().map(go_format).unwrap_or_default();
     let are_quantities = present.iter().all(|entry| Quantity::parse(&key(entry)).is_some());
-    present.sort_by(|a, b| compare(&key(a), &key(b), are_quantities));
+    present.sort_by(|a, b| compare_sort_keys(&key(a), &key(b), are_quantities));
     for (slot, (_, item)) in items.iter_mut().zip(sorted.into_iter().chain(present)) {
         *slot = item;
     }
     Ok(())
 }
 
-fn compare(a: &str, b: &str, are_quantities: bool) -> Ordering {
-    if are_quantities { Quantity::of(a).cmp(&Quantity::of(b)) } else { a.cmp(b) }
+fn compare_sort_keys(a: &str, b: &str, are_quantities: bool) -> Ordering {
+    if are_quantities {
+        Quantity::parse_or_zero(a).cmp(&Quantity::parse_or_zero(b))
+    } else {
+        a.cmp(b)
+    }
 }

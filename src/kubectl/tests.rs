@@ -1,4 +1,4 @@
-//! Dialogues between an invocation and a scripted server.
+//! Tests that run invocations against a scripted server.
 
 use prova_protocol::message::{Credential, Request, Response};
 use serde_json::{Value, json};
@@ -6,22 +6,22 @@ use serde_json::{Value, json};
 use crate::argument_parser::Flag;
 use crate::quantity::{Quantity, QuantityExt};
 use crate::verbs::VERBS;
-use crate::{Answer, Invocation, Need, complete, split};
+use crate::{Invocation, IoReply, IoRequest, complete, split};
 
 /// 2026-01-01T00:10:00Z.
 const START_NANOS: i64 = 1_767_226_200_000_000_000;
 
-/// An invocation with everything that it has printed. Discovery and sleeps are answered.
+/// An invocation and its output so far. Discovery and sleeps are handled automatically.
 #[derive(Clone)]
-struct Dialogue {
+struct ScriptedSession {
     invocation: Invocation,
     now_nanos: i64,
     stdout: String,
     stderr: String,
-    need: Need,
+    need: IoRequest,
 }
 
-fn discovery(path: &str) -> Option<Value> {
+fn discovery_response(path: &str) -> Option<Value> {
     let resource = |plural: &str, kind: &str, short: &str| {
         let scope = if kind == "Node" { "Cluster" } else { "Namespaced" };
         json!({"resource": plural, "responseKind": {"kind": kind}, "scope": scope, "shortNames": [short]})
@@ -36,31 +36,38 @@ fn discovery(path: &str) -> Option<Value> {
     )
 }
 
-impl Dialogue {
-    fn start(line: &str) -> Dialogue {
+impl ScriptedSession {
+    fn start(line: &str) -> ScriptedSession {
         let invocation = Invocation::new(&split(line).unwrap()).unwrap();
         let (stdout, stderr) = (String::new(), String::new());
-        let mut dialogue =
-            Dialogue { invocation, now_nanos: START_NANOS, stdout, stderr, need: Need::Exit(-1) };
-        dialogue.answer(Answer::Start);
-        dialogue
+        let mut session = ScriptedSession {
+            invocation,
+            now_nanos: START_NANOS,
+            stdout,
+            stderr,
+            need: IoRequest::Exit(-1),
+        };
+        session.answer(IoReply::Start);
+        session
     }
 
-    fn answer(&mut self, answer: Answer) {
+    fn answer(&mut self, answer: IoReply) {
         let step = self.invocation.resume(self.now_nanos, answer);
         self.stdout += &step.stdout;
         self.stderr += &step.stderr;
         self.need = step.need;
-        if let Need::Sleep { millis } = self.need {
+        if let IoRequest::Sleep { millis } = self.need {
             self.now_nanos += i64::try_from(millis).unwrap() * 1_000_000;
-            self.answer(Answer::Slept);
-        } else if let Some(list) = self.request().and_then(|request| discovery(&request.target)) {
-            self.answer(Answer::Response(Response::json(200, &list)));
+            self.answer(IoReply::Slept);
+        } else if let Some(list) =
+            self.request().and_then(|request| discovery_response(&request.target))
+        {
+            self.answer(IoReply::Response(Response::json(200, &list)));
         }
     }
 
     fn request(&self) -> Option<&Request> {
-        if let Need::Send(request) | Need::Open(request) = &self.need {
+        if let IoRequest::Send(request) | IoRequest::Open(request) = &self.need {
             Some(request)
         } else {
             None
@@ -73,13 +80,16 @@ impl Dialogue {
         let request =
             self.request().unwrap_or_else(|| panic!("{:?} {}", self.need, self.stderr)).clone();
         assert_eq!(format!("{} {}", request.method, request.target), expected);
-        self.answer(Answer::Response(response));
+        self.answer(IoReply::Response(response));
         request
     }
 
     #[track_caller]
-    fn assert_ended(&self, stdout: &str, stderr: &str, code: i32) {
-        assert_eq!((&*self.stdout, &*self.stderr, &self.need), (stdout, stderr, &Need::Exit(code)));
+    fn assert_exited(&self, stdout: &str, stderr: &str, code: i32) {
+        assert_eq!(
+            (&*self.stdout, &*self.stderr, &self.need),
+            (stdout, stderr, &IoRequest::Exit(code))
+        );
     }
 }
 
@@ -104,8 +114,8 @@ fn event(event_type: &str, object: &Value) -> Vec<u8> {
     format!("{}\n", json!({"type": event_type, "object": object})).into_bytes()
 }
 
-fn watching_pods() -> Dialogue {
-    let mut kubectl = Dialogue::start("kubectl get po -w");
+fn start_pod_watch() -> ScriptedSession {
+    let mut kubectl = ScriptedSession::start("kubectl get po -w");
     kubectl.serve("GET /api/v1/namespaces/default/pods", ok(&table("first-pod")));
     kubectl.serve(
         "GET /api/v1/namespaces/default/pods?resourceVersion=7&watch=true",
@@ -115,30 +125,30 @@ fn watching_pods() -> Dialogue {
 }
 
 #[test]
-fn a_watch_prints_an_event_that_arrives_in_pieces_once_and_keeps_its_columns() {
-    let mut kubectl = watching_pods();
-    for piece in event("ADDED", &table("b")).chunks(9) {
-        kubectl.answer(Answer::Data(piece.to_vec()));
+fn watch_prints_a_chunked_event_once_and_keeps_column_widths() {
+    let mut kubectl = start_pod_watch();
+    for chunk in event("ADDED", &table("b")).chunks(9) {
+        kubectl.answer(IoReply::Data(chunk.to_vec()));
     }
-    kubectl.answer(Answer::End);
-    kubectl.assert_ended("NAME        STATUS\nfirst-pod   Running\nb           Running\n", "", 0);
+    kubectl.answer(IoReply::End);
+    kubectl.assert_exited("NAME        STATUS\nfirst-pod   Running\nb           Running\n", "", 0);
 }
 
 #[test]
 fn the_state_of_a_watch_does_not_grow() {
-    let mut kubectl = watching_pods();
-    let size = |kubectl: &Dialogue| format!("{:?}", kubectl.invocation).len();
+    let mut kubectl = start_pod_watch();
+    let size = |kubectl: &ScriptedSession| format!("{:?}", kubectl.invocation).len();
     let before = size(&kubectl);
-    (0..100).for_each(|_| kubectl.answer(Answer::Data(event("MODIFIED", &table("b")))));
+    (0..100).for_each(|_| kubectl.answer(IoReply::Data(event("MODIFIED", &table("b")))));
     assert_eq!((size(&kubectl), kubectl.stdout.lines().count()), (before, 102));
 }
 
 #[test]
-fn a_clone_continues_on_its_own() {
-    let mut first = watching_pods();
+fn cloned_invocation_continues_independently() {
+    let mut first = start_pod_watch();
     let mut second = first.clone();
-    first.answer(Answer::Data(event("ADDED", &table("a"))));
-    second.answer(Answer::Data(event("ADDED", &table("b"))));
+    first.answer(IoReply::Data(event("ADDED", &table("a"))));
+    second.answer(IoReply::Data(event("ADDED", &table("b"))));
     assert!(first.stdout.ends_with("Running\na           Running\n"));
     assert_eq!(second.stdout, first.stdout.replace("\na ", "\nb "));
 }
@@ -150,12 +160,12 @@ fn apply_sends_the_difference_and_the_new_annotation() {
     live["metadata"]["labels"] = json!({"old": "x", "foreign": "y"});
     live["metadata"]["annotations"] = json!({"kubectl.kubernetes.io/last-applied-configuration": r#"{"metadata":{"labels":{"old":"x"}}}"#});
     manifest["metadata"]["labels"] = json!({"new": "z"});
-    let mut kubectl = Dialogue::start("apply -f a.yaml --context ada --as bob");
+    let mut kubectl = ScriptedSession::start("apply -f a.yaml --context ada --as bob");
     assert_eq!(
         (kubectl.invocation.files(), &kubectl.need),
-        (vec!["a.yaml".to_owned()], &Need::Manifests("a.yaml".into()))
+        (vec!["a.yaml".to_owned()], &IoRequest::Manifests("a.yaml".into()))
     );
-    kubectl.answer(Answer::Documents(vec![("a.yaml".to_owned(), manifest)]));
+    kubectl.answer(IoReply::Documents(vec![("a.yaml".to_owned(), manifest)]));
     kubectl.serve("GET /api/v1/namespaces/default/pods/a", ok(&live));
     let target = "PATCH /api/v1/namespaces/default/pods/a?fieldManager=kubectl-client-side-apply&\
                   fieldValidation=Strict";
@@ -169,14 +179,14 @@ fn apply_sends_the_difference_and_the_new_annotation() {
         (request.caller.credential, &*request.caller.impersonate_user),
         (Credential::Context("ada".into()), "bob")
     );
-    kubectl.assert_ended("pod/a configured\n", "Warning: careful\n", 0);
+    kubectl.assert_exited("pod/a configured\n", "Warning: careful\n", 0);
 }
 
 #[test]
-fn drain_tries_again_five_seconds_after_a_disruption_budget_refuses() {
+fn drain_retries_five_seconds_after_a_pdb_rejection() {
     let node = json!({"apiVersion": "v1", "kind": "Node", "metadata": {"name": "n1"}});
     let eviction = "POST /api/v1/namespaces/default/pods/a/eviction";
-    let mut kubectl = Dialogue::start("drain n1");
+    let mut kubectl = ScriptedSession::start("drain n1");
     kubectl.serve("GET /api/v1/nodes/n1", ok(&node));
     kubectl.serve("PATCH /api/v1/nodes/n1", ok(&node));
     kubectl.serve(
@@ -188,7 +198,7 @@ fn drain_tries_again_five_seconds_after_a_disruption_budget_refuses() {
     kubectl.serve(eviction, ok(&json!({})));
     kubectl.serve("GET /api/v1/namespaces/default/pods/a", ok(&pod("a")));
     kubectl.serve("GET /api/v1/namespaces/default/pods/a", Response::failure(404, "NotFound", ""));
-    kubectl.assert_ended(
+    kubectl.assert_exited(
         "node/n1 cordoned\nevicting pod default/a\nevicting pod default/a\npod/a evicted\nnode/n1 \
          drained\n",
         "error when evicting pods/\"a\" -n \"default\" (will retry after 5s): budget\n",
@@ -199,31 +209,31 @@ fn drain_tries_again_five_seconds_after_a_disruption_budget_refuses() {
 #[test]
 fn a_wait_lists_again_after_an_expired_watch_and_keeps_its_deadline() {
     let list = "GET /api/v1/namespaces/default/pods?fieldSelector=metadata.name%3Da";
-    let mut kubectl = Dialogue::start("wait pod/a --for=condition=Ready --timeout=10s");
+    let mut kubectl = ScriptedSession::start("wait pod/a --for=condition=Ready --timeout=10s");
     kubectl.serve("GET /api/v1/namespaces/default/pods/a", ok(&pod("a")));
     for (millis, answer) in
-        [(10_000, Answer::Data(event("ERROR", &json!({"code": 410})))), (9000, Answer::TimedOut)]
+        [(10_000, IoReply::Data(event("ERROR", &json!({"code": 410})))), (9000, IoReply::TimedOut)]
     {
         kubectl.serve(list, ok(&json!({"items": [pod("a")]})));
         kubectl.serve(&format!("{list}&watch=true"), ok(&Value::Null));
-        assert_eq!(kubectl.need, Need::Read { timeout_millis: Some(millis) });
+        assert_eq!(kubectl.need, IoRequest::Read { timeout_millis: Some(millis) });
         kubectl.answer(answer);
     }
-    kubectl.assert_ended("", "error: timed out waiting for the condition on pods/a\n", 1);
+    kubectl.assert_exited("", "error: timed out waiting for the condition on pods/a\n", 1);
 }
 
 #[test]
 fn exec_ends_with_the_exit_code_of_the_command() {
-    let mut kubectl = Dialogue::start("exec a -- cat '/a b'");
+    let mut kubectl = ScriptedSession::start("exec a -- cat '/a b'");
     kubectl.serve("GET /api/v1/namespaces/default/pods/a", ok(&pod("a")));
     let target = "POST /api/v1/namespaces/default/pods/a/exec?command=cat&command=%2Fa%20b&\
                   container=main&stderr=true&stdout=true";
     kubectl.serve(target, ok(&json!({"stdout": "", "stderr": "no file\n", "exitCode": 2})));
-    kubectl.assert_ended("", "no file\ncommand terminated with exit code 2\n", 2);
+    kubectl.assert_exited("", "no file\ncommand terminated with exit code 2\n", 2);
 }
 
 #[test]
-fn what_is_not_built_in_is_refused_with_a_way_out() {
+fn unsupported_commands_suggest_prova_serve() {
     for line in [
         "port-forward a 80",
         "explain pods",
@@ -241,7 +251,7 @@ fn what_is_not_built_in_is_refused_with_a_way_out() {
 }
 
 #[test]
-fn no_verb_panics_or_hangs_on_answers_of_any_shape() {
+fn no_verb_panics_or_hangs_on_malformed_responses() {
     let bodies = [
         json!(null),
         json!([1]),
@@ -264,20 +274,21 @@ fn no_verb_panics_or_hangs_on_answers_of_any_shape() {
     {
         let line = format!("{} {operands}", verb.name);
         for body in bodies.iter().filter(|_| Invocation::new(&split(&line).unwrap()).is_ok()) {
-            let mut kubectl = Dialogue::start(&line);
+            let mut kubectl = ScriptedSession::start(&line);
             for _ in 0..12 {
                 kubectl.answer(match kubectl.need {
-                    Need::Send(_) | Need::Open(_) => Answer::Response(ok(body)),
-                    Need::Manifests(_) | Need::Edit(_) => {
-                        Answer::Documents(vec![("a".to_owned(), body.clone())])
+                    IoRequest::Send(_) | IoRequest::Open(_) => IoReply::Response(ok(body)),
+                    IoRequest::Manifests(_) | IoRequest::Edit(_) => {
+                        IoReply::Documents(vec![("a".to_owned(), body.clone())])
                     }
-                    Need::Read { .. } | Need::Sleep { .. } | Need::File(_) | Need::Exit(_) => {
-                        Answer::TimedOut
-                    }
+                    IoRequest::Read { .. }
+                    | IoRequest::Sleep { .. }
+                    | IoRequest::File(_)
+                    | IoRequest::Exit(_) => IoReply::TimedOut,
                 });
             }
             assert!(
-                matches!(kubectl.need, Need::Exit(_)) || ["logs", "exec"].contains(&verb.name),
+                matches!(kubectl.need, IoRequest::Exit(_)) || ["logs", "exec"].contains(&verb.name),
                 "{} {operands}: {body}",
                 verb.name
             );
@@ -286,11 +297,15 @@ fn no_verb_panics_or_hangs_on_answers_of_any_shape() {
 }
 
 #[test]
-fn every_verb_has_help_and_no_flag_twice() {
+fn every_verb_has_help_and_no_duplicate_flags() {
     for verb in VERBS {
-        assert!(Dialogue::start(&format!("{} --help", verb.name)).stdout.starts_with(verb.summary));
+        assert!(
+            ScriptedSession::start(&format!("{} --help", verb.name))
+                .stdout
+                .starts_with(verb.summary)
+        );
         // The `--user` of a binding hides the global flag, as in kubectl.
-        let mut flags = Flag::of(Some(verb));
+        let mut flags = Flag::for_verb(Some(verb));
         flags.retain(|flag| flag.name != "user");
         for flag in &flags {
             let same = flags.iter().filter(|other| {
@@ -303,19 +318,19 @@ fn every_verb_has_help_and_no_flag_twice() {
 
 #[test]
 fn completion_offers_verbs_flags_types_and_names() {
-    let offered = |line: &str| {
+    let completions = |line: &str| {
         let words: Vec<String> = line.split(' ').map(str::to_owned).collect();
         complete(&words, &|resource, namespace| vec![format!("{resource}-in-{namespace}")])
             .join(" ")
     };
-    assert_eq!(offered("de"), "delete describe");
-    assert_eq!(offered("rollout re"), "restart resume");
-    assert_eq!(offered("get pods --show-l"), "--show-labels");
-    assert_eq!(offered("get dep"), "deployments");
-    assert_eq!(offered("-n shop describe svc "), "services-in-shop");
-    assert_eq!(offered("logs deploy/"), "deploy/deployments-in-default");
-    assert_eq!(offered("drain "), "nodes-in-default");
-    assert_eq!(offered("get pods -o y"), "yaml");
+    assert_eq!(completions("de"), "delete describe");
+    assert_eq!(completions("rollout re"), "restart resume");
+    assert_eq!(completions("get pods --show-l"), "--show-labels");
+    assert_eq!(completions("get dep"), "deployments");
+    assert_eq!(completions("-n shop describe svc "), "services-in-shop");
+    assert_eq!(completions("logs deploy/"), "deploy/deployments-in-default");
+    assert_eq!(completions("drain "), "nodes-in-default");
+    assert_eq!(completions("get pods -o y"), "yaml");
 }
 
 #[test]
@@ -330,7 +345,7 @@ fn a_line_splits_as_in_a_shell() {
 #[test]
 fn quantities_print_in_canonical_form() {
     let texts = ["0.5", "1024Mi", "1.5Gi", "1000m", "2000", "100n"]
-        .map(|text| Quantity::of(text).to_string());
+        .map(|text| Quantity::parse_or_zero(text).to_string());
     assert_eq!(texts, ["500m", "1Gi", "1536Mi", "1", "2k", "100n"]);
     assert!(
         ["", "Mi", "1x", "1e999", "9".repeat(60).as_str()]

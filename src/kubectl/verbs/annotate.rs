@@ -4,7 +4,7 @@ use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::join;
 use crate::json_field_access::Json;
-use crate::object_selection::Select;
+use crate::object_selection::SelectOptions;
 use crate::output_formats::Printer;
 use crate::verbs::{Verb, label};
 
@@ -20,33 +20,34 @@ pub(super) const VERB: Verb = Verb {
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let printer = Printer::new(cx)?;
-    let (objects, changes) = label::parse(args, "annotation")?;
-    let both = label::contradictions(&changes).join(", ");
-    if !both.is_empty() {
+    let (objects, changes) = label::parse_changes(args, "annotation")?;
+    let conflicts = label::conflicting_keys(&changes).join(", ");
+    if !conflicts.is_empty() {
         return fail(format!(
             "can not both modify and remove the following annotation(s) in the same command: \
-             {both}"
+             {conflicts}"
         ));
     }
-    let selection = cx.select(Select::named(objects))?;
+    let selection = cx.select(SelectOptions::by_name(objects))?;
     if !selection.is_single && args.get("resource-version").is_some() {
         return fail("--resource-version may only be used with a single resource");
     }
     cx.visit(&selection, |cx, item| {
-        let mut taken = label::overwritten(args, item.object.at("metadata.annotations"), &changes);
-        taken.retain(|(key, _)| *key != super::rollout::CHANGE_CAUSE);
-        if !taken.is_empty() {
-            let taken = join(
-                taken.iter().map(|(key, old)| format!("'{key}' already has a value ({old})")),
+        let mut existing =
+            label::overwrite_conflicts(args, item.object.at("metadata.annotations"), &changes);
+        existing.retain(|(key, _)| *key != super::rollout::CHANGE_CAUSE);
+        if !existing.is_empty() {
+            let existing = join(
+                existing.iter().map(|(key, old)| format!("'{key}' already has a value ({old})")),
                 "; ",
             );
             return fail(format!(
-                "--overwrite is false but found the following declared annotation(s): {taken}"
+                "--overwrite is false but found the following declared annotation(s): {existing}"
             ));
         }
-        let (_, stored) = label::update(cx, &printer, item, "annotations", &changes)?;
+        let (_, stored) = label::update_metadata(cx, &printer, item, "annotations", &changes)?;
         match args.is_on("list") {
-            true => label::list(cx, item, selection.is_single, "annotations", &stored),
+            true => label::print_entries(cx, item, selection.is_single, "annotations", &stored),
             false => printer.print(cx, &stored, "annotated"),
         }
     })

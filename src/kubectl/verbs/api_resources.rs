@@ -1,8 +1,8 @@
 //! `kubectl api-resources` and `kubectl api-versions`.
 
 use crate::context::Context;
-use crate::error::{Result, fail, not_built_in};
-use crate::resource_discovery::qualified;
+use crate::error::{Result, fail, not_built_in_message};
+use crate::resource_discovery::qualified_name;
 use crate::tab_writer;
 use crate::verbs::Verb;
 
@@ -13,7 +13,7 @@ pub(super) const RESOURCES: Verb = Verb {
     summary: "Print the supported API resources on the server",
     flags: &["api-group= namespaced verbs= categories= no-headers o/output= sort-by= cached \
               !show-managed-fields"],
-    run: resources,
+    run: run_api_resources,
 };
 
 pub(super) const VERSIONS: Verb = Verb {
@@ -22,40 +22,40 @@ pub(super) const VERSIONS: Verb = Verb {
     usage: "",
     summary: "Print the supported API versions on the server",
     flags: &[],
-    run: versions,
+    run: run_api_versions,
 };
 
-fn refuse_operands(cx: &Context<'_>) -> Result {
+fn reject_operands(cx: &Context<'_>) -> Result {
     match cx.args.operands.join(" ") {
-        words if words.is_empty() => Ok(()),
-        words => cx.args.usage(format!("unexpected arguments: [{words}]")),
+        operands if operands.is_empty() => Ok(()),
+        operands => cx.args.usage_error(format!("unexpected arguments: [{operands}]")),
     }
 }
 
-fn versions(cx: &mut Context<'_>) -> Result {
-    refuse_operands(cx)?;
+fn run_api_versions(cx: &mut Context<'_>) -> Result {
+    reject_operands(cx)?;
     let mut versions = cx.discovery()?.api_versions.clone();
     versions.sort();
-    cx.say(versions.join("\n"))
+    cx.println(versions.join("\n"))
 }
 
-fn resources(cx: &mut Context<'_>) -> Result {
-    refuse_operands(cx)?;
+fn run_api_resources(cx: &mut Context<'_>) -> Result {
+    reject_operands(cx)?;
     let (args, output) = (cx.args, cx.args.text("output"));
     if !["", "wide", "name"].contains(&output) {
-        return fail(not_built_in(&format!("kubectl api-resources -o {output}")));
+        return fail(not_built_in_message(&format!("kubectl api-resources -o {output}")));
     } else if !["", "name", "kind"].contains(&args.text("sort-by")) {
         return fail("--sort-by accepts only name or kind");
     }
     let discovery = cx.discovery()?;
-    let mut resources = discovery.preferred();
+    let mut resources = discovery.preferred_resources();
     let has_all = |flag, values: &[String]| {
-        args.list(flag).iter().all(|wanted| values.iter().any(|v| v == wanted))
+        args.list(flag).iter().all(|filter| values.iter().any(|v| v == filter))
     };
     resources.retain(|r| {
         !r.verbs.is_empty()
             && args.get("api-group").is_none_or(|group| group == r.group)
-            && args.boolean("namespaced").is_none_or(|wanted| wanted == r.is_namespaced)
+            && args.boolean("namespaced").is_none_or(|filter| filter == r.is_namespaced)
             && has_all("verbs", &r.verbs)
             && has_all("categories", &r.categories)
     });
@@ -78,12 +78,12 @@ fn resources(cx: &mut Context<'_>) -> Result {
             r.kind.clone(),
         ];
         text += &match output {
-            "name" => qualified(&r.plural, &r.group) + "\n",
+            "name" => qualified_name(&r.plural, &r.group) + "\n",
             "wide" => {
                 format!("{}\t{}\t{}\n", cells.join("\t"), r.verbs.join(","), r.categories.join(","))
             }
             _ => cells.join("\t") + "\n",
         };
     }
-    cx.print(tab_writer::table(&text))
+    cx.print(tab_writer::align_table(&text))
 }

@@ -5,11 +5,11 @@ use serde_json::{Value, json};
 
 use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, decode, with_query};
 use crate::context::Context;
-use crate::error::{Catch, Error, Result, all_of, fail};
+use crate::error::{Catch, Error, Result, aggregate_errors, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::{Json, go_json, is_empty};
-use crate::object_selection::{Item, Select};
-use crate::output_formats::{self, Format, Printer};
+use crate::object_selection::{ResourceInfo, SelectOptions};
+use crate::output_formats::{self, PrintFormat, Printer};
 use crate::verbs::mutation_helpers::{LAST_APPLIED, require_files, with_last_applied};
 use crate::verbs::{FILES, VALIDATE, Verb, WRITE};
 
@@ -58,18 +58,18 @@ fn run(cx: &mut Context<'_>) -> Result {
             "--dry-run=client doesn't work with --server-side (did you mean --dry-run=server instead?)",
         );
     }
-    let selection = cx.select(Select { is_offline: true, ..Select::default() })?;
+    let selection = cx.select(SelectOptions { is_offline: true, ..SelectOptions::default() })?;
     if selection.items.is_empty() && selection.errors.is_empty() {
         return fail("no objects passed to apply");
     }
-    let prints_objects = !matches!(printer.format, Format::Report | Format::Name);
+    let prints_objects = !matches!(printer.format, PrintFormat::Report | PrintFormat::Name);
     let start = (0, Vec::<Value>::new(), selection.errors.clone());
     cx.repeat(start, |cx, (index, objects, errors)| {
         let Some(item) = selection.items.get(*index) else {
-            all_of(errors.clone())?;
+            aggregate_errors(errors.clone())?;
             match &objects[..] {
                 [] => {}
-                [only] => printer.print(cx, only, "")?,
+                [object] => printer.print(cx, object, "")?,
                 _ => printer.print(
                     cx,
                     &json!({"apiVersion": "v1", "kind": "List", "metadata": {}, "items": objects}),
@@ -78,7 +78,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             }
             return Ok(Some(()));
         };
-        match apply(cx, &printer, item).caught()? {
+        match apply(cx, &printer, item).catch_failure()? {
             Ok((object, _)) if prints_objects => objects.push(object),
             Ok((object, operation)) => printer.print(cx, &object, operation)?,
             Err(error) => errors.push(error),
@@ -88,34 +88,38 @@ fn run(cx: &mut Context<'_>) -> Result {
     })
 }
 
-fn apply(cx: &mut Context<'_>, printer: &Printer, item: &Item) -> Result<(Value, &'static str)> {
+fn apply(
+    cx: &mut Context<'_>,
+    printer: &Printer,
+    item: &ResourceInfo,
+) -> Result<(Value, &'static str)> {
     let prefix = item.object.text("metadata.generateName");
     if item.name.is_empty() && !prefix.is_empty() {
         return fail(format!("from {prefix}: cannot use generate name with apply"));
     }
     let (object, operation) = match cx.args.is_on("server-side") {
-        true => (server_side(cx, item)?, "serverside-applied"),
-        false => client_side(cx, printer, item)?,
+        true => (server_side_apply(cx, item)?, "serverside-applied"),
+        false => client_side_apply(cx, printer, item)?,
     };
     if object.has("metadata.deletionTimestamp") {
         let name = &item.name;
-        cx.note(format!(
+        cx.eprintln(format!(
             "Warning: Detected changes to resource {name} which is currently being deleted."
         ));
     }
     Ok((object, operation))
 }
 
-fn description(item: &Item) -> String {
-    let (resource, kind) = (quote(&item.resource.long_name()), quote(&item.resource.long_kind()));
+fn describe_item(item: &ResourceInfo) -> String {
+    let (resource, kind) = (quote(&item.resource.format_gvr()), quote(&item.resource.format_gvk()));
     let (name, namespace) = (quote(&item.name), quote(&item.namespace));
     format!("Resource: {resource}, GroupVersionKind: {kind}\nName: {name}, Namespace: {namespace}")
 }
 
-fn client_side(
+fn client_side_apply(
     cx: &mut Context<'_>,
     printer: &Printer,
-    item: &Item,
+    item: &ResourceInfo,
 ) -> Result<(Value, &'static str)> {
     let mut modified = with_last_applied(&item.object);
     let read = |cx: &mut Context<'_>| {
@@ -126,16 +130,16 @@ fn client_side(
         };
         let action = format!(
             "retrieving current configuration of:\n{}\nfrom server for:",
-            description(item)
+            describe_item(item)
         );
-        found.if_found().map_err(|error| error.when(&action, &item.source))
+        found.ignore_not_found().map_err(|error| error.with_source(&action, &item.source))
     };
     let Some(mut current) = read(cx)? else {
         remove_nulls(&mut modified);
         if !printer.is_client_dry_run() {
             modified.remove("metadata", "resourceVersion");
             let created = cx.write("POST", &item.collection(), CLIENT_SIDE_MANAGER, &modified);
-            modified = created.map_err(|error| error.when("creating", &item.source))?;
+            modified = created.map_err(|error| error.with_source("creating", &item.source))?;
         }
         return Ok((modified, "created"));
     };
@@ -143,7 +147,7 @@ fn client_side(
         return Ok((current, "configured"));
     }
     if current.annotation(LAST_APPLIED).is_none() {
-        cx.note(format!(
+        cx.eprintln(format!(
             "Warning: resource {} is missing the {LAST_APPLIED} annotation which is required by \
              kubectl apply. kubectl apply should only be used on resources created declaratively \
              by either kubectl create --save-config or kubectl apply. The missing annotation will \
@@ -153,30 +157,39 @@ fn client_side(
     }
     let mut retries = 0;
     loop {
-        let (patch_type, patch) = three_way(item, &modified, &current)?;
+        let (patch_type, patch) = three_way_patch(item, &modified, &current)?;
         if is_empty(&patch) {
             return Ok((current, "unchanged"));
         }
-        match cx.patch(&item.path(), CLIENT_SIDE_MANAGER, patch_type, &patch).caught()? {
+        match cx.patch(&item.path(), CLIENT_SIDE_MANAGER, patch_type, &patch).catch_failure()? {
             Ok(object) => return Ok((object, "configured")),
             Err(error) if error.code() == 409 && retries < 5 => current = cx.get(&item.path())?,
             Err(error) => {
                 let action = format!(
                     "applying patch:\n{}\nto:\n{}\nfor:",
                     go_json(&patch),
-                    description(item)
+                    describe_item(item)
                 );
-                return Err(error.when("patching", &item.source).when(&action, &item.source));
+                return Err(error
+                    .with_source("patching", &item.source)
+                    .with_source(&action, &item.source));
             }
         }
         retries += 1;
     }
 }
 
-fn three_way(item: &Item, modified: &Value, current: &Value) -> Result<(&'static str, Value)> {
+fn three_way_patch(
+    item: &ResourceInfo,
+    modified: &Value,
+    current: &Value,
+) -> Result<(&'static str, Value)> {
     let original = decode(
-        crate::go_formatting::or(current.annotation(LAST_APPLIED).unwrap_or_default(), "{}")
-            .as_bytes(),
+        crate::go_formatting::non_empty_or(
+            current.annotation(LAST_APPLIED).unwrap_or_default(),
+            "{}",
+        )
+        .as_bytes(),
     )?;
     Ok(match item.schema() {
         Some(schema) => {
@@ -194,7 +207,7 @@ fn remove_nulls(value: &mut Value) {
     value.list_mut("").iter_mut().for_each(remove_nulls);
 }
 
-fn server_side(cx: &mut Context<'_>, item: &Item) -> Result<Value> {
+fn server_side_apply(cx: &mut Context<'_>, item: &ResourceInfo) -> Result<Value> {
     if item.name.is_empty() {
         return fail("resource name may not be empty");
     }
@@ -206,11 +219,11 @@ fn server_side(cx: &mut Context<'_>, item: &Item) -> Result<Value> {
             _ => error,
         }
     })?;
-    match take_over_from_client_side(cx, item, applied.clone()).caught()? {
+    match upgrade_managed_fields(cx, item, applied.clone()).catch_failure()? {
         Ok(true) => cx.patch(&target, "kubectl", APPLY_PATCH, &item.object),
         Ok(false) => Ok(applied),
         Err(error) => {
-            cx.note(format!(
+            cx.eprintln(format!(
                 "Warning: server rejected managed fields migration to Server-Side Apply. This is \
                  non-fatal and will be retried next time you apply. Error: {error}"
             ));
@@ -223,9 +236,9 @@ fn server_side(cx: &mut Context<'_>, item: &Item) -> Result<Value> {
 /// those that the manifest no longer has. Returns whether there were any.
 ///
 /// Source: kubernetes/client-go:util/csaupgrade/upgrade.go.
-fn take_over_from_client_side(
+fn upgrade_managed_fields(
     cx: &mut Context<'_>,
-    item: &Item,
+    item: &ResourceInfo,
     mut object: Value,
 ) -> Result<bool> {
     let manager = cx.args.get("field-manager").unwrap_or("kubectl");
@@ -246,15 +259,15 @@ fn take_over_from_client_side(
         object = cx.patch(&item.path(), "kubectl-last-applied", APPLY_PATCH, &part)?;
     }
     let entries = object.list("metadata.managedFields").iter().cloned();
-    let (old, mut kept): (Vec<_>, Vec<_>) =
+    let (old, mut remaining): (Vec<_>, Vec<_>) =
         entries.partition(|entry| owns_annotation(entry, "Update"));
     let is_ours = |entry: &&mut Value| entry["manager"] == manager && entry["operation"] == "Apply";
-    let Some(ours) = kept.iter_mut().find(is_ours).filter(|_| !old.is_empty()) else {
+    let Some(ours) = remaining.iter_mut().find(is_ours).filter(|_| !old.is_empty()) else {
         return Ok(false);
     };
     old.iter().for_each(|entry| merge_patch::apply(ours.slot("fieldsV1"), &entry["fieldsV1"]));
     let patch = json!([
-        {"op": "replace", "path": "/metadata/managedFields", "value": kept},
+        {"op": "replace", "path": "/metadata/managedFields", "value": remaining},
         {"op": "replace", "path": "/metadata/resourceVersion", "value": object.at("metadata.resourceVersion")},
     ]);
     cx.patch(&item.path(), "kubectl", JSON_PATCH, &patch).map(|_| true)

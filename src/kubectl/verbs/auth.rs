@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::context::Context;
 use crate::error::{Error, Result, fail};
 use crate::json_field_access::{Json, go_format};
-use crate::output_formats::{self, Format, Printer};
+use crate::output_formats::{self, PrintFormat, Printer};
 use crate::tab_writer;
 use crate::verbs::Verb;
 use crate::verbs::describe::rule_rows;
@@ -16,7 +16,7 @@ pub(super) const CAN_I: Verb = Verb {
     usage: "VERB (TYPE | TYPE/NAME | URL) | --list",
     summary: "Check whether an action is allowed",
     flags: &["A/all-namespaces list no-headers q/quiet subresource="],
-    run: can_i,
+    run: run_can_i,
 };
 
 pub(super) const WHOAMI: Verb = Verb {
@@ -25,24 +25,24 @@ pub(super) const WHOAMI: Verb = Verb {
     usage: "",
     summary: "Print the attributes of the current user",
     flags: &[output_formats::FLAGS],
-    run: whoami,
+    run: run_whoami,
 };
 
 const RESOURCE_VERBS: &str = "get list watch create update patch delete deletecollection use bind \
                               impersonate * approve sign escalate attest";
 const URL_VERBS: &str = "get put post head options delete patch *";
 
-fn review(cx: &mut Context<'_>, group: &str, kind: &str, spec: Value) -> Result<Value> {
+fn create_review(cx: &mut Context<'_>, group: &str, kind: &str, spec: Value) -> Result<Value> {
     let mut review =
         json!({"apiVersion": format!("{group}.k8s.io/v1"), "kind": kind, "metadata": {}});
     review.set_unless_empty("spec", spec);
     cx.write("POST", &format!("/apis/{group}.k8s.io/v1/{}s", kind.to_lowercase()), "", &review)
 }
 
-fn can_i(cx: &mut Context<'_>) -> Result {
+fn run_can_i(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     if args.is_on("list") {
-        return list(cx);
+        return list_permissions(cx);
     }
     let [verb, target] = &args.operands[..] else {
         return fail(
@@ -55,17 +55,19 @@ fn can_i(cx: &mut Context<'_>) -> Result {
             return fail("--subresource can not be used with NonResourceURL");
         }
         true => (json!({"nonResourceAttributes": {"verb": verb, "path": target}}), URL_VERBS),
-        false => (json!({"resourceAttributes": attributes(cx, verb, target)?}), RESOURCE_VERBS),
+        false => {
+            (json!({"resourceAttributes": resource_attributes(cx, verb, target)?}), RESOURCE_VERBS)
+        }
     };
-    if !known_verbs.split(' ').any(|known| known == verb) {
+    if !known_verbs.split(' ').any(|name| name == verb) {
         cx.warn(&format!("verb '{verb}' is not a known verb\n"));
     }
     if args.is_on("no-headers") {
         return fail("--no-headers cannot be set without --list specified");
     }
     let status =
-        review(cx, "authorization", "SelfSubjectAccessReview", spec)?.slot("status").take();
-    let words = match status.is_true("allowed") {
+        create_review(cx, "authorization", "SelfSubjectAccessReview", spec)?.slot("status").take();
+    let parts = match status.is_true("allowed") {
         true => vec!["yes"],
         false => ["no", status.text("reason"), status.text("evaluationError")]
             .into_iter()
@@ -73,12 +75,12 @@ fn can_i(cx: &mut Context<'_>) -> Result {
             .collect(),
     };
     if !args.is_on("quiet") {
-        cx.say(words.join(" - "))?;
+        cx.println(parts.join(" - "))?;
     }
     if status.is_true("allowed") { Ok(()) } else { Err(Error::Exit(String::new(), 1)) }
 }
 
-fn attributes(cx: &mut Context<'_>, verb: &str, target: &str) -> Result<Value> {
+fn resource_attributes(cx: &mut Context<'_>, verb: &str, target: &str) -> Result<Value> {
     let (kind, name) = target.split_once('/').unwrap_or((target, ""));
     let mut attributes = json!({"verb": verb, "resource": kind});
     attributes.set_unless_empty("namespace", cx.args.scope());
@@ -111,7 +113,7 @@ fn attributes(cx: &mut Context<'_>, verb: &str, target: &str) -> Result<Value> {
     Ok(attributes)
 }
 
-fn list(cx: &mut Context<'_>) -> Result {
+fn list_permissions(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     if !args.operands.is_empty() {
         return fail("list option must be specified with no arguments");
@@ -124,7 +126,7 @@ fn list(cx: &mut Context<'_>) -> Result {
              options",
         );
     }
-    let review = review(
+    let review = create_review(
         cx,
         "authorization",
         "SelfSubjectRulesReview",
@@ -140,15 +142,15 @@ fn list(cx: &mut Context<'_>) -> Result {
     } else {
         "Resources\tNon-Resource URLs\tResource Names\tVerbs\n"
     };
-    cx.print(tab_writer::table(
+    cx.print(tab_writer::align_table(
         &rule_rows(&rules).iter().fold(header.to_owned(), |text, row| text + row + "\n"),
     ))
 }
 
-fn whoami(cx: &mut Context<'_>) -> Result {
+fn run_whoami(cx: &mut Context<'_>) -> Result {
     let printer = Printer::typed(cx)?;
-    let review = review(cx, "authentication", "SelfSubjectReview", Value::Null)?;
-    if printer.format != Format::Report {
+    let review = create_review(cx, "authentication", "SelfSubjectReview", Value::Null)?;
+    if printer.format != PrintFormat::Report {
         return printer.print(cx, &review, "");
     }
     let (user, mut text) = (review.at("status.userInfo"), "ATTRIBUTE\tVALUE\n".to_owned());
@@ -160,5 +162,5 @@ fn whoami(cx: &mut Context<'_>) -> Result {
     for (key, values) in user["extra"].as_object().into_iter().flatten() {
         text += &format!("Extra: {key}\t{}\n", go_format(values));
     }
-    cx.print(tab_writer::table(&text))
+    cx.print(tab_writer::align_table(&text))
 }

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::json_field_access::Json;
-use crate::object_selection::Select;
+use crate::object_selection::SelectOptions;
 use crate::output_formats::{self, Printer};
 use crate::quantity::{Quantity, QuantityExt};
 use crate::resource_discovery;
@@ -29,7 +29,7 @@ pub(super) const VERB: Verb = Verb {
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     if args.get("cpu-percent").is_some() {
-        cx.note(
+        cx.eprintln(
             "Flag --cpu-percent has been deprecated, Use --cpu with percentage or resource \
              quantity format (e.g., '70%' for utilization or '500m' for milliCPU).",
         );
@@ -52,16 +52,17 @@ fn run(cx: &mut Context<'_>) -> Result {
         ("cpu", percent.as_deref().or(args.get("cpu")), "m"),
         ("memory", args.get("memory"), "Mi"),
     ];
-    let metrics =
-        targets.into_iter().filter_map(|(name, target, unit)| Some(metric(name, target?, unit)));
+    let metrics = targets
+        .into_iter()
+        .filter_map(|(name, target, unit)| Some(resource_metric(name, target?, unit)));
     let metrics = metrics.collect::<Result<Vec<_>>>()?;
-    let selection = cx.select(Select::named(&args.operands))?;
+    let selection = cx.select(SelectOptions::by_name(&args.operands))?;
     cx.visit(&selection, |cx, item| {
         let (kind, api_version) = (&item.resource.kind, item.resource.api_version());
         if !item.resource.has_scale {
             return fail(format!(
                 "cannot autoscale a {kind}: could not find scale subresource for {} in discovery information",
-                item.resource.long_name()
+                item.resource.format_gvr()
             ));
         }
         let mut autoscaler = json!({
@@ -83,7 +84,7 @@ fn run(cx: &mut Context<'_>) -> Result {
 }
 
 /// A target is a percentage or a quantity; a bare number has `unit`.
-fn metric(name: &str, text: &str, unit: &str) -> Result<Value> {
+fn resource_metric(name: &str, text: &str, unit: &str) -> Result<Value> {
     let target = if let Some(percent) = text.strip_suffix('%') {
         let percent: u32 =
             percent.parse().map_err(|_| format!("invalid percentage value: {percent}"))?;

@@ -9,7 +9,7 @@ use crate::context::Context;
 use crate::error::{Catch, Result, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
-use crate::object_selection::{Select, Selection};
+use crate::object_selection::{ObjectSelection, SelectOptions};
 use crate::output_formats::Printer;
 use crate::verbs::Verb;
 
@@ -31,8 +31,11 @@ pub(super) const UNCORDON: Verb = Verb {
     ..CORDON
 };
 
-/// Changes the nodes of the command line, and returns them.
-pub(super) fn set_unschedulable(cx: &mut Context<'_>, is_cordoned: bool) -> Result<Arc<Selection>> {
+/// Updates the nodes named on the command line and returns them.
+pub(super) fn set_unschedulable(
+    cx: &mut Context<'_>,
+    is_cordoned: bool,
+) -> Result<Arc<ObjectSelection>> {
     let args = cx.args;
     let mut operands: Vec<String> = args
         .operands
@@ -40,19 +43,20 @@ pub(super) fn set_unschedulable(cx: &mut Context<'_>, is_cordoned: bool) -> Resu
         .map(|node| if node.contains('/') { node.clone() } else { format!("nodes/{node}") })
         .collect();
     match (operands.is_empty(), args.get("selector")) {
-        (true, None) => return args.usage(format!("USAGE: {} NODE [flags]", args.path)),
+        (true, None) => return args.usage_error(format!("USAGE: {} NODE [flags]", args.path)),
         (false, Some(_)) => {
-            return args.usage("error: cannot specify both a node name and a --selector option");
+            return args
+                .usage_error("error: cannot specify both a node name and a --selector option");
         }
         (true, Some(_)) => operands.push("nodes".to_owned()),
         (false, None) => {}
     }
     let printer = Printer::new(cx)?;
-    let nodes = cx.select_all(Select::listed(&operands))?;
+    let nodes = cx.select_all(SelectOptions::by_name_or_all(&operands))?;
     if let Some(other) = nodes.items.iter().find(|item| item.resource.kind != "Node") {
         return fail(format!(
             "expected resource of type node, got {}",
-            quote(&other.resource.long_name())
+            quote(&other.resource.format_gvr())
         ));
     }
     let verb = if is_cordoned { "cordon" } else { "uncordon" };
@@ -62,10 +66,11 @@ pub(super) fn set_unschedulable(cx: &mut Context<'_>, is_cordoned: bool) -> Resu
         }
         let patch = json!({"spec": {"unschedulable": is_cordoned.then_some(true)}});
         if !printer.is_client_dry_run()
-            && let Err(error) = cx.patch(&node.path(), "", STRATEGIC_PATCH, &patch).caught()?
+            && let Err(error) =
+                cx.patch(&node.path(), "", STRATEGIC_PATCH, &patch).catch_failure()?
         {
-            // kubectl reports this and goes on with the exit code 0.
-            cx.note(format!("error: unable to {verb} node {}: {error}", quote(&node.name)));
+            // kubectl prints the error but continues and exits with 0.
+            cx.eprintln(format!("error: unable to {verb} node {}: {error}", quote(&node.name)));
             return Ok(());
         }
         printer.print(cx, &node.object, &format!("{verb}ed"))

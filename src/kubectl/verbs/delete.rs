@@ -3,12 +3,12 @@
 use prova_protocol::message::{JSON, Request};
 use serde_json::{Value, json};
 
-use crate::argument_parser::{Arguments, DryRun};
+use crate::argument_parser::{DryRun, KubectlArgs};
 use crate::context::Context;
-use crate::error::{Catch, Result, all_of, fail};
+use crate::error::{Catch, Result, aggregate_errors, fail};
 use crate::json_field_access::Json;
-use crate::object_selection::{Item, Select};
-use crate::verbs::mutation_helpers::refuse_all_with_selector;
+use crate::object_selection::{ResourceInfo, SelectOptions};
+use crate::verbs::mutation_helpers::reject_all_with_selector;
 use crate::verbs::{FILES, Verb, wait};
 
 pub(super) const VERB: Verb = Verb {
@@ -25,21 +25,22 @@ pub(super) const VERB: Verb = Verb {
     run,
 };
 
-/// The flags that say how to delete.
+/// The flags that control deletion.
 pub(super) const FLAGS: &str = "cascade=?background force grace-period=int timeout=duration wait";
 
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    refuse_all_with_selector(args)?;
-    let options = options(args)?;
+    reject_all_with_selector(args)?;
+    let options = delete_options(args)?;
     if let Some(old @ ("true" | "false")) = args.get("cascade") {
         let new = options.text("propagationPolicy").to_lowercase();
-        cx.note(format!(
+        cx.eprintln(format!(
             "warning: --cascade={old} is deprecated (boolean value) and can be replaced with \
              --cascade={new}."
         ));
     }
-    let selection = cx.select(Select { is_offline: true, ..Select::named(&args.operands) })?;
+    let selection =
+        cx.select(SelectOptions { is_offline: true, ..SelectOptions::by_name(&args.operands) })?;
     if !["", "name"].contains(&args.text("output")) {
         return fail(format!(
             "unexpected -o output mode: {}. We only support '-o name'",
@@ -56,14 +57,13 @@ fn run(cx: &mut Context<'_>) -> Result {
         args.is_on("all") || args.get("selector").or(args.get("field-selector")).is_some();
     let ignores_missing = args.boolean("ignore-not-found").unwrap_or(selects);
     if selection.items.is_empty() {
-        all_of(selection.errors.clone())?;
-        return cx.say("No resources found");
+        aggregate_errors(selection.errors.clone())?;
+        return cx.println("No resources found");
     }
     delete_all(cx, &selection.items, &options, ignores_missing, selection.errors.clone())
 }
 
-/// The `DeleteOptions` that the flags ask for.
-pub(super) fn options(args: &Arguments) -> Result<Value> {
+pub(super) fn delete_options(args: &KubectlArgs) -> Result<Value> {
     let policy = match args.get("cascade").unwrap_or("background") {
         "background" | "true" => "Background",
         "foreground" => "Foreground",
@@ -76,11 +76,11 @@ pub(super) fn options(args: &Arguments) -> Result<Value> {
         }
     };
     let mut options = json!({"propagationPolicy": policy});
-    let given = args.int("grace-period").filter(|seconds| *seconds >= 0);
-    if args.is_on("now") && given.is_some() {
+    let grace = args.int("grace-period").filter(|seconds| *seconds >= 0);
+    if args.is_on("now") && grace.is_some() {
         return fail("--now and --grace-period cannot be specified together");
     }
-    match (given.or(args.is_on("now").then_some(1)), args.is_on("force")) {
+    match (grace.or(args.is_on("now").then_some(1)), args.is_on("force")) {
         (None, false) => {}
         (None | Some(0), true) => options.set("gracePeriodSeconds", 0),
         (Some(_), true) => {
@@ -97,7 +97,7 @@ pub(super) fn options(args: &Arguments) -> Result<Value> {
 /// Deletes the objects, and then waits until they are gone.
 pub(super) fn delete_all(
     cx: &mut Context<'_>,
-    items: &[Item],
+    items: &[ResourceInfo],
     options: &Value,
     ignores_missing: bool,
     errors: Vec<crate::error::Error>,
@@ -105,9 +105,10 @@ pub(super) fn delete_all(
     let (args, dry_run) = (cx.args, cx.args.dry_run()?);
     let uids = cx.repeat((Vec::<String>::new(), errors), |cx, (uids, errors)| {
         let Some(item) = items.get(uids.len()) else {
-            return all_of(errors.clone()).map(|()| Some(std::sync::Arc::new(uids.clone())));
+            return aggregate_errors(errors.clone())
+                .map(|()| Some(std::sync::Arc::new(uids.clone())));
         };
-        let result = delete(cx, item, options).caught()?;
+        let result = delete(cx, item, options).catch_failure()?;
         uids.push(result.as_ref().cloned().unwrap_or_default());
         errors.extend(result.err().filter(|error| !(ignores_missing && error.code() == 404)));
         Ok(None)
@@ -115,17 +116,18 @@ pub(super) fn delete_all(
     if args.is_off("wait") || dry_run != DryRun::None {
         return Ok(());
     }
-    let deadline = *cx.once(|cx| Ok(cx.deadline(args.duration_nanos("timeout").unwrap_or(0))))?;
+    let deadline =
+        *cx.run_once(|cx| Ok(cx.deadline(args.duration_nanos("timeout").unwrap_or(0))))?;
     let deleted: Vec<_> = items.iter().zip(uids.iter()).collect();
     let mut errors =
-        cx.each(&deleted, |cx, (item, uid)| wait::until_deleted(cx, item, uid, deadline))?;
-    // Whoever may delete but not watch is not told so.
+        cx.for_each(&deleted, |cx, (item, uid)| wait::until_deleted(cx, item, uid, deadline))?;
+    // Ignore wait errors for users who may delete but not watch.
     errors.retain(|error| !matches!(error.code(), 403 | 405));
-    all_of(errors)
+    aggregate_errors(errors)
 }
 
 /// Returns the UID of the deleted object.
-fn delete(cx: &mut Context<'_>, item: &Item, options: &Value) -> Result<String> {
+fn delete(cx: &mut Context<'_>, item: &ResourceInfo, options: &Value) -> Result<String> {
     let (args, dry_run) = (cx.args, cx.args.dry_run()?);
     if item.name.is_empty() {
         return fail("resource name may not be empty");
@@ -139,19 +141,22 @@ fn delete(cx: &mut Context<'_>, item: &Item, options: &Value) -> Result<String> 
     let mut response = Value::Null;
     if dry_run != DryRun::Client {
         let request = Request::new("DELETE", item.path()).with_body(JSON, options);
-        response = cx.send(request).map_err(|error| error.when("deleting", &item.source))?;
+        response = cx.send(request).map_err(|error| error.with_source("deleting", &item.source))?;
     }
     let (kind, name) = (item.resource.qualified_kind(), &item.name);
     let force = if options["gracePeriodSeconds"] == 0 { "force " } else { "" };
-    let place = if item.resource.is_namespaced {
+    let scope = if item.resource.is_namespaced {
         format!(" from {} namespace", item.namespace)
     } else {
         String::new()
     };
     match args.text("output") {
-        "name" => cx.say(format!("{kind}/{name}"))?,
-        _ => cx.say(format!("{kind} \"{name}\" {force}deleted{place}{}", dry_run.suffix()))?,
+        "name" => cx.println(format!("{kind}/{name}"))?,
+        _ => cx.println(format!("{kind} \"{name}\" {force}deleted{scope}{}", dry_run.suffix()))?,
     }
-    Ok(crate::go_formatting::or(response.text("metadata.uid"), response.text("details.uid"))
-        .to_owned())
+    Ok(crate::go_formatting::non_empty_or(
+        response.text("metadata.uid"),
+        response.text("details.uid"),
+    )
+    .to_owned())
 }

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use crate::argument_parser::DryRun;
 use crate::context::Context;
-use crate::error::{Catch, Error, Result, all_of};
+use crate::error::{Catch, Error, Result, aggregate_errors};
 use crate::go_formatting::{SECOND_NANOS, format_duration, join, quote};
 use crate::json_field_access::Json;
 use crate::resource_discovery;
@@ -29,26 +29,26 @@ pub(super) const VERB: Verb = Verb {
     run,
 };
 
-/// A pod that has yet to go.
+/// A pod that has not been removed yet.
 #[derive(Clone, Debug)]
-struct Victim {
+struct PodToEvict {
     namespace: String,
     name: String,
     uid: String,
     is_evicted: bool,
-    /// When to try again, or to look again.
+    /// The time of the next retry or poll.
     due_nanos: i64,
 }
 
-impl Victim {
+impl PodToEvict {
     fn path(&self) -> String {
         resource_discovery::path("v1", "pods", &self.namespace, &self.name)
     }
 }
 
-/// The pods of a node that have to go, and what is to be said about them and the others.
-struct Plan {
-    victims: Vec<Victim>,
+/// The pods to evict from a node, and the filter's warnings and errors.
+struct DrainPlan {
+    evictions: Vec<PodToEvict>,
     filter: Filter,
 }
 
@@ -61,11 +61,11 @@ fn run(cx: &mut Context<'_>) -> Result {
             let Some(node) = nodes.items.get(*index) else {
                 return Ok(Some((errors.clone(), failed.clone())));
             };
-            match drain(cx, &node.name).caught()? {
-                Ok(()) => cx.say(format!("node/{} drained{suffix}", node.name))?,
+            match drain(cx, &node.name).catch_failure()? {
+                Ok(()) => cx.println(format!("node/{} drained{suffix}", node.name))?,
                 Err(error) => {
                     let name = quote(&node.name);
-                    cx.note(format!(
+                    cx.eprintln(format!(
                         "error: unable to drain node {name} due to error: {error}, continuing \
                          command..."
                     ));
@@ -80,47 +80,50 @@ fn run(cx: &mut Context<'_>) -> Result {
     if errors.is_empty() {
         return Ok(());
     }
-    cx.print_error(format!("There are pending nodes to be drained:\n{failed}"));
+    cx.eprint(format!("There are pending nodes to be drained:\n{failed}"));
     Err(Error::Many(errors))
 }
 
 fn drain(cx: &mut Context<'_>, node: &str) -> Result {
-    let plan = cx.once(|cx| plan(cx, node))?;
-    all_of(plan.filter.errors().into_iter().map(Error::from).collect())?;
+    let plan = cx.run_once(|cx| plan_drain(cx, node))?;
+    aggregate_errors(plan.filter.errors().into_iter().map(Error::from).collect())?;
     if let Some(warning) = plan.filter.warning() {
-        cx.note(warning);
+        cx.eprintln(warning);
     }
     if cx.args.dry_run()? == DryRun::Client {
-        return plan.victims.iter().try_for_each(|pod| {
-            cx.say(format!("evicting pod {}/{} (dry run)", pod.namespace, pod.name))
+        return plan.evictions.iter().try_for_each(|pod| {
+            cx.println(format!("evicting pod {}/{} (dry run)", pod.namespace, pod.name))
         });
     }
-    let Err(error) = remove_all(cx, &plan.victims).caught()? else { return Ok(()) };
-    if let Some(left) = self::plan(cx, node).caught()?.ok().filter(|left| !left.victims.is_empty())
+    let Err(error) = evict_all(cx, &plan.evictions).catch_failure()? else { return Ok(()) };
+    if let Some(remaining) = self::plan_drain(cx, node)
+        .catch_failure()?
+        .ok()
+        .filter(|remaining| !remaining.evictions.is_empty())
     {
-        cx.note(format!(
+        cx.eprintln(format!(
             "There are pending pods in node {} when an error occurred: {error}",
             quote(node)
         ));
-        cx.note(join(left.victims.iter().map(|pod| format!("pod/{}", pod.name)), "\n"));
+        cx.eprintln(join(remaining.evictions.iter().map(|pod| format!("pod/{}", pod.name)), "\n"));
     }
     Err(error)
 }
 
-fn plan(cx: &mut Context<'_>, node: &str) -> Result<Plan> {
+fn plan_drain(cx: &mut Context<'_>, node: &str) -> Result<DrainPlan> {
     let args = cx.args;
     let mut filter = Filter::new(Flags {
         ignore_daemonsets: args.is_on("ignore-daemonsets"),
         delete_emptydir_data: args.is_on("delete-emptydir-data"),
         force: args.is_on("force"),
     });
-    let pods = cx.once(|cx| {
+    let pods = cx.run_once(|cx| {
         cx.list("/api/v1/pods", args.text("pod-selector"), &format!("spec.nodeName={node}"))
     })?;
-    let mut victims = Vec::new();
+    let mut evictions = Vec::new();
     for pod in pods.iter() {
-        if filter.removes(pod, daemon_set(cx, pod)?) {
-            victims.push(Victim {
+        if filter.removes(pod, lookup_daemon_set(cx, pod)?) {
+            evictions.push(PodToEvict {
                 namespace: pod.namespace().to_owned(),
                 name: pod.name().to_owned(),
                 uid: pod.text("metadata.uid").to_owned(),
@@ -129,38 +132,41 @@ fn plan(cx: &mut Context<'_>, node: &str) -> Result<Plan> {
             });
         }
     }
-    Ok(Plan { victims, filter })
+    Ok(DrainPlan { evictions, filter })
 }
 
-fn daemon_set(cx: &mut Context<'_>, pod: &Value) -> Result<Option<DaemonSet>> {
+fn lookup_daemon_set(cx: &mut Context<'_>, pod: &Value) -> Result<Option<DaemonSet>> {
     let Some(name) = daemon_set_of(pod) else { return Ok(None) };
     let path = resource_discovery::path("apps/v1", "daemonsets", pod.namespace(), name);
-    Ok(Some(match cx.get(&path).caught()? {
+    Ok(Some(match cx.get(&path).catch_failure()? {
         Ok(_) => DaemonSet::Found,
         Err(error) if error.code() == 404 => DaemonSet::NotFound(error.to_string()),
         Err(error) => DaemonSet::Unreadable(error.to_string()),
     }))
 }
 
-/// kubectl works on all pods at once; here the pod that is due first takes the next step.
-fn remove_all(cx: &mut Context<'_>, victims: &[Victim]) -> Result {
+/// kubectl evicts all pods concurrently; here the pod with the earliest due time is processed next.
+fn evict_all(cx: &mut Context<'_>, evictions: &[PodToEvict]) -> Result {
     let deadline = cx.deadline(cx.args.duration_nanos("timeout").unwrap_or(0));
     cx.repeat(
-        (victims.to_vec(), Vec::new()),
-        |cx, (pending, errors): &mut (Vec<Victim>, Vec<Error>)| {
+        (evictions.to_vec(), Vec::new()),
+        |cx, (pending, errors): &mut (Vec<PodToEvict>, Vec<Error>)| {
             let Some(index) = (0..pending.len()).min_by_key(|index| pending[*index].due_nanos)
             else {
-                return all_of(errors.clone()).map(Some);
+                return aggregate_errors(errors.clone()).map(Some);
             };
             let wait_nanos = pending[index].due_nanos.saturating_sub(cx.now_nanos);
             if wait_nanos > 0 {
                 cx.sleep(wait_nanos.unsigned_abs().div_ceil(1_000_000))?;
             }
-            let is_late = deadline.is_some_and(|deadline| cx.now_nanos >= deadline);
+            let timed_out = deadline.is_some_and(|deadline| cx.now_nanos >= deadline);
             let pod = &mut pending[index];
-            let is_done =
-                if pod.is_evicted { is_gone(cx, pod, is_late) } else { evict(cx, pod, is_late) }
-                    .caught()?;
+            let is_done = if pod.is_evicted {
+                poll_deleted(cx, pod, timed_out)
+            } else {
+                evict(cx, pod, timed_out)
+            }
+            .catch_failure()?;
             if !matches!(is_done, Ok(false)) {
                 pending.remove(index);
             }
@@ -171,7 +177,7 @@ fn remove_all(cx: &mut Context<'_>, victims: &[Victim]) -> Result {
 }
 
 /// Returns whether nothing is left to do for the pod.
-fn evict(cx: &mut Context<'_>, pod: &mut Victim, is_late: bool) -> Result<bool> {
+fn evict(cx: &mut Context<'_>, pod: &mut PodToEvict, timed_out: bool) -> Result<bool> {
     let (args, dry_run) = (cx.args, cx.args.dry_run()?);
     let subject =
         format!("error when evicting pods/{} -n {}", quote(&pod.name), quote(&pod.namespace));
@@ -185,20 +191,20 @@ fn evict(cx: &mut Context<'_>, pod: &mut Victim, is_late: bool) -> Result<bool> 
     let request = if args.is_on("disable-eviction") {
         Request::new("DELETE", pod.path()).with_body(JSON, &options)
     } else {
-        cx.say(format!("evicting pod {}/{}{}", pod.namespace, pod.name, dry_run.suffix()))?;
+        cx.println(format!("evicting pod {}/{}{}", pod.namespace, pod.name, dry_run.suffix()))?;
         let metadata = json!({"name": pod.name, "namespace": pod.namespace});
         let eviction = json!({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": metadata, "deleteOptions": options});
         Request::new("POST", pod.path() + "/eviction").with_body(JSON, &eviction)
     };
-    if is_late {
+    if timed_out {
         let timeout = format_duration(args.duration_nanos("timeout").unwrap_or(0));
         return Err(format!("{subject}: global timeout reached: {timeout}").into());
     }
-    match cx.send(request).caught()? {
+    match cx.send(request).catch_failure()? {
         Ok(_) => (pod.is_evicted, pod.due_nanos) = (true, cx.now_nanos),
         Err(error) if error.code() == 404 => return Ok(true),
         Err(error) if error.code() == 429 => {
-            cx.note(format!("{subject} (will retry after {RETRY_SECONDS}s): {error}"));
+            cx.eprintln(format!("{subject} (will retry after {RETRY_SECONDS}s): {error}"));
             pod.due_nanos = cx.now_nanos.saturating_add(i64::from(RETRY_SECONDS) * SECOND_NANOS);
         }
         Err(error) => return Err(format!("{subject}: {error}").into()),
@@ -206,18 +212,21 @@ fn evict(cx: &mut Context<'_>, pod: &mut Victim, is_late: bool) -> Result<bool> 
     Ok(pod.is_evicted && dry_run == DryRun::Server)
 }
 
-fn is_gone(cx: &mut Context<'_>, pod: &mut Victim, is_late: bool) -> Result<bool> {
+fn poll_deleted(cx: &mut Context<'_>, pod: &mut PodToEvict, timed_out: bool) -> Result<bool> {
     let (name, namespace) = (quote(&pod.name), quote(&pod.namespace));
     let subject =
         format!("error when waiting for pod {name} in namespace {namespace} to terminate");
-    if is_late {
+    if timed_out {
         return Err(format!("{subject}: context deadline exceeded").into());
     }
-    let current = cx.get(&pod.path()).if_found().or_say(|error| format!("{subject}: {error}"))?;
+    let current = cx
+        .get(&pod.path())
+        .ignore_not_found()
+        .map_err_message(|error| format!("{subject}: {error}"))?;
     if current.is_some_and(|current| current.text("metadata.uid") == pod.uid) {
         pod.due_nanos = cx.now_nanos.saturating_add(i64::from(POLL_SECONDS) * SECOND_NANOS);
         return Ok(false);
     }
     let operation = if cx.args.is_on("disable-eviction") { "deleted" } else { "evicted" };
-    cx.say(format!("pod/{} {operation}", pod.name)).map(|()| true)
+    cx.println(format!("pod/{} {operation}", pod.name)).map(|()| true)
 }

@@ -5,14 +5,14 @@
 use prova_protocol::yaml;
 use serde_json::Value;
 
-use crate::api_client::items_of;
+use crate::api_client::into_list_items;
 use crate::context::Context;
-use crate::error::{Result, all_of, fail};
-use crate::invocation_state_machine::Need;
+use crate::error::{Result, aggregate_errors, fail};
+use crate::invocation_state_machine::IoRequest;
 use crate::json_field_access::{Json, go_json};
-use crate::object_selection::{Item, Select};
-use crate::output_formats::{self, Format, Printer};
-use crate::verbs::mutation_helpers::{LAST_APPLIED, difference, with_last_applied};
+use crate::object_selection::{ResourceInfo, SelectOptions};
+use crate::output_formats::{self, PrintFormat, Printer};
+use crate::verbs::mutation_helpers::{LAST_APPLIED, two_way_patch, with_last_applied};
 use crate::verbs::{FILES, VALIDATE, Verb};
 
 pub(super) const VERB: Verb = Verb {
@@ -41,54 +41,60 @@ fn run(cx: &mut Context<'_>) -> Result {
     if !["", "yaml", "json"].contains(&args.text("output")) {
         return fail("the flag 'output' must be one of yaml|json");
     }
-    let mut items = cx.select_all(Select::listed(&args.operands))?.items.clone();
+    let mut items = cx.select_all(SelectOptions::by_name_or_all(&args.operands))?.items.clone();
     for item in &mut items {
         item.object.remove("metadata", "managedFields");
     }
     let original = match &items[..] {
         [] => return fail("edit cancelled, no objects found"),
-        [only] => only.object.clone(),
-        _ => output_formats::list_of(items.iter().map(|item| item.object.clone()).collect()),
+        [item] => item.object.clone(),
+        _ => output_formats::to_list_object(items.iter().map(|item| item.object.clone()).collect()),
     };
     let text = match args.text("output") {
-        "json" => output_formats::pretty(&original, false),
+        "json" => output_formats::to_pretty_json(&original, false),
         _ => format!("{HEADER}{}", yaml::to_string(&original)),
     };
-    let documents = cx.documents(Need::Edit(text))?.into_iter().filter(|(_, d)| !d.is_null());
+    let documents =
+        cx.read_documents(IoRequest::Edit(text))?.into_iter().filter(|(_, d)| !d.is_null());
     let edited: Vec<Value> = documents
-        .flat_map(|(_, d)| if d["kind"] == "List" { items_of(d) } else { vec![d] })
+        .flat_map(|(_, d)| if d["kind"] == "List" { into_list_items(d) } else { vec![d] })
         .collect();
     if edited.is_empty() {
-        cx.note("Edit cancelled, saved file was empty.");
+        cx.eprintln("Edit cancelled, saved file was empty.");
         return Ok(());
     }
     if edited.iter().eq(items.iter().map(|item| &item.object)) {
-        cx.note("Edit cancelled, no changes made.");
+        cx.eprintln("Edit cancelled, no changes made.");
         return Ok(());
     }
     let mut printer = Printer::new(cx)?;
-    printer.format = Format::Report;
-    let errors = cx.each(&edited, |cx, object| {
+    printer.format = PrintFormat::Report;
+    let errors = cx.for_each(&edited, |cx, object| {
         let identity = |o: &Value| {
             [o.text("apiVersion"), o.text("kind"), o.namespace(), o.name()].map(str::to_owned)
         };
         match items.iter().find(|item| identity(&item.object) == identity(object)) {
-            Some(item) => save(cx, &printer, item, object),
+            Some(item) => save_edit(cx, &printer, item, object),
             None => fail("At least one of apiVersion, kind and name was changed"),
         }
     })?;
-    all_of(errors)
+    aggregate_errors(errors)
 }
 
-fn save(cx: &mut Context<'_>, printer: &Printer, item: &Item, edited: &Value) -> Result {
+fn save_edit(
+    cx: &mut Context<'_>,
+    printer: &Printer,
+    item: &ResourceInfo,
+    edited: &Value,
+) -> Result {
     let args = cx.args;
     let saves_config = args.is_on("save-config") && edited.annotation(LAST_APPLIED).is_some();
     let edited = if saves_config { with_last_applied(edited) } else { edited.clone() };
-    let Some((patch_type, patch)) = difference(item, &edited)? else {
+    let Some((patch_type, patch)) = two_way_patch(item, &edited)? else {
         return printer.print(cx, &edited, "skipped");
     };
     if args.is_on("output-patch") {
-        cx.say(format!("Patch: {}", go_json(&patch)))?;
+        cx.println(format!("Patch: {}", go_json(&patch)))?;
     }
     let target = format!("{}/{}", item.path(), args.text("subresource"));
     let patched = cx.patch(target.trim_end_matches('/'), "kubectl-edit", patch_type, &patch)?;

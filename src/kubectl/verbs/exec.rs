@@ -7,7 +7,7 @@ use crate::context::Context;
 use crate::error::{Error, Result, fail};
 use crate::go_formatting::url_encode;
 use crate::json_field_access::Json;
-use crate::object_selection::Select;
+use crate::object_selection::SelectOptions;
 use crate::resource_discovery;
 use crate::verbs::{Verb, target_pod};
 
@@ -22,10 +22,10 @@ pub(super) const VERB: Verb = Verb {
 
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let (target, command) = match args.around_dash() {
+    let (target, command) = match args.split_at_dash() {
         ([], _) => return fail("pod, type/name or --filename must be specified"),
         ([_, _, ..], _) if args.dash.is_none() => {
-            return args.usage(
+            return args.usage_error(
                 "exec [POD] [COMMAND] is not supported anymore. Use exec [POD] -- [COMMAND] \
                  instead",
             );
@@ -33,10 +33,10 @@ fn run(cx: &mut Context<'_>) -> Result {
         (_, []) => return fail("you must specify at least one command for the container"),
         ([target, ..], command) => (target, command),
     };
-    let selection = cx.select_all(Select::named(&target_pod::operand(target)))?;
+    let selection = cx.select_all(SelectOptions::by_name(&target_pod::pod_operand(target)))?;
     let mut pod = selection.items.first().map(|item| item.object.clone()).unwrap_or_default();
     if pod["kind"] != "Pod" {
-        pod = target_pod::of(cx, &pod, "attach to", 60)?.swap_remove(0);
+        pod = target_pod::find_pods(cx, &pod, "attach to", 60)?.swap_remove(0);
     }
     if target_pod::is_finished(&pod) {
         let phase = pod.text("status.phase");
@@ -49,21 +49,20 @@ fn run(cx: &mut Context<'_>) -> Result {
         name => name,
     };
     if args.is_on("tty") && args.is_on("stdin") && !args.is_on("quiet") {
-        cx.note("Unable to use a TTY - input is not a terminal or the right kind of file");
+        cx.eprintln("Unable to use a TTY - input is not a terminal or the right kind of file");
     }
-    let words: Vec<_> =
-        command.iter().map(|word| format!("command={}", url_encode(word))).collect();
+    let params: Vec<_> = command.iter().map(|arg| format!("command={}", url_encode(arg))).collect();
     let path = format!(
         "{}/exec?{}",
         resource_discovery::path("v1", "pods", pod.namespace(), pod.name()),
-        words.join("&")
+        params.join("&")
     );
     let target =
         with_query(&path, &[("container", container), ("stderr", "true"), ("stdout", "true")]);
     let result =
         cx.send(Request { accept: EXEC_RESULT.to_owned(), ..Request::new("POST", target) })?;
     cx.print(result.text("stdout"))?;
-    cx.print_error(result.text("stderr"));
+    cx.eprint(result.text("stderr"));
     match i32::try_from(result.int("exitCode")).unwrap_or(1) {
         0 => Ok(()),
         code => Err(Error::Exit(format!("command terminated with exit code {code}"), code)),

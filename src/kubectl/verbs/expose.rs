@@ -4,12 +4,12 @@ use serde_json::{Value, json};
 
 use crate::context::Context;
 use crate::error::{Result, fail};
-use crate::go_formatting::{or, quote};
+use crate::go_formatting::{non_empty_or, quote};
 use crate::json_field_access::Json;
 use crate::label_selector_text;
-use crate::object_selection::{Item, Select};
+use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
-use crate::resource_discovery::qualified;
+use crate::resource_discovery::qualified_name;
 use crate::verbs::mutation_helpers::{apply_overrides, int_or_string};
 use crate::verbs::{FILES, Verb, WRITE, create, target_pod};
 
@@ -32,24 +32,29 @@ fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let printer = Printer::typed(cx)?;
     let is_offline = args.get("filename").is_some();
-    let selection =
-        cx.select(Select { is_offline, ignores_selector: true, ..Select::named(&args.operands) })?;
+    let selection = cx.select(SelectOptions {
+        is_offline,
+        ignores_selector: true,
+        ..SelectOptions::by_name(&args.operands)
+    })?;
     cx.visit(&selection, |cx, item| {
-        let mut service = service(cx, item)?;
+        let mut service = build_service(cx, item)?;
         apply_overrides(args, &mut service)?;
         let service = create::submit(cx, &printer, "services", "kubectl-expose", service)?;
         printer.print(cx, &service, "exposed")
     })
 }
 
-fn service(cx: &Context<'_>, item: &Item) -> Result<Value> {
+fn build_service(cx: &Context<'_>, item: &ResourceInfo) -> Result<Value> {
     let (args, object) = (cx.args, &item.object);
     let kind = item.resource.kind.as_str();
-    let own_selector = match kind {
+    let default_selector = match kind {
         "Pod" => object.at("metadata.labels"),
         "Service" | "ReplicationController" => object.at("spec.selector"),
         "Deployment" | "ReplicaSet" => object.at("spec.selector.matchLabels"),
-        _ => return fail(format!("cannot expose a {}", qualified(kind, &item.resource.group))),
+        _ => {
+            return fail(format!("cannot expose a {}", qualified_name(kind, &item.resource.group)));
+        }
     };
     let problem = "couldn't retrieve selectors via --selector flag or introspection";
     let selector = match args.text("selector") {
@@ -58,26 +63,26 @@ fn service(cx: &Context<'_>, item: &Item) -> Result<Value> {
                 "{problem}: couldn't convert expressions to map-based selector format"
             ));
         }
-        "" if own_selector.pairs("").is_empty() => {
-            let what = if kind == "Pod" {
+        "" if default_selector.pairs("").is_empty() => {
+            let reason = if kind == "Pod" {
                 "pod has no labels and cannot be exposed"
             } else {
                 "service has no pod selector set"
             };
-            return fail(format!("{problem}: the {what}"));
+            return fail(format!("{problem}: the {reason}"));
         }
-        "" => own_selector.clone(),
-        text => label_selector_text::parse_set(text)?,
+        "" => default_selector.clone(),
+        text => label_selector_text::parse_labels(text)?,
     };
-    let name: String = or(args.text("name"), &item.name).chars().take(63).collect();
-    let mut service = create::service_named(&name);
+    let name: String = non_empty_or(args.text("name"), &item.name).chars().take(63).collect();
+    let mut service = create::new_service(&name);
     service.set("spec.selector", selector);
-    let labels = args.get("labels").map(label_selector_text::parse_set).transpose()?;
+    let labels = args.get("labels").map(label_selector_text::parse_labels).transpose()?;
     service.set_unless_empty(
         "metadata.labels",
         labels.unwrap_or(object.at("metadata.labels").clone()),
     );
-    service.set_unless_empty("spec.ports", ports(cx, object)?);
+    service.set_unless_empty("spec.ports", service_ports(cx, object)?);
     service.set_unless_empty("spec.externalIPs", Vec::from_iter(args.get("external-ip")));
     service.set_unless_empty("spec.type", args.text("type"));
     service.set_unless_empty("spec.clusterIP", args.text("cluster-ip"));
@@ -93,7 +98,7 @@ fn service(cx: &Context<'_>, item: &Item) -> Result<Value> {
     Ok(service)
 }
 
-fn ports(cx: &Context<'_>, object: &Value) -> Result<Vec<Value>> {
+fn service_ports(cx: &Context<'_>, object: &Value) -> Result<Vec<Value>> {
     let args = cx.args;
     let containers = target_pod::spec_path(object.text("kind"))
         .map_or(&[][..], |path| object.at(path).list("containers"));
@@ -102,7 +107,9 @@ fn ports(cx: &Context<'_>, object: &Value) -> Result<Vec<Value>> {
         .flat_map(|container| container.list("ports"))
         .chain(object.list("spec.ports"));
     let declared: Vec<(i64, &str)> = declared
-        .map(|p| (p.int("containerPort").max(p.int("port")), or(p.text("protocol"), "TCP")))
+        .map(|p| {
+            (p.int("containerPort").max(p.int("port")), non_empty_or(p.text("protocol"), "TCP"))
+        })
         .collect();
     let mut numbers = Vec::new();
     for text in args.list("port") {
@@ -123,7 +130,7 @@ fn ports(cx: &Context<'_>, object: &Value) -> Result<Vec<Value>> {
         let mut protocols: Vec<&str> =
             declared.iter().filter(|(n, _)| n == number).map(|(_, protocol)| *protocol).collect();
         if protocols.is_empty() || args.get("protocol").is_some() {
-            protocols = vec![or(args.text("protocol"), "TCP")];
+            protocols = vec![non_empty_or(args.text("protocol"), "TCP")];
         }
         for protocol in &protocols {
             let target = args.get("target-port").map_or((*number).into(), int_or_string);

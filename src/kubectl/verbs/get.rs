@@ -3,14 +3,14 @@
 use prova_protocol::message::Request;
 use serde_json::{Value, json};
 
-use crate::api_client::{decode, items_of, with_query};
+use crate::api_client::{decode, into_list_items, with_query};
 use crate::context::Context;
-use crate::error::{Error, Result, all_of, fail};
-use crate::invocation_state_machine::Need;
+use crate::error::{Error, Result, aggregate_errors, fail};
+use crate::invocation_state_machine::IoRequest;
 use crate::json_field_access::{Json, go_json};
-use crate::object_selection::{Item, Select};
-use crate::output_formats::{self, Format, Printer};
-use crate::tab_writer::{self, Tabs};
+use crate::object_selection::{ResourceInfo, SelectOptions};
+use crate::output_formats::{self, PrintFormat, Printer};
+use crate::tab_writer::{self, TabWriter};
 use crate::table_output::{self, TablePrinter};
 use crate::verbs::{FILES, Verb};
 
@@ -29,7 +29,7 @@ pub(super) const VERB: Verb = Verb {
     run,
 };
 
-enum Output {
+enum GetOutput {
     Table,
     Columns(Vec<(String, String)>),
     Objects(Printer),
@@ -40,11 +40,11 @@ fn run(cx: &mut Context<'_>) -> Result {
     let is_watch = args.is_on("watch") || args.is_on("watch-only");
     let format = args.text("output");
     if !args.text("raw").is_empty() {
-        return raw(cx, is_watch);
+        return get_raw(cx, is_watch);
     }
     if !is_watch && args.operands.is_empty() && args.get("filename").is_none() {
-        cx.note(MISSING_TYPE.replace("VERB", "get") + "\n");
-        return args.usage(
+        cx.eprintln(MISSING_TYPE.replace("VERB", "get") + "\n");
+        return args.usage_error(
             "Required resource not specified.\nUse \"kubectl explain <resource>\" for a detailed \
              description of that resource (e.g. kubectl explain pods).",
         );
@@ -56,57 +56,62 @@ fn run(cx: &mut Context<'_>) -> Result {
     if args.is_on("output-watch-events") && !is_watch {
         return fail("--output-watch-events option can only be used with --watch or --watch-only");
     }
-    let select =
-        Select { as_table, keeps_lists: as_table || is_watch, ..Select::listed(&args.operands) };
+    let select = SelectOptions {
+        as_table,
+        keeps_lists: as_table || is_watch,
+        ..SelectOptions::by_name_or_all(&args.operands)
+    };
     let selection = cx.select(select)?;
     let mut errors = selection.errors.clone();
     errors.retain(|error| !(args.is_on("ignore-not-found") && error.code() == 404));
-    let output = match table_output::custom_columns(cx)? {
-        Some(columns) => Output::Columns(columns),
-        None if as_table => Output::Table,
-        None => Output::Objects(Printer::new(cx)?),
+    let output = match table_output::parse_custom_columns(cx)? {
+        Some(columns) => GetOutput::Columns(columns),
+        None if as_table => GetOutput::Table,
+        None => GetOutput::Objects(Printer::new(cx)?),
     };
     if is_watch {
-        all_of(errors)?;
+        aggregate_errors(errors)?;
         return watch(cx, select, &selection.items, &output);
     }
     if as_table {
         return print_tables(cx, &selection.items, errors);
     }
     if selection.items.is_empty() && (selection.is_single || args.is_on("ignore-not-found")) {
-        return all_of(errors);
+        return aggregate_errors(errors);
     }
     let mut objects: Vec<Value> = selection.items.iter().map(|item| item.object.clone()).collect();
     table_output::sort_by(&mut objects, "", args.text("sort-by"))?;
     match (&output, &objects[..]) {
-        (Output::Objects(printer), [only]) if selection.is_single => printer.print(cx, only, "")?,
-        (Output::Objects(printer), _) => {
-            printer.print(cx, &output_formats::list_of(objects), "")?
+        (GetOutput::Objects(printer), [object]) if selection.is_single => {
+            printer.print(cx, object, "")?
         }
-        (Output::Columns(columns), _) => {
-            let lines = table_output::custom_lines(columns, &objects, !args.is_on("no-headers"))?;
-            cx.print(tab_writer::table(&lines))?;
+        (GetOutput::Objects(printer), _) => {
+            printer.print(cx, &output_formats::to_list_object(objects), "")?
         }
-        (Output::Table, _) => {}
+        (GetOutput::Columns(columns), _) => {
+            let lines =
+                table_output::format_custom_columns(columns, &objects, !args.is_on("no-headers"))?;
+            cx.print(tab_writer::align_table(&lines))?;
+        }
+        (GetOutput::Table, _) => {}
     }
-    all_of(errors)
+    aggregate_errors(errors)
 }
 
 pub(super) const MISSING_TYPE: &str = "You must specify the type of resource to VERB. Use \
                                        \"kubectl api-resources\" for a complete list of supported \
                                        resources.";
 
-/// Says that a list is empty.
-pub(super) fn note_nothing_found(cx: &mut Context<'_>, is_namespaced: bool) {
+pub(super) fn print_no_resources(cx: &mut Context<'_>, is_namespaced: bool) {
     match cx.args.scope() {
         namespace if is_namespaced && !namespace.is_empty() => {
-            cx.note(format!("No resources found in {namespace} namespace."));
+            cx.eprintln(format!("No resources found in {namespace} namespace."));
         }
-        _ => cx.note("No resources found"),
+        _ => cx.eprintln("No resources found"),
     }
 }
 
-fn raw(cx: &mut Context<'_>, is_watch: bool) -> Result {
+fn get_raw(cx: &mut Context<'_>, is_watch: bool) -> Result {
     let (args, target) = (cx.args, cx.args.text("raw"));
     if !args.operands.is_empty() {
         return fail("arguments may not be passed when --raw is specified");
@@ -129,13 +134,13 @@ fn raw(cx: &mut Context<'_>, is_watch: bool) -> Result {
         let print = |cx: &mut Context<'_>, (): &mut (), line: &[u8]| {
             cx.print(String::from_utf8_lossy(line)).map(|()| false)
         };
-        return cx.stream(&request, None, (), print).map(drop);
+        return cx.stream_lines(&request, None, (), print).map(drop);
     }
-    let response = cx.exchange(&request, Need::Send)?;
+    let response = cx.send_with_retries(&request, IoRequest::Send)?;
     cx.print(String::from_utf8_lossy(&response.body))
 }
 
-fn table_printer(cx: &Context<'_>, item: &Item, with_kind: bool) -> TablePrinter {
+fn table_printer(cx: &Context<'_>, item: &ResourceInfo, with_kind: bool) -> TablePrinter {
     let with_kind = with_kind || cx.args.is_on("show-kind");
     let prefix = if with_kind { item.resource.qualified_kind() + "/" } else { String::new() };
     TablePrinter::new(cx.args.is_on("all-namespaces") && item.resource.is_namespaced, prefix)
@@ -151,38 +156,38 @@ fn sorted_table(cx: &Context<'_>, response: &Value) -> Value {
     table
 }
 
-fn print_tables(cx: &mut Context<'_>, items: &[Item], errors: Vec<Error>) -> Result {
-    let groups: Vec<&[Item]> =
-        items.chunk_by(|a, b| a.resource.long_name() == b.resource.long_name()).collect();
+fn print_tables(cx: &mut Context<'_>, items: &[ResourceInfo], errors: Vec<Error>) -> Result {
+    let groups: Vec<&[ResourceInfo]> =
+        items.chunk_by(|a, b| a.resource.format_gvr() == b.resource.format_gvr()).collect();
     let mut tables = Vec::new();
     for group in &groups {
         let mut printer = table_printer(cx, &group[0], groups.len() > 1);
         let mut lines = String::new();
         for item in *group {
-            lines += &printer.lines(cx.args, &sorted_table(cx, &item.object), "");
+            lines += &printer.format_rows(cx.args, &sorted_table(cx, &item.object), "");
         }
-        tables.extend((!lines.is_empty()).then(|| tab_writer::table(&lines)));
+        tables.extend((!lines.is_empty()).then(|| tab_writer::align_table(&lines)));
     }
     if tables.is_empty() && errors.is_empty() && !cx.args.is_on("ignore-not-found") {
-        note_nothing_found(cx, items.iter().all(|item| item.resource.is_namespaced));
+        print_no_resources(cx, items.iter().all(|item| item.resource.is_namespaced));
     }
     cx.print(tables.join(if cx.args.is_on("no-headers") { "" } else { "\n" }))?;
-    all_of(errors)
+    aggregate_errors(errors)
 }
 
-/// What a watch remembers about its output.
+/// The output state of a watch.
 #[derive(Clone)]
-struct Watcher {
+struct WatchPrinter {
     table: TablePrinter,
-    tabs: Tabs,
+    tabs: TabWriter,
     has_printed: bool,
 }
 
-impl Watcher {
+impl WatchPrinter {
     fn print(
         &mut self,
         cx: &mut Context<'_>,
-        output: &Output,
+        output: &GetOutput,
         event: &str,
         objects: &[Value],
     ) -> Result {
@@ -196,56 +201,69 @@ impl Watcher {
                 json!({"type": event, "object": object})
             };
             text += &match output {
-                Output::Table => {
-                    self.table.lines(cx.args, &table_output::as_table(object, cx.now_nanos), event)
-                }
-                Output::Columns(columns) => table_output::custom_lines(
+                GetOutput::Table => self.table.format_rows(
+                    cx.args,
+                    &table_output::as_table(object, cx.now_nanos),
+                    event,
+                ),
+                GetOutput::Columns(columns) => table_output::format_custom_columns(
                     columns,
                     &[wrapped],
                     is_first && !cx.args.is_on("no-headers"),
                 )?,
-                Output::Objects(printer) if printer.format == Format::Json && !event.is_empty() => {
+                GetOutput::Objects(printer)
+                    if printer.format == PrintFormat::Json && !event.is_empty() =>
+                {
                     let object = go_json(object);
                     format!("{{\"type\":\"{event}\",\"object\":{object}}}\n")
                 }
-                Output::Objects(printer) if printer.format == Format::Name => {
+                GetOutput::Objects(printer) if printer.format == PrintFormat::Name => {
                     printer.render(object, "")?
                 }
-                Output::Objects(printer) if printer.format == Format::Yaml && !is_first => {
+                GetOutput::Objects(printer) if printer.format == PrintFormat::Yaml && !is_first => {
                     format!("---\n{}", printer.render(&wrapped, "")?)
                 }
-                Output::Objects(printer) => printer.render(&wrapped, "")?,
+                GetOutput::Objects(printer) => printer.render(&wrapped, "")?,
             };
         }
-        cx.print(if matches!(output, Output::Objects(_)) { text } else { self.tabs.align(&text) })
+        cx.print(if matches!(output, GetOutput::Objects(_)) {
+            text
+        } else {
+            self.tabs.align(&text)
+        })
     }
 }
 
-fn watch(cx: &mut Context<'_>, select: Select<'_>, items: &[Item], output: &Output) -> Result {
+fn watch(
+    cx: &mut Context<'_>,
+    select: SelectOptions<'_>,
+    items: &[ResourceInfo],
+    output: &GetOutput,
+) -> Result {
     let args = cx.args;
     let item = match items {
         [] => return Ok(()),
-        [only] => only,
+        [item] => item,
         [first, rest @ ..] if rest.iter().any(|item| item.resource.kind != first.resource.kind) => {
             return fail("you may only specify a single resource type");
         }
         _ => return fail("you may only watch a single resource or type of resource at a time"),
     };
-    let watcher = (*cx.once(|cx| {
+    let watcher = (*cx.run_once(|cx| {
         let table = table_printer(cx, item, false);
-        let mut watcher = Watcher { table, tabs: Tabs::for_table(), has_printed: false };
+        let mut watcher = WatchPrinter { table, tabs: TabWriter::for_table(), has_printed: false };
         if !args.text("sort-by").is_empty() {
-            cx.note(
+            cx.eprintln(
                 "warning: --watch requested, --sort-by will be ignored for watch events received",
             );
         }
         let first = match output {
             _ if args.is_on("watch-only") => Vec::new(),
-            Output::Table => vec![sorted_table(cx, &item.object)],
-            Output::Columns(_) | Output::Objects(_) if item.name.is_empty() => {
-                items_of(item.object.clone())
+            GetOutput::Table => vec![sorted_table(cx, &item.object)],
+            GetOutput::Columns(_) | GetOutput::Objects(_) if item.name.is_empty() => {
+                into_list_items(item.object.clone())
             }
-            Output::Columns(_) | Output::Objects(_) => vec![item.object.clone()],
+            GetOutput::Columns(_) | GetOutput::Objects(_) => vec![item.object.clone()],
         };
         watcher.print(cx, output, "ADDED", &first)?;
         Ok(watcher)
@@ -264,7 +282,7 @@ fn watch(cx: &mut Context<'_>, select: Select<'_>, items: &[Item], output: &Outp
         ("watch", "true"),
     ];
     let request = cx.read_request(select, &with_query(&item.collection(), &query));
-    cx.stream(&request, None, (watcher, skips_first), |cx, (watcher, skips), line| {
+    cx.stream_lines(&request, None, (watcher, skips_first), |cx, (watcher, skips), line| {
         let event = decode(line)?;
         if event["type"] == "ERROR" {
             return Err(Error::Status(event["object"].clone()));

@@ -1,18 +1,18 @@
-//! `kubectl label`, and what `kubectl annotate` shares with it.
+//! `kubectl label`, and helpers shared with `kubectl annotate`.
 
 use prova_protocol::kubectl_rules::labels;
 use prova_protocol::merge_patch;
 use serde_json::Value;
 
 use crate::api_client::MERGE_PATCH;
-use crate::argument_parser::Arguments;
+use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
-use crate::error::{Result, all_of, fail};
+use crate::error::{Result, aggregate_errors, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
-use crate::object_selection::{Item, Select};
+use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
-use crate::verbs::mutation_helpers::objects_and_changes;
+use crate::verbs::mutation_helpers::split_objects_and_changes;
 use crate::verbs::{FILES, Verb, WRITE};
 
 pub(super) const VERB: Verb = Verb {
@@ -33,10 +33,9 @@ pub(super) const FLAGS: &[&str] = &[
 ];
 
 /// A key with its new value; `None` removes the key.
-pub(super) type Change<'a> = (&'a str, Option<&'a str>);
+pub(super) type KeyChange<'a> = (&'a str, Option<&'a str>);
 
-/// Why a text is no label value.
-pub(super) fn value_problem(value: &str) -> Option<&'static str> {
+pub(super) fn label_value_error(value: &str) -> Option<&'static str> {
     let is_inner = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
     if value.len() > 63 {
         Some("must be no more than 63 characters")
@@ -52,19 +51,19 @@ pub(super) fn value_problem(value: &str) -> Option<&'static str> {
     }
 }
 
-/// Parses the operands of `label` or `annotate`; `what` is the word for one entry.
-pub(super) fn parse<'a>(
-    args: &'a Arguments,
-    what: &str,
-) -> Result<(&'a [String], Vec<Change<'a>>)> {
-    let (objects, words) = objects_and_changes(args, what)?;
-    let change = |word: &'a String| match word.split_once('=') {
+/// Parses the operands of `label` or `annotate`. `noun` names an entry in error messages.
+pub(super) fn parse_changes<'a>(
+    args: &'a KubectlArgs,
+    noun: &str,
+) -> Result<(&'a [String], Vec<KeyChange<'a>>)> {
+    let (objects, specs) = split_objects_and_changes(args, noun)?;
+    let change = |spec: &'a String| match spec.split_once('=') {
         Some((key, value)) => (key, Some(value)),
-        None => (word.strip_suffix('-').unwrap_or(word), None),
+        None => (spec.strip_suffix('-').unwrap_or(spec), None),
     };
-    let changes: Vec<_> = words.iter().map(change).collect();
+    let changes: Vec<_> = specs.iter().map(change).collect();
     if changes.is_empty() && !args.is_on("list") {
-        return fail(format!("at least one {what} update is required"));
+        return fail(format!("at least one {noun} update is required"));
     }
     if args.is_on("list") && !args.text("output").is_empty() {
         return fail("--list and --output may not be specified together");
@@ -73,30 +72,30 @@ pub(super) fn parse<'a>(
 }
 
 /// The keys that are both set and removed.
-pub(super) fn contradictions<'a>(changes: &[Change<'a>]) -> Vec<&'a str> {
-    let both =
+pub(super) fn conflicting_keys<'a>(changes: &[KeyChange<'a>]) -> Vec<&'a str> {
+    let conflicts =
         changes.iter().filter(|(key, value)| value.is_some() && changes.contains(&(key, None)));
-    both.map(|(key, _)| *key).collect()
+    conflicts.map(|(key, _)| *key).collect()
 }
 
 /// The keys whose present value would be replaced without `--overwrite`, with that value.
-pub(super) fn overwritten<'a>(
-    args: &Arguments,
+pub(super) fn overwrite_conflicts<'a>(
+    args: &KubectlArgs,
     map: &'a Value,
-    changes: &[Change<'a>],
+    changes: &[KeyChange<'a>],
 ) -> Vec<(&'a str, &'a str)> {
     let conflict =
         |(key, new): &(&'a str, Option<&str>)| Some((*key, labels::overwritten(map, key, *new)?));
     changes.iter().filter(|_| !args.is_on("overwrite")).filter_map(conflict).collect()
 }
 
-/// Changes the map `metadata.FIELD`. Returns the object as changed here, and as the server has it.
-pub(super) fn update(
+/// Updates the map `metadata.FIELD`. Returns the locally modified object and the server's response.
+pub(super) fn update_metadata(
     cx: &mut Context<'_>,
     printer: &Printer,
-    item: &Item,
+    item: &ResourceInfo,
     field: &str,
-    changes: &[Change<'_>],
+    changes: &[KeyChange<'_>],
 ) -> Result<(Value, Value)> {
     let (args, path) = (cx.args, format!("metadata.{field}"));
     let mut changed = item.object.clone();
@@ -115,43 +114,43 @@ pub(super) fn update(
     Ok((changed, stored))
 }
 
-/// Follows `--list`.
-pub(super) fn list(
+/// Implements `--list`.
+pub(super) fn print_entries(
     cx: &mut Context<'_>,
-    item: &Item,
+    item: &ResourceInfo,
     is_single: bool,
     field: &str,
     object: &Value,
 ) -> Result {
     if !is_single {
         let (kind, group, name) = (&item.resource.kind, &item.resource.group, &item.name);
-        cx.say(format!("Listing {field} for {kind}.{group}/{name}:"))?;
+        cx.println(format!("Listing {field} for {kind}.{group}/{name}:"))?;
     }
     let indent = if is_single { "" } else { " " };
     object["metadata"]
         .pairs(field)
         .iter()
-        .try_for_each(|(key, value)| cx.say(format!("{indent}{key}={value}")))
+        .try_for_each(|(key, value)| cx.println(format!("{indent}{key}={value}")))
 }
 
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let printer = Printer::new(cx)?;
-    let (objects, changes) = parse(args, "label")?;
+    let (objects, changes) = parse_changes(args, "label")?;
     for (key, value) in changes.iter().filter_map(|(key, value)| Some((key, (*value)?))) {
         if value.contains('=') {
             return fail(format!("invalid label spec: {key}={value}"));
-        } else if let Some(problem) = value_problem(value) {
+        } else if let Some(problem) = label_value_error(value) {
             return fail(format!(
                 "invalid label value: {}: {problem}",
                 quote(&format!("{key}={value}"))
             ));
         }
     }
-    if !contradictions(&changes).is_empty() {
+    if !conflicting_keys(&changes).is_empty() {
         return fail("can not both modify and remove a label in the same command");
     }
-    let selection = cx.select(Select::named(objects))?;
+    let selection = cx.select(SelectOptions::by_name(objects))?;
     if !selection.is_single && args.get("resource-version").is_some() {
         return fail("--resource-version may only be used with a single resource");
     }
@@ -161,14 +160,16 @@ fn run(cx: &mut Context<'_>) -> Result {
             changes.iter().filter(|(key, value)| value.is_none() && labels[key].is_null())
         {
             if !printer.is_client_dry_run() {
-                cx.say(format!("label {} not found.", quote(key)))?;
+                cx.println(format!("label {} not found.", quote(key)))?;
             }
         }
         let conflict = |(key, old)| labels::refusal(key, old).into();
-        all_of(overwritten(args, labels, &changes).into_iter().map(conflict).collect())?;
-        let (changed, _) = update(cx, &printer, item, "labels", &changes)?;
+        aggregate_errors(
+            overwrite_conflicts(args, labels, &changes).into_iter().map(conflict).collect(),
+        )?;
+        let (changed, _) = update_metadata(cx, &printer, item, "labels", &changes)?;
         if args.is_on("list") {
-            return list(cx, item, selection.is_single, "labels", &changed);
+            return print_entries(cx, item, selection.is_single, "labels", &changed);
         }
         let is_shorter = changed.to_string().len() < item.object.to_string().len();
         let operation = match changed == item.object {

@@ -4,13 +4,13 @@ use prova_protocol::message::Request;
 use serde_json::Value;
 
 use crate::api_client::with_query;
-use crate::argument_parser::Arguments;
+use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
-use crate::error::{Catch, Result, fail, not_built_in};
+use crate::error::{Catch, Result, fail, not_built_in_message};
 use crate::go_formatting::{SECOND_NANOS, quote};
-use crate::invocation_state_machine::Need;
+use crate::invocation_state_machine::IoRequest;
 use crate::json_field_access::Json;
-use crate::object_selection::Select;
+use crate::object_selection::SelectOptions;
 use crate::resource_discovery;
 use crate::verbs::{Verb, get, target_pod};
 
@@ -26,26 +26,28 @@ pub(super) const VERB: Verb = Verb {
 };
 
 /// One container's log.
-struct Source {
+struct LogSource {
     target: String,
     prefix: String,
 }
 
-fn named_container(args: &Arguments) -> Option<&str> {
+fn named_container(args: &KubectlArgs) -> Option<&str> {
     args.get("container").or(args.operands.get(1).map(String::as_str))
 }
 
-fn check(args: &Arguments) -> Result {
+fn validate_args(args: &KubectlArgs) -> Result {
     let has_selector = !args.text("selector").is_empty();
     match args.operands.len() {
-        1.. if has_selector => return args.usage("only a selector (-l) or a POD name is allowed"),
+        1.. if has_selector => {
+            return args.usage_error("only a selector (-l) or a POD name is allowed");
+        }
         0 if has_selector => {}
         2 if args.get("container").is_some() => {
             return fail("only one of -c or an inline [CONTAINER] arg is allowed");
         }
         1 | 2 => {}
         _ => {
-            return args.usage(
+            return args.usage_error(
                 "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'.\nPOD or TYPE/NAME is \
                  a required argument for the logs command",
             );
@@ -68,8 +70,8 @@ fn check(args: &Arguments) -> Result {
 
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    check(args)?;
-    let sources = cx.once(|cx| {
+    validate_args(args)?;
+    let sources = cx.run_once(|cx| {
         let mut sources = Vec::new();
         for pod in find_pods(cx)? {
             let names = match named_container(args) {
@@ -82,17 +84,17 @@ fn run(cx: &mut Context<'_>) -> Result {
                 }
                 None => vec![target_pod::default_container(cx, &pod, args.is_on("all-pods"))],
             };
-            sources.extend(names.into_iter().map(|container| source(args, &pod, container)));
+            sources.extend(names.into_iter().map(|container| log_source(args, &pod, container)));
         }
         Ok(sources)
     })?;
     if args.is_on("follow") && sources.len() > 1 {
-        return fail(not_built_in("following several logs at once"));
+        return fail(not_built_in_message("following several logs at once"));
     }
     cx.repeat(0, |cx, index: &mut usize| {
         let Some(source) = sources.get(*index) else { return Ok(Some(())) };
-        match copy(cx, source).caught()? {
-            Err(error) if args.is_on("ignore-errors") => cx.say(format!("error: {error}"))?,
+        match print_log(cx, source).catch_failure()? {
+            Err(error) if args.is_on("ignore-errors") => cx.println(format!("error: {error}"))?,
             other => other?,
         }
         *index += 1;
@@ -103,9 +105,9 @@ fn run(cx: &mut Context<'_>) -> Result {
 fn find_pods(cx: &mut Context<'_>) -> Result<Vec<Value>> {
     let args = cx.args;
     let operands =
-        args.operands.first().map_or(["pods".to_owned()], |word| target_pod::operand(word));
+        args.operands.first().map_or(["pods".to_owned()], |word| target_pod::pod_operand(word));
     let selection =
-        cx.select_all(Select::named(&operands)).map_err(|error| match error.code() {
+        cx.select_all(SelectOptions::by_name(&operands)).map_err(|error| match error.code() {
             404 => format!(
                 "error from server (NotFound): {error} in namespace {}",
                 quote(args.namespace())
@@ -114,21 +116,21 @@ fn find_pods(cx: &mut Context<'_>) -> Result<Vec<Value>> {
             _ => error,
         })?;
     match &selection.items[..] {
-        [] => get::note_nothing_found(cx, true),
+        [] => get::print_no_resources(cx, true),
         [owner] if owner.resource.kind != "Pod" => {
-            let mut found = target_pod::of(cx, &owner.object, "get the logs from", 20)?;
-            if found.len() > 1 && !args.is_on("all-pods") {
-                cx.note(format!("Found {} pods, using pod/{}", found.len(), found[0].name()));
-                found.truncate(1);
+            let mut pods = target_pod::find_pods(cx, &owner.object, "get the logs from", 20)?;
+            if pods.len() > 1 && !args.is_on("all-pods") {
+                cx.eprintln(format!("Found {} pods, using pod/{}", pods.len(), pods[0].name()));
+                pods.truncate(1);
             }
-            return Ok(found);
+            return Ok(pods);
         }
         _ => {}
     }
     Ok(selection.items.iter().map(|item| item.object.clone()).collect())
 }
 
-fn source(args: &Arguments, pod: &Value, container: &str) -> Source {
+fn log_source(args: &KubectlArgs, pod: &Value, container: &str) -> LogSource {
     let switch = |name| if args.is_on(name) { "true" } else { "" };
     let number = |number: Option<i64>| number.map(|number| number.to_string()).unwrap_or_default();
     let tail = args.int("tail").or(args.get("selector").map(|_| 10)).filter(|lines| *lines >= 0);
@@ -150,7 +152,7 @@ fn source(args: &Arguments, pod: &Value, container: &str) -> Source {
         &query,
     );
     let has_prefix = args.is_on("prefix") || args.is_on("all-pods");
-    Source {
+    LogSource {
         target,
         prefix: if has_prefix {
             format!("[pod/{}/{container}] ", pod.name())
@@ -160,7 +162,7 @@ fn source(args: &Arguments, pod: &Value, container: &str) -> Source {
     }
 }
 
-fn copy(cx: &mut Context<'_>, source: &Source) -> Result {
+fn print_log(cx: &mut Context<'_>, source: &LogSource) -> Result {
     let request =
         Request { accept: "application/json, */*".into(), ..Request::new("GET", &source.target) };
     let print = |cx: &mut Context<'_>, line: &[u8]| {
@@ -168,9 +170,9 @@ fn copy(cx: &mut Context<'_>, source: &Source) -> Result {
     };
     if cx.args.is_on("follow") {
         return cx
-            .stream(&request, None, (), |cx, (), line| print(cx, line).map(|()| false))
+            .stream_lines(&request, None, (), |cx, (), line| print(cx, line).map(|()| false))
             .map(drop);
     }
-    let log = cx.exchange(&request, Need::Send)?.body;
+    let log = cx.send_with_retries(&request, IoRequest::Send)?.body;
     log.split_inclusive(|byte| *byte == b'\n').try_for_each(|line| print(cx, line))
 }

@@ -36,11 +36,11 @@ use crate::error::Result;
 /// One command of kubectl.
 #[derive(Debug)]
 pub(crate) struct Verb {
-    /// Its words, such as `rollout status`.
+    /// The command path, such as `rollout status`.
     pub(crate) name: &'static str,
-    /// Other spellings of the last word.
+    /// Aliases for the last word of the path.
     pub(crate) aliases: &'static [&'static str],
-    /// Its operands. A leading `TYPE`, `POD` or `NODE` selects what is completed.
+    /// The operand syntax. A leading `TYPE`, `POD` or `NODE` selects the completions.
     pub(crate) usage: &'static str,
     pub(crate) summary: &'static str,
     /// Lists in the notation of [`crate::argument_parser::Flag`].
@@ -113,7 +113,7 @@ pub(crate) const VERBS: &[Verb] = &[
 ];
 
 /// The commands of kubectl that are not built in.
-pub(crate) const ABSENT: &[&str] = &[
+pub(crate) const UNSUPPORTED: &[&str] = &[
     "alpha",
     "apply edit-last-applied",
     "apply set-last-applied",
@@ -150,23 +150,22 @@ pub(crate) fn find(path: &str) -> Option<&'static Verb> {
     VERBS.iter().find(|verb| verb.name == path)
 }
 
-pub(crate) fn is_absent(path: &str) -> bool {
-    ABSENT.contains(&path)
+pub(crate) fn is_unsupported(path: &str) -> bool {
+    UNSUPPORTED.contains(&path)
 }
 
-/// The words that may follow `path`.
-pub(crate) fn children(path: &str) -> Vec<&'static str> {
+pub(crate) fn subcommands(path: &str) -> Vec<&'static str> {
     let prefix = format!("{path} ");
-    let below = VERBS.iter().filter_map(|verb| verb.name.strip_prefix(prefix.trim_start()));
-    let mut words: Vec<_> = below.filter_map(|rest| rest.split(' ').next()).collect();
+    let suffixes = VERBS.iter().filter_map(|verb| verb.name.strip_prefix(prefix.trim_start()));
+    let mut words: Vec<_> = suffixes.filter_map(|rest| rest.split(' ').next()).collect();
     words.dedup();
     words
 }
 
-/// The path of the verb or group that `word` names below `path`.
-pub(crate) fn extend(path: &str, word: &str) -> Option<String> {
+/// The full path of the subcommand `word` of `path`, resolving aliases.
+pub(crate) fn resolve_subcommand(path: &str, word: &str) -> Option<String> {
     let word = if (path, word) == ("create", "svc") { "service" } else { word };
-    let paths = children(path)
+    let paths = subcommands(path)
         .into_iter()
         .map(|child| (child, format!("{path} {child}").trim_start().to_owned()));
     let has_alias = |path: &str| find(path).is_some_and(|verb| verb.aliases.contains(&word));

@@ -1,19 +1,19 @@
-//! What the verbs that change objects have in common.
+//! Helpers shared by the verbs that modify objects.
 
 use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::Value;
 
 use crate::api_client::{MERGE_PATCH, STRATEGIC_PATCH};
-use crate::argument_parser::Arguments;
+use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::json_field_access::{Json, go_json, is_empty};
-use crate::object_selection::Item;
+use crate::object_selection::ResourceInfo;
 use crate::output_formats::Printer;
 
 pub(super) use prova_protocol::kubectl_rules::LAST_APPLIED;
 
-/// The manifest with itself as the annotation that `apply` compares with next time.
+/// Returns the manifest with its last-applied-configuration annotation set.
 pub(super) fn with_last_applied(manifest: &Value) -> Value {
     let mut object = manifest.clone();
     object.remove("metadata.annotations", LAST_APPLIED);
@@ -24,13 +24,16 @@ pub(super) fn with_last_applied(manifest: &Value) -> Value {
     object
 }
 
-/// Follows `--save-config`.
-pub(super) fn with_saved_config(args: &Arguments, object: &Value) -> Value {
+/// Implements `--save-config`.
+pub(super) fn with_saved_config(args: &KubectlArgs, object: &Value) -> Value {
     if args.is_on("save-config") { with_last_applied(object) } else { object.clone() }
 }
 
 /// The media type and the patch that turn the item into `changed`; `None` when they are equal.
-pub(super) fn difference(item: &Item, changed: &Value) -> Result<Option<(&'static str, Value)>> {
+pub(super) fn two_way_patch(
+    item: &ResourceInfo,
+    changed: &Value,
+) -> Result<Option<(&'static str, Value)>> {
     let (patch_type, patch) = match item.schema() {
         Some(schema) => {
             (STRATEGIC_PATCH, strategic_merge::two_way(&schema, &item.object, changed)?)
@@ -41,10 +44,10 @@ pub(super) fn difference(item: &Item, changed: &Value) -> Result<Option<(&'stati
 }
 
 /// Patches the item to `changed`, even if nothing differs, and returns the result.
-pub(super) fn send(
+pub(super) fn send_patch(
     cx: &mut Context<'_>,
     printer: &Printer,
-    item: &Item,
+    item: &ResourceInfo,
     manager: &str,
     changed: Value,
 ) -> Result<Value> {
@@ -52,24 +55,24 @@ pub(super) fn send(
         return Ok(changed);
     }
     let (patch_type, patch) =
-        difference(item, &changed)?.unwrap_or((STRATEGIC_PATCH, serde_json::json!({})));
+        two_way_patch(item, &changed)?.unwrap_or((STRATEGIC_PATCH, serde_json::json!({})));
     cx.patch(&item.path(), manager, patch_type, &patch)
 }
 
 /// Splits operands into those that name objects and the changes, `KEY=VALUE` or `KEY-`.
-pub(super) fn objects_and_changes<'a>(
-    args: &'a Arguments,
-    what: &str,
+pub(super) fn split_objects_and_changes<'a>(
+    args: &'a KubectlArgs,
+    noun: &str,
 ) -> Result<(&'a [String], &'a [String])> {
     let is_change = |word: &String| {
         word.contains('=') && !word.starts_with('=') || word.ends_with('-') && word != "-"
     };
     let count = args.operands.iter().position(is_change).unwrap_or(args.operands.len());
     let (objects, changes) = args.operands.split_at(count);
-    if let Some(late) = changes.iter().find(|word| !is_change(word)) {
-        return fail(format!("all resources must be specified before {what} changes: {late}"));
+    if let Some(misplaced) = changes.iter().find(|word| !is_change(word)) {
+        return fail(format!("all resources must be specified before {noun} changes: {misplaced}"));
     }
-    refuse_all_with_selector(args)?;
+    reject_all_with_selector(args)?;
     if objects.is_empty() && args.get("filename").is_none() {
         return fail(
             "one or more resources must be specified as <resource> <name> or <resource>/<name>",
@@ -78,7 +81,7 @@ pub(super) fn objects_and_changes<'a>(
     Ok((objects, changes))
 }
 
-pub(super) fn refuse_all_with_selector(args: &Arguments) -> Result {
+pub(super) fn reject_all_with_selector(args: &KubectlArgs) -> Result {
     match ["selector", "field-selector"].into_iter().find(|flag| !args.text(flag).is_empty()) {
         Some(flag) if args.is_on("all") => {
             fail(format!("cannot set --all and --{flag} at the same time"))
@@ -87,9 +90,9 @@ pub(super) fn refuse_all_with_selector(args: &Arguments) -> Result {
     }
 }
 
-pub(super) fn require_files(args: &Arguments) -> Result {
+pub(super) fn require_files(args: &KubectlArgs) -> Result {
     if !args.operands.is_empty() {
-        return args.usage(format!("Unexpected args: [{}]", args.operands.join(" ")));
+        return args.usage_error(format!("Unexpected args: [{}]", args.operands.join(" ")));
     }
     if args.get("filename").is_none() { fail("must specify one of -f and -k") } else { Ok(()) }
 }
@@ -99,19 +102,19 @@ pub(super) fn int_or_string(text: &str) -> Value {
     text.parse::<i32>().map_or(text.into(), Value::from)
 }
 
-/// Parses JSON that a flag holds.
+/// Parses a flag's value as JSON.
 pub(super) fn parse_json(flag: &str, text: &str) -> Result<Value> {
-    serde_json::from_str(text).or_else(|problem| {
-        let yaml = crate::error::not_built_in(&format!("YAML in --{flag}"));
+    serde_json::from_str(text).or_else(|error| {
+        let yaml = crate::error::not_built_in_message(&format!("YAML in --{flag}"));
         fail(format!(
-            "unable to parse {} as JSON: {problem}\n{yaml}",
+            "unable to parse {} as JSON: {error}\n{yaml}",
             crate::go_formatting::quote(text)
         ))
     })
 }
 
 /// Applies `--overrides` to a generated object.
-pub(super) fn apply_overrides(args: &Arguments, object: &mut Value) -> Result {
+pub(super) fn apply_overrides(args: &KubectlArgs, object: &mut Value) -> Result {
     if args.text("overrides").is_empty() {
         return Ok(());
     }

@@ -8,8 +8,8 @@ use crate::api_client::{JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH};
 use crate::context::Context;
 use crate::error::{Catch, Result, fail};
 use crate::go_formatting::quote;
-use crate::invocation_state_machine::Need;
-use crate::object_selection::Select;
+use crate::invocation_state_machine::IoRequest;
+use crate::object_selection::SelectOptions;
 use crate::output_formats::{self, Printer};
 use crate::verbs::mutation_helpers::parse_json;
 use crate::verbs::{FILES, Verb, WRITE};
@@ -38,9 +38,8 @@ fn run(cx: &mut Context<'_>) -> Result {
             );
         }
         (text, "") => parse_json("patch", text)?,
-        ("", file) => {
-            read_patch(cx, file).or_say(|error| format!("unable to read patch file: {error}"))?
-        }
+        ("", file) => read_patch(cx, file)
+            .map_err_message(|error| format!("unable to read patch file: {error}"))?,
         _ => return fail("cannot specify --patch and --patch-file together"),
     };
     let name = args.get("type").unwrap_or("strategic");
@@ -55,7 +54,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             ));
         }
     };
-    let selection = cx.select(Select::named(&args.operands))?;
+    let selection = cx.select(SelectOptions::by_name(&args.operands))?;
     cx.visit(&selection, |cx, item| {
         let patched = if printer.is_client_dry_run() {
             apply_locally(&name.to_lowercase(), item.schema().as_ref(), &item.object, &patch)?
@@ -66,7 +65,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             result.map_err(|error| match error.code() {
                 415 => format!(
                     "{patch_type} is not supported by {}: {error}",
-                    item.resource.long_kind()
+                    item.resource.format_gvk()
                 )
                 .into(),
                 _ => error,
@@ -82,10 +81,10 @@ fn run(cx: &mut Context<'_>) -> Result {
 
 /// JSON is parsed here; YAML by the driver.
 fn read_patch(cx: &mut Context<'_>, file: &str) -> Result<Value> {
-    if let Ok(patch) = serde_json::from_slice(&cx.file(file)?) {
+    if let Ok(patch) = serde_json::from_slice(&cx.read_file(file)?) {
         return Ok(patch);
     }
-    let first = cx.documents(Need::Manifests(file.to_owned()))?.into_iter().next();
+    let first = cx.read_documents(IoRequest::Manifests(file.to_owned()))?.into_iter().next();
     first.map_or(fail("it is empty"), |(_, patch)| Ok(patch))
 }
 

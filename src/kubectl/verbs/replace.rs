@@ -4,7 +4,7 @@ use crate::argument_parser::DryRun;
 use crate::context::Context;
 use crate::error::{Catch, Result, fail};
 use crate::json_field_access::Json;
-use crate::object_selection::{Item, Select};
+use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
 use crate::verbs::mutation_helpers::{
     LAST_APPLIED, require_files, with_last_applied, with_saved_config,
@@ -42,9 +42,9 @@ fn run(cx: &mut Context<'_>) -> Result {
     if is_forced && printer.dry_run != DryRun::None {
         return fail("--dry-run can not be used when --force is set");
     }
-    let selection = cx.select(Select { is_offline: true, ..Select::default() })?;
+    let selection = cx.select(SelectOptions { is_offline: true, ..SelectOptions::default() })?;
     if is_forced {
-        let mut options = delete::options(args)?;
+        let mut options = delete::delete_options(args)?;
         if args.get("grace-period").is_none() {
             options.remove("", "gracePeriodSeconds");
         }
@@ -56,7 +56,11 @@ fn run(cx: &mut Context<'_>) -> Result {
     })
 }
 
-fn replace(cx: &mut Context<'_>, printer: &Printer, item: &Item) -> Result<serde_json::Value> {
+fn replace(
+    cx: &mut Context<'_>,
+    printer: &Printer,
+    item: &ResourceInfo,
+) -> Result<serde_json::Value> {
     let mut object = match item.object.annotation(LAST_APPLIED) {
         Some(_) => with_last_applied(&item.object),
         None => with_saved_config(cx.args, &item.object),
@@ -69,10 +73,10 @@ fn replace(cx: &mut Context<'_>, printer: &Printer, item: &Item) -> Result<serde
         return cx.write("POST", &item.collection(), MANAGER, &object);
     }
     if object.text("metadata.resourceVersion").is_empty()
-        && let Ok(current) = cx.get(&item.path()).caught()?
+        && let Ok(current) = cx.get(&item.path()).catch_failure()?
     {
         object.set("metadata.resourceVersion", current.text("metadata.resourceVersion"));
     }
     cx.write("PUT", &item.path(), MANAGER, &object)
-        .map_err(|error| error.when("replacing", &item.source))
+        .map_err(|error| error.with_source("replacing", &item.source))
 }

@@ -2,13 +2,13 @@
 
 use serde_json::{Value, json};
 
-use crate::argument_parser::Arguments;
+use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 use crate::label_selector_text;
-use crate::output_formats::{self, Format, Printer};
+use crate::output_formats::{self, PrintFormat, Printer};
 use crate::verbs::mutation_helpers::apply_overrides;
 use crate::verbs::{Verb, WRITE, create};
 
@@ -34,26 +34,26 @@ fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     args.require(&["image"])?;
     let printer = Printer::typed(cx)?;
-    let Some(name) = args.around_dash().0.first() else {
-        return args.usage("NAME is required for run");
+    let Some(name) = args.split_at_dash().0.first() else {
+        return args.usage_error("NAME is required for run");
     };
     if args.is_on("expose") && args.get("port").is_none() {
-        return args.usage("--port must be set when exposing a service");
+        return args.usage_error("--port must be set when exposing a service");
     }
     let restart = args.get("restart").unwrap_or("Always");
     if !["Always", "OnFailure", "Never"].contains(&restart) {
-        return args.usage(format!("invalid restart policy: {restart}"));
+        return args.usage_error(format!("invalid restart policy: {restart}"));
     }
     let labels =
-        args.get("labels").map_or(Ok(json!({"run": name})), label_selector_text::parse_set)?;
-    let container = container(args, name)?;
+        args.get("labels").map_or(Ok(json!({"run": name})), label_selector_text::parse_labels)?;
+    let container = build_container(args, name)?;
     let port = container["ports"][0]["containerPort"].clone();
     let mut pod = json!({
         "apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "labels": labels},
         "spec": {"containers": [container], "dnsPolicy": "ClusterFirst", "restartPolicy": restart},
         "status": {},
     });
-    for pair in args.every("annotations") {
+    for pair in args.get_all("annotations") {
         let (key, value) =
             pair.split_once('=').ok_or(format!("invalid annotations format: {pair}"))?;
         pod.insert("metadata.annotations", key, value);
@@ -61,19 +61,19 @@ fn run(cx: &mut Context<'_>) -> Result {
     apply_overrides(args, &mut pod)?;
     let pod = create::submit(cx, &printer, "pods", MANAGER, pod)?;
     if args.is_on("expose") {
-        let mut service = create::service_named(name);
+        let mut service = create::new_service(name);
         service.set("spec", json!({"selector": labels, "ports": [{"port": port, "protocol": "TCP", "targetPort": port}]}));
         if args.get("labels").is_some() {
             service.set("metadata.labels", labels);
         }
         let service = create::submit(cx, &printer, "services", MANAGER, service)?;
         printer.print(cx, &service, "created")?;
-        cx.print(if printer.format == Format::Yaml { "---\n" } else { "" })?;
+        cx.print(if printer.format == PrintFormat::Yaml { "---\n" } else { "" })?;
     }
     printer.print_next(cx, &pod, "created", !args.is_on("expose"))
 }
 
-fn container(args: &Arguments, name: &str) -> Result<Value> {
+fn build_container(args: &KubectlArgs, name: &str) -> Result<Value> {
     let image = args.text("image");
     let repository =
         image.rsplit('/').next().and_then(|last| last.split([':', '@']).next()).unwrap_or_default();
@@ -90,7 +90,7 @@ fn container(args: &Arguments, name: &str) -> Result<Value> {
         policy @ ("" | "Always" | "IfNotPresent" | "Never") => {
             container.set_unless_empty("imagePullPolicy", policy)
         }
-        other => return args.usage(format!("invalid image pull policy: {other}")),
+        other => return args.usage_error(format!("invalid image pull policy: {other}")),
     }
     container.set_unless_empty(
         if args.is_on("command") { "command" } else { "args" },
@@ -98,7 +98,7 @@ fn container(args: &Arguments, name: &str) -> Result<Value> {
     );
     container.set_unless_empty("securityContext.privileged", args.is_on("privileged"));
     let mut variables = Vec::new();
-    for pair in args.every("env") {
+    for pair in args.get_all("env") {
         let (name, value) = pair
             .split_once('=')
             .filter(|(name, _)| !name.is_empty())

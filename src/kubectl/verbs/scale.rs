@@ -5,10 +5,10 @@ use serde_json::json;
 use crate::api_client::MERGE_PATCH;
 use crate::argument_parser::DryRun;
 use crate::context::Context;
-use crate::error::{Result, all_of, fail};
+use crate::error::{Result, aggregate_errors, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
-use crate::object_selection::{Item, Select};
+use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
 use crate::verbs::{FILES, Verb};
 
@@ -36,12 +36,14 @@ fn run(cx: &mut Context<'_>) -> Result {
         );
     };
     let is_offline = args.get("filename").is_some();
-    let selection = cx.select(Select { is_offline, ..Select::named(&args.operands) })?;
+    let selection =
+        cx.select(SelectOptions { is_offline, ..SelectOptions::by_name(&args.operands) })?;
     if selection.items.len() > 1 && args.get("resource-version").is_some() {
         return fail("cannot use --resource-version with multiple resources");
     }
     if selection.items.is_empty() {
-        let reason = all_of(selection.errors.clone()).err().map(|error| format!(" {error}"));
+        let reason =
+            aggregate_errors(selection.errors.clone()).err().map(|error| format!(" {error}"));
         return fail(format!("no objects passed to scale{}", reason.unwrap_or_default()));
     }
     cx.repeat(0, |cx, index: &mut usize| {
@@ -52,10 +54,10 @@ fn run(cx: &mut Context<'_>) -> Result {
         *index += 1;
         printer.print(cx, &item.object, "scaled").map(|()| None)
     })?;
-    all_of(selection.errors.clone())
+    aggregate_errors(selection.errors.clone())
 }
 
-fn scale(cx: &mut Context<'_>, item: &Item, replicas: i64) -> Result {
+fn scale(cx: &mut Context<'_>, item: &ResourceInfo, replicas: i64) -> Result {
     let (args, target) = (cx.args, format!("{}/scale", item.path()));
     let (expected, version) =
         (args.int("current-replicas").filter(|n| *n >= 0), args.text("resource-version"));

@@ -4,10 +4,10 @@ use prova_protocol::kubectl_rules::taints::{self, covers};
 use serde_json::{Value, json};
 
 use crate::context::Context;
-use crate::error::{Catch, Error, Result, all_of, fail};
+use crate::error::{Catch, Error, Result, aggregate_errors, fail};
 use crate::go_formatting::join;
 use crate::json_field_access::Json;
-use crate::object_selection::{Item, Select};
+use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
 use crate::verbs::{VALIDATE, Verb, WRITE, label, mutation_helpers};
 
@@ -23,32 +23,36 @@ pub(super) const VERB: Verb = Verb {
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let printer = Printer::typed(cx)?;
-    let is_taint = |word: &String| word.contains(['=', ':']) || word.ends_with('-');
+    let is_taint = |arg: &String| arg.contains(['=', ':']) || arg.ends_with('-');
     let count = args.operands.iter().position(is_taint).unwrap_or(args.operands.len());
-    let (objects, words) = args.operands.split_at(count);
-    if let Some(late) = words.iter().find(|word| !is_taint(word)) {
-        return fail(format!("all resources must be specified before taint changes: {late}"));
+    let (objects, specs) = args.operands.split_at(count);
+    if let Some(misplaced) = specs.iter().find(|arg| !is_taint(arg)) {
+        return fail(format!("all resources must be specified before taint changes: {misplaced}"));
     }
     let Some(kind) = objects.first() else {
         return fail("one or more resources must be specified as <resource> <name>");
     };
-    if words.is_empty() {
+    if specs.is_empty() {
         return fail("at least one taint update is required");
     }
     let (mut added, mut removed) = (Vec::new(), Vec::new());
-    for word in words {
-        let taint = parse(word).caught()?.or_else(|problem| args.usage(problem.to_string()))?;
-        if word.ends_with('-') { &mut removed } else { &mut added }.push(taint);
+    for arg in specs {
+        let taint = parse_taint(arg)
+            .catch_failure()?
+            .or_else(|problem| args.usage_error(problem.to_string()))?;
+        if arg.ends_with('-') { &mut removed } else { &mut added }.push(taint);
     }
     if cx.discovery()?.find(kind)?.kind != "Node" {
         return fail(format!("invalid resource type {kind}, only node types are supported"));
     }
-    let both = removed.iter().filter(|old| added.iter().any(|new| covers(old, new)));
-    let both =
-        join(both.map(|taint| format!("{}={}", taint.text("key"), taint.text("effect"))), ", ");
-    if !both.is_empty() {
+    let conflicts = removed.iter().filter(|old| added.iter().any(|new| covers(old, new)));
+    let conflicts = join(
+        conflicts.map(|taint| format!("{}={}", taint.text("key"), taint.text("effect"))),
+        ", ",
+    );
+    if !conflicts.is_empty() {
         return fail(format!(
-            "can not both modify and remove the following taint(s) in the same command: {both}"
+            "can not both modify and remove the following taint(s) in the same command: {conflicts}"
         ));
     } else if args.is_on("all") && args.get("selector").is_some() {
         return fail("setting 'all' parameter with a non empty selector is prohibited");
@@ -57,25 +61,25 @@ fn run(cx: &mut Context<'_>) -> Result {
             "at least one resource name must be specified since 'all' parameter is not set",
         );
     }
-    let selection = cx.select(Select::named(objects))?;
-    cx.visit(&selection, |cx, node| update(cx, &printer, node, &added, &removed))
+    let selection = cx.select(SelectOptions::by_name(objects))?;
+    cx.visit(&selection, |cx, node| update_taints(cx, &printer, node, &added, &removed))
 }
 
 /// Parses `KEY[=VALUE]:EFFECT`, or a removal, which may lack the effect.
-fn parse(word: &str) -> Result<Value> {
-    let spec = word.strip_suffix('-').unwrap_or(word);
+fn parse_taint(arg: &str) -> Result<Value> {
+    let spec = arg.strip_suffix('-').unwrap_or(arg);
     let (pair, effect) = spec.split_once(':').unwrap_or((spec, ""));
     let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
     if effect.contains(':')
         || value.contains('=')
-        || !spec.contains(':') && (spec == word || spec.contains('='))
+        || !spec.contains(':') && (spec == arg || spec.contains('='))
     {
         return fail(format!("invalid taint spec: {spec}"));
     } else if spec.contains(':')
         && !["NoSchedule", "PreferNoSchedule", "NoExecute"].contains(&effect)
     {
         return fail(format!("invalid taint effect: {effect}, unsupported taint effect"));
-    } else if let Some(problem) = label::value_problem(value) {
+    } else if let Some(problem) = label::label_value_error(value) {
         return fail(format!("invalid taint spec: {spec}, {problem}"));
     }
     let mut taint = json!({"key": key, "effect": effect});
@@ -83,21 +87,21 @@ fn parse(word: &str) -> Result<Value> {
     Ok(taint)
 }
 
-fn update(
+fn update_taints(
     cx: &mut Context<'_>,
     printer: &Printer,
-    node: &Item,
+    node: &ResourceInfo,
     added: &[Value],
     removed: &[Value],
 ) -> Result {
     let updated = taints::update(&node.object, (added, removed), cx.args.is_on("overwrite"));
     let (taints, operation) = match updated {
         Ok(updated) => updated,
-        Err(errors) => return all_of(errors.into_iter().map(Error::from).collect()),
+        Err(errors) => return aggregate_errors(errors.into_iter().map(Error::from).collect()),
     };
     let mut changed = node.object.clone();
     changed.remove("spec", "taints");
     changed.set_unless_empty("spec.taints", taints);
-    let result = mutation_helpers::send(cx, printer, node, "kubectl-taint", changed)?;
+    let result = mutation_helpers::send_patch(cx, printer, node, "kubectl-taint", changed)?;
     printer.without_dry_run_note().print(cx, &result, operation)
 }

@@ -1,4 +1,4 @@
-//! Finding the pod and the container that `logs` and `exec` mean.
+//! Selects the target pod and container for `logs` and `exec`.
 
 use std::cmp::Reverse;
 
@@ -39,14 +39,14 @@ pub(super) fn go_type(object: &Value) -> String {
 }
 
 /// `POD` or `TYPE/NAME` as an operand of a selection.
-pub(super) fn operand(word: &str) -> [String; 1] {
-    [if word.contains('/') { word.to_owned() } else { format!("pods/{word}") }]
+pub(super) fn pod_operand(arg: &str) -> [String; 1] {
+    [if arg.contains('/') { arg.to_owned() } else { format!("pods/{arg}") }]
 }
 
-/// The pods of a workload or a Service, the most useful first. Waits for the first one.
+/// The pods of a workload or Service, best candidate first. Waits until at least one exists.
 ///
 /// Source: kubernetes/kubectl:pkg/util/podutils/podutils.go `ByLogging`.
-pub(super) fn of(
+pub(super) fn find_pods(
     cx: &mut Context<'_>,
     object: &Value,
     action: &str,
@@ -112,7 +112,7 @@ pub(super) fn default_container<'a>(
     let names = container_names(pod);
     match pod.annotation(DEFAULT_CONTAINER) {
         Some(name) if names.contains(&name) => return name,
-        Some(name) => cx.note(format!(
+        Some(name) => cx.eprintln(format!(
             "Default container name {} not found in pod {}",
             quote(name),
             pod.name()
@@ -126,10 +126,14 @@ pub(super) fn default_container<'a>(
             ("ephemeralContainers", " (ephem)"),
             ("initContainers", " (init)"),
         ];
-        let all = lists.iter().flat_map(|(list, note)| {
+        let names_list = lists.iter().flat_map(|(list, note)| {
             pod["spec"].list(list).iter().map(move |c| format!("{}{note}", c.text("name")))
         });
-        cx.note(format!("Defaulted container {} out of: {}", quote(first), join(all, ", ")));
+        cx.eprintln(format!(
+            "Defaulted container {} out of: {}",
+            quote(first),
+            join(names_list, ", ")
+        ));
     }
     first
 }

@@ -22,7 +22,7 @@ pub(super) const POD: Verb = Verb {
     usage: "[POD | -l SELECTOR]",
     summary: "Display the CPU and memory usage of pods",
     flags: &[FLAGS, "A/all-namespaces field-selector= containers sum"],
-    run: pods,
+    run: run_top_pods,
 };
 
 pub(super) const NODE: Verb = Verb {
@@ -31,11 +31,11 @@ pub(super) const NODE: Verb = Verb {
     usage: "[NODE | -l SELECTOR]",
     summary: "Display the CPU and memory usage of nodes",
     flags: &[FLAGS, "show-capacity"],
-    run: nodes,
+    run: run_top_nodes,
 };
 
 /// The named object, or those that the selectors match.
-fn fetch(
+fn get_or_list(
     cx: &mut Context<'_>,
     api_version: &str,
     plural: &str,
@@ -54,39 +54,40 @@ fn fetch(
     }
 }
 
-fn metrics(
+fn fetch_metrics(
     cx: &mut Context<'_>,
     plural: &str,
     namespace: &str,
-    selector_word: &str,
+    selector_flag: &str,
 ) -> Result<Vec<Value>> {
     let args = cx.args;
     if args.operands.len() > 1 {
-        return args.usage(format!("{} [NAME | -l label]", plural.trim_end_matches('s')));
+        return args.usage_error(format!("{} [NAME | -l label]", plural.trim_end_matches('s')));
     } else if !["", "cpu", "memory"].contains(&args.text("sort-by")) {
         return fail("--sort-by accepts only cpu or memory");
     } else if !args.operands.is_empty()
         && args.get("selector").or(args.get("field-selector")).is_some()
     {
-        return fail(format!("only one of NAME or {selector_word} can be provided"));
+        return fail(format!("only one of NAME or {selector_flag} can be provided"));
     } else if !cx.discovery()?.api_versions.iter().any(|version| version == METRICS) {
         return fail("Metrics API not available");
     }
-    let mut metrics = fetch(cx, METRICS, plural, namespace)?;
-    sort(&mut metrics, args.text("sort-by"));
+    let mut metrics = get_or_list(cx, METRICS, plural, namespace)?;
+    sort_by_usage(&mut metrics, args.text("sort-by"));
     Ok(metrics)
 }
 
 /// The usage of a node, a container, or all containers of a pod.
-fn usage(metrics: &Value, resource: &str) -> Quantity {
+fn resource_usage(metrics: &Value, resource: &str) -> Quantity {
     let parts = metrics.list("containers").iter().chain([metrics]);
-    parts
-        .fold(Quantity::default(), |sum, part| sum.plus(Quantity::of(part["usage"].text(resource))))
+    parts.fold(Quantity::default(), |sum, part| {
+        sum.plus(Quantity::parse_or_zero(part["usage"].text(resource)))
+    })
 }
 
-fn sort(metrics: &mut [Value], resource: &str) {
+fn sort_by_usage(metrics: &mut [Value], resource: &str) {
     metrics.sort_by_cached_key(|entry| {
-        let amount = if resource.is_empty() { 0 } else { usage(entry, resource).millis() };
+        let amount = if resource.is_empty() { 0 } else { resource_usage(entry, resource).millis() };
         (
             Reverse(amount),
             entry.namespace().to_owned(),
@@ -96,36 +97,40 @@ fn sort(metrics: &mut [Value], resource: &str) {
     });
 }
 
-fn cells(metrics: &[&Value]) -> [String; 2] {
+fn usage_cells(metrics: &[&Value]) -> [String; 2] {
     let sum = |resource| {
-        metrics.iter().fold(Quantity::default(), |sum, entry| sum.plus(usage(entry, resource)))
+        metrics
+            .iter()
+            .fold(Quantity::default(), |sum, entry| sum.plus(resource_usage(entry, resource)))
     };
     [format!("{}m\t", sum("cpu").millis()), format!("{}Mi\t", sum("memory").value() >> 20)]
 }
 
-fn nodes(cx: &mut Context<'_>) -> Result {
+fn run_top_nodes(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let metrics = metrics(cx, "nodes", "", "--selector")?;
+    let metrics = fetch_metrics(cx, "nodes", "", "--selector")?;
     if metrics.is_empty() {
         return fail("metrics not available yet");
     }
-    let nodes = fetch(cx, "v1", "nodes", "")?;
+    let nodes = get_or_list(cx, "v1", "nodes", "")?;
     let mut text = if args.is_on("no-headers") {
         ""
     } else {
         "NAME\tCPU(cores)\tCPU(%)\tMEMORY(bytes)\tMEMORY(%)\t\n"
     }
     .to_owned();
-    let whole = if args.is_on("show-capacity") { "status.capacity" } else { "status.allocatable" };
+    let total_path =
+        if args.is_on("show-capacity") { "status.capacity" } else { "status.allocatable" };
     for entry in &metrics {
         text += &format!("{}\t", entry.name());
         let node = nodes.iter().find(|node| node.name() == entry.name());
-        for (resource, cell) in ["cpu", "memory"].into_iter().zip(cells(&[entry])) {
+        for (resource, cell) in ["cpu", "memory"].into_iter().zip(usage_cells(&[entry])) {
             text += &cell;
             if let Some(node) = node {
                 text += &format!(
                     "{}%\t",
-                    usage(entry, resource).percent_of(Quantity::of(node.at(whole).text(resource)))
+                    resource_usage(entry, resource)
+                        .percent_of(Quantity::parse_or_zero(node.at(total_path).text(resource)))
                 );
             }
         }
@@ -135,12 +140,12 @@ fn nodes(cx: &mut Context<'_>) -> Result {
     {
         text += &format!("{}\t{}\n", node.name(), "<unknown>\t".repeat(4));
     }
-    cx.print(tab_writer::table(&text))
+    cx.print(tab_writer::align_table(&text))
 }
 
-fn pods(cx: &mut Context<'_>) -> Result {
+fn run_top_pods(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let mut metrics = metrics(cx, "pods", args.scope(), "selector")?;
+    let mut metrics = fetch_metrics(cx, "pods", args.scope(), "selector")?;
     if metrics.is_empty() {
         return explain_missing_metrics(cx);
     }
@@ -158,24 +163,27 @@ fn pods(cx: &mut Context<'_>) -> Result {
             if with_namespace { format!("{}\t", pod.namespace()) } else { String::new() };
         let start = format!("{namespace}{}\t", pod.name());
         if !with_containers {
-            text += &format!("{start}{}\n", cells(&[pod]).concat());
+            text += &format!("{start}{}\n", usage_cells(&[pod]).concat());
             continue;
         }
-        sort(pod.list_mut("containers"), args.text("sort-by"));
+        sort_by_usage(pod.list_mut("containers"), args.text("sort-by"));
         for container in pod.list("containers") {
-            text +=
-                &format!("{start}{}\t{}\n", container.text("name"), cells(&[container]).concat());
+            text += &format!(
+                "{start}{}\t{}\n",
+                container.text("name"),
+                usage_cells(&[container]).concat()
+            );
         }
     }
     if args.is_on("sum") {
         let (indent, all) = ("\t".repeat(leading.len() + 1), metrics.iter().collect::<Vec<_>>());
-        text += &format!("{indent}________\t________\t\n{indent}{}\n", cells(&all).concat());
+        text += &format!("{indent}________\t________\t\n{indent}{}\n", usage_cells(&all).concat());
     }
-    cx.print(tab_writer::table(&text))
+    cx.print(tab_writer::align_table(&text))
 }
 
 fn explain_missing_metrics(cx: &mut Context<'_>) -> Result {
-    let pods = fetch(cx, "v1", "pods", cx.args.namespace())?;
+    let pods = get_or_list(cx, "v1", "pods", cx.args.namespace())?;
     for pod in &pods {
         let (created, _) =
             prova_protocol::time::parse(pod.text("metadata.creationTimestamp")).unwrap_or_default();
@@ -188,6 +196,6 @@ fn explain_missing_metrics(cx: &mut Context<'_>) -> Result {
     if !pods.is_empty() {
         return fail("metrics not available yet");
     }
-    get::note_nothing_found(cx, true);
+    get::print_no_resources(cx, true);
     Ok(())
 }

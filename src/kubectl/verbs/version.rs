@@ -15,15 +15,15 @@ pub(super) const VERB: Verb = Verb {
     run,
 };
 
-/// The client's version says that this is not the real kubectl, and there is no Kustomize.
+/// The version suffix shows that this is not the real kubectl. No Kustomize version is printed.
 fn run(cx: &mut Context<'_>) -> Result {
     if !cx.args.operands.is_empty() {
         return fail(format!("extra arguments: [{}]", cx.args.operands.join(" ")));
     }
-    cx.say(format!("Client Version: {VERSION}+prova"))?;
+    cx.println(format!("Client Version: {VERSION}+prova"))?;
     if cx.args.is_on("client") {
         return Ok(());
     }
     let version = cx.get("/version")?;
-    cx.say(format!("Server Version: {}", version.text("gitVersion")))
+    cx.println(format!("Server Version: {}", version.text("gitVersion")))
 }

@@ -4,12 +4,12 @@ use prova_protocol::jsonpath;
 use serde_json::Value;
 
 use crate::context::Context;
-use crate::error::{Catch, Result, all_of, fail};
+use crate::error::{Catch, Result, aggregate_errors, fail};
 use crate::go_formatting::{SECOND_NANOS, quote};
 use crate::json_field_access::{Json, go_format};
-use crate::object_selection::{Item, Select};
+use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
-use crate::table_output::relaxed_path;
+use crate::table_output::relaxed_jsonpath;
 use crate::verbs::Verb;
 
 pub(super) const VERB: Verb = Verb {
@@ -27,21 +27,24 @@ pub(super) const VERB: Verb = Verb {
 
 pub(super) const TIMED_OUT: &str = "timed out waiting for the condition";
 
-enum Condition {
+enum WaitCondition {
     Created,
     Deleted,
     Status { condition_type: String, status: String },
     Field { path: String, value: Option<String> },
 }
 
-impl Condition {
-    fn parse(text: &str) -> Result<Condition> {
+impl WaitCondition {
+    fn parse(text: &str) -> Result<WaitCondition> {
         match text.split_once('=') {
-            _ if text.eq_ignore_ascii_case("create") => Ok(Condition::Created),
-            _ if text.eq_ignore_ascii_case("delete") => Ok(Condition::Deleted),
+            _ if text.eq_ignore_ascii_case("create") => Ok(WaitCondition::Created),
+            _ if text.eq_ignore_ascii_case("delete") => Ok(WaitCondition::Deleted),
             Some(("condition", rest)) => {
                 let (name, status) = rest.split_once('=').unwrap_or((rest, "true"));
-                Ok(Condition::Status { condition_type: name.to_owned(), status: status.to_owned() })
+                Ok(WaitCondition::Status {
+                    condition_type: name.to_owned(),
+                    status: status.to_owned(),
+                })
             }
             Some(("jsonpath", "")) => fail("jsonpath expression cannot be empty"),
             // `==` belongs to a filter of the path.
@@ -52,14 +55,14 @@ impl Condition {
                 .collect::<Vec<_>>()
                 .as_slice()
             {
-                [path] => Ok(Condition::Field { path: relaxed_path(path)?, value: None }),
+                [path] => Ok(WaitCondition::Field { path: relaxed_jsonpath(path)?, value: None }),
                 [_, value] if value.is_empty() => fail(
                     "jsonpath wait has to have a value after equal sign, like \
                      --for=jsonpath='{.status.readyReplicas}'=3",
                 ),
                 [path, value] => {
                     let value = Some(value.trim_matches(['\'', '"']).trim().to_owned());
-                    Ok(Condition::Field { path: relaxed_path(path)?, value })
+                    Ok(WaitCondition::Field { path: relaxed_jsonpath(path)?, value })
                 }
                 _ => fail(
                     "jsonpath wait format must be --for=jsonpath='{.status.readyReplicas}'=3 or \
@@ -70,31 +73,33 @@ impl Condition {
         }
     }
 
-    fn holds(&self, object: &Value) -> Result<bool> {
+    fn is_met(&self, object: &Value) -> Result<bool> {
         match self {
-            Condition::Created => Ok(true),
-            Condition::Deleted => Ok(false),
-            Condition::Status { condition_type, status } => {
-                let is_it = |c: &&Value| c.text("type").eq_ignore_ascii_case(condition_type);
-                let Some(found) = object.list("status.conditions").iter().find(is_it) else {
+            WaitCondition::Created => Ok(true),
+            WaitCondition::Deleted => Ok(false),
+            WaitCondition::Status { condition_type, status } => {
+                let has_type = |c: &&Value| c.text("type").eq_ignore_ascii_case(condition_type);
+                let Some(condition) = object.list("status.conditions").iter().find(has_type) else {
                     return Ok(false);
                 };
-                let observed = found["observedGeneration"]
+                let observed = condition["observedGeneration"]
                     .as_i64()
                     .or(object.at("status.observedGeneration").as_i64());
                 let is_stale =
                     observed.is_some_and(|observed| observed < object.int("metadata.generation"));
-                Ok(!is_stale && found.text("status").eq_ignore_ascii_case(status))
+                Ok(!is_stale && condition.text("status").eq_ignore_ascii_case(status))
             }
-            Condition::Field { path, value } => match (&jsonpath::find(path, object)?[..], value) {
-                ([], _) => Ok(false),
-                ([_], None) => Ok(true),
-                ([Value::Array(_) | Value::Object(_)], _) => {
-                    fail("jsonpath leads to a nested object or list which is not supported")
+            WaitCondition::Field { path, value } => {
+                match (&jsonpath::find(path, object)?[..], value) {
+                    ([], _) => Ok(false),
+                    ([_], None) => Ok(true),
+                    ([Value::Array(_) | Value::Object(_)], _) => {
+                        fail("jsonpath leads to a nested object or list which is not supported")
+                    }
+                    ([actual], Some(value)) => Ok(go_format(actual).trim() == value),
+                    _ => fail("given jsonpath expression matches more than one value"),
                 }
-                ([found], Some(value)) => Ok(go_format(found).trim() == value),
-                _ => fail("given jsonpath expression matches more than one value"),
-            },
+            }
         }
     }
 }
@@ -102,14 +107,14 @@ impl Condition {
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let printer = Printer::new(cx)?;
-    let condition = Condition::parse(args.text("for"))?;
+    let condition = WaitCondition::parse(args.text("for"))?;
     let timeout = args.duration_nanos("timeout").unwrap_or(30 * SECOND_NANOS);
     let deadline = Some(cx.now_nanos.saturating_add(timeout)).filter(|_| timeout >= 0);
     let selection = cx.repeat((), |cx, ()| {
-        let selection = cx.select(Select::named(&args.operands))?;
+        let selection = cx.select(SelectOptions::by_name(&args.operands))?;
         let is_missing = selection.errors.iter().all(|error| error.code() == 404)
             && (selection.items.is_empty() || !selection.errors.is_empty());
-        if !(matches!(condition, Condition::Created) && is_missing) {
+        if !(matches!(condition, WaitCondition::Created) && is_missing) {
             return Ok(Some(selection));
         }
         if deadline.is_some_and(|deadline| cx.now_nanos >= deadline) {
@@ -117,14 +122,14 @@ fn run(cx: &mut Context<'_>) -> Result {
         }
         cx.sleep(500).map(|()| None)
     })?;
-    let is_deletion = matches!(condition, Condition::Deleted);
+    let is_deletion = matches!(condition, WaitCondition::Deleted);
     let mut errors = selection.errors.clone();
     errors.retain(|error| !(is_deletion && error.code() == 404));
     if selection.items.is_empty() && errors.is_empty() && !is_deletion {
         return fail("no matching resources found");
     }
-    errors.extend(cx.each(&selection.items, |cx, item| {
-        if timeout == 0 && !condition.holds(&item.object)? {
+    errors.extend(cx.for_each(&selection.items, |cx, item| {
+        if timeout == 0 && !condition.is_met(&item.object)? {
             return fail(format!("condition not met for {}", item.short_name()));
         }
         if is_deletion {
@@ -134,30 +139,30 @@ fn run(cx: &mut Context<'_>) -> Result {
         let is_met =
             cx.await_object(&item.collection(), &item.name, deadline, &mut |cx, current| {
                 let Some(current) = current else { return Ok(false) };
-                let holds = condition.holds(current)?;
-                if holds {
+                let met = condition.is_met(current)?;
+                if met {
                     printer.print(cx, current, "condition met")?;
                 }
-                Ok(holds)
+                Ok(met)
             })?;
         if is_met { Ok(()) } else { fail(format!("{TIMED_OUT} on {}", item.short_name())) }
     })?);
-    all_of(errors)
+    aggregate_errors(errors)
 }
 
 /// Waits until the object with this UID is gone; another one may have taken its name.
 pub(super) fn until_deleted(
     cx: &mut Context<'_>,
-    item: &Item,
+    item: &ResourceInfo,
     uid: &str,
     deadline_nanos: Option<i64>,
 ) -> Result {
-    let is_gone = |object: Option<&Value>| {
+    let is_deleted = |object: Option<&Value>| {
         object.is_none_or(|o| !uid.is_empty() && o.text("metadata.uid") != uid)
     };
-    if is_gone(cx.get(&item.path()).if_found()?.as_ref())
+    if is_deleted(cx.get(&item.path()).ignore_not_found()?.as_ref())
         || cx.await_object(&item.collection(), &item.name, deadline_nanos, &mut |_, object| {
-            Ok(is_gone(object))
+            Ok(is_deleted(object))
         })?
     {
         return Ok(());

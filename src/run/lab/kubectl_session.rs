@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use prova_kubectl::{Answer, Invocation, Need};
+use prova_kubectl::{Invocation, IoReply, IoRequest};
 use prova_protocol::message::{Request, Response};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
@@ -38,14 +38,14 @@ pub struct KubectlSession {
     /// The number of the last request, and of the open stream.
     last_request: u64,
     stream: Option<u64>,
-    stream_data: VecDeque<Answer>,
+    stream_data: VecDeque<IoReply>,
     stdout: String,
     stderr: String,
 }
 
 #[derive(Debug)]
 enum State {
-    Ready(Answer),
+    Ready(IoReply),
     /// It waits for the response to the last request, until a time.
     Sent(SimTime),
     /// It waits for the open stream, until a time.
@@ -62,7 +62,7 @@ impl KubectlSession {
         Ok(KubectlSession {
             invocation: Invocation::new(args)?,
             clients: Clients::default(),
-            state: State::Ready(Answer::Start),
+            state: State::Ready(IoReply::Start),
             last_request: 0,
             stream: None,
             stream_data: VecDeque::new(),
@@ -83,21 +83,21 @@ impl KubectlSession {
             self.stdout.push_str(&step.stdout);
             self.stderr.push_str(&step.stderr);
             self.state = match step.need {
-                Need::Send(request) => self.send(request, now),
-                Need::Open(request) => {
+                IoRequest::Send(request) => self.send(request, now),
+                IoRequest::Open(request) => {
                     self.stream.iter().for_each(|stream| self.clients.cancel(*stream));
                     self.stream = Some(self.last_request + 1);
                     self.stream_data.clear();
                     self.send(request, now)
                 }
-                Need::Read { timeout_millis } => {
+                IoRequest::Read { timeout_millis } => {
                     State::Reading(timeout_millis.map(|millis| now + Span::millis(millis)))
                 }
-                Need::Sleep { millis } => State::Sleeping(now + Span::millis(millis)),
-                Need::Manifests(path) => State::Blocked(KubectlProgress::NeedsManifests(path)),
-                Need::File(path) => State::Blocked(KubectlProgress::NeedsFile(path)),
-                Need::Edit(text) => State::Blocked(KubectlProgress::NeedsEdit(text)),
-                Need::Exit(code) => State::Blocked(KubectlProgress::Exited(code)),
+                IoRequest::Sleep { millis } => State::Sleeping(now + Span::millis(millis)),
+                IoRequest::Manifests(path) => State::Blocked(KubectlProgress::NeedsManifests(path)),
+                IoRequest::File(path) => State::Blocked(KubectlProgress::NeedsFile(path)),
+                IoRequest::Edit(text) => State::Blocked(KubectlProgress::NeedsEdit(text)),
+                IoRequest::Exit(code) => State::Blocked(KubectlProgress::Exited(code)),
             };
         }
     }
@@ -106,7 +106,7 @@ impl KubectlSession {
     pub fn provide(&mut self, files: Result<Vec<(String, Vec<u8>)>, String>) {
         let answer = match &self.state {
             State::Blocked(KubectlProgress::NeedsFile(_)) => files.map(|files| {
-                Answer::Bytes(files.into_iter().next().map(|(_, bytes)| bytes).unwrap_or_default())
+                IoReply::Bytes(files.into_iter().next().map(|(_, bytes)| bytes).unwrap_or_default())
             }),
             State::Blocked(KubectlProgress::NeedsManifests(_) | KubectlProgress::NeedsEdit(_)) => {
                 files.and_then(documents)
@@ -117,7 +117,7 @@ impl KubectlSession {
             | State::Reading(_)
             | State::Sleeping(_) => return,
         };
-        self.state = State::Ready(answer.unwrap_or_else(Answer::Failed));
+        self.state = State::Ready(answer.unwrap_or_else(IoReply::Failed));
     }
 
     /// What it has printed since the last call: the standard output and the standard error.
@@ -136,42 +136,42 @@ impl KubectlSession {
         State::Sent(now + REQUEST_TIMEOUT)
     }
 
-    fn answer(&mut self, timeline: &mut Timeline) -> Option<Answer> {
+    fn answer(&mut self, timeline: &mut Timeline) -> Option<IoReply> {
         for (_, output) in self.clients.poll(timeline, true) {
             match output {
                 Output::Response(response) | Output::Head(response) => {
-                    self.state = State::Ready(Answer::Response(response));
+                    self.state = State::Ready(IoReply::Response(response));
                 }
-                Output::Refused => self.state = State::Ready(Answer::Refused),
-                Output::Data(bytes) => self.stream_data.push_back(Answer::Data(bytes)),
-                Output::End => self.stream_data.push_back(Answer::End),
+                Output::Refused => self.state = State::Ready(IoReply::Refused),
+                Output::Data(bytes) => self.stream_data.push_back(IoReply::Data(bytes)),
+                Output::End => self.stream_data.push_back(IoReply::End),
             }
         }
         let has_passed = |time: &SimTime| timeline.run().now() >= *time;
         match &mut self.state {
-            State::Ready(answer) => Some(std::mem::replace(answer, Answer::Start)),
+            State::Ready(answer) => Some(std::mem::replace(answer, IoReply::Start)),
             State::Sent(deadline) if has_passed(deadline) => {
                 self.clients.cancel(self.last_request);
-                Some(Answer::Response(timed_out()))
+                Some(IoReply::Response(timed_out()))
             }
             State::Reading(until) => {
-                let timeout = until.filter(has_passed).map(|_| Answer::TimedOut);
+                let timeout = until.filter(has_passed).map(|_| IoReply::TimedOut);
                 self.stream_data.pop_front().or(timeout)
             }
-            State::Sleeping(until) => has_passed(until).then_some(Answer::Slept),
+            State::Sleeping(until) => has_passed(until).then_some(IoReply::Slept),
             State::Sent(_) | State::Blocked(_) => None,
         }
     }
 }
 
-fn documents(files: Vec<(String, Vec<u8>)>) -> Result<Answer, String> {
+fn documents(files: Vec<(String, Vec<u8>)>) -> Result<IoReply, String> {
     let mut all = Vec::new();
     for (name, bytes) in files {
         let documents = prova_rest::documents(&name, bytes);
         let documents = documents.map_err(|why| format!("error parsing {name}: {why}"))?;
         all.extend(documents.into_iter().map(|document| (name.clone(), document)));
     }
-    Ok(Answer::Documents(all))
+    Ok(IoReply::Documents(all))
 }
 
 /// A virtual time as the timestamps of objects show it.

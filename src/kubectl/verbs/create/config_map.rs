@@ -11,23 +11,23 @@ use crate::error::{Catch, Result, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 use crate::verbs::Verb;
-use crate::verbs::create::{GENERATOR, finish, named};
+use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 
-pub(super) const SOURCES: &str = "from-literal= from-file= from-env-file= !append-hash";
+pub(super) const SOURCE_FLAGS: &str = "from-literal= from-file= from-env-file= !append-hash";
 
 pub(in crate::verbs) const CONFIG_MAP: Verb = Verb {
     name: "create configmap",
     aliases: &["cm"],
     usage: "NAME [--from-literal=KEY=VALUE] [--from-file=[KEY=]FILE]",
     summary: "Create a config map from files or literal values",
-    flags: &[GENERATOR, SOURCES],
-    run: config_map,
+    flags: &[GENERATOR_FLAGS, SOURCE_FLAGS],
+    run: create_config_map,
 };
 
-pub(super) type Data = BTreeMap<String, Vec<u8>>;
+pub(super) type DataEntries = BTreeMap<String, Vec<u8>>;
 
 /// The entries of `--from-file`, `--from-literal` and `--from-env-file`.
-pub(super) fn data(cx: &mut Context<'_>, object: &Value) -> Result<Data> {
+pub(super) fn read_data_sources(cx: &mut Context<'_>, object: &Value) -> Result<DataEntries> {
     let (args, mut entries) = (cx.args, Vec::new());
     if args.get("from-env-file").is_some()
         && args.get("from-file").or(args.get("from-literal")).is_some()
@@ -39,17 +39,18 @@ pub(super) fn data(cx: &mut Context<'_>, object: &Value) -> Result<Data> {
             source.split_once('=').unwrap_or((source.rsplit('/').next().unwrap_or(source), source));
         entries.push((
             key.to_owned(),
-            cx.file(path).or_say(|error| format!("error reading {path}: {error}"))?,
+            cx.read_file(path).map_err_message(|error| format!("error reading {path}: {error}"))?,
         ));
     }
-    for source in args.every("from-literal") {
+    for source in args.get_all("from-literal") {
         let pair = source.split_once('=').filter(|(key, _)| !key.is_empty());
         let (key, value) =
             pair.ok_or(format!("invalid literal source {source}, expected key=value"))?;
         entries.push((key.to_owned(), value.into()));
     }
     for path in args.list("from-env-file") {
-        let bytes = cx.file(path).or_say(|error| format!("error reading {path}: {error}"))?;
+        let bytes =
+            cx.read_file(path).map_err_message(|error| format!("error reading {path}: {error}"))?;
         let text = String::from_utf8_lossy(&bytes);
         let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim_start);
         for line in lines.filter(|line| !line.is_empty() && !line.starts_with('#')) {
@@ -57,7 +58,7 @@ pub(super) fn data(cx: &mut Context<'_>, object: &Value) -> Result<Data> {
             entries.push((key.to_owned(), value.into()));
         }
     }
-    let (mut data, kind) = (Data::new(), object.text("kind"));
+    let (mut data, kind) = (DataEntries::new(), object.text("kind"));
     for (key, value) in entries {
         if key.is_empty() || !key.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c)) {
             let article = if kind == "Secret" { "" } else { "a " };
@@ -84,9 +85,9 @@ pub(super) fn data(cx: &mut Context<'_>, object: &Value) -> Result<Data> {
     Ok(data)
 }
 
-fn config_map(cx: &mut Context<'_>) -> Result {
-    let mut object = named(cx.args, "v1", "ConfigMap")?;
-    for (key, value) in data(cx, &object)? {
+fn create_config_map(cx: &mut Context<'_>) -> Result {
+    let mut object = new_object(cx.args, "v1", "ConfigMap")?;
+    for (key, value) in read_data_sources(cx, &object)? {
         match String::from_utf8(value) {
             Ok(text) => object.insert("data", &key, text),
             Err(binary) => {
@@ -94,5 +95,5 @@ fn config_map(cx: &mut Context<'_>) -> Result {
             }
         }
     }
-    finish(cx, "configmaps", "configmap:", object)
+    create_and_print(cx, "configmaps", "configmap:", object)
 }

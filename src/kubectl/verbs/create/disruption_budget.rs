@@ -7,7 +7,7 @@ use crate::error::{Result, fail};
 use crate::json_field_access::Json;
 use crate::label_selector_text;
 use crate::verbs::Verb;
-use crate::verbs::create::{GENERATOR, finish, named};
+use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 use crate::verbs::mutation_helpers::int_or_string;
 
 pub(in crate::verbs) const DISRUPTION_BUDGET: Verb = Verb {
@@ -15,13 +15,13 @@ pub(in crate::verbs) const DISRUPTION_BUDGET: Verb = Verb {
     aliases: &["pdb"],
     usage: "NAME --selector=SELECTOR (--min-available=N | --max-unavailable=N)",
     summary: "Create a pod disruption budget",
-    flags: &[GENERATOR, "selector= min-available= max-unavailable="],
-    run: disruption_budget,
+    flags: &[GENERATOR_FLAGS, "selector= min-available= max-unavailable="],
+    run: create_disruption_budget,
 };
 
-fn disruption_budget(cx: &mut Context<'_>) -> Result {
+fn create_disruption_budget(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let mut object = named(args, "policy/v1", "PodDisruptionBudget")?;
+    let mut object = new_object(args, "policy/v1", "PodDisruptionBudget")?;
     if args.text("selector").is_empty() {
         return fail("a selector must be specified");
     }
@@ -39,5 +39,5 @@ fn disruption_budget(cx: &mut Context<'_>) -> Result {
     object.set(field, int_or_string(amount));
     object.set("spec.selector", label_selector_text::parse_selector(args.text("selector"))?);
     object.set("status", json!({"currentHealthy": 0, "desiredHealthy": 0, "disruptionsAllowed": 0, "expectedPods": 0}));
-    finish(cx, "poddisruptionbudgets", "poddisruptionbudgets:", object)
+    create_and_print(cx, "poddisruptionbudgets", "poddisruptionbudgets:", object)
 }

@@ -6,19 +6,19 @@ use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::json_field_access::Json;
 use crate::verbs::Verb;
-use crate::verbs::create::{GENERATOR, finish, named};
+use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 
 pub(in crate::verbs) const INGRESS: Verb = Verb {
     name: "create ingress",
     aliases: &["ing"],
     usage: "NAME --rule=HOST/PATH=SERVICE:PORT[,tls[=SECRET]]",
     summary: "Create an ingress",
-    flags: &[GENERATOR, "rule= class= default-backend= annotation="],
-    run: ingress,
+    flags: &[GENERATOR_FLAGS, "rule= class= default-backend= annotation="],
+    run: create_ingress,
 };
 
 /// Parses `SERVICE:PORT`.
-fn backend(text: &str) -> Option<Value> {
+fn parse_backend(text: &str) -> Option<Value> {
     let (name, port) =
         text.split_once(':').filter(|(name, port)| !name.is_empty() && !port.is_empty())?;
     let port =
@@ -26,9 +26,9 @@ fn backend(text: &str) -> Option<Value> {
     Some(json!({"service": {"name": name, "port": port}}))
 }
 
-fn ingress(cx: &mut Context<'_>) -> Result {
+fn create_ingress(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let mut object = named(args, "networking.k8s.io/v1", "Ingress")?;
+    let mut object = new_object(args, "networking.k8s.io/v1", "Ingress")?;
     if args.get("rule").or(args.get("default-backend")).is_none() {
         return fail(
             "not enough information provided: every ingress has to either specify a \
@@ -37,7 +37,7 @@ fn ingress(cx: &mut Context<'_>) -> Result {
         );
     }
     let (mut rules, mut tls) = (Vec::<Value>::new(), Vec::<Value>::new());
-    for rule in args.every("rule") {
+    for rule in args.get_all("rule") {
         let invalid = || {
             format!(
                 "rule {rule} is invalid and should be in format \
@@ -45,19 +45,24 @@ fn ingress(cx: &mut Context<'_>) -> Result {
             )
         };
         let (route, option) = rule.split_once(',').unwrap_or((rule, ""));
-        let (place, target) = route.split_once('=').ok_or_else(invalid)?;
-        let (host, path) = place.split_at(place.find('/').ok_or_else(invalid)?);
+        let (url, target) = route.split_once('=').ok_or_else(invalid)?;
+        let (host, path) = url.split_at(url.find('/').ok_or_else(invalid)?);
         let (path, path_type) =
             path.strip_suffix('*').map_or((path, "Exact"), |prefix| (prefix, "Prefix"));
-        let path = json!({"path": path, "pathType": path_type, "backend": backend(target).ok_or_else(invalid)?});
-        append(&mut rules, ("host", host), "http.paths", path);
+        let path = json!({"path": path, "pathType": path_type, "backend": parse_backend(target).ok_or_else(invalid)?});
+        append_to_group(&mut rules, ("host", host), "http.paths", path);
         if let Some(secret) = option.strip_prefix("tls") {
-            append(&mut tls, ("secretName", secret.trim_start_matches('=')), "hosts", host.into());
+            append_to_group(
+                &mut tls,
+                ("secretName", secret.trim_start_matches('=')),
+                "hosts",
+                host.into(),
+            );
         } else if !option.is_empty() {
             return fail(invalid());
         }
     }
-    for pair in args.every("annotation") {
+    for pair in args.get_all("annotation") {
         let (key, value) = pair
             .split_once('=')
             .ok_or(format!("annotation {pair} is invalid and should be in format key=[value]"))?;
@@ -66,7 +71,7 @@ fn ingress(cx: &mut Context<'_>) -> Result {
     if let Some(text) = args.get("default-backend") {
         object.set(
             "spec.defaultBackend",
-            backend(text)
+            parse_backend(text)
                 .ok_or("default-backend should be in format servicename:serviceport".to_owned())?,
         );
     }
@@ -74,11 +79,11 @@ fn ingress(cx: &mut Context<'_>) -> Result {
     object.set_unless_empty("spec.rules", rules);
     object.set_unless_empty("spec.tls", tls);
     object.set("status.loadBalancer", json!({}));
-    finish(cx, "ingresses", "ingress:", object)
+    create_and_print(cx, "ingresses", "ingress:", object)
 }
 
 /// Adds `item` to the list at `path` of the group whose field `key.0` is `key.1`.
-fn append(groups: &mut Vec<Value>, key: (&str, &str), path: &str, item: Value) {
+fn append_to_group(groups: &mut Vec<Value>, key: (&str, &str), path: &str, item: Value) {
     let index = groups.iter().position(|group| group.text(key.0) == key.1).unwrap_or_else(|| {
         groups.push(json!({}));
         groups.len() - 1

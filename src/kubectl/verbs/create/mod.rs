@@ -1,4 +1,4 @@
-//! `kubectl create`: from files, and what the generators share.
+//! `kubectl create -f`, and helpers shared by the generators.
 
 mod config_map;
 mod disruption_budget;
@@ -13,11 +13,11 @@ mod workload;
 
 use serde_json::{Value, json};
 
-use crate::argument_parser::Arguments;
+use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
 use crate::error::{Catch, Error, Result, fail};
 use crate::json_field_access::Json;
-use crate::object_selection::Select;
+use crate::object_selection::SelectOptions;
 use crate::output_formats::{self, Printer};
 use crate::resource_discovery;
 use crate::verbs::mutation_helpers::{require_files, with_saved_config};
@@ -28,12 +28,12 @@ pub(super) use disruption_budget::DISRUPTION_BUDGET;
 pub(super) use ingress::INGRESS;
 pub(super) use namespace::NAMESPACE;
 pub(super) use priority_class::PRIORITY_CLASS;
-pub(super) use quota::{QUOTA, resource_list};
+pub(super) use quota::{QUOTA, parse_resource_list};
 pub(super) use rbac::{
     CLUSTER_ROLE, CLUSTER_ROLE_BINDING, ROLE, ROLE_BINDING, SERVICE_ACCOUNT, TOKEN,
 };
 pub(super) use secret::{SECRET_GENERIC, SECRET_REGISTRY, SECRET_TLS};
-pub(super) use service::{CLUSTER_IP, EXTERNAL_NAME, LOAD_BALANCER, NODE_PORT, service_named};
+pub(super) use service::{CLUSTER_IP, EXTERNAL_NAME, LOAD_BALANCER, NODE_PORT, new_service};
 pub(super) use workload::{CRON_JOB, DEPLOYMENT, JOB};
 
 pub(super) const VERB: Verb = Verb {
@@ -51,8 +51,7 @@ pub(super) const VERB: Verb = Verb {
     run,
 };
 
-/// The flags of every generator.
-const GENERATOR: &str = "dry-run=?unchanged field-manager= validate=?strict save-config o/output= \
+const GENERATOR_FLAGS: &str = "dry-run=?unchanged field-manager= validate=?strict save-config o/output= \
                          template= allow-missing-template-keys show-managed-fields";
 
 const MANAGER: &str = "kubectl-create";
@@ -64,7 +63,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     require_files(args)?;
     let printer = Printer::new(cx)?;
-    let selection = cx.select(Select { is_offline: true, ..Select::default() })?;
+    let selection = cx.select(SelectOptions { is_offline: true, ..SelectOptions::default() })?;
     if selection.items.is_empty() && selection.errors.is_empty() {
         return fail("no objects passed to create");
     }
@@ -73,23 +72,23 @@ fn run(cx: &mut Context<'_>) -> Result {
         if !printer.is_client_dry_run() {
             object.remove("metadata", "resourceVersion");
             let created = cx.write("POST", &item.collection(), MANAGER, &object);
-            object = created.map_err(|error| error.when("creating", &item.source))?;
+            object = created.map_err(|error| error.with_source("creating", &item.source))?;
         }
         printer.print_next(cx, &object, "created", selection.is_first(item))
     })
 }
 
 /// The only operand before `--`.
-fn name(args: &Arguments) -> Result<&str> {
-    match args.around_dash().0 {
+fn name_operand(args: &KubectlArgs) -> Result<&str> {
+    match args.split_at_dash().0 {
         [name] => Ok(name),
-        names => args.usage(format!("exactly one NAME is required, got {}", names.len())),
+        names => args.usage_error(format!("exactly one NAME is required, got {}", names.len())),
     }
 }
 
-/// An object with nothing but the name of the command line.
-fn named(args: &Arguments, api_version: &str, kind: &str) -> Result<Value> {
-    Ok(json!({"apiVersion": api_version, "kind": kind, "metadata": {"name": name(args)?}}))
+/// An empty object with the name from the command line.
+fn new_object(args: &KubectlArgs, api_version: &str, kind: &str) -> Result<Value> {
+    Ok(json!({"apiVersion": api_version, "kind": kind, "metadata": {"name": name_operand(args)?}}))
 }
 
 /// Creates a generated object, unless this is a dry run on the client.
@@ -117,13 +116,16 @@ pub(super) fn submit(
     )
 }
 
-/// Creates and prints a generated object. A failure says "failed to create" and `subject`, if any.
-fn finish(cx: &mut Context<'_>, plural: &str, subject: &str, object: Value) -> Result {
+/// Creates and prints a generated object. If `subject` is set, errors are prefixed with "failed to create"
+/// and `subject`.
+fn create_and_print(cx: &mut Context<'_>, plural: &str, subject: &str, object: Value) -> Result {
     let printer = Printer::typed(cx)?;
     let created =
-        submit(cx, &printer, plural, MANAGER, object).caught()?.map_err(|error| match subject {
-            "" => error,
-            _ => Error::Message(format!("failed to create {subject} {error}")),
+        submit(cx, &printer, plural, MANAGER, object).catch_failure()?.map_err(|error| {
+            match subject {
+                "" => error,
+                _ => Error::Message(format!("failed to create {subject} {error}")),
+            }
         })?;
     printer.print(cx, &created, "created")
 }

@@ -4,18 +4,18 @@ use serde_json::json;
 
 use crate::json_field_access::Json;
 use crate::verbs::Verb;
-use crate::verbs::create::{GENERATOR, finish, named};
+use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 
 pub(in crate::verbs) const NAMESPACE: Verb = Verb {
     name: "create namespace",
     aliases: &["ns"],
     usage: "NAME",
     summary: "Create a namespace",
-    flags: &[GENERATOR],
+    flags: &[GENERATOR_FLAGS],
     run: |cx| {
-        let mut object = named(cx.args, "v1", "Namespace")?;
+        let mut object = new_object(cx.args, "v1", "Namespace")?;
         object.set("spec", json!({}));
         object.set("status", json!({}));
-        finish(cx, "namespaces", "", object)
+        create_and_print(cx, "namespaces", "", object)
     },
 };

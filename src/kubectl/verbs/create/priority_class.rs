@@ -4,23 +4,23 @@ use crate::context::Context;
 use crate::error::Result;
 use crate::json_field_access::Json;
 use crate::verbs::Verb;
-use crate::verbs::create::{GENERATOR, finish, named};
+use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 
 pub(in crate::verbs) const PRIORITY_CLASS: Verb = Verb {
     name: "create priorityclass",
     aliases: &["pc"],
     usage: "NAME --value=VALUE",
     summary: "Create a priority class",
-    flags: &[GENERATOR, "value=int global-default description= preemption-policy="],
-    run: priority_class,
+    flags: &[GENERATOR_FLAGS, "value=int global-default description= preemption-policy="],
+    run: create_priority_class,
 };
 
-fn priority_class(cx: &mut Context<'_>) -> Result {
+fn create_priority_class(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let mut object = named(args, "scheduling.k8s.io/v1", "PriorityClass")?;
+    let mut object = new_object(args, "scheduling.k8s.io/v1", "PriorityClass")?;
     object.set("value", args.int("value").unwrap_or(0));
     object.set("preemptionPolicy", args.get("preemption-policy").unwrap_or("PreemptLowerPriority"));
     object.set_unless_empty("globalDefault", args.is_on("global-default"));
     object.set_unless_empty("description", args.text("description"));
-    finish(cx, "priorityclasses", "priorityclass:", object)
+    create_and_print(cx, "priorityclasses", "priorityclass:", object)
 }

@@ -7,19 +7,19 @@ use crate::error::Result;
 use crate::json_field_access::Json;
 use crate::quantity::{Quantity, QuantityError, QuantityExt};
 use crate::verbs::Verb;
-use crate::verbs::create::{GENERATOR, finish, named};
+use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 
 pub(in crate::verbs) const QUOTA: Verb = Verb {
     name: "create quota",
     aliases: &["resourcequota"],
     usage: "NAME [--hard=RESOURCE=QUANTITY,...] [--scopes=SCOPE,...]",
     summary: "Create a resource quota",
-    flags: &[GENERATOR, "hard= scopes="],
-    run: quota,
+    flags: &[GENERATOR_FLAGS, "hard= scopes="],
+    run: create_quota,
 };
 
 /// Parses `cpu=1,memory=2Gi`.
-pub(in crate::verbs) fn resource_list(text: &str) -> Result<Value> {
+pub(in crate::verbs) fn parse_resource_list(text: &str) -> Result<Value> {
     let mut list = json!({});
     for pair in text.split_terminator(',') {
         let (name, amount) = pair
@@ -34,11 +34,11 @@ pub(in crate::verbs) fn resource_list(text: &str) -> Result<Value> {
     Ok(list)
 }
 
-fn quota(cx: &mut Context<'_>) -> Result {
-    let mut object = named(cx.args, "v1", "ResourceQuota")?;
+fn create_quota(cx: &mut Context<'_>) -> Result {
+    let mut object = new_object(cx.args, "v1", "ResourceQuota")?;
     object.set("spec", json!({}));
     object.set("status", json!({}));
-    object.set_unless_empty("spec.hard", resource_list(cx.args.text("hard"))?);
+    object.set_unless_empty("spec.hard", parse_resource_list(cx.args.text("hard"))?);
     object.set_unless_empty("spec.scopes", cx.args.list("scopes"));
-    finish(cx, "resourcequotas", "quota:", object)
+    create_and_print(cx, "resourcequotas", "quota:", object)
 }

@@ -9,15 +9,15 @@ use crate::error::{Catch, Result, fail};
 use crate::go_formatting::SECOND_NANOS;
 use crate::json_field_access::Json;
 use crate::label_selector_text;
-use crate::output_formats::{self, Format, Printer};
+use crate::output_formats::{self, PrintFormat, Printer};
 use crate::resource_discovery;
 use crate::verbs::Verb;
-use crate::verbs::create::{GENERATOR, finish, name, named};
+use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, name_operand, new_object};
 
 const GROUP: &str = "rbac.authorization.k8s.io";
 const API_VERSION: &str = "rbac.authorization.k8s.io/v1";
-const RULE: &str = "verb= resource= resource-name=";
-const SUBJECTS: &str = "clusterrole= user= group= serviceaccount=";
+const RULE_FLAGS: &str = "verb= resource= resource-name=";
+const SUBJECT_FLAGS: &str = "clusterrole= user= group= serviceaccount=";
 const STANDARD_VERBS: &str = "* get delete list create update patch watch proxy deletecollection \
                               use bind escalate impersonate";
 
@@ -26,9 +26,14 @@ pub(in crate::verbs) const SERVICE_ACCOUNT: Verb = Verb {
     aliases: &["sa"],
     usage: "NAME",
     summary: "Create a service account",
-    flags: &[GENERATOR],
+    flags: &[GENERATOR_FLAGS],
     run: |cx| {
-        finish(cx, "serviceaccounts", "serviceaccount:", named(cx.args, "v1", "ServiceAccount")?)
+        create_and_print(
+            cx,
+            "serviceaccounts",
+            "serviceaccount:",
+            new_object(cx.args, "v1", "ServiceAccount")?,
+        )
     },
 };
 
@@ -41,7 +46,7 @@ pub(in crate::verbs) const TOKEN: Verb = Verb {
         output_formats::FLAGS,
         "audience= duration=duration bound-object-kind= bound-object-name= bound-object-uid=",
     ],
-    run: token,
+    run: create_token,
 };
 
 pub(in crate::verbs) const ROLE: Verb = Verb {
@@ -49,15 +54,15 @@ pub(in crate::verbs) const ROLE: Verb = Verb {
     aliases: &[],
     usage: "NAME --verb=VERB --resource=RESOURCE",
     summary: "Create a role",
-    flags: &[GENERATOR, RULE],
-    run: |cx| role(cx, "Role", ""),
+    flags: &[GENERATOR_FLAGS, RULE_FLAGS],
+    run: |cx| create_role(cx, "Role", ""),
 };
 
 pub(in crate::verbs) const CLUSTER_ROLE: Verb = Verb {
     name: "create clusterrole",
     summary: "Create a cluster role",
-    flags: &[GENERATOR, RULE, "non-resource-url= aggregation-rule="],
-    run: |cx| role(cx, "ClusterRole", "clusterrole:"),
+    flags: &[GENERATOR_FLAGS, RULE_FLAGS, "non-resource-url= aggregation-rule="],
+    run: |cx| create_role(cx, "ClusterRole", "clusterrole:"),
     ..ROLE
 };
 
@@ -67,8 +72,8 @@ pub(in crate::verbs) const ROLE_BINDING: Verb = Verb {
     usage: "NAME (--role=NAME | --clusterrole=NAME) [--user=NAME] [--group=NAME] \
             [--serviceaccount=NAMESPACE:NAME]",
     summary: "Create a role binding",
-    flags: &[GENERATOR, SUBJECTS, "role="],
-    run: |cx| binding(cx, "RoleBinding"),
+    flags: &[GENERATOR_FLAGS, SUBJECT_FLAGS, "role="],
+    run: |cx| create_binding(cx, "RoleBinding"),
 };
 
 pub(in crate::verbs) const CLUSTER_ROLE_BINDING: Verb = Verb {
@@ -76,14 +81,17 @@ pub(in crate::verbs) const CLUSTER_ROLE_BINDING: Verb = Verb {
     aliases: &[],
     usage: "NAME --clusterrole=NAME [--user=NAME] [--group=NAME] [--serviceaccount=NAMESPACE:NAME]",
     summary: "Create a cluster role binding",
-    flags: &[GENERATOR, SUBJECTS],
-    run: |cx| cx.args.require(&["clusterrole"]).and_then(|()| binding(cx, "ClusterRoleBinding")),
+    flags: &[GENERATOR_FLAGS, SUBJECT_FLAGS],
+    run: |cx| {
+        cx.args.require(&["clusterrole"]).and_then(|()| create_binding(cx, "ClusterRoleBinding"))
+    },
 };
 
-fn token(cx: &mut Context<'_>) -> Result {
+fn create_token(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     let path =
-        resource_discovery::path("v1", "serviceaccounts", args.namespace(), name(args)?) + "/token";
+        resource_discovery::path("v1", "serviceaccounts", args.namespace(), name_operand(args)?)
+            + "/token";
     let printer = Printer::typed(cx)?;
     let nanos = args.duration_nanos("duration").unwrap_or(0);
     if nanos < 0 {
@@ -92,7 +100,7 @@ fn token(cx: &mut Context<'_>) -> Result {
         return fail("--duration cannot be expressed in units less than seconds");
     }
     let mut request = json!({"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "metadata": {}, "spec": {}});
-    request.set_unless_empty("spec.audiences", args.every("audience"));
+    request.set_unless_empty("spec.audiences", args.get_all("audience"));
     request.set_unless_empty("spec.expirationSeconds", nanos / SECOND_NANOS);
     match (args.text("bound-object-kind"), args.text("bound-object-name")) {
         ("", "") if args.get("bound-object-uid").is_none() => {}
@@ -116,25 +124,25 @@ fn token(cx: &mut Context<'_>) -> Result {
     }
     let response = cx
         .write("POST", &path, "", &request)
-        .or_say(|error| format!("failed to create token: {error}"))?;
-    match printer.format == Format::Report {
+        .map_err_message(|error| format!("failed to create token: {error}"))?;
+    match printer.format == PrintFormat::Report {
         true => cx.print(response.text("status.token")),
         false => printer.print(cx, &response, "created"),
     }
 }
 
 fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
-    items.into_iter().fold(Vec::new(), |mut kept, item| {
-        if !kept.contains(&item) {
-            kept.push(item);
+    items.into_iter().fold(Vec::new(), |mut unique, item| {
+        if !unique.contains(&item) {
+            unique.push(item);
         }
-        kept
+        unique
     })
 }
 
-fn role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
+fn create_role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
     let args = cx.args;
-    let mut object = named(args, API_VERSION, kind)?;
+    let mut object = new_object(args, API_VERSION, kind)?;
     let plural = kind.to_lowercase() + "s";
     let (urls, mut verbs) = (args.list("non-resource-url"), distinct(args.list("verb")));
     if let Some(selector) = args.get("aggregation-rule") {
@@ -146,10 +154,10 @@ fn role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
         }
         object.set(
             "aggregationRule.clusterRoleSelectors",
-            json!([{"matchLabels": label_selector_text::parse_set(selector)?}]),
+            json!([{"matchLabels": label_selector_text::parse_labels(selector)?}]),
         );
         object.set("rules", Value::Null);
-        return finish(cx, &plural, subject, object);
+        return create_and_print(cx, &plural, subject, object);
     }
     if verbs.is_empty() {
         return fail("at least one verb must be specified");
@@ -164,15 +172,16 @@ fn role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
         });
     }
     for verb in verbs.iter().filter(|verb| {
-        args.get("resource").is_some() && !STANDARD_VERBS.split(' ').any(|known| known == **verb)
+        args.get("resource").is_some()
+            && !STANDARD_VERBS.split(' ').any(|standard| standard == **verb)
     }) {
         cx.warn(&format!("'{verb}' is not a standard resource verb"));
     }
     let mut groups = BTreeMap::<String, Vec<String>>::new();
     for text in args.list("resource") {
-        let (spelling, subresource) = text.split_at(text.find('/').unwrap_or(text.len()));
-        let (plural, group) = spelling.split_once('.').unwrap_or((spelling, ""));
-        let (plural, group) = match cx.discovery()?.find(spelling) {
+        let (type_name, subresource) = text.split_at(text.find('/').unwrap_or(text.len()));
+        let (plural, group) = type_name.split_once('.').unwrap_or((type_name, ""));
+        let (plural, group) = match cx.discovery()?.find(type_name) {
             _ if plural == "*" => (plural.to_owned(), group.to_owned()),
             Ok(resource) => (resource.plural.clone(), resource.group.clone()),
             Err(_) if verbs == ["impersonate"] => (plural.to_owned(), group.to_owned()),
@@ -183,18 +192,18 @@ fn role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
     let rule = |(group, resources): (String, Vec<String>)| {
         let mut rule =
             json!({"apiGroups": [group], "resources": distinct(resources), "verbs": verbs});
-        rule.set_unless_empty("resourceNames", distinct(args.every("resource-name")));
+        rule.set_unless_empty("resourceNames", distinct(args.get_all("resource-name")));
         rule
     };
     let mut rules: Vec<Value> = groups.into_iter().map(rule).collect();
     rules.extend((!urls.is_empty()).then(|| json!({"nonResourceURLs": urls, "verbs": verbs})));
     object.set("rules", rules);
-    finish(cx, &plural, subject, object)
+    create_and_print(cx, &plural, subject, object)
 }
 
-fn binding(cx: &mut Context<'_>, kind: &str) -> Result {
+fn create_binding(cx: &mut Context<'_>, kind: &str) -> Result {
     let args = cx.args;
-    let mut object = named(args, API_VERSION, kind)?;
+    let mut object = new_object(args, API_VERSION, kind)?;
     let (role_kind, role) = match (args.get("role"), args.get("clusterrole")) {
         (Some(role), None) => ("Role", role),
         (None, Some(role)) => ("ClusterRole", role),
@@ -204,12 +213,12 @@ fn binding(cx: &mut Context<'_>, kind: &str) -> Result {
     let mut subjects = Vec::new();
     for (flag, kind) in [("user", "User"), ("group", "Group")] {
         subjects.extend(
-            args.every(flag)
+            args.get_all(flag)
                 .iter()
                 .map(|name| json!({"apiGroup": GROUP, "kind": kind, "name": name})),
         );
     }
-    for account in args.every("serviceaccount") {
+    for account in args.get_all("serviceaccount") {
         let pair = account.split_once(':').filter(|(namespace, name)| {
             !namespace.is_empty() && !name.is_empty() && !name.contains(':')
         });
@@ -219,5 +228,5 @@ fn binding(cx: &mut Context<'_>, kind: &str) -> Result {
     }
     object.set_unless_empty("subjects", subjects);
     let singular = kind.to_lowercase();
-    finish(cx, &format!("{singular}s"), &format!("{singular}:"), object)
+    create_and_print(cx, &format!("{singular}s"), &format!("{singular}:"), object)
 }

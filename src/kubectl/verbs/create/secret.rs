@@ -8,19 +8,19 @@ use crate::context::Context;
 use crate::error::{Catch, Result, fail};
 use crate::json_field_access::{Json, go_json};
 use crate::verbs::Verb;
-use crate::verbs::create::{GENERATOR, finish, named};
+use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 
-use super::config_map::{CONFIG_MAP, Data, SOURCES, data};
+use super::config_map::{CONFIG_MAP, DataEntries, SOURCE_FLAGS, read_data_sources};
 
 pub(in crate::verbs) const SECRET_GENERIC: Verb = Verb {
     name: "create secret generic",
     aliases: &[],
     summary: "Create a secret from files or literal values",
-    flags: &[GENERATOR, SOURCES, "type="],
+    flags: &[GENERATOR_FLAGS, SOURCE_FLAGS, "type="],
     run: |cx| {
-        let object = named(cx.args, "v1", "Secret")?;
-        let data = data(cx, &object)?;
-        secret(cx, object, cx.args.text("type"), data)
+        let object = new_object(cx.args, "v1", "Secret")?;
+        let data = read_data_sources(cx, &object)?;
+        create_secret(cx, object, cx.args.text("type"), data)
     },
     ..CONFIG_MAP
 };
@@ -30,8 +30,8 @@ pub(in crate::verbs) const SECRET_TLS: Verb = Verb {
     aliases: &[],
     usage: "NAME --cert=FILE --key=FILE",
     summary: "Create a TLS secret",
-    flags: &[GENERATOR, "cert= key= !append-hash"],
-    run: tls,
+    flags: &[GENERATOR_FLAGS, "cert= key= !append-hash"],
+    run: create_tls_secret,
 };
 
 pub(in crate::verbs) const SECRET_REGISTRY: Verb = Verb {
@@ -40,41 +40,48 @@ pub(in crate::verbs) const SECRET_REGISTRY: Verb = Verb {
     usage: "NAME --docker-username=USER --docker-password=PASSWORD [--docker-server=SERVER]",
     summary: "Create a secret for use with a Docker registry",
     flags: &[
-        GENERATOR,
+        GENERATOR_FLAGS,
         "docker-username= docker-password= docker-email= docker-server= !from-file= !append-hash",
     ],
-    run: registry,
+    run: create_registry_secret,
 };
 
-fn secret(cx: &mut Context<'_>, mut object: Value, secret_type: &str, data: Data) -> Result {
+fn create_secret(
+    cx: &mut Context<'_>,
+    mut object: Value,
+    secret_type: &str,
+    data: DataEntries,
+) -> Result {
     object.set_unless_empty("type", secret_type);
     for (key, value) in data {
         object.insert("data", &key, BASE64_STANDARD.encode(value));
     }
-    finish(cx, "secrets", "secret", object)
+    create_and_print(cx, "secrets", "secret", object)
 }
 
 /// Simplified: kubectl also checks that the key belongs to the certificate.
-fn tls(cx: &mut Context<'_>) -> Result {
-    let (args, mut data) = (cx.args, Data::new());
-    let object = named(args, "v1", "Secret")?;
+fn create_tls_secret(cx: &mut Context<'_>) -> Result {
+    let (args, mut data) = (cx.args, DataEntries::new());
+    let object = new_object(args, "v1", "Secret")?;
     if args.text("cert").is_empty() || args.text("key").is_empty() {
         return fail("key and cert must be specified");
     }
-    for (key, flag, what) in [("tls.crt", "cert", "certificate"), ("tls.key", "key", "key")] {
+    for (key, flag, label) in [("tls.crt", "cert", "certificate"), ("tls.key", "key", "key")] {
         let path = args.text(flag);
-        let bytes = cx.file(path).or_say(|error| format!("Cannot read file {path}, {error}"))?;
+        let bytes = cx
+            .read_file(path)
+            .map_err_message(|error| format!("Cannot read file {path}, {error}"))?;
         if !String::from_utf8_lossy(&bytes).contains("-----BEGIN ") {
-            return fail(format!("tls: failed to find any PEM data in {what} input"));
+            return fail(format!("tls: failed to find any PEM data in {label} input"));
         }
         data.insert(key.to_owned(), bytes);
     }
-    secret(cx, object, "kubernetes.io/tls", data)
+    create_secret(cx, object, "kubernetes.io/tls", data)
 }
 
-fn registry(cx: &mut Context<'_>) -> Result {
+fn create_registry_secret(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let object = named(args, "v1", "Secret")?;
+    let object = new_object(args, "v1", "Secret")?;
     let (user, password) = (args.text("docker-username"), args.text("docker-password"));
     if user.is_empty() || password.is_empty() {
         return fail(
@@ -83,7 +90,7 @@ fn registry(cx: &mut Context<'_>) -> Result {
         );
     }
     let auth = BASE64_STANDARD.encode(format!("{user}:{password}"));
-    // The order of the fields is that of Go's type, so the text is put together here.
+    // Built by hand to match the field order of the Go struct.
     let fields = [
         ("username", user),
         ("password", password),
@@ -98,10 +105,10 @@ fn registry(cx: &mut Context<'_>) -> Result {
     let server =
         go_json(&json!(args.get("docker-server").unwrap_or("https://index.docker.io/v1/")));
     let config = format!("{{\"auths\":{{{server}:{{{fields}}}}}}}");
-    secret(
+    create_secret(
         cx,
         object,
         "kubernetes.io/dockerconfigjson",
-        Data::from([(".dockerconfigjson".to_owned(), config.into())]),
+        DataEntries::from([(".dockerconfigjson".to_owned(), config.into())]),
     )
 }

@@ -7,7 +7,7 @@ use crate::error::{Result, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 use crate::verbs::Verb;
-use crate::verbs::create::{GENERATOR, finish, name};
+use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, name_operand};
 use crate::verbs::mutation_helpers::int_or_string;
 
 pub(in crate::verbs) const CLUSTER_IP: Verb = Verb {
@@ -15,23 +15,23 @@ pub(in crate::verbs) const CLUSTER_IP: Verb = Verb {
     aliases: &[],
     usage: "NAME --tcp=PORT[:TARGET_PORT]",
     summary: "Create a ClusterIP service",
-    flags: &[GENERATOR, "tcp= clusterip="],
-    run: |cx| service(cx, "ClusterIP"),
+    flags: &[GENERATOR_FLAGS, "tcp= clusterip="],
+    run: |cx| create_service(cx, "ClusterIP"),
 };
 
 pub(in crate::verbs) const NODE_PORT: Verb = Verb {
     name: "create service nodeport",
     summary: "Create a NodePort service",
-    flags: &[GENERATOR, "tcp= node-port=int"],
-    run: |cx| service(cx, "NodePort"),
+    flags: &[GENERATOR_FLAGS, "tcp= node-port=int"],
+    run: |cx| create_service(cx, "NodePort"),
     ..CLUSTER_IP
 };
 
 pub(in crate::verbs) const LOAD_BALANCER: Verb = Verb {
     name: "create service loadbalancer",
     summary: "Create a LoadBalancer service",
-    flags: &[GENERATOR, "tcp="],
-    run: |cx| service(cx, "LoadBalancer"),
+    flags: &[GENERATOR_FLAGS, "tcp="],
+    run: |cx| create_service(cx, "LoadBalancer"),
     ..CLUSTER_IP
 };
 
@@ -40,17 +40,17 @@ pub(in crate::verbs) const EXTERNAL_NAME: Verb = Verb {
     aliases: &[],
     usage: "NAME --external-name=HOST",
     summary: "Create an ExternalName service",
-    flags: &[GENERATOR, "tcp= external-name="],
-    run: |cx| cx.args.require(&["external-name"]).and_then(|()| service(cx, "ExternalName")),
+    flags: &[GENERATOR_FLAGS, "tcp= external-name="],
+    run: |cx| cx.args.require(&["external-name"]).and_then(|()| create_service(cx, "ExternalName")),
 };
 
-pub(in crate::verbs) fn service_named(name: &str) -> Value {
+pub(in crate::verbs) fn new_service(name: &str) -> Value {
     json!({"apiVersion": "v1", "kind": "Service", "metadata": {"name": name}, "status": {"loadBalancer": {}}})
 }
 
-fn service(cx: &mut Context<'_>, service_type: &str) -> Result {
+fn create_service(cx: &mut Context<'_>, service_type: &str) -> Result {
     let args = cx.args;
-    let mut object = service_named(name(args)?);
+    let mut object = new_service(name_operand(args)?);
     if args.get("tcp").is_none()
         && args.text("clusterip") != "None"
         && service_type != "ExternalName"
@@ -73,5 +73,5 @@ fn service(cx: &mut Context<'_>, service_type: &str) -> Result {
     object.set_unless_empty("spec.ports", ports);
     object.set_unless_empty("spec.clusterIP", args.text("clusterip"));
     object.set_unless_empty("spec.externalName", args.text("external-name"));
-    finish(cx, "services", &format!("{service_type} service:"), object)
+    create_and_print(cx, "services", &format!("{service_type} service:"), object)
 }

@@ -3,13 +3,13 @@
 use prova_protocol::kubectl_rules::job;
 use serde_json::{Value, json};
 
-use crate::argument_parser::Arguments;
+use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
 use crate::error::{Result, fail};
-use crate::go_formatting::or;
+use crate::go_formatting::non_empty_or;
 use crate::json_field_access::Json;
-use crate::object_selection::Select;
-use crate::verbs::create::{GENERATOR, finish, named};
+use crate::object_selection::SelectOptions;
+use crate::verbs::create::{GENERATOR_FLAGS, create_and_print, new_object};
 use crate::verbs::{Verb, target_pod};
 
 pub(in crate::verbs) const DEPLOYMENT: Verb = Verb {
@@ -17,8 +17,8 @@ pub(in crate::verbs) const DEPLOYMENT: Verb = Verb {
     aliases: &["deploy"],
     usage: "NAME --image=IMAGE [-- COMMAND...]",
     summary: "Create a deployment",
-    flags: &[GENERATOR, "image= port=int r/replicas=int"],
-    run: deployment,
+    flags: &[GENERATOR_FLAGS, "image= port=int r/replicas=int"],
+    run: create_deployment,
 };
 
 pub(in crate::verbs) const JOB: Verb = Verb {
@@ -26,8 +26,8 @@ pub(in crate::verbs) const JOB: Verb = Verb {
     aliases: &[],
     usage: "NAME (--image=IMAGE [-- COMMAND...] | --from=cronjob/NAME)",
     summary: "Create a job",
-    flags: &[GENERATOR, "image= from="],
-    run: job,
+    flags: &[GENERATOR_FLAGS, "image= from="],
+    run: create_job,
 };
 
 pub(in crate::verbs) const CRON_JOB: Verb = Verb {
@@ -35,20 +35,20 @@ pub(in crate::verbs) const CRON_JOB: Verb = Verb {
     aliases: &["cj"],
     usage: "NAME --image=IMAGE --schedule=SCHEDULE [-- COMMAND...]",
     summary: "Create a cron job",
-    flags: &[GENERATOR, "image= schedule= restart="],
-    run: cron_job,
+    flags: &[GENERATOR_FLAGS, "image= schedule= restart="],
+    run: create_cron_job,
 };
 
-fn container(args: &Arguments, name: &str, image: &str) -> Value {
+fn new_container(args: &KubectlArgs, name: &str, image: &str) -> Value {
     let mut container = json!({"name": name, "image": image, "resources": {}});
-    container.set_unless_empty("command", args.around_dash().1);
+    container.set_unless_empty("command", args.split_at_dash().1);
     container
 }
 
-fn deployment(cx: &mut Context<'_>) -> Result {
+fn create_deployment(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     args.require(&["image"])?;
-    let mut object = named(args, "apps/v1", "Deployment")?;
+    let mut object = new_object(args, "apps/v1", "Deployment")?;
     let images = args.list("image");
     if images.len() > 1 && args.operands.len() > 1 {
         return fail("cannot specify multiple --image options and command");
@@ -63,7 +63,7 @@ fn deployment(cx: &mut Context<'_>) -> Result {
             .replace(['_', '.'], "-")
     };
     let mut containers: Vec<Value> =
-        images.iter().map(|image| container(args, &name(image), image)).collect();
+        images.iter().map(|image| new_container(args, &name(image), image)).collect();
     if let (Some(first), Some(port @ 0..)) = (containers.first_mut(), args.int("port")) {
         first.set("ports", json!([{"containerPort": port}]));
     }
@@ -77,42 +77,42 @@ fn deployment(cx: &mut Context<'_>) -> Result {
     object.set("spec", spec);
     object.set("metadata.labels", labels);
     object.set("status", json!({}));
-    finish(cx, "deployments", "deployment:", object)
+    create_and_print(cx, "deployments", "deployment:", object)
 }
 
-fn job_spec(args: &Arguments, name: &str, restart_policy: &str) -> Value {
-    let spec = json!({"containers": [container(args, name, args.text("image"))], "restartPolicy": restart_policy});
+fn job_spec(args: &KubectlArgs, name: &str, restart_policy: &str) -> Value {
+    let spec = json!({"containers": [new_container(args, name, args.text("image"))], "restartPolicy": restart_policy});
     json!({"template": {"metadata": {}, "spec": spec}})
 }
 
-fn job(cx: &mut Context<'_>) -> Result {
+fn create_job(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let mut object = named(args, "batch/v1", "Job")?;
+    let mut object = new_object(args, "batch/v1", "Job")?;
     object.set("status", json!({}));
     if args.text("image").is_empty() == args.text("from").is_empty() {
         return fail("either --image or --from must be specified");
     } else if args.text("from").is_empty() {
         object.set("spec", job_spec(args, object.name(), "Never"));
-        return finish(cx, "jobs", "job:", object);
+        return create_and_print(cx, "jobs", "job:", object);
     } else if args.operands.len() > 1 {
         return fail("cannot specify --from and command");
     }
-    let selection = cx.select_all(Select::named(&[args.text("from").to_owned()]))?;
+    let selection = cx.select_all(SelectOptions::by_name(&[args.text("from").to_owned()]))?;
     let [item] = &selection.items[..] else { return fail("from must be an existing cronjob") };
     if item.resource.kind != "CronJob" {
         return fail(format!("unknown object type {}", target_pod::go_type(&item.object)));
     }
     job::fill_from(&mut object, &item.object);
-    finish(cx, "jobs", "job:", object)
+    create_and_print(cx, "jobs", "job:", object)
 }
 
-fn cron_job(cx: &mut Context<'_>) -> Result {
+fn create_cron_job(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
     args.require(&["image", "schedule"])?;
-    let mut object = named(args, "batch/v1", "CronJob")?;
-    let spec = job_spec(args, object.name(), or(args.text("restart"), "OnFailure"));
+    let mut object = new_object(args, "batch/v1", "CronJob")?;
+    let spec = job_spec(args, object.name(), non_empty_or(args.text("restart"), "OnFailure"));
     object.set("spec.jobTemplate", json!({"metadata": {"name": object.name()}, "spec": spec}));
     object.set("spec.schedule", args.text("schedule"));
     object.set("status", json!({}));
-    finish(cx, "cronjobs", "cronjob:", object)
+    create_and_print(cx, "cronjobs", "cronjob:", object)
 }

@@ -7,13 +7,13 @@ use serde_json::Value;
 use crate::context::Context;
 use crate::error::Result;
 use crate::json_field_access::Json;
-use crate::verbs::describe::output_templates::{HEAD, fill};
+use crate::verbs::describe::output_templates::{METADATA, fill};
 
-fn decoded(text: &str) -> Vec<u8> {
+fn decode_base64(text: &str) -> Vec<u8> {
     BASE64_STANDARD.decode(text).unwrap_or_default()
 }
 
-pub(super) fn config_map(_: &mut Context<'_>, object: &Value) -> Result<String> {
+pub(super) fn describe_config_map(_: &mut Context<'_>, object: &Value) -> Result<String> {
     let data: String = object
         .pairs("data")
         .iter()
@@ -22,21 +22,21 @@ pub(super) fn config_map(_: &mut Context<'_>, object: &Value) -> Result<String> 
     let binary = object
         .pairs("binaryData")
         .into_iter()
-        .map(|(key, value)| format!("{key}: {} bytes\n", decoded(value).len()));
+        .map(|(key, value)| format!("{key}: {} bytes\n", decode_base64(value).len()));
     Ok(format!(
         "{}\nData\n====\n{data}\nBinaryData\n====\n{}\n",
-        fill(object, HEAD),
+        fill(object, METADATA),
         binary.collect::<String>()
     ))
 }
 
-pub(super) fn secret(_: &mut Context<'_>, secret: &Value) -> Result<String> {
+pub(super) fn describe_secret(_: &mut Context<'_>, secret: &Value) -> Result<String> {
     let entry = |(key, value): (&str, &str)| match (key, secret.text("type")) {
         ("token", "kubernetes.io/service-account-token") => {
-            format!("{key}:\t{}\n", String::from_utf8_lossy(&decoded(value)))
+            format!("{key}:\t{}\n", String::from_utf8_lossy(&decode_base64(value)))
         }
-        _ => format!("{key}:\t{} bytes\n", decoded(value).len()),
+        _ => format!("{key}:\t{} bytes\n", decode_base64(value).len()),
     };
     let data: String = secret.pairs("data").into_iter().map(entry).collect();
-    Ok(fill(secret, &[HEAD, "\nType:\t{type}\n\nData\n====\n"].concat()) + &data)
+    Ok(fill(secret, &[METADATA, "\nType:\t{type}\n\nData\n====\n"].concat()) + &data)
 }

@@ -2,25 +2,31 @@
 
 use serde_json::Value;
 
-use crate::go_formatting::{join, or};
+use crate::go_formatting::{join, non_empty_or};
 use crate::json_field_access::Json;
 use crate::quantity::{Quantity, QuantityExt};
-use crate::verbs::describe::output_templates::{fill, map_section, section};
+use crate::verbs::describe::output_templates::{fill, list_section, map_section};
 
-/// One list of containers. `pod` is null in a template.
-pub(super) fn list(title: &str, containers: &[Value], statuses: &[Value], pod: &Value) -> String {
+/// Describes a list of containers. `pod` is null for a pod template.
+pub(super) fn describe_containers(
+    title: &str,
+    containers: &[Value],
+    statuses: &[Value],
+    pod: &Value,
+) -> String {
     let (indent, name_indent) = if pod.is_null() { ("  ", "   ") } else { ("", "  ") };
     let mut text =
         format!("{indent}{title}:{}\n", if containers.is_empty() { " <none>" } else { "" });
     for container in containers {
         let status = statuses.iter().find(|status| status["name"] == container["name"]);
-        let of_status = |template| status.map(|status| fill(status, template)).unwrap_or_default();
+        let fill_status =
+            |template| status.map(|status| fill(status, template)).unwrap_or_default();
         text += &format!("{name_indent}{}:\n", container.text("name"));
-        text += &of_status("    Container ID:\t{containerID}\n");
+        text += &fill_status("    Container ID:\t{containerID}\n");
         text += &fill(container, "    Image:\t{image}\n");
-        text += &of_status("    Image ID:\t{imageID}\n");
-        text += &ports(container, "Port", "{containerPort|0}/{protocol}");
-        text += &ports(container, "Host Port", "{hostPort|0}/{protocol}");
+        text += &fill_status("    Image ID:\t{imageID}\n");
+        text += &format_ports(container, "Port", "{containerPort|0}/{protocol}");
+        text += &format_ports(container, "Host Port", "{hostPort|0}/{protocol}");
         text += &fill(
             container,
             "?    SeccompProfile:\t{securityContext.seccompProfile.type}\n?      \
@@ -29,41 +35,45 @@ pub(super) fn list(title: &str, containers: &[Value], statuses: &[Value], pod: &
                  {args:lines}\n",
         );
         if let Some(status) = status {
-            text += &state("State", &status["state"]);
+            text += &format_state("State", &status["state"]);
             if status.has("lastState.terminated") {
-                text += &state("Last State", &status["lastState"]);
+                text += &format_state("Last State", &status["lastState"]);
             }
         }
-        text += &of_status("    Ready:\t{ready:bool}\n    Restart Count:\t{restartCount|0}\n");
-        text += &resources(&container["resources"], "    ");
+        text += &fill_status("    Ready:\t{ready:bool}\n    Restart Count:\t{restartCount|0}\n");
+        text += &format_resources(&container["resources"], "    ");
         for (title, key) in [
             ("Liveness", "livenessProbe"),
             ("Readiness", "readinessProbe"),
             ("Startup", "startupProbe"),
         ] {
             if container.has(key) {
-                text += &format!("    {title}:\t{}\n", probe(&container[key]));
+                text += &format!("    {title}:\t{}\n", format_probe(&container[key]));
             }
         }
-        text += &environment(container, pod);
-        text += &mounts(container);
+        text += &format_env(container, pod);
+        text += &format_mounts(container);
     }
     text
 }
 
-pub(super) fn resources(resources: &Value, indent: &str) -> String {
+pub(super) fn format_resources(resources: &Value, indent: &str) -> String {
     map_section(&resources["limits"], indent, "Limits")
         + &map_section(&resources["requests"], indent, "Requests")
 }
 
-fn ports(container: &Value, title: &str, template: &str) -> String {
+fn format_ports(container: &Value, title: &str, template: &str) -> String {
     let ports = container.list("ports");
     let texts =
         join(ports.iter().map(|port| fill(port, template) + &fill(port, "? ({name})")), ", ");
-    format!("    {title}{}:\t{}\n", if ports.len() > 1 { "s" } else { "" }, or(&texts, "<none>"))
+    format!(
+        "    {title}{}:\t{}\n",
+        if ports.len() > 1 { "s" } else { "" },
+        non_empty_or(&texts, "<none>")
+    )
 }
 
-fn state(title: &str, state: &Value) -> String {
+fn format_state(title: &str, state: &Value) -> String {
     let details = if state.has("running") {
         fill(&state["running"], "Running\n      Started:\t{startedAt:time}\n")
     } else if state.has("terminated") {
@@ -78,7 +88,7 @@ fn state(title: &str, state: &Value) -> String {
     format!("    {title}:\t{details}")
 }
 
-fn probe(probe: &Value) -> String {
+fn format_probe(probe: &Value) -> String {
     let action = if probe.has("exec") {
         fill(probe, "exec {exec.command|[]}")
     } else if probe.has("httpGet") {
@@ -100,7 +110,7 @@ fn probe(probe: &Value) -> String {
     action + &fill(probe, timing)
 }
 
-fn environment(container: &Value, pod: &Value) -> String {
+fn format_env(container: &Value, pod: &Value) -> String {
     let mut text = fill(container, "?{envFrom:if}    Environment Variables from:\n");
     for source in container.list("envFrom") {
         let (kind, key) = if source.has("secretRef") {
@@ -122,10 +132,10 @@ fn environment(container: &Value, pod: &Value) -> String {
     for variable in container.list("env") {
         let from = &variable["valueFrom"];
         let value = if from.has("fieldRef") {
-            field_value(pod, from.text("fieldRef.fieldPath"))
+            resolve_field_ref(pod, from.text("fieldRef.fieldPath"))
                 + &fill(&from["fieldRef"], " ({apiVersion}:{fieldPath})")
         } else if from.has("resourceFieldRef") {
-            resource_value(container, &from["resourceFieldRef"])
+            resolve_resource_field_ref(container, &from["resourceFieldRef"])
         } else if from.has("secretKeyRef") {
             fill(
                 &from["secretKeyRef"],
@@ -145,7 +155,7 @@ fn environment(container: &Value, pod: &Value) -> String {
 }
 
 /// kubectl resolves only these two fields.
-fn field_value(pod: &Value, path: &str) -> String {
+fn resolve_field_ref(pod: &Value, path: &str) -> String {
     if ["metadata.name", "metadata.namespace"].contains(&path) {
         pod.shown(path)
     } else {
@@ -153,12 +163,14 @@ fn field_value(pod: &Value, path: &str) -> String {
     }
 }
 
-fn resource_value(container: &Value, selector: &Value) -> String {
+fn resolve_resource_field_ref(container: &Value, selector: &Value) -> String {
     let resource = selector.text("resource");
     let (list, name) = resource.split_once('.').unwrap_or_default();
-    let amount = Quantity::of(container["resources"][list][name].text("")).millis().unsigned_abs();
-    let divisor =
-        Some(Quantity::of(selector.text("divisor")).millis().unsigned_abs()).filter(|d| *d > 0);
+    let amount = Quantity::parse_or_zero(container["resources"][list][name].text(""))
+        .millis()
+        .unsigned_abs();
+    let divisor = Some(Quantity::parse_or_zero(selector.text("divisor")).millis().unsigned_abs())
+        .filter(|d| *d > 0);
     match amount.div_ceil(divisor.unwrap_or(1000)) {
         0 if ["limits.cpu", "limits.memory"].contains(&resource) => {
             format!("node allocatable ({resource})")
@@ -167,7 +179,7 @@ fn resource_value(container: &Value, selector: &Value) -> String {
     }
 }
 
-fn mounts(container: &Value) -> String {
+fn format_mounts(container: &Value) -> String {
     let mut mounts: Vec<&Value> = container.list("volumeMounts").iter().collect();
     mounts.sort_by_key(|mount| mount.text("mountPath"));
     let none = if mounts.is_empty() { "\t<none>" } else { "" };
@@ -180,7 +192,7 @@ fn mounts(container: &Value) -> String {
             fill(mount, "?,path=\"{subPath}\"")
         );
     }
-    text + &section(
+    text + &list_section(
         container,
         "volumeDevices",
         &format!("    Devices:{none}\n"),

@@ -18,15 +18,15 @@ use serde_json::Value;
 
 use crate::context::Context;
 use crate::error::{Catch, Result, fail};
-use crate::go_formatting::{escape_terminal, or};
+use crate::go_formatting::{escape_terminal, non_empty_or};
 use crate::json_field_access::{Json, go_format};
-use crate::object_selection::{Item, Select};
-use crate::resource_discovery::{self, qualified};
+use crate::object_selection::{ResourceInfo, SelectOptions};
+use crate::resource_discovery::{self, qualified_name};
 use crate::tab_writer;
 use crate::verbs::{FILES, Verb, events, get};
 
-use output_templates::{HEAD, fill};
-pub(super) use pod::template as template_text;
+use output_templates::{METADATA, fill};
+pub(super) use pod::describe_pod_template as template_text;
 pub(super) use rbac::rule_rows;
 
 pub(super) const VERB: Verb = Verb {
@@ -46,37 +46,37 @@ const EVENTS: bool = true;
 const NO_EVENTS: bool = false;
 
 const DESCRIBERS: &[(&str, Describer, bool)] = &[
-    ("ClusterRole.rbac.authorization.k8s.io", rbac::role, NO_EVENTS),
-    ("ClusterRoleBinding.rbac.authorization.k8s.io", rbac::binding, NO_EVENTS),
-    ("ConfigMap", config_data::config_map, EVENTS),
-    ("CronJob.batch", workload::cron_job, EVENTS),
-    ("DaemonSet.apps", workload::daemon_set, EVENTS),
-    ("Deployment.apps", workload::deployment, EVENTS),
-    ("EndpointSlice.discovery.k8s.io", network::endpoint_slice, EVENTS),
-    ("Endpoints", network::endpoints, EVENTS),
-    ("HorizontalPodAutoscaler.autoscaling", workload::autoscaler, EVENTS),
-    ("Ingress.networking.k8s.io", network::ingress, EVENTS),
-    ("IngressClass.networking.k8s.io", network::ingress_class, EVENTS),
-    ("Job.batch", workload::job, EVENTS),
-    ("LimitRange", namespace::limit_range, NO_EVENTS),
-    ("Namespace", namespace::namespace, NO_EVENTS),
-    ("NetworkPolicy.networking.k8s.io", network::policy, NO_EVENTS),
-    ("Node", node::node, EVENTS),
-    ("PersistentVolume", storage::volume, EVENTS),
-    ("PersistentVolumeClaim", storage::claim, EVENTS),
-    ("Pod", pod::pod, EVENTS),
-    ("PodDisruptionBudget.policy", workload::disruption_budget, EVENTS),
-    ("PriorityClass.scheduling.k8s.io", priority_class::priority_class, EVENTS),
-    ("ReplicaSet.apps", workload::replica_set, EVENTS),
-    ("ReplicationController", workload::replica_set, EVENTS),
-    ("ResourceQuota", namespace::quota, NO_EVENTS),
-    ("Role.rbac.authorization.k8s.io", rbac::role, NO_EVENTS),
-    ("RoleBinding.rbac.authorization.k8s.io", rbac::binding, NO_EVENTS),
-    ("Secret", config_data::secret, NO_EVENTS),
-    ("Service", network::service, EVENTS),
-    ("ServiceAccount", rbac::service_account, EVENTS),
-    ("StatefulSet.apps", workload::stateful_set, EVENTS),
-    ("StorageClass.storage.k8s.io", storage::class, EVENTS),
+    ("ClusterRole.rbac.authorization.k8s.io", rbac::describe_role, NO_EVENTS),
+    ("ClusterRoleBinding.rbac.authorization.k8s.io", rbac::describe_binding, NO_EVENTS),
+    ("ConfigMap", config_data::describe_config_map, EVENTS),
+    ("CronJob.batch", workload::describe_cron_job, EVENTS),
+    ("DaemonSet.apps", workload::describe_daemon_set, EVENTS),
+    ("Deployment.apps", workload::describe_deployment, EVENTS),
+    ("EndpointSlice.discovery.k8s.io", network::describe_endpoint_slice, EVENTS),
+    ("Endpoints", network::describe_endpoints, EVENTS),
+    ("HorizontalPodAutoscaler.autoscaling", workload::describe_autoscaler, EVENTS),
+    ("Ingress.networking.k8s.io", network::describe_ingress, EVENTS),
+    ("IngressClass.networking.k8s.io", network::describe_ingress_class, EVENTS),
+    ("Job.batch", workload::describe_job, EVENTS),
+    ("LimitRange", namespace::describe_limit_range, NO_EVENTS),
+    ("Namespace", namespace::describe_namespace, NO_EVENTS),
+    ("NetworkPolicy.networking.k8s.io", network::describe_network_policy, NO_EVENTS),
+    ("Node", node::describe_node, EVENTS),
+    ("PersistentVolume", storage::describe_volume, EVENTS),
+    ("PersistentVolumeClaim", storage::describe_claim, EVENTS),
+    ("Pod", pod::describe_pod, EVENTS),
+    ("PodDisruptionBudget.policy", workload::describe_disruption_budget, EVENTS),
+    ("PriorityClass.scheduling.k8s.io", priority_class::describe_priority_class, EVENTS),
+    ("ReplicaSet.apps", workload::describe_replica_set, EVENTS),
+    ("ReplicationController", workload::describe_replica_set, EVENTS),
+    ("ResourceQuota", namespace::describe_quota, NO_EVENTS),
+    ("Role.rbac.authorization.k8s.io", rbac::describe_role, NO_EVENTS),
+    ("RoleBinding.rbac.authorization.k8s.io", rbac::describe_binding, NO_EVENTS),
+    ("Secret", config_data::describe_secret, NO_EVENTS),
+    ("Service", network::describe_service, EVENTS),
+    ("ServiceAccount", rbac::describe_service_account, EVENTS),
+    ("StatefulSet.apps", workload::describe_stateful_set, EVENTS),
+    ("StorageClass.storage.k8s.io", storage::describe_storage_class, EVENTS),
 ];
 
 fn run(cx: &mut Context<'_>) -> Result {
@@ -84,7 +84,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     if args.operands.is_empty() && args.get("filename").is_none() {
         return fail(get::MISSING_TYPE.replace("VERB", "describe"));
     }
-    let selection = cx.select(Select::listed(&args.operands))?;
+    let selection = cx.select(SelectOptions::by_name_or_all(&args.operands))?;
     if let ([kind, prefix], [missing]) = (&args.operands[..], &selection.errors[..])
         && missing.code() == 404
         && !kind.contains(',')
@@ -92,18 +92,18 @@ fn run(cx: &mut Context<'_>) -> Result {
         if kind.contains('/') {
             return Err(missing.clone());
         }
-        let all = cx.select_all(Select::listed(std::slice::from_ref(kind)))?;
+        let all = cx.select_all(SelectOptions::by_name_or_all(std::slice::from_ref(kind)))?;
         let matching: Vec<_> =
             all.items.iter().filter(|item| item.name.starts_with(prefix)).collect();
         if matching.is_empty() {
             return Err(missing.clone());
         }
-        let errors =
-            cx.each(&matching, |cx, item| describe(cx, item).and_then(|text| cx.say(text)))?;
-        return crate::error::all_of(errors);
+        let errors = cx
+            .for_each(&matching, |cx, item| describe(cx, item).and_then(|text| cx.println(text)))?;
+        return crate::error::aggregate_errors(errors);
     }
     if selection.items.is_empty() && selection.errors.is_empty() {
-        get::note_nothing_found(cx, true);
+        get::print_no_resources(cx, true);
     }
     cx.visit(&selection, |cx, item| {
         let text = describe(cx, item)?;
@@ -111,19 +111,19 @@ fn run(cx: &mut Context<'_>) -> Result {
     })
 }
 
-fn describe(cx: &mut Context<'_>, item: &Item) -> Result<String> {
-    let kind = qualified(&item.resource.kind, &item.resource.group);
-    let known = DESCRIBERS.iter().find(|(name, ..)| *name == kind);
+fn describe(cx: &mut Context<'_>, item: &ResourceInfo) -> Result<String> {
+    let kind = qualified_name(&item.resource.kind, &item.resource.group);
+    let entry = DESCRIBERS.iter().find(|(name, ..)| *name == kind);
     let (describer, has_events) =
-        known.map_or((generic as Describer, EVENTS), |(_, f, events)| (*f, *events));
+        entry.map_or((describe_generic as Describer, EVENTS), |(_, f, events)| (*f, *events));
     let mut text = describer(cx, &item.object)?;
     if has_events && !cx.args.is_off("show-events") {
-        text += &events(cx, &item.object)?;
+        text += &describe_events(cx, &item.object)?;
     }
-    Ok(tab_writer::description(&escape_terminal(&text)))
+    Ok(tab_writer::align_description(&escape_terminal(&text)))
 }
 
-fn events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
+fn describe_events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
     let (name, namespace, kind) = (object.name(), object.namespace(), object.text("kind"));
     let mut uids = vec![
         object.annotation("kubernetes.io/config.mirror").unwrap_or(object.text("metadata.uid")),
@@ -138,7 +138,7 @@ fn events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
             terms.map(|(key, value)| format!("involvedObject.{key}={value}")),
             ",",
         );
-        events.extend(cx.list(&path, "", &fields).caught()?.unwrap_or_default());
+        events.extend(cx.list(&path, "", &fields).catch_failure()?.unwrap_or_default());
     }
     if events.is_empty() {
         return Ok("Events:\t<none>\n".to_owned());
@@ -148,8 +148,9 @@ fn events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
                     ----\t------\t----\t----\t-------\n"
         .to_owned();
     for event in &events {
-        let source = or(event.text("source.component"), event.text("reportingComponent"));
-        let (age, message) = (events::interval(event, cx.now_nanos), event.text("message").trim());
+        let source = non_empty_or(event.text("source.component"), event.text("reportingComponent"));
+        let (age, message) =
+            (events::format_interval(event, cx.now_nanos), event.text("message").trim());
         text += &format!(
             "  {}\t{}\t{age}\t{source}\t{message}\n",
             event.text("type"),
@@ -159,24 +160,27 @@ fn events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
     Ok(text)
 }
 
-fn generic(_: &mut Context<'_>, object: &Value) -> Result<String> {
+fn describe_generic(_: &mut Context<'_>, object: &Value) -> Result<String> {
     let mut rest = object.clone();
     for key in ["managedFields", "name", "namespace", "labels", "annotations"] {
         rest.remove("metadata", key);
     }
-    Ok(fill(object, HEAD) + &outline(&rest, ""))
+    Ok(fill(object, METADATA) + &format_unstructured(&rest, ""))
 }
 
-fn outline(value: &Value, indent: &str) -> String {
-    let deeper = format!("{indent}  ");
+fn format_unstructured(value: &Value, indent: &str) -> String {
+    let child_indent = format!("{indent}  ");
     let field = |(key, field): (&String, &Value)| match field {
-        Value::Object(_) => format!("{indent}{}:\n{}", title(key), outline(field, &deeper)),
+        Value::Object(_) => {
+            format!("{indent}{}:\n{}", field_title(key), format_unstructured(field, &child_indent))
+        }
         Value::Array(items) => {
-            let lines: String = items.iter().map(|item| outline(item, &deeper)).collect();
-            format!("{indent}{}:\n{lines}", title(key))
+            let lines: String =
+                items.iter().map(|item| format_unstructured(item, &child_indent)).collect();
+            format!("{indent}{}:\n{lines}", field_title(key))
         }
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => {
-            format!("{indent}{}:\t{}\n", title(key), go_format(field))
+            format!("{indent}{}:\t{}\n", field_title(key), go_format(field))
         }
     };
     match value.as_object() {
@@ -186,7 +190,7 @@ fn outline(value: &Value, indent: &str) -> String {
 }
 
 /// Turns `apiVersion` into `API Version`.
-fn title(key: &str) -> String {
+fn field_title(key: &str) -> String {
     let chars: Vec<char> = key.chars().collect();
     if chars.iter().any(|c| !c.is_alphabetic() && *c != '-') {
         return key.to_owned();

@@ -6,18 +6,21 @@ use serde_json::Value;
 
 use crate::context::Context;
 use crate::error::Result;
-use crate::go_formatting::or;
+use crate::go_formatting::non_empty_or;
 use crate::json_field_access::Json;
 use crate::resource_discovery;
-use crate::verbs::describe::output_templates::{MARKS, NAME, NAMES, fill, section};
+use crate::verbs::describe::output_templates::{
+    LABELS_AND_ANNOTATIONS, NAME, NAME_AND_NAMESPACE, fill, list_section,
+};
 
-pub(super) fn namespace(cx: &mut Context<'_>, namespace: &Value) -> Result<String> {
+pub(super) fn describe_namespace(cx: &mut Context<'_>, namespace: &Value) -> Result<String> {
     let quotas =
         cx.list(&resource_discovery::path("v1", "resourcequotas", namespace.name(), ""), "", "")?;
     let ranges =
         cx.list(&resource_discovery::path("v1", "limitranges", namespace.name(), ""), "", "")?;
-    let mut text = fill(namespace, &[NAME, MARKS, "Status:\t{status.phase}\n"].concat());
-    text += &section(
+    let mut text =
+        fill(namespace, &[NAME, LABELS_AND_ANNOTATIONS, "Status:\t{status.phase}\n"].concat());
+    text += &list_section(
         namespace,
         "status.conditions",
         "Conditions:\n  Type\tStatus\tLastTransitionTime\tReason\tMessage\n  \
@@ -26,19 +29,19 @@ pub(super) fn namespace(cx: &mut Context<'_>, namespace: &Value) -> Result<Strin
     );
     text += if quotas.is_empty() { "\nNo resource quota.\n" } else { "\nResource Quotas\n" };
     for quota in &quotas {
-        text += &format!("  Name:\t{}\n{}", quota.name(), quota_body(quota, "  ", "---"));
+        text += &format!("  Name:\t{}\n{}", quota.name(), format_quota(quota, "  ", "---"));
     }
     if ranges.is_empty() {
         return Ok(text + "\nNo LimitRange resource.\n");
     }
-    Ok(format!("{text}\nResource Limits\n{}", limits(&ranges, " ")))
+    Ok(format!("{text}\nResource Limits\n{}", format_limits(&ranges, " ")))
 }
 
-pub(super) fn quota(_: &mut Context<'_>, quota: &Value) -> Result<String> {
-    Ok(fill(quota, NAMES) + &quota_body(quota, "", "----"))
+pub(super) fn describe_quota(_: &mut Context<'_>, quota: &Value) -> Result<String> {
+    Ok(fill(quota, NAME_AND_NAMESPACE) + &format_quota(quota, "", "----"))
 }
 
-fn quota_body(quota: &Value, indent: &str, rule: &str) -> String {
+fn format_quota(quota: &Value, indent: &str, rule: &str) -> String {
     let mut scopes = quota.texts("spec.scopes");
     scopes.sort_unstable();
     let mut text = if scopes.is_empty() {
@@ -66,23 +69,23 @@ fn quota_body(quota: &Value, indent: &str, rule: &str) -> String {
             }
             _ => continue,
         };
-        text += &format!("{}* Matches all pods that {pods}.\n", or(indent, " "));
+        text += &format!("{}* Matches all pods that {pods}.\n", non_empty_or(indent, " "));
     }
     text += &format!("{indent}Resource\tUsed\tHard\n{indent}--------\t{rule}\t{rule}\n");
     for (resource, hard) in quota.pairs("status.hard") {
         text += &format!(
             "{indent}{resource}\t{}\t{hard}\n",
-            or(quota.at("status.used")[resource].text(""), "0")
+            non_empty_or(quota.at("status.used")[resource].text(""), "0")
         );
     }
     text
 }
 
-pub(super) fn limit_range(_: &mut Context<'_>, range: &Value) -> Result<String> {
-    Ok(fill(range, NAMES) + &limits(std::slice::from_ref(range), ""))
+pub(super) fn describe_limit_range(_: &mut Context<'_>, range: &Value) -> Result<String> {
+    Ok(fill(range, NAME_AND_NAMESPACE) + &format_limits(std::slice::from_ref(range), ""))
 }
 
-fn limits(ranges: &[Value], indent: &str) -> String {
+fn format_limits(ranges: &[Value], indent: &str) -> String {
     let mut text = format!(
         "{indent}Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request \
          Ratio\n{indent}----\t--------\t---\t---\t---------------\t-------------\
@@ -93,7 +96,7 @@ fn limits(ranges: &[Value], indent: &str) -> String {
         let resources: BTreeSet<&str> =
             columns.iter().flat_map(|key| limit.pairs(key)).map(|(name, _)| name).collect();
         for resource in resources {
-            let cells = columns.map(|key| or(limit[key][resource].text(""), "-"));
+            let cells = columns.map(|key| non_empty_or(limit[key][resource].text(""), "-"));
             text += &format!("{indent}{}\t{resource}\t{}\n", limit.text("type"), cells.join("\t"));
         }
     }

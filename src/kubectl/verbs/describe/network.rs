@@ -6,20 +6,26 @@ use serde_json::Value;
 
 use crate::context::Context;
 use crate::error::{Catch, Result};
-use crate::go_formatting::{join, or};
+use crate::go_formatting::{join, non_empty_or};
 use crate::json_field_access::Json;
 use crate::label_selector_text;
 use crate::resource_discovery;
-use crate::verbs::describe::output_templates::{HEAD, MARKS, NAME, NAMES, each, fill, section};
+use crate::verbs::describe::output_templates::{
+    LABELS_AND_ANNOTATIONS, METADATA, NAME, NAME_AND_NAMESPACE, fill, fill_each, list_section,
+};
 
-fn slices(cx: &mut Context<'_>, namespace: &str, service: &str) -> Result<Vec<Value>> {
+fn list_endpoint_slices(
+    cx: &mut Context<'_>,
+    namespace: &str,
+    service: &str,
+) -> Result<Vec<Value>> {
     let path = resource_discovery::path("discovery.k8s.io/v1", "endpointslices", namespace, "");
     cx.list(&path, &format!("kubernetes.io/service-name={service}"), "")
 }
 
 /// The first three ready addresses behind one port of a Service.
-fn addresses(slices: &[Value], port_name: &str) -> String {
-    let mut all = Vec::new();
+fn format_addresses(slices: &[Value], port_name: &str) -> String {
+    let mut addresses = Vec::new();
     for slice in slices {
         let named = slice.list("ports").iter().filter(|port| port.text("name") == port_name);
         let mut suffixes: Vec<String> = named.map(|port| fill(port, ":{port}")).collect();
@@ -29,21 +35,23 @@ fn addresses(slices: &[Value], port_name: &str) -> String {
                 .list("endpoints")
                 .iter()
                 .filter(|endpoint| *endpoint.at("conditions.ready") != false);
-            all.extend(
+            addresses.extend(
                 ready.map(|endpoint| format!("{}{suffix}", endpoint["addresses"][0].text(""))),
             );
         }
     }
-    match all.len() {
+    match addresses.len() {
         _ if slices.is_empty() => "<none>".to_owned(),
-        ..=3 => all.join(","),
-        count => format!("{} + {} more...", all[..3].join(","), count - 3),
+        ..=3 => addresses.join(","),
+        count => format!("{} + {} more...", addresses[..3].join(","), count - 3),
     }
 }
 
-pub(super) fn service(cx: &mut Context<'_>, service: &Value) -> Result<String> {
-    let slices = slices(cx, service.namespace(), service.name()).caught()?.unwrap_or_default();
-    let mut text = fill(service, HEAD);
+pub(super) fn describe_service(cx: &mut Context<'_>, service: &Value) -> Result<String> {
+    let slices = list_endpoint_slices(cx, service.namespace(), service.name())
+        .catch_failure()?
+        .unwrap_or_default();
+    let mut text = fill(service, METADATA);
     text += &fill(
         &service["spec"],
         "Selector:\t{selector:set}\nType:\t{type}\n?IP Family Policy:\t{ipFamilyPolicy}\nIP \
@@ -54,7 +62,8 @@ pub(super) fn service(cx: &mut Context<'_>, service: &Value) -> Result<String> {
     let balancers = service.list("status.loadBalancer.ingress");
     if !balancers.is_empty() {
         let address = |entry: &Value| {
-            or(entry.text("ip"), entry.text("hostname")).to_owned() + &fill(entry, "? ({ipMode})")
+            non_empty_or(entry.text("ip"), entry.text("hostname")).to_owned()
+                + &fill(entry, "? ({ipMode})")
         };
         text += &format!("LoadBalancer Ingress:\t{}\n", join(balancers.iter().map(address), ", "));
     }
@@ -64,7 +73,7 @@ pub(super) fn service(cx: &mut Context<'_>, service: &Value) -> Result<String> {
             "Port:\t{name|<unset>}\t{port}/{protocol}\nTargetPort:\t{targetPort|0}/{protocol}\n?\
              {nodePort:if}NodePort:\t{name|<unset>}\t{nodePort}/{protocol}\n",
         );
-        text += &format!("Endpoints:\t{}\n", addresses(&slices, port.text("name")));
+        text += &format!("Endpoints:\t{}\n", format_addresses(&slices, port.text("name")));
     }
     let policies = "Session Affinity:\t{sessionAffinity}\n?External Traffic \
                     Policy:\t{externalTrafficPolicy}\n?Internal Traffic \
@@ -75,73 +84,78 @@ pub(super) fn service(cx: &mut Context<'_>, service: &Value) -> Result<String> {
     Ok(text + &fill(&service["spec"], policies))
 }
 
-pub(super) fn endpoints(_: &mut Context<'_>, object: &Value) -> Result<String> {
-    let mut text = fill(object, HEAD) + "Subsets:\n";
+pub(super) fn describe_endpoints(_: &mut Context<'_>, object: &Value) -> Result<String> {
+    let mut text = fill(object, METADATA) + "Subsets:\n";
     for subset in object.list("subsets") {
         for (title, key) in [("Addresses", "addresses"), ("NotReadyAddresses", "notReadyAddresses")]
         {
             let addresses = join(subset.list(key).iter().map(|address| address.text("ip")), ",");
-            text += &format!("  {title}:\t{}\n", or(&addresses, "<none>"));
+            text += &format!("  {title}:\t{}\n", non_empty_or(&addresses, "<none>"));
         }
         let heading = "  Ports:\n    Name\tPort\tProtocol\n    ----\t----\t--------\n";
         text +=
-            &(section(subset, "ports", heading, "    {name|<unset>}\t{port}\t{protocol}\n") + "\n");
+            &(list_section(subset, "ports", heading, "    {name|<unset>}\t{port}\t{protocol}\n")
+                + "\n");
     }
     Ok(text)
 }
 
-pub(super) fn endpoint_slice(_: &mut Context<'_>, slice: &Value) -> Result<String> {
+pub(super) fn describe_endpoint_slice(_: &mut Context<'_>, slice: &Value) -> Result<String> {
     let heading = "Ports:\n  Name\tPort\tProtocol\n  ----\t----\t--------\n";
-    let ports = section(slice, "ports", heading, "  {name|<unset>}\t{port|<unset>}\t{protocol}\n");
+    let ports =
+        list_section(slice, "ports", heading, "  {name|<unset>}\t{port|<unset>}\t{protocol}\n");
     let endpoint = "  - Addresses:\t{addresses:spaced|<none>}\n    Conditions:\n      \
                     Ready:\t{conditions.ready|<unset>}\n    Hostname:\t{hostname|<unset>}\n?    \
                     TargetRef:\t{targetRef.kind}/{targetRef.name}\n    \
                     NodeName:\t{nodeName|<unset>}\n    Zone:\t{zone|<unset>}\n";
-    let endpoints = section(slice, "endpoints", "Endpoints:\n", endpoint);
-    let head = fill(slice, &[HEAD, "AddressType:\t{addressType}\n"].concat());
-    Ok(head + or(&ports, "Ports: <unset>\n") + or(&endpoints, "Endpoints: <none>\n"))
+    let endpoints = list_section(slice, "endpoints", "Endpoints:\n", endpoint);
+    let head = fill(slice, &[METADATA, "AddressType:\t{addressType}\n"].concat());
+    Ok(head
+        + non_empty_or(&ports, "Ports: <unset>\n")
+        + non_empty_or(&endpoints, "Endpoints: <none>\n"))
 }
 
-fn backend(cx: &mut Context<'_>, namespace: &str, backend: &Value) -> Result<String> {
+fn describe_backend(cx: &mut Context<'_>, namespace: &str, backend: &Value) -> Result<String> {
     if !backend.has("service") {
         return Ok(fill(
             &backend["resource"],
             "APIGroup: {apiGroup|<none>}, Kind: {kind}, Name: {name}",
         ));
     }
-    let (name, wanted) = (backend.text("service.name"), backend.at("service.port"));
-    let slices = slices(cx, namespace, name).caught()?;
-    let service = cx.get(&resource_discovery::path("v1", "services", namespace, name)).caught()?;
-    let found = match (slices, service) {
+    let (name, backend_port) = (backend.text("service.name"), backend.at("service.port"));
+    let slices = list_endpoint_slices(cx, namespace, name).catch_failure()?;
+    let service =
+        cx.get(&resource_discovery::path("v1", "services", namespace, name)).catch_failure()?;
+    let endpoints = match (slices, service) {
         (Ok(slices), Ok(service)) => {
-            let is_wanted = |port: &&Value| {
-                if wanted.has("number") {
-                    port["port"] == wanted["number"]
+            let matches = |port: &&Value| {
+                if backend_port.has("number") {
+                    port["port"] == backend_port["number"]
                 } else {
-                    port["name"] == wanted["name"]
+                    port["name"] == backend_port["name"]
                 }
             };
-            addresses(
+            format_addresses(
                 &slices,
                 service
                     .list("spec.ports")
                     .iter()
-                    .find(is_wanted)
+                    .find(matches)
                     .map_or("", |port| port.text("name")),
             )
         }
         (Err(error), _) | (_, Err(error)) => format!("<error: {error}>"),
     };
-    Ok(format!("{name}:{} ({found})", fill(wanted, "{number}{name}")))
+    Ok(format!("{name}:{} ({endpoints})", fill(backend_port, "{number}{name}")))
 }
 
-pub(super) fn ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<String> {
+pub(super) fn describe_ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<String> {
     let (namespace, spec) = (ingress.namespace(), &ingress["spec"]);
     let balancers = ingress.list("status.loadBalancer.ingress").iter();
     let addresses: BTreeSet<&str> =
-        balancers.map(|entry| or(entry.text("ip"), entry.text("hostname"))).collect();
+        balancers.map(|entry| non_empty_or(entry.text("ip"), entry.text("hostname"))).collect();
     let default = if spec.has("defaultBackend") {
-        backend(cx, namespace, &spec["defaultBackend"])?
+        describe_backend(cx, namespace, &spec["defaultBackend"])?
     } else {
         "<default>".to_owned()
     };
@@ -173,34 +187,36 @@ pub(super) fn ingress(cx: &mut Context<'_>, ingress: &Value) -> Result<String> {
             rules += &format!(
                 "    \t{} \t{}\n",
                 path.text("path"),
-                backend(cx, namespace, &path["backend"])?
+                describe_backend(cx, namespace, &path["backend"])?
             );
         }
     }
     text += &format!(
         "Rules:\n  Host\tPath\tBackends\n  ----\t----\t--------\n{}",
-        or(&rules, &format!("  *\t*\t{default}\n"))
+        non_empty_or(&rules, &format!("  *\t*\t{default}\n"))
     );
     Ok(text + &fill(ingress, "Annotations:\t{metadata.annotations:annotations}\n"))
 }
 
-pub(super) fn ingress_class(_: &mut Context<'_>, class: &Value) -> Result<String> {
+pub(super) fn describe_ingress_class(_: &mut Context<'_>, class: &Value) -> Result<String> {
     let details = "Controller:\t{spec.controller}\n?{spec.parameters:if}Parameters:\n?  \
                    APIGroup:\t{spec.parameters.apiGroup}\n?  Kind:\t{spec.parameters.kind}\n?  \
                    Name:\t{spec.parameters.name}\n";
-    Ok(fill(class, &[NAME, MARKS, details].concat()))
+    Ok(fill(class, &[NAME, LABELS_AND_ANNOTATIONS, details].concat()))
 }
 
-pub(super) fn policy(_: &mut Context<'_>, policy: &Value) -> Result<String> {
+pub(super) fn describe_network_policy(_: &mut Context<'_>, policy: &Value) -> Result<String> {
     let created =
         policy.text("metadata.creationTimestamp").replace('T', " ").replace('Z', " +0000 UTC");
-    let selector = label_selector_text::selector_text(policy.at("spec.podSelector"));
-    let selector =
-        or(&selector, "<none> (Allowing the specific traffic to all pods in this namespace)");
+    let selector = label_selector_text::format_selector(policy.at("spec.podSelector"));
+    let selector = non_empty_or(
+        &selector,
+        "<none> (Allowing the specific traffic to all pods in this namespace)",
+    );
     let mut text = format!(
         "{}Created on:\t{created}\n{}Spec:\n  PodSelector:     {selector}\n",
-        fill(policy, NAMES),
-        fill(policy, MARKS)
+        fill(policy, NAME_AND_NAMESPACE),
+        fill(policy, LABELS_AND_ANNOTATIONS)
     );
     for (policy_type, title, peer) in
         [("Ingress", "From", "source"), ("Egress", "To", "destination")]
@@ -211,17 +227,20 @@ pub(super) fn policy(_: &mut Context<'_>, policy: &Value) -> Result<String> {
             continue;
         }
         let rules = join(
-            policy["spec"].list(&direction).iter().map(|entry| rule(entry, title, peer)),
+            policy["spec"]
+                .list(&direction)
+                .iter()
+                .map(|entry| format_policy_rule(entry, title, peer)),
             "    ----------\n",
         );
         let isolated =
             format!("    <none> (Selected pods are isolated for {direction} connectivity)\n");
-        text += &format!("  Allowing {direction} traffic:\n{}", or(&rules, &isolated));
+        text += &format!("  Allowing {direction} traffic:\n{}", non_empty_or(&rules, &isolated));
     }
     Ok(text + &fill(policy, "  Policy Types: {spec.policyTypes:spaced|<none>}\n"))
 }
 
-fn rule(rule: &Value, title: &str, peer: &str) -> String {
+fn format_policy_rule(rule: &Value, title: &str, peer: &str) -> String {
     let port = |port: &Value| match port.has("endPort") {
         true => fill(port, "    To Port Range: {port}-{endPort}/{protocol|TCP}\n"),
         false => fill(port, "    To Port: {port|<nil>}/{protocol|TCP}\n"),
@@ -230,8 +249,11 @@ fn rule(rule: &Value, title: &str, peer: &str) -> String {
     let template = "?      NamespaceSelector: {namespaceSelector:selector}\n?      PodSelector: \
                     {podSelector:selector}\n?{ipBlock:if}      IPBlock:\n?        CIDR: \
                     {ipBlock.cidr}\n?{ipBlock:if}        Except: {ipBlock.except:spaced}\n";
-    let peers = each(rule, &title.to_lowercase(), &format!("    {title}:\n{template}"));
-    let anyone = format!("    {title}: <any> (traffic not restricted by {peer})\n");
-    [or(&ports, "    To Port: <any> (traffic allowed to all ports)\n"), or(&peers, &anyone)]
-        .concat()
+    let peers = fill_each(rule, &title.to_lowercase(), &format!("    {title}:\n{template}"));
+    let any_peer = format!("    {title}: <any> (traffic not restricted by {peer})\n");
+    [
+        non_empty_or(&ports, "    To Port: <any> (traffic allowed to all ports)\n"),
+        non_empty_or(&peers, &any_peer),
+    ]
+    .concat()
 }

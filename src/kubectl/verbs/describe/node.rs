@@ -6,12 +6,12 @@ use serde_json::Value;
 
 use crate::context::Context;
 use crate::error::{Catch, Result};
-use crate::go_formatting::{age, join, or};
+use crate::go_formatting::{format_age, join, non_empty_or};
 use crate::json_field_access::Json;
 use crate::quantity::{Quantity, QuantityExt};
 use crate::resource_discovery;
 use crate::verbs::describe::output_templates::{
-    MARKS, NAME, column, each, fill, map_section, section,
+    LABELS_AND_ANNOTATIONS, NAME, fill, fill_each, format_column, list_section, map_section,
 };
 
 const SYSTEM_INFO: &str = "System Info:\n  Machine ID:\t{machineID}\n  System \
@@ -25,10 +25,10 @@ const LEASE: &str = "Lease:\n  HolderIdentity:\t{holderIdentity|<unset>}\n  \
                      AcquireTime:\t{acquireTime:time|<unset>}\n  \
                      RenewTime:\t{renewTime:time|<unset>}\n";
 
-pub(super) fn node(cx: &mut Context<'_>, node: &Value) -> Result<String> {
+pub(super) fn describe_node(cx: &mut Context<'_>, node: &Value) -> Result<String> {
     let fields =
         format!("spec.nodeName={},status.phase!=Succeeded,status.phase!=Failed", node.name());
-    let pods = cx.list("/api/v1/pods", "", &fields).caught()?;
+    let pods = cx.list("/api/v1/pods", "", &fields).catch_failure()?;
     let lease = cx
         .get(&resource_discovery::path(
             "coordination.k8s.io/v1",
@@ -36,7 +36,7 @@ pub(super) fn node(cx: &mut Context<'_>, node: &Value) -> Result<String> {
             "kube-node-lease",
             node.name(),
         ))
-        .caught()?;
+        .catch_failure()?;
     let role = |(key, value)| {
         if key == "kubernetes.io/role" {
             Some(value)
@@ -53,14 +53,14 @@ pub(super) fn node(cx: &mut Context<'_>, node: &Value) -> Result<String> {
     let mut taints: Vec<&Value> = node.list("spec.taints").iter().collect();
     taints.sort_by_key(|taint| (taint.text("effect"), taint.text("key")));
     let taints =
-        column(taints.into_iter().map(|taint| {
+        format_column(taints.into_iter().map(|taint| {
             ["{key}", "?={value}", ":{effect}"].map(|part| fill(taint, part)).concat()
         }));
     let mut text = format!(
         "{}Roles:\t{}\n{}",
         fill(node, NAME),
-        or(&join(roles, ","), "<none>"),
-        fill(node, MARKS)
+        non_empty_or(&join(roles, ","), "<none>"),
+        fill(node, LABELS_AND_ANNOTATIONS)
     );
     text += &fill(node, "CreationTimestamp:\t{metadata.creationTimestamp:time}\n");
     text += &format!("Taints:\t{taints}\nUnschedulable:\t{}\n", node.is_true("spec.unschedulable"));
@@ -68,7 +68,7 @@ pub(super) fn node(cx: &mut Context<'_>, node: &Value) -> Result<String> {
         |error| format!("Lease:\tFailed to get lease: {error}\n"),
         |lease| fill(&lease["spec"], LEASE),
     );
-    text += &section(
+    text += &list_section(
         node,
         "status.conditions",
         "Conditions:\n  Type\tStatus\tLastHeartbeatTime\tLastTransitionTime\tReason\tMessage\n  \
@@ -76,7 +76,8 @@ pub(super) fn node(cx: &mut Context<'_>, node: &Value) -> Result<String> {
         "  {type} \t{status} \t{lastHeartbeatTime:time} \t{lastTransitionTime:time} \t{reason} \
          \t{message}\n",
     );
-    text += &format!("Addresses:\n{}", each(node, "status.addresses", "  {type}:\t{address}\n"));
+    text +=
+        &format!("Addresses:\n{}", fill_each(node, "status.addresses", "  {type}:\t{address}\n"));
     text += &(map_section(node.at("status.capacity"), "", "Capacity")
         + &map_section(node.at("status.allocatable"), "", "Allocatable"));
     text += &fill(node.at("status.nodeInfo"), SYSTEM_INFO);
@@ -85,15 +86,17 @@ pub(super) fn node(cx: &mut Context<'_>, node: &Value) -> Result<String> {
         "?PodCIDR:\t{podCIDR}\n?PodCIDRs:\t{podCIDRs:commas}\n?ProviderID:\t{providerID}\n",
     );
     match pods {
-        Ok(pods) => Ok(text + &allocation(node, &pods, cx.now_nanos)),
+        Ok(pods) => Ok(text + &format_allocated_resources(node, &pods, cx.now_nanos)),
         Err(error) if error.code() == 403 => Ok(text + "Pods:\tnot authorized\n"),
         Err(error) => Err(error),
     }
 }
 
-/// What a pod requests, or is limited to: the larger of its running and its starting containers.
-fn pod_amount(pod: &Value, list: &str, resource: &str) -> Quantity {
-    let amount = |container: &Value| Quantity::of(container["resources"][list][resource].text(""));
+/// A pod's effective request or limit: the larger of the running total and the peak during initialization.
+fn effective_pod_resource(pod: &Value, list: &str, resource: &str) -> Quantity {
+    let amount = |container: &Value| {
+        Quantity::parse_or_zero(container["resources"][list][resource].text(""))
+    };
     let mut running =
         pod.list("spec.containers").iter().map(amount).fold(Quantity::default(), Quantity::plus);
     let (mut sidecars, mut peak) = (Quantity::default(), Quantity::default());
@@ -106,11 +109,11 @@ fn pod_amount(pod: &Value, list: &str, resource: &str) -> Quantity {
     }
     match std::cmp::max_by_key(peak, running, |quantity| quantity.nano) {
         total if list == "limits" && total.nano == 0 => total,
-        total => total.plus(Quantity::of(pod.at("spec.overhead")[resource].text(""))),
+        total => total.plus(Quantity::parse_or_zero(pod.at("spec.overhead")[resource].text(""))),
     }
 }
 
-fn allocation(node: &Value, pods: &[Value], now_nanos: i64) -> String {
+fn format_allocated_resources(node: &Value, pods: &[Value], now_nanos: i64) -> String {
     let allocatable = node.at(if node.has("status.allocatable") {
         "status.allocatable"
     } else {
@@ -120,9 +123,9 @@ fn allocation(node: &Value, pods: &[Value], now_nanos: i64) -> String {
         let cell = |list| {
             let total = pods
                 .iter()
-                .map(|pod| pod_amount(pod, list, resource))
+                .map(|pod| effective_pod_resource(pod, list, resource))
                 .fold(Quantity::default(), Quantity::plus);
-            let share = total.percent_of(Quantity::of(allocatable[resource].text("")));
+            let share = total.percent_of(Quantity::parse_or_zero(allocatable[resource].text("")));
             if with_share { format!("{total} ({share}%)") } else { total.to_string() }
         };
         ["requests", "limits"].map(cell).join("\t")
@@ -136,7 +139,7 @@ fn allocation(node: &Value, pods: &[Value], now_nanos: i64) -> String {
     for pod in pods {
         let [cpu, memory] =
             ["cpu", "memory"].map(|resource| cells(std::slice::from_ref(pod), resource, true));
-        let age = age(pod.text("metadata.creationTimestamp"), now_nanos);
+        let age = format_age(pod.text("metadata.creationTimestamp"), now_nanos);
         text += &format!("  {}\t{}\t\t{cpu}\t{memory}\t{age}\n", pod.namespace(), pod.name());
     }
     text += "Allocated resources:\n  (Total limits may be over 100 percent, i.e., \

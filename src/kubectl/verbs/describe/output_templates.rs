@@ -1,20 +1,21 @@
-//! The templates in which descriptions are written.
+//! The template language for `kubectl describe` output.
 
 use prova_protocol::time;
 use serde_json::Value;
 
-use crate::go_formatting::{age, join, or};
+use crate::go_formatting::{format_age, join, non_empty_or};
 use crate::json_field_access::{Json, go_format};
 use crate::label_selector_text;
 use crate::verbs::mutation_helpers::LAST_APPLIED;
 use crate::verbs::target_pod;
 
 pub(super) const NAME: &str = "Name:\t{metadata.name}\n";
-pub(super) const NAMES: &str = "Name:\t{metadata.name}\nNamespace:\t{metadata.namespace}\n";
-pub(super) const MARKS: &str =
+pub(super) const NAME_AND_NAMESPACE: &str =
+    "Name:\t{metadata.name}\nNamespace:\t{metadata.namespace}\n";
+pub(super) const LABELS_AND_ANNOTATIONS: &str =
     "Labels:\t{metadata.labels:labels}\nAnnotations:\t{metadata.annotations:annotations}\n";
-/// [`NAMES`] and [`MARKS`].
-pub(super) const HEAD: &str = "Name:\t{metadata.name}\nNamespace:\t{metadata.namespace}\nLabels:\
+/// [`NAME_AND_NAMESPACE`] and [`LABELS_AND_ANNOTATIONS`].
+pub(super) const METADATA: &str = "Name:\t{metadata.name}\nNamespace:\t{metadata.namespace}\nLabels:\
                                \t{metadata.labels:labels}\nAnnotations:\t{metadata.annotations:\
                                annotations}\n";
 
@@ -22,14 +23,13 @@ const ANNOTATION_WIDTH: usize = 140;
 
 /// Replaces each `{PATH[:FORMAT][|FALLBACK]}` of a template with a field of `object`.
 ///
-/// The fallback stands for a field that is missing or empty. A line that starts with `?` is left
-/// out when its first field is; `?{PATH:if}` tests a field without printing it. [`format`] lists
-/// the formats.
+/// The fallback replaces a missing or empty field. A line that starts with `?` is omitted if its first field
+/// is missing or empty; `?{PATH:if}` tests a field without printing it. [`format_field`] lists the formats.
 pub(super) fn fill(object: &Value, template: &str) -> String {
     let mut text = String::new();
     for line in template.split_inclusive('\n') {
         let mut parts = line.trim_start_matches('?').split('{');
-        let (mut filled, mut is_undecided) =
+        let (mut filled, mut is_conditional) =
             (parts.next().unwrap_or_default().to_owned(), line.starts_with('?'));
         for part in parts {
             let (field, rest) = part.split_once('}').unwrap_or((part, ""));
@@ -38,14 +38,14 @@ pub(super) fn fill(object: &Value, template: &str) -> String {
             let value = object.at(path);
             let is_missing =
                 value.is_null() || value == "" || value.as_array().is_some_and(Vec::is_empty);
-            if std::mem::take(&mut is_undecided) && is_missing {
+            if std::mem::take(&mut is_conditional) && is_missing {
                 filled.clear();
                 break;
             }
             filled += &if is_missing && !fallback.is_empty() {
                 fallback.to_owned()
             } else {
-                format(value, name)
+                format_field(value, name)
             };
             filled += rest;
         }
@@ -55,16 +55,16 @@ pub(super) fn fill(object: &Value, template: &str) -> String {
 }
 
 /// Fills the template for each item of the list at `path`.
-pub(super) fn each(object: &Value, path: &str, template: &str) -> String {
+pub(super) fn fill_each(object: &Value, path: &str, template: &str) -> String {
     object.list(path).iter().map(|item| fill(item, template)).collect()
 }
 
-/// Like [`each`], below a heading; nothing for an empty list.
-pub(super) fn section(object: &Value, path: &str, heading: &str, template: &str) -> String {
+/// Like [`fill_each`], below a heading; nothing for an empty list.
+pub(super) fn list_section(object: &Value, path: &str, heading: &str, template: &str) -> String {
     if object.list(path).is_empty() {
         String::new()
     } else {
-        heading.to_owned() + &each(object, path, template)
+        heading.to_owned() + &fill_each(object, path, template)
     }
 }
 
@@ -76,40 +76,48 @@ pub(super) fn map_section(map: &Value, indent: &str, title: &str) -> String {
 }
 
 /// Several values in the second column, or `<none>`.
-pub(super) fn column(values: impl IntoIterator<Item = impl AsRef<str>>) -> String {
-    or(&join(values, "\n\t"), "<none>").to_owned()
+pub(super) fn format_column(values: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+    non_empty_or(&join(values, "\n\t"), "<none>").to_owned()
 }
 
 /// `Terminating (lasts 5s)` or the phase.
-pub(super) fn phase(object: &Value, now_nanos: i64) -> String {
+pub(super) fn format_phase(object: &Value, now_nanos: i64) -> String {
     match object.text("metadata.deletionTimestamp") {
         since if since.is_empty() || target_pod::is_finished(object) => {
             object.shown("status.phase")
         }
-        since => format!("Terminating (lasts {})", age(since, now_nanos)),
+        since => format!("Terminating (lasts {})", format_age(since, now_nanos)),
     }
 }
 
-pub(super) fn controlled_by(object: &Value) -> String {
+pub(super) fn format_controlled_by(object: &Value) -> String {
     target_pod::controller(object)
         .map(|owner| fill(owner, "Controlled By:\t{kind}/{name}\n"))
         .unwrap_or_default()
 }
 
-fn format(value: &Value, name: &str) -> String {
+fn format_field(value: &Value, name: &str) -> String {
     match name {
         "if" => String::new(),
-        "time" => rfc_1123(value.text("")),
+        "time" => format_rfc_1123(value.text("")),
         "commas" => value.texts("").join(","),
         "spaced" => value.texts("").join(", "),
         "bool" => if value == true { "True" } else { "False" }.to_owned(),
         "lines" => value.texts("").join("\n").replace('\n', "\n      "),
-        "labels" => column(value.pairs("").iter().map(|(key, value)| format!("{key}={value}"))),
-        "annotations" => column(
-            value.pairs("").into_iter().filter(|(key, _)| *key != LAST_APPLIED).map(annotation),
+        "labels" => {
+            format_column(value.pairs("").iter().map(|(key, value)| format!("{key}={value}")))
+        }
+        "annotations" => format_column(
+            value
+                .pairs("")
+                .into_iter()
+                .filter(|(key, _)| *key != LAST_APPLIED)
+                .map(format_annotation),
         ),
-        "set" => label_selector_text::set_or_none(value),
-        "selector" => or(&label_selector_text::selector_text(value), "<none>").to_owned(),
+        "set" => label_selector_text::format_labels_or_none(value),
+        "selector" => {
+            non_empty_or(&label_selector_text::format_selector(value), "<none>").to_owned()
+        }
         "modes" => {
             let modes = [
                 ("ReadWriteOnce", "RWO"),
@@ -130,7 +138,7 @@ fn format(value: &Value, name: &str) -> String {
     }
 }
 
-fn annotation((key, value): (&str, &str)) -> String {
+fn format_annotation((key, value): (&str, &str)) -> String {
     let value = value.strip_suffix('\n').unwrap_or(value);
     if key.len() + value.len() + 2 <= ANNOTATION_WIDTH && !value.contains('\n') {
         return format!("{key}: {value}");
@@ -144,7 +152,7 @@ fn annotation((key, value): (&str, &str)) -> String {
 }
 
 /// As in `Thu, 01 Jan 2026 00:00:00 +0000`. Simplified: always in UTC.
-fn rfc_1123(timestamp: &str) -> String {
+fn format_rfc_1123(timestamp: &str) -> String {
     let Some((seconds, _)) = time::parse(timestamp) else {
         return "Mon, 01 Jan 0001 00:00:00 +0000".to_owned();
     };

@@ -7,13 +7,14 @@ use crate::error::Result;
 use crate::go_formatting::join;
 use crate::json_field_access::Json;
 use crate::verbs::describe::output_templates::{
-    MARKS, NAMES, column, controlled_by, each, fill, phase, section,
+    LABELS_AND_ANNOTATIONS, NAME_AND_NAMESPACE, fill, fill_each, format_column,
+    format_controlled_by, format_phase, list_section,
 };
 use crate::verbs::describe::{container, storage};
 
-pub(super) fn pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> {
+pub(super) fn describe_pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> {
     let spec = &pod["spec"];
-    let mut text = fill(pod, NAMES);
+    let mut text = fill(pod, NAME_AND_NAMESPACE);
     text += &fill(
         spec,
         "?Priority:\t{priority}\n?Priority Class Name:\t{priorityClassName}\n?Runtime Class \
@@ -27,8 +28,9 @@ pub(super) fn pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> {
             "Node:\t<none>\n"
         },
     );
-    text += &(fill(pod, "?Start Time:\t{status.startTime:time}\n") + &fill(pod, MARKS));
-    let phase = phase(pod, cx.now_nanos);
+    text += &(fill(pod, "?Start Time:\t{status.startTime:time}\n")
+        + &fill(pod, LABELS_AND_ANNOTATIONS));
+    let phase = format_phase(pod, cx.now_nanos);
     text += &format!("Status:\t{phase}\n");
     if phase.starts_with("Terminating") {
         text += &fill(pod, "Termination Grace Period:\t{metadata.deletionGracePeriodSeconds|0}s\n");
@@ -40,13 +42,13 @@ pub(super) fn pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> {
          seccompProfile.localhostProfile}\nIP:\t{status.podIP}\n",
     );
     text += if pod.list("status.podIPs").is_empty() { "IPs:\t<none>\n" } else { "IPs:\n" };
-    text += &(each(pod, "status.podIPs", "  IP:\t{ip}\n") + &controlled_by(pod));
+    text += &(fill_each(pod, "status.podIPs", "  IP:\t{ip}\n") + &format_controlled_by(pod));
     text += &fill(
         pod,
         "?NominatedNodeName:\t{status.nominatedNodeName}\n?{spec.resources:if}Resources:\n",
     );
-    text += &container::resources(&spec["resources"], "  ");
-    text += &containers(spec, pod);
+    text += &container::format_resources(&spec["resources"], "  ");
+    text += &format_containers(spec, pod);
     text +=
         &fill(spec, "?{readinessGates:if}Readiness Gates:\n?{readinessGates:if}  Type\tStatus\n");
     for gate in spec.list("readinessGates") {
@@ -58,22 +60,22 @@ pub(super) fn pod(cx: &mut Context<'_>, pod: &Value) -> Result<String> {
             condition.map_or("<none>", |c| c.text("status"))
         );
     }
-    text += &section(
+    text += &list_section(
         pod,
         "status.conditions",
         "Conditions:\n  Type\tStatus\n",
         "  {type} \t{status} \n",
     );
-    text += &volumes(spec, "");
+    text += &format_volumes(spec, "");
     text += &fill(
         pod,
         "QoS Class:\t{status.qosClass|BestEffort}\nNode-Selectors:\t{spec.nodeSelector:labels}\n",
     );
-    Ok(text + &tolerations(spec, "") + &spread_constraints(spec, ""))
+    Ok(text + &format_tolerations(spec, "") + &format_spread_constraints(spec, ""))
 }
 
 /// The tab-separated description of a pod template.
-pub(in crate::verbs) fn template(template: &Value) -> String {
+pub(in crate::verbs) fn describe_pod_template(template: &Value) -> String {
     let spec = &template["spec"];
     let mut text = fill(
         template,
@@ -81,42 +83,43 @@ pub(in crate::verbs) fn template(template: &Value) -> String {
          Annotations:\t{metadata.annotations:annotations}\n?  Service \
          Account:\t{spec.serviceAccountName}\n",
     );
-    text +=
-        &(containers(spec, &Value::Null) + &volumes(spec, "  ") + &spread_constraints(spec, "  "));
+    text += &(format_containers(spec, &Value::Null)
+        + &format_volumes(spec, "  ")
+        + &format_spread_constraints(spec, "  "));
     text += &fill(
         spec,
         "?  Priority Class Name:\t{priorityClassName}\n  Node-Selectors:\t{nodeSelector:labels}\n",
     );
-    text + &tolerations(spec, "  ")
+    text + &format_tolerations(spec, "  ")
 }
 
-fn containers(spec: &Value, pod: &Value) -> String {
+fn format_containers(spec: &Value, pod: &Value) -> String {
     let lists = [
         ("Init Containers", "initContainers", "status.initContainerStatuses"),
         ("Containers", "containers", "status.containerStatuses"),
         ("Ephemeral Containers", "ephemeralContainers", "status.ephemeralContainerStatuses"),
     ];
-    let shown =
+    let present =
         lists.into_iter().filter(|(_, key, _)| *key == "containers" || !spec.list(key).is_empty());
-    shown
+    present
         .map(|(title, key, statuses)| {
-            container::list(title, spec.list(key), pod.list(statuses), pod)
+            container::describe_containers(title, spec.list(key), pod.list(statuses), pod)
         })
         .collect()
 }
 
-fn volumes(spec: &Value, indent: &str) -> String {
+fn format_volumes(spec: &Value, indent: &str) -> String {
     if spec.list("volumes").is_empty() {
         return format!("{indent}Volumes:\t<none>\n");
     }
     let name_indent = if indent.is_empty() { "  " } else { "   " };
     let volume = |volume: &Value| {
-        format!("{name_indent}{}:\n{}", volume.text("name"), storage::source(volume))
+        format!("{name_indent}{}:\n{}", volume.text("name"), storage::format_volume_source(volume))
     };
     format!("{indent}Volumes:\n{}", spec.list("volumes").iter().map(volume).collect::<String>())
 }
 
-fn tolerations(spec: &Value, indent: &str) -> String {
+fn format_tolerations(spec: &Value, indent: &str) -> String {
     let mut tolerations: Vec<&Value> = spec.list("tolerations").iter().collect();
     tolerations.sort_by_key(|toleration| toleration.text("key"));
     let line = |toleration: &Value| {
@@ -127,10 +130,10 @@ fn tolerations(spec: &Value, indent: &str) -> String {
         }
         text + &fill(toleration, "? for {tolerationSeconds}s")
     };
-    format!("{indent}Tolerations:\t{}\n", column(tolerations.into_iter().map(line)))
+    format!("{indent}Tolerations:\t{}\n", format_column(tolerations.into_iter().map(line)))
 }
 
-fn spread_constraints(spec: &Value, indent: &str) -> String {
+fn format_spread_constraints(spec: &Value, indent: &str) -> String {
     let mut constraints: Vec<&Value> = spec.list("topologySpreadConstraints").iter().collect();
     if constraints.is_empty() {
         return String::new();

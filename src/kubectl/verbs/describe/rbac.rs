@@ -5,13 +5,15 @@ use serde_json::Value;
 use crate::context::Context;
 use crate::error::{Catch, Result};
 use crate::json_field_access::Json;
-use crate::resource_discovery::{self, qualified};
-use crate::verbs::describe::output_templates::{HEAD, MARKS, NAME, column, each, fill};
+use crate::resource_discovery::{self, qualified_name};
+use crate::verbs::describe::output_templates::{
+    LABELS_AND_ANNOTATIONS, METADATA, NAME, fill, fill_each, format_column,
+};
 
-pub(super) fn service_account(cx: &mut Context<'_>, account: &Value) -> Result<String> {
+pub(super) fn describe_service_account(cx: &mut Context<'_>, account: &Value) -> Result<String> {
     let secrets = cx
         .list(&resource_discovery::path("v1", "secrets", account.namespace(), ""), "", "")
-        .caught()?
+        .catch_failure()?
         .ok();
     let reference = |reference: &Value| {
         let name = reference.text("name");
@@ -25,26 +27,26 @@ pub(super) fn service_account(cx: &mut Context<'_>, account: &Value) -> Result<S
     };
     Ok(format!(
         "{}Image pull secrets:\t{}\nMountable secrets: \t{}\nTokens:            \t{}\n",
-        fill(account, HEAD),
-        column(account.list("imagePullSecrets").iter().map(reference)),
-        column(account.list("secrets").iter().map(reference)),
-        column(secrets.iter().flatten().filter(is_token).map(Json::name)),
+        fill(account, METADATA),
+        format_column(account.list("imagePullSecrets").iter().map(reference)),
+        format_column(account.list("secrets").iter().map(reference)),
+        format_column(secrets.iter().flatten().filter(is_token).map(Json::name)),
     ))
 }
 
-pub(super) fn role(_: &mut Context<'_>, role: &Value) -> Result<String> {
+pub(super) fn describe_role(_: &mut Context<'_>, role: &Value) -> Result<String> {
     let heading = "PolicyRule:\n  Resources\tNon-Resource URLs\tResource Names\tVerbs\n  \
                    ---------\t-----------------\t--------------\t-----\n";
     let rows: String =
         rule_rows(role.list("rules")).iter().map(|row| format!("  {row}\n")).collect();
-    Ok(fill(role, &[NAME, MARKS, heading].concat()) + &rows)
+    Ok(fill(role, &[NAME, LABELS_AND_ANNOTATIONS, heading].concat()) + &rows)
 }
 
-pub(super) fn binding(_: &mut Context<'_>, binding: &Value) -> Result<String> {
+pub(super) fn describe_binding(_: &mut Context<'_>, binding: &Value) -> Result<String> {
     let details = "Role:\n  Kind:\t{roleRef.kind}\n  Name:\t{roleRef.name}\nSubjects:\n  \
                    Kind\tName\tNamespace\n  ----\t----\t---------\n";
-    Ok(fill(binding, &[NAME, MARKS, details].concat())
-        + &each(binding, "subjects", "  {kind}\t{name}\t{namespace}\n"))
+    Ok(fill(binding, &[NAME, LABELS_AND_ANNOTATIONS, details].concat())
+        + &fill_each(binding, "subjects", "  {kind}\t{name}\t{namespace}\n"))
 }
 
 /// Policy rules as tab-separated rows: one for each resource and name, and one for each URL and verb.
@@ -60,9 +62,9 @@ pub(in crate::verbs) fn rule_rows(rules: &[Value]) -> Vec<String> {
             .flat_map(|g| rule.texts("resources").into_iter().map(move |r| (g, r)))
         {
             for key in names.iter().map(|name| [group, resource, name, ""]) {
-                match rows.iter_mut().find(|(known, _)| *known == key) {
-                    Some((_, known)) => known.extend(
-                        verbs.iter().filter(|verb| !known.contains(verb)).collect::<Vec<_>>(),
+                match rows.iter_mut().find(|(row_key, _)| *row_key == key) {
+                    Some((_, row_verbs)) => row_verbs.extend(
+                        verbs.iter().filter(|verb| !row_verbs.contains(verb)).collect::<Vec<_>>(),
                     ),
                     None => rows.push((key, verbs.clone())),
                 }
@@ -72,13 +74,13 @@ pub(in crate::verbs) fn rule_rows(rules: &[Value]) -> Vec<String> {
             rows.extend(verbs.iter().map(|verb| (["", "", "", url], vec![*verb])));
         }
     }
-    // kubectl sorts by the text of Go's type, in which every list ends with a bracket.
+    // kubectl sorts by the Go struct's string form, in which every list ends with a bracket.
     rows.sort_by_cached_key(|(key, verbs)| format!("{}]{}]", verbs.join(" "), key.join("]")));
     let row = |([group, resource, name, url], verbs): ([&str; 4], Vec<&str>)| {
         let (plural, subresource) = resource.split_at(resource.find('/').unwrap_or(resource.len()));
         format!(
             "{}{subresource}\t[{url}]\t[{name}]\t[{}]",
-            qualified(plural, group),
+            qualified_name(plural, group),
             verbs.join(" ")
         )
     };

@@ -8,10 +8,11 @@ use crate::go_formatting::join;
 use crate::json_field_access::Json;
 use crate::resource_discovery;
 use crate::verbs::describe::output_templates::{
-    MARKS, NAME, NAMES, column, each, fill, phase, section,
+    LABELS_AND_ANNOTATIONS, NAME, NAME_AND_NAMESPACE, fill, fill_each, format_column, format_phase,
+    list_section,
 };
 
-/// The field of a volume source, what it is, and the template of its details.
+/// Each volume source's field name, description and details template.
 ///
 /// Simplified: the in-tree sources of cloud providers and storage vendors show as `<unknown>`.
 const SOURCES: &[(&str, &str, &str)] = &[
@@ -73,24 +74,29 @@ const PROJECTION: &str = "?SecretName:\t{secret.name}\n?{secret:if}Optional:\t{s
                           \n?TokenExpirationSeconds:\t{serviceAccountToken.expirationSeconds}\n";
 
 /// The source of a pod's volume or of a PersistentVolume's spec.
-pub(super) fn source(volume: &Value) -> String {
-    let Some((key, what, template)) = SOURCES.iter().find(|(key, ..)| volume.has(key)) else {
+pub(super) fn format_volume_source(volume: &Value) -> String {
+    let Some((key, label, template)) = SOURCES.iter().find(|(key, ..)| volume.has(key)) else {
         return "  <unknown>\n".to_owned();
     };
     let source = &volume[key];
-    let mut text = format!("Type:\t{what}\n{}", fill(source, template));
+    let mut text = format!("Type:\t{label}\n{}", fill(source, template));
     text += &match *key {
-        "projected" => each(source, "sources", PROJECTION),
-        "downwardAPI" => {
-            each(source, "items", "  {fieldRef.fieldPath}{resourceFieldRef.resource} -> {path}\n")
-        }
-        "ephemeral" => claim_body(&source["volumeClaimTemplate"], ""),
+        "projected" => fill_each(source, "sources", PROJECTION),
+        "downwardAPI" => fill_each(
+            source,
+            "items",
+            "  {fieldRef.fieldPath}{resourceFieldRef.resource} -> {path}\n",
+        ),
+        "ephemeral" => format_claim(&source["volumeClaimTemplate"], ""),
         "csi" => {
             let attributes = source
                 .pairs("volumeAttributes")
                 .into_iter()
                 .map(|(key, value)| format!("    {key}={value}"));
-            format!("VolumeAttributes:\t{}\n", column(attributes).replace("<none>", "    <none>"))
+            format!(
+                "VolumeAttributes:\t{}\n",
+                format_column(attributes).replace("<none>", "    <none>")
+            )
         }
         _ => String::new(),
     };
@@ -98,7 +104,7 @@ pub(super) fn source(volume: &Value) -> String {
 }
 
 /// The terms of a node affinity or of allowed topologies.
-fn terms(terms: &[Value], indent: &str, list: &str) -> String {
+fn format_selector_terms(terms: &[Value], indent: &str, list: &str) -> String {
     let requirement = |r: &Value| {
         format!(
             "{} {}{}",
@@ -109,19 +115,19 @@ fn terms(terms: &[Value], indent: &str, list: &str) -> String {
     };
     let term = |(index, term): (usize, &Value)| {
         let text = join(term.list(list).iter().map(requirement), &format!("\n{indent}\t"));
-        format!("{indent}Term {index}:\t{}\n", crate::go_formatting::or(&text, "<none>"))
+        format!("{indent}Term {index}:\t{}\n", crate::go_formatting::non_empty_or(&text, "<none>"))
     };
     terms.iter().enumerate().map(term).collect()
 }
 
-pub(super) fn volume(cx: &mut Context<'_>, volume: &Value) -> Result<String> {
-    let mut text = fill(volume, NAME) + &fill(volume, MARKS);
+pub(super) fn describe_volume(cx: &mut Context<'_>, volume: &Value) -> Result<String> {
+    let mut text = fill(volume, NAME) + &fill(volume, LABELS_AND_ANNOTATIONS);
     text += &fill(
         volume,
         "Finalizers:\t{metadata.finalizers|[]}\nStorageClass:\t{spec.storageClassName}\n",
     );
     let claim = fill(volume, "?{spec.claimRef.namespace}/{spec.claimRef.name}");
-    text += &format!("Status:\t{}\nClaim:\t{claim}\n", phase(volume, cx.now_nanos));
+    text += &format!("Status:\t{}\nClaim:\t{claim}\n", format_phase(volume, cx.now_nanos));
     text += &fill(
         &volume["spec"],
         "Reclaim Policy:\t{persistentVolumeReclaimPolicy}\nAccess \
@@ -131,16 +137,21 @@ pub(super) fn volume(cx: &mut Context<'_>, volume: &Value) -> Result<String> {
     text += &match volume.list("spec.nodeAffinity.required.nodeSelectorTerms") {
         [] => "<none>\n".to_owned(),
         required => {
-            format!("\n  Required Terms:\t\n{}", terms(required, "    ", "matchExpressions"))
+            format!(
+                "\n  Required Terms:\t\n{}",
+                format_selector_terms(required, "    ", "matchExpressions")
+            )
         }
     };
-    Ok(text + &fill(volume, "Message:\t{status.message}\nSource:\n") + &source(&volume["spec"]))
+    Ok(text
+        + &fill(volume, "Message:\t{status.message}\nSource:\n")
+        + &format_volume_source(&volume["spec"]))
 }
 
 /// `status` is empty for the template of an ephemeral volume.
-fn claim_body(claim: &Value, status: &str) -> String {
+fn format_claim(claim: &Value, status: &str) -> String {
     let mut text = fill(claim, "StorageClass:\t{spec.storageClassName}\n") + status;
-    text += &(fill(claim, "Volume:\t{spec.volumeName}\n") + &fill(claim, MARKS));
+    text += &(fill(claim, "Volume:\t{spec.volumeName}\n") + &fill(claim, LABELS_AND_ANNOTATIONS));
     if !status.is_empty() {
         text += &fill(claim, "Finalizers:\t{metadata.finalizers|[]}\n");
     }
@@ -159,7 +170,7 @@ fn claim_body(claim: &Value, status: &str) -> String {
     )
 }
 
-pub(super) fn claim(cx: &mut Context<'_>, claim: &Value) -> Result<String> {
+pub(super) fn describe_claim(cx: &mut Context<'_>, claim: &Value) -> Result<String> {
     let pods = cx.list(&resource_discovery::path("v1", "pods", claim.namespace(), ""), "", "")?;
     let uses = |pod: &&Value| {
         pod.list("spec.volumes")
@@ -170,9 +181,9 @@ pub(super) fn claim(cx: &mut Context<'_>, claim: &Value) -> Result<String> {
                 .iter()
                 .any(|owner| owner["uid"] == *pod.at("metadata.uid"))
     };
-    let text = fill(claim, NAMES)
-        + &claim_body(claim, &format!("Status:\t{}\n", phase(claim, cx.now_nanos)));
-    let conditions = section(
+    let text = fill(claim, NAME_AND_NAMESPACE)
+        + &format_claim(claim, &format!("Status:\t{}\n", format_phase(claim, cx.now_nanos)));
+    let conditions = list_section(
         claim,
         "status.conditions",
         "Conditions:\n  Type\tStatus\tLastProbeTime\tLastTransitionTime\tReason\tMessage\n  \
@@ -182,11 +193,11 @@ pub(super) fn claim(cx: &mut Context<'_>, claim: &Value) -> Result<String> {
     );
     Ok(format!(
         "{text}Used By:\t{}\n{conditions}",
-        column(pods.iter().filter(uses).map(Json::name))
+        format_column(pods.iter().filter(uses).map(Json::name))
     ))
 }
 
-pub(super) fn class(_: &mut Context<'_>, class: &Value) -> Result<String> {
+pub(super) fn describe_storage_class(_: &mut Context<'_>, class: &Value) -> Result<String> {
     let is_default =
         class.annotation("storageclass.kubernetes.io/is-default-class") == Some("true");
     let mut text = fill(class, NAME)
@@ -201,11 +212,12 @@ pub(super) fn class(_: &mut Context<'_>, class: &Value) -> Result<String> {
     } else {
         "MountOptions:\n"
     };
-    text += &each(class, "mountOptions", "  {}\n");
+    text += &fill_each(class, "mountOptions", "  {}\n");
     text += &fill(
         class,
         "?ReclaimPolicy:\t{reclaimPolicy}\n?VolumeBindingMode:\t{volumeBindingMode}\n?\
          {allowedTopologies:if}AllowedTopologies:\t\n",
     );
-    Ok(text + &terms(class.list("allowedTopologies"), "  ", "matchLabelExpressions"))
+    Ok(text
+        + &format_selector_terms(class.list("allowedTopologies"), "  ", "matchLabelExpressions"))
 }

@@ -5,53 +5,54 @@ use serde_json::Value;
 
 use crate::context::Context;
 use crate::error::{Catch, Result};
-use crate::go_formatting::{join, or};
+use crate::go_formatting::{join, non_empty_or};
 use crate::json_field_access::Json;
 use crate::label_selector_text;
 use crate::resource_discovery;
 use crate::verbs::describe::output_templates::{
-    HEAD, MARKS, NAMES, controlled_by, each, fill, section,
+    LABELS_AND_ANNOTATIONS, METADATA, NAME_AND_NAMESPACE, fill, fill_each, format_controlled_by,
+    list_section,
 };
-use crate::verbs::describe::pod::template;
+use crate::verbs::describe::pod::describe_pod_template;
 use crate::verbs::{rollout, target_pod};
 
 const CREATED: &str = "CreationTimestamp:\t{metadata.creationTimestamp:time}\n";
 
-fn conditions(object: &Value) -> String {
+fn format_conditions(object: &Value) -> String {
     let heading = "Conditions:\n  Type\tStatus\tReason\n  ----\t------\t------\n";
-    section(object, "status.conditions", heading, "  {type} \t{status}\t{reason}\n")
+    list_section(object, "status.conditions", heading, "  {type} \t{status}\t{reason}\n")
 }
 
 /// The objects that a workload controls.
-fn owned(
+fn list_owned(
     cx: &mut Context<'_>,
     owner: &Value,
     api_version: &str,
     plural: &str,
 ) -> Result<Vec<Value>> {
-    let mut found = cx.list(
+    let mut objects = cx.list(
         &resource_discovery::path(api_version, plural, owner.namespace(), ""),
         &label_selector_text::pod_selector(owner),
         "",
     )?;
-    found.retain(|object| target_pod::is_controlled_by(object, owner));
-    Ok(found)
+    objects.retain(|object| target_pod::is_controlled_by(object, owner));
+    Ok(objects)
 }
 
 /// The phases of the workload's pods, and its template.
-fn pods_and_template(cx: &mut Context<'_>, owner: &Value) -> Result<String> {
-    let pods = owned(cx, owner, "v1", "pods")?;
+fn describe_pods_and_template(cx: &mut Context<'_>, owner: &Value) -> Result<String> {
+    let pods = list_owned(cx, owner, "v1", "pods")?;
     let [running, waiting, succeeded, failed] = ["Running", "Pending", "Succeeded", "Failed"]
         .map(|phase| pods.iter().filter(|pod| pod.text("status.phase") == phase).count());
-    let template = template(owner.at("spec.template"));
+    let template = describe_pod_template(owner.at("spec.template"));
     Ok(format!(
         "Pods Status:\t{running} Running / {waiting} Waiting / {succeeded} Succeeded / {failed} \
          Failed\n{template}"
     ))
 }
 
-pub(super) fn deployment(cx: &mut Context<'_>, object: &Value) -> Result<String> {
-    let mut text = fill(object, &[NAMES, CREATED, MARKS].concat());
+pub(super) fn describe_deployment(cx: &mut Context<'_>, object: &Value) -> Result<String> {
+    let mut text = fill(object, &[NAME_AND_NAMESPACE, CREATED, LABELS_AND_ANNOTATIONS].concat());
     text += &fill(
         object,
         "Selector:\t{spec.selector:selector}\nReplicas:\t{spec.replicas|0} desired | \
@@ -61,8 +62,9 @@ pub(super) fn deployment(cx: &mut Context<'_>, object: &Value) -> Result<String>
          minReadySeconds|0}\n?RollingUpdateStrategy:\t{spec.strategy.rollingUpdate.\
          maxUnavailable} max unavailable, {spec.strategy.rollingUpdate.maxSurge} max surge\n",
     );
-    text += &(template(object.at("spec.template")) + &conditions(object));
-    let mut old = owned(cx, object, "apps/v1", "replicasets").caught()?.unwrap_or_default();
+    text += &(describe_pod_template(object.at("spec.template")) + &format_conditions(object));
+    let mut old =
+        list_owned(cx, object, "apps/v1", "replicasets").catch_failure()?.unwrap_or_default();
     if !old.is_empty() {
         old.sort_by_cached_key(|set| {
             (set.shown("metadata.creationTimestamp"), set.name().to_owned())
@@ -78,40 +80,49 @@ pub(super) fn deployment(cx: &mut Context<'_>, object: &Value) -> Result<String>
                     "{metadata.name} ({status.replicas|0}/{spec.replicas|0} replicas created)",
                 )
             });
-            text += &format!("{title}:\t{}\n", or(&join(sets, ", "), "<none>"));
+            text += &format!("{title}:\t{}\n", non_empty_or(&join(sets, ", "), "<none>"));
         }
     }
     Ok(text)
 }
 
-pub(super) fn replica_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
-    let selector =
-        format!("Selector:\t{}\n", or(&label_selector_text::pod_selector(object), "<none>"));
+pub(super) fn describe_replica_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
+    let selector = format!(
+        "Selector:\t{}\n",
+        non_empty_or(&label_selector_text::pod_selector(object), "<none>")
+    );
     let replicas =
         fill(object, "Replicas:\t{status.replicas|0} current / {spec.replicas|0} desired\n");
-    let rest = pods_and_template(cx, object)?;
+    let rest = describe_pods_and_template(cx, object)?;
     Ok([
-        fill(object, NAMES),
+        fill(object, NAME_AND_NAMESPACE),
         selector,
-        fill(object, MARKS),
-        controlled_by(object),
+        fill(object, LABELS_AND_ANNOTATIONS),
+        format_controlled_by(object),
         replicas,
         rest,
-        conditions(object),
+        format_conditions(object),
     ]
     .concat())
 }
 
-pub(super) fn stateful_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
+pub(super) fn describe_stateful_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
     let details = "Replicas:\t{spec.replicas|0} desired | {status.replicas|0} total\nUpdate \
                    Strategy:\t{spec.updateStrategy.type}\n?  \
                    Partition:\t{spec.updateStrategy.rollingUpdate.partition}\n?  \
                    MaxUnavailable:\t{spec.updateStrategy.rollingUpdate.maxUnavailable}\n";
     let mut text = fill(
         object,
-        &[NAMES, CREATED, "Selector:\t{spec.selector:selector}\n", MARKS, details].concat(),
+        &[
+            NAME_AND_NAMESPACE,
+            CREATED,
+            "Selector:\t{spec.selector:selector}\n",
+            LABELS_AND_ANNOTATIONS,
+            details,
+        ]
+        .concat(),
     );
-    text += &pods_and_template(cx, object)?;
+    text += &describe_pods_and_template(cx, object)?;
     text += if object.list("spec.volumeClaimTemplates").is_empty() {
         "Volume Claims:\t<none>\n"
     } else {
@@ -122,10 +133,10 @@ pub(super) fn stateful_set(cx: &mut Context<'_>, object: &Value) -> Result<Strin
                  Annotations:\t{metadata.annotations:labels}\n  \
                  Capacity:\t{spec.resources.requests.storage|<default>}\n  Access \
                  Modes:\t{spec.accessModes|[]}\n";
-    Ok(text + &each(object, "spec.volumeClaimTemplates", claim))
+    Ok(text + &fill_each(object, "spec.volumeClaimTemplates", claim))
 }
 
-pub(super) fn daemon_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
+pub(super) fn describe_daemon_set(cx: &mut Context<'_>, object: &Value) -> Result<String> {
     let selectors = "Selector:\t{spec.selector:selector}\nNode-Selector:\t{spec.template.spec.\
                      nodeSelector:set}\n";
     let counts = fill(
@@ -135,14 +146,17 @@ pub(super) fn daemon_set(cx: &mut Context<'_>, object: &Value) -> Result<String>
          {updatedNumberScheduled|0}\nNumber of Nodes Scheduled with Available Pods: \
          {numberAvailable|0}\nNumber of Nodes Misscheduled: {numberMisscheduled|0}\n",
     );
-    Ok(fill(object, &[NAMES, selectors, MARKS].concat())
+    Ok(fill(object, &[NAME_AND_NAMESPACE, selectors, LABELS_AND_ANNOTATIONS].concat())
         + &counts
-        + &pods_and_template(cx, object)?)
+        + &describe_pods_and_template(cx, object)?)
 }
 
-pub(super) fn job(_: &mut Context<'_>, job: &Value) -> Result<String> {
-    let mut text = fill(job, &[NAMES, "Selector:\t{spec.selector:selector}\n", MARKS].concat())
-        + &controlled_by(job);
+pub(super) fn describe_job(_: &mut Context<'_>, job: &Value) -> Result<String> {
+    let mut text = fill(
+        job,
+        &[NAME_AND_NAMESPACE, "Selector:\t{spec.selector:selector}\n", LABELS_AND_ANNOTATIONS]
+            .concat(),
+    ) + &format_controlled_by(job);
     text += &fill(
         job,
         "?Parallelism:\t{spec.parallelism}\nCompletions:\t{spec.completions|<unset>}\n?Completion \
@@ -166,11 +180,11 @@ pub(super) fn job(_: &mut Context<'_>, job: &Value) -> Result<String> {
     if job.text("spec.completionMode") == "Indexed" {
         text += &fill(job, "Completed Indexes:\t{status.completedIndexes|<none>}\n");
     }
-    Ok(text + &template(job.at("spec.template")))
+    Ok(text + &describe_pod_template(job.at("spec.template")))
 }
 
-pub(super) fn cron_job(_: &mut Context<'_>, object: &Value) -> Result<String> {
-    let mut text = fill(object, HEAD);
+pub(super) fn describe_cron_job(_: &mut Context<'_>, object: &Value) -> Result<String> {
+    let mut text = fill(object, METADATA);
     text += &fill(
         &object["spec"],
         "Schedule:\t{schedule}\nConcurrency \
@@ -180,7 +194,7 @@ pub(super) fn cron_job(_: &mut Context<'_>, object: &Value) -> Result<String> {
     );
     text += &format!(
         "Starting Deadline Seconds:\t{}\n",
-        or(&fill(object, "?{spec.startingDeadlineSeconds}s"), "<unset>")
+        non_empty_or(&fill(object, "?{spec.startingDeadlineSeconds}s"), "<unset>")
     );
     let job = object.at("spec.jobTemplate.spec");
     text += &fill(
@@ -188,22 +202,22 @@ pub(super) fn cron_job(_: &mut Context<'_>, object: &Value) -> Result<String> {
         "Selector:\t{selector:selector|<unset>}\nParallelism:\t{parallelism|<unset>}\nCompletions:\
          \t{completions|<unset>}\n?Active Deadline Seconds:\t{activeDeadlineSeconds}s\n",
     );
-    text += &(template(&job["template"])
+    text += &(describe_pod_template(&job["template"])
         + &fill(object, "Last Schedule Time:\t{status.lastScheduleTime:time|<unset>}\n"));
     let active = join(object.list("status.active").iter().map(|job| job.text("name")), ", ");
-    Ok(format!("{text}Active Jobs:\t{}\n", or(&active, "<none>")))
+    Ok(format!("{text}Active Jobs:\t{}\n", non_empty_or(&active, "<none>")))
 }
 
-pub(super) fn disruption_budget(_: &mut Context<'_>, object: &Value) -> Result<String> {
+pub(super) fn describe_disruption_budget(_: &mut Context<'_>, object: &Value) -> Result<String> {
     let details = "?Min available:\t{spec.minAvailable}\n?Max \
          unavailable:\t{spec.maxUnavailable}\nSelector:\t{spec.selector:selector|<unset>}\nStatus:\
          \n    Allowed disruptions:\t{status.disruptionsAllowed|0}\n    \
          Current:\t{status.currentHealthy|0}\n    Desired:\t{status.desiredHealthy|0}\n    \
          Total:\t{status.expectedPods|0}\n";
-    Ok(fill(object, &[NAMES, details].concat()))
+    Ok(fill(object, &[NAME_AND_NAMESPACE, details].concat()))
 }
 
-pub(super) fn autoscaler(cx: &mut Context<'_>, object: &Value) -> Result<String> {
+pub(super) fn describe_autoscaler(cx: &mut Context<'_>, object: &Value) -> Result<String> {
     let object = &cx.get(&resource_discovery::path(
         "autoscaling/v2",
         "horizontalpodautoscalers",
@@ -212,9 +226,9 @@ pub(super) fn autoscaler(cx: &mut Context<'_>, object: &Value) -> Result<String>
     ))?;
     let reference = "Reference:\t{spec.scaleTargetRef.kind}/{spec.scaleTargetRef.name}\nMetrics:\
                      \t( current / target )\n";
-    let mut text = fill(object, &[HEAD, CREATED, reference].concat());
+    let mut text = fill(object, &[METADATA, CREATED, reference].concat());
     for (index, spec) in object.list("spec.metrics").iter().enumerate() {
-        text += &metric(spec, &object.at("status.currentMetrics")[index]);
+        text += &format_metric(spec, &object.at("status.currentMetrics")[index]);
     }
     text += &fill(
         &object["spec"],
@@ -231,7 +245,7 @@ pub(super) fn autoscaler(cx: &mut Context<'_>, object: &Value) -> Result<String>
                 fill(rules, "?    Stabilization Window: {stabilizationWindowSeconds} seconds\n")
             );
             let heading = fill(rules, "    Select Policy: {selectPolicy|Max}\n    Policies:\n");
-            text += &section(
+            text += &list_section(
                 rules,
                 "policies",
                 &heading,
@@ -246,7 +260,7 @@ pub(super) fn autoscaler(cx: &mut Context<'_>, object: &Value) -> Result<String>
     );
     let heading = "Conditions:\n  Type\tStatus\tReason\tMessage\n  ----\t------\t------\t-------\n";
     Ok(text
-        + &section(
+        + &list_section(
             object,
             "status.conditions",
             heading,
@@ -254,7 +268,7 @@ pub(super) fn autoscaler(cx: &mut Context<'_>, object: &Value) -> Result<String>
         ))
 }
 
-fn metric(spec: &Value, status: &Value) -> String {
+fn format_metric(spec: &Value, status: &Value) -> String {
     let (key, title) = match spec.text("type") {
         "Resource" => ("resource", "resource {name} on pods"),
         "ContainerResource" => {
@@ -272,7 +286,7 @@ fn metric(spec: &Value, status: &Value) -> String {
         ("resource" | "containerResource", "value") => (
             "  (as a percentage of request)",
             fill(current, "?{averageUtilization}% ({averageValue})"),
-            or(&fill(target, "?{averageUtilization}%"), "<auto>").to_owned(),
+            non_empty_or(&fill(target, "?{averageUtilization}%"), "<auto>").to_owned(),
         ),
         ("object" | "external", "value") => {
             (" (target value)", current.shown(field), target.shown(field))
@@ -282,5 +296,9 @@ fn metric(spec: &Value, status: &Value) -> String {
         }
         _ => ("", current.shown(field), target.shown(field)),
     };
-    format!("  {}{note}:\t{} / {target}\n", fill(&spec[key], title), or(&current, "<unknown>"))
+    format!(
+        "  {}{note}:\t{} / {target}\n",
+        fill(&spec[key], title),
+        non_empty_or(&current, "<unknown>")
+    )
 }

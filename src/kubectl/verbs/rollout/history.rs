@@ -10,12 +10,12 @@ use crate::error::{Result, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 use crate::label_selector_text;
-use crate::object_selection::Item;
-use crate::output_formats::{self, Format, Printer};
+use crate::object_selection::ResourceInfo;
+use crate::output_formats::{self, PrintFormat, Printer};
 use crate::resource_discovery;
 use crate::tab_writer;
 use crate::verbs::describe::template_text;
-use crate::verbs::rollout::{USAGE, group_kind, select};
+use crate::verbs::rollout::{USAGE, group_kind, select_workloads};
 use crate::verbs::{FILES, Verb};
 
 pub(in crate::verbs) const CHANGE_CAUSE: &str = "kubernetes.io/change-cause";
@@ -26,13 +26,14 @@ pub(in crate::verbs) const HISTORY: Verb = Verb {
     usage: USAGE,
     summary: "View the revisions of a workload",
     flags: &[FILES, output_formats::FLAGS, "l/selector= revision=int"],
-    run: history,
+    run: run_history,
 };
 
-/// The ReplicaSets or ControllerRevisions of a workload, by revision. `tool` names what fails without them.
-pub(super) fn revisions(
+/// The ReplicaSets or ControllerRevisions of a workload, by revision. `tool` appears in the error for
+/// unsupported kinds.
+pub(super) fn list_revisions(
     cx: &mut Context<'_>,
-    item: &Item,
+    item: &ResourceInfo,
     tool: &str,
 ) -> Result<BTreeMap<i64, Value>> {
     let plural = match group_kind(item).as_str() {
@@ -45,18 +46,18 @@ pub(super) fn revisions(
     Ok(rollout::revisions(&item.object, found))
 }
 
-fn history(cx: &mut Context<'_>) -> Result {
+fn run_history(cx: &mut Context<'_>) -> Result {
     let printer = Printer::typed(cx)?;
-    let wanted = cx.args.int("revision").unwrap_or(0);
-    let selection = select(cx)?;
+    let requested = cx.args.int("revision").unwrap_or(0);
+    let selection = select_workloads(cx)?;
     cx.visit(&selection, |cx, item| {
-        let mut revisions = revisions(cx, item, "history viewer")?;
+        let mut revisions = list_revisions(cx, item, "history viewer")?;
         let is_empty = revisions.is_empty();
-        revisions.retain(|number, _| wanted == 0 || *number == wanted);
+        revisions.retain(|number, _| requested == 0 || *number == requested);
         if revisions.is_empty() && !is_empty {
             return fail("unable to find the specified revision");
         }
-        if printer.format != Format::Report {
+        if printer.format != PrintFormat::Report {
             for (index, revision) in revisions.values().enumerate() {
                 let mut object = if revision.has("data") { &item.object } else { revision }.clone();
                 object.set("spec.template", template_of(revision));
@@ -64,7 +65,7 @@ fn history(cx: &mut Context<'_>) -> Result {
             }
             return Ok(());
         }
-        let text = match revisions.get(&wanted).filter(|_| wanted > 0) {
+        let text = match revisions.get(&requested).filter(|_| requested > 0) {
             _ if is_empty => "\nNo rollout history found.".to_owned(),
             Some(revision) => {
                 let mut template = template_of(revision);
@@ -73,13 +74,13 @@ fn history(cx: &mut Context<'_>) -> Result {
                 {
                     template.insert("metadata.annotations", CHANGE_CAUSE, cause);
                 }
-                format!("with revision #{wanted}\n{}", template_text(&template))
+                format!("with revision #{requested}\n{}", template_text(&template))
             }
             None => {
                 let row = |(number, revision): (&i64, &Value)| {
                     format!("{number}\t{}\n", revision.annotation(CHANGE_CAUSE).unwrap_or("<none>"))
                 };
-                tab_writer::description(&format!(
+                tab_writer::align_description(&format!(
                     "\nREVISION\tCHANGE-CAUSE\n{}",
                     revisions.iter().map(row).collect::<String>()
                 ))

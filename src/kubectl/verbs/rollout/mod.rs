@@ -1,4 +1,4 @@
-//! `kubectl rollout`: restart, pause and resume, and what all its verbs share.
+//! `kubectl rollout restart`, `pause` and `resume`, and helpers shared by all rollout verbs.
 
 mod history;
 mod status;
@@ -13,9 +13,9 @@ use prova_protocol::time;
 use crate::context::Context;
 use crate::error::{Catch, Result, fail};
 use crate::go_formatting::SECOND_NANOS;
-use crate::object_selection::{Item, Select, Selection};
+use crate::object_selection::{ObjectSelection, ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
-use crate::resource_discovery::qualified;
+use crate::resource_discovery::qualified_name;
 use crate::verbs::{FILES, Verb, get, mutation_helpers};
 
 pub(super) use history::{CHANGE_CAUSE, HISTORY};
@@ -30,54 +30,58 @@ pub(super) const RESTART: Verb = Verb {
     usage: USAGE,
     summary: "Restart the pods of a workload",
     flags: &[FILES, output_formats::FLAGS, "l/selector= field-manager="],
-    run: |cx| update(cx, "restarted", Change::Restart),
+    run: |cx| update_workloads(cx, "restarted", Change::Restart),
 };
 
 pub(super) const PAUSE: Verb = Verb {
     name: "rollout pause",
     summary: "Mark a deployment as paused",
-    run: |cx| update(cx, "paused", |_| Change::Pause),
+    run: |cx| update_workloads(cx, "paused", |_| Change::Pause),
     ..RESTART
 };
 
 pub(super) const RESUME: Verb = Verb {
     name: "rollout resume",
     summary: "Resume a paused deployment",
-    run: |cx| update(cx, "resumed", |_| Change::Resume),
+    run: |cx| update_workloads(cx, "resumed", |_| Change::Resume),
     ..RESTART
 };
 
-fn select(cx: &mut Context<'_>) -> Result<Arc<Selection>> {
+fn select_workloads(cx: &mut Context<'_>) -> Result<Arc<ObjectSelection>> {
     let args = cx.args;
     if args.operands.is_empty() && args.get("filename").is_none() {
         return fail("required resource not specified");
     } else if let Some(revision) = args.int("revision").filter(|revision| *revision < 0) {
         return fail(format!("revision must be a positive integer: {revision}"));
     }
-    let selection = cx.select(Select::listed(&args.operands))?;
+    let selection = cx.select(SelectOptions::by_name_or_all(&args.operands))?;
     if selection.items.is_empty()
         && selection.errors.is_empty()
         && !["rollout history", "rollout undo"].contains(&&*args.path)
     {
-        get::note_nothing_found(cx, true);
+        get::print_no_resources(cx, true);
     }
     Ok(selection)
 }
 
 /// As in `Deployment.apps`.
-fn group_kind(item: &Item) -> String {
-    qualified(&item.resource.kind, &item.resource.group)
+fn group_kind(item: &ResourceInfo) -> String {
+    qualified_name(&item.resource.kind, &item.resource.group)
 }
 
-/// `change` is given the present time in RFC 3339.
-fn update(cx: &mut Context<'_>, operation: &str, change: fn(String) -> Change) -> Result {
+/// `change` receives the current time in RFC 3339 format.
+fn update_workloads(cx: &mut Context<'_>, operation: &str, change: fn(String) -> Change) -> Result {
     let printer = Printer::typed(cx)?;
-    let selection = select(cx)?;
+    let selection = select_workloads(cx)?;
     let change = change(time::format(cx.now_nanos / SECOND_NANOS, None));
     cx.visit(&selection, |cx, item| {
-        let resource = qualified(&item.resource.plural, &item.resource.group);
+        let resource = qualified_name(&item.resource.plural, &item.resource.group);
         let changed = changed(&item.object, &resource, &change)?;
-        let result = mutation_helpers::send(cx, &printer, item, "kubectl-rollout", changed);
-        printer.print(cx, &result.or_say(|error| format!("failed to patch: {error}"))?, operation)
+        let result = mutation_helpers::send_patch(cx, &printer, item, "kubectl-rollout", changed);
+        printer.print(
+            cx,
+            &result.map_err_message(|error| format!("failed to patch: {error}"))?,
+            operation,
+        )
     })
 }

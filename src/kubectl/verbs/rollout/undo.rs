@@ -6,13 +6,13 @@ use serde_json::json;
 use crate::api_client::{JSON_PATCH, STRATEGIC_PATCH};
 use crate::context::Context;
 use crate::error::{Catch, Result};
-use crate::object_selection::Item;
+use crate::object_selection::ResourceInfo;
 use crate::output_formats::{self, Printer};
 use crate::verbs::describe::template_text;
-use crate::verbs::rollout::{USAGE, select};
+use crate::verbs::rollout::{USAGE, select_workloads};
 use crate::verbs::{FILES, Verb};
 
-use super::history::revisions;
+use super::history::list_revisions;
 
 pub(in crate::verbs) const UNDO: Verb = Verb {
     name: "rollout undo",
@@ -20,31 +20,31 @@ pub(in crate::verbs) const UNDO: Verb = Verb {
     usage: USAGE,
     summary: "Roll back to a previous revision",
     flags: &[FILES, output_formats::FLAGS, "l/selector= to-revision=int dry-run=?unchanged"],
-    run: undo,
+    run: run_undo,
 };
 
-fn undo(cx: &mut Context<'_>) -> Result {
+fn run_undo(cx: &mut Context<'_>) -> Result {
     let printer = Printer::typed(cx)?;
-    let selection = select(cx)?;
+    let selection = select_workloads(cx)?;
     cx.visit(&selection, |cx, item| {
         let operation = roll_back(cx, &printer, item)?;
         printer.print(cx, &item.object, &operation)
     })
 }
 
-/// Returns the report.
-fn roll_back(cx: &mut Context<'_>, printer: &Printer, item: &Item) -> Result<String> {
-    let (wanted, is_deployment) =
+/// Returns the result message.
+fn roll_back(cx: &mut Context<'_>, printer: &Printer, item: &ResourceInfo) -> Result<String> {
+    let (requested, is_deployment) =
         (cx.args.int("to-revision").unwrap_or(0), item.resource.kind == "Deployment");
-    let revisions = revisions(cx, item, "rollbacker")?;
-    let revision = rollout::undo_target(&item.object, &revisions, wanted)?;
+    let revisions = list_revisions(cx, item, "rollbacker")?;
+    let revision = rollout::undo_target(&item.object, &revisions, requested)?;
     if printer.is_client_dry_run() {
         return Ok(format!(
             "{}{}",
             if is_deployment { "" } else { "will roll back to " },
             template_text(&template_of(revision))
         ));
-    } else if let Some(report) = rollout::skipped_undo(&item.object, revision, wanted)? {
+    } else if let Some(report) = rollout::skipped_undo(&item.object, revision, requested)? {
         return Ok(report);
     }
     let result = if is_deployment {
@@ -57,6 +57,6 @@ fn roll_back(cx: &mut Context<'_>, printer: &Printer, item: &Item) -> Result<Str
     } else {
         cx.patch(&item.path(), "", STRATEGIC_PATCH, &revision["data"])
     };
-    result.or_say(|error| format!("failed restoring revision {wanted}: {error}"))?;
+    result.map_err_message(|error| format!("failed restoring revision {requested}: {error}"))?;
     Ok("rolled back".to_owned())
 }

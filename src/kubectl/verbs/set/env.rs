@@ -6,10 +6,10 @@ use crate::context::Context;
 use crate::error::{Result, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
-use crate::object_selection::Select;
+use crate::object_selection::SelectOptions;
 use crate::output_formats;
-use crate::verbs::mutation_helpers::objects_and_changes;
-use crate::verbs::set::{FLAGS, for_containers, update};
+use crate::verbs::mutation_helpers::split_objects_and_changes;
+use crate::verbs::set::{FLAGS, for_containers, update_pod_specs};
 use crate::verbs::{FILES, Verb, WRITE};
 
 pub(in crate::verbs) const ENV: Verb = Verb {
@@ -29,12 +29,12 @@ pub(in crate::verbs) const ENV: Verb = Verb {
 
 fn run(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    let (objects, changes) = objects_and_changes(args, "environment")?;
+    let (objects, changes) = split_objects_and_changes(args, "environment")?;
     if args.get("keys").is_some() && args.get("from").is_none() {
         return fail("when specifying --keys, a configmap or secret must be provided with --from");
     }
     let (mut added, mut removed) = (Vec::new(), Vec::new());
-    for word in args.every("env").into_iter().chain(changes.iter().map(String::as_str)) {
+    for word in args.get_all("env").into_iter().chain(changes.iter().map(String::as_str)) {
         match (word.split_once('='), word.strip_suffix('-')) {
             (Some((name, "")), _) => added.push(json!({"name": name})),
             (Some((name, value)), _) => added.push(json!({"name": name, "value": value})),
@@ -42,54 +42,64 @@ fn run(cx: &mut Context<'_>) -> Result {
             (None, None) => return fail(format!("unknown environment variable: {word}")),
         }
     }
-    added.extend(references(cx)?);
+    added.extend(env_from_source(cx)?);
     for variable in &mut added {
         variable.set("name", format!("{}{}", args.text("prefix"), variable.text("name")));
     }
     let pattern = args.get("containers").unwrap_or("*");
-    update(cx, objects, ["env updated", "env update to pod template:"], &mut |cx, item, spec| {
-        let (kind, name) = (&item.resource.kind, &item.name);
-        let is_found = for_containers::<crate::error::Error>(spec, pattern, |container| {
-            let mut variables = container.list("env").to_vec();
-            variables.retain(|variable| !removed.contains(&variable.text("name")));
-            for new in &added {
-                match variables.iter_mut().find(|old| old["name"] == new["name"]) {
-                    Some(old) if args.is_off("overwrite") && old["value"] != new["value"] => {
-                        let (object, key, value) =
-                            (item.short_name(), old.text("name"), old.text("value"));
-                        return fail(format!(
-                            "error: {object} '{key}' already has a value ({value}), and \
+    update_pod_specs(
+        cx,
+        objects,
+        ["env updated", "env update to pod template:"],
+        &mut |cx, item, spec| {
+            let (kind, name) = (&item.resource.kind, &item.name);
+            let is_found = for_containers::<crate::error::Error>(spec, pattern, |container| {
+                let mut variables = container.list("env").to_vec();
+                variables.retain(|variable| !removed.contains(&variable.text("name")));
+                for new in &added {
+                    match variables.iter_mut().find(|old| old["name"] == new["name"]) {
+                        Some(old) if args.is_off("overwrite") && old["value"] != new["value"] => {
+                            let (object, key, value) =
+                                (item.short_name(), old.text("name"), old.text("value"));
+                            return fail(format!(
+                                "error: {object} '{key}' already has a value ({value}), and \
                              --overwrite is false"
-                        ));
+                            ));
+                        }
+                        Some(old) => old.clone_from(new),
+                        None => variables.push(new.clone()),
                     }
-                    Some(old) => old.clone_from(new),
-                    None => variables.push(new.clone()),
                 }
+                if args.is_on("list") {
+                    cx.println(format!("# {kind} {name}, container {}", container.text("name")))?;
+                    variables
+                        .iter()
+                        .try_for_each(|variable| cx.println(format_env_var(variable)))?;
+                }
+                container.remove("", "env");
+                container.set_unless_empty("env", variables);
+                Ok(())
+            })?;
+            if !is_found {
+                cx.warn(&format!(
+                    "{kind}/{name} does not have any containers matching {}",
+                    quote(pattern)
+                ));
             }
-            if args.is_on("list") {
-                cx.say(format!("# {kind} {name}, container {}", container.text("name")))?;
-                variables.iter().try_for_each(|variable| cx.say(line(variable)))?;
-            }
-            container.remove("", "env");
-            container.set_unless_empty("env", variables);
-            Ok(())
-        })?;
-        if !is_found {
-            cx.warn(&format!(
-                "{kind}/{name} does not have any containers matching {}",
-                quote(pattern)
-            ));
-        }
-        Ok(Vec::new())
-    })
+            Ok(Vec::new())
+        },
+    )
 }
 
 /// The variables for the keys of the ConfigMap or Secret of `--from`.
-fn references(cx: &mut Context<'_>) -> Result<Vec<Value>> {
+fn env_from_source(cx: &mut Context<'_>) -> Result<Vec<Value>> {
     let (args, mut variables) = (cx.args, Vec::new());
     let Some(from) = args.get("from") else { return Ok(variables) };
     for item in &cx
-        .select_all(Select { ignores_selector: true, ..Select::named(&[from.to_owned()]) })?
+        .select_all(SelectOptions {
+            ignores_selector: true,
+            ..SelectOptions::by_name(&[from.to_owned()])
+        })?
         .items
     {
         let field = match item.resource.kind.as_str() {
@@ -115,10 +125,10 @@ fn references(cx: &mut Context<'_>) -> Result<Vec<Value>> {
     Ok(variables)
 }
 
-fn line(variable: &Value) -> String {
+fn format_env_var(variable: &Value) -> String {
     let (name, from) = (variable.text("name"), &variable["valueFrom"]);
-    let key = |what, field: &str| {
-        format!("{what} {}, key {}", from[field].text("name"), from[field].text("key"))
+    let key = |kind, field: &str| {
+        format!("{kind} {}, key {}", from[field].text("name"), from[field].text("key"))
     };
     let source = match from.as_object().and_then(|fields| fields.keys().next()).map(String::as_str)
     {

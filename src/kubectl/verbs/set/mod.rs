@@ -6,11 +6,11 @@ use prova_protocol::kubectl_rules::pod_template::{for_containers, set_image};
 use serde_json::Value;
 
 use crate::context::Context;
-use crate::error::{Catch, Error, Result, all_of, fail};
+use crate::error::{Catch, Error, Result, aggregate_errors, fail};
 use crate::json_field_access::Json;
-use crate::object_selection::{Item, Select};
+use crate::object_selection::{ResourceInfo, SelectOptions};
 use crate::output_formats::{self, Printer};
-use crate::verbs::mutation_helpers::{self, objects_and_changes, refuse_all_with_selector};
+use crate::verbs::mutation_helpers::{self, reject_all_with_selector, split_objects_and_changes};
 use crate::verbs::{FILES, Verb, WRITE, create, target_pod};
 
 pub(super) use env::ENV;
@@ -23,7 +23,7 @@ pub(super) const IMAGE: Verb = Verb {
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) CONTAINER=IMAGE...",
     summary: "Update the image of a pod template",
     flags: &[FILES, WRITE, output_formats::FLAGS, FLAGS],
-    run: image,
+    run: run_set_image,
 };
 
 pub(super) const RESOURCES: Verb = Verb {
@@ -32,7 +32,7 @@ pub(super) const RESOURCES: Verb = Verb {
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) [--requests=LIST] [--limits=LIST]",
     summary: "Update the resource requests and limits of a pod template",
     flags: &[FILES, WRITE, output_formats::FLAGS, FLAGS, "c/containers= requests= limits="],
-    run: resources,
+    run: run_set_resources,
 };
 
 pub(super) const SERVICE_ACCOUNT: Verb = Verb {
@@ -41,21 +41,23 @@ pub(super) const SERVICE_ACCOUNT: Verb = Verb {
     usage: "(TYPE NAME | TYPE/NAME | -f FILE) SERVICE_ACCOUNT",
     summary: "Update the service account of a pod template",
     flags: &[FILES, WRITE, output_formats::FLAGS, "all !local !record"],
-    run: service_account,
+    run: run_set_service_account,
 };
 
-/// Changes a pod spec, and returns what it could not do.
-type Change<'a> = dyn FnMut(&mut Context<'_>, &Item, &mut Value) -> Result<Vec<Error>> + 'a;
+/// Modifies a pod spec and returns non-fatal errors.
+type PodSpecUpdate<'a> =
+    dyn FnMut(&mut Context<'_>, &ResourceInfo, &mut Value) -> Result<Vec<Error>> + 'a;
 
-/// Changes the pod spec of every selected object. `words` are the report, and the subject of a failure.
-fn update(
+/// Updates the pod spec of every selected object. `messages` holds the success text and the subject of
+/// errors.
+fn update_pod_specs(
     cx: &mut Context<'_>,
     operands: &[String],
-    words: [&str; 2],
-    change: &mut Change<'_>,
+    messages: [&str; 2],
+    change: &mut PodSpecUpdate<'_>,
 ) -> Result {
     let printer = Printer::typed(cx)?;
-    let selection = cx.select_all(Select::named(operands))?;
+    let selection = cx.select_all(SelectOptions::by_name(operands))?;
     cx.visit(&selection, |cx, item| {
         let Some(path) = target_pod::spec_path(&item.resource.kind) else {
             let (name, go_type) = (item.short_name(), target_pod::go_type(&item.object));
@@ -64,24 +66,25 @@ fn update(
             ));
         };
         let mut changed = item.object.clone();
-        let problems = change(cx, item, changed.slot(path))?;
+        let errors = change(cx, item, changed.slot(path))?;
         if changed != item.object && !cx.args.is_on("list") {
-            let result = mutation_helpers::send(cx, &printer, item, "kubectl-set", changed);
-            let result = result.or_say(|error| format!("failed to patch {} {error}", words[1]))?;
-            printer.print(cx, &result, words[0])?;
+            let result = mutation_helpers::send_patch(cx, &printer, item, "kubectl-set", changed);
+            let result = result
+                .map_err_message(|error| format!("failed to patch {} {error}", messages[1]))?;
+            printer.print(cx, &result, messages[0])?;
         }
-        all_of(problems)
+        aggregate_errors(errors)
     })
 }
 
-fn image(cx: &mut Context<'_>) -> Result {
-    let (objects, changes) = objects_and_changes(cx.args, "image")?;
+fn run_set_image(cx: &mut Context<'_>) -> Result {
+    let (objects, changes) = split_objects_and_changes(cx.args, "image")?;
     let pairs = changes
         .iter()
         .map(|word| word.split_once('=').ok_or(format!("invalid image format: {word}").into()));
     let pairs = pairs.collect::<Result<Vec<_>>>()?;
     if pairs.is_empty() {
-        cx.select_all(Select::named(objects))?;
+        cx.select_all(SelectOptions::by_name(objects))?;
         return fail("at least one image update is required");
     } else if pairs.len() > 1 && pairs.iter().any(|(name, _)| *name == "*") {
         return fail(
@@ -89,25 +92,32 @@ fn image(cx: &mut Context<'_>) -> Result {
              container_name=container_image pairs",
         );
     }
-    update(cx, objects, ["image updated", "image update to pod template:"], &mut |_, _, spec| {
-        let refused = pairs.iter().filter_map(|(name, image)| set_image(spec, name, image).err());
-        Ok(refused.map(Error::from).collect())
-    })
+    update_pod_specs(
+        cx,
+        objects,
+        ["image updated", "image update to pod template:"],
+        &mut |_, _, spec| {
+            let errors =
+                pairs.iter().filter_map(|(name, image)| set_image(spec, name, image).err());
+            Ok(errors.map(Error::from).collect())
+        },
+    )
 }
 
-fn resources(cx: &mut Context<'_>) -> Result {
+fn run_set_resources(cx: &mut Context<'_>) -> Result {
     let args = cx.args;
-    refuse_all_with_selector(args)?;
+    reject_all_with_selector(args)?;
     if args.get("limits").or(args.get("requests")).is_none() {
         return fail(
             "you must specify an update to requests or limits (in the form of --requests/--limits)",
         );
     }
-    let limits = ("resources.limits", create::resource_list(args.text("limits"))?);
-    let lists = [limits, ("resources.requests", create::resource_list(args.text("requests"))?)];
+    let limits = ("resources.limits", create::parse_resource_list(args.text("limits"))?);
+    let lists =
+        [limits, ("resources.requests", create::parse_resource_list(args.text("requests"))?)];
     let pattern = args.get("containers").unwrap_or("*");
-    let words = ["resource requirements updated", "resources update to pod template"];
-    update(cx, &args.operands, words, &mut |_, _, spec| {
+    let messages = ["resource requirements updated", "resources update to pod template"];
+    update_pod_specs(cx, &args.operands, messages, &mut |_, _, spec| {
         let is_found = for_containers::<Error>(spec, pattern, |container| {
             for (path, list) in &lists {
                 list.pairs("")
@@ -122,12 +132,17 @@ fn resources(cx: &mut Context<'_>) -> Result {
     })
 }
 
-fn service_account(cx: &mut Context<'_>) -> Result {
+fn run_set_service_account(cx: &mut Context<'_>) -> Result {
     let Some((account, objects)) = cx.args.operands.split_last() else {
         return fail("serviceaccount is required");
     };
-    update(cx, objects, ["serviceaccount updated", "ServiceAccountName"], &mut |_, _, spec| {
-        spec.set("serviceAccountName", account.as_str());
-        Ok(Vec::new())
-    })
+    update_pod_specs(
+        cx,
+        objects,
+        ["serviceaccount updated", "ServiceAccountName"],
+        &mut |_, _, spec| {
+            spec.set("serviceAccountName", account.as_str());
+            Ok(Vec::new())
+        },
+    )
 }

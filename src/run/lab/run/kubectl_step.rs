@@ -1,6 +1,6 @@
 //! A `kubectl("…")` step in progress: the built-in kubectl as a client inside the run.
 
-use prova_kubectl::{Answer, Invocation, Need};
+use prova_kubectl::{Invocation, IoReply, IoRequest};
 use prova_protocol::message::Request;
 use prova_rest::{Answered, Handled, InFlight, Stream};
 use serde_json::Value;
@@ -40,7 +40,7 @@ pub(super) struct KubectlStep {
 
 #[derive(Clone, Debug)]
 enum Wait {
-    Nothing(Answer),
+    Nothing(IoReply),
     Time(SimTime),
     Write(InFlight),
     /// The open stream's next data, until a time.
@@ -68,7 +68,7 @@ impl KubectlStep {
             cause,
             invocation: step.invocation()?,
             documents: manifest.iter().map(|it| as_written(it, has_namespace_flag)).collect(),
-            waits_for: Wait::Nothing(Answer::Start),
+            waits_for: Wait::Nothing(IoReply::Start),
             stream: None,
             evicts: None,
             refused: OrderedSet::new(),
@@ -92,33 +92,33 @@ impl KubectlStep {
                 self.stderr.push_str(&step.stderr);
             }
             self.waits_for = match step.need {
-                Need::Exit(0) => return Some(Ok(self.stdout.trim_end().into())),
-                Need::Exit(_) => {
+                IoRequest::Exit(0) => return Some(Ok(self.stdout.trim_end().into())),
+                IoRequest::Exit(_) => {
                     return Some(Err(format!("{}{}", self.stdout, self.stderr).trim_end().into()));
                 }
-                Need::Send(request) | Need::Open(request) => {
+                IoRequest::Send(request) | IoRequest::Open(request) => {
                     self.send(run, request, run.now() + REQUEST_TIMEOUT)
                 }
-                Need::Sleep { millis } => Wait::Time(wake(run, Span::millis(millis))),
-                Need::Read { timeout_millis } => {
+                IoRequest::Sleep { millis } => Wait::Time(wake(run, Span::millis(millis))),
+                IoRequest::Read { timeout_millis } => {
                     Wait::Data(timeout_millis.map(|millis| wake(run, Span::millis(millis))))
                 }
-                Need::Manifests(file) => {
+                IoRequest::Manifests(file) => {
                     let documents = self.documents.iter().map(|it| (file.clone(), it.clone()));
-                    Wait::Nothing(Answer::Documents(documents.collect()))
+                    Wait::Nothing(IoReply::Documents(documents.collect()))
                 }
-                Need::File(_) | Need::Edit(_) => {
-                    Wait::Nothing(Answer::Failed("a step has no input but its manifest".to_owned()))
-                }
+                IoRequest::File(_) | IoRequest::Edit(_) => Wait::Nothing(IoReply::Failed(
+                    "a step has no input but its manifest".to_owned(),
+                )),
             };
         }
     }
 
-    fn answer(&mut self, run: &mut Run) -> Option<Answer> {
+    fn answer(&mut self, run: &mut Run) -> Option<IoReply> {
         let now = run.now();
         match &mut self.waits_for {
-            Wait::Nothing(answer) => Some(std::mem::replace(answer, Answer::Start)),
-            Wait::Time(until) => (now >= *until).then_some(Answer::Slept),
+            Wait::Nothing(answer) => Some(std::mem::replace(answer, IoReply::Start)),
+            Wait::Time(until) => (now >= *until).then_some(IoReply::Slept),
             Wait::Write(write) => {
                 let answer = write.poll(&mut run.sim)?;
                 if let Some(pod) = self.evicts.take()
@@ -130,19 +130,21 @@ impl KubectlStep {
                 Some(response(&answer))
             }
             Wait::Data(until) => {
-                let Some(stream) = &mut self.stream else { return Some(Answer::End) };
+                let Some(stream) = &mut self.stream else { return Some(IoReply::End) };
                 let chunk = stream.poll(run.rest_env(0));
                 if chunk.is_last {
                     self.stream = None;
                 }
                 match (chunk.bytes.is_empty(), chunk.is_last) {
-                    (false, _) => Some(Answer::Data(chunk.bytes)),
-                    (true, true) => Some(Answer::End),
-                    (true, false) => until.filter(|until| now >= *until).map(|_| Answer::TimedOut),
+                    (false, _) => Some(IoReply::Data(chunk.bytes)),
+                    (true, true) => Some(IoReply::End),
+                    (true, false) => until.filter(|until| now >= *until).map(|_| IoReply::TimedOut),
                 }
             }
             Wait::Retry { next, .. } if now < *next => None,
-            Wait::Retry { deadline, .. } if now >= *deadline => Some(Answer::Response(timed_out())),
+            Wait::Retry { deadline, .. } if now >= *deadline => {
+                Some(IoReply::Response(timed_out()))
+            }
             Wait::Retry { request, deadline, .. } => {
                 let (request, deadline) = (std::mem::take(request), *deadline);
                 self.waits_for = self.send(run, request, deadline);
@@ -153,12 +155,12 @@ impl KubectlStep {
 
     fn send(&mut self, run: &mut Run, request: Request, deadline: SimTime) -> Wait {
         match prova_rest::handle(run.rest_env(0), &request) {
-            Handled::Response(response) => Wait::Nothing(Answer::Response(response)),
-            Handled::Refused => Wait::Nothing(Answer::Refused),
+            Handled::Response(response) => Wait::Nothing(IoReply::Response(response)),
+            Handled::Refused => Wait::Nothing(IoReply::Refused),
             Handled::Hangs => Wait::Retry { request, next: wake(run, RETRY_PERIOD), deadline },
             Handled::Stream(head, stream) => {
                 self.stream = Some(stream);
-                Wait::Nothing(Answer::Response(head))
+                Wait::Nothing(IoReply::Response(head))
             }
             Handled::Write(write) => match run.submit(&write, self.cause) {
                 Ok(in_flight) => {
@@ -186,8 +188,8 @@ fn budget_refusal(answer: &Answered) -> Option<Str> {
     cause.or(status["message"].as_str()).map(Str::from)
 }
 
-fn response(answer: &Answered) -> Answer {
-    answer.response(0).map_or(Answer::Refused, Answer::Response)
+fn response(answer: &Answered) -> IoReply {
+    answer.response(0).map_or(IoReply::Refused, IoReply::Response)
 }
 
 /// Makes sure that the run takes a step after `span`, and returns that time.
