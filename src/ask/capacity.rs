@@ -8,7 +8,7 @@ use crate::api::toleration::is_tolerated;
 use crate::api::well_known_constants::PODS;
 use crate::api::{Kind, Node, Pod, PodSpec, Str, Taint, TaintEffect};
 use crate::kernel::OrderedMap;
-use crate::observe::Model;
+use crate::observe::CommittedState;
 
 use super::survey::{is_ready, nodes};
 use super::trial::AskTrial;
@@ -35,7 +35,7 @@ impl MilliResources {
     /// The node's allocatable resources minus the requests of the pods that match `include`.
     pub(super) fn free_on(
         node: &Node,
-        model: &Model,
+        model: &CommittedState,
         include: impl Fn(&Pod) -> bool,
     ) -> MilliResources {
         let mut free = MilliResources::allocatable(node);

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::api::{
     HorizontalPodAutoscaler, Kind, Node, ObjectKey, Pod, Quantity, Resource as _, Str,
 };
-use crate::observe::Model;
+use crate::observe::CommittedState;
 use crate::texts::Lang;
 use crate::texts::ask::Changing;
 
@@ -234,7 +234,7 @@ pub(super) fn merge_changes(existing: &mut Vec<RemedyChange>, additions: Vec<Rem
 
 pub(super) fn find_hpa<'m>(
     owner: &WorkloadId,
-    model: &'m Model,
+    model: &'m CommittedState,
 ) -> Option<&'m Arc<HorizontalPodAutoscaler>> {
     let hpas = model.in_namespace(Kind::HorizontalPodAutoscaler, &owner.1.namespace);
     hpas.filter_map(HorizontalPodAutoscaler::of).find(|hpa| {
@@ -247,7 +247,7 @@ pub(super) fn find_hpa<'m>(
 pub(super) fn scale_remedy(
     workload: &SurveyedWorkload,
     count: usize,
-    model: &Model,
+    model: &CommittedState,
 ) -> Option<RemedyChange> {
     let hpa = find_hpa(&workload.owner, model);
     let hpa =

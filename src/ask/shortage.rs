@@ -7,7 +7,7 @@ use crate::api::{Event, Kind, ObjectKey, Pod, PodSpec, Resource as _, Str};
 use crate::kernel::SimTime;
 use crate::narration::object_state::why_not_ready;
 use crate::narration::shorten_messages::bounded;
-use crate::observe::Model;
+use crate::observe::CommittedState;
 use crate::texts::Lang;
 use crate::texts::ask::Finding;
 
@@ -33,7 +33,10 @@ pub(super) struct PodShortage {
 }
 
 /// The workload's pods that are not in a terminal phase.
-pub(super) fn active_pods<'m>(workload: &SurveyedWorkload, model: &'m Model) -> Vec<&'m Arc<Pod>> {
+pub(super) fn active_pods<'m>(
+    workload: &SurveyedWorkload,
+    model: &'m CommittedState,
+) -> Vec<&'m Arc<Pod>> {
     let (kind, key) = &workload.owner;
     let keys: Vec<ObjectKey> =
         if workload.has_workload_object() || *kind == Kind::Job || *kind == Kind::Pod {

@@ -8,7 +8,7 @@ use crate::api::{Kind, Node, Object, ObjectKey, Pod, Resource as _, Service, Str
 use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::narration::object_state;
-use crate::observe::Model;
+use crate::observe::CommittedState;
 
 use super::script::object_ref;
 
@@ -62,7 +62,7 @@ impl WorkloadSurvey {
     /// Collects the current workloads. `is_evaluated` and `impaired` are copied from `earlier`, so that
     /// damage from a proposed change is not attributed to the dump.
     pub(super) fn from_model(
-        model: &Model,
+        model: &CommittedState,
         (snapshot, dead): (&InitialSnapshot, &OrderedSet<Str>),
         earlier: Option<&WorkloadSurvey>,
     ) -> WorkloadSurvey {
@@ -135,7 +135,7 @@ impl SurveyedWorkload {
     }
 
     /// Node agents are needed only while their node exists, unless a Service exposes them.
-    fn must_stay_available(&self, model: &Model) -> bool {
+    fn must_stay_available(&self, model: &CommittedState) -> bool {
         let namespace = &self.owner.1.namespace;
         match self.class {
             WorkloadClass::Batch => false,
@@ -148,7 +148,7 @@ impl SurveyedWorkload {
     }
 
     /// The Services that select the workload's pods.
-    pub(super) fn services<'m>(&self, model: &'m Model) -> Vec<&'m Arc<Service>> {
+    pub(super) fn services<'m>(&self, model: &'m CommittedState) -> Vec<&'m Arc<Service>> {
         let services =
             model.in_namespace(Kind::Service, &self.owner.1.namespace).filter_map(Service::of);
         let selects = |service: &&Arc<Service>| {
@@ -201,7 +201,7 @@ impl SurveyedWorkload {
     }
 
     /// The number of serving pods that the workload needs to count as recovered.
-    pub(super) fn required_pods(&self, model: &Model) -> usize {
+    pub(super) fn required_pods(&self, model: &CommittedState) -> usize {
         self.impaired.or_else(|| desired_replicas(&self.owner, model)).unwrap_or(self.desired)
     }
 }
@@ -214,7 +214,7 @@ pub(super) fn workload_name((kind, key): &WorkloadId) -> String {
     object_state::name(*kind, key)
 }
 
-pub(super) fn desired_replicas((kind, key): &WorkloadId, model: &Model) -> Option<usize> {
+pub(super) fn desired_replicas((kind, key): &WorkloadId, model: &CommittedState) -> Option<usize> {
     let object = model.get(*kind, key).filter(|_| !matches!(kind, Kind::Custom(_)))?;
     let count = object.replicas().or_else(|| object.progress().map(|progress| progress.wanted))?;
     usize::try_from(count).ok()
@@ -226,7 +226,7 @@ fn is_top_level(object: &Object) -> bool {
 }
 
 /// The pod's top-level simulated controller, or else its direct controller, or else the pod itself.
-pub(super) fn owner_of(pod: &Pod, model: &Model) -> (WorkloadId, WorkloadClass) {
+pub(super) fn owner_of(pod: &Pod, model: &CommittedState) -> (WorkloadId, WorkloadClass) {
     let meta = &pod.metadata;
     let key = |name: &str| ObjectKey::new(meta.namespace.clone(), name);
     let (mut owner, class) = match meta.controller() {
@@ -276,7 +276,7 @@ fn is_crash_looping(pod: &Pod, snapshot: &InitialSnapshot) -> bool {
     })
 }
 
-pub(super) fn nodes(model: &Model) -> impl Iterator<Item = &Arc<Node>> {
+pub(super) fn nodes(model: &CommittedState) -> impl Iterator<Item = &Arc<Node>> {
     model.all(Kind::Node).filter_map(Node::of)
 }
 

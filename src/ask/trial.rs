@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Run, UserAction};
-use crate::observe::{Model, Observation};
+use crate::observe::{CommittedState, Observation};
 
 use super::script::{ScenarioScript, ScriptAction, ScriptStep, quote, time_literal};
 use super::study::{AskError, Study};
@@ -58,7 +58,7 @@ impl AskTrial {
         self.run.seen().expect("a trial is observed")
     }
 
-    pub(super) fn model(&self) -> &Model {
+    pub(super) fn model(&self) -> &CommittedState {
         &self.observation().model
     }
 

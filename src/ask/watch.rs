@@ -4,7 +4,7 @@ use crate::api::pod::Probe;
 use crate::api::well_known_constants::POD_SCHEDULED;
 use crate::api::{Pod, PodPhase, Resource as _, Str, Taint, TaintEffect, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
-use crate::observe::{Change, Model};
+use crate::observe::{CommittedState, ObjectChange};
 
 use super::survey::{WorkloadClass, WorkloadId, is_serving, owner_of};
 use super::trial::MAX_WAIT;
@@ -62,13 +62,18 @@ impl WorkloadWatch {
     }
 
     /// Clears the history and rescans all pods.
-    pub(super) fn reset(&mut self, now: SimTime, model: &Model) {
+    pub(super) fn reset(&mut self, now: SimTime, model: &CommittedState) {
         self.records.clear();
         self.on_change(now, None, model);
     }
 
     /// Handles a change. `None` triggers a full rescan.
-    pub(super) fn on_change(&mut self, now: SimTime, change: Option<&Change>, model: &Model) {
+    pub(super) fn on_change(
+        &mut self,
+        now: SimTime,
+        change: Option<&ObjectChange>,
+        model: &CommittedState,
+    ) {
         let Some(change) = change else {
             self.busy.clear();
             model.of::<Pod>().for_each(|pod| self.update_pod(now, (pod, true), model));
@@ -84,7 +89,7 @@ impl WorkloadWatch {
         }
     }
 
-    fn update_pod(&mut self, now: SimTime, (pod, exists): (&Pod, bool), model: &Model) {
+    fn update_pod(&mut self, now: SimTime, (pod, exists): (&Pod, bool), model: &CommittedState) {
         let ((owner, class), uid) = (owner_of(pod, model), pod.metadata.uid);
         let record = self.records.entry(owner).or_default();
         record.set_serving(now, uid, exists && is_serving(pod, &self.dead_nodes));

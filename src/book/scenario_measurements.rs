@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Options, Outcome, Run, event_fits};
-use crate::observe::{Fact, Observation, What};
+use crate::observe::{Fact, FactKind, Observation};
 use crate::scenario::Overrides;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
@@ -195,7 +195,7 @@ pub(super) fn first_file_update(
     after: SimTime,
 ) -> Option<SimTime> {
     let is_match = |fact: &&Fact| {
-        let What::Noted(Note::Files { pod: key, .. }) = &fact.what else { return false };
+        let FactKind::Noted(Note::Files { pod: key, .. }) = &fact.what else { return false };
         fact.at > after && key.name == pod
     };
     observation.facts.iter().map(|(_, fact)| fact).find(is_match).map(|fact| fact.at)

@@ -11,7 +11,7 @@ use crate::cluster::{ActorRole, ClusterMachine};
 use crate::course::scenario_translations::bookmark_names;
 use crate::kernel::{ActorState, SimTime, Slot, Span};
 use crate::lab::{Run, aboard};
-use crate::observe::is_of_system;
+use crate::observe::is_system_pod;
 use crate::scenario::plan::Plan;
 use crate::scenario::scalar_types::Duration;
 use crate::texts::book_pages::Page;
@@ -240,7 +240,7 @@ fn render_pods(run: &Run, node: &str, lang: Lang) -> String {
         return containers.map(|container| item(&container.name, state(&container.name))).collect();
     }
     let is_on_node = |object: &&Object| {
-        object.as_kind::<Pod>().is_some_and(|pod| pod.spec.node_name == node && !is_of_system(pod))
+        object.as_kind::<Pod>().is_some_and(|pod| pod.spec.node_name == node && !is_system_pod(pod))
     };
     let pods = run.seen().into_iter().flat_map(|observation| observation.model.all(Kind::Pod));
     pods.filter(is_on_node)

@@ -10,7 +10,7 @@ use crate::api::rbac::{PolicyRule, RbacPolicy, RbacUser, RequestTarget, uncovere
 use crate::api::{Kind, Object, Str};
 use crate::kernel::OrderedSet;
 use crate::lab::{policy_of, rule_target};
-use crate::observe::Model;
+use crate::observe::CommittedState;
 use crate::texts::{Key as _, Lang};
 
 use super::grading_texts::GradingMessage;
@@ -127,7 +127,7 @@ fn format_rules(rules: &[PolicyRule], namespace: &str) -> Option<String> {
 }
 
 impl RequiredPermissions {
-    pub(super) fn find_violation(&self, model: &Model, lang: Lang) -> Option<String> {
+    pub(super) fn find_violation(&self, model: &CommittedState, lang: Lang) -> Option<String> {
         let policy = policy_of(model);
         let rules = self.grants.iter().find_map(|grant| {
             let owned = rules_for_user(&policy, (&self.user, &self.groups), &grant.namespace);
@@ -140,7 +140,7 @@ impl RequiredPermissions {
 }
 
 impl AllowedPermissions {
-    pub(super) fn find_violation(&self, model: &Model, lang: Lang) -> Option<String> {
+    pub(super) fn find_violation(&self, model: &CommittedState, lang: Lang) -> Option<String> {
         let (policy, user) = (policy_of(model), (self.user.as_str(), self.groups.as_slice()));
         let bound = model.keys(Kind::RoleBinding).map(|key| key.namespace.as_str());
         let namespaces: OrderedSet<&str> = bound.chain([""]).collect();
@@ -179,7 +179,7 @@ fn subject_identity(subject: &Value, namespace: &str) -> (String, Vec<String>) {
 /// because their roles can grow, including by aggregation.
 pub(super) fn find_gained_permissions(
     before: &RbacPolicy,
-    model: &Model,
+    model: &CommittedState,
     is_bounded: &dyn Fn(&str) -> bool,
     lang: Lang,
 ) -> Option<String> {

@@ -155,7 +155,7 @@ mod tests {
         let observation = timeline.run().seen().expect("observed");
         let evicted =
             observation.facts.iter().filter(|(_, fact)| fact.at == at).any(|(_, fact)| {
-                crate::observe::tell(fact, &observation.directory)
+                crate::observe::describe_fact(fact, &observation.directory)
                     .iter()
                     .any(|text| format!("{text:?}").contains("TaintManagerEviction"))
             });

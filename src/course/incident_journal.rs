@@ -8,7 +8,7 @@ use serde::Deserialize;
 
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Run, UserAction};
-use crate::observe::What;
+use crate::observe::FactKind;
 use crate::scenario::Loaded;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::load::{action, action_with_objects};
@@ -257,7 +257,8 @@ pub(super) fn failed_commands(exercise: &Exercise, work: &Submission, lang: Lang
     run.finish();
     let facts = Run::seen(&run).into_iter().flat_map(|observation| observation.facts.iter());
     let failed = facts.filter(|(_, fact)| fact.at > incident.opening()).filter_map(|(_, fact)| {
-        let What::Noted(Note::Kubectl { command, outcome: Some(Err(error)) }) = &fact.what else {
+        let FactKind::Noted(Note::Kubectl { command, outcome: Some(Err(error)) }) = &fact.what
+        else {
             return None;
         };
         Some(

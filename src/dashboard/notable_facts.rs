@@ -3,7 +3,7 @@
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::narration::Tone;
 use crate::narration::fact_sentence::one_sentence;
-use crate::observe::{FactFields, FactId, Observation, tell};
+use crate::observe::{FactFields, FactId, Observation, describe_fact};
 use crate::texts::Lang;
 
 #[doc(hidden)]
@@ -21,7 +21,7 @@ pub fn notable_facts(observation: &Observation, from: u32, to: u32) -> Vec<FactI
     let mut notable = Vec::new();
     for id in (from.saturating_sub(LOOKBACK_FACTS)..to).map(FactId) {
         let Some(fact) = observation.facts.get(id) else { continue };
-        let entries = tell(fact, &observation.directory);
+        let entries = describe_fact(fact, &observation.directory);
         let in_streak = entries.iter().any(|entry| {
             if entry.what != "request.lost" {
                 return false;

@@ -9,7 +9,7 @@ use crate::api::Str;
 use crate::kernel::SimTime;
 use crate::lab::MarkKind;
 use crate::narration::number_format;
-use crate::observe::Answers;
+use crate::observe::ResponseCounts;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::Label;
@@ -62,7 +62,7 @@ pub struct Screen {
     /// The timeline, if a scenario is open.
     pub strip: Option<TimelineStrip>,
     /// Answered and lost requests for each second so far, for the timeline.
-    pub requests: Vec<Answers>,
+    pub requests: Vec<ResponseCounts>,
     /// The available keys, most important first.
     pub bar: Vec<KeyHint>,
     /// The hint shown last if not all keys fit.

@@ -1,7 +1,7 @@
 //! The input of a view: the world at the cursor, and the user's selection.
 
 use crate::lab::Run;
-use crate::observe::{Fact, Observation, What};
+use crate::observe::{Fact, FactKind, Observation};
 use crate::texts::{Lang, fold};
 use crate::wire::Note;
 
@@ -41,7 +41,7 @@ impl ViewContext<'_> {
     /// Whether a fact is hidden because its name would reveal an answer.
     #[must_use]
     pub fn hides(&self, fact: &Fact) -> bool {
-        self.asks && matches!(fact.what, What::Noted(Note::Bookmark(_)))
+        self.asks && matches!(fact.what, FactKind::Noted(Note::Bookmark(_)))
     }
 }
 

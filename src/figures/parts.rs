@@ -293,7 +293,7 @@ fn draw_request_history(canvas: &mut SvgCanvas, cluster: &ClusterPicture, rect: 
     let seconds: Vec<_> = cluster.seconds.iter().rev().skip(1).take(max_bars).collect();
     let peak = u64::from(seconds.iter().map(|second| second.all()).max().unwrap_or(0));
     for (tone, extent) in [(StatusColor::Healthy, -22), (StatusColor::Lost, 16)] {
-        let bar = |(back, second): (i32, &&crate::observe::Answers)| {
+        let bar = |(back, second): (i32, &&crate::observe::ResponseCounts)| {
             let count = if tone == StatusColor::Lost { second.lost } else { second.served };
             let h = scale_length(extent, u64::from(count), peak).max(2) * i32::signum(extent);
             (count > 0).then(|| format!("M{} {axis}v{h}", rect.right() - 3 - 6 * back))

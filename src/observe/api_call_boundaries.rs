@@ -5,18 +5,18 @@ use crate::wire::api::ApiReply;
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::etcd::{EtcdIn, EtcdReply};
 
-/// The number of the call that a message begins; the sender gave it.
-pub(super) fn begun(msg: &Msg) -> Option<u64> {
+/// The caller-assigned ID of the call, if the message is a request.
+pub(super) fn request_id(msg: &Msg) -> Option<u64> {
     if let Msg::ApiServer(ApiServerIn::Request(call)) = msg {
         return Some(call.id);
     }
     if let Msg::Etcd(EtcdIn::Client { id, .. }) = msg { Some(*id) } else { None }
 }
 
-/// The number of the call that a message ends; its receiver gave it.
-pub(super) fn ended(msg: &Msg) -> Option<u64> {
-    if let Msg::Api(ApiReply::Response(answer)) = msg {
-        return Some(answer.id);
+/// The caller-assigned ID of the call, if the message is a response.
+pub(super) fn response_id(msg: &Msg) -> Option<u64> {
+    if let Msg::Api(ApiReply::Response(response)) = msg {
+        return Some(response.id);
     }
     if let Msg::ApiServer(ApiServerIn::Etcd(EtcdReply::Response { id, .. })) = msg {
         Some(*id)

@@ -1,7 +1,7 @@
 //! Formats audit events as the real API server writes them to its audit log.
 //!
-//! Simplified: a patch of a component is shown as far as people know its form; an entry has no source
-//! address and no user agent.
+//! Simplified: a component's patch is logged only if it has a well-known wire form. Entries have no source IP
+//! or user agent.
 //! Source: kubernetes/apiserver:pkg/apis/audit/v1/types.go.
 
 use serde_json::{Map, Value, json};
@@ -11,7 +11,7 @@ use crate::kernel::SimTime;
 use crate::wire::api::{ApiCall, Patch};
 use crate::wire::audit_event::AuditEvent;
 
-/// One line of the file.
+/// Formats one line of the audit log.
 #[must_use]
 pub fn audit_json(at: SimTime, event: &AuditEvent) -> Value {
     let mut user = json!({"username": event.user.as_str()});
@@ -21,13 +21,13 @@ pub fn audit_json(at: SimTime, event: &AuditEvent) -> Value {
     let mut line = json!({
         "kind": "Event", "apiVersion": "audit.k8s.io/v1", "level": event.level,
         "auditID": format!("{:08x}-0000-4000-8000-{:012x}", event.id.0.0, event.id.1.0),
-        "stage": event.stage, "requestURI": uri(event), "verb": event.verb, "user": user,
+        "stage": event.stage, "requestURI": request_uri(event), "verb": event.verb, "user": user,
         "objectRef": object_ref(event),
         "requestReceivedTimestamp": Time(event.received).rfc3339(),
         "stageTimestamp": Time(at).rfc3339(),
     });
-    if let Some(acts_as) = &event.acts_as {
-        line["impersonatedUser"] = json!({"username": acts_as.as_str()});
+    if let Some(impersonated) = &event.acts_as {
+        line["impersonatedUser"] = json!({"username": impersonated.as_str()});
     }
     if event.code != 0 {
         line["responseStatus"] = json!({"metadata": {}, "code": event.code});
@@ -46,7 +46,7 @@ pub fn audit_json(at: SimTime, event: &AuditEvent) -> Value {
         status["reason"] = format!("{reason:?}").into();
         status["message"] = message.as_str().into();
     }
-    if let Some(body) = event.request.as_ref().and_then(body) {
+    if let Some(body) = event.request.as_ref().and_then(request_body) {
         line["requestObject"] = body;
     }
     if let Some(object) = &event.response {
@@ -66,22 +66,22 @@ fn object_ref(event: &AuditEvent) -> Value {
         ("apiVersion", version),
         ("subresource", event.part),
     ];
-    let stated = fields.into_iter().filter(|(_, value)| !value.is_empty());
+    let present = fields.into_iter().filter(|(_, value)| !value.is_empty());
     Value::Object(
-        stated.map(|(name, value)| (name.to_owned(), value.into())).collect::<Map<_, _>>(),
+        present.map(|(name, value)| (name.to_owned(), value.into())).collect::<Map<_, _>>(),
     )
 }
 
 /// The path of a call: `/apis/apps/v1/namespaces/shop/deployments/web/scale`.
-fn uri(event: &AuditEvent) -> String {
+fn request_uri(event: &AuditEvent) -> String {
     let version = event.kind.api_version();
     let mut path = if version.contains('/') { "/apis/" } else { "/api/" }.to_owned() + version;
     if !event.key.namespace.is_empty() {
         path += &format!("/namespaces/{}", event.key.namespace);
     }
     path += &format!("/{}", event.kind.plural());
-    let made = event.verb == "create" && event.part.is_empty();
-    for part in [if made { "" } else { event.key.name.as_str() }, event.part] {
+    let is_create = event.verb == "create" && event.part.is_empty();
+    for part in [if is_create { "" } else { event.key.name.as_str() }, event.part] {
         if !part.is_empty() {
             path += &format!("/{part}");
         }
@@ -89,8 +89,8 @@ fn uri(event: &AuditEvent) -> String {
     path
 }
 
-/// What was sent; none for reads, and for changes whose form nobody outside knows.
-fn body(call: &ApiCall) -> Option<Value> {
+/// The request body. `None` for reads and for patches that have only an internal form.
+fn request_body(call: &ApiCall) -> Option<Value> {
     match call {
         ApiCall::Create { object } | ApiCall::Update { object, .. } => Some(object.to_json()),
         ApiCall::Delete { options, .. } | ApiCall::Evict { options, .. } => {
@@ -100,8 +100,10 @@ fn body(call: &ApiCall) -> Option<Value> {
         ApiCall::Patch { patch, .. } => match &**patch {
             Patch::Merge(changes) => Some(changes.clone()),
             Patch::Scale(replicas) => Some(json!({"spec": {"replicas": replicas}})),
-            Patch::Unschedulable(is) => Some(json!({"spec": {"unschedulable": is}})),
-            // Of the rest of the object only the identity is sent.
+            Patch::Unschedulable(unschedulable) => {
+                Some(json!({"spec": {"unschedulable": unschedulable}}))
+            }
+            // Besides the status, only the UID is sent.
             Patch::Status(object) => {
                 let (uid, status) = (object.meta().uid, object.to_json()["status"].clone());
                 let metadata = if uid.is_unset() { json!({}) } else { json!({"uid": uid}) };

@@ -1,6 +1,6 @@
 //! Metrics of a run: requests, availability, time without a leader, and recovery.
 //!
-//! Integers only; a percentage is made where it is shown.
+//! All values are integers; percentages are computed for display.
 
 use crate::api::Kind;
 use crate::api::Object;
@@ -15,123 +15,122 @@ use crate::kernel::{Chunks, OrderedMap, OrderedSet};
 use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole, RequestLost, RequestNote};
 
-use super::committed_state::{Change, is_of_system};
+use super::committed_state::{ObjectChange, is_system_pod};
 use super::latency_histogram::Latency;
 
-/// What became of the requests to one Service.
+/// The outcomes of the requests to one Service.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RequestCounts {
-    /// Answered.
+    /// The number of successful requests.
     pub served: u64,
-    /// Answered by a pod on the client's own machine; counted by client only.
+    /// Requests served by a pod on the client's node. Counted only per client.
     pub near: u64,
-    /// Lost, by reason.
+    /// The number of lost requests, by reason.
     pub lost: OrderedMap<RequestLost, u64>,
-    /// How long the answered ones took.
+    /// The latency of successful requests.
     pub latency: Latency,
-    /// When the first and the last one was lost.
+    /// The times of the first and last lost request.
     pub lost_between: Option<(SimTime, SimTime)>,
-    /// The last ones, the newest in the lowest bit: 1 is lost.
-    last: u16,
+    /// A bitmap of recent requests, newest in the lowest bit; 1 means lost.
+    recent_losses: u16,
 }
 
-/// So many requests are the last ones of a client.
-const LAST: u64 = 10;
+/// The number of requests that count as recent.
+const RECENT_WINDOW: u64 = 10;
 
 impl RequestCounts {
-    /// How many were lost.
+    /// The total number of lost requests.
     #[must_use]
     pub fn lost(&self) -> u64 {
         self.lost.values().sum()
     }
 
-    /// Of the last requests (ten, if there were so many): how many were lost, and how many these are.
+    /// Returns (lost, total) for the last ten requests, or for all if there were fewer.
     #[must_use]
     pub fn lately(&self) -> (u32, u32) {
-        let all = (self.served + self.lost()).min(LAST);
-        let lost = self.last & ((1 << all) - 1);
-        (lost.count_ones(), u32::try_from(all).unwrap_or(0))
+        let total = (self.served + self.lost()).min(RECENT_WINDOW);
+        let lost = self.recent_losses & ((1 << total) - 1);
+        (lost.count_ones(), u32::try_from(total).unwrap_or(0))
     }
 
     /// Counts one request.
-    fn add(&mut self, at: SimTime, took: Span, lost: Option<RequestLost>) {
-        self.last = self.last << 1 | u16::from(lost.is_some());
+    fn add(&mut self, at: SimTime, latency: Span, lost: Option<RequestLost>) {
+        self.recent_losses = self.recent_losses << 1 | u16::from(lost.is_some());
         match lost {
             None => {
                 self.served += 1;
-                self.latency.add(took);
+                self.latency.add(latency);
             }
-            Some(why) => {
-                *self.lost.entry(why).or_default() += 1;
+            Some(reason) => {
+                *self.lost.entry(reason).or_default() += 1;
                 let first = self.lost_between.map_or(at, |(first, _)| first);
                 self.lost_between = Some((first, at));
             }
         }
     }
 
-    /// Answered ones in a hundred thousand; all of them when there were none.
+    /// Successful requests per 100,000; 100,000 if there were no requests.
     #[must_use]
     pub fn availability(&self) -> u64 {
-        let all = self.served + self.lost();
-        (self.served * 100_000).checked_div(all).unwrap_or(100_000)
+        let total = self.served + self.lost();
+        (self.served * 100_000).checked_div(total).unwrap_or(100_000)
     }
 }
 
-/// The figures of a run.
+/// The metrics of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Metrics {
     /// Events are counted, but not kept.
     brief: bool,
-    /// Further Events are not kept, though the rest is not brief.
+    /// Stops storing Events even if `brief` is false.
     pub(super) drops_events: bool,
     /// Requests by Service.
     pub requests: OrderedMap<ObjectKey, RequestCounts>,
-    /// How many of them each pod answered: by Service, then by the pod's name.
+    /// The number of served requests, by Service and pod name.
     pub served_by: OrderedMap<ObjectKey, OrderedMap<Str, u64>>,
-    /// Requests that an ingress controller sent on, by host and path, by the Ingress or route, and by
-    /// Service.
+    /// Requests forwarded by an ingress controller, by host and path, Ingress or route, and Service.
     pub ways: OrderedMap<(Str, (Kind, ObjectKey), ObjectKey), RequestCounts>,
     /// When each pod last answered a client: by the client, then by the pod's name.
-    answered: OrderedMap<Str, OrderedMap<Str, SimTime>>,
-    /// The same by client.
+    last_served: OrderedMap<Str, OrderedMap<Str, SimTime>>,
+    /// Requests by client.
     pub clients: OrderedMap<Str, RequestCounts>,
     /// Events (the Kubernetes kind) by reason.
     pub events: OrderedMap<Str, u64>,
-    /// Every Event with the moments at which it was written, for windows.
-    told: Chunks<(SimTime, u64, std::sync::Arc<crate::api::Event>)>,
-    /// The last role and leader that each etcd member told.
+    /// Every write of an Event with its time and count increase, for time window queries.
+    event_log: Chunks<(SimTime, u64, std::sync::Arc<crate::api::Event>)>,
+    /// The latest term, role and leader reported by each etcd member.
     roles: OrderedMap<u64, (u64, RaftRole, u64)>,
-    /// Who holds each leader-election Lease.
-    leading: OrderedMap<Str, Str>,
-    /// Objects created and deleted, by kind; the cluster's own pods (`kube-system`) are left out.
+    /// The holder of each leader-election Lease.
+    lease_holders: OrderedMap<Str, Str>,
+    /// Objects created, by kind, excluding `kube-system` pods.
     pub created: OrderedMap<Kind, u64>,
-    /// See `created`.
+    /// Objects deleted, by kind, excluding `kube-system` pods.
     pub deleted: OrderedMap<Kind, u64>,
     /// Calls that were refused, by HTTP code.
     pub refused: OrderedMap<u16, u64>,
     /// How long mutating calls took inside the API servers.
     pub write_latency: Latency,
-    /// Elections won.
+    /// The number of successful Raft elections.
     pub elections: u64,
-    /// The present Raft leader.
+    /// The current Raft leader.
     pub raft_leader: Option<u64>,
-    /// Since when there is no leader, while there is none.
+    /// The start of the current leaderless period, if any.
     pub leaderless_since: Option<SimTime>,
-    /// Every stretch without a leader that is over: from, how long. See [`Metrics::leaderless_until`].
+    /// The start and length of every finished leaderless period. See [`Metrics::leaderless_until`].
     pub leaderless: Vec<(SimTime, Span)>,
-    /// Whether such a stretch lasts until every member knows the new leader, as in an election trial.
+    /// Whether a leaderless period lasts until every member knows the new leader, as in an election trial.
     waits_for_followers: bool,
-    /// Pods that are bound and neither ready nor ended, and when there was last one.
+    /// The number of pods that are not ready, finished or terminating.
     unready: u64,
     last_unready_end: Option<SimTime>,
-    /// The newest revision of etcd, when it was written, and the longest time between two.
+    /// The latest etcd revision.
     revision: i64,
     last_write: Option<SimTime>,
     longest_gap: Span,
 }
 
 impl Metrics {
-    /// No figures yet; brief ones count Events without keeping them.
+    /// Creates empty metrics. With `brief`, Events are counted but not stored.
     #[must_use]
     pub fn new(brief: bool) -> Self {
         Metrics { brief, ..Metrics::default() }
@@ -143,50 +142,49 @@ impl Metrics {
         self.longest_gap
     }
 
-    /// Every stretch without a leader until `now`, the one that still lasts, too: from, how long.
+    /// The start and length of every leaderless period up to `now`, including an ongoing one.
     pub fn leaderless_until(&self, now: SimTime) -> impl Iterator<Item = (SimTime, Span)> {
-        let open = self.leaderless_since.map(|since| (since, now.since(since)));
-        self.leaderless.iter().copied().chain(open)
+        let ongoing = self.leaderless_since.map(|since| (since, now.since(since)));
+        self.leaderless.iter().copied().chain(ongoing)
     }
 
-    /// When the last stretch ended in which some placed pod was not ready; none while one is.
+    /// The end of the last period with an unready pod; `None` while any pod is unready.
     #[must_use]
     pub fn last_unready_end(&self) -> Option<SimTime> {
         self.last_unready_end.filter(|_| self.unready == 0)
     }
 
-    /// All requests of all Services together.
+    /// The served and lost requests, summed over all Services.
     #[must_use]
     pub fn all_requests(&self) -> (u64, u64) {
-        let sum = |of: fn(&RequestCounts) -> u64| self.requests.values().map(of).sum();
+        let sum = |count: fn(&RequestCounts) -> u64| self.requests.values().map(count).sum();
         (sum(|counts| counts.served), sum(RequestCounts::lost))
     }
 
-    /// A note was taken.
-    pub(super) fn note(&mut self, noted: &NoteRecord<Note>) {
-        match &noted.note {
+    pub(super) fn record_note(&mut self, record: &NoteRecord<Note>) {
+        match &record.note {
             Note::Request(request) => {
-                let of_service = self.requests.entry(request.service.clone()).or_default();
-                of_service.add(noted.at, request.took, request.lost);
-                if let Some(led) = &request.led {
-                    let by = (led.kind, led.by.clone());
-                    let way = (led.rule.clone(), by, led.service.clone());
-                    self.ways.entry(way).or_default().add(noted.at, request.took, request.lost);
+                let counts = self.requests.entry(request.service.clone()).or_default();
+                counts.add(record.at, request.took, request.lost);
+                if let Some(routing) = &request.led {
+                    let route = (routing.kind, routing.by.clone());
+                    let key = (routing.rule.clone(), route, routing.service.clone());
+                    self.ways.entry(key).or_default().add(record.at, request.took, request.lost);
                 }
                 if let (None, Some(pod), false) = (request.lost, &request.pod, self.brief) {
-                    let of_pods = self.served_by.entry(request.service.clone()).or_default();
-                    *of_pods.entry(pod.name.clone()).or_default() += 1;
-                    let answered = self.answered.entry(request.client.clone()).or_default();
-                    answered.insert(pod.name.clone(), noted.at);
+                    let by_pod = self.served_by.entry(request.service.clone()).or_default();
+                    *by_pod.entry(pod.name.clone()).or_default() += 1;
+                    let last_served = self.last_served.entry(request.client.clone()).or_default();
+                    last_served.insert(pod.name.clone(), record.at);
                 }
-                let of_client = self.clients.entry(request.client.clone()).or_default();
-                of_client.add(noted.at, request.took, request.lost);
+                let counts = self.clients.entry(request.client.clone()).or_default();
+                counts.add(record.at, request.took, request.lost);
             }
             Note::Leading { lease, identity, leads } => {
                 if *leads {
-                    self.leading.insert(lease.clone(), identity.clone());
-                } else if self.leading.get(lease) == Some(identity) {
-                    self.leading.remove(lease);
+                    self.lease_holders.insert(lease.clone(), identity.clone());
+                } else if self.lease_holders.get(lease) == Some(identity) {
+                    self.lease_holders.remove(lease);
                 }
             }
             Note::Call(call) => {
@@ -199,10 +197,10 @@ impl Metrics {
             Note::Raft(RaftNote::Role { member, term, role, leader }) => {
                 let [member, leader] = [*member, *leader].map(crate::wire::etcd::member_number);
                 self.roles.insert(member, (*term, *role, leader));
-                self.role(noted.at, member, *role);
+                self.record_role(record.at, member, *role);
             }
             Note::Fault { name: "election_trial", .. } => self.waits_for_followers = true,
-            Note::Applied(applied) => self.write(noted.at, applied.revision),
+            Note::Applied(applied) => self.record_write(record.at, applied.revision),
             Note::Restored(restored) => self.revision = restored.revision,
             Note::Kernel(_)
             | Note::Raft(_)
@@ -237,129 +235,133 @@ impl Metrics {
         }
     }
 
-    /// A request was answered by a pod on the client's own machine.
-    pub(super) fn near(&mut self, request: &RequestNote) {
+    /// Counts a request served by a pod on the client's node.
+    pub(super) fn record_node_local(&mut self, request: &RequestNote) {
         self.clients.entry(request.client.clone()).or_default().near += 1;
     }
 
-    /// How many answers of one client, or of all, came from the client's own machine.
+    /// The number of requests served on the client's node, for one client or all.
     #[must_use]
     pub fn near_of(&self, client: Option<&str>) -> u64 {
         let clients = self.clients.iter();
-        let own = clients.filter(|(name, _)| client.is_none_or(|client| client == name.as_str()));
-        own.map(|(_, counts)| counts.near).sum()
+        let matching =
+            clients.filter(|(name, _)| client.is_none_or(|client| client == name.as_str()));
+        matching.map(|(_, counts)| counts.near).sum()
     }
 
-    /// How many different pods have answered one client, or any, since a moment.
+    /// The number of distinct pods that served one client, or any client, since `from`.
     #[must_use]
     pub fn pods_since(&self, client: Option<&str>, from: SimTime) -> u64 {
-        let clients = self.answered.iter();
-        let own = clients.filter(|(name, _)| client.is_none_or(|client| client == name.as_str()));
-        let pods = own.flat_map(|(_, pods)| pods).filter(|(_, at)| **at >= from);
+        let clients = self.last_served.iter();
+        let matching =
+            clients.filter(|(name, _)| client.is_none_or(|client| client == name.as_str()));
+        let pods = matching.flat_map(|(_, pods)| pods).filter(|(_, at)| **at >= from);
         pods.map(|(pod, _)| pod).collect::<OrderedSet<_>>().len() as u64
     }
 
-    /// A percentile of the answers' times, of one client or the slowest of all.
+    /// A latency percentile for one client, or the highest among all clients.
     #[must_use]
     pub fn latency(&self, client: Option<&str>, percent: u64) -> Option<Span> {
-        let of = |counts: &RequestCounts| counts.latency.percentile(percent);
+        let percentile = |counts: &RequestCounts| counts.latency.percentile(percent);
         match client {
-            None => self.clients.values().filter_map(of).max(),
-            Some(name) => self.clients.get(name).and_then(of),
+            None => self.clients.values().filter_map(percentile).max(),
+            Some(name) => self.clients.get(name).and_then(percentile),
         }
     }
 
-    /// How many Events between two moments fit.
+    /// Counts the Events in a time window that match `filter`.
     #[must_use]
     pub fn events_between(
         &self,
         from: SimTime,
         until: SimTime,
-        fits: impl Fn(&crate::api::Event) -> bool,
+        filter: impl Fn(&crate::api::Event) -> bool,
     ) -> u64 {
-        let inside = self.told.iter().filter(|(at, _, _)| *at >= from && *at <= until);
-        inside.filter(|(_, _, event)| fits(event)).map(|(_, more, _)| more).sum()
+        let in_window = self.event_log.iter().filter(|(at, _, _)| *at >= from && *at <= until);
+        in_window.filter(|(_, _, event)| filter(event)).map(|(_, added, _)| added).sum()
     }
 
-    /// The fitting Event between two moments that is one more than `most`, and its moment.
+    /// The first matching Event in the window that takes the count above `max`, and its time.
     pub fn event_beyond(
         &self,
-        most: u64,
+        max: u64,
         (from, until): (SimTime, SimTime),
-        fits: impl Fn(&crate::api::Event) -> bool,
+        filter: impl Fn(&crate::api::Event) -> bool,
     ) -> Option<(SimTime, &crate::api::Event)> {
         let mut count = 0;
-        let inside = self.told.iter().filter(|(at, _, _)| *at >= from && *at <= until);
-        let mut fitting = inside.filter(|(_, _, event)| fits(event));
-        fitting.find_map(|(at, more, event)| {
-            count += more;
-            (count > most).then_some((*at, &**event))
+        let in_window = self.event_log.iter().filter(|(at, _, _)| *at >= from && *at <= until);
+        let mut matching = in_window.filter(|(_, _, event)| filter(event));
+        matching.find_map(|(at, added, event)| {
+            count += added;
+            (count > max).then_some((*at, &**event))
         })
     }
 
-    /// The Raft leader, when it is one that a majority of the members knows.
+    /// The Raft leader, if a majority of the members recognize it.
     #[must_use]
     pub fn raft_leader_known(&self) -> Option<String> {
         let leader = self.raft_leader?;
-        let knows = self.roles.values().filter(|(_, _, known)| *known == leader).count();
-        (knows * 2 > self.roles.len()).then(|| format!("etcd-{leader}"))
+        let agreeing = self.roles.values().filter(|(_, _, leader_id)| *leader_id == leader).count();
+        (agreeing * 2 > self.roles.len()).then(|| format!("etcd-{leader}"))
     }
 
-    /// Who holds a leader-election Lease, when somebody does.
+    /// The holder of a leader-election Lease, if any.
     #[must_use]
     pub fn lease_leader(&self, lease: &str) -> Option<String> {
-        self.leading.get(lease).map(ToString::to_string)
+        self.lease_holders.get(lease).map(ToString::to_string)
     }
 
-    /// A process is gone: a Lease that it held is held by nobody until somebody takes it.
+    /// Clears the holder of a Lease if it was the crashed process on `host`.
     pub fn holder_lost(&mut self, host: &str, lease: &str) {
-        let of_host = |identity: &Str| {
+        let is_on_host = |identity: &Str| {
             identity.strip_prefix(host).is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
         };
-        if self.leading.get(lease).is_some_and(of_host) {
-            self.leading.remove(lease);
+        if self.lease_holders.get(lease).is_some_and(is_on_host) {
+            self.lease_holders.remove(lease);
         }
     }
 
-    /// The member that led is gone (crashed): nobody tells so but its silence.
+    /// Records a member's crash, for which Raft emits no role change.
     pub fn leader_lost(&mut self, at: SimTime, member: u64) {
         self.roles.remove(&member);
-        self.leader_gone(at, member);
-        self.end_leaderless(at);
+        self.clear_leader(at, member);
+        self.end_leaderless_period(at);
     }
 
-    fn leader_gone(&mut self, at: SimTime, member: u64) {
+    fn clear_leader(&mut self, at: SimTime, member: u64) {
         if self.raft_leader == Some(member) {
             self.raft_leader = None;
             self.leaderless_since.get_or_insert(at);
         }
     }
 
-    fn role(&mut self, at: SimTime, member: u64, role: RaftRole) {
+    fn record_role(&mut self, at: SimTime, member: u64, role: RaftRole) {
         if role == RaftRole::Leader {
             self.elections += 1;
             self.raft_leader = Some(member);
         } else {
-            self.leader_gone(at, member);
+            self.clear_leader(at, member);
         }
-        self.end_leaderless(at);
+        self.end_leaderless_period(at);
     }
 
-    fn end_leaderless(&mut self, at: SimTime) {
+    fn end_leaderless_period(&mut self, at: SimTime) {
         let Some((leader, since)) = self.raft_leader.zip(self.leaderless_since) else { return };
-        if !self.waits_for_followers || self.roles.values().all(|(_, _, known)| *known == leader) {
+        if !self.waits_for_followers
+            || self.roles.values().all(|(_, _, leader_id)| *leader_id == leader)
+        {
             self.leaderless_since = None;
             self.leaderless.push((since, at.since(since)));
         }
     }
 
-    /// An object was there before the run.
-    pub(super) fn know(&mut self, change: &Change) {
+    /// Records an object that existed before the run.
+    pub(super) fn record_initial(&mut self, change: &ObjectChange) {
         self.unready += u64::from(is_unready(change.new.as_ref()));
     }
 
-    /// A member has applied a revision; one that catches up repeats old ones.
-    fn write(&mut self, at: SimTime, revision: i64) {
+    /// Records an applied revision, ignoring old ones from members that are catching up.
+    fn record_write(&mut self, at: SimTime, revision: i64) {
         if revision > self.revision {
             self.revision = revision;
             let gap = self.last_write.replace(at).map_or(Span::ZERO, |last| at.since(last));
@@ -367,12 +369,11 @@ impl Metrics {
         }
     }
 
-    /// An object changed.
-    pub(super) fn change(&mut self, at: SimTime, change: &Change) {
+    pub(super) fn record_change(&mut self, at: SimTime, change: &ObjectChange) {
         self.count_unready(at, change);
-        let of_system = |object: &Object| Pod::of(object).is_some_and(|pod| is_of_system(pod));
+        let is_system = |object: &Object| Pod::of(object).is_some_and(|pod| is_system_pod(pod));
         match (&change.old, &change.new) {
-            (None, Some(own)) | (Some(own), None) if of_system(own) => {}
+            (None, Some(object)) | (Some(object), None) if is_system(object) => {}
             (None, Some(_)) => *self.created.entry(change.kind).or_default() += 1,
             (Some(_), None) => *self.deleted.entry(change.kind).or_default() += 1,
             _ => {}
@@ -380,8 +381,7 @@ impl Metrics {
         self.count_event(at, change);
     }
 
-    /// Whether a placed pod is ready now, and was before.
-    pub(super) fn count_unready(&mut self, at: SimTime, change: &Change) {
+    pub(super) fn count_unready(&mut self, at: SimTime, change: &ObjectChange) {
         match (is_unready(change.old.as_ref()), is_unready(change.new.as_ref())) {
             (false, true) => self.unready += 1,
             (true, false) => {
@@ -392,22 +392,22 @@ impl Metrics {
         }
     }
 
-    fn count_event(&mut self, at: SimTime, change: &Change) {
+    fn count_event(&mut self, at: SimTime, change: &ObjectChange) {
         if let Some(Object::Event(event)) = &change.new {
             let before = match &change.old {
                 Some(Object::Event(old)) => old.count,
                 _ => 0,
             };
-            let more = u64::try_from(event.count.max(1) - before).unwrap_or(0);
-            *self.events.entry(event.reason.clone()).or_default() += more;
+            let added = u64::try_from(event.count.max(1) - before).unwrap_or(0);
+            *self.events.entry(event.reason.clone()).or_default() += added;
             if !self.brief && !self.drops_events {
-                self.told.push((at, more, event.clone()));
+                self.event_log.push((at, added, event.clone()));
             }
         }
     }
 }
 
-/// Whether it is a pod that is to be ready and is not.
+/// Whether the object is a pod that should be ready but is not.
 fn is_unready(object: Option<&Object>) -> bool {
     let pod = object.and_then(Pod::of);
     pod.is_some_and(|pod| !pod.is_ready() && !pod.is_terminal() && !pod.metadata.is_terminating())
@@ -418,22 +418,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stretch_without_a_leader_counts_before_it_is_over() {
+    fn ongoing_leaderless_period_is_counted() {
         let at = SimTime::from_secs;
         let mut metrics = Metrics::default();
-        metrics.role(at(1), 1, RaftRole::Leader);
+        metrics.record_role(at(1), 1, RaftRole::Leader);
         metrics.leader_lost(at(10), 1);
         let total = |metrics: &Metrics, now| -> Span {
             metrics.leaderless_until(at(now)).map(|(_, span)| span).sum()
         };
         assert_eq!(total(&metrics, 70), Span::secs(60));
-        metrics.role(at(80), 2, RaftRole::Leader);
+        metrics.record_role(at(80), 2, RaftRole::Leader);
         metrics.leader_lost(at(90), 2);
         assert_eq!(total(&metrics, 95), Span::secs(75));
     }
 
     #[test]
-    fn the_last_requests_are_the_last_ten() {
+    fn recent_losses_cover_the_last_ten_requests() {
         let mut counts = RequestCounts::default();
         let mut add = |lost: Option<RequestLost>, times: usize| {
             (0..times).for_each(|_| counts.add(SimTime::ZERO, Span::ZERO, lost));

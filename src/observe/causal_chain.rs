@@ -11,29 +11,29 @@ use crate::kernel::SimTime;
 use crate::wire::Note;
 
 use super::Observation;
-use super::facts::{Fact, FactId, Facts, What};
-use super::tell;
+use super::describe_fact;
+use super::facts::{Fact, FactId, FactKind, Facts};
 
-/// One link of a chain: a fact, and how far back it lies.
+/// A fact in a causal chain and its distance from the start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Reason {
+pub struct CausalChainEntry {
     /// The fact.
     pub fact: FactId,
     /// 0 for the fact asked about, 1 for its cause, and so on.
     pub depth: u32,
 }
 
-/// Longest chain that is told; a run's beginning lies seldom further.
+/// The maximum chain length. Root causes are rarely further back.
 const CHAIN_MAX: usize = 40;
 
-/// The chain behind the newest fact about an object at `at`, the fact itself first.
+/// The causal chain of the latest fact about an object at time `at`, starting with that fact.
 ///
-/// Where a fact has several causes, the latest one is followed first; a second cause (a fault
-/// that made a machine silent) is told beside it at the same depth.
+/// If a fact has several causes, the latest is followed. The others (such as a fault that disconnected a
+/// machine) are listed at the same depth.
 #[must_use]
-pub fn explain(facts: &Facts, kind: Kind, key: &ObjectKey, at: SimTime) -> Vec<Reason> {
+pub fn explain(facts: &Facts, kind: Kind, key: &ObjectKey, at: SimTime) -> Vec<CausalChainEntry> {
     let Some(mut newest) = facts.newest(kind, key) else { return Vec::new() };
-    // The newest fact may lie after the moment asked about: go back along the object's story.
+    // The latest fact may be later than `at`, so search the object's history.
     if facts.get(newest).is_some_and(|fact| fact.at > at) {
         let before = facts
             .iter()
@@ -45,152 +45,165 @@ pub fn explain(facts: &Facts, kind: Kind, key: &ObjectKey, at: SimTime) -> Vec<R
     }
     let mut reasons = chain(facts, newest);
     if kind == Kind::Node {
-        add_machine(facts, (&key.name, at), &mut reasons);
+        append_machine_cause(facts, (&key.name, at), &mut reasons);
     }
     reasons
 }
 
-/// A node of a cloud is there because somebody ordered its machine, whatever was told of it since.
-fn add_machine(facts: &Facts, (name, at): (&str, SimTime), reasons: &mut Vec<Reason>) {
-    let is_it = |id: &FactId| {
+/// Appends the provisioning of a cloud node's machine as a cause, regardless of later facts.
+fn append_machine_cause(
+    facts: &Facts,
+    (name, at): (&str, SimTime),
+    reasons: &mut Vec<CausalChainEntry>,
+) {
+    let is_match = |id: &FactId| {
         let fact = facts.get(*id).filter(|fact| fact.at <= at);
-        matches!(fact.map(|fact| &fact.what), Some(What::Noted(Note::Machine(it))) if it.machine == name)
+        matches!(fact.map(|fact| &fact.what), Some(FactKind::Noted(Note::Machine(note))) if note.machine == name)
     };
-    let Some(machine) = facts.machines().iter().copied().rev().find(is_it) else { return };
+    let Some(machine) = facts.machines().iter().copied().rev().find(is_match) else { return };
     if reasons.iter().any(|reason| reason.fact == machine) {
         return;
     }
     let depth = reasons.last().map_or(0, |last| last.depth + 1);
-    let behind = chain(facts, machine).into_iter();
-    reasons.extend(behind.map(|own| Reason { depth: own.depth + depth, ..own }));
+    let links = chain(facts, machine).into_iter();
+    reasons.extend(links.map(|link| CausalChainEntry { depth: link.depth + depth, ..link }));
 }
 
-/// So many of the last facts are looked through for what holds an object.
-const LATE: usize = 3_000;
-/// So many are looked through for how the holder stood.
-const EARLIER: usize = 100_000;
-/// How the API server names a quota that is used up, and one that wants more of a pod's manifest.
-const QUOTAS: [&str; 2] = ["exceeded quota: ", "failed quota: "];
+/// The number of recent facts searched for a rejection that blocks an object.
+const REJECTION_LOOKBACK: usize = 3_000;
+/// The number of recent facts searched for the blocker's status.
+const BLOCKER_LOOKBACK: usize = 100_000;
+/// The API server's error prefixes for an exhausted quota and for a pod that omits resources required by a
+/// quota.
+const QUOTA_ERROR_PREFIXES: [&str; 2] = ["exceeded quota: ", "failed quota: "];
 
-/// The same as [`explain`], with what holds the object at present: a disruption budget that lets its
-/// pods not go, a quota that allows it none. The refusal stands first, whoever refuses behind it.
+/// Like [`explain`], but includes the disruption budget or quota that currently blocks the object. The
+/// rejection comes first, followed by the blocker.
 #[must_use]
-pub fn explain_held(
-    seen: &Observation,
+pub fn explain_with_blocker(
+    observation: &Observation,
     (kind, key): (Kind, &ObjectKey),
     at: SimTime,
-) -> Vec<Reason> {
-    let told = explain(&seen.facts, kind, key, at);
-    let count = u32::try_from(seen.facts.len()).unwrap_or(u32::MAX);
-    let mut late = (0..count).rev().take(LATE).map(FactId);
-    let held = late.find_map(|id| {
-        let fact = seen.facts.get(id).filter(|fact| fact.at <= at)?;
-        Some((id, holder(seen, fact, (kind, key))?))
+) -> Vec<CausalChainEntry> {
+    let links = explain(&observation.facts, kind, key, at);
+    let count = u32::try_from(observation.facts.len()).unwrap_or(u32::MAX);
+    let mut recent = (0..count).rev().take(REJECTION_LOOKBACK).map(FactId);
+    let blocked = recent.find_map(|id| {
+        let fact = observation.facts.get(id).filter(|fact| fact.at <= at)?;
+        Some((id, find_blocker(observation, fact, (kind, key))?))
     });
-    let Some((refusal, (holder, lasts))) = held else {
-        return match no_machine(seen, (kind, key), at) {
-            Some(fact) if !told.is_empty() => {
-                let mut told = told;
-                told.insert(1, Reason { fact, depth: 1 });
-                told
+    let Some((rejection, (blocker, persists))) = blocked else {
+        return match find_no_scale_up_event(observation, (kind, key), at) {
+            Some(fact) if !links.is_empty() => {
+                let mut links = links;
+                links.insert(1, CausalChainEntry { fact, depth: 1 });
+                links
             }
-            Some(_) | None => told,
+            Some(_) | None => links,
         };
     };
-    // What was told of the object since then may have ended it.
-    if !lasts && told.first().is_some_and(|newest| newest.fact > refusal) {
-        return told;
+    // A newer fact about the object may mean that it is no longer blocked.
+    if !persists && links.first().is_some_and(|newest| newest.fact > rejection) {
+        return links;
     }
-    let mut reasons = chain(&seen.facts, refusal);
-    // How the holder last stood: not every change of it says so.
-    let says = |id: &FactId| {
-        let fact = seen.facts.get(*id).filter(|fact| fact.is_about(holder.0, &holder.1));
+    let mut reasons = chain(&observation.facts, rejection);
+    // Find the blocker's latest status; not every change reports it.
+    let has_status = |id: &FactId| {
+        let fact = observation.facts.get(*id).filter(|fact| fact.is_about(blocker.0, &blocker.1));
         fact.is_some_and(|fact| {
-            let told = tell(fact, &seen.directory);
-            told.iter().any(|told| told.what != "object.changed")
+            let entries = describe_fact(fact, &observation.directory);
+            entries.iter().any(|entry| entry.what != "object.changed")
         })
     };
-    let newest = (0..count).rev().take(EARLIER).map(FactId).find(says);
+    let newest = (0..count).rev().take(BLOCKER_LOOKBACK).map(FactId).find(has_status);
     let newest = newest.filter(|id| reasons.iter().all(|reason| reason.fact != *id));
     if let Some(fact) = newest {
-        reasons.insert(1, Reason { fact, depth: 1 });
+        reasons.insert(1, CausalChainEntry { fact, depth: 1 });
     }
     reasons
 }
 
-/// Why no machine comes for a pod that waits for one, as the cluster autoscaler has last told it.
-fn no_machine(seen: &Observation, (kind, key): (Kind, &ObjectKey), at: SimTime) -> Option<FactId> {
-    let pod = seen.model.get(kind, key).and_then(Pod::of)?;
+/// The cluster autoscaler's latest `NotTriggerScaleUp` Event for an unscheduled pod.
+fn find_no_scale_up_event(
+    observation: &Observation,
+    (kind, key): (Kind, &ObjectKey),
+    at: SimTime,
+) -> Option<FactId> {
+    let pod = observation.model.get(kind, key).and_then(Pod::of)?;
     if !pod.spec.node_name.is_empty() {
         return None;
     }
-    let count = u32::try_from(seen.facts.len()).unwrap_or(u32::MAX);
-    let is_it = |id: &FactId| {
-        let fact = seen.facts.get(*id).filter(|fact| fact.at <= at);
-        let Some(What::Changed(change)) = fact.map(|fact| &fact.what) else { return false };
+    let count = u32::try_from(observation.facts.len()).unwrap_or(u32::MAX);
+    let is_match = |id: &FactId| {
+        let fact = observation.facts.get(*id).filter(|fact| fact.at <= at);
+        let Some(FactKind::Changed(change)) = fact.map(|fact| &fact.what) else { return false };
         matches!(&change.new, Some(Object::Event(event))
             if event.reason == "NotTriggerScaleUp" && event.involved_object.key() == *key)
     };
-    (0..count).rev().take(LATE).map(FactId).find(is_it)
+    (0..count).rev().take(REJECTION_LOOKBACK).map(FactId).find(is_match)
 }
 
-/// Who refuses what this fact tells of, where it concerns the object; and whether that surely lasts.
-fn holder(
-    seen: &Observation,
+/// If the fact is a rejection that affects the object, returns the blocker and whether it is known to still
+/// block.
+fn find_blocker(
+    observation: &Observation,
     fact: &Fact,
     (kind, key): (Kind, &ObjectKey),
 ) -> Option<((Kind, ObjectKey), bool)> {
     match &fact.what {
-        What::Noted(Note::EvictionRefused { pod, .. }) => {
-            let known = seen.model.get(Kind::Pod, pod).and_then(Pod::of)?;
-            let own = (kind == Kind::Pod && pod == key)
-                || (kind == Kind::Node && known.spec.node_name == key.name);
-            if !own || known.metadata.is_terminating() {
+        FactKind::Noted(Note::EvictionRefused { pod, .. }) => {
+            let target = observation.model.get(Kind::Pod, pod).and_then(Pod::of)?;
+            let applies = (kind == Kind::Pod && pod == key)
+                || (kind == Kind::Node && target.spec.node_name == key.name);
+            if !applies || target.metadata.is_terminating() {
                 return None;
             }
-            let all = seen.model.in_namespace(Kind::PodDisruptionBudget, &pod.namespace);
-            let mut all = all.filter_map(PodDisruptionBudget::of);
-            let budget = all.find(|budget| budget.selects(known))?;
+            let budgets = observation.model.in_namespace(Kind::PodDisruptionBudget, &pod.namespace);
+            let mut budgets = budgets.filter_map(PodDisruptionBudget::of);
+            let budget = budgets.find(|budget| budget.selects(target))?;
             Some(((Kind::PodDisruptionBudget, budget.metadata.key()), false))
         }
-        What::Changed(change) => {
+        FactKind::Changed(change) => {
             let Some(Object::Event(event)) = &change.new else { return None };
-            let about = event.involved_object.key();
-            let maker = seen.model.get(event.involved_object.kind, &about)?;
-            let above = maker.meta().controller();
-            let own = (event.involved_object.kind == kind && about == *key)
-                || above.is_some_and(|above| above.kind == kind && above.name == key.name)
-                    && about.namespace == key.namespace;
+            let involved = event.involved_object.key();
+            let workload = observation.model.get(event.involved_object.kind, &involved)?;
+            let owner = workload.meta().controller();
+            let applies = (event.involved_object.kind == kind && involved == *key)
+                || owner.is_some_and(|owner| owner.kind == kind && owner.name == key.name)
+                    && involved.namespace == key.namespace;
             let message = event.message.as_str();
-            let named = QUOTAS.iter().find_map(|words| Some(message.split_once(words)?.1))?;
-            let name = named.split([',', ':']).next()?;
-            let quota = ObjectKey::new(about.namespace.clone(), name);
-            (own && lacks_pods(seen, maker)).then_some(((Kind::ResourceQuota, quota), true))
+            let rest = QUOTA_ERROR_PREFIXES
+                .iter()
+                .find_map(|prefix| Some(message.split_once(prefix)?.1))?;
+            let name = rest.split([',', ':']).next()?;
+            let quota = ObjectKey::new(involved.namespace.clone(), name);
+            (applies && is_missing_pods(observation, workload))
+                .then_some(((Kind::ResourceQuota, quota), true))
         }
-        What::Noted(_) => None,
+        FactKind::Noted(_) => None,
     }
 }
 
-/// Whether a workload has fewer pods than it wants.
-fn lacks_pods(seen: &Observation, maker: &Object) -> bool {
-    let wanted = maker.progress().map(|it| it.wanted).or_else(|| maker.replicas());
-    let lives = |phase, _| !matches!(phase, PodPhase::Succeeded | PodPhase::Failed);
-    let have = seen.model.count_pods_of(maker, lives);
-    wanted.and_then(|wanted| u64::try_from(wanted).ok()) > have
+fn is_missing_pods(observation: &Observation, workload: &Object) -> bool {
+    let desired =
+        workload.progress().map(|progress| progress.wanted).or_else(|| workload.replicas());
+    let is_active = |phase, _| !matches!(phase, PodPhase::Succeeded | PodPhase::Failed);
+    let actual = observation.model.count_pods_of(workload, is_active);
+    desired.and_then(|desired| u64::try_from(desired).ok()) > actual
 }
 
-/// The chain behind one fact.
+/// The causal chain of a fact.
 #[must_use]
-pub fn chain(facts: &Facts, fact: FactId) -> Vec<Reason> {
-    let mut reasons = vec![Reason { fact, depth: 0 }];
-    let mut now = fact;
+pub fn chain(facts: &Facts, fact: FactId) -> Vec<CausalChainEntry> {
+    let mut reasons = vec![CausalChainEntry { fact, depth: 0 }];
+    let mut current = fact;
     for depth in 1.. {
-        let causes: Vec<FactId> = facts.causes(now).collect();
+        let causes: Vec<FactId> = facts.causes(current).collect();
         let Some(first) = causes.first().copied() else { break };
-        reasons.extend(causes.iter().map(|cause| Reason { fact: *cause, depth }));
-        // A fault or a command is where a story begins; prefer it over an older routine.
-        now = causes.iter().copied().find(|cause| facts.is_beginning(*cause)).unwrap_or(first);
-        if facts.is_beginning(now) || reasons.len() >= CHAIN_MAX {
+        reasons.extend(causes.iter().map(|cause| CausalChainEntry { fact: *cause, depth }));
+        // Faults and commands are root causes, so prefer them to routine activity.
+        current = causes.iter().copied().find(|cause| facts.is_beginning(*cause)).unwrap_or(first);
+        if facts.is_beginning(current) || reasons.len() >= CHAIN_MAX {
             break;
         }
     }
@@ -198,13 +211,13 @@ pub fn chain(facts: &Facts, fact: FactId) -> Vec<Reason> {
 }
 
 impl Facts {
-    /// Whether a fact came from outside: a fault, a command.
+    /// Whether a fact is an external root cause: a fault or a command.
     #[must_use]
     pub fn is_beginning(&self, id: FactId) -> bool {
         self.get(id).is_some_and(|fact| {
             matches!(
                 &fact.what,
-                What::Noted(Note::Fault { .. } | Note::Kubectl { outcome: None, .. })
+                FactKind::Noted(Note::Fault { .. } | Note::Kubectl { outcome: None, .. })
             )
         })
     }

@@ -1,7 +1,7 @@
 //! The committed state: every object at etcd's last committed revision.
 //!
-//! Each etcd member notes the revisions that it applies; the first member to apply one makes it
-//! visible here, so the model never runs ahead of the cluster and never sees a revision twice.
+//! Each etcd member reports the revisions that it applies. The first report of a revision updates this state,
+//! so it never runs ahead of the cluster or applies a revision twice.
 
 mod snapshot_restore;
 
@@ -24,28 +24,28 @@ use crate::kernel::{OrderedMap, SharedMap};
 use crate::wire::etcd::{Revision, Value};
 use crate::wire::observer_notes::AppliedRevision;
 
-use super::endpoint_slice_index::Slices;
-use super::pod_counts_by_node::Tally;
-use super::pods_by_owner::Owned;
+use super::endpoint_slice_index::EndpointSliceIndex;
+use super::pod_counts_by_node::PodCountsByNode;
+use super::pods_by_owner::PodsByOwner;
 use super::unsettled_workloads::Backlog;
 
-/// One object that changed.
+/// A change to one object.
 #[derive(Clone, Debug)]
-pub struct Change {
-    /// The revision.
+pub struct ObjectChange {
+    /// The revision of the change.
     pub revision: Revision,
-    /// Which kind.
+    /// The object's kind.
     pub kind: Kind,
-    /// Which object.
+    /// The object's namespace and name.
     pub key: ObjectKey,
-    /// As it was before; none when it was created.
+    /// The previous state; `None` for a creation.
     pub old: Option<Object>,
-    /// As it is now; none when it was deleted.
+    /// The new state; `None` for a deletion.
     pub new: Option<Object>,
 }
 
-impl Change {
-    /// The object: as it is now, or as it last was.
+impl ObjectChange {
+    /// The new state, or the last state of a deleted object.
     #[must_use]
     pub fn either(&self) -> Option<&Object> {
         self.new.as_ref().or(self.old.as_ref())
@@ -54,45 +54,44 @@ impl Change {
 
 /// All objects at one revision.
 #[derive(Clone, Debug, Default)]
-pub struct Model {
-    /// Events and Leases are passed on, but not kept.
+pub struct CommittedState {
+    /// Whether Events and Leases are reported as changes but not stored.
     brief: bool,
     revision: Revision,
-    /// Revisions that were never written: a restored etcd begins later.
+    /// The number of revisions skipped by snapshot restores.
     skipped: Revision,
-    objects: SharedMap<(Kind, ObjectKey), Kept>,
-    /// The keys in their order; only touched when an object comes or goes.
+    objects: SharedMap<(Kind, ObjectKey), CommittedObject>,
+    /// The sorted keys. Updated only on creation and deletion.
     order: SortedMap<(Kind, ObjectKey), ()>,
-    /// How many pods there are in each phase, since 150,000 are not counted at every look.
+    /// Cached pod counts by phase, to avoid scanning up to 150,000 pods per query.
     phases: OrderedMap<PodPhase, u64>,
-    /// How many objects there are of each kind.
+    /// The number of objects of each kind.
     counts: OrderedMap<Kind, usize>,
     /// The pods by node and state.
-    tally: Tally,
-    /// What is not as it should be yet.
+    tally: PodCountsByNode,
+    /// The objects that have not reached their desired state.
     backlog: Backlog,
     /// The pods by controller.
-    owned: Owned,
+    by_controller: PodsByOwner,
     /// The EndpointSlices by Service.
-    slices: Slices,
-    /// With what the encrypted objects are encrypted.
-    seals: SharedMap<(Kind, ObjectKey), Str>,
-    /// Where an etcd key leads, since a deletion names only the key.
+    slices: EndpointSliceIndex,
+    encryption_prefixes: SharedMap<(Kind, ObjectKey), Str>,
+    /// Maps etcd keys to objects, because a deletion carries only the etcd key.
     keys: SharedMap<Str, (Kind, ObjectKey)>,
 }
 
 /// One object, and when and at which revision it was last changed.
 #[derive(Clone, Debug)]
-struct Kept {
+struct CommittedObject {
     object: Object,
     changed: (SimTime, Revision),
 }
 
-impl Model {
-    /// An empty model; a brief one keeps neither Events nor Leases.
+impl CommittedState {
+    /// Creates an empty state. With `brief`, Events and Leases are not stored.
     #[must_use]
     pub fn new(brief: bool) -> Self {
-        Model { brief, ..Model::default() }
+        CommittedState { brief, ..CommittedState::default() }
     }
 
     /// The last revision seen.
@@ -107,8 +106,8 @@ impl Model {
         self.revision - self.skipped
     }
 
-    /// Takes a revision in; what changed by it, unless it was known already.
-    pub fn apply(&mut self, at: SimTime, applied: &AppliedRevision) -> Vec<Change> {
+    /// Applies a revision and returns its changes. Returns none if it was already applied.
+    pub fn apply(&mut self, at: SimTime, applied: &AppliedRevision) -> Vec<ObjectChange> {
         if applied.revision <= self.revision {
             return Vec::new();
         }
@@ -117,13 +116,13 @@ impl Model {
         let mut changes = Vec::with_capacity(applied.changes.len());
         for (key, value) in &applied.changes {
             changes.extend(match value {
-                // Counted and not kept.
-                Some(Value::Object(object)) if self.brief && passes(object.kind()) => {
+                // Report the change without storing the object.
+                Some(Value::Object(object)) if self.brief && is_high_volume(object.kind()) => {
                     let (kind, key, new) = (object.kind(), object.key(), Some(object.clone()));
-                    Some(Change { revision, kind, key, old: None, new })
+                    Some(ObjectChange { revision, kind, key, old: None, new })
                 }
                 Some(value) => {
-                    self.note_seal(value);
+                    self.record_encryption(value);
                     let object = value.object_at(revision);
                     object.map(|object| self.put(at, revision, key, &object))
                 }
@@ -133,124 +132,124 @@ impl Model {
         changes
     }
 
-    fn put(&mut self, at: SimTime, revision: Revision, key: &Str, object: &Object) -> Change {
+    fn put(&mut self, at: SimTime, revision: Revision, key: &Str, object: &Object) -> ObjectChange {
         let (kind, name) = (object.kind(), object.key());
-        let kept = Kept { object: object.clone(), changed: (at, revision) };
+        let entry = CommittedObject { object: object.clone(), changed: (at, revision) };
         let old = match self.objects.get_mut(&KeyRef::from(&name).of(kind)) {
-            Some(known) => Some(std::mem::replace(known, kept)),
-            None => self.objects.insert((kind, name.clone()), kept),
+            Some(existing) => Some(std::mem::replace(existing, entry)),
+            None => self.objects.insert((kind, name.clone()), entry),
         };
-        let old = old.map(|kept| kept.object);
-        self.count_pod(old.as_ref(), Some(object));
+        let old = old.map(|entry| entry.object);
+        self.update_indexes(old.as_ref(), Some(object));
         if old.is_none() {
             *self.counts.entry(kind).or_default() += 1;
             self.keys.insert(key.clone(), (kind, name.clone()));
             self.order.add((kind, name.clone()), ());
         }
-        Change { revision, kind, key: name, old, new: Some(object.clone()) }
+        ObjectChange { revision, kind, key: name, old, new: Some(object.clone()) }
     }
 
-    fn delete(&mut self, revision: Revision, key: &Str) -> Option<Change> {
-        let place = self.keys.remove(key)?;
-        Some(self.remove(revision, place))
+    fn delete(&mut self, revision: Revision, key: &Str) -> Option<ObjectChange> {
+        let id = self.keys.remove(key)?;
+        Some(self.remove(revision, id))
     }
 
-    fn remove(&mut self, revision: Revision, place: (Kind, ObjectKey)) -> Change {
-        let old = self.objects.remove(&place).map(|kept| kept.object);
-        self.order.remove(&place);
-        self.seals.remove(&place);
-        self.count_pod(old.as_ref(), None);
-        let (kind, key) = place;
+    fn remove(&mut self, revision: Revision, id: (Kind, ObjectKey)) -> ObjectChange {
+        let old = self.objects.remove(&id).map(|entry| entry.object);
+        self.order.remove(&id);
+        self.encryption_prefixes.remove(&id);
+        self.update_indexes(old.as_ref(), None);
+        let (kind, key) = id;
         if let Some(count) = self.counts.get_mut(&kind).filter(|_| old.is_some()) {
             *count = count.saturating_sub(1);
         }
-        Change { revision, kind, key, old, new: None }
+        ObjectChange { revision, kind, key, old, new: None }
     }
 
-    fn count_pod(&mut self, old: Option<&Object>, new: Option<&Object>) {
-        self.owned.change(old, new);
-        self.slices.change(old, new);
-        self.backlog.change(old, new);
-        let (old, new) = (pod_of(old), pod_of(new));
-        self.tally.change(old, new);
+    fn update_indexes(&mut self, old: Option<&Object>, new: Option<&Object>) {
+        self.by_controller.update(old, new);
+        self.slices.update(old, new);
+        self.backlog.update(old, new);
+        let (old, new) = (as_pod(old), as_pod(new));
+        self.tally.update(old, new);
         if old.zip(new).is_some_and(|(old, new)| old.status.phase == new.status.phase) {
             return;
         }
-        if let Some(pod) = old.filter(|pod| !is_of_system(pod)) {
+        if let Some(pod) = old.filter(|pod| !is_system_pod(pod)) {
             let count = self.phases.entry(pod.status.phase).or_default();
             *count = count.saturating_sub(1);
         }
-        if let Some(pod) = new.filter(|pod| !is_of_system(pod)) {
+        if let Some(pod) = new.filter(|pod| !is_system_pod(pod)) {
             *self.phases.entry(pod.status.phase).or_default() += 1;
         }
     }
 
-    /// How many pods there are in a phase, those of `kube-system` left out.
+    /// The number of pods in a phase, excluding `kube-system`.
     #[must_use]
     pub fn in_phase(&self, phase: PodPhase) -> u64 {
         self.phases.get(&phase).copied().unwrap_or(0)
     }
 
-    fn note_seal(&mut self, value: &Value) {
+    fn record_encryption(&mut self, value: &Value) {
         let Some(object) = value.as_object() else { return };
-        let place = || (object.kind(), object.key());
+        let id = || (object.kind(), object.key());
         match value.seal() {
-            Some(seal) => drop(self.seals.insert(place(), seal.clone())),
-            None if self.seals.is_empty() => {}
-            None => drop(self.seals.remove(&place())),
+            Some(prefix) => drop(self.encryption_prefixes.insert(id(), prefix.clone())),
+            None if self.encryption_prefixes.is_empty() => {}
+            None => drop(self.encryption_prefixes.remove(&id())),
         }
     }
 
-    /// How an object begins on etcd's disk when it is encrypted there.
+    /// The encryption prefix of an object's stored value, if it is encrypted in etcd.
     #[must_use]
     pub fn seal(&self, kind: Kind, key: &ObjectKey) -> Option<&Str> {
-        self.seals.get(&(kind, key.clone()))
+        self.encryption_prefixes.get(&(kind, key.clone()))
     }
 
-    /// Asks for the order of everything. New keys are sorted only when somebody does, all at once; so
-    /// whoever must never wait long asks often.
+    /// Triggers the lazy sorting of all indexes. Latency-sensitive callers should call this often to avoid
+    /// one large sort.
     pub fn keep_order(&self) {
         let _ = self.order.keys().next();
-        let _ = self.owned.keys(Uid::new(0), Kind::Pod).next();
+        let _ = self.by_controller.keys(Uid::new(0), Kind::Pod).next();
         let _ = self.tally.nodes().next();
     }
 
-    /// One object.
+    /// Looks up an object by kind and key.
     #[must_use]
     pub fn get(&self, kind: Kind, key: &ObjectKey) -> Option<&Object> {
         self.named(kind, key.into())
     }
 
-    /// The same, for whoever has its namespace and name and no key.
+    /// Like `get`, with a borrowed namespace and name.
     #[must_use]
     pub fn named(&self, kind: Kind, key: KeyRef<'_>) -> Option<&Object> {
-        self.objects.get(&key.of(kind)).map(|kept| &kept.object)
+        self.objects.get(&key.of(kind)).map(|entry| &entry.object)
     }
 
-    fn kept(&self, place: &(Kind, ObjectKey)) -> Option<&Object> {
-        self.objects.get(place).map(|kept| &kept.object)
+    fn get_by_id(&self, id: &(Kind, ObjectKey)) -> Option<&Object> {
+        self.objects.get(id).map(|entry| &entry.object)
     }
 
     /// When an object last changed, and at which revision.
     #[must_use]
     pub fn changed(&self, kind: Kind, key: &ObjectKey) -> Option<(SimTime, Revision)> {
-        self.objects.get(&KeyRef::from(key).of(kind)).map(|kept| kept.changed)
+        self.objects.get(&KeyRef::from(key).of(kind)).map(|entry| entry.changed)
     }
 
     /// All objects of one kind, sorted by key.
     pub fn all(&self, kind: Kind) -> impl Iterator<Item = &Object> {
-        self.places(kind).filter_map(|place| self.kept(place))
+        self.ids_of_kind(kind).filter_map(|id| self.get_by_id(id))
     }
 
     /// The keys of all objects of one kind, sorted; far cheaper than the objects.
     pub fn keys(&self, kind: Kind) -> impl Iterator<Item = &ObjectKey> {
-        self.places(kind).map(|(_, key)| key)
+        self.ids_of_kind(kind).map(|(_, key)| key)
     }
 
-    fn places(&self, kind: Kind) -> impl Iterator<Item = &(Kind, ObjectKey)> {
+    fn ids_of_kind(&self, kind: Kind) -> impl Iterator<Item = &(Kind, ObjectKey)> {
         let from = (kind, ObjectKey::default());
-        let all = self.order.from(&from).map(|(place, ())| place);
-        all.take_while(move |(found, _)| *found == kind)
+        let ids = self.order.from(&from).map(|(id, ())| id);
+        ids.take_while(move |(other_kind, _)| *other_kind == kind)
     }
 
     /// All objects of one kind and namespace, sorted by name.
@@ -259,9 +258,9 @@ impl Model {
         let namespace = namespace.clone();
         self.order
             .from(&from)
-            .map(|(place, ())| place)
-            .take_while(move |(found, key)| *found == kind && key.namespace == namespace)
-            .filter_map(|place| self.kept(place))
+            .map(|(id, ())| id)
+            .take_while(move |(other_kind, key)| *other_kind == kind && key.namespace == namespace)
+            .filter_map(|id| self.get_by_id(id))
     }
 
     /// All objects of one kind and namespace whose names begin with `prefix`, sorted by name.
@@ -271,12 +270,12 @@ impl Model {
         kind: Kind,
         (namespace, prefix): (&'m str, &'m str),
     ) -> impl Iterator<Item = &'m Object> {
-        let all = self.order.from(&(kind, ObjectKey::new(namespace, prefix)));
-        all.map(|(place, ())| place)
-            .take_while(move |(found, key)| {
-                *found == kind && key.namespace == namespace && key.name.starts_with(prefix)
+        let ids = self.order.from(&(kind, ObjectKey::new(namespace, prefix)));
+        ids.map(|(id, ())| id)
+            .take_while(move |(other_kind, key)| {
+                *other_kind == kind && key.namespace == namespace && key.name.starts_with(prefix)
             })
-            .filter_map(|place| self.kept(place))
+            .filter_map(|id| self.get_by_id(id))
     }
 
     /// All objects of one kind, typed.
@@ -286,33 +285,33 @@ impl Model {
 
     /// All objects of every kind.
     pub fn everything(&self) -> impl Iterator<Item = &Object> {
-        self.order.keys().filter_map(|place| self.kept(place))
+        self.order.keys().filter_map(|id| self.get_by_id(id))
     }
 
-    /// What the cluster's DNS says of a Service, once it has heard of everything that is stored.
+    /// The DNS records of a Service, assuming that the cluster DNS is up to date.
     #[must_use]
     pub fn records(&self, service: &ObjectKey) -> Vec<crate::wire::dns::DnsRecord> {
-        let Some(Object::Service(own)) = self.get(Kind::Service, service) else {
+        let Some(Object::Service(object)) = self.get(Kind::Service, service) else {
             return Vec::new();
         };
-        crate::wire::dns::records(own, self.slices_of(service))
+        crate::wire::dns::records(object, self.slices_of(service))
     }
 
     /// The EndpointSlices of a Service, by name.
     #[must_use]
     pub fn slices_of(&self, service: &ObjectKey) -> Vec<&Arc<EndpointSlice>> {
-        let slices = self.slices.of(service).filter_map(|key| self.get(Kind::EndpointSlice, key));
+        let slices =
+            self.slices.for_service(service).filter_map(|key| self.get(Kind::EndpointSlice, key));
         slices.filter_map(EndpointSlice::of).collect()
     }
 
-    /// How many addresses behind a Service take requests.
+    /// The number of ready endpoints of a Service.
     ///
-    /// An address without a port takes none, unless it is only looked up by name: no pod has a port of
-    /// the name that `targetPort` gives.
+    /// Endpoints without a port, where no pod port matches `targetPort`, count only for headless Services.
     /// Source: kubernetes/kubernetes:staging/src/k8s.io/endpointslice/utils.go `getEndpointPorts`.
     #[must_use]
     pub fn ready_endpoints(&self, service: &ObjectKey) -> usize {
-        let headless = matches!(self.get(Kind::Service, service), Some(Object::Service(it)) if it.spec.is_headless());
+        let headless = matches!(self.get(Kind::Service, service), Some(Object::Service(svc)) if svc.spec.is_headless());
         let usable =
             self.slices_of(service).into_iter().filter(|slice| headless || !slice.ports.is_empty());
         let ready = |slice: &Arc<EndpointSlice>| {
@@ -321,13 +320,13 @@ impl Model {
         usable.map(ready).sum()
     }
 
-    /// How many objects of one kind there are.
+    /// The number of objects of a kind.
     #[must_use]
     pub fn count(&self, kind: Kind) -> usize {
         self.counts.get(&kind).copied().unwrap_or(0)
     }
 
-    /// What is not as it should be yet.
+    /// The objects that have not reached their desired state.
     #[must_use]
     pub fn backlog(&self) -> &Backlog {
         &self.backlog
@@ -335,11 +334,11 @@ impl Model {
 
     /// The pods by node and state.
     #[must_use]
-    pub fn tally(&self) -> &Tally {
+    pub fn tally(&self) -> &PodCountsByNode {
         &self.tally
     }
 
-    /// The pods of one node, sorted by key; of the empty name, those without a node.
+    /// The pods of a node, sorted by key. An empty name selects unscheduled pods.
     pub fn pods_on(&self, node: &Str) -> impl Iterator<Item = &Pod> {
         let keys = self.tally.keys_on(node);
         keys.filter_map(|key| self.get(Kind::Pod, key)).filter_map(Pod::of).map(AsRef::as_ref)
@@ -355,61 +354,64 @@ impl Model {
             Some(Object::Node(node)) => self.pods_on(&node.metadata.name).collect(),
             Some(Object::Service(service)) => {
                 let selector = &service.spec.selector;
-                let all = self.in_namespace(Kind::Pod, &key.namespace);
-                let all = all.filter(|_| !selector.is_empty()).filter_map(|pod| pod_of(Some(pod)));
-                all.filter(|pod| pod.metadata.labels.contains_all(selector)).collect()
+                let pods = self.in_namespace(Kind::Pod, &key.namespace);
+                let pods =
+                    pods.filter(|_| !selector.is_empty()).filter_map(|pod| as_pod(Some(pod)));
+                pods.filter(|pod| pod.metadata.labels.contains_all(selector)).collect()
             }
             Some(owner) => {
-                let owners = self.controllers_of(owner);
-                let keys = owners.iter().flat_map(|uid| self.owned.keys(*uid, Kind::Pod));
+                let owners = self.pod_controller_uids(owner);
+                let keys = owners.iter().flat_map(|uid| self.by_controller.keys(*uid, Kind::Pod));
                 let mut keys: Vec<&ObjectKey> = keys.collect();
                 keys.sort_unstable();
-                keys.into_iter().filter_map(|key| pod_of(self.get(Kind::Pod, key))).collect()
+                keys.into_iter().filter_map(|key| as_pod(self.get(Kind::Pod, key))).collect()
             }
         }
     }
 
-    /// How many pods a workload controls that stand so, by phase and readiness; none when the object
-    /// is no workload. It costs the same however many there are.
+    /// Counts a workload's pods by phase and readiness, without scanning them. Returns `None` if `owner` is
+    /// not a workload.
     #[must_use]
     pub fn count_pods_of(
         &self,
         owner: &Object,
-        fits: impl Fn(PodPhase, bool) -> bool,
+        filter: impl Fn(PodPhase, bool) -> bool,
     ) -> Option<u64> {
         if matches!(owner, Object::Pod(_) | Object::Node(_) | Object::Service(_)) {
             return None;
         }
-        let owners = self.controllers_of(owner);
-        Some(owners.into_iter().map(|uid| self.owned.how_many(uid, &fits)).sum())
+        let owners = self.pod_controller_uids(owner);
+        Some(owners.into_iter().map(|uid| self.by_controller.count_pods(uid, &filter)).sum())
     }
 
-    /// Who controls the pods of a workload: a Deployment's ReplicaSets, a CronJob's Jobs, or itself.
+    /// The direct controllers of a workload's pods: a Deployment's ReplicaSets, a CronJob's Jobs, or the
+    /// workload itself.
     #[expect(clippy::wildcard_enum_match_arm, reason = "all others have their pods themselves")]
-    fn controllers_of(&self, owner: &Object) -> Vec<Uid> {
+    fn pod_controller_uids(&self, owner: &Object) -> Vec<Uid> {
         let uid = owner.meta().uid;
-        let between = match owner {
+        let child_kind = match owner {
             Object::Deployment(_) => Kind::ReplicaSet,
             Object::CronJob(_) => Kind::Job,
             _ => return vec![uid],
         };
-        let all = self.owned.keys(uid, between).filter_map(|key| self.get(between, key));
-        all.map(|object| object.meta().uid).collect()
+        let children =
+            self.by_controller.keys(uid, child_kind).filter_map(|key| self.get(child_kind, key));
+        children.map(|object| object.meta().uid).collect()
     }
 }
 
-/// Whether the objects of a kind are so many that a brief model leaves them out.
-fn passes(kind: Kind) -> bool {
+/// Whether a kind is too numerous to store in brief mode.
+fn is_high_volume(kind: Kind) -> bool {
     matches!(kind, Kind::Event | Kind::Lease)
 }
 
-/// Whether a pod belongs to the cluster itself.
+/// Whether a pod is in `kube-system`.
 #[must_use]
-pub fn is_of_system(pod: &Pod) -> bool {
+pub fn is_system_pod(pod: &Pod) -> bool {
     pod.metadata.namespace == NS_KUBE_SYSTEM
 }
 
-fn pod_of(object: Option<&Object>) -> Option<&Pod> {
+fn as_pod(object: Option<&Object>) -> Option<&Pod> {
     object.and_then(Pod::of).map(AsRef::as_ref)
 }
 
@@ -443,10 +445,10 @@ mod tests {
     }
 
     #[test]
-    fn the_pods_of_a_workload_are_known_and_counted_as_they_come_change_and_go() {
-        let mut model = Model::new(false);
+    fn workload_pod_index_tracks_creates_updates_and_deletes() {
+        let mut model = CommittedState::new(false);
         let mut revision = 0;
-        let mut apply = |model: &mut Model, name: &str, object: Option<Object>| {
+        let mut apply = |model: &mut CommittedState, name: &str, object: Option<Object>| {
             revision += 1;
             let changes = vec![(Str::from(name), object.map(Value::Object))];
             let applied = AppliedRevision { member: 1, revision, changes };
@@ -462,22 +464,22 @@ mod tests {
         apply(&mut model, "p1", Some(pod("p1", set(3), PodPhase::Running)));
         apply(&mut model, "p2", Some(pod("p2", set(2), PodPhase::Pending)));
         apply(&mut model, "p3", Some(pod("p3", None, PodPhase::Running)));
-        let told = |model: &Model, kind: Kind, name: &str| {
+        let query = |model: &CommittedState, kind: Kind, name: &str| {
             let key = ObjectKey::new("default", name);
             let pods = model.pods_of(kind, &key);
             let names: Vec<&str> = pods.iter().map(|pod| pod.metadata.name.as_str()).collect();
             let owner = model.get(kind, &key).expect("it is there");
-            let runs = model.count_pods_of(owner, |phase, _| phase == PodPhase::Running);
-            (names.join(" "), runs)
+            let running = model.count_pods_of(owner, |phase, _| phase == PodPhase::Running);
+            (names.join(" "), running)
         };
-        assert_eq!(told(&model, Kind::Deployment, "web"), ("p1 p2".into(), Some(1)));
-        assert_eq!(told(&model, Kind::ReplicaSet, "web-a"), ("p2".into(), Some(0)));
-        assert_eq!(told(&model, Kind::Pod, "p3"), ("p3".into(), None));
+        assert_eq!(query(&model, Kind::Deployment, "web"), ("p1 p2".into(), Some(1)));
+        assert_eq!(query(&model, Kind::ReplicaSet, "web-a"), ("p2".into(), Some(0)));
+        assert_eq!(query(&model, Kind::Pod, "p3"), ("p3".into(), None));
         apply(&mut model, "p2", Some(pod("p2", set(2), PodPhase::Running)));
         apply(&mut model, "p3", Some(pod("p3", set(2), PodPhase::Running)));
         apply(&mut model, "p1", None);
-        assert_eq!(told(&model, Kind::Deployment, "web"), ("p2 p3".into(), Some(2)));
+        assert_eq!(query(&model, Kind::Deployment, "web"), ("p2 p3".into(), Some(2)));
         apply(&mut model, "p2", Some(pod("p2", None, PodPhase::Running)));
-        assert_eq!(told(&model, Kind::Deployment, "web"), ("p3".into(), Some(1)));
+        assert_eq!(query(&model, Kind::Deployment, "web"), ("p3".into(), Some(1)));
     }
 }

@@ -7,37 +7,40 @@ use crate::api::Resource;
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::kernel::SortedMap;
 
-/// Service and slice.
+/// A sorted set of (Service, EndpointSlice) keys.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Slices {
-    places: SortedMap<(ObjectKey, ObjectKey), ()>,
+pub(super) struct EndpointSliceIndex {
+    entries: SortedMap<(ObjectKey, ObjectKey), ()>,
 }
 
-fn place(object: Option<&Object>) -> Option<(ObjectKey, ObjectKey)> {
+fn index_key(object: Option<&Object>) -> Option<(ObjectKey, ObjectKey)> {
     let meta = &object.and_then(EndpointSlice::of)?.metadata;
     let service = meta.labels.get(&SERVICE_NAME_LABEL)?;
     Some((ObjectKey::new(meta.namespace.clone(), service.clone()), meta.key()))
 }
 
-impl Slices {
-    /// Takes in that an object came, changed or went.
-    pub(super) fn change(&mut self, old: Option<&Object>, new: Option<&Object>) {
-        let (was, is) = (place(old), place(new));
-        if was == is {
+impl EndpointSliceIndex {
+    /// Updates the index for a created, updated or deleted object.
+    pub(super) fn update(&mut self, old: Option<&Object>, new: Option<&Object>) {
+        let (old_key, new_key) = (index_key(old), index_key(new));
+        if old_key == new_key {
             return;
         }
-        if let Some(was) = was {
-            self.places.remove(&was);
+        if let Some(old_key) = old_key {
+            self.entries.remove(&old_key);
         }
-        if let Some(is) = is {
-            self.places.insert(is, ());
+        if let Some(new_key) = new_key {
+            self.entries.insert(new_key, ());
         }
     }
 
     /// The slices of a Service, sorted.
-    pub(super) fn of<'s>(&'s self, service: &'s ObjectKey) -> impl Iterator<Item = &'s ObjectKey> {
+    pub(super) fn for_service<'s>(
+        &'s self,
+        service: &'s ObjectKey,
+    ) -> impl Iterator<Item = &'s ObjectKey> {
         let from = (service.clone(), ObjectKey::default());
-        let all = self.places.from(&from).map(|(place, ())| place);
-        all.take_while(move |(of, _)| of == service).map(|(_, slice)| slice)
+        let keys = self.entries.from(&from).map(|(key, ())| key);
+        keys.take_while(move |(owner, _)| owner == service).map(|(_, slice)| slice)
     }
 }

@@ -1,4 +1,4 @@
-//! Notices when etcd raises its NOSPACE alarm. No object records that, since nothing can be written any more.
+//! Detects etcd's NOSPACE alarm. No object records it, because all writes fail.
 
 use crate::cluster::Cluster;
 use crate::kernel::{Event, EventId, NoteRecord, SimTime, Slot};
@@ -7,28 +7,27 @@ use crate::wire::{FaultEffect, Msg, Note};
 
 use super::{FactId, Observation};
 
-/// The name of the fault that stands for the alarm.
+/// The fault name under which the alarm is reported.
 #[doc(hidden)]
 pub const ETCD_FULL: &str = "etcd_full";
 
-/// What is known of the alarm.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Alarm {
-    /// The member that handles the current event, and when: only such an event changes an alarm.
+pub(super) struct NoSpaceAlarm {
+    /// The member that handles the current event, and the time. Only such events can change an alarm.
     member: Option<(Slot, SimTime)>,
     /// The fact that reported the alarm, while it is raised.
     raised: Option<FactId>,
 }
 
-impl Alarm {
-    pub(super) fn before(&mut self, event: &Event<Msg>) {
+impl NoSpaceAlarm {
+    pub(super) fn before_event(&mut self, event: &Event<Msg>) {
         self.member = matches!(event.msg, Msg::Etcd(_)).then_some((event.to.slot, event.at));
     }
 }
 
 impl Observation {
-    /// Records the alarm when a majority of the members has applied it; a dead member keeps an old one.
-    pub(super) fn look_at_alarm(&mut self, world: &Cluster) {
+    /// Records the alarm once a majority has applied it. A crashed member's alarm may be stale.
+    pub(super) fn check_nospace_alarm(&mut self, world: &Cluster) {
         let Some((actor, at)) = self.alarm.member.take() else { return };
         let full = world.etcd().filter(|member| member.store().has_alarm(AlarmType::NoSpace));
         if full.count() * 2 <= world.etcd().len() {
@@ -43,7 +42,10 @@ impl Observation {
                 machines: [].into(),
                 pods: [].into(),
             };
-            self.facts.note(&NoteRecord { at, event: EventId::NONE, actor, note }, &self.directory);
+            self.facts.record_note(
+                &NoteRecord { at, event: EventId::NONE, actor, note },
+                &self.directory,
+            );
         }
     }
 

@@ -9,64 +9,70 @@ use crate::wire::etcdctl_commands::{Etcdctl, EtcdctlRequest};
 
 /// One `etcdctl` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Operation {
-    /// As it was typed.
+pub struct EtcdctlOperation {
+    /// The command line.
     pub command: Str,
-    /// Its beginning's place among all beginnings and ends.
+    /// The sequence number of the invocation, among all invocations and completions.
     pub began: u64,
-    /// Its end's place among them, and its answer; none while it waits.
+    /// The sequence number of the completion, and the result. `None` while pending.
     pub ended: Option<(u64, Result<Str, Str>)>,
 }
 
 /// All `etcdctl` commands of a run.
 #[derive(Clone, Debug, Default)]
-pub struct History {
-    operations: Vec<Operation>,
+pub struct EtcdctlHistory {
+    operations: Vec<EtcdctlOperation>,
     /// The request of each operation, if it is a single one.
     requests: Vec<Option<Arc<EtcdRequest>>>,
-    places: u64,
+    sequence: u64,
 }
 
-impl History {
-    /// The commands, in the order in which they were typed.
+impl EtcdctlHistory {
+    /// The commands in invocation order.
     #[must_use]
-    pub fn operations(&self) -> &[Operation] {
+    pub fn operations(&self) -> &[EtcdctlOperation] {
         &self.operations
     }
 
     /// The commands that are a single request, each with that request.
     #[doc(hidden)]
-    pub fn requests(&self) -> impl Iterator<Item = (&Operation, &EtcdRequest)> {
-        let all = self.operations.iter().zip(&self.requests);
-        all.filter_map(|(operation, request)| Some((operation, &**request.as_ref()?)))
+    pub fn requests(&self) -> impl Iterator<Item = (&EtcdctlOperation, &EtcdRequest)> {
+        let pairs = self.operations.iter().zip(&self.requests);
+        pairs.filter_map(|(operation, request)| Some((operation, &**request.as_ref()?)))
     }
 
-    /// A note was taken.
+    /// Records the invocation or completion of an `etcdctl` command.
     ///
-    /// Simplified: an answer names its command by the words. Where the same words wait twice, both
-    /// count from the earlier beginning: that forgives more than the truth would, and never less.
-    pub(super) fn note(&mut self, note: &Note) {
+    /// Simplified: results are matched by command text. Identical pending commands both get the earlier
+    /// start, which can only make the check more lenient.
+    pub(super) fn record_note(&mut self, note: &Note) {
         let Note::Kubectl { command, outcome } = note else { return };
         if !command.starts_with("etcdctl ") {
             return;
         }
-        self.places += 1;
-        let waits = |one: &&mut Operation| one.ended.is_none() && one.command == *command;
-        let waiting = self.operations.iter_mut().find(waits);
-        match (outcome, waiting) {
-            (Some(outcome), Some(waiting)) => waiting.ended = Some((self.places, outcome.clone())),
+        self.sequence += 1;
+        let is_pending = |op: &&mut EtcdctlOperation| op.ended.is_none() && op.command == *command;
+        let pending = self.operations.iter_mut().find(is_pending);
+        match (outcome, pending) {
+            (Some(outcome), Some(pending)) => {
+                pending.ended = Some((self.sequence, outcome.clone()))
+            }
             (Some(_), None) => {}
-            (None, waiting) => {
-                let began = waiting.map_or(self.places, |earlier| earlier.began);
-                self.operations.push(Operation { command: command.clone(), began, ended: None });
-                self.requests.push(request_of(command).map(Arc::new));
+            (None, pending) => {
+                let began = pending.map_or(self.sequence, |earlier| earlier.began);
+                self.operations.push(EtcdctlOperation {
+                    command: command.clone(),
+                    began,
+                    ended: None,
+                });
+                self.requests.push(parse_request(command).map(Arc::new));
             }
         }
     }
 }
 
 /// The request of a command line, if it is a single one.
-fn request_of(command: &str) -> Option<EtcdRequest> {
+fn parse_request(command: &str) -> Option<EtcdRequest> {
     let EtcdctlRequest::Plain(request) = command.parse::<Etcdctl>().ok()?.request else {
         return None;
     };

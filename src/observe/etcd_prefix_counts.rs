@@ -7,20 +7,20 @@ use crate::wire::etcd::{Revision, Value};
 use crate::wire::etcd_restore_losses::Restored;
 use crate::wire::observer_notes::AppliedRevision;
 
-/// What stands in a folder and below it.
+/// Statistics of the keys under a prefix.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Folder {
-    /// How many keys.
+pub struct PrefixStats {
+    /// The number of keys.
     pub keys: usize,
-    /// How many of them are encrypted.
+    /// The number of encrypted keys.
     pub sealed: usize,
-    /// The last revision at which one of them was written.
+    /// The revision of the latest write.
     pub newest: Revision,
 }
 
-impl Folder {
-    fn and(self, other: Folder) -> Folder {
-        Folder {
+impl PrefixStats {
+    fn merge(self, other: PrefixStats) -> PrefixStats {
+        PrefixStats {
             keys: self.keys + other.keys,
             sealed: self.sealed + other.sealed,
             newest: self.newest.max(other.newest),
@@ -28,90 +28,93 @@ impl Folder {
     }
 }
 
-/// All keys, and what each folder holds itself.
+/// All keys, with statistics for the direct children of each prefix.
 #[derive(Clone, Debug, Default)]
-pub struct Folders {
+pub struct PrefixCounts {
     revision: Revision,
     /// Whether each key is encrypted.
     keys: SortedMap<Str, bool>,
-    /// By their paths, which end with a slash; none is empty.
-    folders: OrderedMap<Str, Folder>,
+    /// Keyed by prefix, with a trailing slash. Prefixes without keys are removed.
+    prefixes: OrderedMap<Str, PrefixStats>,
 }
 
-impl Folders {
-    /// Takes a revision in, unless it is known already.
+impl PrefixCounts {
+    /// Applies a revision, unless it was already applied.
     pub(super) fn apply(&mut self, applied: &AppliedRevision) {
         if applied.revision > self.revision {
             self.revision = applied.revision;
             for (key, value) in &applied.changes {
-                self.change(key, value.as_ref(), applied.revision);
+                self.update_key(key, value.as_ref(), applied.revision);
             }
         }
     }
 
-    /// Everything is as a snapshot has it.
+    /// Resets the counts to the contents of a snapshot.
     pub(super) fn restore(&mut self, restored: &Restored) {
-        *self = Folders { revision: restored.revision, ..Folders::default() };
+        *self = PrefixCounts { revision: restored.revision, ..PrefixCounts::default() };
         for pair in &restored.pairs {
-            self.change(&pair.key, Some(&pair.value), pair.mod_revision);
+            self.update_key(&pair.key, Some(&pair.value), pair.mod_revision);
         }
     }
 
-    fn change(&mut self, key: &Str, value: Option<&Value>, revision: Revision) {
-        let is = value.map(|value| value.seal().is_some());
-        let was = match is {
-            Some(sealed) => self.keys.insert(key.clone(), sealed),
+    fn update_key(&mut self, key: &Str, value: Option<&Value>, revision: Revision) {
+        let new = value.map(|value| value.seal().is_some());
+        let old = match new {
+            Some(encrypted) => self.keys.insert(key.clone(), encrypted),
             None => self.keys.remove(key.as_str()),
         };
         let path = &key[..key.rfind('/').map_or(0, |slash| slash + 1)];
-        if !self.folders.contains_key(path) {
-            self.folders.insert(path.into(), Folder::default());
+        if !self.prefixes.contains_key(path) {
+            self.prefixes.insert(path.into(), PrefixStats::default());
         }
-        let Some(folder) = self.folders.get_mut(path) else { return };
-        let sealed = |state: Option<bool>| usize::from(state == Some(true));
-        folder.keys = folder.keys + usize::from(is.is_some()) - usize::from(was.is_some());
-        folder.sealed = folder.sealed + sealed(is) - sealed(was);
-        if is.is_some() {
-            folder.newest = folder.newest.max(revision);
+        let Some(stats) = self.prefixes.get_mut(path) else { return };
+        let encrypted = |state: Option<bool>| usize::from(state == Some(true));
+        stats.keys = stats.keys + usize::from(new.is_some()) - usize::from(old.is_some());
+        stats.sealed = stats.sealed + encrypted(new) - encrypted(old);
+        if new.is_some() {
+            stats.newest = stats.newest.max(revision);
         }
-        if folder.keys == 0 {
-            self.folders.remove(path);
+        if stats.keys == 0 {
+            self.prefixes.remove(path);
         }
     }
 
-    /// Every folder in and below `path` that holds keys itself, by what follows `path` and its slash.
-    fn below<'f>(&'f self, path: &'f str) -> impl Iterator<Item = (&'f str, Folder)> {
-        self.folders.iter().filter_map(move |(own, folder)| {
-            Some((own.strip_prefix(path)?.strip_prefix('/')?, *folder))
+    /// The prefixes at or below `path` that directly contain keys, relative to `path/`.
+    fn descendants<'f>(&'f self, path: &'f str) -> impl Iterator<Item = (&'f str, PrefixStats)> {
+        self.prefixes.iter().filter_map(move |(prefix, stats)| {
+            Some((prefix.strip_prefix(path)?.strip_prefix('/')?, *stats))
         })
     }
 
-    /// All that stands in a folder, whose path ends without a slash.
+    /// The totals for all keys under `path`, which has no trailing slash.
     #[must_use]
-    pub fn whole(&self, path: &str) -> Folder {
-        self.below(path).map(|(_, folder)| folder).fold(Folder::default(), Folder::and)
+    pub fn whole(&self, path: &str) -> PrefixStats {
+        self.descendants(path)
+            .map(|(_, stats)| stats)
+            .fold(PrefixStats::default(), PrefixStats::merge)
     }
 
-    /// The folders in a folder, by name.
+    /// The totals for each direct child prefix of `path`, by name.
     #[must_use]
-    pub fn inside<'f>(&'f self, path: &'f str) -> OrderedMap<&'f str, Folder> {
-        let mut inside: OrderedMap<&str, Folder> = OrderedMap::new();
-        for (rest, folder) in self.below(path) {
+    pub fn inside<'f>(&'f self, path: &'f str) -> OrderedMap<&'f str, PrefixStats> {
+        let mut children: OrderedMap<&str, PrefixStats> = OrderedMap::new();
+        for (rest, stats) in self.descendants(path) {
             if let Some((name, _)) = rest.split_once('/') {
-                let sum = inside.entry(name).or_default();
-                *sum = sum.and(folder);
+                let sum = children.entry(name).or_default();
+                *sum = sum.merge(stats);
             }
         }
-        inside
+        children
     }
 
-    /// The keys that a folder holds itself, in their order.
+    /// The keys directly under `path`, in order.
     pub fn keys_in(&self, path: &str) -> impl Iterator<Item = &Str> {
         let path = format!("{path}/");
-        let own = self.folders.get(path.as_str()).map_or(0, |folder| folder.keys);
-        let all = self.keys.from(path.as_str()).map(|(key, _)| key);
-        let cut = path.len();
-        all.filter(move |key| key.get(cut..).is_some_and(|name| !name.contains('/'))).take(own)
+        let count = self.prefixes.get(path.as_str()).map_or(0, |stats| stats.keys);
+        let keys = self.keys.from(path.as_str()).map(|(key, _)| key);
+        let prefix_len = path.len();
+        keys.filter(move |key| key.get(prefix_len..).is_some_and(|name| !name.contains('/')))
+            .take(count)
     }
 }
 
@@ -120,8 +123,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn folders_count_what_is_written_written_again_and_deleted() {
-        let mut folders = Folders::default();
+    fn counts_track_writes_overwrites_and_deletes() {
+        let mut prefixes = PrefixCounts::default();
         let changes = [
             ("/r/pods/a/1", true),
             ("/r/pods/a/2", true),
@@ -132,19 +135,19 @@ mod tests {
             ("/r/pods/b/1", false),
             ("/r/pods/b/7", false),
         ];
-        for (revision, (key, is_there)) in (1..).zip(changes) {
-            let changes = vec![(Str::from(key), is_there.then(|| Value::from("x")))];
+        for (revision, (key, exists)) in (1..).zip(changes) {
+            let changes = vec![(Str::from(key), exists.then(|| Value::from("x")))];
             let applied = AppliedRevision { member: 1, revision, changes };
-            // Every member tells of it.
-            folders.apply(&applied);
-            folders.apply(&applied);
+            // Every member reports the same revision.
+            prefixes.apply(&applied);
+            prefixes.apply(&applied);
         }
-        let folder = |keys, newest| Folder { keys, sealed: 0, newest };
-        assert_eq!(folders.whole("/r"), folder(4, 6));
-        assert_eq!(folders.whole("/r/pods"), folder(3, 6));
-        let inside: Vec<_> = folders.inside("/r/pods").into_iter().collect();
-        assert_eq!(inside, [("a", folder(2, 4))]);
-        assert_eq!(folders.keys_in("/r/pods").collect::<Vec<_>>(), ["/r/pods/own"]);
-        assert_eq!(folders.keys_in("/r").count(), 0);
+        let stats = |keys, newest| PrefixStats { keys, sealed: 0, newest };
+        assert_eq!(prefixes.whole("/r"), stats(4, 6));
+        assert_eq!(prefixes.whole("/r/pods"), stats(3, 6));
+        let children: Vec<_> = prefixes.inside("/r/pods").into_iter().collect();
+        assert_eq!(children, [("a", stats(2, 4))]);
+        assert_eq!(prefixes.keys_in("/r/pods").collect::<Vec<_>>(), ["/r/pods/own"]);
+        assert_eq!(prefixes.keys_in("/r").count(), 0);
     }
 }

@@ -1,9 +1,8 @@
 //! Notable facts with their causes.
 //!
-//! Facts are tied by [`CausalGraph`], from each cause to its consequences. They
-//! are only what a person would tell: objects that changed in a way that matters, Events,
-//! elections, faults, commands. What lies between two facts (messages, timers) is passed over by
-//! inheritance: every delivery knows the nearest fact behind it.
+//! [`CausalGraph`] links each cause to its consequences. Only significant object changes, Events, elections,
+//! faults and commands become facts. The messages and timers between two facts are skipped: every delivery
+//! inherits the nearest fact that caused it.
 
 mod cause_inference;
 mod forgetting;
@@ -26,91 +25,92 @@ use crate::wire::Note;
 use crate::wire::api::{ApiReply, CallId, WatchChange};
 use crate::wire::etcd::Revision;
 
-use super::active_faults::Harms;
-use super::api_call_boundaries::{begun, ended};
+use super::active_faults::UnresponsiveTracker;
+use super::api_call_boundaries::{request_id, response_id};
 use super::causal_graph::CausalGraph;
-use super::committed_state::Change;
-use super::notable_changes::{is_backstage, is_notable, matters, restarted};
-use cause_inference::Story;
-use forgetting::Forgetting;
+use super::committed_state::ObjectChange;
+use super::notable_changes::{
+    is_container_restart, is_internal_proxy_note, is_notable, is_notable_change,
+};
+use cause_inference::CauseSource;
+use forgetting::PrunedFacts;
 
-/// The number of a fact.
+/// The sequence number of a fact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FactId(pub u32);
 
-/// What happened.
+/// The content of a fact.
 #[derive(Clone, Debug)]
-pub enum What {
+pub enum FactKind {
     /// An object was created, changed or deleted.
-    Changed(Box<Change>),
-    /// A note of a component or of the plan.
+    Changed(Box<ObjectChange>),
+    /// A note from a component or the scenario.
     Noted(Note),
 }
 
-/// One fact.
+/// A notable occurrence in a run.
 #[derive(Clone, Debug)]
 pub struct Fact {
-    /// When.
+    /// The time at which it occurred.
     pub at: SimTime,
-    /// While which event was handled.
+    /// The event being handled at the time.
     pub event: EventId,
-    /// By whom.
+    /// The actor that reported it.
     pub actor: Slot,
-    /// What.
-    pub what: What,
+    /// The change or note.
+    pub what: FactKind,
 }
 
 /// All notable facts of a run, with their causes.
 #[derive(Clone, Debug, Default)]
 pub struct Facts {
-    /// What happens to single pods is left out.
+    /// Whether facts about individual pods are omitted.
     brief: bool,
     facts: Chunks<Fact, 64>,
-    /// The facts after those, in a run that no longer keeps them all.
-    forgetting: Option<Forgetting>,
-    web: CausalGraph,
-    /// The nearest fact behind each event, by the event's number; 0 for none, else fact + 1.
-    behind: Chunks<u32, 512>,
-    /// The same in a brief story, where only the few events have one that made a fact.
-    behind_few: SharedMap<EventId, Option<FactId>>,
-    /// The fact of a revision, in the same manner.
+    /// The facts recorded after pruning was enabled.
+    pruned: Option<PrunedFacts>,
+    graph: CausalGraph,
+    /// The nearest causing fact of each event, by event ID. Stored as fact ID + 1, or 0 for none.
+    event_causes: Chunks<u32, 512>,
+    /// Replaces `event_causes` in brief mode, where only events that created a fact have an entry.
+    sparse_event_causes: SharedMap<EventId, Option<FactId>>,
+    /// The fact of each revision, encoded like `event_causes`.
     revisions: Chunks<u32, 512>,
-    /// Where the revisions of a restored etcd begin, and at which place of `revisions`.
-    restored: (Revision, usize),
+    /// The first revision after an etcd restore, and its index in `revisions`.
+    restore_point: (Revision, usize),
     /// The newest fact about each object.
     newest: SharedMap<(Kind, ObjectKey), FactId>,
-    /// The fact before the newest, about each pod.
-    earlier: SharedMap<ObjectKey, FactId>,
+    /// The second newest fact about each pod.
+    previous: SharedMap<ObjectKey, FactId>,
     /// The newest fact about the endpoints of each Service.
     endpoints: SharedMap<ObjectKey, FactId>,
-    /// The newest decision on each pod.
-    decided: SharedMap<ObjectKey, FactId>,
-    /// What each open call was made for, by who called and the number of the call.
-    asked: SharedMap<(Slot, CallId), FactId>,
-    /// The commands of each moment, by the words in them.
+    /// The newest scheduling decision for each pod.
+    decisions: SharedMap<ObjectKey, FactId>,
+    /// The cause of each in-flight call, by caller and call ID.
+    call_causes: SharedMap<(Slot, CallId), FactId>,
+    /// The commands, indexed by time and by each word of the command line.
     commands: SharedMap<(SimTime, Str), Vec<FactId>>,
-    /// What a cloud did with its machines.
+    /// The facts about cloud machines.
     machines: Vec<FactId>,
     /// The newest fault on each machine, by its name.
     faults: OrderedMap<Str, FactId>,
     /// The newest change of each metric that an adapter serves, by its name.
     metrics: OrderedMap<Str, FactId>,
-    harms: Harms,
-    /// The member of etcd that was elected last.
-    elected: Option<Slot>,
+    active_faults: UnresponsiveTracker,
+    last_leader: Option<Slot>,
 }
 
 impl Facts {
-    /// No facts yet; a brief story leaves out what happens to single pods.
+    /// Creates an empty store. With `brief`, facts about individual pods are omitted.
     #[must_use]
     pub fn new(brief: bool) -> Self {
         Facts { brief, ..Facts::default() }
     }
 
-    /// How many facts there are.
+    /// The number of facts.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.forgetting.as_ref().map_or(self.facts.len(), Forgetting::len)
+        self.pruned.as_ref().map_or(self.facts.len(), PrunedFacts::len)
     }
 
     /// Whether nothing notable has happened.
@@ -119,28 +119,28 @@ impl Facts {
         self.len() == 0
     }
 
-    /// One fact.
+    /// Looks up a fact by ID.
     #[must_use]
     pub fn get(&self, id: FactId) -> Option<&Fact> {
-        self.facts.get(id.0 as usize).or_else(|| self.forgetting.as_ref()?.get(id))
+        self.facts.get(id.0 as usize).or_else(|| self.pruned.as_ref()?.get(id))
     }
 
     /// All facts in the order in which they happened.
     pub fn iter(&self) -> impl Iterator<Item = (FactId, &Fact)> {
-        let later = self.forgetting.iter().flat_map(Forgetting::iter);
+        let later = self.pruned.iter().flat_map(PrunedFacts::iter);
         (0..).map(FactId).zip(self.facts.iter()).chain(later)
     }
 
-    /// What caused a fact, the nearest cause first.
+    /// The direct causes of a fact, most recent first.
     pub fn causes(&self, id: FactId) -> impl Iterator<Item = FactId> {
-        let mut causes: Vec<FactId> = self.web.causes(id).collect();
-        causes.sort_unstable_by(|one, two| two.cmp(one));
+        let mut causes: Vec<FactId> = self.graph.causes(id).collect();
+        causes.sort_unstable_by(|a, b| b.cmp(a));
         causes.into_iter()
     }
 
-    /// What a fact caused.
+    /// The direct consequences of a fact.
     pub fn consequences(&self, id: FactId) -> impl Iterator<Item = FactId> {
-        let mut consequences: Vec<FactId> = self.web.consequences(id).collect();
+        let mut consequences: Vec<FactId> = self.graph.consequences(id).collect();
         consequences.sort_unstable();
         consequences.into_iter()
     }
@@ -151,7 +151,7 @@ impl Facts {
         self.newest.get(&(kind, key.clone())).copied()
     }
 
-    /// What a cloud did with its machines, the oldest first.
+    /// The facts about cloud machines, oldest first.
     pub(super) fn machines(&self) -> &[FactId] {
         &self.machines
     }
@@ -162,170 +162,171 @@ impl Facts {
         self.faults.get(machine).copied()
     }
 
-    /// The nearest fact behind an event.
+    /// The nearest fact that caused an event.
     #[must_use]
     pub fn behind(&self, event: EventId) -> Option<FactId> {
         if event == EventId::NONE {
-            return None; // what comes from outside has no cause on the stage
+            return None; // external events have no cause in the simulation
         }
         if self.brief {
-            return self.behind_few.get(&event).copied().flatten();
+            return self.sparse_event_causes.get(&event).copied().flatten();
         }
-        stored(&self.behind, usize::try_from(event.0).ok()?)
+        decode_fact_id(&self.event_causes, usize::try_from(event.0).ok()?)
     }
 
-    fn of_revision(&self, revision: Revision) -> Option<FactId> {
-        stored(&self.revisions, self.place_of(revision)?)
+    fn fact_for_revision(&self, revision: Revision) -> Option<FactId> {
+        decode_fact_id(&self.revisions, self.revision_index(revision)?)
     }
 
-    /// The place of a revision in `revisions`: a restored etcd may have left out a billion of them.
-    fn place_of(&self, revision: Revision) -> Option<usize> {
-        let (first, place) = self.restored;
+    /// The index of a revision in `revisions`. A restore may skip a billion revisions.
+    fn revision_index(&self, revision: Revision) -> Option<usize> {
+        let (first, index) = self.restore_point;
         if first > 0 && revision >= first {
-            return usize::try_from(revision - first).ok()?.checked_add(place);
+            return usize::try_from(revision - first).ok()?.checked_add(index);
         }
         usize::try_from(revision).ok()
     }
 
-    /// A new etcd begins with the revision after this one. That is the newest to be told of all that it changes.
-    pub(super) fn restored(
+    /// Records an etcd restore at `revision` as the newest fact about every object that it changes.
+    pub(super) fn record_restore(
         &mut self,
-        noted: &NoteRecord<Note>,
+        record: &NoteRecord<Note>,
         revision: Revision,
-        changes: &[Change],
+        changes: &[ObjectChange],
     ) {
-        let id = self.add(noted, What::Noted(noted.note.clone()));
-        for change in changes.iter().filter(|own| own.kind != Kind::Event && matters(own)) {
+        let id = self.add(record, FactKind::Noted(record.note.clone()));
+        for change in
+            changes.iter().filter(|change| change.kind != Kind::Event && is_notable_change(change))
+        {
             self.newest.insert((change.kind, change.key.clone()), id);
         }
-        let known = self.revisions.len();
-        let leaps = self.place_of(revision).is_none_or(|place| place > known);
-        if leaps {
-            self.restored = (revision, known);
+        let len = self.revisions.len();
+        let has_gap = self.revision_index(revision).is_none_or(|index| index > len);
+        if has_gap {
+            self.restore_point = (revision, len);
         }
     }
 
-    /// An event is about to be handled: it inherits the fact behind it.
-    pub(super) fn delivery(&mut self, event: &Event<Msg>) {
+    /// Propagates the causing fact to an event that is about to be handled.
+    pub(super) fn before_event(&mut self, event: &Event<Msg>) {
         if self.brief || self.is_incomplete() {
             return;
         }
         let inherited = self.behind(event.cause);
-        let behind = if let Some(call) = ended(&event.msg) {
-            self.asked.remove(&(event.to.slot, call))
+        let cause = if let Some(call) = response_id(&event.msg) {
+            self.call_causes.remove(&(event.to.slot, call))
         } else if let Msg::Api(ApiReply::Watch(watch)) = &event.msg {
-            self.of_watch(&watch.change, inherited)
+            self.watch_event_cause(&watch.change, inherited)
         } else {
             inherited
         };
-        if let (Some(call), Some(fact)) = (begun(&event.msg), behind) {
-            self.asked.insert((event.from.slot, call), fact);
+        if let (Some(call), Some(fact)) = (request_id(&event.msg), cause) {
+            self.call_causes.insert((event.from.slot, call), fact);
         }
-        if behind.is_some() {
-            self.set_behind(event.id, behind);
+        if cause.is_some() {
+            self.set_event_cause(event.id, cause);
         }
     }
 
-    /// The fact behind what a watch tells.
-    fn of_watch(&self, told: &WatchChange, inherited: Option<FactId>) -> Option<FactId> {
-        match told {
+    fn watch_event_cause(&self, change: &WatchChange, inherited: Option<FactId>) -> Option<FactId> {
+        match change {
             WatchChange::Added(object)
             | WatchChange::Modified(object)
             | WatchChange::Deleted(object) => {
-                let known = self.of_revision(Revision::try_from(told.version()).unwrap_or(0));
-                known.or_else(|| self.newest(object.kind(), &object.key()))
+                let fact =
+                    self.fact_for_revision(Revision::try_from(change.version()).unwrap_or(0));
+                fact.or_else(|| self.newest(object.kind(), &object.key()))
             }
             WatchChange::Several(changes) => {
-                changes.last().and_then(|last| self.of_watch(last, inherited))
+                changes.last().and_then(|last| self.watch_event_cause(last, inherited))
             }
             WatchChange::Bookmark(_) => None,
             WatchChange::Expired | WatchChange::Closed => inherited,
         }
     }
 
-    /// A note was taken that is not a change of objects.
-    pub(super) fn note(&mut self, noted: &NoteRecord<Note>, directory: &Directory) {
+    /// Records a note other than an object change.
+    pub(super) fn record_note(&mut self, record: &NoteRecord<Note>, directory: &Directory) {
         let has_causes = !self.is_incomplete();
-        if has_causes && let Note::Call(call) = &noted.note {
-            self.adopt(call);
+        if has_causes && let Note::Call(call) = &record.note {
+            self.link_revision_to_call(call);
         }
-        if has_causes && let Note::Because(event) = &noted.note {
-            self.set_behind(noted.event, self.behind(*event));
+        if has_causes && let Note::Because(event) = &record.note {
+            self.set_event_cause(record.event, self.behind(*event));
         }
-        if !is_notable(&noted.note) || self.brief && matches!(noted.note, Note::Rules { .. }) {
+        if !is_notable(&record.note) || self.brief && matches!(record.note, Note::Rules { .. }) {
             return;
         }
-        if is_backstage(&noted.note, directory) {
+        if is_internal_proxy_note(&record.note, directory) {
             return;
         }
-        let id = self.add(noted, What::Noted(noted.note.clone()));
+        let id = self.add(record, FactKind::Noted(record.note.clone()));
         if !has_causes {
             return;
         }
-        if let Story::Own(own) = self.story(noted, directory) {
-            self.tell_of(id, own);
+        if let CauseSource::Explicit(cause) = self.infer_cause(record, directory) {
+            self.replace_causes(id, cause);
         }
-        self.tie_election(id, noted);
-        if let Note::Kubectl { command, outcome: None } = &noted.note {
-            self.file_command(id, noted.at, command);
+        self.link_election_cause(id, record);
+        if let Note::Kubectl { command, outcome: None } = &record.note {
+            self.index_command(id, record.at, command);
         }
-        if let Note::Decision(decision) = &noted.note {
-            self.decided.insert(decision.pod.clone(), id);
+        if let Note::Decision(decision) = &record.note {
+            self.decisions.insert(decision.pod.clone(), id);
         }
-        if let Note::EvictionRefused { pod, .. } = &noted.note {
+        if let Note::EvictionRefused { pod, .. } = &record.note {
             self.newest.insert((Kind::Pod, pod.clone()), id);
         }
-        if let Note::Machine(it) = &noted.note {
+        if let Note::Machine(machine) = &record.note {
             self.machines.push(id);
-            self.newest.insert((Kind::Node, ObjectKey::new("", it.machine.clone())), id);
+            self.newest.insert((Kind::Node, ObjectKey::new("", machine.machine.clone())), id);
         }
-        if let Note::Denied(denial) = &noted.note
+        if let Note::Denied(denial) = &record.note
             && !denial.object.1.name.is_empty()
         {
             self.newest.insert(denial.object.clone(), id);
         }
-        if let Note::Fault { name: "set_metric", target, .. } = &noted.note {
+        if let Note::Fault { name: "set_metric", target, .. } = &record.note {
             self.metrics.insert(target.split(" = ").next().unwrap_or_default().into(), id);
         }
-        if let Note::Fault { machines, effect, actors, pods, .. } = &noted.note {
-            self.harms.note((id, noted.at), *effect, actors, pods);
+        if let Note::Fault { machines, effect, actors, pods, .. } = &record.note {
+            self.active_faults.record_fault((id, record.at), *effect, actors, pods);
             for machine in machines.iter() {
                 self.faults.insert(machine.clone(), id);
             }
         }
     }
 
-    /// An object changed.
-    pub(super) fn change(
+    pub(super) fn record_change(
         &mut self,
-        noted: &NoteRecord<Note>,
-        change: &Change,
+        record: &NoteRecord<Note>,
+        change: &ObjectChange,
         directory: &Directory,
     ) {
         let routine = matches!(
             change.kind,
             Kind::Pod | Kind::Event | Kind::EndpointSlice | Kind::ReplicaSet | Kind::Lease
         );
-        if self.brief && routine || !matters(change) {
+        if self.brief && routine || !is_notable_change(change) {
             return;
         }
-        let id = self.add(noted, What::Changed(Box::new(change.clone())));
+        let id = self.add(record, FactKind::Changed(Box::new(change.clone())));
         if self.is_incomplete() {
             return;
         }
-        if let Some(place) = self.place_of(change.revision) {
-            self.revisions.set(place, id.0 + 1, &0);
+        if let Some(index) = self.revision_index(change.revision) {
+            self.revisions.set(index, id.0 + 1, &0);
         }
         if let Some(Object::Event(event)) = &change.new {
-            // An Event speaks about an object: it belongs to that object's story, too.
-            let about = &event.involved_object;
-            if let Some(of) = self.newest(about.kind, &about.key()) {
-                self.link(of, id);
+            // Also link an Event to the history of its involved object.
+            let involved = &event.involved_object;
+            if let Some(cause) = self.newest(involved.kind, &involved.key()) {
+                self.link(cause, id);
             }
         } else {
             let before = self.newest.insert((change.kind, change.key.clone()), id);
             if let (Kind::Pod, Some(before)) = (change.kind, before) {
-                self.earlier.insert(change.key.clone(), before);
+                self.previous.insert(change.key.clone(), before);
             }
         }
         if let (Kind::EndpointSlice, Some(slice)) = (change.kind, change.either())
@@ -334,84 +335,86 @@ impl Facts {
             let service = ObjectKey::new(change.key.namespace.clone(), service.clone());
             self.endpoints.insert(service, id);
         }
-        if restarted(change) {
-            self.harms.restarted(&change.key, noted.at);
+        if is_container_restart(change) {
+            self.active_faults.on_pod_restart(&change.key, record.at);
         }
-        if let Some(reason) = self.silence_behind(change, directory) {
+        if let Some(reason) = self.unready_cause(change, directory) {
             self.link(reason, id);
         }
     }
 
-    fn add(&mut self, noted: &NoteRecord<Note>, what: What) -> FactId {
-        // A name for a moment brings nothing about.
-        let brings_about = !matches!(what, What::Noted(Note::Bookmark(_)));
-        let fact = Fact { at: noted.at, event: noted.event, actor: noted.actor, what };
+    fn add(&mut self, record: &NoteRecord<Note>, kind: FactKind) -> FactId {
+        // A bookmark has no consequences.
+        let can_cause = !matches!(kind, FactKind::Noted(Note::Bookmark(_)));
+        let fact = Fact { at: record.at, event: record.event, actor: record.actor, what: kind };
         let id = FactId(u32::try_from(self.len()).unwrap_or(u32::MAX));
-        if let Some(forgetting) = &mut self.forgetting {
-            forgetting.push(fact);
+        if let Some(pruned) = &mut self.pruned {
+            pruned.push(fact);
             return id;
         }
         self.facts.push(fact);
-        self.web.add();
-        if let Some(cause) = self.behind(noted.event) {
+        self.graph.add_node();
+        if let Some(cause) = self.behind(record.event) {
             self.link(cause, id);
         }
-        if brings_about {
-            self.set_behind(noted.event, Some(id));
+        if can_cause {
+            self.set_event_cause(record.event, Some(id));
         }
         id
     }
 
     fn link(&mut self, cause: FactId, consequence: FactId) {
         if cause < consequence {
-            self.web.tie(cause, consequence);
+            self.graph.add_edge(cause, consequence);
         }
     }
 
-    fn set_behind(&mut self, event: EventId, fact: Option<FactId>) {
+    fn set_event_cause(&mut self, event: EventId, fact: Option<FactId>) {
         if self.brief {
-            self.behind_few.insert(event, fact);
+            self.sparse_event_causes.insert(event, fact);
         } else if let Ok(index) = usize::try_from(event.0) {
-            self.behind.set(index, fact.map_or(0, |fact| fact.0 + 1), &0);
+            self.event_causes.set(index, fact.map_or(0, |fact| fact.0 + 1), &0);
         }
     }
 }
 
-/// A fact that was stored as its number and one.
-fn stored(numbers: &Chunks<u32, 512>, index: usize) -> Option<FactId> {
+/// Reads a fact ID that is stored as ID + 1.
+fn decode_fact_id(numbers: &Chunks<u32, 512>, index: usize) -> Option<FactId> {
     numbers.get(index).and_then(|stored| stored.checked_sub(1)).map(FactId)
 }
 
 impl Facts {
-    /// When the first fault struck.
+    /// The time of the first fault.
     #[must_use]
     pub fn first_fault(&self) -> Option<SimTime> {
-        let is_fault = |fact: &&Fact| matches!(&fact.what, What::Noted(Note::Fault { .. }));
+        let is_fault = |fact: &&Fact| matches!(&fact.what, FactKind::Noted(Note::Fault { .. }));
         self.iter().map(|(_, fact)| fact).find(is_fault).map(|fact| fact.at)
     }
 }
 
 impl Fact {
-    /// Whether it is a fault that can concern this pod: one that names others does not.
-    fn strikes(&self, pod: &ObjectKey) -> bool {
-        let What::Noted(Note::Fault { pods, .. }) = &self.what else { return false };
+    /// Whether this is a fault that targets `pod` or no specific pods.
+    fn is_fault_affecting(&self, pod: &ObjectKey) -> bool {
+        let FactKind::Noted(Note::Fault { pods, .. }) = &self.what else { return false };
         pods.is_empty() || pods.contains(pod)
     }
 
-    /// Whether it is about this object.
+    /// Whether the fact concerns the given object.
     #[must_use]
     pub fn is_about(&self, kind: Kind, key: &ObjectKey) -> bool {
         match &self.what {
-            What::Changed(change) => change.kind == kind && change.key == *key,
-            What::Noted(Note::EvictionRefused { pod, .. }) => kind == Kind::Pod && pod == key,
-            What::Noted(Note::Machine(it)) => kind == Kind::Node && it.machine == key.name,
-            What::Noted(Note::Denied(denial)) => denial.object == (kind, key.clone()),
-            What::Noted(Note::Restored(restored)) => {
-                let all = &restored.forgotten;
-                let mut all = all.made.iter().chain(&all.deleted).chain(&all.changed);
-                all.any(|own| own.kind == kind && own.key == *key)
+            FactKind::Changed(change) => change.kind == kind && change.key == *key,
+            FactKind::Noted(Note::EvictionRefused { pod, .. }) => kind == Kind::Pod && pod == key,
+            FactKind::Noted(Note::Machine(machine)) => {
+                kind == Kind::Node && machine.machine == key.name
             }
-            What::Noted(_) => false,
+            FactKind::Noted(Note::Denied(denial)) => denial.object == (kind, key.clone()),
+            FactKind::Noted(Note::Restored(restored)) => {
+                let losses = &restored.forgotten;
+                let mut losses = losses.made.iter().chain(&losses.deleted).chain(&losses.changed);
+                losses.any(|object| object.kind == kind && object.key == *key)
+            }
+            FactKind::Noted(_) => false,
         }
     }
 }

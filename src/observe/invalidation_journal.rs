@@ -1,26 +1,26 @@
-//! The journal of recent changes, from which a reader learns what it must evaluate again.
+//! A journal of recent changes that tells readers what to re-evaluate.
 
 use std::sync::Arc;
 
 use crate::wire::audit_event::AuditEvent;
 
-use super::committed_state::Change;
+use super::committed_state::ObjectChange;
 
 /// The journal is emptied between two events once it is this long, so a checkpoint copies little.
 const ENTRIES_MAX: usize = 64;
 
 /// One change to the state that predicates read.
 #[derive(Clone, Debug)]
-pub enum Entry {
+pub enum JournalEntry {
     /// An object was created, updated or deleted.
-    Object(Change),
+    Object(ObjectChange),
     /// The leader of etcd or the holder of a leader-election Lease may have changed.
     Leaders,
-    /// A command began or was answered.
+    /// A command started or finished.
     Command,
     /// An API server wrote an audit event.
     Audit(Arc<AuditEvent>),
-    /// A property of etcd broke, or etcd began or ceased to be converged or to serve.
+    /// An etcd property was violated, or etcd's convergence or availability changed.
     Etcd,
     /// A container wrote a file.
     File,
@@ -28,13 +28,13 @@ pub enum Entry {
 
 /// The latest changes, numbered from the beginning of the run.
 #[derive(Clone, Debug, Default)]
-pub struct Journal {
+pub struct InvalidationJournal {
     /// The number of the first entry that is still kept.
     first: usize,
-    entries: Vec<Entry>,
+    entries: Vec<JournalEntry>,
 }
 
-impl Journal {
+impl InvalidationJournal {
     /// The number of the next entry.
     #[inline]
     #[must_use]
@@ -42,13 +42,14 @@ impl Journal {
         self.first + self.entries.len()
     }
 
-    /// The entries from `position` on. None if some are gone: then anything may have changed.
+    /// The entries from `position` on. Returns `None` if some were dropped, in which case anything may have
+    /// changed.
     #[must_use]
-    pub fn since(&self, position: usize) -> Option<&[Entry]> {
+    pub fn since(&self, position: usize) -> Option<&[JournalEntry]> {
         self.entries.get(position.checked_sub(self.first)?..)
     }
 
-    pub(super) fn push(&mut self, entry: Entry) {
+    pub(super) fn push(&mut self, entry: JournalEntry) {
         self.entries.push(entry);
     }
 

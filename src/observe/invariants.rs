@@ -1,10 +1,10 @@
 //! Invariants that are checked at every step against a history kept outside the actors.
 //!
-//! Raft, by index and term: at most one leader per term; one vote per term, over restarts too; a leader
-//! never cuts its own log; a new leader has every committed entry; nobody cuts a committed entry, or
-//! commits or applies another one at its index. In the runs that are about etcd, `etcd_checks` takes
-//! their place and checks much more. Cluster: pods on a node never ask for more than it has;
-//! an object's identity never changes under its name without a deletion; no pod changes its node.
+//! Raft, by index and term: at most one leader per term; one vote per term, even across restarts; a leader
+//! never truncates its log; a new leader has every committed entry; a committed entry is never truncated, and
+//! no other is committed or applied at its index. In etcd-focused runs, the more thorough `etcd_checks`
+//! replaces these. Cluster: pod requests never exceed a node's allocatable resources; an object's UID never
+//! changes without a deletion; a pod never changes its node.
 //!
 //! Source: Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 3.
 
@@ -20,286 +20,319 @@ use crate::kernel::{EventId, KernelNote, OrderedMap, SharedMap, Slot};
 use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
 
-use super::committed_state::{Change, Model};
-use super::raft_log_terms::Terms;
+use super::committed_state::{CommittedState, ObjectChange};
+use super::raft_log_terms::LogTerms;
 
-/// A law that was broken.
+/// A violation of an invariant.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Violation {
-    /// Its name, as in the header of this file.
+pub struct InvariantViolation {
+    /// The name of the invariant.
     pub law: &'static str,
-    /// When.
+    /// The time of the violation.
     pub at: SimTime,
-    /// While which event was handled.
+    /// The event being handled at the time.
     pub event: EventId,
-    /// What was seen.
+    /// A description of the observed state.
     pub seen: String,
 }
 
-/// The ghost history and what broke so far.
+/// The history needed to check the invariants, and the violations so far.
 #[derive(Clone, Debug, Default)]
 pub struct Invariants {
-    violations: Vec<Violation>,
+    violations: Vec<InvariantViolation>,
     leaders: OrderedMap<u64, u64>,
     votes: OrderedMap<(u64, u64), u64>,
-    /// The vote that each process is writing to its disk: a crash takes it back before anybody hears of it.
+    /// The vote that each process is persisting. A crash discards it before it is sent.
     unsynced: OrderedMap<Slot, (u64, u64)>,
-    /// The vote in the last write that ended. It is lost after all if that write was torn.
+    /// The vote in the last completed write. It is discarded if that write was torn.
     last_written: Option<(u64, u64)>,
     /// Whether `etcd_checks` runs.
     pub(super) skips_raft: bool,
     roles: OrderedMap<u64, (u64, RaftRole)>,
     /// The logs, as members wrote them: index to term.
-    logs: OrderedMap<u64, Terms>,
-    /// Decided entries: index to term.
-    committed: Terms,
-    commit_of: OrderedMap<u64, u64>,
-    /// What the pods on each node ask for: processors [m], memory \[bytes\], pods.
-    asked: SharedMap<Str, [i64; 3]>,
-    /// Nodes that a pod named by itself: what is too much there the kubelet turns away.
-    named: SharedMap<Str, ()>,
+    logs: OrderedMap<u64, LogTerms>,
+    /// The term of each committed index.
+    committed: LogTerms,
+    commit_indexes: OrderedMap<u64, u64>,
+    /// The total pod requests on each node: CPU in millicores, memory in bytes, and pods.
+    requested: SharedMap<Str, [i64; 3]>,
+    /// Nodes with pods that bypassed the scheduler. There the kubelet rejects pods that do not fit.
+    directly_bound: SharedMap<Str, ()>,
 }
 
 impl Invariants {
-    /// What broke so far, in order.
+    /// The violations so far, in order.
     #[must_use]
-    pub fn violations(&self) -> &[Violation] {
+    pub fn violations(&self) -> &[InvariantViolation] {
         &self.violations
     }
 
-    /// A note was taken.
-    pub(super) fn note(&mut self, noted: &NoteRecord<Note>) {
+    pub(super) fn check_note(&mut self, record: &NoteRecord<Note>) {
         if self.skips_raft {
             return;
         }
-        if let Note::Raft(raft) = &noted.note {
-            self.raft(noted, raft);
+        if let Note::Raft(raft) = &record.note {
+            self.check_raft_note(record, raft);
         }
-        if let Note::Kernel(KernelNote::Crashed(slot)) = &noted.note
+        if let Note::Kernel(KernelNote::Crashed(slot)) = &record.note
             && let Some(vote) = self.unsynced.remove(slot)
         {
             self.votes.remove(&vote);
         }
-        if let Note::Fault { name: "write_torn", .. } = &noted.note
+        if let Note::Fault { name: "write_torn", .. } = &record.note
             && let Some(vote) = self.last_written.take()
         {
             self.votes.remove(&vote);
         }
-        if let Note::Restored(_) = &noted.note {
-            self.begin_anew();
+        if let Note::Restored(_) = &record.note {
+            self.reset_raft_history();
         }
     }
 
-    /// Another cluster of etcd: its terms and logs begin again.
-    fn begin_anew(&mut self) {
+    /// A restore creates a new etcd cluster, whose terms and logs start over.
+    fn reset_raft_history(&mut self) {
         let violations = std::mem::take(&mut self.violations);
-        let (asked, named) = (std::mem::take(&mut self.asked), std::mem::take(&mut self.named));
-        *self = Invariants { violations, asked, named, ..Invariants::default() };
+        let (requested, directly_bound) =
+            (std::mem::take(&mut self.requested), std::mem::take(&mut self.directly_bound));
+        *self = Invariants { violations, requested, directly_bound, ..Invariants::default() };
     }
 
-    fn raft(&mut self, noted: &NoteRecord<Note>, note: &RaftNote) {
+    fn check_raft_note(&mut self, record: &NoteRecord<Note>, note: &RaftNote) {
         match note {
-            RaftNote::Role { member, term, role, .. } => self.role(noted, *member, *term, *role),
+            RaftNote::Role { member, term, role, .. } => {
+                self.check_role(record, *member, *term, *role)
+            }
             RaftNote::Voted { member, term, candidate } => {
-                self.unsynced.insert(noted.actor, (*member, *term));
+                self.unsynced.insert(record.actor, (*member, *term));
                 let before = self.votes.insert((*member, *term), *candidate);
                 if let Some(before) = before.filter(|before| before != candidate) {
-                    self.broken("one-vote-per-term", noted, || {
+                    self.report("one-vote-per-term", record, || {
                         format!("member {member} voted for {before} and {candidate} in term {term}")
                     });
                 }
             }
             RaftNote::Appended { member, entries, truncated_from } => {
-                self.appended(noted, *member, entries, *truncated_from);
+                self.check_append(record, *member, entries, *truncated_from);
             }
             RaftNote::Committed { member, index, term } => {
-                self.committed(noted, *member, *index, *term);
+                self.check_commit(record, *member, *index, *term);
             }
             RaftNote::AppliedEntry { member, index, term } => {
-                let decided = self.committed.get(*index);
-                if decided.is_some_and(|decided| decided != *term) {
-                    self.broken("state-machine-safety", noted, || {
-                        format!("member {member} applied term {term} at {index}, decided was {decided:?}")
+                let committed = self.committed.get(*index);
+                if committed.is_some_and(|committed| committed != *term) {
+                    self.report("state-machine-safety", record, || {
+                        format!("member {member} applied term {term} at {index}, decided was {committed:?}")
                     });
                 }
             }
             RaftNote::Restored { member, index, term } => {
                 let log = self.logs.entry(*member).or_default();
-                log.forget_to(*index);
+                log.compact_to(*index);
                 log.insert(*index, *term);
             }
             RaftNote::Persisted { .. } => {
-                self.last_written = self.unsynced.remove(&noted.actor);
+                self.last_written = self.unsynced.remove(&record.actor);
             }
         }
     }
 
-    fn role(&mut self, noted: &NoteRecord<Note>, member: u64, term: u64, role: RaftRole) {
+    fn check_role(&mut self, record: &NoteRecord<Note>, member: u64, term: u64, role: RaftRole) {
         self.roles.insert(member, (term, role));
         if role != RaftRole::Leader {
             return;
         }
         let other = *self.leaders.entry(term).or_insert(member);
         if other != member {
-            self.broken("election-safety", noted, || {
+            self.report("election-safety", record, || {
                 format!("members {other} and {member} both lead term {term}")
             });
         }
         let log = self.logs.entry(member).or_default();
-        let lowest = log.first().unwrap_or(0);
-        let missing = self.committed.from(lowest).find_map(|(first, last, of)| {
-            let index = log.differ(&self.committed, first, last)?;
-            Some((index, of))
+        let lowest = log.first_index().unwrap_or(0);
+        let missing = self.committed.runs_from(lowest).find_map(|(first, last, entry_term)| {
+            let index = log.first_difference(&self.committed, first, last)?;
+            Some((index, entry_term))
         });
-        if let Some((index, of)) = missing {
-            self.broken("leader-completeness", noted, || {
-                format!("leader {member} of term {term} lacks entry {index} of term {of}")
+        if let Some((index, entry_term)) = missing {
+            self.report("leader-completeness", record, || {
+                format!("leader {member} of term {term} lacks entry {index} of term {entry_term}")
             });
         }
     }
 
-    fn appended(
+    fn check_append(
         &mut self,
-        noted: &NoteRecord<Note>,
+        record: &NoteRecord<Note>,
         member: u64,
         entries: &[(u64, u64)],
         truncated_from: Option<u64>,
     ) {
-        let leads = matches!(self.roles.get(&member), Some((_, RaftRole::Leader)));
+        let is_leader = matches!(self.roles.get(&member), Some((_, RaftRole::Leader)));
         let log = self.logs.entry(member).or_default();
-        let cut = truncated_from.map(|from| log.cut_off(from)).unwrap_or_default();
+        let truncated = truncated_from.map(|from| log.split_off(from)).unwrap_or_default();
         for (index, term) in entries {
             log.insert(*index, *term);
         }
         if truncated_from.is_none() {
             return;
         }
-        if leads && cut.first().is_some() {
-            self.broken("leader-append-only", noted, || format!("leader {member} cut its log"));
+        if is_leader && truncated.first_index().is_some() {
+            self.report("leader-append-only", record, || format!("leader {member} cut its log"));
         }
-        let decided = cut.from(0).find_map(|(first, last, term)| {
+        let committed = truncated.runs_from(0).find_map(|(first, last, term)| {
             (first..=last).find(|index| self.committed.get(*index) == Some(term))
         });
-        if let Some(index) = decided {
-            self.broken("commit-durability", noted, || {
+        if let Some(index) = committed {
+            self.report("commit-durability", record, || {
                 format!("member {member} cut the decided entry {index}")
             });
         }
     }
 
-    fn committed(&mut self, noted: &NoteRecord<Note>, member: u64, index: u64, term: u64) {
-        let before = self.commit_of.insert(member, index).unwrap_or(0);
+    fn check_commit(&mut self, record: &NoteRecord<Note>, member: u64, index: u64, term: u64) {
+        let before = self.commit_indexes.insert(member, index).unwrap_or(0);
         let log = self.logs.entry(member).or_default();
-        // Nearly always all that is new lies in the leader's own term, as did what was decided last.
-        if log.ends_with(before.min(index), index, term)
-            && self.committed.reach(before, index, term)
+        // Fast path: the new entries and the last committed one are all in the leader's term.
+        if log.last_run_covers(before.min(index), index, term)
+            && self.committed.try_extend_last_run(before, index, term)
         {
             return;
         }
-        let fresh = log.from(before + 1).take_while(|(first, ..)| *first <= index);
+        let fresh = log.runs_from(before + 1).take_while(|(first, ..)| *first <= index);
         let fresh: Vec<_> = fresh.chain([(index, index, term)]).collect();
-        for (first, last, of) in fresh {
+        for (first, last, entry_term) in fresh {
             for at in first..=last.min(index) {
-                let decided = self.committed.get(at);
-                if decided.is_none() {
-                    self.committed.insert(at, of);
+                let committed = self.committed.get(at);
+                if committed.is_none() {
+                    self.committed.insert(at, entry_term);
                 }
-                if let Some(decided) = decided.filter(|decided| *decided != of) {
-                    self.broken("state-machine-safety", noted, || {
-                        format!("member {member} decided term {of} at {at}, others term {decided}")
+                if let Some(committed) = committed.filter(|committed| *committed != entry_term) {
+                    self.report("state-machine-safety", record, || {
+                        format!("member {member} decided term {entry_term} at {at}, others term {committed}")
                     });
                 }
             }
         }
     }
 
-    /// An object was there before the run. A cluster may have begun with more on a node than it has.
-    pub(super) fn know(&mut self, change: &Change) {
+    /// Records an object that existed before the run. The initial state may overcommit a node.
+    pub(super) fn record_initial(&mut self, change: &ObjectChange) {
         let pod = change.new.as_ref().and_then(Pod::of);
-        let placed = pod.filter(|pod| !pod.spec.node_name.is_empty() && !pod.is_terminal());
-        if let Some(pod) = placed {
-            let asked = self.asked.get_or_default(&pod.spec.node_name);
-            asked.iter_mut().zip(requests(pod)).for_each(|(sum, part)| *sum += part);
+        let bound = pod.filter(|pod| !pod.spec.node_name.is_empty() && !pod.is_terminal());
+        if let Some(pod) = bound {
+            let requested = self.requested.get_or_default(&pod.spec.node_name);
+            requested.iter_mut().zip(pod_requests(pod)).for_each(|(sum, part)| *sum += part);
         }
     }
 
-    /// An object changed.
-    pub(super) fn change(&mut self, at: SimTime, change: &Change, model: &Model) {
+    pub(super) fn check_change(
+        &mut self,
+        at: SimTime,
+        change: &ObjectChange,
+        model: &CommittedState,
+    ) {
         if change.kind == Kind::Pod {
             let sides = [&change.old, &change.new].map(|side| side.as_ref().and_then(Pod::of));
-            self.pod(at, change, sides.map(|pod| pod.map(AsRef::as_ref)), model);
+            self.check_pod_change(at, change, sides.map(|pod| pod.map(AsRef::as_ref)), model);
         }
     }
 
-    fn pod(&mut self, at: SimTime, change: &Change, [old, new]: [Option<&Pod>; 2], model: &Model) {
-        let placed = |pod: &Pod| !pod.spec.node_name.is_empty() && !pod.is_terminal();
+    fn check_pod_change(
+        &mut self,
+        at: SimTime,
+        change: &ObjectChange,
+        [old, new]: [Option<&Pod>; 2],
+        model: &CommittedState,
+    ) {
+        let bound = |pod: &Pod| !pod.spec.node_name.is_empty() && !pod.is_terminal();
         if let (Some(old), Some(new)) = (&old, &new) {
             if old.metadata.uid != new.metadata.uid {
-                self.broken_at("identity", at, || format!("{} has a new uid", change.key));
+                self.report_at("identity", at, || format!("{} has a new uid", change.key));
             }
             if !old.spec.node_name.is_empty() && old.spec.node_name != new.spec.node_name {
-                self.broken_at("a pod never moves", at, || format!("{} moved", change.key));
+                self.report_at("a pod never moves", at, || format!("{} moved", change.key));
             }
         }
         if let (None, Some(new)) = (&old, &new)
             && !new.spec.node_name.is_empty()
         {
-            self.named.insert(new.spec.node_name.clone(), ());
+            self.directly_bound.insert(new.spec.node_name.clone(), ());
         }
-        let was = old.is_some_and(placed);
-        let is = new.is_some_and(placed);
-        if was == is {
+        let was_bound = old.is_some_and(bound);
+        let is_bound = new.is_some_and(bound);
+        if was_bound == is_bound {
             return;
         }
-        let Some(pod) = new.filter(|_| is).or(old) else { return };
-        let sign = if is { 1 } else { -1 };
+        let Some(pod) = new.filter(|_| is_bound).or(old) else { return };
+        let sign = if is_bound { 1 } else { -1 };
         let node = &pod.spec.node_name;
-        let asked = self.asked.get_or_default(node);
-        for (sum, part) in asked.iter_mut().zip(requests(pod)) {
+        let requested = self.requested.get_or_default(node);
+        for (sum, part) in requested.iter_mut().zip(pod_requests(pod)) {
             *sum += sign * part;
         }
-        let asked = *asked;
-        if is && self.named.get(node).is_none() {
-            self.check_capacity(at, node, asked, model);
+        let requested = *requested;
+        if is_bound && self.directly_bound.get(node).is_none() {
+            self.check_capacity(at, node, requested, model);
         }
     }
 
-    fn check_capacity(&mut self, at: SimTime, node: &Str, asked: [i64; 3], model: &Model) {
+    fn check_capacity(
+        &mut self,
+        at: SimTime,
+        node: &Str,
+        requested: [i64; 3],
+        model: &CommittedState,
+    ) {
         let key = crate::api::ObjectKey::new("", node.clone());
         let Some(Object::Node(object)) = model.get(Kind::Node, &key) else { return };
         let allocatable = &object.status.allocatable;
-        let have = [
+        let capacity = [
             allocatable
                 .get(&well_known_constants::CPU)
                 .map_or(0, crate::api::Quantity::milli_value),
             allocatable.get(&well_known_constants::MEMORY).map_or(0, crate::api::Quantity::value),
             allocatable.get(&well_known_constants::PODS).map_or(0, crate::api::Quantity::value),
         ];
-        if asked.iter().zip(have).any(|(asked, have)| *asked > have) {
-            self.broken_at("no overcommitment", at, || {
-                format!("{node}: asked for {asked:?} of {have:?} (CPU m, memory, pods)")
+        if requested.iter().zip(capacity).any(|(requested, capacity)| *requested > capacity) {
+            self.report_at("no overcommitment", at, || {
+                format!("{node}: asked for {requested:?} of {capacity:?} (CPU m, memory, pods)")
             });
         }
     }
 
-    fn broken(
+    fn report(
         &mut self,
-        law: &'static str,
-        noted: &NoteRecord<Note>,
-        seen: impl FnOnce() -> String,
+        invariant: &'static str,
+        record: &NoteRecord<Note>,
+        describe: impl FnOnce() -> String,
     ) {
-        self.violations.push(Violation { law, at: noted.at, event: noted.event, seen: seen() });
+        self.violations.push(InvariantViolation {
+            law: invariant,
+            at: record.at,
+            event: record.event,
+            seen: describe(),
+        });
     }
 
-    fn broken_at(&mut self, law: &'static str, at: SimTime, seen: impl FnOnce() -> String) {
-        self.violations.push(Violation { law, at, event: EventId::NONE, seen: seen() });
+    fn report_at(
+        &mut self,
+        invariant: &'static str,
+        at: SimTime,
+        describe: impl FnOnce() -> String,
+    ) {
+        self.violations.push(InvariantViolation {
+            law: invariant,
+            at,
+            event: EventId::NONE,
+            seen: describe(),
+        });
     }
 }
 
-/// What a pod asks for: processors [m], memory \[bytes\], one pod. An independent, plain sum, so
-/// that an error in the scheduler's own arithmetic would show.
-fn requests(pod: &Pod) -> [i64; 3] {
-    let of = |container: &crate::api::Container| {
+/// A pod's requests: CPU in millicores, memory in bytes, and one pod. Computed independently, to expose
+/// errors in the scheduler's arithmetic.
+fn pod_requests(pod: &Pod) -> [i64; 3] {
+    let requests_of = |container: &crate::api::Container| {
         let requests = &container.resources.requests;
         [
             requests.get(&well_known_constants::CPU).map_or(0, crate::api::Quantity::milli_value),
@@ -308,7 +341,7 @@ fn requests(pod: &Pod) -> [i64; 3] {
     };
     let mut sum = [0i64; 2];
     for container in pod.spec.containers.iter() {
-        let part = of(container);
+        let part = requests_of(container);
         sum = [sum[0] + part[0], sum[1] + part[1]];
     }
     [sum[0], sum[1], 1]

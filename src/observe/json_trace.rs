@@ -9,18 +9,18 @@ use serde_json::{Map, Value};
 
 use crate::cluster::Directory;
 
-use super::fact_fields::tell;
+use super::fact_fields::describe_fact;
 use super::facts::{FactId, Facts};
 
-/// The version of the lines' schema; it grows when a key changes its meaning.
+/// The schema version of the trace. Incremented when a key changes its meaning.
 pub const TRACE_SCHEMA: u32 = 1;
 
-/// The lines of one fact, without line ends.
+/// Formats a fact as JSON lines, without trailing newlines.
 #[must_use]
 pub fn trace_lines(facts: &Facts, id: FactId, directory: &Directory) -> Vec<String> {
     let Some(fact) = facts.get(id) else { return Vec::new() };
     let causes: Vec<Value> = facts.causes(id).map(|cause| cause.0.into()).collect();
-    let line = |told: super::fact_fields::FactFields| {
+    let line = |entry: super::fact_fields::FactFields| {
         let mut map = Map::new();
         map.insert("v".into(), TRACE_SCHEMA.into());
         map.insert("n".into(), id.0.into());
@@ -28,14 +28,14 @@ pub fn trace_lines(facts: &Facts, id: FactId, directory: &Directory) -> Vec<Stri
         map.insert("event".into(), fact.event.0.into());
         map.insert("causes".into(), causes.clone().into());
         map.insert("actor".into(), directory.name(fact.actor).as_str().into());
-        map.insert("what".into(), told.what.into());
-        if let Some((kind, key)) = told.object {
+        map.insert("what".into(), entry.what.into());
+        if let Some((kind, key)) = entry.object {
             map.insert("object".into(), format!("{kind} {key}").into());
         }
-        for (name, value) in told.fields {
+        for (name, value) in entry.fields {
             map.insert(name.into(), value.into());
         }
         Value::Object(map).to_string()
     };
-    tell(fact, directory).into_iter().map(line).collect()
+    describe_fact(fact, directory).into_iter().map(line).collect()
 }

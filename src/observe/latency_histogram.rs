@@ -12,20 +12,20 @@ pub struct Latency {
 }
 
 impl Latency {
-    /// Counts one duration.
+    /// Records one duration.
     pub fn add(&mut self, span: Span) {
-        *self.buckets.entry(bucket(span)).or_default() += 1;
+        *self.buckets.entry(bucket_index(span)).or_default() += 1;
         self.count += 1;
         self.longest = self.longest.max(span);
     }
 
-    /// How many durations were counted.
+    /// The number of recorded durations.
     #[must_use]
     pub fn count(&self) -> u64 {
         self.count
     }
 
-    /// The durations that were counted since this histogram was `earlier`.
+    /// The durations recorded since the snapshot `earlier`.
     #[doc(hidden)]
     #[must_use]
     pub fn since(&self, earlier: &Latency) -> Latency {
@@ -34,15 +34,15 @@ impl Latency {
         Latency { buckets: buckets.collect(), count: self.count - earlier.count, ..*self }
     }
 
-    /// The duration that `percent` of all stay below (or at), to the bucket's upper end.
+    /// The given percentile, rounded up to its bucket's upper bound.
     #[must_use]
     pub fn percentile(&self, percent: u64) -> Option<Span> {
-        let wanted = (self.count * percent).div_ceil(100).max(1);
-        let mut seen = 0;
+        let rank = (self.count * percent).div_ceil(100).max(1);
+        let mut cumulative = 0;
         for (bucket, count) in &self.buckets {
-            seen += count;
-            if seen >= wanted {
-                return Some(upper_end(*bucket).min(self.longest));
+            cumulative += count;
+            if cumulative >= rank {
+                return Some(upper_bound(*bucket).min(self.longest));
             }
         }
         None
@@ -50,14 +50,14 @@ impl Latency {
 }
 
 /// Four buckets for each doubling, in microseconds.
-fn bucket(span: Span) -> u32 {
+fn bucket_index(span: Span) -> u32 {
     let micros = (span.as_nanos() / 1_000).max(1);
     let doublings = 63 - micros.leading_zeros();
     let quarter = if doublings >= 2 { micros >> (doublings - 2) & 3 } else { 0 };
     doublings * 4 + u32::try_from(quarter).unwrap_or(0)
 }
 
-fn upper_end(bucket: u32) -> Span {
+fn upper_bound(bucket: u32) -> Span {
     let (doublings, quarter) = (bucket / 4, u64::from(bucket % 4));
     Span::micros(((5 + quarter) << doublings) / 4)
 }
@@ -67,15 +67,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn percentiles_are_near_the_truth() {
+    fn percentiles_are_within_one_bucket() {
         let mut latency = Latency::default();
         for millis in 1..=1000 {
             latency.add(Span::millis(millis));
         }
         for percent in [50, 90, 99] {
-            let got = latency.percentile(percent).map_or(0, Span::as_millis);
-            let want = percent * 10;
-            assert!(got >= want && got * 100 <= want * 125, "p{percent}: {got} for {want}");
+            let actual = latency.percentile(percent).map_or(0, Span::as_millis);
+            let expected = percent * 10;
+            assert!(
+                actual >= expected && actual * 100 <= expected * 125,
+                "p{percent}: {actual} for {expected}"
+            );
         }
         assert_eq!(Latency::default().percentile(50), None);
     }

@@ -1,47 +1,47 @@
 //! Read-only observation of a run: facts, causes, metrics and invariants.
 //!
-//! An [`Observation`] is fed by the kernel with every delivery and every note. It changes nothing
-//! of the play, so a run with observers and one without have the same digest.
+//! The kernel passes every delivery and note to an [`Observation`]. Observing does not affect the simulation,
+//! so the digest is the same with and without observers.
 //!
-//! | file | what lives there |
+//! | file | contents |
 //! |---|---|
-//! | `committed_state` | the committed truth: all objects at the last revision, as etcd decided them |
-//! | `pod_counts_by_node` | its pods by node and state, kept up with every change |
-//! | `pods_by_owner` `endpoint_slice_index` | its pods by controller, its EndpointSlices by Service, kept up with every change |
-//! | `unsettled_workloads` | its pods that wait or fail and its rollouts, kept up with every change |
-//! | `etcd_prefix_counts` | etcd's keys by folder, where they are too many to be counted at every look |
-//! | `facts` `notable_changes` `causal_graph` | notable facts, and which caused which |
-//! | `written_volume_data` | what programs have written, by where it lies |
+//! | `committed_state` | all objects at etcd's last committed revision |
+//! | `pod_counts_by_node` | incremental pod counts by node and state |
+//! | `pods_by_owner` `endpoint_slice_index` | indexes of pods by controller and EndpointSlices by Service |
+//! | `unsettled_workloads` | pending or failing pods and unfinished rollouts |
+//! | `etcd_prefix_counts` | incremental counts of etcd's keys by prefix |
+//! | `facts` `notable_changes` `causal_graph` | notable facts and their causes |
+//! | `written_volume_data` | files written by containers, by storage location |
 //! | `api_call_boundaries` | which messages begin and end a call |
-//! | `service_requests_per_second` | requests second by second, and of late by machine |
-//! | `request_network_paths` | the whole way of each client's last requests, and which pods answered |
+//! | `service_requests_per_second` | requests per second, and recent requests by machine |
+//! | `request_network_paths` | the network paths of each client's latest requests |
 //! | `active_faults` | which fault silences whom |
-//! | `fact_fields` | what a fact says, in words for programs and named values |
-//! | `message_log` `timer_names` | the last messages and API calls, one by one; what timers are for |
-//! | `etcd_nospace_alarm` | when etcd is full |
+//! | `fact_fields` | structured descriptions of facts |
+//! | `message_log` `timer_names` | recent messages and API calls; timer names |
+//! | `etcd_nospace_alarm` | detection of the NOSPACE alarm |
 //! | `json_trace` | facts as JSON lines |
 //! | `audit_log` | the audit trail as JSON |
 //! | `availability_stats` `latency_histogram` | counts and durations: requests, leaderless time, recovery |
 //! | `invalidation_journal` | the latest changes, for readers that evaluate incrementally |
-//! | `etcd_operation_history` | what clients asked etcd and were told |
-//! | `operating_cost` | commands that people typed, and how long the shop was closed |
-//! | `invariants` `raft_log_terms` | laws of Raft and of the cluster, checked at every step |
+//! | `etcd_operation_history` | etcdctl commands and their results |
+//! | `operating_cost` | manual commands and downtime |
+//! | `invariants` `raft_log_terms` | Raft and cluster invariants, checked at every step |
 //! | `etcd_checks` | all safety properties of Raft and etcd, in the runs that are about etcd |
-//! | `causal_chain` | chains of causes in answer to "why is this so?" |
+//! | `causal_chain` | causal chains that explain an object's state |
 //!
-//! Causes: every event names the event that sent it. Most events are not notable, so each one
-//! inherits the nearest notable fact from its cause. Three ways would lead to a stranger, and are
-//! cut: a watch message takes the fact of the revision it carries, since etcd batches writes; the
-//! answer to a call goes on from whatever the call was made for, so that what one command makes
-//! does not look like a chain; and work that waited in a queue goes on from what brought it there
-//! ([`Note::Because`]), not from whatever set the timer.
+//! Causes: every event records the event that sent it. Most events are not notable, so each inherits the
+//! nearest notable fact from its cause. Three cases would yield an unrelated cause and are handled specially.
+//! A watch event takes the fact of its revision, because etcd batches writes. A response takes the cause of
+//! its request, so that the effects of one command do not form a chain. Queued work takes the cause that
+//! enqueued it ([`Note::Because`]), not the one that set the timer.
 //!
 //! Layer: 5
 //! Imports: kernel, api, wire, cluster, raft, etcd
 
 #![warn(missing_docs)]
 
-// A package of its own, since it hears of every event; its paths are spelled as in the other packages.
+// A separate package, because it runs for every event. The alias keeps its paths the same as in the other
+// packages.
 extern crate self as observe;
 use prova_engine::{api, cluster, etcd, kernel, raft, wire};
 
@@ -54,6 +54,7 @@ mod causal_chain;
 mod causal_graph;
 mod committed_state;
 mod endpoint_slice_index;
+#[expect(missing_docs, reason = "the checkers are re-exported as hidden")]
 mod etcd_checks;
 mod etcd_nospace_alarm;
 mod etcd_operation_history;
@@ -79,25 +80,29 @@ mod written_volume_data;
 
 pub use audit_log::audit_json;
 pub use availability_stats::{Metrics, RequestCounts};
-pub use causal_chain::{Reason, chain, explain, explain_held};
-pub use committed_state::{Change, Model, is_of_system};
-#[doc(hidden)]
-pub use etcd_checks::{Base, EtcdChecks, Evidence, Inspect, LoadCounts, Marks};
+pub use causal_chain::{CausalChainEntry, chain, explain, explain_with_blocker};
+pub use committed_state::{CommittedState, ObjectChange, is_system_pod};
 pub use etcd_checks::{BrokenProperty, Situation};
 #[doc(hidden)]
+pub use etcd_checks::{
+    EtcdChecks, Evidence, InspectMember, LoadCounts, ObservedMemberState, StoreBaseline,
+};
+#[doc(hidden)]
 pub use etcd_nospace_alarm::ETCD_FULL;
-pub use etcd_operation_history::{History, Operation};
-pub use etcd_prefix_counts::{Folder, Folders};
-pub use fact_fields::{FactFields, columns, lost_name, role_name, tell, used};
-pub use facts::{Fact, FactId, Facts, What};
-pub use invariants::{Invariants, Violation};
+pub use etcd_operation_history::{EtcdctlHistory, EtcdctlOperation};
+pub use etcd_prefix_counts::{PrefixCounts, PrefixStats};
+pub use fact_fields::{
+    FactFields, describe_fact, format_quota_usage, loss_reason_name, role_name, status_columns,
+};
+pub use facts::{Fact, FactId, FactKind, Facts};
+pub use invariants::{InvariantViolation, Invariants};
 pub use json_trace::{TRACE_SCHEMA, trace_lines};
 pub use latency_histogram::Latency;
-pub use message_log::{Call, Delivery, MessageLog};
-pub use operating_cost::Upkeep;
-pub use pod_counts_by_node::{Alike, Asked, Health, PodState, Tally};
-pub use request_network_paths::{ClientWays, Way, Ways};
-pub use service_requests_per_second::{Answers, Flow};
+pub use message_log::{Delivery, LoggedCall, MessageLog};
+pub use operating_cost::OperatingCostTracker;
+pub use pod_counts_by_node::{PodCountsByNode, PodHealth, PodState, PodStateGroup, RequestTotals};
+pub use request_network_paths::{ClientRequestPaths, RequestPath, RequestPaths};
+pub use service_requests_per_second::{RequestsPerSecond, ResponseCounts};
 pub use unsettled_workloads::Backlog;
 pub use written_volume_data::Disks;
 
@@ -120,76 +125,76 @@ use crate::wire::Msg;
 use crate::wire::Note;
 use crate::wire::audit_event::AuditEvent;
 use crate::wire::observer_notes::{AppliedRevision, RaftNote};
-use invalidation_journal::{Entry, Journal};
+use invalidation_journal::{InvalidationJournal, JournalEntry};
 
 #[doc(hidden)]
 pub use crate::aliases::root::*;
 
-/// Everything that is observed of one run; a value, like the run itself.
+/// All observations of one run. Cloneable, like the run itself.
 #[derive(Clone, Debug)]
 pub struct Observation {
-    /// Who is who.
+    /// The names and roles of the actors.
     pub directory: Directory,
-    /// The committed truth.
-    pub model: Model,
-    /// etcd's keys by folder; kept only where somebody has asked for it.
-    pub folders: Option<Folders>,
-    /// What happened, and why.
+    /// All objects at the last committed revision.
+    pub model: CommittedState,
+    /// etcd's key counts by prefix, if enabled.
+    pub folders: Option<PrefixCounts>,
+    /// Notable facts and their causes.
     pub facts: Facts,
-    /// How much.
+    /// Counters and latencies.
     pub metrics: Metrics,
-    /// What it took to keep the clients served.
-    pub upkeep: Upkeep,
-    /// Requests second by second.
-    pub flow: Flow,
-    /// The ways that requests took.
-    pub ways: Ways,
-    /// Whether the laws held.
+    /// Manual commands and downtime.
+    pub upkeep: OperatingCostTracker,
+    /// Requests per second.
+    pub flow: RequestsPerSecond,
+    /// The network paths of requests.
+    pub ways: RequestPaths,
+    /// The invariant checks and their violations.
     pub invariants: Invariants,
-    /// The last messages and calls, one by one.
+    /// The most recent messages and API calls.
     pub tape: MessageLog,
-    /// What programs have written.
+    /// The files written by containers.
     pub disks: Disks,
-    /// What typed commands were answered.
+    /// The finished commands and their results.
     pub answers: Chunks<(Str, Result<Str, Str>)>,
-    /// What clients asked etcd and were told.
-    pub history: History,
-    /// The audit trails of all API servers, each entry with its moment.
+    /// The `etcdctl` operations and their results.
+    pub history: EtcdctlHistory,
+    /// The timestamped audit events of all API servers.
     pub trail: Chunks<(SimTime, Arc<AuditEvent>)>,
-    /// Notes that may have changed the answer to a question.
+    /// The number of notes that may have changed a predicate's result.
     changes: u64,
-    journal: Journal,
-    alarm: etcd_nospace_alarm::Alarm,
+    journal: InvalidationJournal,
+    alarm: etcd_nospace_alarm::NoSpaceAlarm,
     last_receiver: Slot,
     etcd_checks: Option<Box<EtcdChecks>>,
-    /// The setting that excuses stale reads, for checks that begin later.
+    /// The setting that permits stale reads, saved for checks that are enabled later.
     lease_reads: Option<&'static str>,
 }
 
 impl Observation {
-    /// Nothing has been seen yet. Without full detail, Events and Leases are counted but not kept,
-    /// and the story leaves out what happens to single pods.
+    /// Creates an empty observation. Without full detail, Events and Leases are counted but not stored, and
+    /// facts about individual pods are omitted.
     #[must_use]
     pub fn new(directory: Directory, detail: Detail) -> Self {
         let brief = detail != Detail::Full;
         Observation {
             directory,
-            model: Model::new(brief),
+            model: CommittedState::new(brief),
             folders: None,
             facts: Facts::new(brief),
             metrics: Metrics::new(brief),
-            upkeep: Upkeep::default(),
-            flow: Flow::default(),
-            ways: Ways::new(brief),
+            upkeep: OperatingCostTracker::default(),
+            flow: RequestsPerSecond::default(),
+            ways: RequestPaths::new(brief),
             invariants: Invariants::default(),
             tape: MessageLog::new(brief),
             disks: Disks::default(),
             answers: Chunks::default(),
-            history: History::default(),
+            history: EtcdctlHistory::default(),
             trail: Chunks::default(),
             changes: 0,
-            journal: Journal::default(),
-            alarm: etcd_nospace_alarm::Alarm::default(),
+            journal: InvalidationJournal::default(),
+            alarm: etcd_nospace_alarm::NoSpaceAlarm::default(),
             last_receiver: Slot::OUTSIDE,
             etcd_checks: None,
             lease_reads: None,
@@ -200,13 +205,13 @@ impl Observation {
     /// called before anything is observed.
     #[doc(hidden)]
     pub fn keep_details(&mut self) {
-        (self.model, self.metrics) = (Model::new(false), Metrics::new(false));
+        (self.model, self.metrics) = (CommittedState::new(false), Metrics::new(false));
     }
 
     /// Drops the facts that a verdict does not read, and keeps further Events only if `counts_events`.
     #[doc(hidden)]
     pub fn forget(&mut self, now: SimTime, counts_events: bool) {
-        self.facts.forget(now);
+        self.facts.prune(now);
         self.metrics.drops_events = !counts_events;
     }
 
@@ -214,7 +219,7 @@ impl Observation {
     #[doc(hidden)]
     #[inline]
     #[must_use]
-    pub fn journal(&self) -> &Journal {
+    pub fn journal(&self) -> &InvalidationJournal {
         &self.journal
     }
 
@@ -226,32 +231,32 @@ impl Observation {
         self.last_receiver
     }
 
-    /// Keeps no log of single messages and calls, and no paths of requests.
+    /// Disables the message log and the recording of request paths.
     #[doc(hidden)]
     pub fn skip_message_log(&mut self) {
-        (self.tape, self.ways) = (MessageLog::new(true), Ways::new(true));
+        (self.tape, self.ways) = (MessageLog::new(true), RequestPaths::new(true));
     }
 
-    /// Takes in what was there before the run: it is true, and no news.
-    pub fn know(&mut self, standing: &AppliedRevision) {
-        for change in self.model.apply(SimTime::ZERO, standing) {
-            self.invariants.know(&change);
-            self.metrics.know(&change);
+    /// Loads the initial state without creating facts.
+    pub fn know(&mut self, initial: &AppliedRevision) {
+        for change in self.model.apply(SimTime::ZERO, initial) {
+            self.invariants.record_initial(&change);
+            self.metrics.record_initial(&change);
         }
         self.journal.invalidate();
     }
 
-    /// From now on etcd's keys are counted by folder; `standing` is what is there so far.
-    pub fn count_keys(&mut self, standing: &AppliedRevision) {
-        self.folders.insert(Folders::default()).apply(standing);
+    /// Starts counting etcd's keys by prefix, beginning with those in `initial`.
+    pub fn count_keys(&mut self, initial: &AppliedRevision) {
+        self.folders.insert(PrefixCounts::default()).apply(initial);
     }
 
-    /// A process died: whatever it led, nobody leads, though nobody says so yet.
-    fn crashed(&mut self, at: SimTime, slot: Slot) {
+    /// Clears any leadership held by a crashed process, before the cluster detects the crash.
+    fn on_crash(&mut self, at: SimTime, slot: Slot) {
         let host = self.directory.machine_of(slot).map(|machine| machine.name.clone());
         let host = host.unwrap_or_default();
         match self.directory.role(slot) {
-            // Members are numbered from 1, as etcd's Raft wants it.
+            // Raft member IDs start at 1.
             Some(ActorRole::Etcd(number)) => self.metrics.leader_lost(at, u64::from(number) + 1),
             Some(ActorRole::Scheduler(_)) => self.metrics.holder_lost(&host, "kube-scheduler"),
             Some(ActorRole::Controllers(_)) => {
@@ -274,79 +279,78 @@ impl Observation {
         }
     }
 
-    /// Grows with everything that may change the answer to a question.
+    /// A counter that increases whenever a predicate's result may have changed.
     #[inline]
     #[must_use]
     pub fn changes(&self) -> u64 {
         self.changes
     }
 
-    /// Watches the next event of a run; false when there is none. Since the loop is compiled here, it is
-    /// optimised as the observers are.
+    /// Delivers and observes the next event. Returns false if there is none. Defined here so that the loop is
+    /// compiled at this package's optimization level.
     pub fn watch_step(&mut self, sim: &mut Sim<Cluster>) -> bool {
         sim.step(self)
     }
 
-    /// Takes one note in.
-    fn take(&mut self, noted: &NoteRecord<Note>) {
-        self.invariants.note(noted);
-        self.metrics.note(noted);
-        self.upkeep.note(noted);
-        self.tape.note(noted);
-        self.ways.note(noted);
-        self.history.note(&noted.note);
-        self.changes += u64::from(matters(&noted.note));
-        if let Note::Request(request) = &noted.note {
-            self.flow.note(noted.at, request, (&self.model, &self.directory));
+    fn process_note(&mut self, record: &NoteRecord<Note>) {
+        self.invariants.check_note(record);
+        self.metrics.record_note(record);
+        self.upkeep.record_note(record);
+        self.tape.record_note(record);
+        self.ways.record_note(record);
+        self.history.record_note(&record.note);
+        self.changes += u64::from(may_affect_predicates(&record.note));
+        if let Note::Request(request) = &record.note {
+            self.flow.record_request(record.at, request, (&self.model, &self.directory));
             if request.lost.is_none()
-                && service_requests_per_second::is_near(request, &self.model, &self.directory)
+                && service_requests_per_second::is_node_local(request, &self.model, &self.directory)
             {
-                self.metrics.near(request);
+                self.metrics.record_node_local(request);
             }
             if let Some(pod) = request.pod.as_ref().filter(|_| request.keeps) {
-                self.disks.keep_order(&self.model, pod);
+                self.disks.record_order(&self.model, pod);
             }
         }
-        if let Note::Wrote { pod, container, path, text } = &noted.note {
+        if let Note::Wrote { pod, container, path, text } = &record.note {
             self.disks.write(&self.model, (pod, container), (path, text));
-            self.journal.push(Entry::File);
+            self.journal.push(JournalEntry::File);
         }
-        if let Note::Kubectl { command, outcome: Some(outcome) } = &noted.note {
+        if let Note::Kubectl { command, outcome: Some(outcome) } = &record.note {
             self.answers.push((command.clone(), outcome.clone()));
         }
-        if matches!(noted.note, Note::Kubectl { .. }) {
-            self.journal.push(Entry::Command);
+        if matches!(record.note, Note::Kubectl { .. }) {
+            self.journal.push(JournalEntry::Command);
         }
-        if matches!(noted.note, Note::Leading { .. } | Note::Raft(RaftNote::Role { .. })) {
-            self.journal.push(Entry::Leaders);
+        if matches!(record.note, Note::Leading { .. } | Note::Raft(RaftNote::Role { .. })) {
+            self.journal.push(JournalEntry::Leaders);
         }
-        if let Note::Audited(event) = &noted.note {
-            self.journal.push(Entry::Audit(event.clone()));
-            self.trail.push((noted.at, event.clone()));
+        if let Note::Audited(event) = &record.note {
+            self.journal.push(JournalEntry::Audit(event.clone()));
+            self.trail.push((record.at, event.clone()));
         }
-        if let Note::Kernel(KernelNote::Crashed(slot)) = &noted.note {
-            self.crashed(noted.at, *slot);
-            self.journal.push(Entry::Leaders);
+        if let Note::Kernel(KernelNote::Crashed(slot)) = &record.note {
+            self.on_crash(record.at, *slot);
+            self.journal.push(JournalEntry::Leaders);
         }
-        if let Note::Restored(restored) = &noted.note {
-            let changes = self.model.restore(noted.at, restored);
+        if let Note::Restored(restored) = &record.note {
+            let changes = self.model.restore(record.at, restored);
             for change in &changes {
-                self.invariants.change(noted.at, change, &self.model);
-                self.metrics.count_unready(noted.at, change);
+                self.invariants.check_change(record.at, change, &self.model);
+                self.metrics.count_unready(record.at, change);
             }
             self.journal.invalidate();
-            self.facts.restored(noted, restored.revision, &changes);
+            self.facts.record_restore(record, restored.revision, &changes);
             self.folders.iter_mut().for_each(|folders| folders.restore(restored));
-        } else if let Note::Applied(applied) = &noted.note {
+        } else if let Note::Applied(applied) = &record.note {
             self.folders.iter_mut().for_each(|folders| folders.apply(applied));
-            for change in self.model.apply(noted.at, applied) {
-                self.invariants.change(noted.at, &change, &self.model);
-                self.metrics.change(noted.at, &change);
-                self.facts.change(noted, &change, &self.directory);
-                self.journal.push(Entry::Object(change));
+            for change in self.model.apply(record.at, applied) {
+                self.invariants.check_change(record.at, &change, &self.model);
+                self.metrics.record_change(record.at, &change);
+                self.facts.record_change(record, &change, &self.directory);
+                self.journal.push(JournalEntry::Object(change));
             }
         } else {
-            self.facts.note(noted, &self.directory);
+            self.facts.record_note(record, &self.directory);
         }
     }
 }
@@ -354,27 +358,27 @@ impl Observation {
 impl Observer<Cluster> for Observation {
     fn before(&mut self, event: &Event<Msg>) {
         self.last_receiver = event.to.slot;
-        self.facts.delivery(event);
-        self.tape.before(event);
-        self.alarm.before(event);
+        self.facts.before_event(event);
+        self.tape.before_event(event);
+        self.alarm.before_event(event);
         if let Some(checks) = &mut self.etcd_checks {
-            checks.before(event, &self.directory);
+            checks.before_event(event, &self.directory);
         }
     }
 
     fn after(&mut self, world: &Cluster, notes: &mut Vec<NoteRecord<Note>>) {
         self.journal.trim();
         self.run_etcd_checks(world, notes);
-        for noted in notes.iter() {
-            self.take(noted);
+        for record in notes.iter() {
+            self.process_note(record);
         }
         notes.clear();
-        self.look_at_alarm(world);
+        self.check_nospace_alarm(world);
     }
 }
 
-/// Whether a note may change what is true: calls and most of Raft's steps do not.
-fn matters(note: &Note) -> bool {
+/// API calls and most Raft steps cannot change a predicate's result.
+fn may_affect_predicates(note: &Note) -> bool {
     match note {
         Note::Raft(raft) => matches!(raft, RaftNote::Role { .. }),
         Note::Kubectl { outcome, .. } => outcome.is_some(),

@@ -1,7 +1,7 @@
 //! A bounded log of the latest deliveries and API calls, for inspecting single messages.
 //!
-//! A tape keeps no message, only its name and what it is about. It forgets the oldest when it is
-//! full, and it is cheap to clone: whole chunks are shared.
+//! The log stores only each message's name and object. It drops the oldest entries when full, and is cheap to
+//! clone because full chunks are shared.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -28,69 +28,68 @@ use crate::wire::node_machine_messages::RuntimeIn;
 use crate::wire::observer_notes::CallNote;
 use crate::wire::traffic_client_messages::TrafficIn;
 
-use super::timer_names::chore;
+use super::timer_names::timer_name;
 
-/// Entries that share one allocation.
-const CHUNK: usize = 64;
+/// The number of entries per allocation.
+const CHUNK_LEN: usize = 64;
 /// Full chunks of deliveries that are kept: about the last 2,000.
 const DELIVERY_CHUNKS: usize = 31;
 /// Full chunks of calls that are kept: about the last 500.
 const CALL_CHUNKS: usize = 8;
 
-/// A message that was delivered or lost, or a timer that rang.
+/// A message that was delivered or lost, or a timer that fired.
 #[derive(Clone, Debug)]
 pub struct Delivery {
-    /// Its number.
+    /// The event ID.
     pub id: EventId,
-    /// The event whose handling sent it.
+    /// The event whose handler sent the message.
     pub cause: EventId,
-    /// When it arrived, or was lost.
+    /// The time of delivery or loss.
     pub at: SimTime,
-    /// Who sent it.
+    /// The sender.
     pub from: Slot,
-    /// Whom it is for.
+    /// The recipient.
     pub to: Slot,
-    /// The message's name: `RequestVote`, `WatchModified`; empty where the network lost it, since
-    /// nobody looked into it.
+    /// The message's name: `RequestVote`, `WatchModified`. Empty if it was lost in the network.
     pub word: &'static str,
-    /// What the one that reminded itself has to do: `renew`, `probe`; empty for what others sent.
+    /// The timer's purpose, such as `renew` or `probe`. Empty for other messages.
     pub chore: &'static str,
-    /// The object it is about; a list or a watch has an empty name.
+    /// The object that the message concerns. The name is empty for lists and watches.
     pub object: Option<(Kind, ObjectKey)>,
-    /// Why it never arrived.
+    /// The reason that the message was lost, if it was.
     pub lost: Option<DropReason>,
 }
 
 impl Delivery {
-    /// Whether somebody reminded itself.
+    /// Whether this is a timer, which an actor sends to itself.
     #[must_use]
     pub fn is_timer(&self) -> bool {
         self.from == self.to
     }
 }
 
-/// A call to an API server that was answered.
+/// A completed call to an API server.
 #[derive(Clone, Debug)]
-pub struct Call {
-    /// When it was answered.
+pub struct LoggedCall {
+    /// The time of the response.
     pub at: SimTime,
     /// The API server.
     pub server: Slot,
-    /// What it was, and how it went.
+    /// The request and its outcome.
     pub note: Arc<CallNote>,
 }
 
 /// The last deliveries and calls.
 #[derive(Clone, Debug, Default)]
 pub struct MessageLog {
-    /// Nothing is kept.
+    /// Whether logging is disabled.
     brief: bool,
-    deliveries: Ring<Delivery>,
-    calls: Ring<Call>,
+    deliveries: ChunkedRing<Delivery>,
+    calls: ChunkedRing<LoggedCall>,
 }
 
 impl MessageLog {
-    /// An empty tape; a brief one stays empty.
+    /// Creates an empty log. With `brief`, nothing is recorded.
     #[must_use]
     pub fn new(brief: bool) -> Self {
         MessageLog { brief, ..MessageLog::default() }
@@ -102,30 +101,29 @@ impl MessageLog {
     }
 
     /// The last calls, oldest first.
-    pub fn calls(&self) -> impl DoubleEndedIterator<Item = &Call> {
+    pub fn calls(&self) -> impl DoubleEndedIterator<Item = &LoggedCall> {
         self.calls.iter()
     }
 
-    /// One delivery, while it is still on the tape.
+    /// Looks up a delivery, if it is still in the log.
     #[must_use]
     pub fn delivery(&self, id: EventId) -> Option<&Delivery> {
         self.deliveries().rev().find(|delivery| delivery.id == id)
     }
 
-    /// One call, by the event in which it arrived, while it is still on the tape.
+    /// Looks up a call by its request event, if it is still in the log.
     #[must_use]
-    pub fn call(&self, request: EventId) -> Option<&Call> {
+    pub fn call(&self, request: EventId) -> Option<&LoggedCall> {
         self.calls().rev().find(|call| call.note.request == request)
     }
 
-    /// When a message was sent: when its cause was handled, if that is still on the tape.
+    /// The time at which a message was sent, if its cause is still in the log.
     #[must_use]
     pub fn sent_at(&self, delivery: &Delivery) -> Option<SimTime> {
         self.delivery(delivery.cause).map(|cause| cause.at)
     }
 
-    /// An event is about to be handled.
-    pub(super) fn before(&mut self, event: &Event<Msg>) {
+    pub(super) fn before_event(&mut self, event: &Event<Msg>) {
         if self.brief {
             return;
         }
@@ -135,37 +133,41 @@ impl MessageLog {
             at: event.at,
             from: event.from.slot,
             to: event.to.slot,
-            word: word(&event.msg),
-            chore: chore(&event.msg),
-            object: object(&event.msg),
+            word: message_name(&event.msg),
+            chore: timer_name(&event.msg),
+            object: message_object(&event.msg),
             lost: None,
         };
         self.deliveries.push(delivery, DELIVERY_CHUNKS);
     }
 
-    /// A note was taken.
-    pub(super) fn note(&mut self, noted: &NoteRecord<Note>) {
+    pub(super) fn record_note(&mut self, record: &NoteRecord<Note>) {
         if self.brief {
             return;
         }
-        if let Note::Call(call) = &noted.note {
+        if let Note::Call(call) = &record.note {
             let note = Arc::new(call.as_ref().clone());
-            self.calls.push(Call { at: noted.at, server: noted.actor, note }, CALL_CHUNKS);
+            self.calls.push(LoggedCall { at: record.at, server: record.actor, note }, CALL_CHUNKS);
         }
-        if let Note::Kernel(KernelNote::Lost { event, from, to, why }) = noted.note {
-            self.lost(noted, (event, from, to), why);
+        if let Note::Kernel(KernelNote::Lost { event, from, to, why }) = record.note {
+            self.record_loss(record, (event, from, to), why);
         }
     }
 
-    fn lost(&mut self, noted: &NoteRecord<Note>, what: (EventId, Slot, Slot), why: DropReason) {
-        let (id, from, to) = what;
-        // Who finds its receiver dead was seen on its way a moment ago.
-        if let Some(last) = self.deliveries.open.iter_mut().rev().find(|seen| seen.id == id) {
+    fn record_loss(
+        &mut self,
+        record: &NoteRecord<Note>,
+        envelope: (EventId, Slot, Slot),
+        why: DropReason,
+    ) {
+        let (id, from, to) = envelope;
+        // A message to a crashed recipient was already logged as a delivery.
+        if let Some(last) = self.deliveries.tail.iter_mut().rev().find(|logged| logged.id == id) {
             last.lost = Some(why);
             return;
         }
-        let cause = if noted.event == id { EventId::NONE } else { noted.event };
-        let (at, lost) = (noted.at, Some(why));
+        let cause = if record.event == id { EventId::NONE } else { record.event };
+        let (at, lost) = (record.at, Some(why));
         let (word, chore, object) = ("", "", None);
         let delivery = Delivery { id, cause, at, from, to, word, chore, object, lost };
         self.deliveries.push(delivery, DELIVERY_CHUNKS);
@@ -174,38 +176,37 @@ impl MessageLog {
 
 /// The newest entries; full chunks are shared between clones.
 #[derive(Clone, Debug)]
-struct Ring<T> {
+struct ChunkedRing<T> {
     full: VecDeque<Arc<[T]>>,
-    open: Vec<T>,
+    tail: Vec<T>,
 }
 
-impl<T> Default for Ring<T> {
+impl<T> Default for ChunkedRing<T> {
     fn default() -> Self {
-        Ring { full: VecDeque::new(), open: Vec::new() }
+        ChunkedRing { full: VecDeque::new(), tail: Vec::new() }
     }
 }
 
-impl<T> Ring<T> {
-    /// Adds an entry; of the full chunks, `keep` stay. The newest entry is always in the open one.
-    fn push(&mut self, entry: T, keep: usize) {
-        if self.open.len() == CHUNK {
-            if self.full.len() == keep {
+impl<T> ChunkedRing<T> {
+    /// Adds an entry, keeping at most `max_chunks` full chunks. The newest entry is always in `tail`.
+    fn push(&mut self, entry: T, max_chunks: usize) {
+        if self.tail.len() == CHUNK_LEN {
+            if self.full.len() == max_chunks {
                 self.full.pop_front();
             }
-            self.full.push_back(self.open.drain(..).collect());
+            self.full.push_back(self.tail.drain(..).collect());
         }
-        self.open.push(entry);
+        self.tail.push(entry);
     }
 
     fn iter(&self) -> impl DoubleEndedIterator<Item = &T> {
-        self.full.iter().flat_map(|chunk| chunk.iter()).chain(&self.open)
+        self.full.iter().flat_map(|chunk| chunk.iter()).chain(&self.tail)
     }
 }
 
-/// A message's name.
-fn word(msg: &Msg) -> &'static str {
+fn message_name(msg: &Msg) -> &'static str {
     match msg {
-        Msg::Etcd(EtcdIn::Peer(message)) => raft_word(message),
+        Msg::Etcd(EtcdIn::Peer(message)) => raft_message_name(message),
         Msg::Api(ApiReply::Watch(event)) => match &event.change {
             WatchChange::Added(_) => "WatchAdded",
             WatchChange::Modified(_) => "WatchModified",
@@ -234,8 +235,8 @@ fn word(msg: &Msg) -> &'static str {
     }
 }
 
-/// The names of the Raft paper.
-fn raft_word(message: &PeerMessage) -> &'static str {
+/// Uses the names from the Raft paper.
+fn raft_message_name(message: &PeerMessage) -> &'static str {
     match &message.body {
         Body::Vote { kind: VoteKind::PreVote, .. } => "RequestPreVote",
         Body::Vote { kind: VoteKind::Vote, .. } => "RequestVote",
@@ -258,12 +259,12 @@ fn raft_word(message: &PeerMessage) -> &'static str {
 }
 
 /// The object that a message is about.
-fn object(msg: &Msg) -> Option<(Kind, ObjectKey)> {
-    let of = |object: &Object| (object.kind(), object.key());
+fn message_object(msg: &Msg) -> Option<(Kind, ObjectKey)> {
+    let identity = |object: &Object| (object.kind(), object.key());
     match msg {
-        Msg::Api(ApiReply::Watch(event)) => event.change.object().map(of),
+        Msg::Api(ApiReply::Watch(event)) => event.change.object().map(identity),
         Msg::Api(ApiReply::Response(response)) => match &response.result {
-            Ok(ApiOk::Object(object)) => Some(of(object)),
+            Ok(ApiOk::Object(object)) => Some(identity(object)),
             Ok(ApiOk::List { .. } | ApiOk::Token(_) | ApiOk::Done) | Err(_) => None,
         },
         Msg::ApiServer(ApiServerIn::Request(request)) => {
@@ -303,14 +304,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_ring_forgets_the_oldest_and_keeps_the_order() {
-        let mut ring = Ring::default();
+    fn ring_drops_oldest_entries_and_preserves_order() {
+        let mut ring = ChunkedRing::default();
         for number in 0..1_000_usize {
             ring.push(number, 3);
         }
-        let kept: Vec<usize> = ring.iter().copied().collect();
-        assert!(kept.len() <= 4 * CHUNK && kept.len() > 3 * CHUNK);
-        assert_eq!(kept.last(), Some(&999));
-        assert!(kept.is_sorted());
+        let entries: Vec<usize> = ring.iter().copied().collect();
+        assert!(entries.len() <= 4 * CHUNK_LEN && entries.len() > 3 * CHUNK_LEN);
+        assert_eq!(entries.last(), Some(&999));
+        assert!(entries.is_sorted());
     }
 }

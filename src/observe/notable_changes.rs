@@ -12,10 +12,9 @@ use crate::kernel::KernelNote;
 use crate::wire::Note;
 use crate::wire::observer_notes::RaftNote;
 
-use super::committed_state::Change;
-use super::facts::{Fact, What};
+use super::committed_state::ObjectChange;
+use super::facts::{Fact, FactKind};
 
-/// Whether a note is worth telling.
 pub(super) fn is_notable(note: &Note) -> bool {
     match note {
         Note::Kernel(kernel) => {
@@ -47,9 +46,9 @@ pub(super) fn is_notable(note: &Note) -> bool {
     }
 }
 
-/// Whether a note tells of the network of a machine without Kubernetes. A proxy carries requests there, too,
-/// but in that world it is no program of its own.
-pub(super) fn is_backstage(note: &Note, directory: &Directory) -> bool {
+/// Whether a note concerns the proxy on a machine without Kubernetes, where it only models the network and is
+/// not a real process.
+pub(super) fn is_internal_proxy_note(note: &Note, directory: &Directory) -> bool {
     let Note::Kernel(
         KernelNote::Crashed(slot)
         | KernelNote::Restarted(slot)
@@ -63,8 +62,8 @@ pub(super) fn is_backstage(note: &Note, directory: &Directory) -> bool {
         && matches!(directory.role(*slot), Some(ActorRole::Proxy(_)))
 }
 
-/// Whether a change of an object is worth telling: a heartbeat is not.
-pub(super) fn matters(change: &Change) -> bool {
+/// Whether an object change is worth reporting. Heartbeats are not.
+pub(super) fn is_notable_change(change: &ObjectChange) -> bool {
     let (Some(old), Some(new)) = (&change.old, &change.new) else {
         return change.kind != Kind::Lease;
     };
@@ -74,7 +73,7 @@ pub(super) fn matters(change: &Change) -> bool {
                 || old.is_ready() != new.is_ready()
                 || old.spec.node_name != new.spec.node_name
                 || old.metadata.is_terminating() != new.metadata.is_terminating()
-                || restarts(old) != restarts(new)
+                || restart_count(old) != restart_count(new)
                 || old.status.phase == PodPhase::Pending
                     && old.status.conditions != new.status.conditions
         }
@@ -90,43 +89,41 @@ pub(super) fn matters(change: &Change) -> bool {
     }
 }
 
-/// Whether a container of a pod was started again.
-pub(super) fn restarted(change: &Change) -> bool {
+pub(super) fn is_container_restart(change: &ObjectChange) -> bool {
     let (Some(Object::Pod(old)), Some(Object::Pod(new))) = (&change.old, &change.new) else {
         return false;
     };
-    restarts(new) > restarts(old)
+    restart_count(new) > restart_count(old)
 }
 
-/// Whether a node says so of itself, and is heard.
-pub(super) fn is_ready(node: &Node) -> bool {
+pub(super) fn is_node_ready(node: &Node) -> bool {
     node.status.conditions.status(&well_known_constants::READY) == Some(ConditionStatus::True)
 }
 
-/// How often containers of a pod were started again, init containers too.
-pub(super) fn restarts(pod: &Pod) -> i32 {
+/// The total restarts of a pod's containers, including init containers.
+pub(super) fn restart_count(pod: &Pod) -> i32 {
     let status = &pod.status;
-    let all = status.init_container_statuses.iter().chain(&status.container_statuses);
-    all.map(|own| own.restart_count).sum()
+    let containers = status.init_container_statuses.iter().chain(&status.container_statuses);
+    containers.map(|container| container.restart_count).sum()
 }
 
 impl Fact {
-    /// Whether it tells of a pod that is gone, going or not ready.
-    pub(super) fn is_of_failing_pod(&self) -> bool {
-        let What::Changed(change) = &self.what else { return false };
+    /// Whether this fact shows a pod that is deleted, terminating or not ready.
+    pub(super) fn is_pod_unavailable(&self) -> bool {
+        let FactKind::Changed(change) = &self.what else { return false };
         !matches!(&change.new, Some(Object::Pod(pod))
             if pod.is_ready() && !pod.metadata.is_terminating())
     }
 
-    /// Whether it tells of a node that is not ready.
-    pub(super) fn is_of_silent_node(&self) -> bool {
-        let What::Changed(change) = &self.what else { return false };
-        matches!(&change.new, Some(Object::Node(node)) if !is_ready(node))
+    /// Whether this fact shows a node that is not ready.
+    pub(super) fn is_node_unready(&self) -> bool {
+        let FactKind::Changed(change) = &self.what else { return false };
+        matches!(&change.new, Some(Object::Node(node)) if !is_node_ready(node))
     }
 
-    /// The node of the pod that it tells of.
-    pub(super) fn node(&self) -> Option<&str> {
-        let What::Changed(change) = &self.what else { return None };
+    /// The node of the pod that this fact concerns.
+    pub(super) fn pod_node_name(&self) -> Option<&str> {
+        let FactKind::Changed(change) = &self.what else { return None };
         let Some(Object::Pod(pod)) = change.either() else { return None };
         Some(&pod.spec.node_name).filter(|node| !node.is_empty()).map(|node| node.as_str())
     }

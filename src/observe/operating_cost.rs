@@ -1,6 +1,6 @@
 //! Measures the operating cost of a service: manual commands and downtime.
 //!
-//! The same rules for a world with Kubernetes and one without, so that the two can stand side by side.
+//! The same rules apply with and without Kubernetes, so that the two can be compared.
 
 use crate::kernel::NoteRecord;
 use crate::kernel::SimTime;
@@ -9,60 +9,59 @@ use crate::wire::Note;
 use crate::wire::manual_deployment_messages::SET_UP_AT;
 use crate::wire::observer_notes::RequestNote;
 
-/// So many requests in a row must be lost before the shop counts as down: one that fails beside others
-/// that are served is a lost order, and no closed shop.
-const IN_A_ROW: u32 = 5;
+/// The number of consecutive lost requests that counts as an outage. Isolated losses do not.
+const OUTAGE_THRESHOLD: u32 = 5;
 
 /// Human actions and downtime.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Upkeep {
-    /// Commands before the shop was open.
+pub struct OperatingCostTracker {
+    /// The number of commands during setup.
     pub set_up: u64,
-    /// Commands after that: to keep it open.
+    /// The number of commands after setup.
     pub actions: u64,
-    /// Every stretch that is over in which it was down: from, until.
+    /// The start and end of every finished outage.
     pub stretches: Vec<(SimTime, SimTime)>,
     /// Requests lost since the last one that was served, and when the first of them was sent.
     lost: u32,
     since: SimTime,
 }
 
-impl Upkeep {
-    /// A note was taken.
-    pub(super) fn note(&mut self, noted: &NoteRecord<Note>) {
-        if let Note::Hand(hand) = &noted.note {
-            self.set_up += u64::from(hand.what.is_set_up());
-            self.actions += u64::from(hand.what.is_human_action());
+impl OperatingCostTracker {
+    pub(super) fn record_note(&mut self, record: &NoteRecord<Note>) {
+        if let Note::Hand(action) = &record.note {
+            self.set_up += u64::from(action.what.is_set_up());
+            self.actions += u64::from(action.what.is_human_action());
         }
-        if let Note::Kubectl { outcome: None, .. } = &noted.note {
-            let before = noted.at <= SimTime::ZERO + SET_UP_AT;
-            *(if before { &mut self.set_up } else { &mut self.actions }) += 1;
+        if let Note::Kubectl { outcome: None, .. } = &record.note {
+            let is_setup = record.at <= SimTime::ZERO + SET_UP_AT;
+            *(if is_setup { &mut self.set_up } else { &mut self.actions }) += 1;
         }
-        if let Note::Request(request) = &noted.note {
-            self.request(noted.at, request);
+        if let Note::Request(request) = &record.note {
+            self.record_request(record.at, request);
         }
     }
 
-    fn request(&mut self, at: SimTime, request: &RequestNote) {
+    fn record_request(&mut self, at: SimTime, request: &RequestNote) {
         if request.lost.is_none() {
-            if self.lost >= IN_A_ROW {
+            if self.lost >= OUTAGE_THRESHOLD {
                 self.stretches.push((self.since, at));
             }
             self.lost = 0;
             return;
         }
         if self.lost == 0 {
-            // Sent while it was still down before: that time is counted already.
+            // Do not count time twice if the request was sent during the previous outage.
             let sent = SimTime::ZERO + at.since(SimTime::ZERO + request.took);
             self.since = self.stretches.last().map_or(sent, |(_, until)| sent.max(*until));
         }
         self.lost += 1;
     }
 
-    /// How long it was down until `now`, in all.
+    /// The total downtime up to `now`.
     #[must_use]
     pub fn downtime(&self, now: SimTime) -> Span {
-        let over = self.stretches.iter().fold(Span::ZERO, |sum, (from, to)| sum + to.since(*from));
-        if self.lost >= IN_A_ROW { over + now.since(self.since) } else { over }
+        let finished =
+            self.stretches.iter().fold(Span::ZERO, |sum, (from, to)| sum + to.since(*from));
+        if self.lost >= OUTAGE_THRESHOLD { finished + now.since(self.since) } else { finished }
     }
 }

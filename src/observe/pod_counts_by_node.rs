@@ -1,6 +1,6 @@
 //! Incremental counts of pods by node and state, with their resource requests.
 //!
-//! With 150,000 pods nobody counts at every look; whoever wants a sum adds up nodes and states.
+//! Scanning 150,000 pods per query is too slow, so callers sum these counts instead.
 
 use std::borrow::Cow;
 
@@ -13,253 +13,273 @@ use crate::api::pod::RestartPolicy;
 use crate::api::pod_status::ContainerStatus;
 use crate::kernel::{OrderedSet, Shared, SharedMap, SortedMap};
 
-/// How good a pod's state is, by what is told of it.
+/// The health of a pod, according to its status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Health {
-    /// It does, or did, what it should.
+pub enum PodHealth {
+    /// Ready or completed successfully.
     Good,
-    /// On its way up or down.
+    /// Starting or terminating.
     Starting,
-    /// Without a node.
+    /// Not scheduled yet.
     Waiting,
-    /// It failed, or a container keeps it from running.
+    /// Failed, or blocked by a container error.
     Bad,
-    /// Nobody can tell.
+    /// The pod's phase is `Unknown`.
     Unknown,
 }
 
-/// How a pod stands, by its own status.
+/// A summary of a pod's status.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PodState {
-    /// How good that is.
-    pub health: Health,
-    /// Kubectl's word.
+    /// The health category.
+    pub health: PodHealth,
+    /// The STATUS column of `kubectl get pods`.
     pub word: Cow<'static, str>,
-    /// Whether it has ended for good.
+    /// Whether the pod is in a terminal phase.
     pub ended: bool,
-    /// Whether its Ready condition holds.
+    /// Whether the Ready condition is true.
     pub ready: bool,
 }
 
 impl PodState {
-    /// What the pod's own status tells.
+    /// Derives the state from the pod's status.
     #[must_use]
     pub fn of(pod: &Pod) -> PodState {
         let ready = pod.is_ready();
-        let (health, word) = told(pod, ready);
+        let (health, word) = health_and_status(pod, ready);
         PodState { health, word, ended: pod.is_terminal(), ready }
     }
 }
 
-fn told(pod: &Pod, ready: bool) -> (Health, Cow<'static, str>) {
+fn health_and_status(pod: &Pod, ready: bool) -> (PodHealth, Cow<'static, str>) {
     if pod.metadata.is_terminating() {
-        return (Health::Starting, "Terminating".into());
+        return (PodHealth::Starting, "Terminating".into());
     }
     let status = &pod.status;
     match status.phase {
-        PodPhase::Succeeded => return (Health::Good, "Completed".into()),
-        PodPhase::Failed if status.reason.is_empty() => return (Health::Bad, "Error".into()),
-        PodPhase::Failed => return (Health::Bad, status.reason.to_string().into()),
-        PodPhase::Unknown => return (Health::Unknown, "Unknown".into()),
+        PodPhase::Succeeded => return (PodHealth::Good, "Completed".into()),
+        PodPhase::Failed if status.reason.is_empty() => return (PodHealth::Bad, "Error".into()),
+        PodPhase::Failed => return (PodHealth::Bad, status.reason.to_string().into()),
+        PodPhase::Unknown => return (PodHealth::Unknown, "Unknown".into()),
         PodPhase::Pending | PodPhase::Running => {}
     }
     if pod.spec.node_name.is_empty() {
-        return (Health::Waiting, "Pending".into());
+        return (PodHealth::Waiting, "Pending".into());
     }
     let containers = status.init_container_statuses.iter().chain(&status.container_statuses);
-    if let Some(found) = containers.filter_map(trouble).next() {
-        return found;
+    if let Some(problem) = containers.filter_map(container_problem).next() {
+        return problem;
     }
     if status.phase == PodPhase::Pending {
-        return (Health::Starting, "ContainerCreating".into());
+        return (PodHealth::Starting, "ContainerCreating".into());
     }
-    (if ready { Health::Good } else { Health::Starting }, "Running".into())
+    (if ready { PodHealth::Good } else { PodHealth::Starting }, "Running".into())
 }
 
-/// What a container that does not run makes of its pod.
-fn trouble(container: &ContainerStatus) -> Option<(Health, Cow<'static, str>)> {
+/// The pod status caused by a waiting or failed container.
+fn container_problem(container: &ContainerStatus) -> Option<(PodHealth, Cow<'static, str>)> {
     if let Some(waiting) = &container.state.waiting {
         return Some(match waiting.reason.as_str() {
-            "" | "ContainerCreating" => (Health::Starting, "ContainerCreating".into()),
-            "PodInitializing" => (Health::Starting, "PodInitializing".into()),
-            other => (Health::Bad, other.to_owned().into()),
+            "" | "ContainerCreating" => (PodHealth::Starting, "ContainerCreating".into()),
+            "PodInitializing" => (PodHealth::Starting, "PodInitializing".into()),
+            other => (PodHealth::Bad, other.to_owned().into()),
         });
     }
-    let ended = container.state.terminated.as_ref().filter(|ended| ended.exit_code != 0)?;
-    Some((Health::Bad, ended.reason.to_string().into()))
+    let terminated =
+        container.state.terminated.as_ref().filter(|terminated| terminated.exit_code != 0)?;
+    Some((PodHealth::Bad, terminated.reason.to_string().into()))
 }
 
-/// What some pods ask for together.
+/// The summed resource requests of a set of pods.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Asked {
-    /// Processors. Unit: thousandths.
+pub struct RequestTotals {
+    /// CPU in millicores.
     pub cpu: i64,
-    /// Memory. Unit: bytes.
+    /// Memory in bytes.
     pub memory: i64,
-    /// Pods that have not ended.
+    /// The number of non-terminal pods.
     pub pods: i64,
 }
 
-impl Asked {
-    /// What one pod asks for; nothing once it has ended.
+impl RequestTotals {
+    /// The requests of one pod; zero if it is terminal.
     #[must_use]
-    pub fn of(pod: &Pod) -> Asked {
+    pub fn of(pod: &Pod) -> RequestTotals {
         if pod.is_terminal() {
-            return Asked::default();
+            return RequestTotals::default();
         }
-        Asked { cpu: request(pod, "cpu"), memory: request(pod, "memory"), pods: 1 }
+        RequestTotals {
+            cpu: effective_request(pod, "cpu"),
+            memory: effective_request(pod, "memory"),
+            pods: 1,
+        }
     }
 
-    /// Both together.
+    /// The sum of both totals.
     #[must_use]
-    pub fn and(self, other: Asked) -> Asked {
-        Asked {
+    pub fn and(self, other: RequestTotals) -> RequestTotals {
+        RequestTotals {
             cpu: self.cpu + other.cpu,
             memory: self.memory + other.memory,
             pods: self.pods + other.pods,
         }
     }
 
-    /// The rest without some of them.
-    fn without(self, other: Asked) -> Asked {
-        let less = Asked { cpu: -other.cpu, memory: -other.memory, pods: -other.pods };
-        self.and(less)
+    fn minus(self, other: RequestTotals) -> RequestTotals {
+        let negated = RequestTotals { cpu: -other.cpu, memory: -other.memory, pods: -other.pods };
+        self.and(negated)
     }
 }
 
-/// What a pod asks for: the sum of what runs together, at least what an init container needs.
+/// The larger of the sum over containers and sidecars and the largest init container request, plus overhead.
 ///
-/// Simplified: an init container's need is not raised by the sidecars before it.
-fn request(pod: &Pod, name: &str) -> i64 {
+/// Simplified: earlier sidecars are not added to an init container's request.
+fn effective_request(pod: &Pod, name: &str) -> i64 {
     let value = if name == "cpu" { Quantity::milli_value } else { Quantity::value };
     let amount =
         |container: &crate::api::Container| container.resources.requests.get(name).map_or(0, value);
-    let stays = |container: &&crate::api::Container| {
+    let is_sidecar = |container: &&crate::api::Container| {
         container.restart_policy == Some(RestartPolicy::Always)
     };
     let init = &pod.spec.init_containers;
-    let together: i64 = pod.spec.containers.iter().map(amount).sum();
-    let sidecars: i64 = init.iter().filter(stays).map(amount).sum();
-    let first = init.iter().filter(|it| !stays(it)).map(amount).max().unwrap_or(0);
-    (together + sidecars).max(first) + pod.spec.overhead.get(name).map_or(0, value)
+    let regular: i64 = pod.spec.containers.iter().map(amount).sum();
+    let sidecars: i64 = init.iter().filter(is_sidecar).map(amount).sum();
+    let max_init =
+        init.iter().filter(|container| !is_sidecar(container)).map(amount).max().unwrap_or(0);
+    (regular + sidecars).max(max_init) + pod.spec.overhead.get(name).map_or(0, value)
 }
 
-/// The pods of one node that are in one state.
+/// The pods on one node that have the same state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Alike {
-    /// Their state.
+pub struct PodStateGroup {
+    /// The state that the pods share.
     pub state: PodState,
-    /// How many.
+    /// The number of pods.
     pub pods: usize,
-    /// What they ask for together.
-    pub asked: Asked,
+    /// The pods' total requests.
+    pub asked: RequestTotals,
 }
 
-impl Alike {
-    /// What all of these ask for together.
+impl PodStateGroup {
+    /// The total requests of all the groups.
     #[must_use]
-    pub fn asked(all: &[Alike]) -> Asked {
-        all.iter().map(|alike| alike.asked).fold(Asked::default(), Asked::and)
+    pub fn asked(groups: &[PodStateGroup]) -> RequestTotals {
+        groups.iter().map(|group| group.asked).fold(RequestTotals::default(), RequestTotals::and)
     }
 }
 
-/// All pods by node and state. A node without pods has no entry; pods without a node stand under
-/// the empty name.
+/// Pod counts by node and state. Nodes without pods have no entry; unscheduled pods are under the empty name.
 #[derive(Clone, Debug, Default)]
-pub struct Tally {
-    nodes: SharedMap<Str, OnNode>,
+pub struct PodCountsByNode {
+    nodes: SharedMap<Str, NodePods>,
     names: SortedMap<Str, ()>,
 }
 
-/// The pods of one node.
 #[derive(Clone, Debug, Default)]
-struct OnNode {
-    /// In the order of their states.
-    alike: Vec<Alike>,
+struct NodePods {
+    /// Sorted by state.
+    groups: Vec<PodStateGroup>,
     keys: Shared<OrderedSet<ObjectKey>>,
 }
 
-impl Tally {
-    /// A pod came, changed or went.
-    pub(super) fn change(&mut self, old: Option<&Pod>, new: Option<&Pod>) {
+impl PodCountsByNode {
+    /// Updates the counts for a created, updated or deleted pod.
+    pub(super) fn update(&mut self, old: Option<&Pod>, new: Option<&Pod>) {
         let moved = match (old, new) {
             (Some(old), Some(new)) => old.spec.node_name != new.spec.node_name,
             (Some(_), None) | (None, Some(_)) => true,
             (None, None) => false,
         };
-        let was = old.map(|pod| (PodState::of(pod), Asked::of(pod)));
-        let asks_alike = |new: &Pod| {
+        let before = old.map(|pod| (PodState::of(pod), RequestTotals::of(pod)));
+        let same_requests = |new: &Pod| {
             old.is_some_and(|old| old.spec.is(&new.spec) && old.is_terminal() == new.is_terminal())
         };
-        let is = new.map(|pod| {
-            let known = was.as_ref().filter(|_| asks_alike(pod));
-            (PodState::of(pod), known.map_or_else(|| Asked::of(pod), |(_, asked)| *asked))
+        let after = new.map(|pod| {
+            let cached = before.as_ref().filter(|_| same_requests(pod));
+            (
+                PodState::of(pod),
+                cached.map_or_else(|| RequestTotals::of(pod), |(_, requests)| *requests),
+            )
         });
-        if !moved && was == is {
+        if !moved && before == after {
             return;
         }
         let key = |pod: &Pod| moved.then(|| pod.metadata.key());
-        if let (Some(pod), Some(was)) = (old, was) {
-            self.take(&pod.spec.node_name, &was, key(pod));
+        if let (Some(pod), Some(before)) = (old, before) {
+            self.remove(&pod.spec.node_name, &before, key(pod));
         }
-        if let (Some(pod), Some(is)) = (new, is) {
-            self.add(&pod.spec.node_name, is, key(pod));
+        if let (Some(pod), Some(after)) = (new, after) {
+            self.add(&pod.spec.node_name, after, key(pod));
         }
     }
 
-    /// One pod more that stands so; with its key if it was not on the node before.
-    fn add(&mut self, node: &Str, (state, asked): (PodState, Asked), came: Option<ObjectKey>) {
-        let own = self.nodes.get_or_default(node);
-        if own.alike.is_empty() && own.keys.is_empty() {
+    /// Adds a pod to a group. `added` is its key if it is new on the node.
+    fn add(
+        &mut self,
+        node: &Str,
+        (state, requests): (PodState, RequestTotals),
+        added: Option<ObjectKey>,
+    ) {
+        let entry = self.nodes.get_or_default(node);
+        if entry.groups.is_empty() && entry.keys.is_empty() {
             self.names.add(node.clone(), ());
         }
-        if let Some(key) = came {
-            own.keys.insert(key);
+        if let Some(key) = added {
+            entry.keys.insert(key);
         }
-        match own.alike.binary_search_by(|known| known.state.cmp(&state)) {
-            Ok(place) => {
-                let known = &mut own.alike[place];
-                known.pods += 1;
-                known.asked = known.asked.and(asked);
+        match entry.groups.binary_search_by(|group| group.state.cmp(&state)) {
+            Ok(index) => {
+                let group = &mut entry.groups[index];
+                group.pods += 1;
+                group.asked = group.asked.and(requests);
             }
-            Err(place) => own.alike.insert(place, Alike { state, pods: 1, asked }),
+            Err(index) => {
+                entry.groups.insert(index, PodStateGroup { state, pods: 1, asked: requests })
+            }
         }
     }
 
-    /// One pod fewer that stands so; with its key if it is not on the node any more.
-    fn take(&mut self, node: &Str, (state, asked): &(PodState, Asked), went: Option<ObjectKey>) {
-        let Some(own) = self.nodes.get_mut(node) else { return };
-        if let Some(key) = went {
-            own.keys.remove(&key);
+    /// Removes a pod from a group. `removed` is its key if it has left the node.
+    fn remove(
+        &mut self,
+        node: &Str,
+        (state, requests): &(PodState, RequestTotals),
+        removed: Option<ObjectKey>,
+    ) {
+        let Some(entry) = self.nodes.get_mut(node) else { return };
+        if let Some(key) = removed {
+            entry.keys.remove(&key);
         }
-        let Ok(place) = own.alike.binary_search_by(|known| known.state.cmp(state)) else { return };
-        let known = &mut own.alike[place];
-        known.pods -= 1;
-        known.asked = known.asked.without(*asked);
-        if known.pods == 0 {
-            own.alike.remove(place);
+        let Ok(index) = entry.groups.binary_search_by(|group| group.state.cmp(state)) else {
+            return;
+        };
+        let group = &mut entry.groups[index];
+        group.pods -= 1;
+        group.asked = group.asked.minus(*requests);
+        if group.pods == 0 {
+            entry.groups.remove(index);
         }
-        // A pod that only stands otherwise now is still there, and comes back at once.
-        if own.alike.is_empty() && own.keys.is_empty() {
+        // A pod that only changed state keeps its key, and is re-added immediately.
+        if entry.groups.is_empty() && entry.keys.is_empty() {
             self.nodes.remove(node);
             self.names.remove(node);
         }
     }
 
-    /// The nodes that have pods, by name, and their pods in the order of their states.
-    pub fn nodes(&self) -> impl Iterator<Item = (&Str, &[Alike])> {
+    /// The nodes that have pods, sorted by name, each with its groups sorted by state.
+    pub fn nodes(&self) -> impl Iterator<Item = (&Str, &[PodStateGroup])> {
         self.names.keys().map(|node| (node, self.on(node)))
     }
 
-    /// The pods of one node in the order of their states.
+    /// The pod groups of one node, sorted by state.
     #[must_use]
-    pub fn on(&self, node: &str) -> &[Alike] {
-        self.nodes.get(node).map_or(&[], |own| own.alike.as_slice())
+    pub fn on(&self, node: &str) -> &[PodStateGroup] {
+        self.nodes.get(node).map_or(&[], |entry| entry.groups.as_slice())
     }
 
-    /// The pods on one node, by key; those without a node stand under the empty name.
+    /// The sorted keys of a node's pods. An empty name selects unscheduled pods.
     pub fn keys_on(&self, node: &Str) -> impl Iterator<Item = &ObjectKey> {
-        self.nodes.get(node).into_iter().flat_map(|own| own.keys.iter())
+        self.nodes.get(node).into_iter().flat_map(|entry| entry.keys.iter())
     }
 }
 
@@ -286,19 +306,19 @@ mod tests {
         PodPhase::Unknown,
     ];
 
-    /// A pod of a few possible ones.
-    fn pod(name: u8, (node, phase, how): (u8, usize, u8)) -> Pod {
+    /// Builds one of a few pod variants.
+    fn pod(name: u8, (node, phase, variant): (u8, usize, u8)) -> Pod {
         let mut pod = Pod::default();
         pod.metadata.name = format!("pod-{name}").into();
         if node > 0 {
             pod.spec.node_name = format!("node-{node}").into();
         }
         pod.status.phase = PHASES[phase];
-        match how {
+        match variant {
             0 => pod.metadata.deletion_timestamp = Some(Time(SimTime::ZERO)),
             1 => pod.status.reason = "Evicted".into(),
-            2 => pod.status.container_statuses = vec![waits("CrashLoopBackOff")].into(),
-            3 => pod.status.container_statuses = vec![waits("")].into(),
+            2 => pod.status.container_statuses = vec![waiting_status("CrashLoopBackOff")].into(),
+            3 => pod.status.container_statuses = vec![waiting_status("")].into(),
             _ => {
                 let ready = Condition {
                     kind: well_known_constants::READY,
@@ -318,60 +338,60 @@ mod tests {
         pod
     }
 
-    fn waits(reason: &'static str) -> ContainerStatus {
+    fn waiting_status(reason: &'static str) -> ContainerStatus {
         let mut status = ContainerStatus::default();
         let waiting = ContainerStateWaiting { reason: reason.into(), ..Default::default() };
         status.state.waiting = Some(waiting);
         status
     }
 
-    type Counted = OrderedMap<(Str, PodState), (usize, [i64; 3])>;
+    type CountTable = OrderedMap<(Str, PodState), (usize, [i64; 3])>;
 
-    fn told_by(tally: &Tally) -> Counted {
-        let mut told = Counted::new();
-        for (node, all) in tally.nodes() {
-            assert!(!all.is_empty(), "a node without pods has no entry");
-            for Alike { state, pods, asked } in all {
-                let sums = (*pods, [asked.cpu, asked.memory, asked.pods]);
-                told.insert((node.clone(), state.clone()), sums);
+    fn incremental_counts(tally: &PodCountsByNode) -> CountTable {
+        let mut counts = CountTable::new();
+        for (node, groups) in tally.nodes() {
+            assert!(!groups.is_empty(), "a node without pods has no entry");
+            for PodStateGroup { state, pods, asked: requests } in groups {
+                let sums = (*pods, [requests.cpu, requests.memory, requests.pods]);
+                counts.insert((node.clone(), state.clone()), sums);
             }
         }
-        told
+        counts
     }
 
-    fn counted(pods: &OrderedMap<u8, Pod>) -> Counted {
-        let mut counted = Counted::new();
+    fn recount(pods: &OrderedMap<u8, Pod>) -> CountTable {
+        let mut counts = CountTable::new();
         for pod in pods.values() {
             let key = (pod.spec.node_name.clone(), PodState::of(pod));
-            let (count, sum) = counted.entry(key).or_default();
-            let asked = Asked::of(pod);
+            let (count, sum) = counts.entry(key).or_default();
+            let requests = RequestTotals::of(pod);
             *count += 1;
-            *sum = [sum[0] + asked.cpu, sum[1] + asked.memory, sum[2] + asked.pods];
+            *sum = [sum[0] + requests.cpu, sum[1] + requests.memory, sum[2] + requests.pods];
         }
-        counted
+        counts
     }
 
     proptest! {
         #[test]
-        fn it_equals_a_count_over_all_pods(
+        fn incremental_counts_match_a_full_recount(
             steps in prop::collection::vec((0..40u8, 0..3u8, (0..4u8, 0..5usize, 0..6u8)), 0..300),
         ) {
-            let (mut tally, mut pods) = (Tally::default(), OrderedMap::new());
-            for (name, what, how) in steps {
-                let new = (what > 0).then(|| pod(name, how));
+            let (mut tally, mut pods) = (PodCountsByNode::default(), OrderedMap::new());
+            for (name, op, variant) in steps {
+                let new = (op > 0).then(|| pod(name, variant));
                 let old = match &new {
                     Some(new) => pods.insert(name, new.clone()),
                     None => pods.remove(&name),
                 };
-                tally.change(old.as_ref(), new.as_ref());
+                tally.update(old.as_ref(), new.as_ref());
             }
-            prop_assert_eq!(told_by(&tally), counted(&pods));
+            prop_assert_eq!(incremental_counts(&tally), recount(&pods));
             for node in ["", "node-1", "node-2", "node-3"] {
-                let here = pods.values().filter(|pod| pod.spec.node_name == node);
-                let mut wanted: Vec<ObjectKey> = here.map(|pod| pod.metadata.key()).collect();
-                wanted.sort();
+                let on_node = pods.values().filter(|pod| pod.spec.node_name == node);
+                let mut expected: Vec<ObjectKey> = on_node.map(|pod| pod.metadata.key()).collect();
+                expected.sort();
                 let keys: Vec<ObjectKey> = tally.keys_on(&node.into()).cloned().collect();
-                prop_assert_eq!(keys, wanted);
+                prop_assert_eq!(keys, expected);
             }
         }
     }

@@ -1,6 +1,6 @@
 //! An incremental index of each controller's pods, with counts by state.
 //!
-//! A Job of 20,000 completions keeps 20,000 pods; whoever counts them at every change is lost.
+//! A Job with 20,000 completions keeps 20,000 pods, too many to count on every change.
 
 use crate::api::Kind;
 use crate::api::Object;
@@ -13,62 +13,63 @@ use crate::api::Uid;
 use crate::kernel::SharedMap;
 use crate::kernel::SortedMap;
 
-/// How a pod is counted: its phase, and whether it is ready.
-type Stand = (PodPhase, bool);
+type PhaseAndReady = (PodPhase, bool);
 
 /// The pods of every controller, the ReplicaSets of every Deployment, the Jobs of every CronJob.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Owned {
-    /// Only touched when an object comes, goes or gets another controller.
-    places: SortedMap<(Uid, Kind, ObjectKey), ()>,
-    /// How many pods of a controller stand how.
-    counts: SharedMap<Uid, Vec<(Stand, u64)>>,
+pub(super) struct PodsByOwner {
+    /// Updated only when an object is created, deleted or changes its controller.
+    entries: SortedMap<(Uid, Kind, ObjectKey), ()>,
+    /// Each controller's pod counts, by phase and readiness.
+    counts: SharedMap<Uid, Vec<(PhaseAndReady, u64)>>,
 }
 
-fn controller(meta: &ObjectMeta) -> Option<Uid> {
+fn controller_uid(meta: &ObjectMeta) -> Option<Uid> {
     meta.controller().map(|owner| owner.uid)
 }
 
-fn stand(pod: &Pod) -> Option<(Uid, Stand)> {
-    Some((controller(&pod.metadata)?, (pod.status.phase, pod.is_ready())))
+fn owner_and_state(pod: &Pod) -> Option<(Uid, PhaseAndReady)> {
+    Some((controller_uid(&pod.metadata)?, (pod.status.phase, pod.is_ready())))
 }
 
-impl Owned {
-    /// Takes in that an object came, changed or went.
-    pub(super) fn change(&mut self, old: Option<&Object>, new: Option<&Object>) {
+impl PodsByOwner {
+    /// Updates the index for a created, updated or deleted object.
+    pub(super) fn update(&mut self, old: Option<&Object>, new: Option<&Object>) {
         let Some(kind) = new.or(old).map(Object::kind) else { return };
         if !matches!(kind, Kind::Pod | Kind::ReplicaSet | Kind::Job) {
             return;
         }
-        let owner = |object: Option<&Object>| object.and_then(|object| controller(object.meta()));
-        let (was, is) = (owner(old), owner(new));
-        if was != is {
-            if let (Some(uid), Some(old)) = (was, old) {
-                self.places.remove(&(uid, kind, old.key()));
+        let owner =
+            |object: Option<&Object>| object.and_then(|object| controller_uid(object.meta()));
+        let (before, after) = (owner(old), owner(new));
+        if before != after {
+            if let (Some(uid), Some(old)) = (before, old) {
+                self.entries.remove(&(uid, kind, old.key()));
             }
-            if let (Some(uid), Some(new)) = (is, new) {
-                self.places.add((uid, kind, new.key()), ());
+            if let (Some(uid), Some(new)) = (after, new) {
+                self.entries.add((uid, kind, new.key()), ());
             }
         }
-        let stand = |object: Option<&Object>| object.and_then(Pod::of).and_then(|pod| stand(pod));
-        let (was, is) = (stand(old), stand(new));
-        if was == is {
+        let state_of =
+            |object: Option<&Object>| object.and_then(Pod::of).and_then(|pod| owner_and_state(pod));
+        let (before, after) = (state_of(old), state_of(new));
+        if before == after {
             return;
         }
-        if let Some((uid, stand)) = was {
-            self.count(uid, stand, false);
+        if let Some((uid, state)) = before {
+            self.adjust_count(uid, state, false);
         }
-        if let Some((uid, stand)) = is {
-            self.count(uid, stand, true);
+        if let Some((uid, state)) = after {
+            self.adjust_count(uid, state, true);
         }
     }
 
-    fn count(&mut self, uid: Uid, stand: Stand, comes: bool) {
+    fn adjust_count(&mut self, uid: Uid, state: PhaseAndReady, increment: bool) {
         let counts = self.counts.get_or_default(&uid);
-        match counts.iter_mut().find(|(known, _)| *known == stand) {
-            Some((_, count)) if comes => *count += 1,
+        match counts.iter_mut().find(|(other, _)| *other == state) {
+            Some((_, count)) if increment => *count += 1,
             Some((_, count)) => *count -= 1,
-            None => counts.push((stand, u64::from(comes))),
+            None => counts.push((state, u64::from(increment))),
         }
         counts.retain(|(_, count)| *count > 0);
         if counts.is_empty() {
@@ -76,16 +77,22 @@ impl Owned {
         }
     }
 
-    /// The keys of the objects of one kind that a controller has, sorted.
+    /// The sorted keys of a controller's objects of one kind.
     pub(super) fn keys(&self, owner: Uid, kind: Kind) -> impl Iterator<Item = &ObjectKey> {
         let from = (owner, kind, ObjectKey::default());
-        let all = self.places.from(&from).map(|(place, ())| place);
-        all.take_while(move |(uid, of, _)| (*uid, *of) == (owner, kind)).map(|(_, _, key)| key)
+        let entries = self.entries.from(&from).map(|(entry, ())| entry);
+        entries
+            .take_while(move |(uid, other, _)| (*uid, *other) == (owner, kind))
+            .map(|(_, _, key)| key)
     }
 
-    /// How many pods of a controller stand so.
-    pub(super) fn how_many(&self, owner: Uid, fits: impl Fn(PodPhase, bool) -> bool) -> u64 {
+    /// Counts a controller's pods whose phase and readiness match `filter`.
+    pub(super) fn count_pods(&self, owner: Uid, filter: impl Fn(PodPhase, bool) -> bool) -> u64 {
         let counts = self.counts.get(&owner).map_or(&[][..], Vec::as_slice);
-        counts.iter().filter(|((phase, ready), _)| fits(*phase, *ready)).map(|(_, it)| it).sum()
+        counts
+            .iter()
+            .filter(|((phase, ready), _)| filter(*phase, *ready))
+            .map(|(_, count)| count)
+            .sum()
     }
 }

@@ -2,42 +2,43 @@
 
 use crate::kernel::OrderedMap;
 
-/// Index to term. Entries next to each other with the same term take the room of one.
+/// Maps indices to terms. Consecutive entries with the same term are stored as one run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Terms {
-    /// The first index of each stretch: its last index, and the term.
-    stretches: OrderedMap<u64, (u64, u64)>,
+pub(super) struct LogTerms {
+    /// Maps each run's first index to its last index and term.
+    runs: OrderedMap<u64, (u64, u64)>,
 }
 
-impl Terms {
+impl LogTerms {
     /// The term of an entry.
     pub(super) fn get(&self, index: u64) -> Option<u64> {
-        let newest = self.stretches.last_key_value().filter(|(first, _)| **first <= index);
-        let (_, (last, term)) = newest.or_else(|| self.stretches.range(..=index).next_back())?;
+        let newest = self.runs.last_key_value().filter(|(first, _)| **first <= index);
+        let (_, (last, term)) = newest.or_else(|| self.runs.range(..=index).next_back())?;
         (*last >= index).then_some(*term)
     }
 
-    /// Whether the entries `from..=to` lie in the newest stretch, and that has this term.
-    pub(super) fn ends_with(&self, from: u64, to: u64, term: u64) -> bool {
-        let newest = self.stretches.last_key_value();
-        newest.is_some_and(|(first, (last, of))| *first <= from && to <= *last && *of == term)
+    /// Whether the last run has `term` and contains `from..=to`.
+    pub(super) fn last_run_covers(&self, from: u64, to: u64, term: u64) -> bool {
+        let newest = self.runs.last_key_value();
+        newest.is_some_and(|(first, (last, run_term))| {
+            *first <= from && to <= *last && *run_term == term
+        })
     }
 
-    /// Lets the newest stretch reach at least up to `to`, if it has this term and the entry `from`;
-    /// whether it has.
-    pub(super) fn reach(&mut self, from: u64, to: u64, term: u64) -> bool {
-        let has = from <= to && self.ends_with(from, from, term);
-        if let Some((_, (last, _))) = self.stretches.iter_mut().next_back().filter(|_| has) {
+    /// Extends the last run to `to` if it has `term` and contains `from`. Returns whether it did.
+    pub(super) fn try_extend_last_run(&mut self, from: u64, to: u64, term: u64) -> bool {
+        let matches = from <= to && self.last_run_covers(from, from, term);
+        if let Some((_, (last, _))) = self.runs.iter_mut().next_back().filter(|_| matches) {
             *last = to.max(*last);
         }
-        has
+        matches
     }
 
-    /// The entry at `index` has this term, whatever stood there before.
+    /// Sets the term of the entry at `index`, replacing any previous one.
     pub(super) fn insert(&mut self, index: u64, term: u64) {
-        // Nearly always it is the next one of the newest stretch.
-        if let Some((_, (last, of))) = self.stretches.iter_mut().next_back()
-            && (*last + 1, *of) == (index, term)
+        // Fast path: append to the last run.
+        if let Some((_, (last, run_term))) = self.runs.iter_mut().next_back()
+            && (*last + 1, *run_term) == (index, term)
         {
             *last = index;
             return;
@@ -45,68 +46,65 @@ impl Terms {
         if self.get(index) == Some(term) {
             return;
         }
-        self.split(index);
-        self.split(index + 1);
-        self.stretches.remove(&index);
-        if let Some((_, (last, of))) = self.stretches.range_mut(..index).next_back()
-            && (*last + 1, *of) == (index, term)
+        self.split_run_at(index);
+        self.split_run_at(index + 1);
+        self.runs.remove(&index);
+        if let Some((_, (last, run_term))) = self.runs.range_mut(..index).next_back()
+            && (*last + 1, *run_term) == (index, term)
         {
             *last = index;
             return;
         }
-        self.stretches.insert(index, (index, term));
+        self.runs.insert(index, (index, term));
     }
 
-    /// The stretches from `index` on: first index, last index, term.
-    pub(super) fn from(&self, index: u64) -> impl Iterator<Item = (u64, u64, u64)> {
-        let before = self.stretches.range(..index).next_back();
+    /// The runs from `index` on, as (first index, last index, term).
+    pub(super) fn runs_from(&self, index: u64) -> impl Iterator<Item = (u64, u64, u64)> {
+        let before = self.runs.range(..index).next_back();
         let before = before.filter(|(_, (last, _))| *last >= index);
         let before = before.map(|(_, (last, term))| (index, *last, *term));
-        let after =
-            self.stretches.range(index..).map(|(first, (last, term))| (*first, *last, *term));
+        let after = self.runs.range(index..).map(|(first, (last, term))| (*first, *last, *term));
         before.into_iter().chain(after)
     }
 
-    /// Takes the entries from `index` on out.
-    pub(super) fn cut_off(&mut self, index: u64) -> Terms {
-        self.split(index);
-        Terms { stretches: self.stretches.split_off(&index) }
+    /// Removes and returns the entries from `index` on.
+    pub(super) fn split_off(&mut self, index: u64) -> LogTerms {
+        self.split_run_at(index);
+        LogTerms { runs: self.runs.split_off(&index) }
     }
 
-    /// Forgets the entries up to `index`.
-    pub(super) fn forget_to(&mut self, index: u64) {
-        self.split(index + 1);
-        self.stretches = self.stretches.split_off(&(index + 1));
+    /// Drops the entries up to and including `index`.
+    pub(super) fn compact_to(&mut self, index: u64) {
+        self.split_run_at(index + 1);
+        self.runs = self.runs.split_off(&(index + 1));
     }
 
-    /// The first index.
-    pub(super) fn first(&self) -> Option<u64> {
-        self.stretches.keys().next().copied()
+    pub(super) fn first_index(&self) -> Option<u64> {
+        self.runs.keys().next().copied()
     }
 
     /// The first index of `index..=last` at which the two have different terms, or one has none.
-    pub(super) fn differ(&self, other: &Terms, index: u64, last: u64) -> Option<u64> {
+    pub(super) fn first_difference(&self, other: &LogTerms, index: u64, last: u64) -> Option<u64> {
         let mut at = index;
         while at <= last {
-            let mine = self.from(at).next().filter(|(first, ..)| *first == at);
-            let theirs = other.from(at).next().filter(|(first, ..)| *first == at);
-            let (Some((_, mine_to, mine)), Some((_, theirs_to, theirs))) = (mine, theirs) else {
+            let left = self.runs_from(at).next().filter(|(first, ..)| *first == at);
+            let right = other.runs_from(at).next().filter(|(first, ..)| *first == at);
+            let (Some((_, left_end, left)), Some((_, right_end, right))) = (left, right) else {
                 return Some(at);
             };
-            if mine != theirs {
+            if left != right {
                 return Some(at);
             }
-            at = mine_to.min(theirs_to) + 1;
+            at = left_end.min(right_end) + 1;
         }
         None
     }
 
-    /// Lets a stretch begin at `index` if one goes over it.
-    fn split(&mut self, index: u64) {
-        let over = self.stretches.range_mut(..index).next_back();
-        if let Some((_, (last, term))) = over.filter(|(_, (last, _))| *last >= index) {
+    fn split_run_at(&mut self, index: u64) {
+        let spanning = self.runs.range_mut(..index).next_back();
+        if let Some((_, (last, term))) = spanning.filter(|(_, (last, _))| *last >= index) {
             let rest = (std::mem::replace(last, index - 1), *term);
-            self.stretches.insert(index, rest);
+            self.runs.insert(index, rest);
         }
     }
 }
@@ -119,36 +117,36 @@ mod tests {
 
     proptest! {
         #[test]
-        fn stretches_say_what_a_plain_map_says(
+        fn run_length_encoding_matches_a_plain_map(
             ops in prop::collection::vec((0u8..3, 1u64..20, 1u64..4), 0..60)
         ) {
-            let (mut terms, mut plain) = (Terms::default(), OrderedMap::new());
+            let (mut terms, mut model) = (LogTerms::default(), OrderedMap::new());
             for (op, index, term) in ops {
                 match op {
                     0 => {
-                        terms.cut_off(index);
-                        plain.split_off(&index);
+                        terms.split_off(index);
+                        model.split_off(&index);
                     }
                     1 if index % 5 == 0 => {
-                        terms.forget_to(index);
-                        plain = plain.split_off(&(index + 1));
+                        terms.compact_to(index);
+                        model = model.split_off(&(index + 1));
                     }
-                    1 if terms.reach(index, index + 2, term) => {
-                        prop_assert_eq!(plain.get(&index), Some(&term));
-                        plain.extend((index..=index + 2).map(|at| (at, term)));
+                    1 if terms.try_extend_last_run(index, index + 2, term) => {
+                        prop_assert_eq!(model.get(&index), Some(&term));
+                        model.extend((index..=index + 2).map(|at| (at, term)));
                     }
                     _ => {
                         terms.insert(index, term);
-                        plain.insert(index, term);
+                        model.insert(index, term);
                     }
                 }
                 for at in 0..22 {
-                    prop_assert_eq!(terms.get(at), plain.get(&at).copied());
-                    let entries = terms.from(at).flat_map(|(a, b, term)| (a..=b).map(move |i| (i, term)));
-                    let wanted: Vec<_> = plain.range(at..).map(|(i, t)| (*i, *t)).collect();
-                    prop_assert_eq!(entries.collect::<Vec<_>>(), wanted);
+                    prop_assert_eq!(terms.get(at), model.get(&at).copied());
+                    let entries = terms.runs_from(at).flat_map(|(a, b, term)| (a..=b).map(move |i| (i, term)));
+                    let expected: Vec<_> = model.range(at..).map(|(i, t)| (*i, *t)).collect();
+                    prop_assert_eq!(entries.collect::<Vec<_>>(), expected);
                 }
-                prop_assert_eq!(terms.first(), plain.keys().next().copied());
+                prop_assert_eq!(terms.first_index(), model.keys().next().copied());
             }
         }
     }

@@ -10,87 +10,86 @@ use crate::wire::dns::DnsAnswer;
 use crate::wire::observer_notes::{RequestLost, RequestNote};
 use crate::wire::request_hop::Hop;
 
-/// One request from its beginning to its end.
+/// The path and outcome of one request.
 #[derive(Clone, Debug)]
-pub struct Way {
-    /// What the machines did with it, in turn.
+pub struct RequestPath {
+    /// The hops, in order.
     pub hops: Vec<Arc<Hop>>,
-    /// When it ended.
+    /// The time at which the request finished.
     pub at: SimTime,
-    /// How.
+    /// The outcome.
     pub end: RequestNote,
 }
 
-/// What is kept of one client.
+/// The recorded requests of one client.
 #[derive(Clone, Debug, Default)]
-pub struct ClientWays {
-    /// His last request that was served.
-    pub served: Option<Arc<Way>>,
-    /// His last request that was lost.
-    pub lost: Option<Arc<Way>>,
-    /// How many of his requests each pod has answered, by its name.
+pub struct ClientRequestPaths {
+    /// The last successful request.
+    pub served: Option<Arc<RequestPath>>,
+    /// The last lost request.
+    pub lost: Option<Arc<RequestPath>>,
+    /// The number of requests served by each pod, by name.
     pub pods: OrderedMap<Str, u64>,
 }
 
-/// The ways of all clients.
+/// The request paths of all clients.
 #[derive(Clone, Debug, Default)]
-pub struct Ways {
-    /// Nothing is kept.
+pub struct RequestPaths {
+    /// Whether recording is disabled.
     brief: bool,
-    /// Requests without an end, by client and number.
-    open: OrderedMap<(Slot, u64), Vec<Arc<Hop>>>,
-    clients: OrderedMap<Str, ClientWays>,
+    /// The hops of unfinished requests, by client and request number.
+    in_flight: OrderedMap<(Slot, u64), Vec<Arc<Hop>>>,
+    clients: OrderedMap<Str, ClientRequestPaths>,
 }
 
-impl Ways {
-    /// None yet; brief ones stay so.
+impl RequestPaths {
     pub(super) fn new(brief: bool) -> Self {
-        Ways { brief, ..Ways::default() }
+        RequestPaths { brief, ..RequestPaths::default() }
     }
 
-    /// What is kept of a client; none before his first request has ended.
+    /// A client's recorded requests; `None` until its first request finishes.
     #[must_use]
-    pub fn of(&self, client: &str) -> Option<&ClientWays> {
+    pub fn of(&self, client: &str) -> Option<&ClientRequestPaths> {
         self.clients.get(client)
     }
 
-    /// A note was taken.
-    pub(super) fn note(&mut self, noted: &NoteRecord<Note>) {
+    pub(super) fn record_note(&mut self, record: &NoteRecord<Note>) {
         if self.brief {
             return;
         }
-        if let Note::Hop(hop) = &noted.note {
-            let hops = self.open.entry(hop.request).or_default();
-            // A machine that waited for DNS tells again when it has the answer.
+        if let Note::Hop(hop) = &record.note {
+            let hops = self.in_flight.entry(hop.request).or_default();
+            // A hop that waited for DNS is reported again with the answer, so replace it.
             let lookup = hops.last().and_then(|last| last.lookup.as_ref());
-            if lookup.is_some_and(|own| matches!(own.answer, DnsAnswer::Awaited)) {
+            if lookup.is_some_and(|lookup| matches!(lookup.answer, DnsAnswer::Awaited)) {
                 hops.pop();
             }
             hops.push(hop.clone());
         }
-        if let Note::Request(end) = &noted.note {
-            self.ended((noted.actor, noted.at), end);
+        if let Note::Request(end) = &record.note {
+            self.finish_request((record.actor, record.at), end);
         }
     }
 
-    fn ended(&mut self, (client, at): (Slot, SimTime), end: &RequestNote) {
-        let hops = self.open.remove(&(client, end.number)).unwrap_or_default();
+    fn finish_request(&mut self, (client, at): (Slot, SimTime), end: &RequestNote) {
+        let hops = self.in_flight.remove(&(client, end.number)).unwrap_or_default();
         if end.lost == Some(RequestLost::TimedOut) {
-            // Clients give up in turn: what is left of older requests came after their end.
-            let late = self.open.range((client, 0)..(client, end.number));
-            for key in late.map(|(key, _)| *key).collect::<Vec<_>>() {
-                self.open.remove(&key);
+            // Requests time out in order, so any remaining hops of older requests arrived after they
+            // finished.
+            let stale = self.in_flight.range((client, 0)..(client, end.number));
+            for key in stale.map(|(key, _)| *key).collect::<Vec<_>>() {
+                self.in_flight.remove(&key);
             }
         }
-        let own = self.clients.entry(end.client.clone()).or_default();
-        let way = Some(Arc::new(Way { hops, at, end: end.clone() }));
+        let paths = self.clients.entry(end.client.clone()).or_default();
+        let path = Some(Arc::new(RequestPath { hops, at, end: end.clone() }));
         if end.lost.is_some() {
-            own.lost = way;
+            paths.lost = path;
             return;
         }
-        own.served = way;
+        paths.served = path;
         if let Some(pod) = &end.pod {
-            *own.pods.entry(pod.name.clone()).or_default() += 1;
+            *paths.pods.entry(pod.name.clone()).or_default() += 1;
         }
     }
 }

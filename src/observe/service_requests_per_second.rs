@@ -1,6 +1,6 @@
 //! Request counts per second: for the whole run, and by machine for the last seconds.
 //!
-//! What is kept is small: two numbers for each second, and the machines of the last few seconds.
+//! Stores only two counters per second, plus per-machine counts for the last few seconds.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -14,22 +14,21 @@ use crate::kernel::SimTime;
 use crate::kernel::{Chunks, OrderedMap};
 use crate::wire::observer_notes::RequestNote;
 
-use super::committed_state::Model;
+use super::committed_state::CommittedState;
 
-/// So many seconds make up "of late".
-const RECENT: usize = 3;
+const RECENT_SECONDS: usize = 3;
 
-/// Answered and lost requests.
+/// Counts of served and lost requests.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Answers {
-    /// Answered.
+pub struct ResponseCounts {
+    /// The number of successful requests.
     pub served: u32,
-    /// Lost.
+    /// The number of lost requests.
     pub lost: u32,
 }
 
-impl Answers {
-    /// Both together.
+impl ResponseCounts {
+    /// The total number of requests.
     #[must_use]
     pub const fn all(self) -> u32 {
         self.served + self.lost
@@ -45,40 +44,39 @@ impl Answers {
 }
 
 /// The requests of one second, by the machine that should have answered.
-type ByMachine = OrderedMap<Str, Answers>;
+type ByMachine = OrderedMap<Str, ResponseCounts>;
 
 /// Requests by the second in which they ended.
 #[derive(Clone, Debug, Default)]
-pub struct Flow {
-    seconds: Chunks<Answers>,
-    /// The last seconds, the newest last; each with its number.
+pub struct RequestsPerSecond {
+    seconds: Chunks<ResponseCounts>,
+    /// The most recent seconds with their counts, oldest first.
     recent: VecDeque<(u64, Arc<ByMachine>)>,
 }
 
-impl Flow {
-    /// A request has ended.
-    pub(super) fn note(
+impl RequestsPerSecond {
+    pub(super) fn record_request(
         &mut self,
         at: SimTime,
         request: &RequestNote,
-        (model, directory): (&Model, &Directory),
+        (model, directory): (&CommittedState, &Directory),
     ) {
-        self.count(at, request.lost.is_some(), machine_of(request, model, directory));
+        self.count(at, request.lost.is_some(), serving_machine(request, model, directory));
     }
 
     fn count(&mut self, at: SimTime, lost: bool, machine: Option<Str>) {
         let second = at.as_secs();
-        let place = usize::try_from(second).unwrap_or(usize::MAX);
-        while self.seconds.len() <= place {
-            self.seconds.push(Answers::default());
+        let index = usize::try_from(second).unwrap_or(usize::MAX);
+        while self.seconds.len() <= index {
+            self.seconds.push(ResponseCounts::default());
         }
-        if let Some(answers) = self.seconds.get_mut(place) {
-            answers.add(lost);
+        if let Some(counts) = self.seconds.get_mut(index) {
+            counts.add(lost);
         }
         if self.recent.back().is_none_or(|(newest, _)| *newest != second) {
             self.recent.push_back((second, Arc::default()));
         }
-        while self.recent.len() > RECENT + 1 {
+        while self.recent.len() > RECENT_SECONDS + 1 {
             self.recent.pop_front();
         }
         let Some(machine) = machine else { return };
@@ -87,54 +85,60 @@ impl Flow {
         }
     }
 
-    /// What became of the requests, by the second; seconds after the last request are missing.
-    pub fn seconds(&self) -> impl Iterator<Item = Answers> {
+    /// The counts for each second, up to the last request.
+    pub fn seconds(&self) -> impl Iterator<Item = ResponseCounts> {
         self.seconds.iter().copied()
     }
 
-    /// What became of the requests of the last three seconds, by the machine that should have
-    /// answered.
+    /// The counts of the last three seconds, by the machine that should have responded.
     #[must_use]
-    pub fn of_late(&self, now: SimTime) -> OrderedMap<Str, Answers> {
-        let from = (now.as_secs() + 1).saturating_sub(RECENT as u64);
-        let mut all = ByMachine::new();
+    pub fn of_late(&self, now: SimTime) -> OrderedMap<Str, ResponseCounts> {
+        let from = (now.as_secs() + 1).saturating_sub(RECENT_SECONDS as u64);
+        let mut totals = ByMachine::new();
         for (_, by_machine) in self.recent.iter().filter(|(second, _)| *second >= from) {
-            for (machine, answers) in by_machine.iter() {
-                let sum = all.entry(machine.clone()).or_default();
-                sum.served += answers.served;
-                sum.lost += answers.lost;
+            for (machine, counts) in by_machine.iter() {
+                let sum = totals.entry(machine.clone()).or_default();
+                sum.served += counts.served;
+                sum.lost += counts.lost;
             }
         }
-        all
+        totals
     }
 
-    /// Answered and lost requests of the last three seconds together.
+    /// The total counts of the last three seconds.
     #[must_use]
-    pub fn sum_of_late(&self, now: SimTime) -> Answers {
-        let from = (now.as_secs() + 1).saturating_sub(RECENT as u64);
+    pub fn sum_of_late(&self, now: SimTime) -> ResponseCounts {
+        let from = (now.as_secs() + 1).saturating_sub(RECENT_SECONDS as u64);
         let from = usize::try_from(from).unwrap_or(usize::MAX);
-        let late = self.seconds.from(from.min(self.seconds.len())).take(RECENT);
-        late.fold(Answers::default(), |sum, one| Answers {
-            served: sum.served + one.served,
-            lost: sum.lost + one.lost,
+        let recent = self.seconds.from(from.min(self.seconds.len())).take(RECENT_SECONDS);
+        recent.fold(ResponseCounts::default(), |sum, counts| ResponseCounts {
+            served: sum.served + counts.served,
+            lost: sum.lost + counts.lost,
         })
     }
 }
 
-/// The machine of the pod that should have answered; where no pod was found, the one whose rules
-/// were asked.
-fn machine_of(request: &RequestNote, model: &Model, directory: &Directory) -> Option<Str> {
+/// The node of the selected pod or, if there is none, the node that routed the request.
+fn serving_machine(
+    request: &RequestNote,
+    model: &CommittedState,
+    directory: &Directory,
+) -> Option<Str> {
     let pod = request.pod.as_ref().and_then(|key| model.get(Kind::Pod, key)).and_then(Pod::of);
     let node = pod.map(|pod| pod.spec.node_name.clone()).filter(|node| !node.is_empty());
-    let asked = || Some(directory.machine_of(request.asked?)?.name.clone());
-    node.or_else(asked)
+    let entry = || Some(directory.machine_of(request.asked?)?.name.clone());
+    node.or_else(entry)
 }
 
 /// Whether the pod runs on the machine that the request came from.
-pub(super) fn is_near(request: &RequestNote, model: &Model, directory: &Directory) -> bool {
+pub(super) fn is_node_local(
+    request: &RequestNote,
+    model: &CommittedState,
+    directory: &Directory,
+) -> bool {
     let pod = request.pod.as_ref().and_then(|key| model.get(Kind::Pod, key)).and_then(Pod::of);
-    let asked = request.asked.and_then(|slot| directory.machine_of(slot));
-    pod.zip(asked).is_some_and(|(pod, asked)| pod.spec.node_name == asked.name)
+    let entry = request.asked.and_then(|slot| directory.machine_of(slot));
+    pod.zip(entry).is_some_and(|(pod, entry)| pod.spec.node_name == entry.name)
 }
 
 #[cfg(test)]
@@ -142,18 +146,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn seconds_without_requests_are_empty_and_old_ones_are_not_of_late() {
-        let mut flow = Flow::default();
-        let mut tell = |at, lost| {
+    fn idle_seconds_are_zero_and_old_requests_are_not_recent() {
+        let mut flow = RequestsPerSecond::default();
+        let mut record = |at, lost| {
             flow.count(SimTime::from_secs(at), lost, Some("n1".into()));
         };
-        tell(2, false);
-        tell(2, true);
-        tell(9, false);
-        let all: Vec<u32> = flow.seconds().map(Answers::all).collect();
-        assert_eq!(all, [0, 0, 2, 0, 0, 0, 0, 0, 0, 1]);
-        let late = |at| flow.sum_of_late(SimTime::from_secs(at)).all();
-        assert_eq!([late(2), late(4), late(5), late(9), late(11), late(12)], [2, 2, 0, 1, 1, 0]);
-        assert_eq!(flow.of_late(SimTime::from_secs(9))["n1"], Answers { served: 1, lost: 0 });
+        record(2, false);
+        record(2, true);
+        record(9, false);
+        let totals: Vec<u32> = flow.seconds().map(ResponseCounts::all).collect();
+        assert_eq!(totals, [0, 0, 2, 0, 0, 0, 0, 0, 0, 1]);
+        let recent = |at| flow.sum_of_late(SimTime::from_secs(at)).all();
+        assert_eq!(
+            [recent(2), recent(4), recent(5), recent(9), recent(11), recent(12)],
+            [2, 2, 0, 1, 1, 0]
+        );
+        assert_eq!(
+            flow.of_late(SimTime::from_secs(9))["n1"],
+            ResponseCounts { served: 1, lost: 0 }
+        );
     }
 }

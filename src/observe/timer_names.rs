@@ -16,8 +16,8 @@ use crate::wire::node_machine_messages::{RuntimeIn, RuntimeTimer};
 use crate::wire::scheduler_messages::SchedulerIn;
 use crate::wire::traffic_client_messages::{TrafficIn, TrafficTimer};
 
-/// The word for a timer; empty for a message of somebody else.
-pub(super) fn chore(msg: &Msg) -> &'static str {
+/// A timer's short name; empty for other messages.
+pub(super) fn timer_name(msg: &Msg) -> &'static str {
     match msg {
         Msg::Autoscaler(AutoscalerIn::Client(timer))
         | Msg::Cloud(CloudIn::Client(timer))
@@ -26,8 +26,8 @@ pub(super) fn chore(msg: &Msg) -> &'static str {
         | Msg::Kubelet(KubeletIn::Client(timer))
         | Msg::Metrics(MetricsIn::Client(timer))
         | Msg::Proxy(ProxyIn::Client(timer))
-        | Msg::Scheduler(SchedulerIn::Client(timer)) => client(timer),
-        Msg::ApiServer(ApiServerIn::Timer(timer)) => api_server(timer),
+        | Msg::Scheduler(SchedulerIn::Client(timer)) => client_timer_name(timer),
+        Msg::ApiServer(ApiServerIn::Timer(timer)) => api_server_timer_name(timer),
         Msg::Autoscaler(AutoscalerIn::Scan(_)) => "look around",
         Msg::Autoscaler(AutoscalerIn::Removal(_)) => "remove nodes",
         Msg::Cloud(CloudIn::Timer(CloudTimer::Booted { .. })) => "boot",
@@ -39,9 +39,9 @@ pub(super) fn chore(msg: &Msg) -> &'static str {
             ControllersTimer::Wake(_) => "wake",
             ControllersTimer::Restart(_) => "restart",
         },
-        Msg::Etcd(EtcdIn::Timer(timer)) => etcd(timer),
+        Msg::Etcd(EtcdIn::Timer(timer)) => etcd_timer_name(timer),
         Msg::Kubectl(KubectlIn::Retry(_)) => "go on",
-        Msg::Kubelet(KubeletIn::Timer(timer)) => kubelet(timer),
+        Msg::Kubelet(KubeletIn::Timer(timer)) => kubelet_timer_name(timer),
         Msg::Metrics(MetricsIn::Timer(_)) => "scrape",
         Msg::Proxy(ProxyIn::Sync(_)) => "rules",
         Msg::Runtime(RuntimeIn::Timer(timer)) => match timer {
@@ -76,7 +76,7 @@ pub(super) fn chore(msg: &Msg) -> &'static str {
     }
 }
 
-const fn client(timer: &ClientTimer) -> &'static str {
+const fn client_timer_name(timer: &ClientTimer) -> &'static str {
     match timer {
         ClientTimer::Send(_) => "send",
         ClientTimer::Health(_) => "check connection",
@@ -89,7 +89,7 @@ const fn client(timer: &ClientTimer) -> &'static str {
     }
 }
 
-const fn api_server(timer: &ApiServerTimer) -> &'static str {
+const fn api_server_timer_name(timer: &ApiServerTimer) -> &'static str {
     match timer {
         ApiServerTimer::Proceed(_) => "proceed",
         ApiServerTimer::GiveUp(_) => "check queue",
@@ -105,7 +105,7 @@ const fn api_server(timer: &ApiServerTimer) -> &'static str {
     }
 }
 
-const fn etcd(timer: &EtcdTimer) -> &'static str {
+const fn etcd_timer_name(timer: &EtcdTimer) -> &'static str {
     match timer {
         EtcdTimer::Tick | EtcdTimer::Deadline => "tick",
         EtcdTimer::Synced => "synced",
@@ -120,7 +120,7 @@ const fn etcd(timer: &EtcdTimer) -> &'static str {
     }
 }
 
-const fn kubelet(timer: &KubeletTimer) -> &'static str {
+const fn kubelet_timer_name(timer: &KubeletTimer) -> &'static str {
     match timer {
         KubeletTimer::Lease(_) => "renew",
         KubeletTimer::NodeStatus(_) => "report",

@@ -1,95 +1,96 @@
 //! An incremental index of pending and failing pods and of Deployments in a rollout.
 //!
-//! Among 150,000 pods nobody searches at every look, and a search that ends early shows a calmer
-//! cluster than there is.
+//! Scanning 150,000 pods per query is too slow, and a truncated scan would miss problems.
 
 use crate::api::{Object, ObjectKey, Pod, ReplicaSet, Resource, Str, Time, well_known_constants};
 use crate::kernel::{SharedMap, SortedMap};
 
-use super::committed_state::is_of_system;
-use super::pod_counts_by_node::{Health, PodState};
+use super::committed_state::is_system_pod;
+use super::pod_counts_by_node::{PodHealth, PodState};
 
-/// Where a pod stands among those without a node: whether the scheduler has yet to look at it, and
-/// since when it is there.
-type Turn = (bool, Option<Time>, ObjectKey);
+/// The sort key of an unscheduled pod: whether the scheduler has not tried it yet, then its creation time.
+type PendingKey = (bool, Option<Time>, ObjectKey);
 
-/// What is not as it should be yet.
+/// The pods and workloads that have not reached their desired state.
 #[derive(Clone, Debug, Default)]
 pub struct Backlog {
-    waiting: SortedMap<Turn, ()>,
-    /// Pods that do not work and have not ended; those of the system stand last.
+    waiting: SortedMap<PendingKey, ()>,
+    /// Failing, non-terminal pods. System pods sort last.
     failing: SortedMap<(bool, ObjectKey), ()>,
-    /// The ReplicaSets that have or want pods, by who controls them.
+    /// The ReplicaSets with actual or desired pods, by owner.
     sets: SharedMap<ObjectKey, Vec<Str>>,
-    /// Who has several of them.
+    /// The owners with more than one active ReplicaSet.
     rolling: SortedMap<ObjectKey, ()>,
-    /// ReplicaSets that nobody controls.
-    bare: SortedMap<ObjectKey, ()>,
+    /// ReplicaSets without a controller.
+    unowned: SortedMap<ObjectKey, ()>,
 }
 
-fn turn(pod: &Pod) -> Option<Turn> {
-    let waits = pod.spec.node_name.is_empty() && PodState::of(pod).health == Health::Waiting;
-    waits.then(|| {
-        let unseen = pod.status.conditions.get(&well_known_constants::POD_SCHEDULED).is_none();
-        (unseen, pod.metadata.creation_timestamp, pod.metadata.key())
+fn pending_key(pod: &Pod) -> Option<PendingKey> {
+    let is_pending =
+        pod.spec.node_name.is_empty() && PodState::of(pod).health == PodHealth::Waiting;
+    is_pending.then(|| {
+        let untried = pod.status.conditions.get(&well_known_constants::POD_SCHEDULED).is_none();
+        (untried, pod.metadata.creation_timestamp, pod.metadata.key())
     })
 }
 
-fn failing(pod: &Pod) -> Option<(bool, ObjectKey)> {
-    let fails = !pod.is_terminal() && PodState::of(pod).health == Health::Bad;
-    fails.then(|| (is_of_system(pod), pod.metadata.key()))
+fn failing_key(pod: &Pod) -> Option<(bool, ObjectKey)> {
+    let is_failing = !pod.is_terminal() && PodState::of(pod).health == PodHealth::Bad;
+    is_failing.then(|| (is_system_pod(pod), pod.metadata.key()))
 }
 
-fn bare(set: &ReplicaSet) -> Option<ObjectKey> {
+fn unowned_key(set: &ReplicaSet) -> Option<ObjectKey> {
     set.metadata.controller().is_none().then(|| set.metadata.key())
 }
 
-/// Who controls a ReplicaSet that has or wants pods, and its name.
-fn in_use(set: &ReplicaSet) -> Option<(ObjectKey, Str)> {
+/// The owner and name of a ReplicaSet with actual or desired pods.
+fn active_replica_set_key(set: &ReplicaSet) -> Option<(ObjectKey, Str)> {
     let meta = &set.metadata;
     let owner = meta.controller().filter(|_| set.status.replicas > 0 || set.spec.replicas > 0)?;
     Some((ObjectKey::new(meta.namespace.clone(), owner.name.clone()), meta.name.clone()))
 }
 
-/// What an object was known by, and is now.
-fn keys<R: Resource, K>(both: [Option<&Object>; 2], key: fn(&R) -> Option<K>) -> [Option<K>; 2] {
-    both.map(|object| key(R::of(object?)?))
+fn old_and_new_keys<R: Resource, K>(
+    versions: [Option<&Object>; 2],
+    key: fn(&R) -> Option<K>,
+) -> [Option<K>; 2] {
+    versions.map(|object| key(R::of(object?)?))
 }
 
-fn shift<K: Ord + Clone>(all: &mut SortedMap<K, ()>, [was, is]: [Option<K>; 2]) {
-    if was == is {
+fn update_index<K: Ord + Clone>(index: &mut SortedMap<K, ()>, [before, after]: [Option<K>; 2]) {
+    if before == after {
         return;
     }
-    if let Some(was) = was {
-        all.remove(&was);
+    if let Some(before) = before {
+        index.remove(&before);
     }
-    if let Some(is) = is {
-        all.insert(is, ());
+    if let Some(after) = after {
+        index.insert(after, ());
     }
 }
 
 impl Backlog {
-    /// Takes in that an object came, changed or went.
-    pub(super) fn change(&mut self, old: Option<&Object>, new: Option<&Object>) {
-        let both = [old, new];
-        shift(&mut self.waiting, keys(both, turn));
-        shift(&mut self.failing, keys(both, failing));
-        shift(&mut self.bare, keys(both, bare));
-        let [was, is] = keys(both, in_use);
-        if was == is {
+    /// Updates the indexes for a created, updated or deleted object.
+    pub(super) fn update(&mut self, old: Option<&Object>, new: Option<&Object>) {
+        let versions = [old, new];
+        update_index(&mut self.waiting, old_and_new_keys(versions, pending_key));
+        update_index(&mut self.failing, old_and_new_keys(versions, failing_key));
+        update_index(&mut self.unowned, old_and_new_keys(versions, unowned_key));
+        let [before, after] = old_and_new_keys(versions, active_replica_set_key);
+        if before == after {
             return;
         }
-        if let Some((owner, name)) = was {
-            self.sets.get_or_default(&owner).retain(|known| *known != name);
-            self.count(owner);
+        if let Some((owner, name)) = before {
+            self.sets.get_or_default(&owner).retain(|other| *other != name);
+            self.update_rolling(owner);
         }
-        if let Some((owner, name)) = is {
+        if let Some((owner, name)) = after {
             self.sets.get_or_default(&owner).push(name);
-            self.count(owner);
+            self.update_rolling(owner);
         }
     }
 
-    fn count(&mut self, owner: ObjectKey) {
+    fn update_rolling(&mut self, owner: ObjectKey) {
         let sets = self.sets.get(&owner).map_or(0, Vec::len);
         if sets == 0 {
             self.sets.remove(&owner);
@@ -101,12 +102,12 @@ impl Backlog {
         }
     }
 
-    /// Pods without a node: first those that the scheduler has turned away, the oldest first.
+    /// Unscheduled pods: first those that the scheduler rejected, oldest first.
     pub fn waiting(&self) -> impl Iterator<Item = &ObjectKey> {
         self.waiting.keys().map(|(_, _, key)| key)
     }
 
-    /// How many pods do not work though they should, and the first of them; people's own come first.
+    /// The number of failing pods and the first of them. User pods come before system pods.
     #[must_use]
     pub fn failing(&self) -> Option<(usize, &ObjectKey)> {
         self.failing.keys().next().map(|(_, key)| (self.failing.len(), key))
@@ -117,8 +118,8 @@ impl Backlog {
         self.rolling.keys().filter_map(|owner| Some((owner, self.sets.get(owner)?.as_slice())))
     }
 
-    /// ReplicaSets that nobody controls.
+    /// ReplicaSets without a controller.
     pub fn bare_sets(&self) -> impl Iterator<Item = &ObjectKey> {
-        self.bare.keys()
+        self.unowned.keys()
     }
 }

@@ -1,8 +1,8 @@
 //! The data that programs have written, by storage location.
 //!
-//! Nothing is ever deleted here: data is lost because nobody comes to its place any more. A new pod has
-//! a new `emptyDir`, a pod on another machine finds that machine's folders, and a claim that was made
-//! anew has another volume.
+//! Nothing is ever deleted; data is lost when its location becomes unreachable. A new pod has a new
+//! `emptyDir`, a pod on another node sees that node's directories, and a recreated claim has a different
+//! volume.
 //!
 //! Simplified: an `emptyDir` in memory outlives a restart of its machine.
 
@@ -14,143 +14,148 @@ use crate::api::{
 };
 use crate::kernel::OrderedMap;
 
-use super::committed_state::Model;
+use super::committed_state::CommittedState;
 
-/// Where a file lies.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Place {
-    /// In one life of a container: the pod, the container, its restarts.
+enum StorageLocation {
+    /// A container's writable layer: the pod UID, container name and restart count.
     Container(Uid, Str, i32),
-    /// In a folder that lives as long as its pod.
+    /// A volume with the lifetime of its pod.
     Pod(Uid, Str),
     /// On the disk of a machine.
     Machine(Str),
-    /// On a disk or server that belongs to no machine.
+    /// A network disk or file server.
     Network(Str),
 }
 
-/// All that was written, by place and path.
+/// All written files, by storage location and path.
 #[derive(Clone, Debug, Default)]
 pub struct Disks {
-    files: OrderedMap<(Place, String), Str>,
-    /// How many orders lie in each database.
-    orders: OrderedMap<(Place, String), u64>,
+    files: OrderedMap<(StorageLocation, String), Str>,
+    /// The number of orders in each database.
+    orders: OrderedMap<(StorageLocation, String), u64>,
 }
 
 impl Disks {
-    /// A program wrote a file.
+    /// Records a file written by a container.
     pub(super) fn write(
         &mut self,
-        model: &Model,
+        model: &CommittedState,
         (pod, container): (&ObjectKey, &Str),
         (path, text): (&Str, &Str),
     ) {
         let pod = model.get(Kind::Pod, pod).and_then(Pod::of);
-        if let Some(place) = pod.and_then(|pod| place_of(model, pod, Some(container), path)) {
-            self.files.insert(place, text.clone());
+        if let Some(location) =
+            pod.and_then(|pod| resolve_location(model, pod, Some(container), path))
+        {
+            self.files.insert(location, text.clone());
         }
     }
 
-    /// A database has taken an order: it lies where its container keeps its data. Without Kubernetes that
-    /// is a volume of the machine, as the course's notes set it up.
-    pub(super) fn keep_order(&mut self, model: &Model, pod: &ObjectKey) {
-        let place = match model.get(Kind::Pod, pod).and_then(Pod::of) {
-            Some(known) => {
-                let mount = known.spec.containers.first().and_then(|own| own.volume_mounts.first());
+    /// Records an order in the database container's data volume. Without Kubernetes this is a host volume, as
+    /// in the course notes.
+    pub(super) fn record_order(&mut self, model: &CommittedState, pod: &ObjectKey) {
+        let location = match model.get(Kind::Pod, pod).and_then(Pod::of) {
+            Some(stored) => {
+                let mount =
+                    stored.spec.containers.first().and_then(|spec| spec.volume_mounts.first());
                 let folder = mount.map_or("", |mount| mount.mount_path.trim_end_matches('/'));
-                place_of(model, known, None, &format!("{folder}/orders"))
+                resolve_location(model, stored, None, &format!("{folder}/orders"))
             }
-            None => Some((Place::Machine(pod.name.clone()), String::new())),
+            None => Some((StorageLocation::Machine(pod.name.clone()), String::new())),
         };
-        if let Some(place) = place {
-            *self.orders.entry(place).or_default() += 1;
+        if let Some(location) = location {
+            *self.orders.entry(location).or_default() += 1;
         }
     }
 
-    /// How many orders each database has. Where there is more than one, none of them has all.
+    /// The number of orders in each database. With several databases, none has all orders.
     #[must_use]
     pub fn databases(&self) -> Vec<u64> {
         self.orders.values().copied().collect()
     }
 
-    /// How many orders the database of a container has that was started by hand.
+    /// The number of orders in the database of a manually started container.
     #[must_use]
     pub fn orders_by_hand(&self, container: &Str) -> Option<u64> {
-        self.orders.get(&(Place::Machine(container.clone()), String::new())).copied()
+        self.orders.get(&(StorageLocation::Machine(container.clone()), String::new())).copied()
     }
 
-    /// What a pod finds in a file; none: there is no such file. Without a name, its first container
-    /// looks.
+    /// Reads a file as a container sees it, by default the pod's first. Returns `None` if the file does not
+    /// exist.
     #[must_use]
     pub fn read(
         &self,
-        model: &Model,
+        model: &CommittedState,
         (pod, container): (&Pod, Option<&str>),
         path: &str,
     ) -> Option<&Str> {
         let container = container.map(Str::from);
-        self.files.get(&place_of(model, pod, container.as_ref(), path)?)
+        self.files.get(&resolve_location(model, pod, container.as_ref(), path)?)
     }
 }
 
-/// Where the file of a container lies in truth; none when nobody can write there.
-fn place_of(
-    model: &Model,
+/// Resolves a container path to its storage location. Returns `None` if it is not writable.
+fn resolve_location(
+    model: &CommittedState,
     pod: &Pod,
     container: Option<&Str>,
     path: &str,
-) -> Option<(Place, String)> {
-    let all = pod.spec.containers.iter().chain(pod.spec.init_containers.iter());
-    let mut all = all.filter(|own| container.is_none_or(|name| own.name == *name));
-    let container: &Container = all.next()?;
+) -> Option<(StorageLocation, String)> {
+    let containers = pod.spec.containers.iter().chain(pod.spec.init_containers.iter());
+    let mut containers = containers.filter(|spec| container.is_none_or(|name| spec.name == *name));
+    let container: &Container = containers.next()?;
     let uid = pod.metadata.uid;
-    let inside = |mount: &str| {
+    let relative_to = |mount: &str| {
         let mount = mount.trim_end_matches('/');
         path.strip_prefix(mount).filter(|rest| rest.is_empty() || rest.starts_with('/'))
     };
     let mounts = container.volume_mounts.iter();
-    let found = mounts.filter_map(|mount| Some((mount, inside(&mount.mount_path)?)));
-    let Some((mount, rest)) = found.min_by_key(|(_, rest)| rest.len()) else {
+    let matching = mounts.filter_map(|mount| Some((mount, relative_to(&mount.mount_path)?)));
+    let Some((mount, rest)) = matching.min_by_key(|(_, rest)| rest.len()) else {
         let mut statuses = pod.status.container_statuses.iter();
-        let status = statuses.find(|own| own.name == container.name);
-        let life = status.map_or(0, |own| own.restart_count);
-        return Some((Place::Container(uid, container.name.clone(), life), path.to_owned()));
+        let status = statuses.find(|status| status.name == container.name);
+        let restarts = status.map_or(0, |status| status.restart_count);
+        return Some((
+            StorageLocation::Container(uid, container.name.clone(), restarts),
+            path.to_owned(),
+        ));
     };
-    let (number, volume) =
-        pod.spec.volumes.iter().enumerate().find(|(_, own)| own.name == mount.name)?;
-    let below = |root: &str| {
+    let (index, volume) =
+        pod.spec.volumes.iter().enumerate().find(|(_, volume)| volume.name == mount.name)?;
+    let path_under = |root: &str| {
         let parts = [root, &mount.sub_path, rest].into_iter().flat_map(|part| part.split('/'));
         let parts: Vec<&str> = parts.filter(|part| !part.is_empty()).collect();
         parts.join("/")
     };
     if let Some(claim) = volume.claim_of(&pod.metadata.name) {
-        let medium = medium_of(model, &pod.metadata.namespace, &claim)?;
+        let medium = claim_medium(model, &pod.metadata.namespace, &claim)?;
         return Some(match medium {
             StorageMedium::Machine(root) => {
-                (Place::Machine(pod.spec.node_name.clone()), below(&root))
+                (StorageLocation::Machine(pod.spec.node_name.clone()), path_under(&root))
             }
-            StorageMedium::Server(name) => (Place::Network(name), below("")),
+            StorageMedium::Server(name) => (StorageLocation::Network(name), path_under("")),
             StorageMedium::Disk { driver, handle } => {
-                (Place::Network(format!("{driver}:{handle}").into()), below(""))
+                (StorageLocation::Network(format!("{driver}:{handle}").into()), path_under(""))
             }
         });
     }
     let text = |field: &str| {
-        pod.spec.rest.at(&format!("/volumes/{number}/{field}")).and_then(|own| own.as_str())
+        pod.spec.rest.at(&format!("/volumes/{index}/{field}")).and_then(|value| value.as_str())
     };
     if let Some(root) = text("hostPath/path") {
-        return Some((Place::Machine(pod.spec.node_name.clone()), below(root)));
+        return Some((StorageLocation::Machine(pod.spec.node_name.clone()), path_under(root)));
     }
     if let Some(root) = text("nfs/path") {
         let server = text("nfs/server").unwrap_or_default();
-        return Some((Place::Network(format!("{server}:{root}").into()), below("")));
+        return Some((StorageLocation::Network(format!("{server}:{root}").into()), path_under("")));
     }
     let Volume { config_map, secret, projected, .. } = volume;
     let is_read_only = config_map.is_some() || secret.is_some() || projected.is_some();
-    (!is_read_only).then(|| (Place::Pod(uid, volume.name.clone()), below("")))
+    (!is_read_only).then(|| (StorageLocation::Pod(uid, volume.name.clone()), path_under("")))
 }
 
-fn medium_of(model: &Model, namespace: &Str, claim: &Str) -> Option<StorageMedium> {
+fn claim_medium(model: &CommittedState, namespace: &Str, claim: &Str) -> Option<StorageMedium> {
     let key = ObjectKey::new(namespace.clone(), claim.clone());
     let claim = PersistentVolumeClaim::of(model.get(Kind::PersistentVolumeClaim, &key)?)?;
     let key = ObjectKey::new("", claim.spec.volume_name.clone());

@@ -6,13 +6,13 @@ use prova::api::{
 };
 use prova::dashboard::app::DisplayOptions;
 use prova::kernel::SimTime;
-use prova::observe::Model;
+use prova::observe::CommittedState;
 use prova::wire::etcd::Value;
 use prova::wire::observer_notes::AppliedRevision;
 
 use crate::stage::{keys, open_text, screen_text};
 
-fn put(model: &mut Model, key: &str, object: Option<Object>) {
+fn put(model: &mut CommittedState, key: &str, object: Option<Object>) {
     let changes = vec![(Str::from(key), object.map(Value::Object))];
     let applied = AppliedRevision { member: 1, revision: model.revision() + 1, changes };
     let _ = model.apply(SimTime::ZERO, &applied);
@@ -26,12 +26,13 @@ fn pod(name: &str, born: u64) -> Pod {
 
 #[test]
 fn the_oldest_waiting_pod_and_one_that_was_turned_away_are_found_among_thousands() {
-    let mut model = Model::new(true);
+    let mut model = CommittedState::new(true);
     for number in 0..2_000 {
         let name = format!("pod-{number:04}");
         put(&mut model, &name, Some(pod(&name, 5_000 - number).into()));
     }
-    let first = |model: &Model| model.backlog().waiting().next().expect("a pod").name.to_string();
+    let first =
+        |model: &CommittedState| model.backlog().waiting().next().expect("a pod").name.to_string();
     assert_eq!(first(&model), "pod-1999");
     let mut refused = pod("pod-1000", 4_000);
     let condition = Condition {
@@ -68,12 +69,12 @@ fn a_rollout_and_a_bare_set_are_found_among_thousands() {
         set.metadata.owner_references = owner.map(reference).into_iter().collect();
         Some(set.into())
     };
-    let mut model = Model::new(true);
+    let mut model = CommittedState::new(true);
     for number in 0..2_500 {
         let name = format!("app-{number:04}");
         put(&mut model, &name, set(&name, Some(&name), 1));
     }
-    let rolling = |model: &Model| -> Vec<String> {
+    let rolling = |model: &CommittedState| -> Vec<String> {
         model.backlog().rolling().map(|(owner, _)| owner.name.to_string()).collect()
     };
     assert!(rolling(&model).is_empty());

@@ -275,7 +275,8 @@ fn a_lost_request_and_a_decision_are_told_from_their_own_story() {
     let run = run_at("node-failure", 424);
     let seen = run.seen().expect("the run is observed");
     let last = |what: &str, about: &str| {
-        let told = |fact: &prova::observe::Fact| prova::observe::tell(fact, &seen.directory);
+        let told =
+            |fact: &prova::observe::Fact| prova::observe::describe_fact(fact, &seen.directory);
         let is = |one: &prova::observe::FactFields| {
             let text = format!("{:?}", one.object);
             one.what == what && text.contains(about)

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use prova::api::{Kind, ObjectKey, Pod, Resource as _};
 use prova::kernel::SimTime;
 use prova::lab::{Options, Run};
-use prova::observe::{Fact, FactId, Observation, chain, explain_held, tell};
+use prova::observe::{Fact, FactId, Observation, chain, describe_fact, explain_with_blocker};
 use prova::scenario::source::{ReadError, Sources};
 use prova::scenario::{Overrides, load};
 
@@ -85,7 +85,7 @@ fn run_at(name: &str, secs: u64) -> Run {
 
 /// What a fact says, in the words of the trace: `pod.ready default/web-1 ready=false`.
 fn says(seen: &Observation, fact: &Fact) -> String {
-    let told = tell(fact, &seen.directory);
+    let told = describe_fact(fact, &seen.directory);
     let line = |told: &prova::observe::FactFields| {
         let object = told.object.as_ref().map(|(kind, key)| format!("{kind} {key}"));
         let fields = told.fields.iter().map(|(name, value)| format!("{name}={value}"));
@@ -148,7 +148,7 @@ fn held(name: &str, secs: u64, kind: Kind, object: &str) -> Vec<String> {
 fn explained(run: &Run, kind: Kind, object: &str) -> Vec<String> {
     let seen = run.seen().expect("the run is observed");
     let key = ObjectKey::new(if kind == Kind::Node { "" } else { "default" }, object);
-    let reasons = explain_held(seen, (kind, &key), run.now());
+    let reasons = explain_with_blocker(seen, (kind, &key), run.now());
     reasons.iter().filter_map(|it| seen.facts.get(it.fact)).map(|fact| says(seen, fact)).collect()
 }
 

@@ -14,8 +14,8 @@ use std::sync::Arc;
 use prova::api::{Event, Kind};
 use prova::kernel::SimTime;
 use prova::lab::{Options, Report, Run};
-use prova::observe::Change;
-use prova::observe::invalidation_journal::Entry;
+use prova::observe::ObjectChange;
+use prova::observe::invalidation_journal::JournalEntry;
 use prova::scenario::source::{ReadError, Texts};
 use prova::scenario::{Overrides, Plan, load};
 
@@ -26,7 +26,7 @@ fn number(name: &str) -> Option<u64> {
 /// What became of a plan.
 struct Played {
     run: Run,
-    writes: Vec<(SimTime, Change)>,
+    writes: Vec<(SimTime, ObjectChange)>,
     report: Report,
 }
 
@@ -41,7 +41,7 @@ fn play(plan: &Arc<Plan>, is_awake: bool) -> Played {
         let journal = run.seen().expect("it is observed").journal();
         // The restore of a snapshot is not journaled entry by entry.
         for entry in journal.since(position).unwrap_or_default() {
-            if let Entry::Object(change) = entry {
+            if let JournalEntry::Object(change) = entry {
                 writes.push((run.now(), change.clone()));
             }
         }
@@ -61,7 +61,7 @@ fn causes(run: &Run) -> Vec<(SimTime, Vec<SimTime>)> {
 /// Plays a plan with sleeping probes and without, and fails at the first difference.
 fn play_both_ways(plan: &Arc<Plan>, name: &str) -> [Played; 2] {
     let [asleep, awake] = [false, true].map(|is_awake| play(plan, is_awake));
-    let told = |(at, own): &(SimTime, Change)| {
+    let told = |(at, own): &(SimTime, ObjectChange)| {
         let json = own.new.as_ref().map(|new| new.to_json().to_string());
         format!("{at:?} {:?} {:?} {json:?}", own.kind, own.key)
     };

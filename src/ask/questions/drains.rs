@@ -16,7 +16,7 @@ use crate::ask::trial::{AskTrial, CheckSubject, MAX_WAIT, QUIET_PERIOD, TICK};
 use crate::ask::{format_names, localize, shortage};
 use crate::kernel::SimTime;
 use crate::narration::shorten_messages::bounded;
-use crate::observe::Model;
+use crate::observe::CommittedState;
 use crate::texts::Lang;
 use crate::texts::ask::{Assuming, Finding, Noting, Summing};
 
@@ -65,7 +65,7 @@ pub(super) fn drain(
 }
 
 /// The pods that a drain of the node has to remove.
-pub(super) fn evictable_pods<'m>(node: &Str, model: &'m Model) -> Vec<&'m Pod> {
+pub(super) fn evictable_pods<'m>(node: &Str, model: &'m CommittedState) -> Vec<&'m Pod> {
     model.pods_on(node).filter(|pod| !is_daemon(pod) && !pod.is_terminal()).collect()
 }
 

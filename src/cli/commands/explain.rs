@@ -10,7 +10,7 @@ use crate::api::Resource as _;
 use crate::dashboard::autoscaling::{CausalLink, extend_with_scaling_causes};
 use crate::kernel::SimTime;
 use crate::lab::Run;
-use crate::observe::{Observation, Reason, explain_held, tell};
+use crate::observe::{CausalChainEntry, Observation, describe_fact, explain_with_blocker};
 use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
@@ -202,12 +202,12 @@ fn explain_object(
         return usage_error(&text, screen);
     };
     let kind = query.object.kind;
-    let mut reasons = explain_held(observation, (kind, &key), run.now());
+    let mut reasons = explain_with_blocker(observation, (kind, &key), run.now());
     // While etcd is full no object can change, so list that cause first.
     if let Some(fact) =
         observation.etcd_alarm().filter(|fact| reasons.iter().all(|reason| reason.fact != *fact))
     {
-        reasons.insert(0, Reason { fact, depth: 0 });
+        reasons.insert(0, CausalChainEntry { fact, depth: 0 });
     }
     if as_json {
         let causes = extend_with_scaling_causes(run, &reasons, Lang::En);
@@ -339,7 +339,7 @@ fn informative_causes<'a>(
             return true;
         }
         let Some(fact) = observation.facts.get(cause.reason.fact) else { return false };
-        let Some(event) = tell(fact, &observation.directory).into_iter().next() else {
+        let Some(event) = describe_fact(fact, &observation.directory).into_iter().next() else {
             return false;
         };
         if event.what == "object.columns" {

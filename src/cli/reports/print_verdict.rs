@@ -8,7 +8,7 @@ use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::lab::{Finding, Outcome, Report, Run, Status};
 use crate::narration::client_names::client_name;
 use crate::narration::verdict as words;
-use crate::observe::{Observation, is_of_system};
+use crate::observe::{Observation, is_system_pod};
 use crate::scenario::Plan;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::texts::Key as _;
@@ -285,7 +285,7 @@ fn is_system_pod_on_lost_node(pod: &Pod, observation: &Observation) -> bool {
     let is_per_node = |owner: &OwnerReference| matches!(owner.kind, Kind::DaemonSet | Kind::Node);
     let key = ObjectKey::new("", pod.spec.node_name.clone());
     let node = || observation.model.get(Kind::Node, &key).and_then(Node::of);
-    is_of_system(pod)
+    is_system_pod(pod)
         && pod.metadata.controller().is_some_and(is_per_node)
         && node().is_some_and(|node| {
             let ready = node.status.conditions.get(READY.as_str());
@@ -377,7 +377,8 @@ fn print_etcd_counts(observation: &Observation, now: SimTime, screen: &mut CliSc
             &EtcdRunMessage::LoadCounts.fill(lang, &args),
         );
     }
-    let reached: Vec<&str> = checks.reached().map(|situation| situation.name()).collect();
+    let reached: Vec<&str> =
+        checks.reached_situations().map(|situation| situation.name()).collect();
     if !reached.is_empty() {
         print_row(screen, EtcdRunMessage::Reached.text(lang), &reached.join(", "));
     }

@@ -6,7 +6,7 @@ use crate::api::{Kind, Pod};
 use crate::kernel::{SimTime, Span};
 use crate::lab::{Assumption, Cause, Outcome, Reason, Report, Run, Status};
 use crate::observe::Observation;
-use crate::observe::is_of_system;
+use crate::observe::is_system_pod;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -41,7 +41,7 @@ pub(in crate::cli) fn assumptions(verdict: &crate::lab::Verdict, lang: Lang) -> 
 
 /// The total and ready counts of either the system pods or all other pods.
 pub(in crate::cli) fn pod_counts(observation: &Observation, system: bool) -> (usize, usize) {
-    let pods = observation.model.of::<Pod>().filter(|pod| is_of_system(pod) == system);
+    let pods = observation.model.of::<Pod>().filter(|pod| is_system_pod(pod) == system);
     pods.fold((0, 0), |(total, ready), pod| (total + 1, ready + usize::from(pod.is_ready())))
 }
 

@@ -4,7 +4,7 @@
 use crate::cluster::ActorRole as Seat;
 use crate::kernel::{ActorState, SimTime, Slot, Span};
 use crate::lab::Goal;
-use crate::observe::{FactId, What};
+use crate::observe::{FactId, FactKind};
 use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole as Role};
 
@@ -42,7 +42,9 @@ enum ElectionEvent {
 impl OpenScenario {
     fn election_event(&self, id: FactId) -> Option<ElectionEvent> {
         let fact = self.observation().facts.get(id)?;
-        let What::Noted(Note::Raft(RaftNote::Role { role, .. })) = &fact.what else { return None };
+        let FactKind::Noted(Note::Raft(RaftNote::Role { role, .. })) = &fact.what else {
+            return None;
+        };
         match role {
             Role::Candidate | Role::PreCandidate => Some(ElectionEvent::CampaignStarted),
             Role::Leader => Some(ElectionEvent::LeaderElected),

@@ -6,7 +6,7 @@ use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::view_context::TextFilter;
 use crate::lab::{Goal, Moment};
 use crate::narration::fact_sentence::one_sentence;
-use crate::observe::{FactId, Observation, tell};
+use crate::observe::{FactId, Observation, describe_fact};
 use crate::texts::Lang;
 use crate::texts::dashboard::general::Say;
 
@@ -55,7 +55,7 @@ fn fact_matches_filter(
     lang: Lang,
 ) -> bool {
     let Some(fact) = observation.facts.get(id) else { return false };
-    let statements = tell(fact, &observation.directory);
+    let statements = describe_fact(fact, &observation.directory);
     statements.iter().any(|statement| filter.lets_through(&one_sentence(statement, lang).1))
 }
 
@@ -95,7 +95,7 @@ impl OpenScenario {
                 (self.observation(), saturating_u32(self.observation().facts.len()));
             let is_relevant = |id: u32| {
                 let fact = observation.facts.get(FactId(id));
-                fact.is_some_and(|fact| is_notable(&tell(fact, &observation.directory)))
+                fact.is_some_and(|fact| is_notable(&describe_fact(fact, &observation.directory)))
             };
             if (before..total).any(is_relevant)
                 && !notable_facts(observation, before, total).is_empty()

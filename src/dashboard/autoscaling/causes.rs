@@ -8,7 +8,7 @@ use crate::kernel::SimTime;
 use crate::lab::Run;
 use crate::narration::client_names::client_name;
 use crate::narration::{fact_sentence, number_format};
-use crate::observe::{Fact, FactId, Observation, Reason, What};
+use crate::observe::{CausalChainEntry, Fact, FactId, FactKind, Observation};
 use crate::texts::dashboard::views::chart::Because;
 use crate::texts::{Key as _, Lang};
 use crate::wire::Note;
@@ -20,14 +20,18 @@ use super::scale_target;
 #[derive(Clone, Debug)]
 pub struct CausalLink {
     /// The underlying fact and its depth in the chain.
-    pub reason: Reason,
+    pub reason: CausalChainEntry,
     /// Overrides the fact's time and description.
     pub description: Option<(SimTime, String)>,
 }
 
 /// If the chain includes a rescale by an autoscaler, continues it with that decision and its causes.
-pub fn extend_with_scaling_causes(run: &Run, reasons: &[Reason], lang: Lang) -> Vec<CausalLink> {
-    let plain = |reason: &Reason| CausalLink { reason: *reason, description: None };
+pub fn extend_with_scaling_causes(
+    run: &Run,
+    reasons: &[CausalChainEntry],
+    lang: Lang,
+) -> Vec<CausalLink> {
+    let plain = |reason: &CausalChainEntry| CausalLink { reason: *reason, description: None };
     let found = run.seen().and_then(|observation| {
         reasons
             .iter()
@@ -44,13 +48,13 @@ pub fn extend_with_scaling_causes(run: &Run, reasons: &[Reason], lang: Lang) -> 
     let is_metric_step = |id: &FactId| {
         let kind =
             run.seen().and_then(|observation| observation.facts.get(*id)).map(|fact| &fact.what);
-        matches!(kind, Some(What::Noted(Note::Fault { name: "set_metric", .. })))
+        matches!(kind, Some(FactKind::Noted(Note::Fault { name: "set_metric", .. })))
     };
     let deeper = reasons.iter().filter(|reason| reason.depth > depth).map(|reason| reason.fact);
     let step = step.or_else(|| deeper.clone().find(is_metric_step));
     let links = description.chain(step.map(|fact| (fact, None))).zip(depth + 1..);
     causes.extend(links.map(|((fact, description), depth)| CausalLink {
-        reason: Reason { fact, depth },
+        reason: CausalChainEntry { fact, depth },
         description,
     }));
     causes
@@ -60,11 +64,11 @@ pub fn extend_with_scaling_causes(run: &Run, reasons: &[Reason], lang: Lang) -> 
 fn find_decision<'a>(
     run: &Run,
     observation: &'a Observation,
-    reason: &Reason,
+    reason: &CausalChainEntry,
 ) -> Option<(&'a HorizontalPodAutoscaler, ScalingDecision)> {
     let fact = observation.facts.get(reason.fact)?;
     let mut scalers = observation.model.of::<HorizontalPodAutoscaler>();
-    if let What::Changed(change) = &fact.what
+    if let FactKind::Changed(change) = &fact.what
         && change.kind == Kind::HorizontalPodAutoscaler
         && reason.depth == 0
     {

@@ -12,7 +12,7 @@ use crate::controllers::hpa::stabilization::{
 };
 use crate::kernel::{SimTime, Span};
 use crate::lab::Run;
-use crate::observe::{FactId, What};
+use crate::observe::{FactId, FactKind};
 
 use super::metric::{self, MetricReading};
 use super::scale_target;
@@ -94,7 +94,7 @@ fn recorded_decisions(run: &Run, key: &ObjectKey) -> Vec<ScalingDecision> {
     let mut history: Vec<ScalingDecision> = Vec::new();
     let mut metrics = None;
     for (id, fact) in run.seen().into_iter().flat_map(|observation| observation.facts.iter()) {
-        let What::Changed(change) = &fact.what else { continue };
+        let FactKind::Changed(change) = &fact.what else { continue };
         if change.kind != Kind::HorizontalPodAutoscaler || change.key != *key {
             continue;
         }
@@ -160,8 +160,8 @@ fn pending_decision(
 }
 
 /// The replicas before and after a fact that changes them.
-pub(super) fn replica_change(kind: &What) -> Option<(u64, u64)> {
-    let What::Changed(change) = kind else { return None };
+pub(super) fn replica_change(kind: &FactKind) -> Option<(u64, u64)> {
+    let FactKind::Changed(change) = kind else { return None };
     let (old, new) = (change.old.as_ref()?.replicas()?, change.new.as_ref()?.replicas()?);
     (old != new).then(|| (to_count(old), to_count(new)))
 }

@@ -3,7 +3,7 @@
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::{SimTime, Span};
 use crate::lab::Run;
-use crate::observe::{FactId, Observation, What};
+use crate::observe::{FactId, FactKind, Observation};
 use crate::scenario::schema::Traffic;
 use crate::scenario::steps::Action;
 use crate::wire::Note;
@@ -55,7 +55,8 @@ impl ClientLoad {
 
     fn add_changes(&mut self, run: &Run, observation: &Observation) {
         for (id, fact) in observation.facts.iter() {
-            let What::Noted(Note::Fault { name: "load_change", target, .. }) = &fact.what else {
+            let FactKind::Noted(Note::Fault { name: "load_change", target, .. }) = &fact.what
+            else {
                 continue;
             };
             let mut clients = self.clients.iter_mut();

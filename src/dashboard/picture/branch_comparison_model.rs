@@ -2,7 +2,7 @@
 //! which requests were lost.
 
 use crate::kernel::{SimTime, Span};
-use crate::observe::Answers;
+use crate::observe::ResponseCounts;
 
 use super::Headline;
 
@@ -37,7 +37,7 @@ pub struct BranchOutcome {
     /// The workloads that lacked pods in either branch, in the same order for both.
     pub rows: Vec<WorkloadAvailability>,
     /// Answered and lost requests per second.
-    pub seconds: Vec<Answers>,
+    pub seconds: Vec<ResponseCounts>,
     /// Lost requests.
     pub lost: u64,
     /// Events that the other branch lacks or has at a different time.

@@ -37,7 +37,7 @@ pub use crate::aliases::dashboard_picture::*;
 
 use crate::api::Str;
 use crate::kernel::Span;
-use crate::observe::Answers;
+use crate::observe::ResponseCounts;
 use crate::texts::dashboard::views::cluster_picture::Label;
 
 use super::page_model::Target;
@@ -141,7 +141,7 @@ pub struct ClusterPicture {
     #[doc(hidden)]
     pub layer: Layer,
     /// Answered and lost requests for each second so far.
-    pub seconds: Vec<Answers>,
+    pub seconds: Vec<ResponseCounts>,
     /// Recent events, newest last.
     pub log: Vec<RecentEvent>,
     /// The latest notable events, newest first, each with the affected item if it is drawn.
@@ -229,7 +229,7 @@ pub struct NodeView {
     /// The CPU requests of all pods, including system pods, in millicores.
     pub taken: i64,
     /// The request outcomes of the last three seconds.
-    pub answers: Answers,
+    pub answers: ResponseCounts,
 }
 
 /// Heartbeats are sent every ten seconds, so an older one is overdue.
@@ -264,7 +264,7 @@ pub struct ClientSummary {
     /// The request rate in thousandths of a request per second.
     pub rate: u64,
     /// Requests of the last three seconds.
-    pub late: Answers,
+    pub late: ResponseCounts,
     /// The requests lost since the start of the run.
     pub lost: u64,
 }

@@ -10,7 +10,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{EventId, Span};
 use crate::narration::fact_sentence;
 use crate::narration::number_format;
-use crate::observe::Call;
+use crate::observe::LoggedCall;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::api_requests as words;
 use crate::texts::dashboard::views::api_requests::RequestWords as W;
@@ -50,13 +50,13 @@ fn page(cx: &ViewContext<'_>) -> Page {
         !is_collapsed || renewals == 1
     });
     let rows = calls.map(|call| (call, call_row(cx, call)));
-    let matches = |(call, row): &(&Call, PageRow)| {
+    let matches = |(call, row): &(&LoggedCall, PageRow)| {
         let cells: Vec<String> = row.cells.iter().map(Text::letters).collect();
         let (user, result) = (&call.note.user, outcome_text(cx, &call.note).letters());
         let line = format!("{} {user} {} {result}", cells.join(" "), display_key(&call.note.key));
         cx.filter.lets_through(&line)
     };
-    let mut rows: Vec<(&Call, PageRow)> = rows.filter(matches).take(MAX_ROWS).collect();
+    let mut rows: Vec<(&LoggedCall, PageRow)> = rows.filter(matches).take(MAX_ROWS).collect();
     let notable = || {
         rows.iter()
             .position(|(call, _)| !is_lease_renewal(&call.note) && call.note.kind != Kind::Event)
@@ -93,12 +93,12 @@ fn is_lease_renewal(note: &CallNote) -> bool {
 }
 
 /// Whether the call is recent and either came from a user or was denied.
-fn should_highlight(cx: &ViewContext<'_>, call: &Call) -> bool {
+fn should_highlight(cx: &ViewContext<'_>, call: &LoggedCall) -> bool {
     let is_notable = call.note.denial.is_some() || !call.note.user.starts_with("system:");
     is_notable && cx.run.now().since(call.at) <= HIGHLIGHT_DURATION
 }
 
-fn call_row(cx: &ViewContext<'_>, call: &Call) -> PageRow {
+fn call_row(cx: &ViewContext<'_>, call: &LoggedCall) -> PageRow {
     let note = &call.note;
     // In a narrow column the system namespace would hide the name.
     let name = match &note.key {
@@ -206,7 +206,7 @@ fn rejection_details(note: &CallNote) -> Vec<(W, Text)> {
     message.chain(note.denial.iter().flat_map(|denial| denial_details(denial))).collect()
 }
 
-fn call_properties(cx: &ViewContext<'_>, call: &Call) -> Vec<(String, Text)> {
+fn call_properties(cx: &ViewContext<'_>, call: &LoggedCall) -> Vec<(String, Text)> {
     let note = &call.note;
     let moment = |at| Text::plain(number_format::moment(cx.lang, at));
     let mut pairs = vec![
@@ -252,7 +252,7 @@ fn denial_details(denial: &Denial) -> Vec<(W, Text)> {
 }
 
 /// Links to the call's message, object and server.
-fn related_links(cx: &ViewContext<'_>, call: &Call) -> Vec<ChainLink> {
+fn related_links(cx: &ViewContext<'_>, call: &LoggedCall) -> Vec<ChainLink> {
     let note = &call.note;
     let arrived = call.at.saturating_sub(note.took);
     let link = |target: Target, at, text: String| ChainLink {

@@ -9,7 +9,7 @@ use crate::kernel::Span;
 use crate::narration::client_names::client_name;
 use crate::narration::fact_sentence::lost_words;
 use crate::narration::number_format;
-use crate::observe::{ClientWays, Way, lost_name};
+use crate::observe::{ClientRequestPaths, RequestPath, loss_reason_name};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::api_requests::RequestWords;
@@ -39,8 +39,11 @@ enum ClientRequestStage {
 }
 
 /// A recent lost request, or else the client's last successful one.
-pub(super) fn request_to_show<'w>(cx: &ViewContext<'_>, traces: &'w ClientWays) -> Option<&'w Way> {
-    let is_recent = |lost: &&Way| {
+pub(super) fn request_to_show<'w>(
+    cx: &ViewContext<'_>,
+    traces: &'w ClientRequestPaths,
+) -> Option<&'w RequestPath> {
+    let is_recent = |lost: &&RequestPath| {
         let is_last = traces.served.as_ref().is_none_or(|served| served.at <= lost.at);
         is_last || cx.run.now().since(lost.at) <= LOSS_DISPLAY_DURATION
     };
@@ -52,7 +55,7 @@ fn is_awaiting_dns(hop: &Hop) -> bool {
     hop.lookup.as_ref().is_some_and(|lookup| matches!(lookup.answer, DnsAnswer::Awaited))
 }
 
-fn failed_stage(trace: &Way) -> Option<ClientRequestStage> {
+fn failed_stage(trace: &RequestPath) -> Option<ClientRequestStage> {
     let last = trace.hops.last();
     Some(match trace.end.lost? {
         RequestLost::NoName | RequestLost::NoDns | RequestLost::Leaves => ClientRequestStage::Name,
@@ -73,13 +76,13 @@ fn failed_stage(trace: &Way) -> Option<ClientRequestStage> {
 }
 
 /// Whether the request was, or should have been, routed by an ingress controller.
-fn uses_ingress(trace: &Way) -> bool {
+fn uses_ingress(trace: &RequestPath) -> bool {
     use RequestLost::{BadBackend, NoRule, Unavailable};
     trace.end.led.is_some() || matches!(trace.end.lost, Some(NoRule | Unavailable | BadBackend))
 }
 
 /// Shows each stage of a request, or each Service if it passed through several.
-pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &Way) -> Diagram {
+pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &RequestPath) -> Diagram {
     let (lang, end) = (cx.lang, &trace.end);
     let client =
         FlowStage::new(W::Client.text(lang), StageOutcome::Plain, client_name(lang, &end.client));
@@ -103,7 +106,7 @@ pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &Way) -> Diagram {
 }
 
 /// One box for each Service on the path.
-fn service_stages(cx: &ViewContext<'_>, trace: &Way) -> Vec<FlowStage> {
+fn service_stages(cx: &ViewContext<'_>, trace: &RequestPath) -> Vec<FlowStage> {
     let (lang, services) = (cx.lang, traffic_state::visited_services(trace));
     let stations = services.iter().enumerate().map(|(index, service)| {
         let Some(stage) = failed_stage(trace).filter(|_| index + 1 == services.len()) else {
@@ -122,7 +125,7 @@ fn service_stages(cx: &ViewContext<'_>, trace: &Way) -> Vec<FlowStage> {
 
 /// Whether a request failed because its Service has no ready pod. For a headless Service, the missing DNS
 /// record is only a symptom of that.
-fn has_no_ready_pods(cx: &ViewContext<'_>, trace: &Way) -> bool {
+fn has_no_ready_pods(cx: &ViewContext<'_>, trace: &RequestPath) -> bool {
     let (model, service) = (&cx.seen.model, trace.end.told_of());
     matches!(trace.end.lost, Some(RequestLost::NoName | RequestLost::NoEndpoint))
         && !model.slices_of(service).is_empty()
@@ -131,7 +134,7 @@ fn has_no_ready_pods(cx: &ViewContext<'_>, trace: &Way) -> bool {
 }
 
 /// The stages of the last hop, preceded by the calling Service.
-fn last_hop_stages(cx: &ViewContext<'_>, trace: &Way) -> Vec<FlowStage> {
+fn last_hop_stages(cx: &ViewContext<'_>, trace: &RequestPath) -> Vec<FlowStage> {
     let lang = cx.lang;
     let mut stations = Vec::new();
     let before = trace
@@ -217,7 +220,7 @@ fn stage_name(cx: &ViewContext<'_>, stage: ClientRequestStage, via_ingress: bool
 }
 
 /// The pod that a request was sent to, and its node.
-fn target_pod(trace: &Way) -> (&str, &str) {
+fn target_pod(trace: &RequestPath) -> (&str, &str) {
     match trace.hops.last().and_then(|hop| hop.choice.as_ref()) {
         Some(choice) => (&choice.target.pod.name, &choice.node),
         None => (trace.end.pod.as_ref().map_or("", |pod| &pod.name), ""),
@@ -226,7 +229,7 @@ fn target_pod(trace: &Way) -> (&str, &str) {
 
 fn passed_stage(
     cx: &ViewContext<'_>,
-    (trace, entry): (&Way, Option<&Hop>),
+    (trace, entry): (&RequestPath, Option<&Hop>),
     (stage, name): (ClientRequestStage, &str),
 ) -> FlowStage {
     let lang = cx.lang;
@@ -255,7 +258,11 @@ fn passed_stage(
     }
 }
 
-fn failure_stage(trace: &Way, (stage, name): (ClientRequestStage, &str), lang: Lang) -> FlowStage {
+fn failure_stage(
+    trace: &RequestPath,
+    (stage, name): (ClientRequestStage, &str),
+    lang: Lang,
+) -> FlowStage {
     let end = &trace.end;
     let word = match end.lost {
         _ if stage == ClientRequestStage::Policy => W::Dropped.text(lang),
@@ -280,11 +287,11 @@ fn failure_stage(trace: &Way, (stage, name): (ClientRequestStage, &str), lang: L
     }
 }
 
-fn blocking_policy(trace: &Way) -> &str {
+fn blocking_policy(trace: &RequestPath) -> &str {
     trace.end.barred.as_ref().map_or("", |denial| &denial.policy.name)
 }
 
-pub(super) fn summarize_request(cx: &ViewContext<'_>, trace: &Way) -> Text {
+pub(super) fn summarize_request(cx: &ViewContext<'_>, trace: &RequestPath) -> Text {
     let (lang, end) = (cx.lang, &trace.end);
     if end.beyond.is_some() && has_no_ready_pods(cx, trace) {
         let args = [("service", end.told_of().name.as_str())];
@@ -298,7 +305,7 @@ pub(super) fn summarize_request(cx: &ViewContext<'_>, trace: &Way) -> Text {
         Some(ClientRequestStage::Policy) => (Role::Bad, W::SaysPolicy),
         Some(ClientRequestStage::Pod) => (Role::Bad, W::SaysPod),
     };
-    let reason = end.lost.map_or("", |reason| lost_words(lost_name(reason), lang));
+    let reason = end.lost.map_or("", |reason| lost_words(loss_reason_name(reason), lang));
     let took = number_format::span(lang, end.took);
     let args = [
         ("why", reason),

@@ -17,7 +17,7 @@ use crate::dashboard::page_model::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, OrderedMap};
-use crate::observe::Alike;
+use crate::observe::PodStateGroup;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_map::MapWords;
 use crate::texts::dashboard::views::headlines::Folded;
@@ -213,7 +213,7 @@ fn node_box(cx: &ViewContext<'_>, node: &Node) -> MachineBox {
         Some(host) => node_notes(cx, node, host),
         None => Vec::new(),
     };
-    let requested = Alike::asked(cx.seen.model.tally().on(name));
+    let requested = PodStateGroup::asked(cx.seen.model.tally().on(name));
     MachineBox {
         target: Some(Target::Object(Kind::Node, node.metadata.key())),
         title,

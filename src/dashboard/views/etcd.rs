@@ -8,7 +8,7 @@ use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, 
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::etcd_key_tree::{self, Leaf, Line};
 use crate::narration::number_format;
-use crate::observe::{Folder, Folders};
+use crate::observe::{PrefixCounts, PrefixStats};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::etcd as words;
 use crate::texts::dashboard::views::etcd::EtcdWords as W;
@@ -110,7 +110,7 @@ fn tree_prefixes(lines: &[Line<'_>]) -> Vec<String> {
 }
 
 /// Lists the collapsed subfolders and the first of the folder's own keys.
-fn large_folder_rows(cx: &ViewContext<'_>, folders: &Folders, path: &str) -> Vec<PageRow> {
+fn large_folder_rows(cx: &ViewContext<'_>, folders: &PrefixCounts, path: &str) -> Vec<PageRow> {
     let matches = |name: &str| cx.filter.lets_through(name);
     let subfolders = folders.inside(path).into_iter().filter(|(name, _)| matches(name));
     let subfolders = subfolders.map(|(name, folder)| {
@@ -185,7 +185,7 @@ fn tree_row(cx: &ViewContext<'_>, line: &Line<'_>, branch: &str) -> PageRow {
                 collapsed_folder_cells(
                     cx,
                     name,
-                    Folder { keys: pairs.len(), sealed: encrypted, newest },
+                    PrefixStats { keys: pairs.len(), sealed: encrypted, newest },
                 )
             }
         }
@@ -203,7 +203,7 @@ fn tree_row(cx: &ViewContext<'_>, line: &Line<'_>, branch: &str) -> PageRow {
 fn collapsed_folder_cells(
     cx: &ViewContext<'_>,
     name: Text,
-    Folder { keys, sealed: encrypted, newest }: Folder,
+    PrefixStats { keys, sealed: encrypted, newest }: PrefixStats,
 ) -> Vec<Text> {
     let lang = cx.lang;
     let count = |count: usize| [("count", number_format::count(lang, count as u64))];

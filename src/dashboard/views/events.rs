@@ -9,7 +9,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Slot};
 use crate::narration::fact_sentence;
 use crate::narration::number_format;
-use crate::observe::{Fact, FactId, What};
+use crate::observe::{Fact, FactId, FactKind};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::events as words;
 use crate::texts::dashboard::views::events::LogWords;
@@ -112,7 +112,7 @@ struct LossGroup<'f> {
 
 /// Adds the fact to `streak` if it is a lost request. Facts are passed newest first.
 fn count_loss<'f>(streak: &mut Vec<LossGroup<'f>>, first: (FactId, &'f Fact)) -> bool {
-    let What::Noted(Note::Request(request)) = &first.1.what else { return false };
+    let FactKind::Noted(Note::Request(request)) = &first.1.what else { return false };
     let group_key = |note: &'f RequestNote| (note.lost, &note.client, &note.beyond, &note.pod);
     let is_new = !streak.iter().any(|group| group_key(group.request) == group_key(request));
     if request.lost.is_none() || is_new && streak.len() == MAX_LOSS_GROUPS {

@@ -9,7 +9,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, SimTime, Slot, Span};
-use crate::observe::{Call, Delivery};
+use crate::observe::{Delivery, LoggedCall};
 use crate::runtime::Runtime;
 
 use super::{api_call_diagram, autoscaler_chart, map, raft_election, time_series};
@@ -55,8 +55,8 @@ pub fn is_partitioned(cx: &ViewContext<'_>, members: [usize; 2]) -> bool {
 }
 
 /// The last call that was denied or came from a non-admin user, with its flow diagram.
-pub fn last_user_call<'s>(cx: &ViewContext<'s>) -> Option<(&'s Call, Diagram)> {
-    let is_user_call = |call: &&Call| {
+pub fn last_user_call<'s>(cx: &ViewContext<'s>) -> Option<(&'s LoggedCall, Diagram)> {
+    let is_user_call = |call: &&LoggedCall| {
         let user = &call.note.user;
         call.note.denial.is_some() || !user.starts_with("system:") && user != "kubernetes-admin"
     };

@@ -16,7 +16,7 @@ use crate::kernel::{ActorState, OrderedSet};
 use crate::narration::client_names::client_name;
 use crate::narration::fact_sentence::lost_words;
 use crate::narration::number_format;
-use crate::observe::{RequestCounts, lost_name};
+use crate::observe::{RequestCounts, loss_reason_name};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::headlines::Arrival;
 use crate::texts::dashboard::views::net as words;
@@ -263,7 +263,7 @@ fn format_loss_reasons(cx: &ViewContext<'_>, counts: &RequestCounts) -> String {
     let parts = counts.lost.iter().map(|(reason, count)| {
         format!(
             "{}: {}",
-            lost_words(lost_name(*reason), cx.lang),
+            lost_words(loss_reason_name(*reason), cx.lang),
             number_format::count(cx.lang, *count)
         )
     });

@@ -10,7 +10,7 @@ use crate::dashboard::page_model::{Block, ChainLink, LaneArrow, Lanes, Page, Rol
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::fact_sentence::{field, object};
 use crate::narration::number_format;
-use crate::observe::{Change, Fact, FactFields, FactId, What};
+use crate::observe::{Fact, FactFields, FactId, FactKind, ObjectChange};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::object_story::Story as W;
 use crate::wire::Note;
@@ -60,7 +60,7 @@ pub(super) fn focused_object(cx: &ViewContext<'_>) -> Option<(Kind, ObjectKey)> 
         return Some((*kind, key.clone()));
     }
     latest_facts(cx).find_map(|(id, fact)| match &fact.what {
-        What::Changed(change) => {
+        FactKind::Changed(change) => {
             let is_user_object =
                 !BOOKKEEPING_KINDS.contains(&change.kind) && !is_system(&change.key);
             // A workload's counts change after every pod change. Prefer the pod, which is more informative.
@@ -70,13 +70,13 @@ pub(super) fn focused_object(cx: &ViewContext<'_>) -> Option<(Kind, ObjectKey)> 
             (is_user_object && fact_fields(fact, cx).iter().any(is_notable))
                 .then(|| (change.kind, change.key.clone()))
         }
-        What::Noted(Note::Denied(denial)) => Some(denial.object.clone()),
-        What::Noted(Note::Fault { .. }) => {
+        FactKind::Noted(Note::Denied(denial)) => Some(denial.object.clone()),
+        FactKind::Noted(Note::Fault { .. }) => {
             let mut nodes = cx.seen.model.keys(Kind::Node);
             let faulted = nodes.find(|node| cx.seen.facts.fault_on(&node.name) == Some(id));
             faulted.map(|node| (Kind::Node, node.clone()))
         }
-        What::Noted(_) => None,
+        FactKind::Noted(_) => None,
     })
 }
 
@@ -138,19 +138,19 @@ fn party_name(cx: &ViewContext<'_>, party: &SequenceParty) -> String {
 
 /// All steps that concern an object, oldest first.
 fn object_steps(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<SequenceStep> {
-    let is_event = |change: &Change| {
+    let is_event = |change: &ObjectChange| {
         matches!(&change.new, Some(Object::Event(event))
             if event.involved_object.kind == kind && event.involved_object.name == key.name
                 && event.involved_object.key() == *key)
     };
-    let is_dependent = |change: &Change| {
+    let is_dependent = |change: &ObjectChange| {
         let owner = change.either().and_then(|object| object.meta().controller());
         change.key.namespace == key.namespace
             && owner.is_some_and(|owner| owner.name == key.name && owner.kind == kind)
     };
     let is_related = |(_, fact): &(FactId, &Fact)| {
         fact.is_about(kind, key)
-            || matches!(&fact.what, What::Changed(change) if is_event(change) || is_dependent(change))
+            || matches!(&fact.what, FactKind::Changed(change) if is_event(change) || is_dependent(change))
     };
     let mut facts: Vec<(FactId, &Fact)> = latest_facts(cx).filter(is_related).collect();
     let node = node_of(kind, key, &facts);
@@ -192,7 +192,7 @@ fn node_of(kind: Kind, key: &ObjectKey, newest_first: &[(FactId, &Fact)]) -> Str
         return key.name.clone();
     }
     let pod_node = |(_, fact): &(FactId, &Fact)| {
-        let What::Changed(change) = &fact.what else { return None };
+        let FactKind::Changed(change) = &fact.what else { return None };
         let Object::Pod(pod) = change.either()? else { return None };
         (kind == Kind::Pod).then(|| pod.spec.node_name.clone())
     };
@@ -215,9 +215,9 @@ fn watch_event_label(writer: &SequenceParty, reader: &SequenceParty) -> Option<W
 fn infer_writer(cx: &ViewContext<'_>, id: FactId) -> SequenceParty {
     let facts = &cx.seen.facts;
     match facts.causes(id).next().and_then(|cause| facts.get(cause)).map(|cause| &cause.what) {
-        None | Some(What::Noted(Note::Kubectl { .. })) => SequenceParty::User,
-        Some(What::Noted(Note::Decision(_))) => SequenceParty::Scheduler,
-        Some(What::Noted(_) | What::Changed(_)) => SequenceParty::Controller,
+        None | Some(FactKind::Noted(Note::Kubectl { .. })) => SequenceParty::User,
+        Some(FactKind::Noted(Note::Decision(_))) => SequenceParty::Scheduler,
+        Some(FactKind::Noted(_) | FactKind::Changed(_)) => SequenceParty::Controller,
     }
 }
 
@@ -230,23 +230,23 @@ fn step_from_fact(
 ) -> Option<(SequenceParty, SequenceParty, String)> {
     let kubelet = || SequenceParty::Kubelet(node.clone());
     let change = match &fact.what {
-        What::Changed(change) => change,
-        What::Noted(Note::Fault { .. }) => {
+        FactKind::Changed(change) => change,
+        FactKind::Noted(Note::Fault { .. }) => {
             return Some((kubelet(), kubelet(), text_without_icon(&fact_summary(fact, cx))));
         }
-        What::Noted(Note::Denied(denial)) => {
+        FactKind::Noted(Note::Denied(denial)) => {
             let args =
                 [("user", denial.user.to_string()), ("code", denial.reason.code().to_string())];
             return Some((SequenceParty::Api, SequenceParty::User, W::Denied.fill(cx.lang, &args)));
         }
-        What::Noted(Note::EvictionRefused { .. }) => {
+        FactKind::Noted(Note::EvictionRefused { .. }) => {
             return Some((
                 SequenceParty::Api,
                 SequenceParty::User,
                 W::Held.text(cx.lang).to_owned(),
             ));
         }
-        What::Noted(_) => return None,
+        FactKind::Noted(_) => return None,
     };
     let is_dependent = change.kind != Kind::Event && !fact.is_about(kind, key);
     fact_fields(fact, cx).iter().find_map(|fields| {
@@ -294,7 +294,7 @@ fn step_from_fact(
 /// Converts a report by the scheduler, kubelet or node controller to an arrow.
 fn status_step(
     fields: &FactFields,
-    change: &Change,
+    change: &ObjectChange,
     kubelet: SequenceParty,
 ) -> Option<(SequenceParty, SequenceParty, W)> {
     // The node controller marks a pod unready without changing its container statuses.

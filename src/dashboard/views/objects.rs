@@ -15,7 +15,7 @@ use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, 
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::OrderedSet;
 use crate::narration::number_format;
-use crate::observe::{Alike, is_of_system};
+use crate::observe::{PodStateGroup, is_system_pod};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::headlines::Folded;
 use crate::texts::dashboard::views::objects as words;
@@ -121,7 +121,7 @@ fn kind_page(cx: &ViewContext<'_>, kind: Kind) -> Page {
     let has_roles = kind.group() == Kind::Role.group();
     let is_bootstrap = |object: &&Object| has_roles && rbac::is_default_object(kind, &object.key());
     let is_system = |object: &&Object| {
-        Pod::of(object).is_some_and(|pod| is_of_system(pod)) || is_bootstrap(object)
+        Pod::of(object).is_some_and(|pod| is_system_pod(pod)) || is_bootstrap(object)
     };
     let user = model.all(kind).filter(|object| !is_system(object));
     let system = well_known_constants::NS_KUBE_SYSTEM;
@@ -174,7 +174,8 @@ fn filter_candidates<'s>(cx: &ViewContext<'s>, kind: Kind) -> OrderedSet<&'s Obj
         }
         last.1 || contains_short(&key.name, &word)
     };
-    let matches_state = |group: &Alike| group.state.word.to_ascii_lowercase().contains(&word);
+    let matches_state =
+        |group: &PodStateGroup| group.state.word.to_ascii_lowercase().contains(&word);
     let nodes = model.tally().nodes().filter(|_| kind == Kind::Pod);
     let nodes =
         nodes.filter(|(node, groups)| node.contains(&word) || groups.iter().any(matches_state));

@@ -8,7 +8,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::lab::differing_fields;
 use crate::narration::client_names::client_name;
 use crate::narration::request_network_path::{self, Section};
-use crate::observe::{FactId, Way, What};
+use crate::observe::{FactId, FactKind, RequestPath};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::api_requests::RequestWords;
 use crate::texts::dashboard::views::flow_diagrams::Path;
@@ -29,7 +29,7 @@ const SCANNED_FACTS_MAX: usize = 100_000;
 pub(super) fn current_request_diagram(cx: &ViewContext<'_>) -> Option<Diagram> {
     let clients = cx.seen.metrics.clients.keys().filter_map(|name| cx.seen.ways.of(name));
     let paths = clients.filter_map(|paths| client_request_diagram::request_to_show(cx, paths));
-    let is_active = |path: &Way| cx.run.now().since(path.at) <= CLIENT_IDLE_TIMEOUT;
+    let is_active = |path: &RequestPath| cx.run.now().since(path.at) <= CLIENT_IDLE_TIMEOUT;
     let path = paths.min_by_key(|path| (!is_active(path), path.end.lost.is_none()))?;
     let target = Some(Target::Named(format!("{TARGET_PREFIX}{}", path.end.client)));
     Some(Diagram { target, ..client_request_diagram::request_diagram(cx, path) })
@@ -81,7 +81,7 @@ pub(super) fn explain_client(cx: &ViewContext<'_>, target: &str) -> Option<Page>
         let facts = &cx.seen.facts;
         let is_loss = |id: &FactId| {
             let kind = facts.get(*id).map(|fact| &fact.what);
-            matches!(kind, Some(What::Noted(Note::Request(request))) if request.client == name)
+            matches!(kind, Some(FactKind::Noted(Note::Request(request))) if request.client == name)
         };
         let total = u32::try_from(facts.len()).unwrap_or(u32::MAX);
         let loss = (0..total).rev().take(SCANNED_FACTS_MAX).map(FactId).find(is_loss);

@@ -4,12 +4,12 @@ use crate::api::Node;
 use crate::api::Quantity;
 use crate::api::quantity::Format;
 use crate::dashboard::page_model::Bar;
-use crate::observe::Asked;
+use crate::observe::RequestTotals;
 use crate::texts::Lang;
 use crate::texts::decimal;
 
 /// Builds CPU, memory and pod count bars that compare requests with the nodes' total allocatable resources.
-pub(super) fn resource_bars(nodes: &[&Node], requested: Asked, lang: Lang) -> Vec<Bar> {
+pub(super) fn resource_bars(nodes: &[&Node], requested: RequestTotals, lang: Lang) -> Vec<Bar> {
     let allocatable = |name: &str| -> i64 {
         let amount = |node: &&Node| {
             let found = node.status.allocatable.get(name);

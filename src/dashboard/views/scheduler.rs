@@ -11,7 +11,7 @@ use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::OrderedMap;
 use crate::narration::number_format;
-use crate::observe::{Fact, FactId, What};
+use crate::observe::{Fact, FactId, FactKind};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::headlines::Placement;
 use crate::texts::dashboard::views::scheduler as words;
@@ -92,8 +92,8 @@ fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
 fn decision_of_fact<'a>(cx: &ViewContext<'a>, id: FactId) -> Option<(&'a Fact, &'a DecisionNote)> {
     let fact = cx.seen.facts.get(id)?;
     match &fact.what {
-        What::Noted(Note::Decision(note)) => Some((fact, note)),
-        What::Noted(_) | What::Changed(_) => None,
+        FactKind::Noted(Note::Decision(note)) => Some((fact, note)),
+        FactKind::Noted(_) | FactKind::Changed(_) => None,
     }
 }
 

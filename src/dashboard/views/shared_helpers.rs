@@ -20,7 +20,9 @@ use crate::narration::Tone;
 use crate::narration::client_names::{self, client_name};
 use crate::narration::fact_sentence::one_sentence;
 use crate::narration::number_format;
-use crate::observe::{Alike, Fact, FactFields, Health, Model, PodState, tell};
+use crate::observe::{
+    CommittedState, Fact, FactFields, PodHealth, PodState, PodStateGroup, describe_fact,
+};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::headlines::Folded;
@@ -87,7 +89,7 @@ pub(super) fn process_name(cx: &ViewContext<'_>, slot: crate::kernel::Slot) -> S
 
 /// The fields that describe a fact, with localized client names.
 pub(super) fn fact_fields(fact: &Fact, cx: &ViewContext<'_>) -> Vec<FactFields> {
-    let mut entries = tell(fact, &cx.seen.directory);
+    let mut entries = describe_fact(fact, &cx.seen.directory);
     let fields = entries.iter_mut().flat_map(|entry| &mut entry.fields);
     for (_, client) in fields.filter(|(name, _)| *name == "client") {
         let name = client_name(cx.lang, client).to_owned();
@@ -145,7 +147,7 @@ pub(super) fn last_heartbeat(cx: &ViewContext<'_>, node: &Str) -> Option<SimTime
 }
 
 /// The display style of a pod, and its status as kubectl prints it.
-pub(super) fn pod_state(pod: &Pod, model: &Model) -> (Role, String) {
+pub(super) fn pod_state(pod: &Pod, model: &CommittedState) -> (Role, String) {
     let state = PodState::of(pod);
     let node = &pod.spec.node_name;
     let is_ready = node.is_empty() || state.ended || is_node_ready(node, model);
@@ -160,7 +162,7 @@ pub(super) fn availability(object: &Object) -> Option<(i32, i32)> {
     object.progress().map(|progress| (progress.available, progress.wanted))
 }
 
-pub(super) fn is_node_ready(node: &Str, model: &Model) -> bool {
+pub(super) fn is_node_ready(node: &Str, model: &CommittedState) -> bool {
     let found = model.get(Kind::Node, &ObjectKey::new("", node.clone())).and_then(Node::of);
     found.is_some_and(|node| node_state(node).0 == Role::Good)
 }
@@ -173,11 +175,11 @@ pub(super) fn pod_role(state: &PodState, node: &str, is_ready: bool) -> Role {
         return Role::Unknown;
     }
     match state.health {
-        Health::Good => Role::Good,
-        Health::Starting => Role::Starting,
-        Health::Waiting => Role::Waiting,
-        Health::Bad => Role::Bad,
-        Health::Unknown => Role::Unknown,
+        PodHealth::Good => Role::Good,
+        PodHealth::Starting => Role::Starting,
+        PodHealth::Waiting => Role::Waiting,
+        PodHealth::Bad => Role::Bad,
+        PodHealth::Unknown => Role::Unknown,
     }
 }
 
@@ -188,7 +190,7 @@ pub(super) type StateCounts<'a> = OrderedMap<(Role, &'a str), usize>;
 pub(super) fn count_states<'a>(
     states: &mut StateCounts<'a>,
     node: &str,
-    groups: &'a [Alike],
+    groups: &'a [PodStateGroup],
     is_ready: bool,
 ) {
     for group in groups {
@@ -197,7 +199,7 @@ pub(super) fn count_states<'a>(
     }
 }
 
-pub(super) fn count_all_pod_states(model: &Model) -> StateCounts<'_> {
+pub(super) fn count_all_pod_states(model: &CommittedState) -> StateCounts<'_> {
     let mut states = StateCounts::new();
     for (node, groups) in model.tally().nodes() {
         count_states(&mut states, node, groups, is_node_ready(node, model));

@@ -3,7 +3,7 @@
 use crate::api::{Object, ObjectKey, Time, rbac, well_known_constants};
 use crate::dashboard::page_model::{Block, ChainLink, Role, Target, Text};
 use crate::dashboard::view_context::ViewContext;
-use crate::observe::{PodState, What};
+use crate::observe::{FactKind, PodState};
 use crate::wire::Note;
 
 use super::shared_helpers::{availability, pod_state};
@@ -35,9 +35,9 @@ pub(super) struct SystemObjectFilter<'s> {
 impl<'s> SystemObjectFilter<'s> {
     pub(super) fn new(cx: &'s ViewContext<'s>) -> Self {
         let targets = cx.seen.facts.iter().filter_map(|(_, fact)| match &fact.what {
-            What::Noted(Note::Fault { target, .. }) => Some(target.as_str()),
-            What::Noted(Note::Kubectl { command, .. }) => Some(command.as_str()),
-            What::Noted(_) | What::Changed(_) => None,
+            FactKind::Noted(Note::Fault { target, .. }) => Some(target.as_str()),
+            FactKind::Noted(Note::Kubectl { command, .. }) => Some(command.as_str()),
+            FactKind::Noted(_) | FactKind::Changed(_) => None,
         });
         let system = well_known_constants::NS_KUBE_SYSTEM;
         let targets = targets.filter(|text| text.contains(system.as_str()));

@@ -6,7 +6,7 @@ use crate::dashboard::picture::{Headline, MetricsChart, Plot, PlotKind, StepCurv
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::SimTime;
 use crate::narration::number_format;
-use crate::observe::{Answers, What};
+use crate::observe::{FactKind, ResponseCounts};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::chart::{ChartWords as W, Situation};
 
@@ -95,7 +95,11 @@ pub(super) fn build_chart(cx: &ViewContext<'_>) -> MetricsChart {
 }
 
 /// Requests per second, counting only completed seconds.
-fn request_rate_curve(cx: &ViewContext<'_>, end: SimTime, count: fn(Answers) -> u32) -> StepCurve {
+fn request_rate_curve(
+    cx: &ViewContext<'_>,
+    end: SimTime,
+    count: fn(ResponseCounts) -> u32,
+) -> StepCurve {
     let elapsed = usize::try_from(cx.run.now().as_secs()).unwrap_or(usize::MAX);
     let seconds = cx.seen.flow.seconds().map(count).chain(std::iter::repeat(0)).take(elapsed);
     let seconds: Vec<u32> = seconds.collect();
@@ -123,7 +127,7 @@ pub(super) fn pod_plots(cx: &ViewContext<'_>, workloads: &[(Kind, ObjectKey)]) -
     let lang = cx.lang;
     let mut histories: Vec<Vec<(SimTime, [u64; 2])>> = vec![Vec::new(); workloads.len()];
     for (_, fact) in cx.seen.facts.iter() {
-        let What::Changed(change) = &fact.what else { continue };
+        let FactKind::Changed(change) = &fact.what else { continue };
         let mut entries = workloads.iter().zip(&mut histories);
         if let Some((_, history)) = entries.find(|((kind, key), _)| fact.is_about(*kind, key)) {
             if history.is_empty() {

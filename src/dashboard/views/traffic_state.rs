@@ -7,7 +7,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Span;
 use crate::narration::client_names::client_name;
 use crate::narration::number_format;
-use crate::observe::Way;
+use crate::observe::RequestPath;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::headlines::Arrival as W;
 
@@ -20,13 +20,13 @@ use super::system_objects::is_system;
 pub(super) const CLIENT_IDLE_TIMEOUT: Span = Span::secs(10);
 
 /// The request that represents a client's current state, or `None` if the client has stopped.
-pub(super) fn current_request<'s>(cx: &ViewContext<'s>, client: &str) -> Option<&'s Way> {
+pub(super) fn current_request<'s>(cx: &ViewContext<'s>, client: &str) -> Option<&'s RequestPath> {
     let path = client_request_diagram::request_to_show(cx, cx.seen.ways.of(client)?)?;
     (cx.run.now().since(path.at) <= CLIENT_IDLE_TIMEOUT).then_some(path)
 }
 
 /// The Services that a request reached, in order. For a lost request, the last is the one that failed.
-pub(super) fn visited_services(path: &Way) -> Vec<&ObjectKey> {
+pub(super) fn visited_services(path: &RequestPath) -> Vec<&ObjectKey> {
     let mut services: Vec<&ObjectKey> = path.hops.iter().map(|hop| &hop.called).collect();
     services.dedup();
     let last = path.end.told_of();
@@ -41,7 +41,7 @@ pub(super) fn visited_services(path: &Way) -> Vec<&ObjectKey> {
 }
 
 /// A request's path in one line: `✔ frontend → ✔ backend → ✖ database`.
-pub(super) fn format_path(path: &Way) -> Text {
+pub(super) fn format_path(path: &RequestPath) -> Text {
     let services = visited_services(path);
     services.iter().enumerate().fold(Text::default(), |text, (index, service)| {
         let fails = path.end.lost.is_some() && index + 1 == services.len();
@@ -55,9 +55,10 @@ pub(super) fn format_path(path: &Way) -> Text {
 pub(super) fn headline(cx: &ViewContext<'_>) -> Headline {
     let lang = cx.lang;
     let clients = cx.seen.metrics.clients.keys();
-    let mut paths: Vec<&Way> = clients.filter_map(|client| current_request(cx, client)).collect();
+    let mut paths: Vec<&RequestPath> =
+        clients.filter_map(|client| current_request(cx, client)).collect();
     paths.sort_by_key(|path| path.end.lost.is_none());
-    let sentence = |path: &&Way| {
+    let sentence = |path: &&RequestPath| {
         let key = if path.end.lost.is_some() { W::Fails } else { W::OtherServed };
         let service = visited_services(path).last().map(|key| display_key(key)).unwrap_or_default();
         key.fill(

@@ -10,7 +10,7 @@ use crate::kernel::Slot;
 use crate::narration::fact_sentence;
 use crate::narration::number_format;
 use crate::narration::object_state;
-use crate::observe::{Fact, FactId, Reason, What, chain, explain_held};
+use crate::observe::{CausalChainEntry, Fact, FactId, FactKind, chain, explain_with_blocker};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::why::WhyWords;
 use crate::wire::Note;
@@ -136,9 +136,9 @@ pub fn recent_activity_page(cx: &ViewContext<'_>) -> Option<Page> {
 
 /// The causes of an object's state. A Node does not reflect a recent machine fault yet, so a fault newer than
 /// its last change is used instead.
-fn object_causes(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Reason> {
+fn object_causes(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<CausalChainEntry> {
     let (facts, now) = (&cx.seen.facts, cx.run.now());
-    let reasons = explain_held(cx.seen, (kind, key), now);
+    let reasons = explain_with_blocker(cx.seen, (kind, key), now);
     let at = |id: FactId| facts.get(id).map(|fact| fact.at);
     let fault = (kind == Kind::Node).then(|| facts.fault_on(&key.name)).flatten();
     let unreported = fault.filter(|id| {
@@ -154,7 +154,7 @@ pub(super) fn fact_cause_chain(cx: &ViewContext<'_>, id: FactId) -> Block {
 }
 
 /// The causes of a fact, or nothing if the fact has not been recorded yet.
-fn fact_causes(cx: &ViewContext<'_>, id: Option<FactId>) -> Vec<Reason> {
+fn fact_causes(cx: &ViewContext<'_>, id: Option<FactId>) -> Vec<CausalChainEntry> {
     let facts = &cx.seen.facts;
     let id = id.filter(|id| facts.get(*id).is_some());
     id.map_or_else(Vec::new, |id| chain(facts, id))
@@ -163,14 +163,14 @@ fn fact_causes(cx: &ViewContext<'_>, id: Option<FactId>) -> Vec<Reason> {
 /// The newest fact about a process's lifecycle, host fault or Raft role. Falls back to its last action.
 fn key_fact_of_process(cx: &ViewContext<'_>, slot: Slot) -> Option<FactId> {
     let facts = &cx.seen.facts;
-    let is_lifecycle = |kind: &What| match kind {
-        What::Noted(Note::Kernel(
+    let is_lifecycle = |kind: &FactKind| match kind {
+        FactKind::Noted(Note::Kernel(
             KernelNote::Crashed(actor)
             | KernelNote::Restarted(actor)
             | KernelNote::Paused(actor)
             | KernelNote::Resumed(actor),
         )) => *actor == slot,
-        What::Noted(_) | What::Changed(_) => false,
+        FactKind::Noted(_) | FactKind::Changed(_) => false,
     };
     let lifecycle =
         facts.iter().filter(|(_, fact)| is_lifecycle(&fact.what)).last().map(|(id, _)| id);
@@ -179,14 +179,14 @@ fn key_fact_of_process(cx: &ViewContext<'_>, slot: Slot) -> Option<FactId> {
     let last_action =
         || facts.iter().filter(|(_, fact)| fact.actor == slot).last().map(|(id, _)| id);
     let is_raft =
-        |fact: &Fact| fact.actor == slot && matches!(fact.what, What::Noted(Note::Raft(_)));
+        |fact: &Fact| fact.actor == slot && matches!(fact.what, FactKind::Noted(Note::Raft(_)));
     let role = facts.iter().filter(|(_, fact)| is_raft(fact)).last().map(|(id, _)| id);
     lifecycle.or(fault).max(role).or_else(last_action)
 }
 
-fn cause_links(cx: &ViewContext<'_>, reasons: &[Reason]) -> Vec<ChainLink> {
+fn cause_links(cx: &ViewContext<'_>, reasons: &[CausalChainEntry]) -> Vec<ChainLink> {
     let facts = &cx.seen.facts;
-    let to_link = |reason: &Reason| {
+    let to_link = |reason: &CausalChainEntry| {
         let fact = facts.get(reason.fact)?;
         Some(ChainLink {
             target: Some(Target::Fact(reason.fact)),
@@ -213,9 +213,9 @@ fn cause_links(cx: &ViewContext<'_>, reasons: &[Reason]) -> Vec<ChainLink> {
 }
 
 /// Adds the missed heartbeats that link a fault to a node becoming `Unknown`.
-fn missed_heartbeats_link(cx: &ViewContext<'_>, reason: &Reason) -> Option<ChainLink> {
+fn missed_heartbeats_link(cx: &ViewContext<'_>, reason: &CausalChainEntry) -> Option<ChainLink> {
     let fact = cx.seen.facts.get(reason.fact)?;
-    let What::Changed(change) = &fact.what else { return None };
+    let FactKind::Changed(change) = &fact.what else { return None };
     let is_unknown = |node: &Node| {
         node.status.conditions.status(&well_known_constants::READY)
             == Some(ConditionStatus::Unknown)

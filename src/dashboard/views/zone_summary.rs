@@ -7,7 +7,7 @@ use crate::api::Str;
 use crate::dashboard::page_model::{Cell, MachineBox, MachineGroup, Role, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::OrderedMap;
-use crate::observe::{Alike, Asked};
+use crate::observe::{PodStateGroup, RequestTotals};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_map::MapWords;
 
@@ -25,7 +25,7 @@ pub(super) fn zone_group(
 /// Summarizes a zone's nodes, pods and resource requests.
 fn zone_box(cx: &ViewContext<'_>, zone: &str, nodes: &[&Node]) -> MachineBox {
     let tally = cx.seen.model.tally();
-    let (mut pods, mut requested) = (StateCounts::new(), Asked::default());
+    let (mut pods, mut requested) = (StateCounts::new(), RequestTotals::default());
     let mut states = StateCounts::new();
     for node in nodes {
         let (role, status) = node_state(node);
@@ -33,7 +33,7 @@ fn zone_box(cx: &ViewContext<'_>, zone: &str, nodes: &[&Node]) -> MachineBox {
         let name = &node.metadata.name;
         let groups = tally.on(name);
         count_states(&mut pods, name, groups, role == Role::Good);
-        requested = requested.and(Alike::asked(groups));
+        requested = requested.and(PodStateGroup::asked(groups));
     }
     let notes = states.iter().map(|((role, status), count)| {
         let args = [("count", count.to_string()), ("state", (*status).to_owned())];

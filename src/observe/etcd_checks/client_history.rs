@@ -1,9 +1,9 @@
-//! Checks every answer to a client of a load when it arrives.
+//! Checks every response to a load client as it arrives.
 //!
-//! Revisions give the only order in which the operations can have taken effect, so nothing is
-//! searched. The history is linearizable if each answer equals the reference model at its revision,
-//! no revision is older than one that was answered before the request was sent, and no request
-//! takes effect twice. A write without an answer needs no guess: it is in the committed log or not.
+//! Revisions fix the order in which operations took effect, so no search is needed. The history is
+//! linearizable if each response matches the reference model at its revision, no revision is older than one
+//! returned before the request was sent, and no request takes effect twice. The committed log shows whether
+//! an unanswered write took effect.
 //!
 //! Source: etcd-io/etcd:tests/robustness/validate/validate.go, operations.go.
 
@@ -17,54 +17,53 @@ use crate::wire::etcd::{
 };
 use crate::wire::etcd_load_messages::KEY_PREFIX;
 
-use super::reference_store::Reference;
-use super::violations::{Evidence, Findings, Situation};
-use super::{EtcdChecks, name};
+use super::reference_store::ReferenceStore;
+use super::violations::{CheckResults, Evidence, Situation};
+use super::{EtcdChecks, member_name};
 
-/// A request without an answer so far.
 #[derive(Clone, Debug)]
-struct Open {
+struct InFlightOperation {
     /// A single operation is a transaction without comparisons; a request about a lease is empty.
     txn: TxnRequest,
     sent: SimTime,
-    /// The newest revision that a client had been answered with when it was sent.
+    /// The latest revision returned to any client when this request was sent.
     floor: Revision,
-    /// The newest revision that was committed then.
+    /// The latest committed revision at that time.
     committed: Revision,
 }
 
-/// What became of a value that a client tried to write.
+/// The outcome of a client's attempt to write a value.
 #[derive(Clone, Copy, Debug, Default)]
-struct Attempt {
-    /// The revision that it made.
-    written: Option<Revision>,
+struct WriteAttempt {
+    /// The revision that the write created.
+    revision: Option<Revision>,
     has_failed: bool,
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct History {
-    open: FixedMap<u64, Open>,
-    attempts: SharedMap<Arc<str>, Attempt>,
-    /// The revisions for which a deletion was acknowledged; a put is known by its value.
+pub(super) struct ClientHistory {
+    pending: FixedMap<u64, InFlightOperation>,
+    attempts: SharedMap<Arc<str>, WriteAttempt>,
+    /// The revisions of acknowledged deletions. Puts are identified by their unique values instead.
     deletions: SharedMap<Revision, ()>,
     floor: Revision,
     /// The newest revision whose write was acknowledged.
     pub(super) last_write: Revision,
 }
 
-impl History {
-    /// The reference model has made a revision out of a command.
-    pub(super) fn committed(&mut self, store: &Reference, findings: &mut Findings) {
+impl ClientHistory {
+    /// Called after the reference model commits a new revision.
+    pub(super) fn on_commit(&mut self, store: &ReferenceStore, findings: &mut CheckResults) {
         for pair in store.changes(store.revision, store.revision) {
             let Value::Text(value) = &pair.value else { continue };
-            let is_of_load = pair.key.starts_with(KEY_PREFIX);
-            let Some(attempt) = self.attempts.get_mut(value).filter(|_| is_of_load) else {
+            let is_load_key = pair.key.starts_with(KEY_PREFIX);
+            let Some(attempt) = self.attempts.get_mut(value).filter(|_| is_load_key) else {
                 continue;
             };
             if attempt.has_failed {
-                findings.reach(Situation::TimedOutWriteApplied);
+                findings.mark_reached(Situation::TimedOutWriteApplied);
             }
-            if let Some(first) = attempt.written.replace(store.revision) {
+            if let Some(first) = attempt.revision.replace(store.revision) {
                 findings.report(
                     Evidence::WrittenTwice,
                     None,
@@ -76,50 +75,50 @@ impl History {
 }
 
 impl EtcdChecks {
-    pub(super) fn sent(&mut self, id: u64, request: &EtcdRequest) {
-        let now = self.findings.now;
+    pub(super) fn on_request(&mut self, id: u64, request: &EtcdRequest) {
+        let now = self.results.now;
         if let EtcdRequest::LeaseGrant(grant) = request {
-            self.leases.requested(grant.id, now);
+            self.leases.on_grant_requested(grant.id, now);
         } else if let EtcdRequest::LeaseRevoke(lease) = request {
-            self.leases.released(*lease);
+            self.leases.on_revoke_requested(*lease);
         }
         let txn = as_txn(request);
-        for value in values(&txn) {
-            self.history.attempts.insert(Arc::clone(value), Attempt::default());
+        for value in put_values(&txn) {
+            self.history.attempts.insert(Arc::clone(value), WriteAttempt::default());
         }
         let (floor, committed) = (self.history.floor, self.store.revision);
-        self.history.open.insert(id, Open { txn, sent: now, floor, committed });
+        self.history.pending.insert(id, InFlightOperation { txn, sent: now, floor, committed });
     }
 
-    pub(super) fn ended(&mut self, id: u64, result: Option<&EtcdResult>) {
-        let Some(open) = self.history.open.remove(&id) else { return };
+    pub(super) fn on_result(&mut self, id: u64, result: Option<&EtcdResult>) {
+        let Some(pending) = self.history.pending.remove(&id) else { return };
         let Some(Ok(response)) = result else {
             self.requests.failed += 1;
-            return self.failed(&open, result.and_then(|result| result.as_ref().err()));
+            return self.on_failure(&pending, result.and_then(|result| result.as_ref().err()));
         };
         self.requests.answered += 1;
         if let EtcdResponse::LeaseGrant(granted) = response {
-            self.leases.promise(granted.id, open.sent, granted.ttl);
+            self.leases.extend_deadline(granted.id, pending.sent, granted.ttl);
         } else if let EtcdResponse::LeaseKeepAlive(renewed) = response {
-            if self.leases.was_settled(open.sent) && self.leaders().count() == 1 {
-                self.leases.promise(renewed.id, open.sent, renewed.ttl);
+            if self.leases.was_leader_stable(pending.sent) && self.leaders().count() == 1 {
+                self.leases.extend_deadline(renewed.id, pending.sent, renewed.ttl);
             }
         } else if let Some((succeeded, responses)) = as_responses(response) {
-            self.answered(&open, response.header(), (succeeded, &responses));
+            self.check_response(&pending, response.header(), (succeeded, &responses));
         }
     }
 
-    fn failed(&mut self, open: &Open, error: Option<&EtcdError>) {
-        for value in values(&open.txn) {
+    fn on_failure(&mut self, pending: &InFlightOperation, error: Option<&EtcdError>) {
+        for value in put_values(&pending.txn) {
             let attempt = self.history.attempts.get_or_default(value);
             attempt.has_failed = true;
-            if attempt.written.is_some() {
-                self.findings.reach(Situation::TimedOutWriteApplied);
+            if attempt.revision.is_some() {
+                self.results.mark_reached(Situation::TimedOutWriteApplied);
             }
         }
-        let Some(read) = only_read(&open.txn) else { return };
+        let Some(read) = as_single_read(&pending.txn) else { return };
         if error == Some(&EtcdError::Compacted) && read.revision >= self.store.compacted {
-            self.findings.report(
+            self.results.report(
                 Evidence::WrongSnapshotRead,
                 None,
                 &[("member", &"etcd"), ("key", &read.range.key), ("revision", &read.revision)],
@@ -127,71 +126,86 @@ impl EtcdChecks {
         }
     }
 
-    fn answered(&mut self, open: &Open, header: &ResponseHeader, answer: (bool, &[ResponseOp])) {
-        let (revision, member) = (header.revision, name(NodeId(header.member_id)));
-        let wrote = answer.1.iter().any(|own| match own {
+    fn check_response(
+        &mut self,
+        pending: &InFlightOperation,
+        header: &ResponseHeader,
+        answer: (bool, &[ResponseOp]),
+    ) {
+        let (revision, member) = (header.revision, member_name(NodeId(header.member_id)));
+        let wrote = answer.1.iter().any(|op| match op {
             ResponseOp::Put(_) => true,
             ResponseOp::DeleteRange(delete) => delete.deleted > 0,
             ResponseOp::Range(_) | ResponseOp::Txn(_) => false,
         });
-        let read = only_read(&open.txn);
+        let read = as_single_read(&pending.txn);
         let is_serializable = read.is_some_and(|read| read.serializable);
         let at = read.map(|read| read.revision).filter(|at| *at > 0);
         let state = at.unwrap_or(revision - Revision::from(wrote));
-        let key = first_key(&open.txn);
-        let values: [(_, &dyn std::fmt::Display); 4] =
-            [("member", &member), ("key", &key), ("revision", &revision), ("floor", &open.floor)];
+        let key = first_key(&pending.txn);
+        let values: [(_, &dyn std::fmt::Display); 4] = [
+            ("member", &member),
+            ("key", &key),
+            ("revision", &revision),
+            ("floor", &pending.floor),
+        ];
         if !answer.0 {
-            self.findings.reach(Situation::TxnConflict);
+            self.results.mark_reached(Situation::TxnConflict);
         }
-        if wrote && !self.is_own_write(open, revision, answer.0) {
-            self.findings.report(Evidence::AcknowledgedWriteUnknown, None, &values);
-            self.findings.report(Evidence::WrongAnswer, None, &values);
+        if wrote && !self.revision_matches_write(pending, revision, answer.0) {
+            self.results.report(Evidence::AcknowledgedWriteUnknown, None, &values);
+            self.results.report(Evidence::WrongAnswer, None, &values);
         } else if state > revision
             || revision > self.store.revision
-            || state >= self.store.base && !fits(&self.store, &open.txn, state, answer)
+            || state >= self.store.base && !matches_model(&self.store, &pending.txn, state, answer)
         {
             let is_snapshot = is_serializable || at.is_some();
             let evidence =
                 if is_snapshot { Evidence::WrongSnapshotRead } else { Evidence::WrongAnswer };
-            self.findings.report(evidence, None, &values);
+            self.results.report(evidence, None, &values);
         }
         if is_serializable {
-            if revision < open.floor {
-                self.findings.reach(Situation::StaleSerializableRead);
+            if revision < pending.floor {
+                self.results.mark_reached(Situation::StaleSerializableRead);
             }
             return;
         }
-        if revision < open.floor {
+        if revision < pending.floor {
             let lease = self.lease_reads.filter(|_| !wrote && self.has_uneven_ticks);
-            let excuse = self.amnesia(header.raft_term).or(lease);
-            self.findings.report(Evidence::StaleAnswer, excuse, &values);
+            let exemption = self.state_loss_fault(header.raft_term).or(lease);
+            self.results.report(Evidence::StaleAnswer, exemption, &values);
         }
         self.history.floor = self.history.floor.max(revision);
         if wrote {
             self.history.last_write = self.history.last_write.max(revision);
         }
-        if open.sent >= self.last_fault {
+        if pending.sent >= self.last_fault {
             self.served.0 |= wrote;
             self.served.1 |= read.is_some();
         }
     }
 
     /// Whether the committed revision holds exactly the changes of this request, and of no other.
-    fn is_own_write(&mut self, open: &Open, revision: Revision, succeeded: bool) -> bool {
+    fn revision_matches_write(
+        &mut self,
+        pending: &InFlightOperation,
+        revision: Revision,
+        succeeded: bool,
+    ) -> bool {
         let mut expected: Vec<(&Key, Option<&Value>)> = Vec::new();
-        for operation in if succeeded { &open.txn.success } else { &open.txn.failure } {
+        for operation in if succeeded { &pending.txn.success } else { &pending.txn.failure } {
             if let RequestOp::Put(put) = operation {
                 expected.push((&put.key, Some(&put.value)));
             } else if let RequestOp::DeleteRange(delete) = operation {
-                let doomed = self.store.range(&delete.range, revision - 1);
-                expected.extend(doomed.map(|pair| (&pair.key, None)));
+                let deleted = self.store.range(&delete.range, revision - 1);
+                expected.extend(deleted.map(|pair| (&pair.key, None)));
             }
         }
         let changes = self.store.changes(revision, revision);
-        let changes = changes.map(|it| (&it.key, (!it.is_tombstone()).then_some(&it.value)));
+        let changes =
+            changes.map(|pair| (&pair.key, (!pair.is_tombstone()).then_some(&pair.value)));
         let only_deletes = expected.iter().all(|(_, value)| value.is_none());
-        revision > open.committed
+        revision > pending.committed
             && !expected.is_empty()
             && changes.eq(expected)
             && (!only_deletes || self.history.deletions.insert(revision, ()).is_none())
@@ -199,24 +213,29 @@ impl EtcdChecks {
 }
 
 /// Whether the model gives the same answer in the state at a revision.
-fn fits(store: &Reference, txn: &TxnRequest, at: Revision, answer: (bool, &[ResponseOp])) -> bool {
+fn matches_model(
+    store: &ReferenceStore,
+    txn: &TxnRequest,
+    at: Revision,
+    answer: (bool, &[ResponseOp]),
+) -> bool {
     let (succeeded, responses) = answer;
     let operations = if succeeded { &txn.success } else { &txn.failure };
     let agree = |pair: (&RequestOp, &ResponseOp)| match pair {
-        (RequestOp::Range(read), ResponseOp::Range(found)) => {
-            store.range(&read.range, at).eq(&found.kvs)
+        (RequestOp::Range(read), ResponseOp::Range(range)) => {
+            store.range(&read.range, at).eq(&range.kvs)
         }
-        (RequestOp::Put(put), ResponseOp::Put(done)) => {
-            store.get(&put.key, at).filter(|_| put.prev_kv) == done.prev_kv.as_ref()
+        (RequestOp::Put(put), ResponseOp::Put(reply)) => {
+            store.get(&put.key, at).filter(|_| put.prev_kv) == reply.prev_kv.as_ref()
         }
-        (RequestOp::DeleteRange(delete), ResponseOp::DeleteRange(done)) => {
-            let doomed = || store.range(&delete.range, at);
-            usize::try_from(done.deleted) == Ok(doomed().count())
-                && (!delete.prev_kv || doomed().eq(&done.prev_kvs))
+        (RequestOp::DeleteRange(delete), ResponseOp::DeleteRange(reply)) => {
+            let deleted = || store.range(&delete.range, at);
+            usize::try_from(reply.deleted) == Ok(deleted().count())
+                && (!delete.prev_kv || deleted().eq(&reply.prev_kvs))
         }
         _ => false,
     };
-    store.succeeds(txn, at) == succeeded
+    store.comparisons_hold(txn, at) == succeeded
         && operations.len() == responses.len()
         && operations.iter().zip(responses).all(agree)
 }
@@ -238,12 +257,12 @@ fn as_txn(request: &EtcdRequest) -> TxnRequest {
 
 /// Whether the comparisons held, and the answers to the operations; none for other requests.
 fn as_responses(response: &EtcdResponse) -> Option<(bool, Vec<ResponseOp>)> {
-    let single = if let EtcdResponse::Range(found) = response {
-        ResponseOp::Range(found.clone())
-    } else if let EtcdResponse::Put(done) = response {
-        ResponseOp::Put(done.clone())
-    } else if let EtcdResponse::DeleteRange(done) = response {
-        ResponseOp::DeleteRange(done.clone())
+    let single = if let EtcdResponse::Range(range) = response {
+        ResponseOp::Range(range.clone())
+    } else if let EtcdResponse::Put(reply) = response {
+        ResponseOp::Put(reply.clone())
+    } else if let EtcdResponse::DeleteRange(reply) = response {
+        ResponseOp::DeleteRange(reply.clone())
     } else if let EtcdResponse::Txn(txn) = response {
         return Some((txn.succeeded, txn.responses.clone()));
     } else {
@@ -252,13 +271,13 @@ fn as_responses(response: &EtcdResponse) -> Option<(bool, Vec<ResponseOp>)> {
     Some((true, vec![single]))
 }
 
-fn only_read(txn: &TxnRequest) -> Option<&RangeRequest> {
+fn as_single_read(txn: &TxnRequest) -> Option<&RangeRequest> {
     let [RequestOp::Range(read)] = txn.success.as_slice() else { return None };
     txn.compare.is_empty().then_some(read)
 }
 
 /// The values that a request may write.
-fn values(txn: &TxnRequest) -> impl Iterator<Item = &Arc<str>> {
+fn put_values(txn: &TxnRequest) -> impl Iterator<Item = &Arc<str>> {
     txn.success.iter().chain(&txn.failure).filter_map(|operation| {
         let RequestOp::Put(put) = operation else { return None };
         if let Value::Text(text) = &put.value { Some(text) } else { None }
@@ -277,19 +296,26 @@ fn first_key(txn: &TxnRequest) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::observe::etcd_checks::View;
+    use crate::observe::etcd_checks::TrackedMember;
 
     #[test]
-    fn lease_reads_excuse_a_stale_answer_only_once_a_clock_was_wrong() {
-        for (fault, excuse) in [("clock_jump", None), ("monotonic_stall", Some("lease"))] {
-            let (lease_reads, views) = (Some("lease"), vec![View::default()]);
+    fn stale_lease_read_is_exempt_only_after_a_monotonic_clock_fault() {
+        for (fault, exemption) in [("clock_jump", None), ("monotonic_stall", Some("lease"))] {
+            let (lease_reads, views) = (Some("lease"), vec![TrackedMember::default()]);
             let mut checks = EtcdChecks { lease_reads, views, ..EtcdChecks::default() };
-            checks.fault(0, fault);
-            let open =
-                Open { txn: TxnRequest::default(), sent: SimTime::ZERO, floor: 1, committed: 1 };
-            checks.answered(&open, &ResponseHeader::at(0), (true, &[]));
-            let stale = checks.broken().iter().find(|own| own.evidence == Evidence::StaleAnswer);
-            assert_eq!(stale.map(|own| own.excuse), Some(excuse), "{fault}");
+            checks.on_fault(0, fault);
+            let pending = InFlightOperation {
+                txn: TxnRequest::default(),
+                sent: SimTime::ZERO,
+                floor: 1,
+                committed: 1,
+            };
+            checks.check_response(&pending, &ResponseHeader::at(0), (true, &[]));
+            let stale = checks
+                .violations()
+                .iter()
+                .find(|violation| violation.evidence == Evidence::StaleAnswer);
+            assert_eq!(stale.map(|violation| violation.excuse), Some(exemption), "{fault}");
         }
     }
 }

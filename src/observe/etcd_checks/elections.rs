@@ -1,14 +1,14 @@
-//! Checks elections and configurations, and the marks of each member that must never go back.
+//! Checks elections, configuration changes and the monotonicity of each member's state.
 
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::raft::{Index, NodeId, Role, Term, VoterSet};
 
-use super::member_state::Marks;
-use super::violations::{Evidence, Excuse, Situation};
-use super::{EtcdChecks, name};
+use super::member_state::ObservedMemberState;
+use super::violations::{Evidence, Exemption, Situation};
+use super::{EtcdChecks, member_name};
 
-/// A partition counts as present for so long after it last dropped a message between members.
-const PARTITION_MEMORY: Span = Span::millis(300);
+/// How long a partition counts as active after it last dropped a message between members.
+const PARTITION_WINDOW: Span = Span::millis(300);
 
 /// The history of terms and configurations.
 #[derive(Clone, Debug, Default)]
@@ -17,46 +17,51 @@ pub(super) struct Elections {
     votes: OrderedMap<(NodeId, Term), NodeId>,
     /// The highest term that had a candidate, and how many it had.
     campaign: (Term, u32),
-    /// The member that was last told to campaign at once, and in which term.
+    /// The target and term of the latest leadership transfer.
     pub(super) successor: Option<(NodeId, Term)>,
     /// The newest configuration, with the applied index at which it was first seen.
     configuration: Option<(VoterSet, Index)>,
     /// When a partition last dropped a message between members.
-    pub(super) last_cut: Option<SimTime>,
+    pub(super) last_partition_drop: Option<SimTime>,
 }
 
 impl EtcdChecks {
-    /// A member has given its vote: it is on its disk, or has reached the candidate.
-    pub fn vote(&mut self, member: NodeId, term: Term, candidate: NodeId) {
+    /// Records a vote that was persisted or has reached the candidate.
+    pub fn record_vote(&mut self, member: NodeId, term: Term, candidate: NodeId) {
         let first = *self.elections.votes.entry((member, term)).or_insert(candidate);
         if first != candidate {
-            let excuse = self.view_of(member).and_then(|view| view.forgot_up_to(term));
-            let (member, first, second) = (name(member), name(first), name(candidate));
-            self.findings.report(
+            let exemption = self.view_by_id(member).and_then(|view| view.state_loss_since(term));
+            let (member, first, second) =
+                (member_name(member), member_name(first), member_name(candidate));
+            self.results.report(
                 Evidence::TwoVotes,
-                excuse,
+                exemption,
                 &[("member", &member), ("term", &term), ("first", &first), ("second", &second)],
             );
         }
     }
 
-    /// Checks a change of term or role; whether the member has just become leader.
-    pub(super) fn check_role(&mut self, old: Option<&Marks>, new: &Marks) -> bool {
-        let voted = |marks: &Marks| (marks.durable.term, marks.durable.vote);
+    /// Checks a change of term or role. Returns whether the member just became leader.
+    pub(super) fn check_role(
+        &mut self,
+        old: Option<&ObservedMemberState>,
+        new: &ObservedMemberState,
+    ) -> bool {
+        let voted = |state: &ObservedMemberState| (state.durable.term, state.durable.vote);
         if let Some(candidate) = new.durable.vote.filter(|_| old.map(voted) != Some(voted(new))) {
-            self.vote(new.id, new.durable.term, candidate);
+            self.record_vote(new.id, new.durable.term, candidate);
         }
         if old.is_some_and(|old| (old.term, old.role) == (new.term, new.role)) {
             return false;
         }
         if old.is_some_and(|old| old.role == Role::Leader) && self.leaders().next().is_some() {
-            self.leases.contested = self.findings.now;
+            self.leases.contested = self.results.now;
         }
         if new.role == Role::Candidate {
             self.count_candidate(new.term);
         }
         if new.role == Role::Leader {
-            self.elected(new);
+            self.on_elected(new);
         }
         new.role == Role::Leader
     }
@@ -67,79 +72,90 @@ impl EtcdChecks {
             self.elections.campaign.1 += 1;
         } else if term > newest {
             if count > 1 && !self.elections.leaders.contains_key(&newest) {
-                self.findings.reach(Situation::SplitVote);
+                self.results.mark_reached(Situation::SplitVote);
             }
             self.elections.campaign = (term, 1);
-            self.campaigns.push(self.findings.now);
+            self.campaigns.push(self.results.now);
         }
     }
 
-    fn elected(&mut self, leader: &Marks) {
+    fn on_elected(&mut self, leader: &ObservedMemberState) {
         let (id, term) = (leader.id, leader.term);
-        self.vote(id, term, id);
-        self.elected_at.push(self.findings.now);
-        self.leases.contested = self.findings.now;
+        self.record_vote(id, term, id);
+        self.elected_at.push(self.results.now);
+        self.leases.contested = self.results.now;
         if self.leaders().any(|other| other.term < term) {
-            self.findings.reach(Situation::DeposedLeader);
+            self.results.mark_reached(Situation::DeposedLeader);
         }
         if self.elections.successor.is_some_and(|(to, before)| (to, before + 1) == (id, term)) {
-            self.findings.reach(Situation::LeaderTransfer);
+            self.results.mark_reached(Situation::LeaderTransfer);
         }
         let first = *self.elections.leaders.entry(term).or_insert(id);
         if first != id {
-            let (excuse, first, second) = (self.amnesia(term), name(first), name(id));
-            self.findings.report_fork(
+            let (exemption, first, second) =
+                (self.state_loss_fault(term), member_name(first), member_name(id));
+            self.results.report_fork(
                 Evidence::TwoLeaders,
-                excuse,
+                exemption,
                 &[("first", &first), ("second", &second), ("term", &term)],
             );
         }
     }
 
-    /// The members that hold themselves for the leader.
-    pub(super) fn leaders(&self) -> impl Iterator<Item = &Marks> {
-        let marks = self.views.iter().filter_map(|view| view.marks.as_ref());
-        marks.filter(|marks| marks.role == Role::Leader)
+    /// The members that believe they are the leader.
+    pub(super) fn leaders(&self) -> impl Iterator<Item = &ObservedMemberState> {
+        let state = self.views.iter().filter_map(|view| view.state.as_ref());
+        state.filter(|state| state.role == Role::Leader)
     }
 
-    /// The fault that made a member forget what it promised in this term or a later one.
-    pub(super) fn amnesia(&self, term: Term) -> Excuse {
-        self.forgotten.filter(|(_, newest)| term <= *newest).map(|(fault, _)| fault)
+    /// The fault that made a member lose durable state from this term or a later one.
+    pub(super) fn state_loss_fault(&self, term: Term) -> Exemption {
+        self.state_loss.filter(|(_, newest)| term <= *newest).map(|(fault, _)| fault)
     }
 
-    /// A restart may lose what was not synced, but nothing else goes back.
-    pub(super) fn check_marks(&mut self, place: usize, (old, new): (&Marks, &Marks), is_new: bool) {
-        let Some(view) = self.views.get_mut(place) else { return };
-        let (was, is) = (old.durable, new.durable);
-        let lost_promise =
-            is.term < was.term || is.term == was.term && was.vote.is_some() && is.vote != was.vote;
+    /// A restart may lose unsynced state, but nothing else may regress.
+    pub(super) fn check_monotonic(
+        &mut self,
+        index: usize,
+        (old, new): (&ObservedMemberState, &ObservedMemberState),
+        is_new: bool,
+    ) {
+        let Some(view) = self.views.get_mut(index) else { return };
+        let (old_disk, new_disk) = (old.durable, new.durable);
+        let lost_promise = new_disk.term < old_disk.term
+            || new_disk.term == old_disk.term
+                && old_disk.vote.is_some()
+                && new_disk.vote != old_disk.vote;
         let lost_entries = is_new && new.durable_last < old.durable_last;
-        let damage = view.damage.filter(|_| is_new);
+        let damage = view.disk_fault.filter(|_| is_new);
         if let Some(fault) = damage.filter(|_| lost_promise || lost_entries) {
-            let newest = |known: Option<(_, Term)>| known.map_or(0, |it| it.1).max(was.term);
-            view.forgotten = Some((fault, newest(view.forgotten)));
-            self.forgotten = Some((fault, newest(self.forgotten)));
+            let newest =
+                |previous: Option<(_, Term)>| previous.map_or(0, |loss| loss.1).max(old_disk.term);
+            view.state_loss = Some((fault, newest(view.state_loss)));
+            self.state_loss = Some((fault, newest(self.state_loss)));
         }
-        let member = name(new.id);
-        if is.term < was.term || new.durable_last < old.durable_last.min(old.applied) {
-            let before = format!("{}/{}", was.term, old.durable_last);
-            let after = format!("{}/{}", is.term, new.durable_last);
-            self.findings.report(
+        let member = member_name(new.id);
+        if new_disk.term < old_disk.term || new.durable_last < old.durable_last.min(old.applied) {
+            let before = format!("{}/{}", old_disk.term, old.durable_last);
+            let after = format!("{}/{}", new_disk.term, new.durable_last);
+            self.results.report(
                 Evidence::DiskWentBack,
                 damage,
                 &[("member", &member), ("before", &before), ("after", &after)],
             );
         }
-        let marks = [
+        let counters = [
             ("term", old.term, new.term),
             ("commit", old.commit, new.commit),
             ("applied", old.applied, new.applied),
         ];
-        if let Some((mark, before, after)) = marks.iter().find(|it| !is_new && it.2 < it.1) {
-            self.findings.report(
+        if let Some((counter, before, after)) =
+            counters.iter().find(|counter| !is_new && counter.2 < counter.1)
+        {
+            self.results.report(
                 Evidence::MarkWentBack,
                 None,
-                &[("member", &member), ("mark", mark), ("before", before), ("after", after)],
+                &[("member", &member), ("mark", counter), ("before", before), ("after", after)],
             );
         }
     }
@@ -148,21 +164,30 @@ impl EtcdChecks {
     /// hold any older one: they cannot win an election with it.
     pub(super) fn check_configuration(&mut self, voters: &VoterSet, applied: Index) {
         let newest = &mut self.elections.configuration;
-        let is_known = |(known, since): &(VoterSet, Index)| known == voters || applied <= *since;
+        let is_known =
+            |(previous, since): &(VoterSet, Index)| previous == voters || applied <= *since;
         if voters.ids().is_empty() || newest.as_ref().is_some_and(is_known) {
             return;
         }
         let Some((before, _)) = newest.replace((voters.clone(), applied)) else { return };
-        self.findings.reach(Situation::MembershipChange);
-        if self.elections.last_cut.is_some_and(|at| self.findings.now <= at + PARTITION_MEMORY) {
-            self.findings.reach(Situation::MembershipChangeUnderPartition);
+        self.results.mark_reached(Situation::MembershipChange);
+        if self
+            .elections
+            .last_partition_drop
+            .is_some_and(|at| self.results.now <= at + PARTITION_WINDOW)
+        {
+            self.results.mark_reached(Situation::MembershipChangeUnderPartition);
         }
         if have_disjoint_quorums(&before, voters) {
             let names = |set: &VoterSet| {
-                set.ids().iter().map(|id| name(*id).to_string()).collect::<Vec<_>>().join(", ")
+                set.ids()
+                    .iter()
+                    .map(|id| member_name(*id).to_string())
+                    .collect::<Vec<_>>()
+                    .join(", ")
             };
             let (before, after) = (names(&before), names(voters));
-            self.findings.report(
+            self.results.report(
                 Evidence::DisjointQuorums,
                 None,
                 &[("before", &before), ("after", &after)],
@@ -171,14 +196,14 @@ impl EtcdChecks {
     }
 }
 
-/// Tries every way to divide the members that both configurations have.
-fn have_disjoint_quorums(one: &VoterSet, other: &VoterSet) -> bool {
-    let mut shared = one.everybody();
-    shared.retain(|id| other.is_member(*id));
-    // No cluster has so many members; the rest would count for both sides.
+/// Tries every split of the members common to both configurations.
+fn have_disjoint_quorums(a: &VoterSet, b: &VoterSet) -> bool {
+    let mut shared = a.everybody();
+    shared.retain(|id| b.is_member(*id));
+    // No cluster is this large. Any further members would count for both sides.
     shared.truncate(16);
-    (0..1u32 << shared.len()).any(|division| {
-        let side = |id| shared.iter().position(|own| *own == id).map(|bit| division >> bit & 1);
-        one.is_quorum(|id| side(id) != Some(1)) && other.is_quorum(|id| side(id) != Some(0))
+    (0..1u32 << shared.len()).any(|split| {
+        let side = |id| shared.iter().position(|member| *member == id).map(|bit| split >> bit & 1);
+        a.is_quorum(|id| side(id) != Some(1)) && b.is_quorum(|id| side(id) != Some(0))
     })
 }

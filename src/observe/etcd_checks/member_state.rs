@@ -1,4 +1,4 @@
-//! What the checks read of a member after every event.
+//! The member state that the checks read after every event.
 
 use std::sync::Arc;
 
@@ -7,55 +7,45 @@ use crate::kernel::SimTime;
 use crate::raft::{Entry, HardState, Index, NodeId, Position, Role, Term, VoterSet};
 use crate::wire::etcd::{Command, KeyRange, KeyValue, RangeRequest, Revision};
 
-/// The numbers that describe a member. While they stay the same, there is nothing to check.
+/// A summary of a member's Raft and store state. Checks run only when it changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Marks {
-    /// Its Raft id.
+pub struct ObservedMemberState {
     pub id: NodeId,
-    /// Its term.
     pub term: Term,
-    /// Its role.
     pub role: Role,
-    /// Whom it follows.
     pub leader: Option<NodeId>,
-    /// The first index of its log.
+    /// The first index in the log.
     pub first: Index,
-    /// The end of its log.
+    /// The position of the last log entry.
     pub last: Position,
-    /// Its commit index.
     pub commit: Index,
-    /// Its applied index.
     pub applied: Index,
-    /// The revision of its store.
     pub revision: Revision,
-    /// Term and vote on its disk.
+    /// The persisted term and vote.
     pub durable: HardState,
-    /// The last index on its disk.
+    /// The last persisted log index.
     pub durable_last: Index,
 }
 
-/// A member as the checks see it. Tests describe impossible members with it.
-pub trait Inspect {
-    /// Its numbers.
-    fn marks(&self) -> Marks;
-    /// What its monotonic clock shows at a true time.
+/// Read access to a member. A trait, so that tests can fake invalid states.
+pub trait InspectMember {
+    fn observed_state(&self) -> ObservedMemberState;
+    /// The member's monotonic clock reading at the simulation time `now`.
     fn clock_at(&self, now: SimTime) -> SimTime;
-    /// Its configuration.
     fn voters(&self) -> &VoterSet;
-    /// The term of an entry of its log, or of the last one in its snapshot.
+    /// The term of a log entry, or of the snapshot's last entry.
     fn term_at(&self, index: Index) -> Option<Term>;
-    /// The entries of its log from an index on.
+    /// The log entries starting at `index`.
     fn entries_from(&self, index: Index) -> impl Iterator<Item = &Entry<Arc<Command>>>;
-    /// Whether an entry is on its disk.
     fn has_on_disk(&self, entry: Position) -> bool;
-    /// All keys of its store; none if it has no copy of its own.
-    fn pairs(&self) -> Option<Vec<Arc<KeyValue>>>;
+    /// All key-value pairs, or `None` if the member has no copy of the store.
+    fn key_values(&self) -> Option<Vec<Arc<KeyValue>>>;
 }
 
-impl Inspect for Member {
-    fn marks(&self) -> Marks {
+impl InspectMember for Member {
+    fn observed_state(&self) -> ObservedMemberState {
         let (node, disk) = (self.node(), self.disk().log());
-        Marks {
+        ObservedMemberState {
             id: self.id(),
             term: node.term(),
             role: node.role(),
@@ -83,21 +73,21 @@ impl Inspect for Member {
     }
 
     fn entries_from(&self, index: Index) -> impl Iterator<Item = &Entry<Arc<Command>>> {
-        let before = index.saturating_sub(self.node().first_index());
-        self.node().entries().skip(usize::try_from(before).unwrap_or(usize::MAX))
+        let skip = index.saturating_sub(self.node().first_index());
+        self.node().entries().skip(usize::try_from(skip).unwrap_or(usize::MAX))
     }
 
     fn has_on_disk(&self, entry: Position) -> bool {
         let log = self.disk().log();
-        let place = log.entries().front().and_then(|first| entry.index.checked_sub(first.index));
-        let found = place.and_then(|place| log.entries().get(usize::try_from(place).ok()?));
-        // What a lost disk held when it acknowledged the entry, nobody can tell any more.
+        let offset = log.entries().front().and_then(|first| entry.index.checked_sub(first.index));
+        let stored = offset.and_then(|offset| log.entries().get(usize::try_from(offset).ok()?));
+        // The contents of a lost disk are unknown, so assume that it had the entry.
         self.disk().is_lost()
-            || found.is_some_and(|found| found.term == entry.term)
+            || stored.is_some_and(|stored| stored.term == entry.term)
             || log.snapshot().is_some_and(|snapshot| snapshot.position.index >= entry.index)
     }
 
-    fn pairs(&self) -> Option<Vec<Arc<KeyValue>>> {
+    fn key_values(&self) -> Option<Vec<Arc<KeyValue>>> {
         let store = Some(self.store()).filter(|store| store.known_keys() > 0)?;
         Some(store.range(&RangeRequest::new(KeyRange::all())).ok()?.kvs)
     }

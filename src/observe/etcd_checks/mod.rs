@@ -1,16 +1,16 @@
 //! Checks the safety properties of Raft and etcd after every event, from outside the members.
 //!
-//! The checks read the state of the member that handled the event and compare what has changed with
-//! a history of their own, so an event costs the same however long the run is.
+//! The checks read the member that handled the event and compare only its changes with their own history, so
+//! the cost per event is constant.
 //!
-//! | file | what lives there |
+//! | file | contents |
 //! |---|---|
 //! | `observation` | the events and notes of a run, as input of the checks |
-//! | `member_state` | what is read of a member |
-//! | `elections` | votes, leaders, configurations, marks that never go back |
+//! | `member_state` | the member state that the checks read |
+//! | `elections` | votes, leaders, configurations, monotonic state |
 //! | `logs` | log matching, leader completeness, the committed log |
 //! | `reference_store` `stores` | a model that replays that log; the members' stores against it |
-//! | `client_history` `watches` `leases` | what the clients of a load were told |
+//! | `client_history` `watches` `leases` | the responses to load clients |
 //! | `violations` | broken properties and rare situations |
 
 mod client_history;
@@ -32,44 +32,44 @@ use crate::wire::etcd::member_number;
 use crate::wire::etcd_load_messages::ClientNote;
 use crate::wire::etcd_properties::Property;
 
-pub use member_state::{Inspect, Marks};
-pub use reference_store::Base;
+pub use member_state::{InspectMember, ObservedMemberState};
+pub use reference_store::StoreBaseline;
 pub use violations::{BrokenProperty, Evidence, Situation};
 
-use client_history::History;
+use client_history::ClientHistory;
 use elections::Elections;
-use leases::Leases;
-use logs::Logs;
-use reference_store::Reference;
-use violations::{Excuse, Findings};
-use watches::Watches;
+use leases::LeaseChecker;
+use logs::LogHistory;
+use reference_store::ReferenceStore;
+use violations::{CheckResults, Exemption};
+use watches::WatchChecker;
 
 /// The checks of one run, with their history.
 #[derive(Clone, Debug, Default)]
 pub struct EtcdChecks {
-    findings: Findings,
-    views: Vec<View>,
+    results: CheckResults,
+    views: Vec<TrackedMember>,
     elections: Elections,
-    logs: Logs,
-    store: Reference,
-    history: History,
-    watches: Watches,
-    leases: Leases,
-    /// The fault that made a member forget promises, and the newest term of those.
-    forgotten: Option<(&'static str, Term)>,
-    /// The setting with which the leader answers reads without asking a quorum.
-    lease_reads: Excuse,
+    logs: LogHistory,
+    store: ReferenceStore,
+    history: ClientHistory,
+    watches: WatchChecker,
+    leases: LeaseChecker,
+    /// The fault that made a member lose durable state, and the latest affected term.
+    state_loss: Option<(&'static str, Term)>,
+    /// The setting that lets the leader serve reads without a quorum, if it is enabled.
+    lease_reads: Exemption,
     /// Whether a pause or a wrong clock has let the members tick at different rates.
     has_uneven_ticks: bool,
-    /// The place of the member that handles the present event.
-    acting: Option<usize>,
+    /// The index of the member that handles the current event.
+    active_member: Option<usize>,
     /// Messages from before this event belong to the cluster before a restore.
     since: EventId,
-    /// A committed entry was gone before it could be read, so the checks must begin again.
-    has_lost_track: bool,
+    /// Set if a committed entry was discarded before the checks could read it.
+    needs_reset: bool,
     is_converged: bool,
     last_fault: SimTime,
-    /// Whether a write and a linearizable read that were sent since then have succeeded.
+    /// Whether a write and a linearizable read sent after `last_fault` have succeeded.
     served: (bool, bool),
     requests: LoadCounts,
     last_summary: (usize, bool, bool),
@@ -78,78 +78,82 @@ pub struct EtcdChecks {
     campaigns: Chunks<SimTime>,
 }
 
-/// How the requests of all loads have ended.
+/// The request outcomes of all loads.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct LoadCounts {
-    /// With success.
+    /// The number of successful requests.
     pub answered: u64,
-    /// With an error or a time-out.
+    /// The number of errors and timeouts.
     pub failed: u64,
 }
 
-/// The member in one place, as it was last seen.
+/// The last observed state of a member.
 #[derive(Clone, Debug, Default)]
-struct View {
-    marks: Option<Marks>,
+struct TrackedMember {
+    state: Option<ObservedMemberState>,
     voters: VoterSet,
     is_down: bool,
-    /// Its process has ended or started since.
-    is_new_life: bool,
-    /// The fault that has changed its disk.
-    damage: Excuse,
-    /// The fault that made it forget promises, and the newest term of those.
-    forgotten: Option<(&'static str, Term)>,
-    wrong_clock: Excuse,
-    /// The true time of the last inspection, and what its clock showed then.
+    /// Whether the process has stopped or started since the last inspection.
+    restarted: bool,
+    disk_fault: Exemption,
+    /// The fault that made the member lose durable state, and the latest affected term.
+    state_loss: Option<(&'static str, Term)>,
+    clock_fault: Exemption,
+    /// The simulation time and the member's clock reading at the last inspection.
     clock: (SimTime, SimTime),
-    /// By how much its clock has run ahead, in all. Time that it lost does not make up for that.
-    gained: Span,
+    /// The total time that the clock has gained. Lost time is not subtracted.
+    clock_gain: Span,
 }
 
-impl View {
-    fn read_clock(&mut self, now: SimTime, shown: SimTime) {
-        let (then, shown_then) = std::mem::replace(&mut self.clock, (now, shown));
-        self.gained += (then + shown.since(shown_then)).since(now);
+impl TrackedMember {
+    fn read_clock(&mut self, now: SimTime, reading: SimTime) {
+        let (last, last_reading) = std::mem::replace(&mut self.clock, (now, reading));
+        self.clock_gain += (last + reading.since(last_reading)).since(now);
     }
 
-    fn forgot_up_to(&self, term: Term) -> Excuse {
-        self.forgotten.filter(|(_, newest)| term <= *newest).map(|(fault, _)| fault)
+    fn state_loss_since(&self, term: Term) -> Exemption {
+        self.state_loss.filter(|(_, newest)| term <= *newest).map(|(fault, _)| fault)
     }
 }
 
-/// A member as people call it: `etcd-2`.
+/// A member's display name, such as `etcd-2`.
 #[derive(Clone, Copy)]
-struct Name(u64);
+struct MemberName(u64);
 
-impl fmt::Display for Name {
+impl fmt::Display for MemberName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "etcd-{}", self.0)
     }
 }
 
-fn name(id: NodeId) -> Name {
-    Name(member_number(id.0))
+fn member_name(id: NodeId) -> MemberName {
+    MemberName(member_number(id.0))
 }
 
-/// The results.
 impl EtcdChecks {
-    /// The first violation of each property, in order; after one with an excuse, also the first without.
+    /// The first violation of each property, in order. If it was exempt, the first non-exempt one is also
+    /// included.
     #[must_use]
-    pub fn broken(&self) -> &[BrokenProperty] {
-        &self.findings.broken
+    pub fn violations(&self) -> &[BrokenProperty] {
+        &self.results.violations
     }
 
     /// The first violation of a property, or of any.
     #[must_use]
-    pub fn first_broken(&self, property: Option<Property>) -> Option<&BrokenProperty> {
-        self.broken().iter().find(|own| property.is_none_or(|wanted| own.property == wanted))
+    pub fn first_violation(&self, property: Option<Property>) -> Option<&BrokenProperty> {
+        self.violations()
+            .iter()
+            .find(|violation| property.is_none_or(|expected| violation.property == expected))
     }
 
     /// The rare situations that the run has reached.
-    pub fn reached(&self) -> impl Iterator<Item = Situation> {
-        let reached = self.findings.reached;
-        Situation::ALL.iter().copied().filter(move |own| reached >> *own as u32 & 1 == 1)
+    pub fn reached_situations(&self) -> impl Iterator<Item = Situation> {
+        let reached = self.results.reached;
+        Situation::ALL
+            .iter()
+            .copied()
+            .filter(move |situation| reached >> *situation as u32 & 1 == 1)
     }
 
     /// Whether all members of the leader's configuration run, follow it, and have applied its whole log.
@@ -164,109 +168,115 @@ impl EtcdChecks {
         self.served == (true, true)
     }
 
-    /// How the requests of all loads have ended.
     #[must_use]
     pub fn requests(&self) -> LoadCounts {
         self.requests
     }
 
-    /// How many elections were begun and how many won since a moment.
+    /// The number of elections started and won since `from`.
     #[must_use]
     pub fn elections_since(&self, from: SimTime) -> (usize, usize) {
-        let since = |all: &Chunks<SimTime>| all.len() - all.partition_point(|at| *at < from);
+        let since = |times: &Chunks<SimTime>| times.len() - times.partition_point(|at| *at < from);
         (since(&self.campaigns), since(&self.elected_at))
     }
 
-    /// Changes whenever a predicate may get another result.
+    /// A value that changes whenever a predicate's result may change.
     fn summary(&self) -> (usize, bool, bool) {
-        (self.findings.broken.len(), self.is_converged, self.is_serving())
+        (self.results.violations.len(), self.is_converged, self.is_serving())
     }
 }
 
-/// The input.
 impl EtcdChecks {
-    /// Forgets the history: the store was `base` after `entry`. What was found so far stays.
-    pub fn restart_at(&mut self, members: usize, entry: Position, base: Base) {
-        let kept = |view: &View| View {
+    /// Resets the history to the store state `base` after `entry`. Recorded violations are kept.
+    pub fn reset_at(&mut self, members: usize, entry: Position, base: StoreBaseline) {
+        let reset = |view: &TrackedMember| TrackedMember {
             is_down: view.is_down,
-            wrong_clock: view.wrong_clock,
+            clock_fault: view.clock_fault,
             clock: view.clock,
-            gained: view.gained,
-            ..View::default()
+            clock_gain: view.clock_gain,
+            ..TrackedMember::default()
         };
-        self.views = self.views.iter().map(kept).collect();
-        self.views.resize(members, View::default());
-        self.logs = Logs::new(entry, base.revision);
-        self.store = Reference::new(base);
+        self.views = self.views.iter().map(reset).collect();
+        self.views.resize(members, TrackedMember::default());
+        self.logs = LogHistory::new(entry, base.revision);
+        self.store = ReferenceStore::new(base);
         (self.elections, self.history, self.watches, self.leases) = Default::default();
-        (self.forgotten, self.has_lost_track) = (None, false);
+        (self.state_loss, self.needs_reset) = (None, false);
     }
 
-    /// Sets the time of what follows.
     pub fn advance_to(&mut self, now: SimTime) {
-        self.findings.now = now;
+        self.results.now = now;
     }
 
-    /// The process of the member in a place has ended or started.
-    pub fn restarted(&mut self, place: usize) {
-        self.views.get_mut(place).into_iter().for_each(|view| view.is_new_life = true);
+    /// Records that a member's process has stopped or started.
+    pub fn on_restart(&mut self, index: usize) {
+        self.views.get_mut(index).into_iter().for_each(|view| view.restarted = true);
     }
 
     /// A member has exited on a failed assertion.
-    pub fn panicked(&mut self, place: usize, reason: &str) {
-        // The leader may still count on entries that this member has forgotten.
-        let own = self.views.get(place).and_then(|view| view.forgot_up_to(view.marks?.term));
-        let member = Name(place as u64 + 1);
-        self.findings.report(Evidence::Panicked, own, &[("member", &member), ("reason", &reason)]);
+    pub fn on_panic(&mut self, index: usize, reason: &str) {
+        // The leader may still rely on entries that this member has lost.
+        let exemption =
+            self.views.get(index).and_then(|view| view.state_loss_since(view.state?.term));
+        let member = MemberName(index as u64 + 1);
+        self.results.report(
+            Evidence::Panicked,
+            exemption,
+            &[("member", &member), ("reason", &reason)],
+        );
     }
 
-    /// Takes a step of the client history; `place_of` finds the member at an address.
-    pub fn client(&mut self, note: &ClientNote, place_of: impl Fn(Slot) -> Option<usize>) {
+    /// Processes a load client's note. `member_index` maps an address to a member.
+    pub fn on_client_note(
+        &mut self,
+        note: &ClientNote,
+        member_index: impl Fn(Slot) -> Option<usize>,
+    ) {
         match note {
             ClientNote::Sent(id, to, request) => {
-                let asked = place_of(*to).and_then(|place| self.views.get(place)?.marks);
-                if let Some(asked) = asked.filter(|marks| marks.role == Role::Leader)
-                    && self.leaders().any(|other| other.term > asked.term)
+                let target = member_index(*to).and_then(|index| self.views.get(index)?.state);
+                if let Some(target) = target.filter(|state| state.role == Role::Leader)
+                    && self.leaders().any(|other| other.term > target.term)
                 {
-                    self.findings.reach(Situation::DeposedLeaderAsked);
+                    self.results.mark_reached(Situation::DeposedLeaderAsked);
                 }
-                self.sent(*id, request);
+                self.on_request(*id, request);
             }
-            ClientNote::Ended(id, result) => self.ended(*id, result.as_ref()),
-            ClientNote::Watches(wish) => self.watches.open(wish),
+            ClientNote::Ended(id, result) => self.on_result(*id, result.as_ref()),
+            ClientNote::Watches(request) => self.watches.open(request),
             ClientNote::Heard(response) => {
-                self.watches.heard(response, &self.store, &mut self.findings);
+                self.watches.check_response(response, &self.store, &mut self.results);
             }
             ClientNote::Unwatches(id) => self.watches.close(*id),
         }
     }
 
-    /// Checks what has changed in the member in a place.
-    pub fn inspect<'m, M: Inspect + 'm>(
+    /// Checks the changes in a member's state since its last inspection.
+    pub fn inspect<'m, M: InspectMember + 'm>(
         &mut self,
-        place: usize,
+        index: usize,
         members: &impl Fn(usize) -> Option<&'m M>,
     ) {
-        let (Some(member), Some(view)) = (members(place), self.views.get_mut(place)) else {
+        let (Some(member), Some(view)) = (members(index), self.views.get_mut(index)) else {
             return;
         };
-        view.read_clock(self.findings.now, member.clock_at(self.findings.now));
-        let new = member.marks();
-        let is_new_life = std::mem::take(&mut view.is_new_life);
-        if view.marks == Some(new) && !is_new_life {
+        view.read_clock(self.results.now, member.clock_at(self.results.now));
+        let new = member.observed_state();
+        let restarted = std::mem::take(&mut view.restarted);
+        if view.state == Some(new) && !restarted {
             return;
         }
-        let before = view.marks.replace(new).filter(|before| before.id == new.id);
+        let before = view.state.replace(new).filter(|before| before.id == new.id);
         if before.is_none() {
-            view.forgotten = None;
+            view.state_loss = None;
         }
         let voters = (view.voters != *member.voters())
             .then(|| std::mem::replace(&mut view.voters, member.voters().clone()));
-        let old = before.filter(|_| !is_new_life);
+        let old = before.filter(|_| !restarted);
         if let Some(before) = &before {
-            self.check_marks(place, (before, &new), is_new_life);
-            if is_new_life && before.last.index > new.last.index.max(before.durable_last) {
-                self.findings.reach(Situation::UnsyncedEntriesLost);
+            self.check_monotonic(index, (before, &new), restarted);
+            if restarted && before.last.index > new.last.index.max(before.durable_last) {
+                self.results.mark_reached(Situation::UnsyncedEntriesLost);
             }
         }
         self.check_log(member, old.as_ref(), &new);
@@ -286,61 +296,73 @@ impl EtcdChecks {
         if old.is_none_or(|old| (old.applied, old.revision) != (new.applied, new.revision)) {
             let is_installed = old.is_some_and(|old| old.first > old.applied + 1);
             if is_installed {
-                self.findings.reach(Situation::SnapshotInstalled);
+                self.results.mark_reached(Situation::SnapshotInstalled);
             }
-            self.check_store(member, &new, is_installed || is_new_life);
+            self.check_store(member, &new, is_installed || restarted);
         }
         self.update_convergence();
     }
 
     /// An entry that has just been committed must be on the disks of a quorum.
-    fn check_durability<'m, M: Inspect + 'm>(
+    fn check_durability<'m, M: InspectMember + 'm>(
         &mut self,
         entry: Position,
-        (marks, sets): (&Marks, [Option<&VoterSet>; 2]),
+        (state, sets): (&ObservedMemberState, [Option<&VoterSet>; 2]),
         members: &impl Fn(usize) -> Option<&'m M>,
     ) {
-        let has = |id: NodeId| {
-            let place = usize::try_from(name(id).0).ok().and_then(|it| it.checked_sub(1));
-            // A member that was replaced, or has forgotten, may have acknowledged it before.
-            let is_replaced =
-                self.view_on(name(id)).and_then(|it| it.marks).is_some_and(|it| it.id > id);
+        let has_entry = |id: NodeId| {
+            let index =
+                usize::try_from(member_name(id).0).ok().and_then(|number| number.checked_sub(1));
+            // A member that was replaced or lost state may have acknowledged the entry earlier.
+            let is_replaced = self
+                .view_by_name(member_name(id))
+                .and_then(|view| view.state)
+                .is_some_and(|state| state.id > id);
             is_replaced
-                || self.view_of(id).is_some_and(|view| {
-                    view.forgot_up_to(entry.term).is_some()
-                        || place.and_then(members).is_some_and(|it| it.has_on_disk(entry))
+                || self.view_by_id(id).is_some_and(|view| {
+                    view.state_loss_since(entry.term).is_some()
+                        || index.and_then(members).is_some_and(|member| member.has_on_disk(entry))
                 })
         };
-        if !sets.into_iter().flatten().any(|voters| voters.is_quorum(has)) {
-            self.findings.report(
+        if !sets.into_iter().flatten().any(|voters| voters.is_quorum(has_entry)) {
+            self.results.report(
                 Evidence::NotOnQuorum,
                 None,
-                &[("member", &name(marks.id)), ("index", &entry.index), ("term", &entry.term)],
+                &[
+                    ("member", &member_name(state.id)),
+                    ("index", &entry.index),
+                    ("term", &entry.term),
+                ],
             );
         }
     }
 
     fn update_convergence(&mut self) {
         let running = || self.views.iter().filter(|view| !view.is_down);
-        let leads = |view: &&View| view.marks.is_some_and(|marks| marks.role == Role::Leader);
-        let leader = running().find(leads).and_then(|view| Some((view.marks?, &view.voters)));
+        let is_leader =
+            |view: &&TrackedMember| view.state.is_some_and(|state| state.role == Role::Leader);
+        let leader = running().find(is_leader).and_then(|view| Some((view.state?, &view.voters)));
         self.is_converged = leader.is_some_and(|(leader, voters)| {
-            let wanted = (Some(leader.id), leader.term, leader.last.index, leader.revision);
+            let expected = (Some(leader.id), leader.term, leader.last.index, leader.revision);
             let agrees = |id: &NodeId| {
-                let marks = self.view_of(*id).filter(|view| !view.is_down).and_then(|it| it.marks);
-                marks.is_some_and(|it| (it.leader, it.term, it.applied, it.revision) == wanted)
+                let state =
+                    self.view_by_id(*id).filter(|view| !view.is_down).and_then(|view| view.state);
+                state.is_some_and(|state| {
+                    (state.leader, state.term, state.applied, state.revision) == expected
+                })
             };
             leader.applied == leader.last.index
                 && voters.ids().iter().chain(voters.learners()).all(agrees)
-                && self.first_broken(Some(Property::ReplicaEquality)).is_none()
+                && self.first_violation(Some(Property::ReplicaEquality)).is_none()
         });
     }
 
-    fn view_on(&self, member: Name) -> Option<&View> {
+    fn view_by_name(&self, member: MemberName) -> Option<&TrackedMember> {
         self.views.get(usize::try_from(member.0.checked_sub(1)?).ok()?)
     }
 
-    fn view_of(&self, id: NodeId) -> Option<&View> {
-        self.view_on(name(id)).filter(|view| view.marks.is_some_and(|marks| marks.id == id))
+    fn view_by_id(&self, id: NodeId) -> Option<&TrackedMember> {
+        self.view_by_name(member_name(id))
+            .filter(|view| view.state.is_some_and(|state| state.id == id))
     }
 }

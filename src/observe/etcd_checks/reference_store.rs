@@ -1,6 +1,6 @@
 //! A reference model of etcd's store, which replays the committed log and keeps every version.
 //!
-//! Invariant: it shares no code with the members' store, so a mistake there cannot hide itself.
+//! Invariant: the model shares no code with the members' store, so that a bug cannot affect both.
 //!
 //! Source: etcd-io/etcd:tests/robustness/model/replay.go.
 
@@ -16,51 +16,47 @@ use crate::wire::etcd::{
 /// Source: etcd-io/etcd:server/lease/lessor.go, `MaxLeaseTTL`.
 const TTL_MAX: i64 = 9_000_000_000;
 
-pub(super) type Pair = Arc<KeyValue>;
+pub(super) type KeyValueRef = Arc<KeyValue>;
 
 /// The state of the store when the checks begin.
 #[derive(Clone, Debug, Default)]
-pub struct Base {
-    /// The revision.
+pub struct StoreBaseline {
     pub revision: Revision,
     /// The compacted revision.
     pub compacted: Revision,
-    /// The keys that exist.
     pub pairs: Vec<Arc<KeyValue>>,
-    /// The leases that exist.
     pub leases: Vec<LeaseId>,
-    /// The alarms that are raised.
     pub alarms: Vec<AlarmMember>,
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Reference {
-    /// Nothing is known of revisions before this one.
+pub(super) struct ReferenceStore {
+    /// The earliest revision that the model covers.
     pub(super) base: Revision,
     pub(super) revision: Revision,
     pub(super) compacted: Revision,
-    versions: OrderedMap<Key, Chunks<Pair, 16>>,
-    changes: Chunks<Pair>,
+    versions: OrderedMap<Key, Chunks<KeyValueRef, 16>>,
+    changes: Chunks<KeyValueRef>,
     /// The keys that were ever attached to each lease.
     leases: SharedMap<LeaseId, Chunks<Key, 16>>,
     alarms: OrderedSet<AlarmMember>,
 }
 
-impl Reference {
-    pub(super) fn new(base: Base) -> Self {
-        let Base { revision, compacted, pairs, leases, alarms } = base;
+impl ReferenceStore {
+    pub(super) fn new(base: StoreBaseline) -> Self {
+        let StoreBaseline { revision, compacted, pairs, leases, alarms } = base;
         let alarms = alarms.into_iter().collect();
         let mut model = Self { base: revision, revision, compacted, alarms, ..Self::default() };
         for lease in leases {
             model.leases.insert(lease, Chunks::default());
         }
-        pairs.into_iter().for_each(|pair| model.keep(pair));
+        pairs.into_iter().for_each(|pair| model.store_version(pair));
         model
     }
 
     /// A key as it was at a revision.
-    pub(super) fn get(&self, key: &str, at: Revision) -> Option<&Pair> {
-        visible(self.versions.get(key)?, at)
+    pub(super) fn get(&self, key: &str, at: Revision) -> Option<&KeyValueRef> {
+        version_at(self.versions.get(key)?, at)
     }
 
     /// The keys of an interval as they were at a revision, in order.
@@ -68,20 +64,24 @@ impl Reference {
         &'a self,
         range: &'a KeyRange,
         at: Revision,
-    ) -> impl Iterator<Item = &'a Pair> {
+    ) -> impl Iterator<Item = &'a KeyValueRef> {
         let from = self.versions.range(range.key.clone()..);
-        let inside = from.take_while(|(key, _)| range.contains(key));
-        inside.filter_map(move |(_, versions)| visible(versions, at))
+        let in_range = from.take_while(|(key, _)| range.contains(key));
+        in_range.filter_map(move |(_, versions)| version_at(versions, at))
     }
 
     /// The changes of the revisions `from..=to`, in order.
-    pub(super) fn changes(&self, from: Revision, to: Revision) -> impl Iterator<Item = &Pair> {
+    pub(super) fn changes(
+        &self,
+        from: Revision,
+        to: Revision,
+    ) -> impl Iterator<Item = &KeyValueRef> {
         let first = self.changes.partition_point(|pair| pair.mod_revision < from);
         self.changes.from(first).take_while(move |pair| pair.mod_revision <= to)
     }
 
     /// Whether all comparisons of a transaction hold at a revision.
-    pub(super) fn succeeds(&self, txn: &TxnRequest, at: Revision) -> bool {
+    pub(super) fn comparisons_hold(&self, txn: &TxnRequest, at: Revision) -> bool {
         txn.compare.iter().all(|compare| {
             let mut pairs = self.range(&compare.range, at).peekable();
             match pairs.peek() {
@@ -94,15 +94,15 @@ impl Reference {
     /// Applies the next committed command.
     pub(super) fn apply(&mut self, mutation: &Mutation) {
         let before = self.changes.len();
-        let is_raised = |kind| self.alarms.iter().any(|own| own.alarm == kind);
-        let is_refused =
-            is_raised(AlarmType::Corrupt) || is_raised(AlarmType::NoSpace) && grows(mutation);
+        let is_raised = |kind| self.alarms.iter().any(|raised| raised.alarm == kind);
+        let is_refused = is_raised(AlarmType::Corrupt)
+            || is_raised(AlarmType::NoSpace) && may_grow_store(mutation);
         match mutation {
-            Mutation::Alarm(request) => self.alarm(request),
+            Mutation::Alarm(request) => self.apply_alarm(request),
             _ if is_refused => {}
-            Mutation::Put(put) if self.accepts(put) => self.put(put),
+            Mutation::Put(put) if self.is_valid_put(put) => self.put(put),
             Mutation::DeleteRange(delete) => self.delete(&delete.range),
-            Mutation::Txn(txn) => self.txn(txn),
+            Mutation::Txn(txn) => self.apply_txn(txn),
             Mutation::Compact(compact) if compact.revision <= self.revision => {
                 self.compacted = self.compacted.max(compact.revision);
             }
@@ -118,27 +118,27 @@ impl Reference {
         self.revision += Revision::from(self.changes.len() > before);
     }
 
-    fn txn(&mut self, txn: &TxnRequest) {
+    fn apply_txn(&mut self, txn: &TxnRequest) {
         // Nested comparisons, too, see the state before the transaction.
-        let (mut open, mut chosen) = (vec![self.branch(txn).iter()], Vec::new());
-        while let Some(operations) = open.last_mut() {
+        let (mut stack, mut selected) = (vec![self.select_branch(txn).iter()], Vec::new());
+        while let Some(operations) = stack.last_mut() {
             match operations.next() {
-                Some(RequestOp::Txn(nested)) => open.push(self.branch(nested).iter()),
-                Some(other) => chosen.push(other),
-                None => drop(open.pop()),
+                Some(RequestOp::Txn(nested)) => stack.push(self.select_branch(nested).iter()),
+                Some(other) => selected.push(other),
+                None => drop(stack.pop()),
             }
         }
         let is_valid = |operation: &&RequestOp| match operation {
-            RequestOp::Put(put) => self.accepts(put),
+            RequestOp::Put(put) => self.is_valid_put(put),
             RequestOp::Range(read) => {
                 read.revision <= 0 || (self.compacted..=self.revision).contains(&read.revision)
             }
             RequestOp::DeleteRange(_) | RequestOp::Txn(_) => true,
         };
-        if !chosen.iter().all(is_valid) {
+        if !selected.iter().all(is_valid) {
             return;
         }
-        for operation in chosen {
+        for operation in selected {
             match operation {
                 RequestOp::Put(put) => self.put(put),
                 RequestOp::DeleteRange(delete) => self.delete(&delete.range),
@@ -147,11 +147,11 @@ impl Reference {
         }
     }
 
-    fn branch<'t>(&self, txn: &'t TxnRequest) -> &'t [RequestOp] {
-        if self.succeeds(txn, self.revision) { &txn.success } else { &txn.failure }
+    fn select_branch<'t>(&self, txn: &'t TxnRequest) -> &'t [RequestOp] {
+        if self.comparisons_hold(txn, self.revision) { &txn.success } else { &txn.failure }
     }
 
-    fn accepts(&self, put: &PutRequest) -> bool {
+    fn is_valid_put(&self, put: &PutRequest) -> bool {
         let needs_key = put.ignore_value || put.ignore_lease;
         (put.lease == NO_LEASE || self.leases.get(&put.lease).is_some())
             && (!needs_key || self.get(&put.key, self.revision).is_some())
@@ -168,43 +168,44 @@ impl Reference {
             version: old.map_or(0, |old| old.version) + 1,
             lease: old.filter(|_| put.ignore_lease).map_or(put.lease, |old| old.lease),
         };
-        self.change(pair);
+        self.record_change(pair);
     }
 
     fn delete(&mut self, range: &KeyRange) {
         let revision = self.revision + 1;
         let keys: Vec<Key> = self.range(range, revision).map(|pair| pair.key.clone()).collect();
-        keys.into_iter().for_each(|key| self.change(KeyValue::tombstone(key, revision)));
+        keys.into_iter().for_each(|key| self.record_change(KeyValue::tombstone(key, revision)));
     }
 
     fn revoke(&mut self, lease: LeaseId) {
         let Some(attached) = self.leases.remove(&lease) else { return };
-        let holds = |key: &&Key| self.get(key, self.revision).is_some_and(|it| it.lease == lease);
-        let keys: OrderedSet<Key> = attached.iter().filter(holds).cloned().collect();
+        let is_attached =
+            |key: &&Key| self.get(key, self.revision).is_some_and(|pair| pair.lease == lease);
+        let keys: OrderedSet<Key> = attached.iter().filter(is_attached).cloned().collect();
         let revision = self.revision + 1;
-        keys.into_iter().for_each(|key| self.change(KeyValue::tombstone(key, revision)));
+        keys.into_iter().for_each(|key| self.record_change(KeyValue::tombstone(key, revision)));
     }
 
-    fn alarm(&mut self, request: &AlarmRequest) {
+    fn apply_alarm(&mut self, request: &AlarmRequest) {
         match (request.action, request.alarm) {
             (AlarmAction::Activate, Some(alarm)) => {
                 self.alarms.insert(AlarmMember { member_id: request.member_id, alarm });
             }
-            (AlarmAction::Deactivate, kind) => self.alarms.retain(|own| {
-                kind.is_some_and(|kind| kind != own.alarm)
-                    || ![0, own.member_id].contains(&request.member_id)
+            (AlarmAction::Deactivate, kind) => self.alarms.retain(|raised| {
+                kind.is_some_and(|kind| kind != raised.alarm)
+                    || ![0, raised.member_id].contains(&request.member_id)
             }),
             (AlarmAction::Activate | AlarmAction::Get, _) => {}
         }
     }
 
-    fn change(&mut self, pair: KeyValue) {
+    fn record_change(&mut self, pair: KeyValue) {
         let pair = Arc::new(pair);
         self.changes.push(Arc::clone(&pair));
-        self.keep(pair);
+        self.store_version(pair);
     }
 
-    fn keep(&mut self, pair: Pair) {
+    fn store_version(&mut self, pair: KeyValueRef) {
         if let Some(attached) = self.leases.get_mut(&pair.lease) {
             attached.push(pair.key.clone());
         }
@@ -212,12 +213,12 @@ impl Reference {
     }
 }
 
-fn visible(versions: &Chunks<Pair, 16>, at: Revision) -> Option<&Pair> {
+fn version_at(versions: &Chunks<KeyValueRef, 16>, at: Revision) -> Option<&KeyValueRef> {
     let count = versions.partition_point(|pair| pair.mod_revision <= at);
     versions.get(count.checked_sub(1)?).filter(|pair| !pair.is_tombstone())
 }
 
-fn satisfies(compare: &Compare, pair: Option<&Pair>) -> bool {
+fn satisfies(compare: &Compare, pair: Option<&KeyValueRef>) -> bool {
     let number = |field: fn(&KeyValue) -> i64| pair.map_or(0, |pair| field(pair));
     let order = match (&compare.target, pair) {
         (CompareTarget::Version(other), _) => number(|pair| pair.version).cmp(other),
@@ -236,15 +237,15 @@ fn satisfies(compare: &Compare, pair: Option<&Pair>) -> bool {
 }
 
 /// Whether a command could make the store larger, in either branch.
-fn grows(mutation: &Mutation) -> bool {
+fn may_grow_store(mutation: &Mutation) -> bool {
     let Mutation::Txn(txn) = mutation else {
         return matches!(mutation, Mutation::Put(_) | Mutation::LeaseGrant { .. });
     };
-    let mut open: Vec<&RequestOp> = txn.success.iter().chain(&txn.failure).collect();
-    while let Some(operation) = open.pop() {
+    let mut stack: Vec<&RequestOp> = txn.success.iter().chain(&txn.failure).collect();
+    while let Some(operation) = stack.pop() {
         match operation {
             RequestOp::Put(_) => return true,
-            RequestOp::Txn(nested) => open.extend(nested.success.iter().chain(&nested.failure)),
+            RequestOp::Txn(nested) => stack.extend(nested.success.iter().chain(&nested.failure)),
             RequestOp::Range(_) | RequestOp::DeleteRange(_) => {}
         }
     }

@@ -1,88 +1,104 @@
 //! Checks the members' stores against the reference model.
 //!
-//! Equal hashes would need a pass over every key. Instead every revision is compared when a member
-//! writes it, and a whole store when it comes from a disk or a snapshot.
+//! Comparing hashes would need a pass over every key. Instead, each revision is compared when it is written,
+//! and the whole store when it is loaded from disk or a snapshot.
 
 use crate::raft::NodeId;
 use crate::wire::etcd::{Key, KeyRange, KeyValue, Revision, Value};
 use crate::wire::observer_notes::AppliedRevision;
 
-use super::member_state::{Inspect, Marks};
+use super::member_state::{InspectMember, ObservedMemberState};
 use super::violations::Evidence;
-use super::{EtcdChecks, name};
+use super::{EtcdChecks, member_name};
 
 impl EtcdChecks {
     /// Checks the revision at a member's applied index, and all its keys if they were `loaded`.
-    pub(super) fn check_store(&mut self, member: &impl Inspect, marks: &Marks, loaded: bool) {
+    pub(super) fn check_store(
+        &mut self,
+        member: &impl InspectMember,
+        state: &ObservedMemberState,
+        loaded: bool,
+    ) {
         // A member that has just joined has no store yet.
-        let Some(entry) = self.logs.get(marks.applied).filter(|_| marks.applied > 0) else {
+        let Some(entry) = self.logs.get(state.applied).filter(|_| state.applied > 0) else {
             return;
         };
         let expected = entry.revision;
-        if marks.revision != expected {
-            let excuse = self.view_of(marks.id).and_then(|view| view.damage);
-            return self.findings.report_fork(
+        if state.revision != expected {
+            let exemption = self.view_by_id(state.id).and_then(|view| view.disk_fault);
+            return self.results.report_fork(
                 Evidence::WrongRevision,
-                excuse,
+                exemption,
                 &[
-                    ("member", &name(marks.id)),
-                    ("index", &marks.applied),
-                    ("revision", &marks.revision),
+                    ("member", &member_name(state.id)),
+                    ("index", &state.applied),
+                    ("revision", &state.revision),
                     ("expected", &expected),
                 ],
             );
         }
-        let Some(pairs) = loaded.then(|| member.pairs()).flatten() else { return };
+        let Some(pairs) = loaded.then(|| member.key_values()).flatten() else { return };
         let all = KeyRange::all();
-        let numbers = |it: &KeyValue| (it.create_revision, it.mod_revision, it.version, it.lease);
-        let found = pairs.iter().map(|pair| (&pair.key, (text(&pair.value), numbers(pair))));
-        let known = self.store.range(&all, expected);
-        let known = known.map(|pair| (&pair.key, (text(&pair.value), numbers(pair))));
-        if let Some(key) = first_difference(found, known) {
-            self.differs(Evidence::StoreDiffers, marks.id, (&key, expected));
+        let metadata =
+            |pair: &KeyValue| (pair.create_revision, pair.mod_revision, pair.version, pair.lease);
+        let actual =
+            pairs.iter().map(|pair| (&pair.key, (comparable_text(&pair.value), metadata(pair))));
+        let reference = self.store.range(&all, expected);
+        let reference =
+            reference.map(|pair| (&pair.key, (comparable_text(&pair.value), metadata(pair))));
+        if let Some(key) = first_difference(actual, reference) {
+            self.report_store_mismatch(Evidence::StoreDiffers, state.id, (&key, expected));
         }
     }
 
     /// Checks the changes that a member has made in one revision.
     pub fn check_revision(&mut self, applied: &AppliedRevision) {
         let revision = applied.revision;
-        if revision <= self.store.base || self.has_lost_track {
+        if revision <= self.store.base || self.needs_reset {
             return;
         }
-        let found = applied.changes.iter().map(|(key, value)| (key, value.as_ref().map(text)));
-        let known = self.store.changes(revision, revision);
-        let known = known.map(|it| (&it.key, (!it.is_tombstone()).then(|| text(&it.value))));
-        let Some(key) = first_difference(found, known) else { return };
-        let of_lease = self.logs.of_revision(revision).is_some_and(|entry| entry.revokes_lease);
-        let evidence = if of_lease { Evidence::LeaseKeysDiffer } else { Evidence::StoreDiffers };
-        self.differs(evidence, NodeId(applied.member), (&key, revision));
+        let actual =
+            applied.changes.iter().map(|(key, value)| (key, value.as_ref().map(comparable_text)));
+        let reference = self.store.changes(revision, revision);
+        let reference = reference
+            .map(|pair| (&pair.key, (!pair.is_tombstone()).then(|| comparable_text(&pair.value))));
+        let Some(key) = first_difference(actual, reference) else { return };
+        let is_revoke =
+            self.logs.entry_for_revision(revision).is_some_and(|entry| entry.revokes_lease);
+        let evidence = if is_revoke { Evidence::LeaseKeysDiffer } else { Evidence::StoreDiffers };
+        self.report_store_mismatch(evidence, NodeId(applied.member), (&key, revision));
     }
 
-    fn differs(&mut self, evidence: Evidence, member: NodeId, (key, revision): (&Key, Revision)) {
-        let excuse = self.view_on(name(member)).and_then(|view| view.damage);
-        self.findings.report_fork(
+    fn report_store_mismatch(
+        &mut self,
+        evidence: Evidence,
+        member: NodeId,
+        (key, revision): (&Key, Revision),
+    ) {
+        let exemption = self.view_by_name(member_name(member)).and_then(|view| view.disk_fault);
+        self.results.report_fork(
             evidence,
-            excuse,
-            &[("member", &name(member)), ("key", key), ("revision", &revision)],
+            exemption,
+            &[("member", &member_name(member)), ("key", key), ("revision", &revision)],
         );
     }
 }
 
 /// Simplified: Kubernetes objects are compared by key and revisions only.
-fn text(value: &Value) -> Option<&str> {
+fn comparable_text(value: &Value) -> Option<&str> {
     value.as_text()
 }
 
 /// The first key at which two lists differ.
 fn first_difference<'k, T: PartialEq>(
-    mut found: impl Iterator<Item = (&'k Key, T)>,
-    mut known: impl Iterator<Item = (&'k Key, T)>,
+    mut actual: impl Iterator<Item = (&'k Key, T)>,
+    mut reference: impl Iterator<Item = (&'k Key, T)>,
 ) -> Option<Key> {
     loop {
-        match (found.next(), known.next()) {
-            (Some(one), Some(other)) if one == other => {}
-            (Some(one), Some(other)) => return Some(one.0.min(other.0).clone()),
-            (one, other) => return one.or(other).map(|(key, _)| key.clone()),
+        match (actual.next(), reference.next()) {
+            (Some(a), Some(b)) if a == b => {}
+            (Some(a), Some(b)) => return Some(a.0.min(b.0).clone()),
+            (a, b) => return a.or(b).map(|(key, _)| key.clone()),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The properties that a run has broken, with the evidence, and the rare situations that it reached.
+//! The property violations of a run, with their evidence, and the rare situations that it reached.
 
 use std::fmt::Display;
 
@@ -7,14 +7,14 @@ use crate::wire::etcd_properties::Property;
 
 macro_rules! evidence {
     ($($property:ident: $($variant:ident)+,)+) => {
-        /// What was seen when a property broke. Each has a sentence in the table of texts.
+        /// The observation that shows a violation. Each variant has a localized message.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Evidence {
             $($(#[doc = concat!("Breaks [`Property::", stringify!($property), "`].")] $variant,)+)+
         }
 
         impl Evidence {
-            /// The property that it breaks.
+            /// The violated property.
             #[must_use]
             pub const fn property(self) -> Property {
                 match self { $($(Evidence::$variant)|+ => Property::$property,)+ }
@@ -49,24 +49,24 @@ evidence! {
     WatchPrevValue: WrongPrevValue,
 }
 
-/// The name of the fault or setting outside Raft's model that explains a broken property, if any does.
-pub(super) type Excuse = Option<&'static str>;
+/// The fault or setting outside Raft's model that explains a violation, if any.
+pub(super) type Exemption = Option<&'static str>;
 
-/// The first time that a property broke.
+/// The first violation of a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct BrokenProperty {
-    /// Which one.
+    /// The violated property.
     pub property: Property,
-    /// When.
+    /// The time of the violation.
     pub at: SimTime,
-    /// While which event was handled.
+    /// The event being handled at the time.
     pub event: EventId,
-    /// What was seen.
+    /// The observation that shows the violation.
     pub evidence: Evidence,
-    /// The values for the placeholders of the evidence's sentence.
+    /// The arguments of the evidence's message.
     pub values: Vec<(&'static str, String)>,
-    /// The fault or setting that explains it: a correct etcd promises nothing there.
+    /// The fault or setting that explains the violation, because etcd gives no guarantee under it.
     pub excuse: Option<&'static str>,
 }
 
@@ -83,7 +83,7 @@ macro_rules! situations {
             /// Every situation.
             pub const ALL: &[Situation] = &[$(Situation::$variant),+];
 
-            /// Its stable name.
+            /// The situation's stable name.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self { $(Situation::$variant => $name,)+ }
@@ -95,11 +95,11 @@ macro_rules! situations {
 situations! {
     /// A term had several candidates and no leader.
     SplitVote "split-vote",
-    /// A member was elected while the leader of an earlier term still held itself for the leader.
+    /// A member was elected while an earlier leader still believed it was the leader.
     DeposedLeader "deposed-leader",
-    /// A client sent a request to such a leader.
+    /// A client sent a request to a deposed leader.
     DeposedLeaderAsked "deposed-leader-asked",
-    /// A member became leader because its predecessor told it to.
+    /// A member became leader through a leadership transfer.
     LeaderTransfer "leader-transfer",
     /// A member replaced its log by a leader's snapshot.
     SnapshotInstalled "snapshot-installed",
@@ -111,9 +111,9 @@ situations! {
     OldTermCommitted "old-term-committed",
     /// The configuration changed.
     MembershipChange "membership-change",
-    /// It changed while a partition dropped messages between members.
+    /// The configuration changed while a partition dropped messages between members.
     MembershipChangeUnderPartition "membership-change-under-partition",
-    /// A lease of a load ended without its client asking for that.
+    /// A load client's lease expired without being revoked.
     LeaseExpired "lease-expired",
     /// A resumed watch delivered events from before its start.
     WatchResumed "watch-resumed",
@@ -127,35 +127,41 @@ situations! {
     TxnConflict "txn-conflict",
 }
 
-/// What the checks have found so far.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Findings {
+pub(super) struct CheckResults {
     pub(super) now: SimTime,
     pub(super) event: EventId,
-    pub(super) broken: Vec<BrokenProperty>,
-    /// The fault that has split the history in two. The checks know one history, so from then on it
-    /// explains whatever they find.
-    pub(super) fork: Excuse,
+    pub(super) violations: Vec<BrokenProperty>,
+    /// The fault that forked the history. The checks track a single history, so it explains all later
+    /// violations.
+    pub(super) fork: Exemption,
     /// One bit for each situation.
     pub(super) reached: u32,
 }
 
-impl Findings {
-    /// Keeps the first violation of each property, and the first without an excuse.
+impl CheckResults {
+    /// Keeps the first violation of each property, and the first one without an exemption.
     pub(super) fn report(
         &mut self,
         evidence: Evidence,
-        excuse: Excuse,
+        exemption: Exemption,
         values: &[(&'static str, &dyn Display)],
     ) {
-        let (property, excuse) = (evidence.property(), excuse.or(self.fork));
-        let covers = |own: &BrokenProperty| {
-            own.property == property && (own.excuse.is_none() || excuse.is_some())
+        let (property, exemption) = (evidence.property(), exemption.or(self.fork));
+        let covers = |existing: &BrokenProperty| {
+            existing.property == property && (existing.excuse.is_none() || exemption.is_some())
         };
-        if !self.broken.iter().any(covers) {
+        if !self.violations.iter().any(covers) {
             let values = values.iter().map(|(name, value)| (*name, value.to_string())).collect();
             let (at, event) = (self.now, self.event);
-            self.broken.push(BrokenProperty { property, at, event, evidence, values, excuse });
+            self.violations.push(BrokenProperty {
+                property,
+                at,
+                event,
+                evidence,
+                values,
+                excuse: exemption,
+            });
         }
     }
 
@@ -163,14 +169,14 @@ impl Findings {
     pub(super) fn report_fork(
         &mut self,
         evidence: Evidence,
-        excuse: Excuse,
+        exemption: Exemption,
         values: &[(&'static str, &dyn Display)],
     ) {
-        self.report(evidence, excuse, values);
-        self.fork = self.fork.or(excuse);
+        self.report(evidence, exemption, values);
+        self.fork = self.fork.or(exemption);
     }
 
-    pub(super) fn reach(&mut self, situation: Situation) {
+    pub(super) fn mark_reached(&mut self, situation: Situation) {
         self.reached |= 1 << situation as u32;
     }
 }

@@ -5,13 +5,13 @@
 use crate::kernel::FixedMap;
 use crate::wire::etcd::{Event, Key, Revision, WatchCreate, WatchId, WatchResponse};
 
-use super::reference_store::Reference;
-use super::violations::{Evidence, Findings, Situation};
+use super::reference_store::ReferenceStore;
+use super::violations::{CheckResults, Evidence, Situation};
 
 #[derive(Clone, Debug)]
-struct Watch {
-    wish: WatchCreate,
-    /// Everything before this revision is delivered; 0 until the member has said where it begins.
+struct TrackedWatch {
+    request: WatchCreate,
+    /// The next revision to deliver; 0 until the member confirms the start revision.
     next: Revision,
     /// The revision of the member when it created the watch.
     created_at: Revision,
@@ -19,105 +19,122 @@ struct Watch {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Watches {
-    open: FixedMap<WatchId, Watch>,
+pub(super) struct WatchChecker {
+    open: FixedMap<WatchId, TrackedWatch>,
 }
 
-/// What is wrong, with which key, at which revision.
-type Flaw = (Evidence, Key, Revision);
+type WatchViolation = (Evidence, Key, Revision);
 
-impl Watches {
-    pub(super) fn open(&mut self, wish: &WatchCreate) {
-        let (next, wish) = (wish.start_revision, wish.clone());
-        self.open.insert(wish.watch_id, Watch { wish, next, created_at: 0, has_delivered: false });
+impl WatchChecker {
+    pub(super) fn open(&mut self, request: &WatchCreate) {
+        let (next, request) = (request.start_revision, request.clone());
+        self.open.insert(
+            request.watch_id,
+            TrackedWatch { request, next, created_at: 0, has_delivered: false },
+        );
     }
 
     pub(super) fn close(&mut self, id: WatchId) {
         self.open.remove(&id);
     }
 
-    pub(super) fn heard(
+    pub(super) fn check_response(
         &mut self,
         response: &WatchResponse,
-        store: &Reference,
-        findings: &mut Findings,
+        store: &ReferenceStore,
+        findings: &mut CheckResults,
     ) {
         let Some(watch) = self.open.get_mut(&response.watch_id) else { return };
-        let flaw = if response.created {
+        let violation = if response.created {
             watch.created_at = response.revision;
             watch.next = if watch.next == 0 { response.revision + 1 } else { watch.next };
             None
         } else if response.canceled && response.compact_revision == 0 {
-            // It comes after all events up to its revision, as a progress notification does.
+            // Like a progress notification, a cancellation follows all events up to its revision.
             watch.deliver(response, store)
         } else if response.canceled {
             let floor = response.compact_revision;
             let is_compacted = watch.next < floor && floor <= store.compacted;
             if is_compacted {
-                findings.reach(Situation::WatchCompacted);
+                findings.mark_reached(Situation::WatchCompacted);
             }
             (!is_compacted)
-                .then(|| (Evidence::ResumedElsewhere, watch.wish.range.key.clone(), watch.next))
+                .then(|| (Evidence::ResumedElsewhere, watch.request.range.key.clone(), watch.next))
         } else {
-            if response.events.first().is_some_and(|it| it.kv.mod_revision <= watch.created_at) {
-                findings.reach(Situation::WatchResumed);
+            if response
+                .events
+                .first()
+                .is_some_and(|event| event.kv.mod_revision <= watch.created_at)
+            {
+                findings.mark_reached(Situation::WatchResumed);
             }
             watch.deliver(response, store)
         };
-        if let Some((evidence, key, revision)) = flaw {
+        if let Some((evidence, key, revision)) = violation {
             findings.report(evidence, None, &[("key", &key), ("revision", &revision)]);
         }
     }
 }
 
-impl Watch {
-    /// Takes events, or a progress notification, which promises that nothing is left up to its revision.
-    fn deliver(&mut self, response: &WatchResponse, store: &Reference) -> Option<Flaw> {
+impl TrackedWatch {
+    /// Checks a batch of events, or a progress notification, which guarantees delivery up to its revision.
+    fn deliver(
+        &mut self,
+        response: &WatchResponse,
+        store: &ReferenceStore,
+    ) -> Option<WatchViolation> {
         let revisions = response.events.iter().map(|event| event.kv.mod_revision);
         let last = revisions.max().unwrap_or(response.revision);
-        let flaw = (self.next > store.base).then(|| self.flaw(&response.events, last, store));
+        let violation =
+            (self.next > store.base).then(|| self.find_violation(&response.events, last, store));
         self.next = self.next.max(last + 1);
         self.has_delivered |= !response.events.is_empty();
-        flaw.flatten()
+        violation.flatten()
     }
 
-    fn flaw(&self, events: &[Event], last: Revision, store: &Reference) -> Option<Flaw> {
-        let of = |evidence, event: &Event| (evidence, event.kv.key.clone(), event.kv.mod_revision);
+    fn find_violation(
+        &self,
+        events: &[Event],
+        last: Revision,
+        store: &ReferenceStore,
+    ) -> Option<WatchViolation> {
+        let violation =
+            |evidence, event: &Event| (evidence, event.kv.key.clone(), event.kv.mod_revision);
         let mut neighbours = events.iter().zip(events.iter().skip(1));
         if let Some((_, late)) = neighbours.find(|(a, b)| b.kv.mod_revision < a.kv.mod_revision) {
-            return Some(of(Evidence::EventOutOfOrder, late));
+            return Some(violation(Evidence::EventOutOfOrder, late));
         }
-        let is_resuming = !self.has_delivered && self.wish.start_revision > 0;
-        let range = &self.wish.range;
-        let mut expected = store.changes(self.next, last).filter(|it| range.contains(&it.key));
+        let is_resuming = !self.has_delivered && self.request.start_revision > 0;
+        let range = &self.request.range;
+        let mut expected = store.changes(self.next, last).filter(|pair| range.contains(&pair.key));
         let mut previous: Option<&Event> = None;
         for event in events {
             let revision = event.kv.mod_revision;
             if revision < self.next || previous.is_some_and(|other| other.kv == event.kv) {
-                return Some(of(Evidence::EventRepeated, event));
+                return Some(violation(Evidence::EventRepeated, event));
             }
             let Some(change) = expected.next() else {
-                return Some(of(Evidence::EventInvented, event));
+                return Some(violation(Evidence::EventInvented, event));
             };
             if *change != event.kv {
-                let is_real = store.changes(revision, revision).any(|it| *it == event.kv);
+                let is_committed = store.changes(revision, revision).any(|pair| *pair == event.kv);
                 let evidence = match previous {
-                    _ if !is_real => return Some(of(Evidence::EventInvented, event)),
+                    _ if !is_committed => return Some(violation(Evidence::EventInvented, event)),
                     None if is_resuming => Evidence::ResumedElsewhere,
                     None | Some(_) => Evidence::EventSkipped,
                 };
                 return Some((evidence, change.key.clone(), change.mod_revision));
             }
-            let before = store.get(&event.kv.key, revision - 1).filter(|_| self.wish.prev_kv);
+            let before = store.get(&event.kv.key, revision - 1).filter(|_| self.request.prev_kv);
             let is_compacted = event.prev_kv.is_none() && revision <= store.compacted;
             if event.prev_kv.as_ref() != before && !is_compacted {
-                return Some(of(Evidence::WrongPrevValue, event));
+                return Some(violation(Evidence::WrongPrevValue, event));
             }
             previous = Some(event);
         }
-        let left = expected.next()?;
+        let missing = expected.next()?;
         let evidence =
             if events.is_empty() { Evidence::EventSkipped } else { Evidence::RevisionSplit };
-        Some((evidence, left.key.clone(), left.mod_revision))
+        Some((evidence, missing.key.clone(), missing.mod_revision))
     }
 }

@@ -5,16 +5,16 @@ use crate::wire::cloud_provider_messages::{MachineEventKind, MachineNote};
 
 use super::FactFields;
 
-/// What a cloud did with a machine, which its node is called after.
-pub(super) fn told(it: &MachineNote) -> FactFields {
-    let what = match it.what {
+/// Describes a cloud machine event. The node has the same name as its machine.
+pub(super) fn describe_machine_note(note: &MachineNote) -> FactFields {
+    let name = match note.what {
         MachineEventKind::Ordered => "machine.ordered",
         MachineEventKind::Booted => "machine.booted",
         MachineEventKind::Returned => "machine.returned",
         MachineEventKind::Exhausted => {
-            return FactFields::new("machine.exhausted").with("group", &it.group);
+            return FactFields::new("machine.exhausted").with("group", &note.group);
         }
     };
-    let node = ObjectKey::new("", it.machine.clone());
-    FactFields::of(what, Kind::Node, &node).with("group", &it.group)
+    let node = ObjectKey::new("", note.machine.clone());
+    FactFields::for_object(name, Kind::Node, &node).with("group", &note.group)
 }

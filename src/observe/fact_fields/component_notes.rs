@@ -10,67 +10,69 @@ use crate::wire::observer_notes::{Denial, RaftNote, RaftRole, RequestLost, Reque
 
 use super::{FactFields, cloud_machines, etcd_restore_losses, network_rules};
 
-/// What a component has noted; none for what only other views show.
-pub(super) fn noted(note: &Note, directory: &Directory) -> Option<FactFields> {
+/// Describes a component's note. Returns `None` for notes that only other views show.
+pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFields> {
     Some(match note {
-        Note::Kernel(kernel) => return kernel_note(*kernel, directory),
+        Note::Kernel(kernel) => return describe_kernel_note(*kernel, directory),
         Note::Raft(RaftNote::Role { member, term, role, leader }) => FactFields::new("raft.role")
             .with("member", member_name(*member))
             .with("term", term)
             .with("role", role_name(*role))
             .with("leader", if *leader == 0 { Str::new() } else { member_name(*leader) }),
-        Note::Decision(decision) => FactFields::of("scheduler.decision", Kind::Pod, &decision.pod)
-            .with("node", decision.node.clone().unwrap_or_default())
-            .with("filtered", decision.filtered.len())
-            .with("scored", decision.scored.len())
-            .with("message", &decision.message),
+        Note::Decision(decision) => {
+            FactFields::for_object("scheduler.decision", Kind::Pod, &decision.pod)
+                .with("node", decision.node.clone().unwrap_or_default())
+                .with("filtered", decision.filtered.len())
+                .with("scored", decision.scored.len())
+                .with("message", &decision.message)
+        }
         Note::Leading { lease, identity, leads } => FactFields::new("lease.leader")
             .with("lease", lease)
             .with("identity", identity)
             .with("leads", leads),
         Note::Rules { node, service, endpoints } => {
-            FactFields::of("proxy.rules", Kind::Service, service)
+            FactFields::for_object("proxy.rules", Kind::Service, service)
                 .with("node", node)
                 .with("endpoints", endpoints)
         }
         Note::Files { pod, volume, source: (kind, key) } => {
             let source = format!("{}/{}", kind.name().to_ascii_lowercase(), key.name);
-            FactFields::of("pod.files", Kind::Pod, pod)
+            FactFields::for_object("pod.files", Kind::Pod, pod)
                 .with("volume", volume)
                 .with("source", source)
         }
         Note::Waits { pod, container, service, barred } => {
-            let told = FactFields::of("pod.waits", Kind::Pod, pod)
+            let fields = FactFields::for_object("pod.waits", Kind::Pod, pod)
                 .with("container", container)
                 .with("service", &service.name);
-            network_rules::barred_by(told, barred.as_deref())
+            network_rules::with_blocking_policy(fields, barred.as_deref())
         }
         Note::Request(request) => {
-            let told = FactFields::of("request.lost", Kind::Service, request.told_of())
+            let fields = FactFields::for_object("request.lost", Kind::Service, request.told_of())
                 .with("client", &request.client)
                 .with("pod", request.pod.as_ref().map(ToString::to_string).unwrap_or_default())
-                .with("node", asked(request, directory))
-                .with("reason", request.lost.map_or("", lost_name));
-            network_rules::barred_by(
-                network_rules::led_by(told, request.led.as_deref()),
+                .with("node", entry_node_name(request, directory))
+                .with("reason", request.lost.map_or("", loss_reason_name));
+            network_rules::with_blocking_policy(
+                network_rules::with_routing_rule(fields, request.led.as_deref()),
                 request.barred.as_deref(),
             )
         }
-        Note::Kubectl { command, outcome } => typed(command, outcome.as_ref()),
-        Note::Hand(hand) => FactFields::new(hand_name(hand.what))
-            .with("machine", &hand.machine)
-            .with("container", &hand.container)
-            .with("count", hand.count),
-        Note::Machine(it) => cloud_machines::told(it),
+        Note::Kubectl { command, outcome } => describe_command(command, outcome.as_ref()),
+        Note::Hand(action) => FactFields::new(manual_action_name(action.what))
+            .with("machine", &action.machine)
+            .with("container", &action.container)
+            .with("count", action.count),
+        Note::Machine(machine) => cloud_machines::describe_machine_note(machine),
         Note::EvictionRefused { pod, why } => {
-            FactFields::of("pod.held", Kind::Pod, pod).with("message", why)
+            FactFields::for_object("pod.held", Kind::Pod, pod).with("message", why)
         }
-        Note::Denied(denial) => denied(denial),
+        Note::Denied(denial) => describe_denial(denial),
         Note::Warned(text) => FactFields::new("access.warned").with("message", text),
         Note::Fault { name, target, .. } => {
             FactFields::new("fault").with("name", name).with("target", target)
         }
-        Note::Restored(it) => etcd_restore_losses::told(it),
+        Note::Restored(restored) => etcd_restore_losses::describe_restore(restored),
         Note::Bookmark(name) => FactFields::new("bookmark").with("name", name),
         Note::Raft(_)
         | Note::Applied(_)
@@ -88,34 +90,32 @@ fn member_name(id: u64) -> Str {
     format!("etcd-{}", member_number(id)).into()
 }
 
-/// A command, or what came of it.
-fn typed(command: &Str, outcome: Option<&Result<Str, Str>>) -> FactFields {
-    let told = FactFields::new("kubectl").with("command", command);
+/// Describes a command or its result.
+fn describe_command(command: &Str, outcome: Option<&Result<Str, Str>>) -> FactFields {
+    let fields = FactFields::new("kubectl").with("command", command);
     match outcome {
-        None => told,
-        Some(Ok(text)) => told.with("answer", text),
-        Some(Err(text)) => told.with("error", text),
+        None => fields,
+        Some(Ok(text)) => fields.with("answer", text),
+        Some(Err(text)) => fields.with("error", text),
     }
 }
 
-/// Who was turned away, and what the server knows of it.
-fn denied(denial: &Denial) -> FactFields {
-    let told = FactFields::new("access.denied")
+fn describe_denial(denial: &Denial) -> FactFields {
+    let fields = FactFields::new("access.denied")
         .with("user", &denial.user)
         .with("code", denial.reason.code())
         .with("message", &denial.log);
     if denial.by_password {
-        return told.with("shown", "password");
+        return fields.with("shown", "password");
     }
     if denial.enough.is_empty() {
-        return told;
+        return fields;
     }
-    told.with("rules", denial.rules.len()).with("enough", &denial.enough)
+    fields.with("rules", denial.rules.len()).with("enough", &denial.enough)
 }
 
-/// What was done or found by hand, in a word.
-fn hand_name(what: ManualAction) -> &'static str {
-    match what {
+fn manual_action_name(action: ManualAction) -> &'static str {
+    match action {
         ManualAction::SetUp => "hand.set-up",
         ManualAction::FirstTable => "hand.first-table",
         ManualAction::Started => "hand.started",
@@ -130,21 +130,21 @@ fn hand_name(what: ManualAction) -> &'static str {
     }
 }
 
-/// The machine that was asked for a Service.
-fn asked(request: &RequestNote, directory: &Directory) -> Str {
+/// The node that the request to a Service was sent to.
+fn entry_node_name(request: &RequestNote, directory: &Directory) -> Str {
     let machine = request.asked.and_then(|slot| directory.machine_of(slot));
     machine.map(|machine| machine.name.clone()).unwrap_or_default()
 }
 
-fn kernel_note(note: KernelNote, directory: &Directory) -> Option<FactFields> {
-    let (what, slot) = match note {
+fn describe_kernel_note(note: KernelNote, directory: &Directory) -> Option<FactFields> {
+    let (name, slot) = match note {
         KernelNote::Crashed(slot) => ("process.crashed", slot),
         KernelNote::Restarted(slot) => ("process.started", slot),
         KernelNote::Paused(slot) => ("process.paused", slot),
         KernelNote::Resumed(slot) => ("process.resumed", slot),
         KernelNote::Lost { .. } | KernelNote::Held { .. } => return None,
     };
-    Some(FactFields::new(what).with("process", directory.name(slot)))
+    Some(FactFields::new(name).with("process", directory.name(slot)))
 }
 
 /// A role as the Raft paper names it.
@@ -158,10 +158,10 @@ pub fn role_name(role: RaftRole) -> &'static str {
     }
 }
 
-/// Why a request was lost, in a word.
+/// The machine-readable name of the reason that a request was lost.
 #[must_use]
-pub fn lost_name(why: RequestLost) -> &'static str {
-    match why {
+pub fn loss_reason_name(reason: RequestLost) -> &'static str {
+    match reason {
         RequestLost::NoEndpoint => "no-endpoint",
         RequestLost::Refused => "refused",
         RequestLost::TimedOut => "timed-out",

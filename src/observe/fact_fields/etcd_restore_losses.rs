@@ -4,26 +4,25 @@ use crate::wire::etcd_restore_losses::{Lost, Restored};
 
 use super::FactFields;
 
-/// What a restored etcd does not know: how many objects, and the names of the first few that nobody
-/// controls.
-pub(super) fn told(it: &Restored) -> FactFields {
-    let names = |all: &[Lost]| {
-        let own = all.iter().filter(|one| one.is_own);
-        let name = |one: &Lost| {
-            let kind = one.kind.name().to_ascii_lowercase();
-            let home = matches!(one.key.namespace.as_str(), "" | "default");
-            let key = &one.key;
-            if home { format!("{kind}/{}", key.name) } else { format!("{kind}/{key}") }
+/// Describes the changes lost by a restore: the counts, and the names of objects without a controller.
+pub(super) fn describe_restore(restored: &Restored) -> FactFields {
+    let names = |objects: &[Lost]| {
+        let top_level = objects.iter().filter(|object| object.is_own);
+        let name = |object: &Lost| {
+            let kind = object.kind.name().to_ascii_lowercase();
+            let is_default = matches!(object.key.namespace.as_str(), "" | "default");
+            let key = &object.key;
+            if is_default { format!("{kind}/{}", key.name) } else { format!("{kind}/{key}") }
         };
-        own.map(name).collect::<Vec<_>>().join(", ")
+        top_level.map(name).collect::<Vec<_>>().join(", ")
     };
-    let forgotten = &it.forgotten;
+    let losses = &restored.forgotten;
     FactFields::new("etcd.restored")
-        .with("saved_ns", it.saved.as_nanos())
-        .with("revision", it.revision)
-        .with("made", forgotten.made.len())
-        .with("made_names", names(&forgotten.made))
-        .with("deleted", forgotten.deleted.len())
-        .with("deleted_names", names(&forgotten.deleted))
-        .with("changed", forgotten.changed.len())
+        .with("saved_ns", restored.saved.as_nanos())
+        .with("revision", restored.revision)
+        .with("made", losses.made.len())
+        .with("made_names", names(&losses.made))
+        .with("deleted", losses.deleted.len())
+        .with("deleted_names", names(&losses.deleted))
+        .with("changed", losses.changed.len())
 }

@@ -7,24 +7,27 @@ use crate::wire::network_policy_table::PolicyDenial;
 
 use super::FactFields;
 
-/// Which rule of an Ingress or of a route a request followed, if one.
-pub(super) fn led_by(told: FactFields, led: Option<&MatchedRoute>) -> FactFields {
-    match led {
-        Some(led) => {
-            let by = if led.kind == Kind::Ingress { "ingress" } else { "route" };
-            told.with(by, &led.by).with("rule", &led.rule)
+/// Adds the Ingress or route rule that matched the request, if any.
+pub(super) fn with_routing_rule(fields: FactFields, routing: Option<&MatchedRoute>) -> FactFields {
+    match routing {
+        Some(routing) => {
+            let key = if routing.kind == Kind::Ingress { "ingress" } else { "route" };
+            fields.with(key, &routing.by).with("rule", &routing.rule)
         }
-        None => told,
+        None => fields,
     }
 }
 
-/// Which network policy was in the way, if one was.
-pub(super) fn barred_by(told: FactFields, barred: Option<&PolicyDenial>) -> FactFields {
-    let Some(PolicyDenial { policy, direction, by_name }) = barred else { return told };
+/// Adds the NetworkPolicy that blocked the traffic, if any.
+pub(super) fn with_blocking_policy(
+    fields: FactFields,
+    blocked: Option<&PolicyDenial>,
+) -> FactFields {
+    let Some(PolicyDenial { policy, direction, by_name }) = blocked else { return fields };
     let direction = match direction {
         PolicyDirection::Ingress => "Ingress",
         PolicyDirection::Egress => "Egress",
     };
-    let told = told.with("policy", policy).with("direction", direction);
-    if *by_name { told.with("asks", "dns") } else { told }
+    let fields = fields.with("policy", policy).with("direction", direction);
+    if *by_name { fields.with("asks", "dns") } else { fields }
 }

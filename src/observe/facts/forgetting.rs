@@ -1,27 +1,27 @@
-//! Lets a long run drop the facts that its reader has seen, so that deleted pods leave no memory behind.
+//! Prunes facts that have been read, so that a long run frees the memory of deleted pods.
 //!
-//! From then on facts have no causes, and only those are kept that a verdict reads. Whoever needs the
-//! rest after all plays the run again.
+//! Once pruning starts, facts have no causes, and only those needed by the verdict are kept. Recovering the
+//! rest requires a replay.
 
 use crate::api::{Kind, Object, Time};
 use crate::kernel::{Chunks, SimTime};
 use crate::wire::Note;
 
-use super::{Fact, FactId, Facts, What};
+use super::{Fact, FactId, FactKind, Facts};
 
-/// The facts since forgetting began.
+/// The facts recorded since pruning started.
 #[derive(Clone, Debug)]
-pub(super) struct Forgetting {
+pub(super) struct PrunedFacts {
     since: Time,
     /// Older facts that a verdict reads.
-    kept: Chunks<(FactId, Fact), 64>,
-    /// The facts that the reader has not seen yet, and the number of the first.
+    retained: Chunks<(FactId, Fact), 64>,
+    /// The unread facts. `first` is the ID of the oldest one.
     recent: Vec<Fact>,
     first: u32,
 }
 
-impl Forgetting {
-    /// How many facts there have been in the run.
+impl PrunedFacts {
+    /// The total number of facts in the run, including pruned ones.
     pub(super) fn len(&self) -> usize {
         self.first as usize + self.recent.len()
     }
@@ -31,27 +31,28 @@ impl Forgetting {
     }
 
     pub(super) fn get(&self, id: FactId) -> Option<&Fact> {
-        if let Some(place) = id.0.checked_sub(self.first) {
-            return self.recent.get(place as usize);
+        if let Some(index) = id.0.checked_sub(self.first) {
+            return self.recent.get(index as usize);
         }
-        let (found, fact) = self.kept.get(self.kept.partition_point(|(own, _)| *own < id))?;
+        let (found, fact) =
+            self.retained.get(self.retained.partition_point(|(other, _)| *other < id))?;
         (*found == id).then_some(fact)
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = (FactId, &Fact)> {
-        let kept = self.kept.iter().map(|(id, fact)| (*id, fact));
-        kept.chain((self.first..).map(FactId).zip(&self.recent))
+        let retained = self.retained.iter().map(|(id, fact)| (*id, fact));
+        retained.chain((self.first..).map(FactId).zip(&self.recent))
     }
 }
 
-/// Whether a verdict may read a fact: a fault, a command, a refused eviction, or the deletion of an
-/// object that a plan can name, which the cluster's own recent creations are not.
-fn is_lasting(fact: &Fact, since: Time) -> bool {
+/// The verdict reads faults, commands, rejected evictions, and deletions of objects that a plan can name,
+/// which excludes objects generated after `since`.
+fn is_needed_by_verdict(fact: &Fact, since: Time) -> bool {
     match &fact.what {
-        What::Noted(note) => {
+        FactKind::Noted(note) => {
             matches!(note, Note::Fault { .. } | Note::Kubectl { .. } | Note::EvictionRefused { .. })
         }
-        What::Changed(change) => {
+        FactKind::Changed(change) => {
             let deleted = change.old.as_ref().filter(|_| change.new.is_none());
             deleted.filter(|_| change.kind != Kind::Event).is_some_and(|object| {
                 let meta = object.meta();
@@ -61,8 +62,8 @@ fn is_lasting(fact: &Fact, since: Time) -> bool {
     }
 }
 
-/// Whether the cluster made an object and chose its name. Provisioned volumes and attachments have no
-/// owner.
+/// Whether the cluster created and named the object. Provisioned volumes and attachments have no owner, so
+/// they are recognized by name.
 fn is_generated(object: &Object) -> bool {
     let meta = object.meta();
     if let Object::PersistentVolume(volume) = object
@@ -80,28 +81,28 @@ impl Facts {
     #[doc(hidden)]
     #[must_use]
     pub fn is_incomplete(&self) -> bool {
-        self.forgetting.is_some()
+        self.pruned.is_some()
     }
 
     /// Drops the facts since the first call, except those that a verdict reads.
-    pub(crate) fn forget(&mut self, now: SimTime) {
+    pub(crate) fn prune(&mut self, now: SimTime) {
         let first = u32::try_from(self.facts.len()).unwrap_or(u32::MAX);
-        let own = self.forgetting.get_or_insert_with(|| Forgetting {
+        let pruned = self.pruned.get_or_insert_with(|| PrunedFacts {
             since: Time(now),
-            kept: Chunks::default(),
+            retained: Chunks::default(),
             recent: Vec::new(),
             first,
         });
-        for mut fact in own.recent.drain(..) {
-            let id = FactId(own.first);
-            own.first = own.first.saturating_add(1);
-            if is_lasting(&fact, own.since) {
-                if let What::Changed(change) = &mut fact.what {
+        for mut fact in pruned.recent.drain(..) {
+            let id = FactId(pruned.first);
+            pruned.first = pruned.first.saturating_add(1);
+            if is_needed_by_verdict(&fact, pruned.since) {
+                if let FactKind::Changed(change) = &mut fact.what {
                     self.newest.insert((change.kind, change.key.clone()), id);
-                    // A verdict asks only whether the object has existed.
+                    // The verdict only checks whether the object existed.
                     change.old = None;
                 }
-                own.kept.push((id, fact));
+                pruned.retained.push((id, fact));
             }
         }
     }

@@ -1,7 +1,9 @@
 //! etcd's safety properties in a run: when they are checked, and what a broken one means for the verdict.
 
 use crate::kernel::{SimTime, Span};
-use crate::observe::{BrokenProperty, EtcdChecks, Evidence, Observation, Situation, Violation};
+use crate::observe::{
+    BrokenProperty, EtcdChecks, Evidence, InvariantViolation, Observation, Situation,
+};
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::{EtcdState, Holds, Predicate};
 use crate::scenario::plan::Plan;
@@ -34,13 +36,13 @@ impl Run {
     /// The properties of etcd that broke so far, in order.
     #[must_use]
     pub fn broken_properties(&self) -> &[BrokenProperty] {
-        self.etcd_checks().map_or(&[], EtcdChecks::broken)
+        self.etcd_checks().map_or(&[], EtcdChecks::violations)
     }
 
     /// The rare situations of etcd that the run has reached so far.
     #[must_use]
     pub fn reached_situations(&self) -> Vec<Situation> {
-        self.etcd_checks().into_iter().flat_map(EtcdChecks::reached).collect()
+        self.etcd_checks().into_iter().flat_map(EtcdChecks::reached_situations).collect()
     }
 
     /// How steady etcd's leadership was since a moment; none if etcd's properties are not checked.
@@ -79,7 +81,7 @@ pub(super) fn needs_checks(action: &Action) -> bool {
 }
 
 fn is_harsh(action: &Action) -> bool {
-    EtcdChecks::is_beyond_the_model(action.word())
+    EtcdChecks::is_outside_fault_model(action.word())
 }
 
 /// Whether the scenario itself has given etcd a reason to break a property. If not, Prova has a bug.
@@ -124,10 +126,10 @@ fn leaves(plan: &Plan) -> Vec<(&Predicate, bool)> {
 }
 
 /// The broken properties that nothing in the scenario accounts for: bugs in Prova.
-pub(super) fn violations(run: &Run) -> impl Iterator<Item = Violation> {
+pub(super) fn violations(run: &Run) -> impl Iterator<Item = InvariantViolation> {
     let is_ours = !run.broken_properties().is_empty() && !is_provoked(run);
     let all = run.broken_properties().iter().filter(move |own| is_ours && own.excuse.is_none());
-    all.map(|own| Violation {
+    all.map(|own| InvariantViolation {
         law: own.property.name(),
         at: own.at,
         event: own.event,
@@ -153,7 +155,7 @@ pub(super) fn causes(run: &Run) -> Vec<(Status, Cause)> {
 
 pub(super) fn holds(what: &Holds, seen: &Observation) -> Evaluation {
     let property = what.property.as_ref().and_then(|name| Property::named(&name.value));
-    match seen.etcd_checks().and_then(|checks| checks.first_broken(property)) {
+    match seen.etcd_checks().and_then(|checks| checks.first_violation(property)) {
         Some(broken) => (false, format!("broken {}", broken.property.name())),
         None => (true, "not seen".to_owned()),
     }

@@ -23,7 +23,7 @@ use crate::controllers::hpa::desired_replicas::{
 };
 use crate::controllers::prometheus_operator::{operator_container, set_of, stateful_set};
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::observe::Model;
+use crate::observe::CommittedState;
 use crate::programs::Catalog;
 use crate::programs::shell;
 use crate::scenario::default_scenario::should_have_pods;
@@ -113,7 +113,7 @@ pub struct Missing {
 
 impl Missing {
     /// What `object` names, if it is not there.
-    fn of(object: &Object, kind: Kind, name: &Str, model: &Model) -> Option<Missing> {
+    fn of(object: &Object, kind: Kind, name: &Str, model: &CommittedState) -> Option<Missing> {
         let namespace = &object.meta().namespace;
         let key = ObjectKey::new(namespace.clone(), name.clone());
         if model.get(kind, &key).is_some() {
@@ -193,7 +193,7 @@ pub(super) fn down_and_exempt(run: &Run) -> (OrderedMap<Place, Why>, Vec<Place>)
 }
 
 /// Whom a pod belongs to, up to the object that nobody controls.
-fn root(pod: &Pod, model: &Model) -> (Kind, ObjectKey) {
+fn root(pod: &Pod, model: &CommittedState) -> (Kind, ObjectKey) {
     let mut place = (Kind::Pod, pod.metadata.key());
     let mut owner = pod.metadata.controller();
     while let Some(next) = owner {
@@ -338,7 +338,11 @@ fn unmade(object: &Object, index: &Index<'_>) -> Option<Why> {
 
 /// Why an autoscaler does not scale. Metrics and requests may come later; where its target has no scale,
 /// or is another one's, too, nothing will help.
-fn not_scaling(scaler: &HorizontalPodAutoscaler, object: &Object, model: &Model) -> Option<Why> {
+fn not_scaling(
+    scaler: &HorizontalPodAutoscaler,
+    object: &Object,
+    model: &CommittedState,
+) -> Option<Why> {
     let of = &scaler.spec.scale_target_ref;
     let missing = || Missing::of(object, of.kind, &of.name, model);
     if let Some(mut missing) = (!of.is_of_no_kind()).then(missing).flatten() {
@@ -405,7 +409,7 @@ fn listens(catalog: &Catalog, pod: &Pod) -> Option<Vec<i32>> {
 }
 
 /// How a Job stands: done or at work, or why not; none when it is too early to tell.
-fn judged(job: &Job, model: &Model, now: SimTime) -> Option<Result<(), Why>> {
+fn judged(job: &Job, model: &CommittedState, now: SimTime) -> Option<Result<(), Why>> {
     let conditions = &job.status.conditions;
     if conditions.is_true(&COMPLETE) || job.spec.suspend || job.spec.parallelism == Some(0) {
         return Some(Ok(()));

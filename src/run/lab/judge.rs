@@ -14,7 +14,7 @@ use std::sync::Arc;
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::Observation;
-use crate::observe::invalidation_journal::Entry;
+use crate::observe::invalidation_journal::JournalEntry;
 use crate::scenario::expect::Expectation;
 
 use expectation_state::{Case, Edge};
@@ -93,19 +93,19 @@ impl Index {
     }
 
     /// The leaves that read what an entry touches, each once.
-    fn readers_of(&self, entry: &Entry, seen: &Observation) -> Vec<Reader> {
+    fn readers_of(&self, entry: &JournalEntry, seen: &Observation) -> Vec<Reader> {
         let mut found = Vec::new();
         let mut add = |topic: Topic| found.extend(self.readers.get(&topic).into_iter().flatten());
         match entry {
-            Entry::Object(change) if self.kinds.contains(&change.kind) => {
+            JournalEntry::Object(change) if self.kinds.contains(&change.kind) => {
                 predicate_dependencies::touched_by(change, &seen.model, &mut add);
             }
-            Entry::Object(_) => {}
-            Entry::Leaders => add(Topic::Leaders),
-            Entry::Command => add(Topic::Commands),
-            Entry::Audit(_) => add(Topic::Audit),
-            Entry::Etcd => add(Topic::Etcd),
-            Entry::File => add(Topic::Files),
+            JournalEntry::Object(_) => {}
+            JournalEntry::Leaders => add(Topic::Leaders),
+            JournalEntry::Command => add(Topic::Commands),
+            JournalEntry::Audit(_) => add(Topic::Audit),
+            JournalEntry::Etcd => add(Topic::Etcd),
+            JournalEntry::File => add(Topic::Files),
         }
         found.sort_unstable();
         found.dedup();

@@ -10,7 +10,7 @@
 
 mod search;
 
-use crate::observe::Operation;
+use crate::observe::EtcdctlOperation;
 use crate::scenario::expect::predicate::Linearizable;
 use crate::wire::etcd::{EtcdRequest, NO_LEASE, PutRequest, RangeRequest, RequestOp};
 
@@ -31,7 +31,7 @@ struct Call<'h> {
 /// A history without an answered read is linearizable: nothing contradicts any order.
 pub(super) fn linearizable<'h>(
     what: &Linearizable,
-    history: impl Iterator<Item = (&'h Operation, &'h EtcdRequest)>,
+    history: impl Iterator<Item = (&'h EtcdctlOperation, &'h EtcdRequest)>,
 ) -> (bool, String) {
     let mut calls = Vec::new();
     for (operation, request) in history {
@@ -51,7 +51,7 @@ pub(super) fn linearizable<'h>(
 /// Adds what a command does with the key. A read without an answer does nothing.
 fn add_calls<'h>(
     calls: &mut Vec<Call<'h>>,
-    (operation, request): (&'h Operation, &'h EtcdRequest),
+    (operation, request): (&'h EtcdctlOperation, &'h EtcdRequest),
     key: &str,
 ) {
     let answer = operation.ended.as_ref();
@@ -105,19 +105,21 @@ mod tests {
 
     /// Words, beginning, end and answer; the answer `!` is an error.
     fn holds(history: &[(&str, u64, u64, &str)]) -> bool {
-        let operation = |&(words, began, ended, answer): &(&str, u64, u64, &str)| Operation {
-            command: format!("etcdctl {words}").into(),
-            began,
-            ended: Some((
-                ended,
-                if answer == "!" { Err(answer.into()) } else { Ok(answer.into()) },
-            )),
-        };
-        let history: Vec<Operation> = history.iter().map(operation).collect();
-        let request = |own: &Operation| match own.command.parse::<Etcdctl>().map(|it| it.request) {
-            Ok(EtcdctlRequest::Plain(request)) => request,
-            other => panic!("{other:?}"),
-        };
+        let operation =
+            |&(words, began, ended, answer): &(&str, u64, u64, &str)| EtcdctlOperation {
+                command: format!("etcdctl {words}").into(),
+                began,
+                ended: Some((
+                    ended,
+                    if answer == "!" { Err(answer.into()) } else { Ok(answer.into()) },
+                )),
+            };
+        let history: Vec<EtcdctlOperation> = history.iter().map(operation).collect();
+        let request =
+            |own: &EtcdctlOperation| match own.command.parse::<Etcdctl>().map(|it| it.request) {
+                Ok(EtcdctlRequest::Plain(request)) => request,
+                other => panic!("{other:?}"),
+            };
         let requests: Vec<EtcdRequest> = history.iter().map(request).collect();
         let what = Linearizable { key: "k".to_owned(), without: Some("--consistency=s".into()) };
         linearizable(&what, history.iter().zip(&requests)).0

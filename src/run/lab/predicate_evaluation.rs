@@ -16,9 +16,9 @@ use crate::api::Str;
 use crate::api::WorkloadProgress;
 use crate::api::rbac::{RbacPolicy, RbacUser, RequestTarget};
 use crate::kernel::{OrderedSet, SimTime};
-use crate::observe::Model;
+use crate::observe::CommittedState;
 use crate::observe::Observation;
-use crate::observe::is_of_system;
+use crate::observe::is_system_pod;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
     AccessCheck, Audited, CommandOutputPredicate, EndpointsPredicate, FieldPredicate,
@@ -122,7 +122,11 @@ pub(super) fn event_seen(found: bool) -> Evaluation {
 }
 
 /// Evaluates `check` on every object that a reference means; the first that fails decides.
-fn every_match(of: &ObjectRef, model: &Model, check: impl Fn(&Object) -> Evaluation) -> Evaluation {
+fn every_match(
+    of: &ObjectRef,
+    model: &CommittedState,
+    check: impl Fn(&Object) -> Evaluation,
+) -> Evaluation {
     let mut results = matching(of, model).map(|object| (object, check(object)));
     let Some(first) = results.next() else { return (false, "missing".into()) };
     let (object, (held, text)) =
@@ -131,7 +135,7 @@ fn every_match(of: &ObjectRef, model: &Model, check: impl Fn(&Object) -> Evaluat
 }
 
 /// How objects lie in etcd: `k8s:enc:…` or in plain text, which is what counts when one of them does.
-fn encrypted(of: &ObjectRef, model: &Model) -> (bool, String) {
+fn encrypted(of: &ObjectRef, model: &CommittedState) -> (bool, String) {
     let mut all = matching(of, model).map(|object| model.seal(of.kind, &object.key()));
     let Some(first) = all.next() else { return (false, "missing".into()) };
     let found = if first.is_some() { all.find(Option::is_none).unwrap_or(first) } else { first };
@@ -140,7 +144,7 @@ fn encrypted(of: &ObjectRef, model: &Model) -> (bool, String) {
 
 /// What roles and bindings allow now.
 #[must_use]
-pub fn policy_of(model: &Model) -> RbacPolicy {
+pub fn policy_of(model: &CommittedState) -> RbacPolicy {
     let kinds = [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
     RbacPolicy::stored(kinds.into_iter().flat_map(|kind| model.all(kind)))
 }
@@ -165,7 +169,7 @@ pub fn rule_target(written: &str) -> RequestTarget<'_> {
 ///
 /// Source of the groups: kubernetes/apiserver:pkg/endpoints/filters/impersonation.go.
 #[must_use]
-pub fn can(what: &AccessCheck, model: &Model) -> (bool, String) {
+pub fn can(what: &AccessCheck, model: &CommittedState) -> (bool, String) {
     const MASTERS: &str = "system:masters";
     let mut groups: Vec<Str> = what.groups.iter().map(|group| group.as_str().into()).collect();
     if groups.iter().any(|group| group == MASTERS) {
@@ -197,7 +201,7 @@ pub fn can(what: &AccessCheck, model: &Model) -> (bool, String) {
 }
 
 /// Whether exactly these may do something, besides those who may by the same binding in every cluster.
-fn who_can(what: &WhoCan, model: &Model) -> (bool, String) {
+fn who_can(what: &WhoCan, model: &CommittedState) -> (bool, String) {
     let policy = policy_of(model);
     let found = policy.who_else_can(&what.namespace, (&what.verb, rule_target(&what.resource)));
     let found: OrderedSet<String> = found.into_iter().map(|(subject, _)| subject).collect();
@@ -219,19 +223,19 @@ pub fn event_fits(filter: &EventFilter, event: &crate::api::Event) -> bool {
 }
 
 /// The objects that a reference means.
-fn matching<'a>(of: &'a ObjectRef, model: &'a Model) -> impl Iterator<Item = &'a Object> {
+fn matching<'a>(of: &'a ObjectRef, model: &'a CommittedState) -> impl Iterator<Item = &'a Object> {
     let named = if of.is_pattern() { None } else { one(of, model) };
     let namespace = if of.kind.is_namespaced() { of.namespace.as_str() } else { "" };
     let all = of.name.strip_suffix('*').map(|start| model.with_prefix(of.kind, (namespace, start)));
     named.into_iter().chain(all.into_iter().flatten())
 }
 
-fn one<'a>(of: &ObjectRef, model: &'a Model) -> Option<&'a Object> {
+fn one<'a>(of: &ObjectRef, model: &'a CommittedState) -> Option<&'a Object> {
     let namespace = if of.kind.is_namespaced() { of.namespace.as_str() } else { "" };
     model.get(of.kind, &ObjectKey::new(namespace, of.name.as_str()))
 }
 
-fn node<'a>(name: &str, model: &'a Model) -> Option<&'a Node> {
+fn node<'a>(name: &str, model: &'a CommittedState) -> Option<&'a Node> {
     match model.get(Kind::Node, &ObjectKey::new("", name)) {
         Some(Object::Node(node)) => Some(node),
         _ => None,
@@ -239,7 +243,7 @@ fn node<'a>(name: &str, model: &'a Model) -> Option<&'a Node> {
 }
 
 /// Ready or available replicas against the wanted number. Those of a pattern's matches are added up.
-fn replicas(what: &Replicas, model: &Model, available: bool) -> Evaluation {
+fn replicas(what: &Replicas, model: &CommittedState, available: bool) -> Evaluation {
     let of = &what.of.value;
     if matches!(of.kind, Kind::Pod | Kind::Node) {
         return Tally::of(matching(of, model), is_ready).ready(what);
@@ -301,11 +305,13 @@ fn within(count: u64, (least, most, exactly): (Option<u64>, Option<u64>, Option<
         && (!nothing_said || count > 0)
 }
 
-fn pods(what: &PodsPredicate, model: &Model) -> Evaluation {
+fn pods(what: &PodsPredicate, model: &CommittedState) -> Evaluation {
     let fits = |pod: &&Pod| pod_fits(what, pod);
     let count = match (&what.of, what.phase) {
         (None, Some(phase)) if what.ready.is_none() && what.on.is_none() => model.in_phase(phase),
-        (None, _) => model.of::<Pod>().filter(|pod| !is_of_system(pod)).filter(fits).count() as u64,
+        (None, _) => {
+            model.of::<Pod>().filter(|pod| !is_system_pod(pod)).filter(fits).count() as u64
+        }
         (Some(of), _) => controlled(what, &of.value, model)
             .unwrap_or_else(|| pods_of(&of.value, model).into_iter().filter(fits).count() as u64),
     };
@@ -324,7 +330,7 @@ fn pod_count(what: &PodsPredicate, count: u64) -> Evaluation {
 }
 
 /// The count of the pods that workloads control, which the model keeps; none when it must be made.
-fn controlled(what: &PodsPredicate, of: &ObjectRef, model: &Model) -> Option<u64> {
+fn controlled(what: &PodsPredicate, of: &ObjectRef, model: &CommittedState) -> Option<u64> {
     if what.on.is_some() || of.kind == Kind::Namespace {
         return None;
     }
@@ -336,7 +342,7 @@ fn controlled(what: &PodsPredicate, of: &ObjectRef, model: &Model) -> Option<u64
 }
 
 /// The pods that a reference means: pods by name, or those of every object it names.
-fn pods_of<'a>(of: &ObjectRef, model: &'a Model) -> Vec<&'a Pod> {
+fn pods_of<'a>(of: &ObjectRef, model: &'a CommittedState) -> Vec<&'a Pod> {
     if of.kind == Kind::Namespace {
         let is_inside = |pod: &&Pod| of.matches(Kind::Namespace, "", &pod.metadata.namespace);
         return model.of::<Pod>().filter(is_inside).collect();
@@ -371,7 +377,7 @@ fn untyped_condition(kind: &str, object: &Object) -> Option<(String, String)> {
     Some((text("status"), text("reason")))
 }
 
-fn endpoints(what: &EndpointsPredicate, model: &Model) -> (bool, String) {
+fn endpoints(what: &EndpointsPredicate, model: &CommittedState) -> (bool, String) {
     let count = model.ready_endpoints(&service_key(&what.service.value)) as u64;
     (within(count, (what.at_least, what.at_most, what.exactly)), format!("{count} ready endpoints"))
 }

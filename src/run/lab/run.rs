@@ -28,8 +28,8 @@ use crate::kernel::SimTime;
 use crate::kernel::Slot;
 use crate::kernel::Span;
 use crate::kernel::{Detail, OrderedMap};
+use crate::observe::InvariantViolation;
 use crate::observe::Observation;
-use crate::observe::Violation;
 use crate::scenario::context::{ActiveFaults, StepContext};
 use crate::scenario::plan::Plan;
 use crate::wire::kube_proxy_messages::ProxyIn;
@@ -103,7 +103,7 @@ pub struct Report {
     /// What became of each expectation, in their order.
     pub outcomes: Vec<Outcome>,
     /// Laws that were broken: bugs of ours.
-    pub violations: Vec<Violation>,
+    pub violations: Vec<InvariantViolation>,
     /// Bookmarks that were reached, by their number.
     pub bookmarks: OrderedMap<usize, SimTime>,
     /// Passed, failed or inconclusive, with the reasons and assumptions.
@@ -147,7 +147,7 @@ impl Run {
             seen.know(&sim.world().everything());
             seen.allow_lease_reads(etcd_properties::lease_reads(&plan));
             if etcd_properties::are_wanted(&plan) {
-                seen.check_etcd(sim.world());
+                seen.enable_etcd_checks(sim.world());
             }
         }
         sim.boot();
@@ -314,11 +314,11 @@ impl Run {
         }
     }
 
-    fn time_stands_still(&self, found: Livelock) -> Violation {
+    fn time_stands_still(&self, found: Livelock) -> InvariantViolation {
         let who = self.sim.world().directory().name(found.slot);
         let seen = format!("{who} is woken without end: {} events at one moment", found.deliveries);
         let event = self.sim.last_event();
-        Violation { law: "time goes on", at: found.at, event, seen }
+        InvariantViolation { law: "time goes on", at: found.at, event, seen }
     }
 
     /// Steps since the beginning: agenda entries and deliveries.

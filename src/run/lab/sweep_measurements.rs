@@ -5,7 +5,7 @@ use crate::api::Pod;
 use crate::api::PodPhase;
 use crate::kernel::SimTime;
 use crate::kernel::Span;
-use crate::observe::{What, is_of_system};
+use crate::observe::{FactKind, is_system_pod};
 use crate::wire::Note;
 
 use super::run::Run;
@@ -75,7 +75,7 @@ pub const MEASURES: &[Measure] = &[
             of(run, |seen| {
                 let pods = seen.model.of::<Pod>();
                 let pending =
-                    |pod: &&Pod| pod.status.phase == PodPhase::Pending && !is_of_system(pod);
+                    |pod: &&Pod| pod.status.phase == PodPhase::Pending && !is_system_pod(pod);
                 Some(pods.filter(pending).count() as u64)
             })
         },
@@ -124,7 +124,7 @@ fn of(run: &Run, take: impl Fn(&crate::observe::Observation) -> Option<u64>) -> 
 fn leaderless(run: &Run) -> Vec<u64> {
     let Some(seen) = run.seen() else { return Vec::new() };
     let is_crash =
-        |what: &What| matches!(what, What::Noted(Note::Fault { name: "trial_crash", .. }));
+        |what: &FactKind| matches!(what, FactKind::Noted(Note::Fault { name: "trial_crash", .. }));
     let crashes = seen.facts.iter().filter(|(_, fact)| is_crash(&fact.what));
     let crashes: Vec<SimTime> = crashes.map(|(_, fact)| fact.at).collect();
     let counts = |(since, span): &(SimTime, Span)| {

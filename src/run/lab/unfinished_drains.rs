@@ -2,7 +2,7 @@
 
 use crate::api::{Kind, ObjectKey, Pod, PodDisruptionBudget, Resource as _, Str};
 use crate::kernel::OrderedSet;
-use crate::observe::{Observation, What};
+use crate::observe::{FactKind, Observation};
 use crate::wire::Note;
 
 /// How the command begins; the node follows.
@@ -35,10 +35,10 @@ pub fn drains(seen: &Observation) -> Vec<Drain> {
     let mut refused: OrderedSet<&ObjectKey> = OrderedSet::new();
     for (_, fact) in seen.facts.iter() {
         match &fact.what {
-            What::Noted(Note::EvictionRefused { pod, .. }) => {
+            FactKind::Noted(Note::EvictionRefused { pod, .. }) => {
                 refused.insert(pod);
             }
-            What::Noted(Note::Kubectl { command, outcome }) => {
+            FactKind::Noted(Note::Kubectl { command, outcome }) => {
                 let Some(rest) = command.strip_prefix(COMMAND) else { continue };
                 let node = node_in(rest, seen);
                 let why = match outcome {
@@ -49,7 +49,7 @@ pub fn drains(seen: &Observation) -> Vec<Drain> {
                 drains.retain(|known| known.node != node);
                 drains.extend(why.map(|why| Drain { node, why }));
             }
-            What::Noted(_) | What::Changed(_) => {}
+            FactKind::Noted(_) | FactKind::Changed(_) => {}
         }
     }
     for drain in drains.iter_mut().filter(|drain| drain.why == Why::Waits) {

@@ -12,7 +12,7 @@ mod unknown_objects;
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::observe::{BrokenProperty, Violation};
+use crate::observe::{BrokenProperty, InvariantViolation};
 use crate::scenario::caveats::Caveat;
 use crate::scenario::expect::Expectation;
 
@@ -56,7 +56,7 @@ pub enum Cause {
     /// The expectation of this number, in the plan's order.
     Expectation(usize),
     /// An invariant of the engine was violated: a bug in Prova.
-    Invariant(Violation),
+    Invariant(InvariantViolation),
     /// A safety property of etcd broke under a bug switch or a fault outside Raft's model.
     Property(BrokenProperty),
     /// A command failed.
@@ -132,7 +132,11 @@ impl Verdict {
     }
 
     /// The verdict if the run ended now.
-    pub(super) fn of(run: &Run, outcomes: &[Outcome], violations: &[Violation]) -> Verdict {
+    pub(super) fn of(
+        run: &Run,
+        outcomes: &[Outcome],
+        violations: &[InvariantViolation],
+    ) -> Verdict {
         let (reasons, remarks) = (Vec::new(), Vec::new());
         let assumptions = assumptions::of(run);
         let mut verdict = Verdict { status: Status::Passed, reasons, remarks, assumptions };

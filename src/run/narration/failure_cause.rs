@@ -5,7 +5,7 @@ use crate::api::Object;
 use crate::api::ObjectKey;
 use crate::api::ObjectReference;
 use crate::kernel::SimTime;
-use crate::observe::{Fact, FactId, Observation, What, explain, tell};
+use crate::observe::{Fact, FactId, FactKind, Observation, describe_fact, explain};
 use crate::scenario::expect::Expectation;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::texts::Lang;
@@ -39,14 +39,14 @@ pub fn nearest_cause(
 
 /// A fault, and not the end of one.
 fn is_fault(fact: &Fact) -> bool {
-    let What::Noted(Note::Fault { effect, .. }) = &fact.what else { return false };
+    let FactKind::Noted(Note::Fault { effect, .. }) = &fact.what else { return false };
     !matches!(effect, FaultEffect::Mends | FaultEffect::Heals)
 }
 
 /// The newest fault on a machine until `at`.
 fn fault_on(machine: &str, at: SimTime, seen: &Observation) -> Option<FactId> {
     let strikes = |fact: &Fact| {
-        let What::Noted(Note::Fault { machines, .. }) = &fact.what else { return false };
+        let FactKind::Noted(Note::Fault { machines, .. }) = &fact.what else { return false };
         is_fault(fact) && machines.iter().any(|one| **one == *machine)
     };
     let before = seen.facts.iter().take_while(|(_, fact)| fact.at <= at);
@@ -77,7 +77,7 @@ fn refusal(kind: Kind, key: &ObjectKey, at: SimTime, seen: &Observation) -> Opti
         about.uid == uid || above.is_some_and(|owner| owner.uid == uid)
     };
     let refuses = |fact: &Fact| {
-        let What::Changed(change) = &fact.what else { return false };
+        let FactKind::Changed(change) = &fact.what else { return false };
         let Some(Object::Event(event)) = &change.new else { return false };
         event.reason == "FailedCreate" && is_own(&event.involved_object)
     };
@@ -94,7 +94,8 @@ fn behind(kind: Kind, key: &ObjectKey, at: SimTime, seen: &Observation) -> Optio
 }
 
 fn is_trouble(id: FactId, seen: &Observation) -> bool {
-    let told = seen.facts.get(id).map(|fact| tell(fact, &seen.directory)).unwrap_or_default();
+    let told =
+        seen.facts.get(id).map(|fact| describe_fact(fact, &seen.directory)).unwrap_or_default();
     told.iter().any(|told| one_sentence(told, Lang::En).0.is_trouble())
 }
 
@@ -102,6 +103,6 @@ fn is_trouble(id: FactId, seen: &Observation) -> bool {
 #[must_use]
 pub fn sentence(id: FactId, seen: &Observation, lang: Lang) -> Option<(SimTime, String)> {
     let fact = seen.facts.get(id)?;
-    let told = tell(fact, &seen.directory);
+    let told = describe_fact(fact, &seen.directory);
     Some((fact.at, one_sentence(told.first()?, lang).1))
 }

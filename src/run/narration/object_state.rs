@@ -12,8 +12,8 @@ use crate::api::Time;
 use crate::api::pod_status::{ContainerState, ContainerStateTerminated, ContainerStatus};
 use crate::api::well_known_constants;
 use crate::kernel::SimTime;
-use crate::observe::Model;
-use crate::observe::{columns, used};
+use crate::observe::CommittedState;
+use crate::observe::{format_quota_usage, status_columns};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::ExplainText;
@@ -25,7 +25,7 @@ pub fn name(kind: Kind, key: &ObjectKey) -> String {
 
 /// Labels and values that describe an object among the others.
 #[expect(clippy::wildcard_enum_match_arm, reason = "a kind without a description has none")]
-pub fn rows(object: &Object, model: &Model, lang: Lang) -> Vec<(&'static str, String)> {
+pub fn rows(object: &Object, model: &CommittedState, lang: Lang) -> Vec<(&'static str, String)> {
     let label = |key: ExplainText| key.text(lang);
     let mut rows = Vec::new();
     match object {
@@ -74,14 +74,14 @@ pub fn rows(object: &Object, model: &Model, lang: Lang) -> Vec<(&'static str, St
             rows.push((label(ExplainText::Budget), ExplainText::BudgetText.fill(lang, &args)));
             rows.push((label(ExplainText::Conditions), conditions(&status.conditions.0)));
         }
-        Object::ResourceQuota(it) => rows.push((label(ExplainText::Used), used(it))),
+        Object::ResourceQuota(it) => rows.push((label(ExplainText::Used), format_quota_usage(it))),
         _ => {
             if let Some(it) = object.progress() {
                 let numbers = [it.wanted, it.have, it.ready, it.available];
                 rows.push((label(ExplainText::Replicas), replicas(numbers, lang)));
             }
             // None of the columns that are told depends on the moment.
-            let columns = columns(object, Time(SimTime::ZERO));
+            let columns = status_columns(object, Time(SimTime::ZERO));
             if !columns.is_empty() {
                 rows.push((label(ExplainText::Columns), columns.join(", ")));
                 let all = object.conditions().filter(|all| !all.is_empty());
@@ -181,7 +181,7 @@ fn container(state: &ContainerState, lang: Lang) -> String {
 
 /// Why a pod is not ready, in Kubernetes' own words: what holds a container back, how it ended
 /// last, or what its node says of its volumes.
-pub fn why_not_ready(pod: &Pod, model: &Model) -> String {
+pub fn why_not_ready(pod: &Pod, model: &CommittedState) -> String {
     let status = &pod.status;
     let init = status.init_container_statuses.iter().map(|own| ("Init:", own));
     let others = status.container_statuses.iter().map(|own| ("", own));
@@ -230,7 +230,7 @@ fn trouble(stage: &str, status: &ContainerStatus) -> Option<String> {
 }
 
 /// The error behind a pod's ImagePullBackOff: only the Event of the failed pull has it.
-fn pull_error<'m>(pod: &Pod, model: &'m Model) -> Option<&'m str> {
+fn pull_error<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&'m str> {
     let all = pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
     all.filter_map(|own| own.state.waiting.as_ref())
         .find(|own| own.reason == "ImagePullBackOff")?;
@@ -243,7 +243,7 @@ fn pull_error<'m>(pod: &Pod, model: &'m Model) -> Option<&'m str> {
 }
 
 /// The newest Event about a volume that a pod without an address waits for.
-fn volume_trouble<'m>(pod: &Pod, model: &'m Model) -> Option<&'m Event> {
+fn volume_trouble<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&'m Event> {
     if !pod.status.pod_ip.is_empty() || pod.spec.volumes.is_empty() {
         return None;
     }

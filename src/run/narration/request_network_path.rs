@@ -1,7 +1,7 @@
 //! Describes a request's path (DNS name, proxy rule, pod, response) and the responses per pod.
 
 use crate::kernel::Span;
-use crate::observe::{ClientWays, Observation, Way, lost_name};
+use crate::observe::{ClientRequestPaths, Observation, RequestPath, loss_reason_name};
 use crate::texts::network::RequestPathText as W;
 use crate::texts::{Key as _, Lang};
 use crate::wire::dns::{self, DnsAnswer, DnsRecord, Lookup};
@@ -23,7 +23,11 @@ pub type Section = (String, Vec<(String, String)>);
 
 /// What is known of a client: his last requests, and who answered him.
 #[must_use]
-pub fn sections(own: &ClientWays, seen: &Observation, (lang, ascii): (Lang, bool)) -> Vec<Section> {
+pub fn sections(
+    own: &ClientRequestPaths,
+    seen: &Observation,
+    (lang, ascii): (Lang, bool),
+) -> Vec<Section> {
     let mut ways = [(W::Served, &own.served), (W::Lost, &own.lost)];
     ways.sort_by_key(|(_, way)| std::cmp::Reverse(way.as_ref().map(|way| way.at)));
     let told = ways.into_iter().filter_map(|(title, way)| {
@@ -44,7 +48,7 @@ pub fn record(record: &DnsRecord, ttl: Span) -> String {
     format!("{} IN {} {}", ttl.as_secs(), record.kind, record.data)
 }
 
-fn histogram(own: &ClientWays, (lang, ascii): (Lang, bool)) -> Vec<(String, String)> {
+fn histogram(own: &ClientRequestPaths, (lang, ascii): (Lang, bool)) -> Vec<(String, String)> {
     let mut pods: Vec<(String, u64)> =
         own.pods.iter().map(|(name, count)| (name.to_string(), *count)).collect();
     pods.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
@@ -62,7 +66,7 @@ fn histogram(own: &ClientWays, (lang, ascii): (Lang, bool)) -> Vec<(String, Stri
     pods.into_iter().map(line).collect()
 }
 
-fn lines(way: &Way, seen: &Observation, lang: Lang) -> Vec<(String, String)> {
+fn lines(way: &RequestPath, seen: &Observation, lang: Lang) -> Vec<(String, String)> {
     let end = &way.end;
     let mut lines: Vec<(W, String)> = Vec::new();
     for hop in &way.hops {
@@ -92,7 +96,7 @@ fn lines(way: &Way, seen: &Observation, lang: Lang) -> Vec<(String, String)> {
     if let Some(barred) = &end.barred {
         lines.push((W::Policy, W::Barred.fill(lang, &[("policy", barred.policy.name.as_str())])));
     }
-    let why = end.lost.map_or("", |why| fact_sentence::lost_words(lost_name(why), lang));
+    let why = end.lost.map_or("", |why| fact_sentence::lost_words(loss_reason_name(why), lang));
     let args = [("took", number_format::span(lang, end.took)), ("why", why.to_owned())];
     lines.push((W::Answer, if end.lost.is_some() { W::Failed } else { W::Came }.fill(lang, &args)));
     lines.into_iter().map(|(word, text)| (word.text(lang).to_owned(), text)).collect()

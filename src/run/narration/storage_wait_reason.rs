@@ -5,13 +5,13 @@ use crate::api::{
     Kind, Node, Object, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, Resource as _,
     StorageClass, Str, VolumeAttachment,
 };
-use crate::observe::Model;
+use crate::observe::CommittedState;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::StorageStatusText;
 
 /// How the storage of a pod or a claim stands: a sentence for each claim.
-pub(super) fn links(object: &Object, model: &Model, lang: Lang) -> Vec<String> {
+pub(super) fn links(object: &Object, model: &CommittedState, lang: Lang) -> Vec<String> {
     if let Object::Pod(pod) = object {
         return pod.claim_names().map(|claim| of_pod(pod, &claim, model, lang)).collect();
     }
@@ -22,7 +22,7 @@ pub(super) fn links(object: &Object, model: &Model, lang: Lang) -> Vec<String> {
 }
 
 fn get<'m, R: crate::api::Resource>(
-    model: &'m Model,
+    model: &'m CommittedState,
     namespace: &Str,
     name: &Str,
 ) -> Option<&'m R> {
@@ -35,7 +35,7 @@ fn has(claim: &PersistentVolumeClaim, lang: Lang) -> String {
     StorageStatusText::Bound.fill(lang, &args.map(|(key, value)| (key, value.to_string())))
 }
 
-fn of_pod(pod: &Pod, name: &Str, model: &Model, lang: Lang) -> String {
+fn of_pod(pod: &Pod, name: &Str, model: &CommittedState, lang: Lang) -> String {
     let Some(claim) = get::<PersistentVolumeClaim>(model, &pod.metadata.namespace, name) else {
         return StorageStatusText::Missing.fill(lang, &[("claim", name.to_string())]);
     };
@@ -67,7 +67,7 @@ fn of_pod(pod: &Pod, name: &Str, model: &Model, lang: Lang) -> String {
 }
 
 /// Why a claim has no volume; none when it has one.
-fn of_claim(claim: &PersistentVolumeClaim, model: &Model, lang: Lang) -> Option<String> {
+fn of_claim(claim: &PersistentVolumeClaim, model: &CommittedState, lang: Lang) -> Option<String> {
     if claim.is_bound() {
         return None;
     }
@@ -98,7 +98,7 @@ fn of_claim(claim: &PersistentVolumeClaim, model: &Model, lang: Lang) -> Option<
 }
 
 /// A volume that no machine reaches which takes pods: its zone is gone, or its machine.
-fn out_of_reach(volume: &PersistentVolume, model: &Model, lang: Lang) -> Option<String> {
+fn out_of_reach(volume: &PersistentVolume, model: &CommittedState, lang: Lang) -> Option<String> {
     let wanted = volume.spec.node_affinity.as_ref()?.required.as_ref()?;
     let takes_pods = |node: &&Node| {
         !node.spec.unschedulable

@@ -4,7 +4,7 @@ use crate::api::well_known_constants::{DISRUPTION_TARGET, READY};
 use crate::api::{ConditionStatus, Kind, Node, Pod, PodPhase};
 use crate::kernel::OrderedSet;
 use crate::lab::Run;
-use crate::observe::{Change, What};
+use crate::observe::{FactKind, ObjectChange};
 use crate::storm::Situation;
 use crate::texts::LocalizedText;
 use crate::wire::Note;
@@ -49,16 +49,17 @@ situations! {
         |run| succeeded(run, "etcdctl member promote");
 }
 
-fn facts(run: &Run) -> impl Iterator<Item = &What> {
+fn facts(run: &Run) -> impl Iterator<Item = &FactKind> {
     run.seen().into_iter().flat_map(|seen| seen.facts.iter()).map(|(_, fact)| &fact.what)
 }
 
-fn changes(run: &Run) -> impl Iterator<Item = &Change> {
-    facts(run).filter_map(|what| if let What::Changed(own) = what { Some(&**own) } else { None })
+fn changes(run: &Run) -> impl Iterator<Item = &ObjectChange> {
+    facts(run)
+        .filter_map(|what| if let FactKind::Changed(own) = what { Some(&**own) } else { None })
 }
 
 fn notes(run: &Run) -> impl Iterator<Item = &Note> {
-    facts(run).filter_map(|what| if let What::Noted(own) = what { Some(own) } else { None })
+    facts(run).filter_map(|what| if let FactKind::Noted(own) = what { Some(own) } else { None })
 }
 
 /// Every notable version of every pod.
@@ -76,18 +77,18 @@ fn disrupted(run: &Run, reason: &str) -> bool {
         .any(|it| it.reason == reason)
 }
 
-fn is_unreachable(change: &Change) -> bool {
+fn is_unreachable(change: &ObjectChange) -> bool {
     let node = change.new.as_ref().and_then(|own| own.as_kind::<Node>());
     node.is_some_and(|node| node.status.conditions.status(&READY) == Some(ConditionStatus::Unknown))
 }
 
-fn is_forced_ordinal(change: &Change) -> bool {
+fn is_forced_ordinal(change: &ObjectChange) -> bool {
     let old = change.old.as_ref().and_then(|own| own.as_kind::<Pod>());
     let ran = old.is_some_and(|pod| is_of(pod, Kind::StatefulSet) && pod.is_ready());
     ran && change.new.is_none()
 }
 
-fn waits_for_finalizer(change: &Change) -> bool {
+fn waits_for_finalizer(change: &ObjectChange) -> bool {
     let meta = change.new.as_ref().map(|own| own.meta());
     meta.is_some_and(|meta| {
         meta.is_terminating() && meta.finalizers.iter().any(|it| it == FINALIZER)

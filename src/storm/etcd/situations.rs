@@ -1,7 +1,7 @@
 //! The rare situations of an `etcd` storm. The checks of etcd's properties recognize most of them.
 
 use crate::lab::Run;
-use crate::observe::{Situation as Seen, What};
+use crate::observe::{FactKind, Situation as Seen};
 use crate::storm::Situation;
 use crate::texts::LocalizedText;
 use crate::wire::Note;
@@ -56,7 +56,7 @@ fn members_after(run: &Run, verb: &str) -> impl Iterator<Item = usize> {
 fn has_told(run: &Run, told: &str) -> bool {
     let mut facts = run.seen().into_iter().flat_map(|seen| seen.facts.iter());
     facts.any(
-        |(_, fact)| matches!(&fact.what, What::Noted(Note::Fault { name, .. }) if *name == told),
+        |(_, fact)| matches!(&fact.what, FactKind::Noted(Note::Fault { name, .. }) if *name == told),
     )
 }
 

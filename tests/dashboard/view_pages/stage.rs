@@ -8,7 +8,7 @@ use prova::dashboard::view_context::{TextFilter, ViewContext};
 use prova::dashboard::views::VIEWS;
 use prova::kernel::{SimTime, Span};
 use prova::lab::{Options, Run};
-use prova::observe::{Call, Delivery};
+use prova::observe::{Delivery, LoggedCall};
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, load};
 use prova::texts::Lang;
@@ -144,6 +144,6 @@ pub(crate) fn deliveries(run: &Run) -> Vec<&Delivery> {
     run.seen().expect("the run is observed").tape.deliveries().collect()
 }
 
-pub(crate) fn calls(run: &Run) -> Vec<&Call> {
+pub(crate) fn calls(run: &Run) -> Vec<&LoggedCall> {
     run.seen().expect("the run is observed").tape.calls().collect()
 }

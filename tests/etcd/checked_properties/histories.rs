@@ -14,7 +14,7 @@ const NOTHING: [&str; 0] = [];
 
 impl Stage {
     fn note(&mut self, note: &ClientNote) {
-        self.checks.client(note, |_| None);
+        self.checks.on_client_note(note, |_| None);
     }
 
     fn send(&mut self, id: u64, request: EtcdRequest) {
@@ -120,7 +120,7 @@ fn ten_thousand_operations_with_timed_out_writes_are_checked_to_the_last() {
     let requests = stage.checks.requests();
     assert_eq!((requests.answered + requests.failed, requests.failed), (10_000, 1_667));
     assert_eq!(stage.broken(), NOTHING);
-    assert!(stage.checks.reached().any(|it| it.name() == "timed-out-write-applied"));
+    assert!(stage.checks.reached_situations().any(|it| it.name() == "timed-out-write-applied"));
     // The last write timed out, but a read has seen it.
     stage.send_get(false);
     stage.find(last - 1, last - 1);
@@ -150,7 +150,7 @@ fn a_lease_ends_early_only_on_request_or_by_a_wrong_clock() {
 
 /// The clock of the member in a place gains so many milliseconds.
 fn drift(stage: &mut Stage, place: usize, millis: u64) {
-    stage.checks.fault(place, "clock_drift");
+    stage.checks.on_fault(place, "clock_drift");
     stage.change(place, |member| member.clock_ahead = Span::millis(millis));
 }
 

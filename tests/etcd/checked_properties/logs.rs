@@ -26,7 +26,7 @@ fn a_sound_change_of_leader_breaks_nothing() {
             (old.term, old.role, old.vote, old.log) = (2, Role::Follower, None, log)
         });
         stage.change(1, |new| (new.commit, new.applied, new.revision) = (2, 2, 3));
-        let reached: Vec<&str> = stage.checks.reached().map(|it| it.name()).collect();
+        let reached: Vec<&str> = stage.checks.reached_situations().map(|it| it.name()).collect();
         assert!(reached.contains(&"log-truncated") && reached.contains(&"deposed-leader"));
     });
     assert_eq!(broken, NOTHING);
@@ -36,8 +36,8 @@ fn a_sound_change_of_leader_breaks_nothing() {
 fn two_leaders_and_two_votes_in_a_term_are_found() {
     assert_eq!(after(|it| it.change(1, |second| second.lead(1))), ["election-safety"]);
     let twice = after(|it| {
-        it.checks.vote(NodeId(3), 1, NodeId(1));
-        it.checks.restarted(2);
+        it.checks.record_vote(NodeId(3), 1, NodeId(1));
+        it.checks.on_restart(2);
         it.change(2, |third| third.vote = Some(2));
     });
     assert_eq!(twice, ["one-vote-per-term"]);
@@ -76,7 +76,7 @@ fn only_a_restart_takes_a_commit_index_back_and_nothing_a_term() {
     assert_eq!(after(|it| it.change(0, |first| first.commit = 0)), ["monotonic-state"]);
     let restart = |act: fn(&mut Fake)| {
         after(|it| {
-            it.checks.restarted(0);
+            it.checks.on_restart(0);
             it.change(0, |first| {
                 first.role = Role::Follower;
                 act(first);
@@ -108,7 +108,7 @@ fn a_store_that_differs_from_the_committed_log_is_found() {
     assert_eq!(after(|it| it.change(0, |own| (own.applied, own.revision) = (1, 3))), ["revisions"]);
     let loads = |value| {
         after(|it| {
-            it.checks.restarted(1);
+            it.checks.on_restart(1);
             it.members[1].pairs = Some(vec![pair("a", value, 2)]);
             it.change(1, |own| (own.applied, own.revision) = (1, 2));
         })
@@ -118,7 +118,7 @@ fn a_store_that_differs_from_the_committed_log_is_found() {
     let changes = vec![("a".into(), Some("x".into()))];
     let written = AppliedRevision { member: 2, revision: 2, changes };
     assert_eq!(after(|it| it.checks.check_revision(&written)), ["replica-equality"]);
-    assert_eq!(after(|it| it.checks.panicked(1, "out of range")), ["no-panic"]);
+    assert_eq!(after(|it| it.checks.on_panic(1, "out of range")), ["no-panic"]);
 }
 
 #[test]
@@ -142,8 +142,8 @@ fn the_keys_of_a_lease_go_together() {
 #[test]
 fn an_old_disk_excuses_only_what_it_has_forgotten() {
     let forget = |it: &mut Stage| {
-        it.checks.fault(1, "old_disk");
-        it.checks.restarted(1);
+        it.checks.on_fault(1, "old_disk");
+        it.checks.on_restart(1);
         it.change(1, |second| (second.term, second.log) = (0, Vec::new()));
     };
     let lost = after(|it| {
@@ -161,7 +161,7 @@ fn an_old_disk_excuses_only_what_it_has_forgotten() {
         let found = after(|it| {
             forget(it);
             it.change(1, |second| second.term = term);
-            it.checks.panicked(1, "a reason");
+            it.checks.on_panic(1, "a reason");
         });
         assert_eq!(found, ["monotonic-state (old_disk)", panic]);
     }

@@ -8,7 +8,7 @@ mod runs;
 use std::sync::Arc;
 
 use prova::kernel::{SimTime, Span};
-use prova::observe::{Base, EtcdChecks, Inspect, Marks};
+use prova::observe::{EtcdChecks, InspectMember, ObservedMemberState, StoreBaseline};
 use prova::raft::{Entry, HardState, Index, NodeId, Payload, Position, Role, Term, VoterSet};
 use prova::wire::etcd::{Command, KeyValue, Mutation, PutRequest};
 
@@ -42,14 +42,14 @@ impl Fake {
     }
 }
 
-impl Inspect for Fake {
+impl InspectMember for Fake {
     fn clock_at(&self, now: SimTime) -> SimTime {
         now + self.clock_ahead
     }
 
-    fn marks(&self) -> Marks {
+    fn observed_state(&self) -> ObservedMemberState {
         let last = self.log.last().map(Entry::position).unwrap_or_default();
-        Marks {
+        ObservedMemberState {
             id: NodeId(self.id),
             term: self.term,
             role: self.role,
@@ -77,10 +77,11 @@ impl Inspect for Fake {
     }
 
     fn has_on_disk(&self, entry: Position) -> bool {
-        self.term_at(entry.index) == Some(entry.term) && entry.index <= self.marks().durable_last
+        self.term_at(entry.index) == Some(entry.term)
+            && entry.index <= self.observed_state().durable_last
     }
 
-    fn pairs(&self) -> Option<Vec<Arc<KeyValue>>> {
+    fn key_values(&self) -> Option<Vec<Arc<KeyValue>>> {
         self.pairs.clone()
     }
 }
@@ -108,8 +109,8 @@ impl Stage {
             pairs: None,
         };
         let mut checks = EtcdChecks::default();
-        let base = Base { revision: 1, compacted: -1, ..Base::default() };
-        checks.restart_at(3, Position::default(), base);
+        let base = StoreBaseline { revision: 1, compacted: -1, ..StoreBaseline::default() };
+        checks.reset_at(3, Position::default(), base);
         let mut stage = Stage { members: (1..=3).map(member).collect(), checks };
         (0..3).for_each(|place| stage.change(place, |_| {}));
         stage.change(0, |first| first.lead(1));
@@ -130,7 +131,7 @@ impl Stage {
 
     /// The names of the broken properties, each with its excuse.
     fn broken(&self) -> Vec<String> {
-        let all = self.checks.broken().iter();
+        let all = self.checks.violations().iter();
         all.map(|own| match own.excuse {
             Some(excuse) => format!("{} ({excuse})", own.property.name()),
             None => own.property.name().to_owned(),

@@ -7,7 +7,7 @@ mod rules;
 use std::sync::Arc;
 
 use prova::lab::{Options, Run};
-use prova::observe::What;
+use prova::observe::FactKind;
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, load};
 use prova::wire::Note;
@@ -40,10 +40,10 @@ fn play(members: u32, settings: &str, steps: &[(u32, &str)]) -> Story {
     let mut lines = Vec::new();
     for (_, fact) in run.seen().expect("an observed run").facts.iter() {
         let at = fact.at.as_nanos() / 1_000_000;
-        if let What::Noted(Note::Kubectl { command, outcome: Some(said) }) = &fact.what {
+        if let FactKind::Noted(Note::Kubectl { command, outcome: Some(said) }) = &fact.what {
             let (Ok(said) | Err(said)) = said;
             lines.push((at, format!("{command} -> {said}")));
-        } else if let What::Noted(Note::Fault { name, target, .. }) = &fact.what {
+        } else if let FactKind::Noted(Note::Fault { name, target, .. }) = &fact.what {
             lines.push((at, format!("{name} {target}")));
         }
     }

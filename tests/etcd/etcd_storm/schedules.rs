@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use prova::kernel::Span;
 use prova::lab::{Options, Run};
-use prova::observe::What;
+use prova::observe::FactKind;
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, load};
 use prova::wire::Note;
@@ -54,7 +54,7 @@ fn last_get(failed: bool) -> String {
 fn stopped(run: &Run) -> Vec<String> {
     let facts = run.seen().expect("an observed run").facts.iter();
     let told = facts.filter_map(|(_, fact)| {
-        let What::Noted(Note::Fault { name: "member_removed", target, .. }) = &fact.what else {
+        let FactKind::Noted(Note::Fault { name: "member_removed", target, .. }) = &fact.what else {
             return None;
         };
         Some(target.to_string())

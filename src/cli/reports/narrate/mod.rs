@@ -25,7 +25,7 @@ use crate::narration::Tone;
 use crate::narration::client_names::process_name;
 use crate::narration::fact_sentence::one_sentence;
 use crate::narration::shorten_messages::bounded;
-use crate::observe::{FactId, Observation, What, tell};
+use crate::observe::{FactId, FactKind, Observation, describe_fact};
 use crate::scenario::Plan;
 use crate::wire::Note;
 
@@ -79,11 +79,11 @@ impl<'s> Narrator<'s> {
 impl RunReader for Narrator<'_> {
     fn on_fact(&mut self, id: FactId, observation: &Observation) {
         let Some(fact) = observation.facts.get(id) else { return };
-        let is_proxy_rules = matches!(&fact.what, What::Noted(Note::Rules { .. }));
+        let is_proxy_rules = matches!(&fact.what, FactKind::Noted(Note::Rules { .. }));
         if is_proxy_rules && self.aggregator.is_large() && !self.screen.options.verbose {
             return;
         }
-        for fields in tell(fact, &observation.directory) {
+        for fields in describe_fact(fact, &observation.directory) {
             if self.screen.options.verbose {
                 if crate::dashboard::notable_facts::is_unchanged(&fields) {
                     continue;
@@ -92,8 +92,8 @@ impl RunReader for Narrator<'_> {
                 let text = match &fact.what {
                     // Omit the actor: it is the first process to apply the change, not the one that
                     // requested it.
-                    What::Changed(_) => text,
-                    What::Noted(_) => {
+                    FactKind::Changed(_) => text,
+                    FactKind::Noted(_) => {
                         let name = observation.directory.name(fact.actor);
                         format!("{}: {text}", process_name(self.screen.lang, &name))
                     }

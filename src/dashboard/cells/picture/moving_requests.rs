@@ -1,7 +1,7 @@
 //! Draws requests moving from the clients to a machine.
 
 use crate::dashboard::color_palette::Tint;
-use crate::observe::Answers;
+use crate::observe::ResponseCounts;
 
 use super::canvas::PictureCanvas;
 
@@ -28,7 +28,7 @@ pub(super) fn draw_request_streaks(
     middle: usize,
     (top, bottom): (usize, usize),
     available_width: usize,
-    answers: Answers,
+    answers: ResponseCounts,
 ) {
     let rate = usize::try_from(answers.all()).unwrap_or(0).div_ceil(3);
     if rate == 0 {

@@ -5,7 +5,7 @@ use crate::dashboard::cells::timeline_strip::{self, AxisRange, column_at};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::screen_model::TimelineStrip;
 use crate::kernel::{SimTime, Span};
-use crate::observe::Answers;
+use crate::observe::ResponseCounts;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Label;
 
@@ -20,7 +20,7 @@ pub(super) fn draw_timeline(
     canvas: &mut PictureCanvas<'_>,
     (y, footer): (usize, Footer),
     strip: &TimelineStrip,
-    seconds: &[Answers],
+    seconds: &[ResponseCounts],
 ) -> AxisRange {
     let end = strip.end_words(canvas.lang);
     let from = if seconds.iter().any(|counts| counts.all() > 0) { 11 } else { 4 };
@@ -51,7 +51,7 @@ fn draw_request_bars(
     canvas: &mut PictureCanvas<'_>,
     (above, below): (Option<usize>, usize),
     track: AxisRange,
-    (strip, seconds): (&TimelineStrip, &[Answers]),
+    (strip, seconds): (&TimelineStrip, &[ResponseCounts]),
 ) {
     let label = |key: Label| key.text(canvas.lang);
     let (served, lost) = (label(Label::AnsweredRate), label(Label::LostRate));
@@ -65,11 +65,11 @@ fn draw_request_bars(
     let columns = peaks_per_column(track, (strip, seconds));
     // A second that spans several columns fills all of them.
     let fills = millis_per_column(strip, track) < 1_000;
-    let mut before = Answers::default();
+    let mut before = ResponseCounts::default();
     for (column, peak) in
         columns.into_iter().enumerate().take(column_at(strip.now, strip, track) + 1)
     {
-        let answers = peak.unwrap_or(if fills { before } else { Answers::default() });
+        let answers = peak.unwrap_or(if fills { before } else { ResponseCounts::default() });
         before = answers;
         if let Some(y) = above.filter(|_| answers.served > 0) {
             let height = usize::try_from(answers.served * 7 / max).unwrap_or(7).min(7);
@@ -85,8 +85,8 @@ fn draw_request_bars(
 /// Uses each column's maximum, so that a short burst of losses stays visible.
 pub(super) fn peaks_per_column(
     track: AxisRange,
-    (strip, seconds): (&TimelineStrip, &[Answers]),
-) -> Vec<Option<Answers>> {
+    (strip, seconds): (&TimelineStrip, &[ResponseCounts]),
+) -> Vec<Option<ResponseCounts>> {
     let mut columns = vec![None; track.width];
     for (second, answers) in (0..).zip(seconds) {
         // Skip the incomplete current second, which would look like a dip.
@@ -96,7 +96,7 @@ pub(super) fn peaks_per_column(
         }
         let at = column_at(SimTime::ZERO + Span::secs(second), strip, track);
         if let Some(column) = columns.get_mut(at) {
-            let max: &mut Answers = column.get_or_insert_default();
+            let max: &mut ResponseCounts = column.get_or_insert_default();
             max.served = max.served.max(served);
             max.lost = max.lost.max(answers.lost);
         }

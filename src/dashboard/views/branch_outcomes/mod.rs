@@ -18,7 +18,7 @@ use crate::dashboard::picture::{
 };
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::lab::{MarkKind, Timeline};
-use crate::observe::{Answers, Observation};
+use crate::observe::{Observation, ResponseCounts};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::compare::Fate as W;
@@ -56,7 +56,7 @@ pub fn branch_comparison_page(
     for (side, (((rows, observation), branch_marks), name)) in
         rows.into_iter().zip([old, new]).zip(marks).zip(names).enumerate()
     {
-        let seconds: Vec<Answers> = observation.flow.seconds().collect();
+        let seconds: Vec<ResponseCounts> = observation.flow.seconds().collect();
         comparison.sides[side] = BranchOutcome {
             name,
             note: differences

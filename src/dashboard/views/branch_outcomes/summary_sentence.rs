@@ -7,7 +7,7 @@ use crate::api::well_known_constants;
 use crate::dashboard::picture::{BranchComparison, TimeDifference, WorkloadAvailability};
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
-use crate::observe::{Observation, What};
+use crate::observe::{FactKind, Observation};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::compare::{Fate as W, Turn};
@@ -131,7 +131,7 @@ fn compare_workload(
 /// The time and name of the first node marked `Unknown`.
 fn first_unknown_node(observation: &Observation) -> Option<(SimTime, Str)> {
     observation.facts.iter().find_map(|(_, fact)| {
-        let What::Changed(change) = &fact.what else { return None };
+        let FactKind::Changed(change) = &fact.what else { return None };
         let Some(Object::Node(node)) = &change.new else { return None };
         let ready = node.status.conditions.status(&well_known_constants::READY);
         (ready == Some(ConditionStatus::Unknown)).then(|| (fact.at, node.metadata.name.clone()))
@@ -153,7 +153,7 @@ pub(super) fn explain_losses(
     let explains = |side: usize, at: SimTime| {
         let seconds = &comparison.sides[side].seconds;
         let at = usize::try_from(at.as_secs()).unwrap_or(0).min(seconds.len());
-        let lost = |part: &[crate::observe::Answers]| {
+        let lost = |part: &[crate::observe::ResponseCounts]| {
             let sum: u64 = part.iter().map(|counts| u64::from(counts.lost)).sum();
             sum * 100 / u64::try_from(part.len()).unwrap_or(1).max(1)
         };

@@ -11,7 +11,7 @@ use crate::api::well_known_constants;
 use crate::cluster::ActorRole as Seat;
 use crate::dashboard::picture::AvailabilityGap;
 use crate::kernel::{KernelNote, OrderedMap, OrderedSet, SimTime, Slot};
-use crate::observe::{Change, Observation, What};
+use crate::observe::{FactKind, ObjectChange, Observation};
 use crate::wire::Note;
 
 type WorkloadKey = (Kind, ObjectKey);
@@ -58,8 +58,8 @@ pub(super) fn availability_by_workload(
     let mut tracker = AvailabilityTracker::default();
     for (_, fact) in observation.facts.iter() {
         let affected = match &fact.what {
-            What::Changed(change) => tracker.on_object_changed(change),
-            What::Noted(Note::Kernel(note)) => {
+            FactKind::Changed(change) => tracker.on_object_changed(change),
+            FactKind::Noted(Note::Kernel(note)) => {
                 let machine = |slot: Slot| {
                     let is_machine =
                         matches!(observation.directory.role(slot), Some(Seat::Runtime(_)));
@@ -68,7 +68,7 @@ pub(super) fn availability_by_workload(
                 };
                 tracker.on_machine_event(*note, machine)
             }
-            What::Noted(_) => continue,
+            FactKind::Noted(_) => continue,
         };
         affected.iter().for_each(|workload| tracker.update_gaps(workload, fact.at));
     }
@@ -82,7 +82,7 @@ pub(super) fn availability_by_workload(
 
 impl AvailabilityTracker {
     /// Returns the workloads whose availability may have changed.
-    fn on_object_changed(&mut self, change: &Change) -> Vec<WorkloadKey> {
+    fn on_object_changed(&mut self, change: &ObjectChange) -> Vec<WorkloadKey> {
         if change.key.namespace == well_known_constants::NS_KUBE_SYSTEM {
             return Vec::new();
         }
@@ -110,7 +110,7 @@ impl AvailabilityTracker {
         vec![workload]
     }
 
-    fn on_pod_changed(&mut self, change: &Change) -> Vec<WorkloadKey> {
+    fn on_pod_changed(&mut self, change: &ObjectChange) -> Vec<WorkloadKey> {
         let Some(Object::Pod(pod)) = change.either() else { return Vec::new() };
         let Some(owner) = pod.metadata.controller() else { return Vec::new() };
         let key = ObjectKey::new(change.key.namespace.clone(), owner.name.clone());

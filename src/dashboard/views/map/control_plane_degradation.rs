@@ -7,7 +7,7 @@ use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{Degradation, EtcdMemberView};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, Span};
-use crate::observe::{Change, FactId, What};
+use crate::observe::{FactId, FactKind, ObjectChange};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::{Headline as W, Label};
 use crate::wire::Note;
@@ -62,12 +62,12 @@ fn forbidden_component(cx: &ViewContext<'_>) -> Option<Degradation> {
     let facts = &cx.seen.facts;
     let ids = (0..u32::try_from(facts.len()).unwrap_or(u32::MAX)).rev().map(FactId);
     let is_role =
-        |change: &Change| change.new.is_some() && change.kind.group() == Kind::Role.group();
+        |change: &ObjectChange| change.new.is_some() && change.kind.group() == Kind::Role.group();
     let newest = ids.filter_map(|id| Some((id, &facts.get(id)?.what)));
-    let mut since =
-        newest.take_while(|(_, kind)| !matches!(kind, What::Changed(change) if is_role(change)));
+    let mut since = newest
+        .take_while(|(_, kind)| !matches!(kind, FactKind::Changed(change) if is_role(change)));
     let (id, name) = since.find_map(|(id, kind)| {
-        let What::Noted(Note::Denied(denial)) = kind else { return None };
+        let FactKind::Noted(Note::Denied(denial)) = kind else { return None };
         let user = denial
             .user
             .strip_prefix("system:")

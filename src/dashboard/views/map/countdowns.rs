@@ -17,7 +17,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Span};
-use crate::observe::{Change, is_of_system};
+use crate::observe::{ObjectChange, is_system_pod};
 
 use super::layers::{changes_newest_first, target_pod};
 
@@ -66,7 +66,7 @@ fn next_eviction(cx: &ViewContext<'_>, node: &NodeObject) -> Option<TimeoutWindo
     let taints = no_execute_taints(&node.spec.taints);
     let first = taints.first()?;
     let has_taint = |object: &Option<Object>| matches!(object, Some(Object::Node(node)) if node.spec.taints.contains(first));
-    let added = |(_, change): &(SimTime, &Change)| {
+    let added = |(_, change): &(SimTime, &ObjectChange)| {
         change.key.name == node.metadata.name && has_taint(&change.new) && !has_taint(&change.old)
     };
     // `kubectl taint` does not set `timeAdded`.
@@ -74,7 +74,7 @@ fn next_eviction(cx: &ViewContext<'_>, node: &NodeObject) -> Option<TimeoutWindo
     let since = since.or_else(|| Some(changes_newest_first(cx).find(added)?.0))?;
     let pods = cx.seen.model.pods_on(&node.metadata.name);
     let pods = pods
-        .filter(|pod| !is_of_system(pod) && !pod.metadata.is_terminating() && !pod.is_terminal());
+        .filter(|pod| !is_system_pod(pod) && !pod.metadata.is_terminating() && !pod.is_terminal());
     let wait = |pod: &Pod| {
         let TolerationTime::For(span) = toleration_time(&taints, &pod.spec.tolerations) else {
             return None;
@@ -105,7 +105,7 @@ fn next_forced_detach(cx: &ViewContext<'_>, node: &NodeObject) -> Option<Timeout
         if model.pods_on(name).any(needs) {
             return None;
         }
-        let needed = |(_, change): &(SimTime, &Change)| matches!(&change.old, Some(Object::Pod(pod)) if needs(pod));
+        let needed = |(_, change): &(SimTime, &ObjectChange)| matches!(&change.old, Some(Object::Pod(pod)) if needs(pod));
         let (since, _) = changes_newest_first(cx).find(needed)?;
         Some((since + MAX_WAIT_FOR_UNMOUNT, MAX_WAIT_FOR_UNMOUNT))
     };

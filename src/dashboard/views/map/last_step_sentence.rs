@@ -5,7 +5,7 @@ use crate::dashboard::notable_facts::is_notable;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Slot;
 use crate::narration::fact_sentence::{object, one_sentence};
-use crate::observe::{Delivery, Fact, FactFields, FactId, What, tell};
+use crate::observe::{Delivery, Fact, FactFields, FactId, FactKind, describe_fact};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::last_step_sentences::{Step as W, Who};
@@ -34,7 +34,9 @@ fn describe_key_fact(cx: &ViewContext<'_>) -> Option<String> {
     // a plan step.
     let is_from_step = |fact: &Fact| match handled {
         // A bookmark carries the ID of an unrelated event.
-        Some(event) => fact.event == event && !matches!(fact.what, What::Noted(Note::Bookmark(_))),
+        Some(event) => {
+            fact.event == event && !matches!(fact.what, FactKind::Noted(Note::Bookmark(_)))
+        }
         None => true,
     };
     let count = u32::try_from(facts.len()).unwrap_or(u32::MAX);
@@ -42,7 +44,7 @@ fn describe_key_fact(cx: &ViewContext<'_>) -> Option<String> {
     let recent = recent.take_while(|(_, fact)| fact.at == now);
     let mut found = None;
     for (id, fact) in recent.filter(|(_, fact)| is_from_step(fact) && !cx.hides(fact)) {
-        let entries = tell(fact, &cx.seen.directory);
+        let entries = describe_fact(fact, &cx.seen.directory);
         let Some(entry) = entries.iter().find(|entry| is_notable(std::slice::from_ref(*entry)))
         else {
             continue;

@@ -6,7 +6,7 @@ use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{BlockedDrain, ReplicaShortage};
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::unfinished_drains::{Why, drains};
-use crate::observe::{Fact, What};
+use crate::observe::{Fact, FactKind};
 
 /// The workload kinds whose pods are counted, in addition to standalone ReplicaSets.
 const WORKLOAD_KINDS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
@@ -72,7 +72,7 @@ pub(super) fn find_rejected_creation(cx: &ViewContext<'_>) -> Option<ReplicaShor
         let owner = creator.meta().controller();
         let name = owner.map_or(&creator.meta().name, |owner| &owner.name);
         let is_event = |fact: &Fact| {
-            matches!(&fact.what, What::Changed(change) if change.kind == Kind::Event && change.key.name == event.metadata.name)
+            matches!(&fact.what, FactKind::Changed(change) if change.kind == Kind::Event && change.key.name == event.metadata.name)
         };
         let target = || super::recent_events::find_newest_fact(cx, is_event).unwrap_or(Target::Object(involved.kind, involved.key()));
         let detail = QUOTA_ERROR_PREFIXES.iter().find_map(|prefix| Some(event.message.split_once(prefix)?.1));

@@ -18,7 +18,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::process_detail::is_control_plane;
 use crate::dashboard::views::shared_helpers::{last_heartbeat, natural_sort_key};
 use crate::kernel::{ActorState, OrderedMap, OrderedSet, Slot, Span};
-use crate::observe::{Alike, Answers, What};
+use crate::observe::{FactKind, PodStateGroup, ResponseCounts};
 use crate::runtime::Runtime;
 use crate::scenario::plan::NodePlan;
 use crate::wire::Note;
@@ -27,7 +27,7 @@ use super::pod_states::{self, VersionLabels};
 
 /// Data that is read once and shared by all nodes.
 struct NodeScanContext {
-    answers: OrderedMap<Str, Answers>,
+    answers: OrderedMap<Str, ResponseCounts>,
     api_servers: Vec<Slot>,
     grace: Span,
     /// Whether there are too many nodes to inspect each one.
@@ -126,7 +126,10 @@ fn scan_context(cx: &ViewContext<'_>, is_large: bool) -> NodeScanContext {
 }
 
 /// Counts in-flight requests to a crashed or frozen machine as lost, although the clients are still waiting.
-pub(super) fn count_pending_as_lost(cx: &ViewContext<'_>, answers: &mut OrderedMap<Str, Answers>) {
+pub(super) fn count_pending_as_lost(
+    cx: &ViewContext<'_>,
+    answers: &mut OrderedMap<Str, ResponseCounts>,
+) {
     let (sim, directory) = (cx.run.sim(), &cx.seen.directory);
     for (machine, pod, _) in
         sim.world().clients().iter().flat_map(crate::traffic::TrafficGenerator::under_way)
@@ -188,7 +191,7 @@ fn booting_node((index, name): (usize, &str), grace: Span) -> NodeView {
         pods: Vec::new(),
         cpu: 0,
         taken: 0,
-        answers: Answers::default(),
+        answers: ResponseCounts::default(),
     }
 }
 
@@ -243,7 +246,7 @@ fn registered_node(
 /// Whether the machine's latest fault was a graceful shutdown.
 fn was_shut_down(cx: &ViewContext<'_>, name: &str) -> bool {
     let last = cx.seen.facts.fault_on(name).and_then(|id| cx.seen.facts.get(id));
-    last.is_some_and(|fact| matches!(fact.what, What::Noted(Note::Fault { name: "off", .. })))
+    last.is_some_and(|fact| matches!(fact.what, FactKind::Noted(Note::Fault { name: "off", .. })))
 }
 
 /// The node's first pressure condition. Checks the taints, which is fast because most nodes have none.
@@ -259,7 +262,7 @@ fn pressure_condition(node: &Told) -> Option<Str> {
 
 /// The total CPU requests of a node's pods.
 fn requested_cpu(cx: &ViewContext<'_>, name: &str) -> i64 {
-    Alike::asked(cx.seen.model.tally().on(name)).cpu
+    PodStateGroup::asked(cx.seen.model.tally().on(name)).cpu
 }
 
 fn worst_fault(cx: &ViewContext<'_>, name: &str, shared: &NodeScanContext) -> Option<MachineFault> {

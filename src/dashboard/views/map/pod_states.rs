@@ -14,7 +14,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::narration::fact_sentence::workload_of;
-use crate::observe::{Asked, Health, PodState, is_of_system};
+use crate::observe::{PodHealth, PodState, RequestTotals, is_system_pod};
 use crate::runtime::PodActivity;
 
 use super::node_states::pod_state_for_fault;
@@ -102,7 +102,7 @@ fn display_state(object: &Told, activity: PodActivity) -> Option<PodDisplayState
         PodActivity::Starts(progress) => PodDisplayState::Starts(500 + progress / 2),
         // One container is running and another is failing.
         PodActivity::Works(_)
-            if state.health == Health::Bad && object.spec.containers.len() > 1 =>
+            if state.health == PodHealth::Bad && object.spec.containers.len() > 1 =>
         {
             PodDisplayState::Broken
         }
@@ -112,7 +112,7 @@ fn display_state(object: &Told, activity: PodActivity) -> Option<PodDisplayState
         PodActivity::Hangs => PodDisplayState::Broken,
         PodActivity::Ends => PodDisplayState::Ends,
         PodActivity::Rests if state.ended => return None,
-        PodActivity::Rests if state.health == Health::Bad => PodDisplayState::Broken,
+        PodActivity::Rests if state.health == PodHealth::Bad => PodDisplayState::Broken,
         PodActivity::Rests if object.metadata.is_terminating() => PodDisplayState::Ends,
         PodActivity::Rests => PodDisplayState::Starts(0),
     })
@@ -134,7 +134,7 @@ fn build_pod(
         new: version.is_some_and(|(_, new)| *new),
         look: display,
         word: PodState::of(object).word.into_owned(),
-        cpu: Asked::of(object).cpu,
+        cpu: RequestTotals::of(object).cpu,
         lags: false,
         // A StatefulSet waits until the old pod is confirmed deleted, and a DaemonSet pod is tied to its
         // node.
@@ -152,7 +152,7 @@ pub(super) fn first_hidden_failing_pod(
     let model = &cx.seen.model;
     let (count, key) = model.backlog().failing()?;
     let object = model.get(Kind::Pod, key).and_then(Told::of)?;
-    (is_large || is_of_system(object)).then(|| UnhealthyPod {
+    (is_large || is_system_pod(object)).then(|| UnhealthyPod {
         target: Target::Object(Kind::Pod, key.clone()),
         name: display_name(cx, object),
         word: PodState::of(object).word.into_owned(),
@@ -176,7 +176,8 @@ fn display_name(cx: &ViewContext<'_>, object: &Told) -> String {
 /// The number of unscheduled pods, and the first `WAITING_MAX` of them.
 pub(super) fn unscheduled_pods(cx: &ViewContext<'_>) -> (usize, Vec<PendingPodView>) {
     let model = &cx.seen.model;
-    let groups = model.tally().on("").iter().filter(|group| group.state.health == Health::Waiting);
+    let groups =
+        model.tally().on("").iter().filter(|group| group.state.health == PodHealth::Waiting);
     let count = groups.map(|group| group.pods).sum();
     let pods = model.backlog().waiting().take(WAITING_MAX);
     let pods = pods.filter_map(|key| model.get(Kind::Pod, key).and_then(Told::of));
@@ -184,7 +185,7 @@ pub(super) fn unscheduled_pods(cx: &ViewContext<'_>) -> (usize, Vec<PendingPodVi
         target: Target::Object(Kind::Pod, object.metadata.key()),
         name: display_name(cx, object),
         lack: pending_reason(object.status.conditions.get(&well_known_constants::POD_SCHEDULED)),
-        cpu: Asked::of(object).cpu,
+        cpu: RequestTotals::of(object).cpu,
     };
     (count, pods.map(|object| waiting(object)).collect())
 }

@@ -11,7 +11,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Span};
 use crate::narration::fact_sentence::{one_sentence, workload_of};
 use crate::narration::number_format;
-use crate::observe::{Fact, FactFields, FactId, What, tell};
+use crate::observe::{Fact, FactFields, FactId, FactKind, describe_fact};
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::dashboard::views::cluster_picture::Log as W;
@@ -45,7 +45,7 @@ pub(in crate::dashboard::views) fn latest_entries(
         if found.len() >= max {
             break;
         }
-        let described = tell(fact, &cx.seen.directory);
+        let described = describe_fact(fact, &cx.seen.directory);
         let Some((is_loss, text)) =
             described.iter().find_map(|fields| format_event_line(cx, (id, fact), fields))
         else {
@@ -70,7 +70,7 @@ pub(in crate::dashboard::views) fn latest_entries(
 pub(super) fn last_lost_request(cx: &ViewContext<'_>) -> Option<Target> {
     find_newest_fact(
         cx,
-        |fact| matches!(&fact.what, What::Noted(Note::Request(request)) if request.lost.is_some()),
+        |fact| matches!(&fact.what, FactKind::Noted(Note::Request(request)) if request.lost.is_some()),
     )
 }
 
@@ -99,7 +99,7 @@ pub(super) fn highlights(
         Some((cx.seen.facts.get(id)?, entry))
     });
     let recent = facts.take_while(|(fact, _)| cx.run.now().since(fact.at) <= HIGHLIGHT_DURATION);
-    let recent = recent.filter(|(fact, _)| !matches!(fact.what, What::Noted(Note::Request(_))));
+    let recent = recent.filter(|(fact, _)| !matches!(fact.what, FactKind::Noted(Note::Request(_))));
     let highlights = recent.map(|(fact, entry)| {
         let mut affected = affected_targets(cx, fact).into_iter();
         (affected.find(|target| visible.contains(&target)), entry.target.clone())
@@ -110,15 +110,15 @@ pub(super) fn highlights(
 /// The objects and processes that a fact affects.
 fn affected_targets(cx: &ViewContext<'_>, fact: &Fact) -> Vec<Target> {
     match &fact.what {
-        What::Noted(Note::Fault { machines, actors, pods, .. }) => {
+        FactKind::Noted(Note::Fault { machines, actors, pods, .. }) => {
             let node = |name: &Str| Target::Object(Kind::Node, ObjectKey::new("", name.clone()));
             let pods = pods.iter().map(|key| Target::Object(Kind::Pod, key.clone()));
             let actors = actors.iter().map(|slot| Target::Process(*slot));
             pods.chain(machines.iter().map(node)).chain(actors).collect()
         }
-        What::Noted(Note::Raft(_)) => vec![Target::Process(fact.actor)],
-        What::Noted(_) | What::Changed(_) => {
-            let described = tell(fact, &cx.seen.directory).into_iter();
+        FactKind::Noted(Note::Raft(_)) => vec![Target::Process(fact.actor)],
+        FactKind::Noted(_) | FactKind::Changed(_) => {
+            let described = describe_fact(fact, &cx.seen.directory).into_iter();
             described
                 .filter_map(|fields| fields.object)
                 .map(|(kind, key)| Target::Object(kind, key))
@@ -218,8 +218,8 @@ fn step_note<'s>(
     let before = (0..id.0).rev().map_while(|id| cx.seen.facts.get(FactId(id)));
     let before = before.take_while(|before| before.at == fact.at);
     let is_same_fault = |before: &&Fact| match &before.what {
-        What::Noted(Note::Fault { name: other, .. }) => *other == name,
-        What::Noted(_) | What::Changed(_) => false,
+        FactKind::Noted(Note::Fault { name: other, .. }) => *other == name,
+        FactKind::Noted(_) | FactKind::Changed(_) => false,
     };
     let index = before.filter(is_same_fault).count();
     let steps = cx.run.plan().steps.iter();

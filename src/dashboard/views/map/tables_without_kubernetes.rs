@@ -10,7 +10,7 @@ use crate::dashboard::views::shared_helpers::{column, fact_summary, status_line}
 use crate::hosts::{AddressTableRow, ManualDeployment};
 use crate::lab::{HostContainers, aboard};
 use crate::narration::number_format;
-use crate::observe::{Fact, FactId, What};
+use crate::observe::{Fact, FactId, FactKind};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_map::HandWords;
 use crate::texts::dashboard::views::cluster_picture::ByHand as Person;
@@ -254,16 +254,16 @@ pub(in crate::dashboard::views) fn explanation_page(
             .any(|container| container.name == name && container.machine == *machine),
     };
     let is_relevant = |(_, fact): &(FactId, &Fact)| match &fact.what {
-        What::Noted(Note::Hand(action)) => {
+        FactKind::Noted(Note::Hand(action)) => {
             let is_all = action.container.is_empty() || action.count > 1;
             matches!(action.what, ManualAction::Slept | ManualAction::Woke)
                 || action.machine == *machine && (is_all || is_selected(&action.container))
         }
-        What::Noted(Note::Fault { machines, pods, .. }) if pods.is_empty() => {
+        FactKind::Noted(Note::Fault { machines, pods, .. }) if pods.is_empty() => {
             machines.contains(machine)
         }
-        What::Noted(Note::Fault { pods, .. }) => pods.iter().any(|pod| is_selected(&pod.name)),
-        What::Noted(_) | What::Changed(_) => false,
+        FactKind::Noted(Note::Fault { pods, .. }) => pods.iter().any(|pod| is_selected(&pod.name)),
+        FactKind::Noted(_) | FactKind::Changed(_) => false,
     };
     let history: Vec<(FactId, &Fact)> = cx.seen.facts.iter().filter(is_relevant).collect();
     let links = history.into_iter().rev().take(HISTORY_MAX).map(|(id, fact)| ChainLink {

@@ -12,7 +12,7 @@ use crate::hosts::{AdminActivity, CurrentAdminTask, ManualContainer, ManualDeplo
 use crate::kernel::{ActorState, OrderedMap, SimTime, Span};
 use crate::lab::aboard;
 use crate::narration::number_format;
-use crate::observe::Answers;
+use crate::observe::ResponseCounts;
 use crate::runtime::PodActivity;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::{ByHand as W, Headline as Say};
@@ -58,7 +58,7 @@ pub(super) fn build_picture(cx: &ViewContext<'_>, plan: &ManualDeployment) -> Cl
 fn build_zones(
     cx: &ViewContext<'_>,
     plan: &ManualDeployment,
-    answers: &OrderedMap<Str, Answers>,
+    answers: &OrderedMap<Str, ResponseCounts>,
 ) -> Vec<ZoneView> {
     let mut zones: OrderedMap<&str, Vec<&str>> = OrderedMap::new();
     for machine in &cx.run.plan().cluster.nodes {
@@ -79,7 +79,7 @@ fn build_machine(
     cx: &ViewContext<'_>,
     plan: &ManualDeployment,
     (index, name): (usize, &str),
-    answers: &OrderedMap<Str, Answers>,
+    answers: &OrderedMap<Str, ResponseCounts>,
 ) -> NodeView {
     let sim = cx.run.sim();
     let state = sim.world().runtime_of(name).map(|slot| sim.state(slot));

@@ -7,7 +7,7 @@ use crate::api::gateway::{GATEWAY, HttpRouteRule, RouteRules};
 use crate::api::ingress::IngressRules;
 use crate::api::service::ServiceType;
 use crate::api::{IntOrString, Kind, Object, ObjectKey, Resource as _, Service, Str, Unstructured};
-use crate::observe::Model;
+use crate::observe::CommittedState;
 
 use super::{Missing, Why};
 
@@ -16,7 +16,7 @@ use super::{Missing, Why};
 const ACTION: &str = "use-annotation";
 
 /// Why requests that should follow an Ingress get errors.
-pub(super) fn no_backend(ingress: &Object, model: &Model) -> Option<Why> {
+pub(super) fn no_backend(ingress: &Object, model: &CommittedState) -> Option<Why> {
     let Object::Stored(own) = ingress else { return None };
     let rules = IngressRules::of(own)?;
     rules.backends().find_map(|backend| {
@@ -31,7 +31,7 @@ pub(super) fn no_backend(ingress: &Object, model: &Model) -> Option<Why> {
 
 /// Why requests that should follow a route of the Gateway API get errors. Services and Gateways of other
 /// namespaces may come from elsewhere.
-pub(super) fn no_way(route: &Object, model: &Model) -> Option<Why> {
+pub(super) fn no_way(route: &Object, model: &CommittedState) -> Option<Why> {
     let Object::Stored(own) = route else { return None };
     let (rules, home) = (RouteRules::of(own)?, &route.meta().namespace);
     let is_here = |key: &ObjectKey| key.namespace == *home;
@@ -58,7 +58,7 @@ pub(super) fn no_way(route: &Object, model: &Model) -> Option<Why> {
 /// What is missing of a backend: its Service, or the port. An alias need not list its ports.
 fn lacks(
     (key, port): (&ObjectKey, Str),
-    model: &Model,
+    model: &CommittedState,
     has_port: &dyn Fn(&Service) -> bool,
 ) -> Option<Why> {
     let Some(service) = model.get(Kind::Service, key).and_then(Service::of) else {

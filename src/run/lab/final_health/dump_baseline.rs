@@ -3,7 +3,7 @@
 use crate::api::{Kind, Object, Pod, Resource as _, Uid};
 use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::observe::Model;
+use crate::observe::CommittedState;
 use crate::scenario::Plan;
 use crate::scenario::default_scenario::is_healthy;
 
@@ -18,7 +18,7 @@ fn place(object: &Object) -> Place {
 pub(super) fn compare(
     down: &mut OrderedMap<Place, Why>,
     plan: &Plan,
-    (model, silent): (&Model, &[&Pod]),
+    (model, silent): (&CommittedState, &[&Pod]),
 ) -> Vec<Place> {
     let Some(snapshot) = &plan.cluster.snapshot else { return Vec::new() };
     let later = plan.steps.iter().flat_map(|step| &step.objects);
@@ -42,7 +42,11 @@ pub(super) fn compare(
 }
 
 /// How a workload stands that has fewer working pods than it `had` and still wants.
-fn shortfall(place: &Place, had: i32, (model, silent): (&Model, &OrderedSet<Uid>)) -> Option<Why> {
+fn shortfall(
+    place: &Place,
+    had: i32,
+    (model, silent): (&CommittedState, &OrderedSet<Uid>),
+) -> Option<Why> {
     let object = model.get(place.0, &place.1).filter(|own| !own.meta().is_terminating())?;
     let wanted = object.progress().map(|own| own.wanted).or_else(|| object.replicas())?.min(had);
     let pods = model.pods_of(place.0, &place.1).into_iter();

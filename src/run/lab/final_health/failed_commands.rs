@@ -3,7 +3,7 @@
 use crate::api::{Kind, Object};
 use crate::kernel::OrderedSet;
 use crate::lab::Run;
-use crate::observe::{FactId, What};
+use crate::observe::{FactId, FactKind};
 use crate::wire::{FaultEffect, Note};
 
 use super::{Halt, halt};
@@ -31,12 +31,12 @@ pub fn failed(run: &Run) -> impl Iterator<Item = Failure> {
     let namespaces = run.plan().objects.iter().filter(|it| it.kind() == Kind::Namespace);
     let in_files: OrderedSet<&str> = namespaces.map(|it| it.meta().name.as_str()).collect();
     seen.into_iter().flat_map(|seen| seen.facts.iter()).filter_map(move |(id, fact)| {
-        if let What::Noted(Note::Fault { effect: FaultEffect::Fails, name, .. }) = &fact.what {
+        if let FactKind::Noted(Note::Fault { effect: FaultEffect::Fails, name, .. }) = &fact.what {
             // A restore is done when the machines that it lacked come back.
             let is_done = *name == "snapshot_minority" && halt(run) != Some(Halt::Writes);
             return (!is_done).then_some(Failure::Step(id));
         }
-        let What::Noted(Note::Kubectl { command, outcome: Some(Err(why)) }) = &fact.what else {
+        let FactKind::Noted(Note::Kubectl { command, outcome: Some(Err(why)) }) = &fact.what else {
             return None;
         };
         // A `request` step repeats what a client sent, and clients meet conflicts in normal operation.

@@ -3,14 +3,14 @@
 use crate::api::{Event, Job, Labels, Object, PersistentVolume, Pod, Service, Str, Uid};
 use crate::controllers::prometheus_operator::operator_container;
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::observe::Model;
+use crate::observe::CommittedState;
 
 /// A namespace, and the key and value of a label.
 type Label<'m> = (&'m Str, &'m Str, &'m Str);
 
 /// The final state with its indexes, each built in one pass.
 pub(super) struct Index<'m> {
-    pub(super) model: &'m Model,
+    pub(super) model: &'m CommittedState,
     /// Pods, and objects with a pod template, by each label that some Service selects.
     labelled: OrderedMap<Label<'m>, Vec<&'m Object>>,
     /// Jobs by their controller.
@@ -26,7 +26,7 @@ pub(super) struct Index<'m> {
 }
 
 impl<'m> Index<'m> {
-    pub(super) fn of(model: &'m Model) -> Self {
+    pub(super) fn of(model: &'m CommittedState) -> Self {
         let mut jobs: OrderedMap<Uid, Vec<&Job>> = OrderedMap::new();
         for job in model.of::<Job>() {
             if let Some(owner) = job.metadata.controller() {
@@ -67,7 +67,7 @@ impl<'m> Index<'m> {
     }
 }
 
-fn labelled(model: &Model) -> OrderedMap<Label<'_>, Vec<&Object>> {
+fn labelled(model: &CommittedState) -> OrderedMap<Label<'_>, Vec<&Object>> {
     let mut labelled: OrderedMap<Label<'_>, Vec<&Object>> = OrderedMap::new();
     for service in model.of::<Service>() {
         for (key, value) in service.spec.selector.iter() {

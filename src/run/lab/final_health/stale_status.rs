@@ -6,7 +6,7 @@ use crate::api::{Kind, Object, Pod};
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::kernel::{ActorState, OrderedMap, OrderedSet, Slot};
 use crate::lab::Run;
-use crate::observe::{Model, is_of_system};
+use crate::observe::{CommittedState, is_system_pod};
 use crate::runtime::PodActivity;
 use crate::wire::etcd::AlarmType;
 
@@ -48,11 +48,11 @@ pub fn halt(run: &Run) -> Option<Halt> {
 }
 
 /// Pods that count as ready and answer nobody.
-pub(super) fn pods<'m>(run: &Run, model: &'m Model) -> Vec<&'m Pod> {
+pub(super) fn pods<'m>(run: &Run, model: &'m CommittedState) -> Vec<&'m Pod> {
     let (sim, world) = (run.sim(), run.sim().world());
     let mut by_node: OrderedMap<&str, Vec<&Pod>> = OrderedMap::new();
     for pod in model.of::<Pod>() {
-        if pod.is_ready() && !pod.metadata.is_terminating() && !is_of_system(pod) {
+        if pod.is_ready() && !pod.metadata.is_terminating() && !is_system_pod(pod) {
             by_node.entry(&pod.spec.node_name).or_default().push(pod);
         }
     }
@@ -81,7 +81,7 @@ pub(super) fn pods<'m>(run: &Run, model: &'m Model) -> Vec<&'m Pod> {
 }
 
 /// What is wrong with a workload whose status no controller keeps: its pods are counted.
-pub(super) fn unattended(object: &Object, model: &Model) -> Option<Why> {
+pub(super) fn unattended(object: &Object, model: &CommittedState) -> Option<Why> {
     let (kind, meta) = (object.kind(), object.meta());
     let is_workload =
         matches!(kind, Kind::Deployment | Kind::ReplicaSet | Kind::StatefulSet | Kind::DaemonSet);

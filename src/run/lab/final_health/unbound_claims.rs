@@ -55,7 +55,7 @@ fn told(claim: &PersistentVolumeClaim, index: &Index<'_>) -> Str {
 mod tests {
     use super::*;
     use crate::api::Object;
-    use crate::observe::Model;
+    use crate::observe::CommittedState;
     use crate::wire::etcd::Value;
     use crate::wire::observer_notes::AppliedRevision;
     use serde_json::json;
@@ -65,7 +65,7 @@ mod tests {
         let claim = json!({"metadata": {"name": "data", "namespace": "default"}});
         let claim = Object::from_json(Kind::PersistentVolumeClaim, claim).expect("a claim");
         let claim = PersistentVolumeClaim::of(&claim).expect("a claim");
-        let mut model = Model::new(false);
+        let mut model = CommittedState::new(false);
         let rows = ["ExternalProvisioning", "Provisioning", "ProvisioningSucceeded"];
         for (revision, reason) in (1..).zip(rows) {
             let event = json!({"metadata": {"name": reason, "namespace": "default"}, "reason": reason,

@@ -10,7 +10,7 @@
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{IntOrString, Kind, ObjectKey, Pod, PodDisruptionBudget, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::observe::{Change, Model};
+use crate::observe::{CommittedState, ObjectChange};
 
 use super::{Breach, is_active, pod_of};
 
@@ -31,7 +31,11 @@ struct History {
 }
 
 impl Budgets {
-    pub(super) fn change(&mut self, change: &Change, model: &Model) -> Option<Breach> {
+    pub(super) fn change(
+        &mut self,
+        change: &ObjectChange,
+        model: &CommittedState,
+    ) -> Option<Breach> {
         if change.kind == Kind::Pod {
             return self.pod_changed(change, model);
         }
@@ -50,7 +54,7 @@ impl Budgets {
         &mut self,
         old: &PodDisruptionBudget,
         new: &PodDisruptionBudget,
-        model: &Model,
+        model: &CommittedState,
     ) -> Option<Breach> {
         let history = self.all.entry(new.metadata.key()).or_default();
         let disrupted = &new.status.disrupted_pods;
@@ -79,7 +83,7 @@ impl Budgets {
         })
     }
 
-    fn pod_changed(&mut self, change: &Change, model: &Model) -> Option<Breach> {
+    fn pod_changed(&mut self, change: &ObjectChange, model: &CommittedState) -> Option<Breach> {
         let old = pod_of(change.old.as_ref()).filter(|pod| is_healthy(pod))?;
         let new = pod_of(change.new.as_ref());
         if new.is_some_and(is_healthy) {

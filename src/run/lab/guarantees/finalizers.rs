@@ -9,7 +9,7 @@
 
 use crate::api::{Kind, ObjectKey, ObjectMeta, Str};
 use crate::kernel::OrderedMap;
-use crate::observe::Change;
+use crate::observe::ObjectChange;
 
 use super::{Breach, names};
 
@@ -30,7 +30,7 @@ impl Finalizers {
         }
     }
 
-    pub(super) fn change(&mut self, change: &Change) -> Option<Breach> {
+    pub(super) fn change(&mut self, change: &ObjectChange) -> Option<Breach> {
         let [old, new] = [&change.old, &change.new].map(|side| side.as_ref().map(|it| it.meta()));
         if [old, new].iter().flatten().all(|meta| meta.finalizers.is_empty()) {
             return None;

@@ -20,8 +20,8 @@ mod surplus_pods;
 use crate::api::{Kind, Object, ObjectKey, Pod, Str};
 use crate::cluster::{ActorRole, Cluster};
 use crate::kernel::{Sim, SimTime};
-use crate::observe::invalidation_journal::Entry;
-use crate::observe::{Change, FactId, Model, Observation, What};
+use crate::observe::invalidation_journal::JournalEntry;
+use crate::observe::{CommittedState, FactId, FactKind, ObjectChange, Observation};
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::guarantee::Property;
 use crate::scenario::plan::Plan;
@@ -32,7 +32,7 @@ use super::judge::{Finding, Outcome};
 /// The state that the checkers read.
 #[derive(Clone, Copy)]
 struct View<'r> {
-    model: &'r Model,
+    model: &'r CommittedState,
     world: &'r Cluster,
     now: SimTime,
 }
@@ -142,16 +142,21 @@ impl Guarantees {
         let mut of_budgets = Vec::new();
         for entry in entries {
             match entry {
-                Entry::Object(change) if change.kind == Kind::PodDisruptionBudget => {
+                JournalEntry::Object(change) if change.kind == Kind::PodDisruptionBudget => {
                     of_budgets.push(change);
                 }
-                Entry::Object(change) if !matches!(change.kind, Kind::Lease | Kind::Event) => {
+                JournalEntry::Object(change)
+                    if !matches!(change.kind, Kind::Lease | Kind::Event) =>
+                {
                     self.change(change, view);
                     (objects, nodes) = (true, nodes || change.kind == Kind::Node);
                 }
-                Entry::Command => self.read_commands(seen),
-                Entry::Object(_) | Entry::Leaders | Entry::Audit(_) | Entry::File | Entry::Etcd => {
-                }
+                JournalEntry::Command => self.read_commands(seen),
+                JournalEntry::Object(_)
+                | JournalEntry::Leaders
+                | JournalEntry::Audit(_)
+                | JournalEntry::File
+                | JournalEntry::Etcd => {}
             }
         }
         of_budgets.into_iter().for_each(|change| self.change(change, view));
@@ -169,7 +174,7 @@ impl Guarantees {
     fn read_commands(&mut self, seen: &Observation) {
         let end = u32::try_from(seen.facts.len()).unwrap_or(u32::MAX);
         for fact in (self.facts..end).filter_map(|id| seen.facts.get(FactId(id))) {
-            if let What::Noted(Note::Kubectl { command, outcome }) = &fact.what {
+            if let FactKind::Noted(Note::Kubectl { command, outcome }) = &fact.what {
                 self.running.command(command, outcome.as_ref().map(Result::is_ok));
                 if outcome.is_none() {
                     self.finalizers.command(command);
@@ -179,7 +184,7 @@ impl Guarantees {
         self.facts = end;
     }
 
-    fn change(&mut self, change: &Change, view: View<'_>) {
+    fn change(&mut self, change: &ObjectChange, view: View<'_>) {
         self.running.change(change, view.model);
         let found = [
             (Property::BudgetsHonored, self.budgets.change(change, view.model)),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::well_known_constants::{CPU, MEMORY, PODS};
 use crate::api::{Kind, Node, ObjectKey, Pod, Quantity, Str, Uid};
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::observe::{Change, Model};
+use crate::observe::{CommittedState, ObjectChange};
 use crate::runtime::PodActivity;
 
 use super::{Breach, View, names, pod_of};
@@ -46,7 +46,7 @@ impl RunningPods {
     /// A pod leaves the API without its kubelet's consent in three ways: by a forced deletion, with its
     /// Node, or by the out-of-service taint.
     /// Source: kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod.
-    pub(super) fn change(&mut self, change: &Change, model: &Model) {
+    pub(super) fn change(&mut self, change: &ObjectChange, model: &CommittedState) {
         let Some(pod) = pod_of(change.old.as_ref()).filter(|pod| is_stateful(pod)) else { return };
         let node = model.get(Kind::Node, &ObjectKey::new("", pod.spec.node_name.clone()));
         let is_given_up = node

@@ -6,7 +6,7 @@
 
 use crate::api::{Kind, ObjectKey, Uid};
 use crate::kernel::OrderedMap;
-use crate::observe::{Change, Model};
+use crate::observe::{CommittedState, ObjectChange};
 
 use super::{Breach, is_active, pod_of};
 
@@ -17,7 +17,11 @@ pub(super) struct SurplusPods {
 }
 
 impl SurplusPods {
-    pub(super) fn change(&mut self, change: &Change, model: &Model) -> Option<Breach> {
+    pub(super) fn change(
+        &mut self,
+        change: &ObjectChange,
+        model: &CommittedState,
+    ) -> Option<Breach> {
         if change.kind == Kind::ReplicaSet {
             let uid = change.either()?.meta().uid;
             let wanted = change.new.as_ref().and_then(|set| set.replicas());

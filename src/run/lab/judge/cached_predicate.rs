@@ -7,8 +7,8 @@ use crate::lab::predicate_evaluation::incremental_counts::Tally;
 use crate::lab::predicate_evaluation::{
     Evaluation, audit_match, combine, event_fits, event_seen, holds,
 };
-use crate::observe::invalidation_journal::Entry;
-use crate::observe::{Change, Model, Observation};
+use crate::observe::invalidation_journal::JournalEntry;
+use crate::observe::{CommittedState, ObjectChange, Observation};
 use crate::scenario::expect::predicate::Predicate;
 
 use super::predicate_dependencies::pattern_of;
@@ -72,18 +72,18 @@ impl Leaf {
     }
 
     /// Takes in a journal entry of one of its topics; whether the result may have changed.
-    pub(super) fn notice(&mut self, entry: &Entry, model: &Model) -> bool {
-        if let (Predicate::Audited(what), Entry::Audit(event)) = (&*self.predicate, entry) {
+    pub(super) fn notice(&mut self, entry: &JournalEntry, model: &CommittedState) -> bool {
+        if let (Predicate::Audited(what), JournalEntry::Audit(event)) = (&*self.predicate, entry) {
             return audit_match(what, event).is_some_and(|result| self.latch(result));
         }
-        if let Entry::Object(change) = entry {
+        if let JournalEntry::Object(change) = entry {
             return self.notice_change(change, model);
         }
         self.invalidate();
         true
     }
 
-    fn notice_change(&mut self, change: &Change, model: &Model) -> bool {
+    fn notice_change(&mut self, change: &ObjectChange, model: &CommittedState) -> bool {
         if let Predicate::Event(filter) = &*self.predicate {
             let fits = matches!(&change.new, Some(Object::Event(new)) if event_fits(filter, new));
             return fits && self.latch(event_seen(true));

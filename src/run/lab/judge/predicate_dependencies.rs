@@ -5,7 +5,7 @@ use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::lab::cluster_spec::service_key;
 use crate::lab::predicate_evaluation::incremental_counts::Tally;
-use crate::observe::{Change, Model};
+use crate::observe::{CommittedState, ObjectChange};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::scalar_types::ObjectRef;
 
@@ -90,7 +90,11 @@ pub(super) fn pattern_of(predicate: &Predicate) -> Option<&ObjectRef> {
 }
 
 /// Calls `each` with every topic that the change of an object touches, perhaps twice.
-pub(super) fn touched_by(change: &Change, model: &Model, each: &mut dyn FnMut(Topic)) {
+pub(super) fn touched_by(
+    change: &ObjectChange,
+    model: &CommittedState,
+    each: &mut dyn FnMut(Topic),
+) {
     each(Topic::Kind(change.kind));
     each(Topic::Object(change.kind, change.key.clone()));
     for object in [&change.old, &change.new].into_iter().flatten() {

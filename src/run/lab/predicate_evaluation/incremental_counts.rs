@@ -4,7 +4,7 @@
 //! contribution depends on that object alone, the count follows the changes instead.
 
 use crate::api::{Kind, Object, Pod, Resource as _};
-use crate::observe::{Change, Model, is_of_system};
+use crate::observe::{CommittedState, ObjectChange, is_system_pod};
 use crate::scenario::expect::predicate::{PodsPredicate, Predicate, Replicas};
 
 use super::{Evaluation, is_ready, one, pod_count, pod_fits};
@@ -48,7 +48,7 @@ impl Tally {
     }
 
     /// Counts from nothing. None for a predicate that is not counted this way.
-    pub(in crate::lab) fn count(predicate: &Predicate, model: &Model) -> Option<Tally> {
+    pub(in crate::lab) fn count(predicate: &Predicate, model: &CommittedState) -> Option<Tally> {
         let mut tally = Tally::default();
         let all = model.all(Tally::kind(predicate)?);
         all.for_each(|object| tally.add(contribution(predicate, object, model)));
@@ -59,8 +59,8 @@ impl Tally {
     pub(in crate::lab) fn follow(
         &mut self,
         predicate: &Predicate,
-        change: &Change,
-        model: &Model,
+        change: &ObjectChange,
+        model: &CommittedState,
     ) -> bool {
         let of = |object: &Option<Object>| contribution(predicate, object.as_ref()?, model);
         let (old, new) = (of(&change.old), of(&change.new));
@@ -88,7 +88,7 @@ impl Tally {
 }
 
 /// Whether an object fits; none if the predicate does not select it.
-fn contribution(predicate: &Predicate, object: &Object, model: &Model) -> Option<bool> {
+fn contribution(predicate: &Predicate, object: &Object, model: &CommittedState) -> Option<bool> {
     if let Predicate::Ready(what) | Predicate::Available(what) = predicate {
         let meta = object.meta();
         let is_selected = what.of.value.matches(object.kind(), &meta.namespace, &meta.name);
@@ -98,8 +98,8 @@ fn contribution(predicate: &Predicate, object: &Object, model: &Model) -> Option
     selects(what, pod, model).then(|| pod_fits(what, pod))
 }
 
-fn selects(what: &PodsPredicate, pod: &Pod, model: &Model) -> bool {
-    let Some(of) = what.of.as_ref().map(|of| &of.value) else { return !is_of_system(pod) };
+fn selects(what: &PodsPredicate, pod: &Pod, model: &CommittedState) -> bool {
+    let Some(of) = what.of.as_ref().map(|of| &of.value) else { return !is_system_pod(pod) };
     let meta = &pod.metadata;
     if of.kind != Kind::Service {
         return of.matches(Kind::Namespace, "", &meta.namespace)

@@ -69,7 +69,7 @@ impl Run {
     /// Checks all properties of etcd from now on, also if the plan gives no reason to.
     pub fn check_etcd(&mut self) {
         if let Some(seen) = &mut self.seen {
-            seen.check_etcd(self.sim.world());
+            seen.enable_etcd_checks(self.sim.world());
         }
     }
 

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use crate::kernel::SimTime;
 use crate::lab::action_journal::UserAction;
 use crate::lab::judge::Judge;
-use crate::observe::invalidation_journal::Entry;
-use crate::observe::{Change, Model};
+use crate::observe::invalidation_journal::JournalEntry;
+use crate::observe::{CommittedState, ObjectChange};
 use crate::scenario::plan::Plan;
 
 use super::Run;
@@ -39,7 +39,7 @@ impl Run {
     pub fn play_watching(
         &mut self,
         until: SimTime,
-        watch: &mut dyn FnMut(SimTime, Option<&Change>, &Model),
+        watch: &mut dyn FnMut(SimTime, Option<&ObjectChange>, &CommittedState),
     ) {
         let mut position = self.seen().map_or(0, |seen| seen.journal().position());
         while self.step_until(until) {
@@ -49,7 +49,7 @@ impl Run {
                 watch(self.now(), None, &seen.model);
             }
             for entry in entries.unwrap_or_default() {
-                if let Entry::Object(change) = entry {
+                if let JournalEntry::Object(change) = entry {
                     watch(self.now(), Some(change), &seen.model);
                 }
             }

@@ -6,7 +6,7 @@ use crate::api::pod_status::ContainerStatus;
 use crate::api::{Kind, Object, Pod, PodSpec, Str};
 use crate::kernel::OrderedSet;
 use crate::lab::run::Run;
-use crate::observe::is_of_system;
+use crate::observe::is_system_pod;
 
 /// So many images are named.
 const NAMED_MAX: usize = 3;
@@ -56,7 +56,7 @@ fn images(run: &Run) -> Option<Assumption> {
     let mut all: OrderedSet<&Str> =
         applied.filter_map(Object::pod_spec).flat_map(images_of).collect();
     let mut failing = OrderedSet::new();
-    for pod in run.seen()?.model.of::<Pod>().filter(|pod| !is_of_system(pod)) {
+    for pod in run.seen()?.model.of::<Pod>().filter(|pod| !is_system_pod(pod)) {
         all.extend(images_of(&pod.spec));
         let statuses = pod.status.init_container_statuses.iter();
         let waiting = statuses.chain(&pod.status.container_statuses).filter(|own| cannot_pull(own));

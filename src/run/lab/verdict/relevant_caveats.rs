@@ -3,7 +3,7 @@
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::lab::run::Run;
-use crate::observe::{Observation, What};
+use crate::observe::{FactKind, Observation};
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
 use crate::scenario::plan::Plan;
@@ -101,7 +101,7 @@ struct Created<'s> {
 impl<'s> Created<'s> {
     fn new(seen: &'s Observation) -> Self {
         let deleted = seen.facts.iter().filter_map(|(_, fact)| {
-            let What::Changed(change) = &fact.what else { return None };
+            let FactKind::Changed(change) = &fact.what else { return None };
             change.new.is_none().then_some((change.kind, &change.key))
         });
         Created { seen, deleted: deleted.collect() }

@@ -6,7 +6,7 @@
 use crate::api::{Kind, Object, ObjectKey};
 use crate::lab::judge::predicate_dependencies::{Topic, read_by};
 use crate::lab::run::Run;
-use crate::observe::What;
+use crate::observe::FactKind;
 use crate::scenario::check::is_created_by_controllers;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::count::Events;
@@ -73,7 +73,7 @@ fn is_known(kind: Kind, key: &ObjectKey, run: &Run) -> bool {
 fn was_refused(key: &ObjectKey, run: &Run) -> bool {
     let quoted = format!("\"{}\"", key.name);
     run.seen().into_iter().flat_map(|seen| seen.facts.iter()).any(|(_, fact)| {
-        matches!(&fact.what, What::Noted(Note::Kubectl { outcome: Some(Err(why)), .. })
+        matches!(&fact.what, FactKind::Noted(Note::Kubectl { outcome: Some(Err(why)), .. })
             if why.contains(&quoted))
     })
 }

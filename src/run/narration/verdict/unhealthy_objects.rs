@@ -4,7 +4,7 @@ use crate::api::{Kind, ObjectKey, Pod, Resource as _};
 use crate::lab::{HostFailure, Missing, Why};
 use crate::narration::client_names::client_name;
 use crate::narration::{object_state, observed_values};
-use crate::observe::Model;
+use crate::observe::CommittedState;
 use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::VerdictText;
@@ -34,7 +34,7 @@ pub(super) fn by_hand(fallen: &HostFailure, lang: Lang) -> String {
 pub(super) fn sentence(
     (kind, key): (Kind, &ObjectKey),
     why: &Why,
-    model: &Model,
+    model: &CommittedState,
     lang: Lang,
 ) -> String {
     let object = object_state::name(kind, key);

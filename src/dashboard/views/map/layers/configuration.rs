@@ -9,7 +9,7 @@ use crate::dashboard::picture::{Card, Chain, ClusterPicture, ElementState, Tile,
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::{OrderedMap, SimTime};
-use crate::observe::What;
+use crate::observe::FactKind;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::{LayerHeadline as Says, LayerLabel as W};
 use crate::wire::Note;
@@ -155,10 +155,10 @@ impl<'s> ConfigHistory<'s> {
     fn from_facts(cx: &ViewContext<'s>) -> Self {
         let mut history = ConfigHistory::default();
         for (_, fact) in cx.seen.facts.iter() {
-            if let What::Noted(Note::Files { pod, source, .. }) = &fact.what {
+            if let FactKind::Noted(Note::Files { pod, source, .. }) = &fact.what {
                 history.synced.insert((pod, source), fact.at);
             }
-            let What::Changed(change) = &fact.what else { continue };
+            let FactKind::Changed(change) = &fact.what else { continue };
             let Some(new) = change.new.as_ref().and_then(config_data) else { continue };
             let versions = history.versions.entry((change.kind, change.key.clone())).or_default();
             // An object loaded from a dump predates the first fact.

@@ -25,7 +25,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::SimTime;
-use crate::observe::{Change, FactId, Health, PodState, What, is_of_system};
+use crate::observe::{FactId, FactKind, ObjectChange, PodHealth, PodState, is_system_pod};
 
 /// A summary sentence and its consequence.
 pub(super) type HeadlineText = (String, String);
@@ -146,18 +146,18 @@ pub(super) fn target_pod<'s>(cx: &ViewContext<'s>, target: &Target) -> Option<&'
 
 pub(super) fn changes_newest_first<'s>(
     cx: &ViewContext<'s>,
-) -> impl Iterator<Item = (SimTime, &'s Change)> + use<'s> {
+) -> impl Iterator<Item = (SimTime, &'s ObjectChange)> + use<'s> {
     let facts = &cx.seen.facts;
     (0..u32::try_from(facts.len()).unwrap_or(u32::MAX)).rev().filter_map(move |id| {
         let fact = facts.get(FactId(id))?;
-        let What::Changed(change) = &fact.what else { return None };
+        let FactKind::Changed(change) = &fact.what else { return None };
         Some((fact.at, &**change))
     })
 }
 
 /// The non-system pods that are not in a terminal phase.
 fn application_pods<'s>(cx: &ViewContext<'s>) -> impl Iterator<Item = &'s Pod> + use<'s> {
-    let pods = cx.seen.model.of::<Pod>().filter(|pod| !is_of_system(pod) && !pod.is_terminal());
+    let pods = cx.seen.model.of::<Pod>().filter(|pod| !is_system_pod(pod) && !pod.is_terminal());
     pods.take(OBJECTS_MAX)
 }
 
@@ -180,13 +180,12 @@ fn pod_tile(cluster: &ClusterPicture, pod: &Pod) -> Tile {
         (Some(PodDisplayState::Gone), _) => ElementState::Lost,
         (Some(PodDisplayState::Ends), _) => ElementState::Idle,
         (Some(PodDisplayState::Full), _) => ElementState::Degraded,
-        (Some(PodDisplayState::Broken), _) | (None, Health::Bad | Health::Unknown) => {
+        (Some(PodDisplayState::Broken), _) | (None, PodHealth::Bad | PodHealth::Unknown) => {
             ElementState::Broken
         }
-        (Some(PodDisplayState::Works), _) | (None, Health::Good) => ElementState::Well,
-        (Some(PodDisplayState::Starts(_)), _) | (None, Health::Starting | Health::Waiting) => {
-            ElementState::Starting
-        }
+        (Some(PodDisplayState::Works), _) | (None, PodHealth::Good) => ElementState::Well,
+        (Some(PodDisplayState::Starts(_)), _)
+        | (None, PodHealth::Starting | PodHealth::Waiting) => ElementState::Starting,
     };
     let note = if pod.spec.node_name.is_empty() {
         reported.word.into_owned()

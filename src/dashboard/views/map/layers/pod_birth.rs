@@ -7,7 +7,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::{display_key, restart_count};
-use crate::observe::{Fact, What};
+use crate::observe::{Fact, FactKind};
 use crate::runtime::PodActivity;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::{LayerHeadline as Says, LayerLabel as W};
@@ -185,11 +185,13 @@ type NodeChoice = (Option<Str>, Vec<(Str, Option<i64>)>);
 fn scheduling_decision(cx: &ViewContext<'_>, pod: &Pod) -> Option<NodeChoice> {
     let key = pod.metadata.key();
     let is_decision = |fact: &Fact| {
-        matches!(&fact.what, What::Noted(Note::Decision(decision)) if decision.pod == key)
+        matches!(&fact.what, FactKind::Noted(Note::Decision(decision)) if decision.pod == key)
             && pod.metadata.creation_timestamp.is_none_or(|created| created.0 <= fact.at)
     };
     let Target::Fact(id) = find_newest_fact(cx, is_decision)? else { return None };
-    let What::Noted(Note::Decision(decision)) = &cx.seen.facts.get(id)?.what else { return None };
+    let FactKind::Noted(Note::Decision(decision)) = &cx.seen.facts.get(id)?.what else {
+        return None;
+    };
     let scored = decision.scored.iter().map(|score| (score.node.clone(), Some(score.total)));
     let filtered = decision.filtered.iter().map(|(node, ..)| (node.clone(), None));
     Some((decision.node.clone(), scored.chain(filtered).take(2 * super::MACHINES_MAX).collect()))

@@ -6,7 +6,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::narration::fact_sentence::workload_of;
-use crate::observe::{FactId, What};
+use crate::observe::{FactId, FactKind};
 use crate::scenario::steps::Action;
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::map_layers::LayerHeadline as Says;
@@ -94,7 +94,7 @@ pub(super) fn written_files<'s>(cx: &ViewContext<'s>, is_large: bool) -> Vec<Wri
     // Writing a file again replaces it.
     let mut latest: OrderedMap<(&ObjectKey, &str), FactId> = OrderedMap::new();
     for (id, fact) in cx.seen.facts.iter() {
-        if let What::Noted(Note::Fault { name: "write", target, pods, .. }) = &fact.what
+        if let FactKind::Noted(Note::Fault { name: "write", target, pods, .. }) = &fact.what
             && let Some((_, path)) = target.split_once(':')
         {
             latest.extend(pods.iter().map(|pod| ((pod, path), id)));
@@ -117,7 +117,7 @@ fn object_at<'s>(
 ) -> Option<&'s Object> {
     let facts = &cx.seen.facts;
     let change = |id: u32| {
-        let What::Changed(change) = &facts.get(FactId(id))?.what else { return None };
+        let FactKind::Changed(change) = &facts.get(FactId(id))?.what else { return None };
         (change.kind == kind && change.key == *key).then_some(change)
     };
     let before = (0..id.0).rev().find_map(change).and_then(|change| change.new.as_ref());
