@@ -2,6 +2,12 @@
 
 /// `prova::runtime::shell`.
 pub mod shell {
+    #[doc(hidden)]
+    pub use self::{
+        FileChanges as Files, LOCALHOST as HERE, ProcessEnd as End, ServiceDependency as Need,
+        ServiceLinks as Links, SigtermResponse as Term, StressLoad as Load,
+        binds_only_localhost as is_local, may_override_ports as is_set,
+    };
     use crate::Catalog;
     use crate::api::pod_probes::Probe;
     use crate::api::{Container, ObjectMeta, PodSpec, Str};
@@ -10,44 +16,46 @@ pub mod shell {
     use crate::probe_outcome::ProbeOutcome;
 
     pub use crate::shell::{
-        Behavior, Behavior as Course, End, Files, HERE, Links, Load, NESTING_MAX, NOT_STARTED,
-        Need, ServiceLookup, ServiceLookup as Sight, TERMINATED, Term, is_local, is_set,
+        CommandBehavior, CommandBehavior as Course, FileChanges, LOCALHOST, NESTING_MAX,
+        NOT_STARTED, ProcessEnd, ServiceDependency, ServiceLinks, ServiceLookup,
+        ServiceLookup as Sight, SigtermResponse, StressLoad, TERMINATED, binds_only_localhost,
+        may_override_ports,
     };
 
     type Place<'s> = (&'s PodSpec, ContainerIndex);
 
     macro_rules! built_in {
-        ($($name:ident($($argument:ident: $kind:ty),+) -> $result:ty;)+) => {$(
+        ($($name:ident = $function:ident($($argument:ident: $kind:ty),+) -> $result:ty;)+) => {$(
             #[must_use]
             pub fn $name($($argument: $kind),+) -> $result {
-                crate::shell::$name(Catalog::built_in(), $($argument),+)
+                crate::shell::$function(Catalog::built_in(), $($argument),+)
             }
         )+};
     }
 
     built_in! {
-        answers_health(container: &Container, port: i32) -> Option<bool>;
-        beside(place: Place<'_>, command: &[Str], files: Files, sight: Sight<'_>)
+        answers_health = answers_health(container: &Container, port: i32) -> Option<bool>;
+        beside = predict_exec(place: Place<'_>, command: &[Str], files: FileChanges, sight: Sight<'_>)
             -> (Option<Span>, Option<i32>);
-        course(place: Place<'_>, meta: &ObjectMeta, sight: Sight<'_>) -> Option<Behavior>;
-        course_among(place: Place<'_>, meta: &ObjectMeta, services: (Sight<'_>, Option<Links<'_>>))
-            -> Option<Behavior>;
-        falters(running: (&Container, Span), probe: &Probe, sight: Sight<'_>) -> Option<ProbeOutcome>;
-        is_barred(place: Place<'_>, program: &str) -> bool;
-        is_namesake(container: &Container) -> bool;
-        is_server(container: &Container) -> bool;
-        is_told_file(container: &Container) -> bool;
-        opens_by_options(container: &Container, port: i32) -> Option<bool>;
-        ports(container: &Container) -> Option<Vec<i32>>;
-        refuses(place: Place<'_>, probe: &Probe) -> Option<ProbeOutcome>;
-        serves(container: &Container) -> bool;
+        course = predict_behavior(place: Place<'_>, meta: &ObjectMeta, sight: Sight<'_>) -> Option<CommandBehavior>;
+        course_among = predict_behavior_with_links(place: Place<'_>, meta: &ObjectMeta, services: (Sight<'_>, Option<ServiceLinks<'_>>))
+            -> Option<CommandBehavior>;
+        falters = runtime_probe_failure(running: (&Container, Span), probe: &Probe, sight: Sight<'_>) -> Option<ProbeOutcome>;
+        is_barred = is_non_executable_mount(place: Place<'_>, program: &str) -> bool;
+        is_namesake = is_private_lookalike(container: &Container) -> bool;
+        is_server = is_server(container: &Container) -> bool;
+        is_told_file = first_arg_is_operand(container: &Container) -> bool;
+        opens_by_options = is_port_opened_by_options(container: &Container, port: i32) -> Option<bool>;
+        ports = known_ports(container: &Container) -> Option<Vec<i32>>;
+        refuses = known_probe_failure(place: Place<'_>, probe: &Probe) -> Option<ProbeOutcome>;
+        serves = is_long_running(container: &Container) -> bool;
     }
 
-    impl Files {
+    impl FileChanges {
         #[doc(hidden)]
         #[must_use]
         pub fn unseen(spec: &PodSpec, index: ContainerIndex) -> Self {
-            Files::at_start(Catalog::built_in(), spec, index)
+            FileChanges::at_start(Catalog::built_in(), spec, index)
         }
     }
 }
@@ -55,7 +63,7 @@ pub mod shell {
 /// `prova::runtime::is_listening`.
 #[must_use]
 pub fn listens(container: &crate::api::Container, port: i32) -> Option<bool> {
-    crate::rules::listens(crate::Catalog::built_in(), container, port)
+    crate::rules::listens_on(crate::Catalog::built_in(), container, port)
 }
 
 /// `prova::wire::image_facts`.
@@ -66,7 +74,7 @@ pub mod image_facts {
     use crate::Program;
     use crate::kernel::OrderedMap;
     use crate::reference::repository;
-    use crate::rules::resource_estimates::bytes;
+    use crate::rules::resource_estimates::memory_for_version;
 
     /// The collectors of OpenTelemetry.
     /// Source: open-telemetry/opentelemetry-collector-releases:distributions.
@@ -99,10 +107,13 @@ pub mod image_facts {
     /// Built on the first call of [`facts_of`]; its slices live as long as the catalogue does.
     static FACTS: LazyLock<OrderedMap<String, Facts>> = LazyLock::new(|| {
         let files = crate::built_in_catalog_files::FILES.iter();
-        let entries = files.filter_map(|(_, text)| crate::parse_catalog_entry::program(text).ok());
+        let entries =
+            files.filter_map(|(_, text)| crate::parse_catalog_entry::parse_program(text).ok());
         let names = entries.flat_map(|entry| entry.repositories);
         names
-            .filter_map(|name| facts(Catalog::built_in().named(&name)).map(|own| (name, own)))
+            .filter_map(|name| {
+                facts(Catalog::built_in().by_repository(&name)).map(|own| (name, own))
+            })
             .collect()
     });
 
@@ -132,17 +143,17 @@ pub mod image_facts {
 
     #[must_use]
     pub fn least_memory(image: &str) -> u64 {
-        bytes(Catalog::built_in().program(image).memory, image)
+        memory_for_version(Catalog::built_in().program(image).memory, image)
     }
 
     #[must_use]
     pub fn unbound_memory(image: &str) -> u64 {
-        bytes(Catalog::built_in().program(image).default_heap, image)
+        memory_for_version(Catalog::built_in().program(image).default_heap, image)
     }
 
     #[must_use]
     pub fn heap<'a>(image: &str, told: impl Iterator<Item = &'a str>) -> Option<u64> {
-        crate::rules::heap(Catalog::built_in(), image, told)
+        crate::rules::pretouched_heap(Catalog::built_in(), image, told)
     }
 
     impl Facts {
@@ -152,12 +163,12 @@ pub mod image_facts {
             variables: impl Iterator<Item = (&'a str, &'a str)>,
             options: impl Iterator<Item = &'a str>,
         ) -> bool {
-            self.program.refuses(image, variables, options)
+            self.program.rejects_settings(image, variables, options)
         }
 
         #[must_use]
         pub fn lacks(&self, image: &str, program: &str) -> bool {
-            self.program.lacks(image, program)
+            self.program.is_executable_removed(image, program)
         }
     }
 }
@@ -169,26 +180,28 @@ pub mod image_options {
 
     #[must_use]
     pub fn begins(image: &str, name: Option<&str>, first: Option<&str>) -> Option<usize> {
-        unknown_options::begins(Catalog::built_in(), image, name, first)
+        unknown_options::main_args_offset(Catalog::built_in(), image, name, first)
     }
 
     #[must_use]
     pub fn refused(image: &str, words: &[&str]) -> Option<i32> {
-        unknown_options::refused(Catalog::built_in(), image, words)
+        unknown_options::bad_option_exit_code(Catalog::built_in(), image, words)
     }
 
     #[must_use]
     pub fn is_misnamed(image: &str, variable: &str) -> bool {
-        unknown_options::is_misnamed(Catalog::built_in(), image, variable)
+        unknown_options::is_invalid_variable(Catalog::built_in(), image, variable)
     }
 }
 
 /// `prova::wire::image_user`.
 pub mod image_user {
+    #[doc(hidden)]
+    pub use self::official_name as official;
     use crate::Catalog;
-    use crate::User;
+    use crate::ImageUserSpec;
 
-    pub use crate::reference::{may_be_private, official};
+    pub use crate::reference::{may_be_private, official_name};
 
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
     pub enum ImageUser {
@@ -199,10 +212,17 @@ pub mod image_user {
 
     #[must_use]
     pub fn user_of(image: &str) -> Option<ImageUser> {
-        crate::rules::user_of(Catalog::built_in(), image).map(|user| match user {
-            User::Root => ImageUser::Root,
-            User::Name(name) => ImageUser::Named(name),
-            User::Uid(number) => ImageUser::Number(*number),
+        crate::rules::default_user(Catalog::built_in(), image).map(|user| match user {
+            ImageUserSpec::Root => ImageUser::Root,
+            ImageUserSpec::Name(name) => ImageUser::Named(name),
+            ImageUserSpec::Uid(number) => ImageUser::Number(*number),
         })
     }
+}
+
+pub(crate) mod reference {
+    pub use crate::reference::{
+        ALL_VERSIONS as EVER, contains_word as is_in, is_suspicious as is_doubtful,
+        permanent_pull_error as unfetchable, public_pull_error as absent,
+    };
 }

@@ -3,14 +3,15 @@
 use serde::Deserialize;
 
 use crate::catalog_rule_types::{
-    ArgumentPrefix, Capabilities, ConfigFile, Configuration, Contents, DataDirectory, Dependency,
-    DirectStart, EmptyDirectory, Entrypoint, HealthSwitch, Memory, Options, Pages, Password,
-    PortSwitch, Removed, Requirement, Runs, ServiceConflict, Setup, TagPorts, UserRule, Writes,
+    ArgumentPrefix, Capabilities, ConfigFile, Configuration, DataDirectory, DefaultBehavior,
+    Dependency, DirectStart, EmptyDirectory, Entrypoint, HealthSwitch, ImageContents, MemoryRule,
+    OptionsRule, Pages, Password, PortSwitch, RemovedNames, RequirementRule, ServiceConflict,
+    SetupRule, StartupWrites, TagPorts, UserRule,
 };
-use crate::version_range::Versions;
-use crate::word_list::{Names as _, Words};
+use crate::version_range::ImageVersionRange;
+use crate::word_list::{ContainsName as _, WordList};
 
-/// How the field of a variant joins that of its entry: a list grows, any other value is replaced.
+/// Merges a variant's field into its entry's: lists are extended and other values replaced.
 trait Join {
     fn join(&mut self, variant: &Self);
 }
@@ -38,13 +39,13 @@ impl Join for bool {
 /// Declares [`Program`] so that no field can be left out of `join`.
 macro_rules! program {
     ($($(#[$doc:meta])* $visibility:vis $name:ident: $kind:ty,)+) => {
-        /// What is known of the program of an image. The default knows nothing.
+        /// The known behavior of an image's program. The default describes an unknown program.
         #[derive(Clone, Debug, Default, Deserialize)]
         #[serde(default, deny_unknown_fields)]
         pub struct Program {
-            /// The repositories of its images; `*` at either end stands for any text.
+            /// The image repositories. A leading or trailing `*` is a wildcard.
             pub(crate) repositories: Vec<String>,
-            /// What holds for some of these repositories only.
+            /// Overrides that apply to only some of these repositories.
             pub(crate) variants: Vec<Program>,
             $($(#[$doc])* $visibility $name: $kind,)+
         }
@@ -59,109 +60,110 @@ macro_rules! program {
 
 program! {
     /// Behavior that is written in Rust.
-    pub(crate) models: Vec<Model>,
-    /// The image's `USER`; the first rule that applies counts.
+    pub(crate) models: Vec<ProgramModel>,
+    /// The image's `USER`. The first matching rule wins.
     pub(crate) users: Vec<UserRule>,
-    /// What it does without a command.
-    pub(crate) runs: Option<Runs>,
-    /// It runs a server instead when its tag contains one of these.
+    /// The behavior when no command is given.
+    pub(crate) runs: Option<DefaultBehavior>,
+    /// Tag substrings for which the image runs a server instead.
     pub(crate) server_tags: Vec<String>,
-    /// Without arguments it exits at once, with this code.
+    /// The exit code, if the program exits immediately without arguments.
     pub(crate) exit_code: Option<u8>,
     pub(crate) entrypoint: Option<Entrypoint>,
     pub(crate) argument_prefixes: Vec<ArgumentPrefix>,
     pub(crate) direct_start: Option<DirectStart>,
-    /// How much longer than usual it takes until it listens.
+    /// The extra startup time before the program listens.
     pub(crate) startup_seconds: Option<u16>,
-    /// What it holds as soon as it has started.
-    pub(crate) memory: Option<Memory>,
-    /// What it holds at least when nobody sets the size of its heap.
-    pub(crate) default_heap: Option<Memory>,
-    /// It touches its whole heap at once.
+    /// The memory in use right after startup.
+    pub(crate) memory: Option<MemoryRule>,
+    /// The minimum memory use when no heap size is configured.
+    pub(crate) default_heap: Option<MemoryRule>,
+    /// Whether the program touches its whole heap at startup.
     pub(crate) touches_heap: bool,
-    /// It starts only on a node with a raised `vm.max_map_count`.
+    /// Whether the program requires a raised `vm.max_map_count`.
     pub needs_max_map_count: bool,
-    /// It sets up the pod network of its node.
+    /// Whether the program sets up its node's pod network.
     pub network_agent: bool,
-    /// Where it listens when nobody says otherwise.
+    /// The default listening ports.
     pub(crate) ports: Vec<u16>,
     pub(crate) tag_ports: Vec<TagPorts>,
     pub(crate) port_switches: Vec<PortSwitch>,
-    /// Its settings and plugins open further ports without naming them.
+    /// Whether settings and plugins can open ports that they do not name.
     pub opens_more_ports: bool,
-    /// Where it answers health checks, which manifests probe and seldom list among the ports.
+    /// Health check ports, which manifests often probe without declaring them.
     pub(crate) health_ports: Vec<u16>,
     pub(crate) health_switch: Option<HealthSwitch>,
-    /// It speaks neither TLS nor gRPC until it is told to.
+    /// Whether TLS and gRPC are off unless configured.
     pub(crate) no_tls: bool,
-    /// It speaks no HTTP at all.
+    /// Whether the program does not serve HTTP.
     pub(crate) no_http: bool,
     pub(crate) pages: Option<Pages>,
     pub(crate) depends_on: Option<Dependency>,
-    pub(crate) options: Option<Options>,
-    /// The names of its settings, for its model.
-    pub(crate) settings: Option<Words>,
-    pub(crate) removed_options: Vec<Removed>,
-    /// Variables with which it exits, whatever their value.
+    pub(crate) options: Option<OptionsRule>,
+    /// The setting names, used by the program's model.
+    pub(crate) settings: Option<WordList>,
+    pub(crate) removed_options: Vec<RemovedNames>,
+    /// Environment variables that make the program exit, regardless of their value.
     pub(crate) removed_variables: Vec<String>,
-    /// Variables and the values with which it exits.
+    /// Variable and value pairs that make the program exit.
     pub(crate) rejected_values: Vec<(String, String)>,
-    /// It takes a value from `NAME` or from the file that `NAME_FILE` names, but not both.
+    /// Whether a value can be set by `NAME` or `NAME_FILE`, but not both.
     pub(crate) file_variables: bool,
-    pub(crate) setup: Option<Setup>,
-    pub(crate) requires: Vec<Requirement>,
+    pub(crate) setup: Option<SetupRule>,
+    pub(crate) requires: Vec<RequirementRule>,
     pub(crate) passwords: Vec<Password>,
     pub(crate) service_conflicts: Vec<ServiceConflict>,
-    pub(crate) contents: Option<Contents>,
-    pub(crate) removed_executables: Vec<Removed>,
-    /// The image has nothing but its own program, unless its tag contains `alpine`.
+    pub(crate) contents: Option<ImageContents>,
+    pub(crate) removed_executables: Vec<RemovedNames>,
+    /// Whether the image contains only its program, unless the tag contains `alpine`.
     pub(crate) no_shell: bool,
     /// The image sets no variables but `PATH`.
     pub(crate) no_variables: bool,
     /// The image's `WORKDIR`.
     pub(crate) working_directory: Option<String>,
-    /// Files of the image where people mount their own.
+    /// Files in the image that users commonly mount over.
     pub files: Vec<String>,
-    /// Directories of the image where people mount their own.
+    /// Directories in the image that users commonly mount over.
     pub directories: Vec<String>,
     /// The file that a volume must not hide.
     pub configuration: Option<Configuration>,
     pub(crate) reads: Option<ConfigFile>,
-    pub(crate) writes: Option<Writes>,
+    pub(crate) writes: Option<StartupWrites>,
     pub(crate) data_directory: Option<DataDirectory>,
     pub(crate) empty_directory: Option<EmptyDirectory>,
     pub(crate) capabilities: Option<Capabilities>,
     /// The versions whose executable does not run without `NET_BIND_SERVICE`.
-    pub(crate) needs_net_bind_service: Option<Versions>,
+    pub(crate) needs_net_bind_service: Option<ImageVersionRange>,
 }
 
-/// Behavior that cannot be data. Each variant names the code that an entry turns on.
+/// Behavior that cannot be expressed as data. Each variant enables a model written in Rust.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Model {
-    /// With the argument `liveness` it is [`Model::Liveness`].
+#[serde(rename = "Model")]
+pub enum ProgramModel {
+    /// Behaves like [`ProgramModel::Liveness`] with the argument `liveness`.
     Agnhost,
     /// Copies under any owner on Docker Hub have the same ports.
     AnyOwner,
-    /// It issues the Secrets of Certificates.
+    /// Issues the Secrets for Certificates.
     CertManager,
     /// No shell without the tag `debug`, no program in the base images, a user with the tag `nonroot`.
     Distroless,
-    /// It needs a database of its own since version 5.
+    /// Requires a separate database since version 5.
     Ghost,
-    /// Where it answers health checks, by version and options.
+    /// The health endpoint depends on the version and options.
     Keycloak,
-    /// Its HTTP probes fail after ten seconds.
+    /// HTTP probes fail after ten seconds.
     Liveness,
-    /// Which ports its options open.
+    /// The ports depend on the options.
     Minio,
-    /// Options and files that make it smaller, or make it ignore `lost+found`.
+    /// Options and files can reduce memory use or make the server ignore `lost+found`.
     Mysql,
-    /// Whether its options open the monitoring port.
+    /// Options can open the monitoring port.
     Nats,
-    /// Its configuration files are parsed and checked.
+    /// The configuration files are parsed and validated.
     Nginx,
-    /// The entrypoint runs `node` with an argument that is no command.
+    /// The entrypoint passes an argument that is not a command to `node`.
     Node,
     /// The official image's rules for its data directory.
     PostgresImage,
@@ -169,39 +171,39 @@ pub enum Model {
     PostgresSettings,
     /// `python -m` fails for a server that is not installed.
     Python,
-    /// Its options are the `settings`; sizes have units.
+    /// Options are checked against `settings`; sizes have units.
     Redis,
-    /// Its arguments say how much CPU and memory it takes.
+    /// The arguments determine CPU and memory use.
     Stress,
-    /// Its settings as variables and in a file, its inner port and its ping.
+    /// Settings from variables and files, the internal port and the ping endpoint.
     Traefik,
-    /// It starts sealed.
+    /// The server starts sealed.
     Vault,
 }
 
 impl Program {
-    /// Whether the entry names a model.
+    /// Whether the entry enables `model`.
     #[must_use]
-    pub fn is(&self, model: Model) -> bool {
+    pub fn is(&self, model: ProgramModel) -> bool {
         self.models.contains(&model)
     }
 
-    /// Whether it answers health checks on `port`, at least when it is told to.
+    /// Whether the program can serve health checks on `port`.
     #[must_use]
     pub fn has_health_port(&self, port: i32) -> bool {
-        self.health_ports.iter().any(|own| i32::from(*own) == port)
+        self.health_ports.iter().any(|health| i32::from(*health) == port)
     }
 
-    /// The word among its settings that opens `port`.
+    /// The setting that opens `port`.
     #[must_use]
     pub fn switch_of(&self, port: i32) -> Option<&str> {
-        let switch = self.port_switches.iter().find(|own| i32::from(own.port) == port)?;
+        let switch = self.port_switches.iter().find(|switch| i32::from(switch.port) == port)?;
         Some(&switch.word)
     }
 
-    /// Whether an executable is not in this version of the image any more.
-    pub(crate) fn lacks(&self, image: &str, executable: &str) -> bool {
+    /// Whether this version of the image no longer contains `executable`.
+    pub(crate) fn is_executable_removed(&self, image: &str, executable: &str) -> bool {
         let mut removed = self.removed_executables.iter();
-        removed.any(|own| own.versions.has_tag_of(image) && own.names.has(executable))
+        removed.any(|rule| rule.versions.matches_image(image) && rule.names.has(executable))
     }
 }

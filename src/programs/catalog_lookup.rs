@@ -6,43 +6,43 @@ use std::sync::{Arc, LazyLock};
 use crate::built_in_catalog_files::FILES;
 use crate::catalog_entry::Program;
 use crate::kernel::FixedMap;
-use crate::parse_catalog_entry::{self, Entry};
-use crate::reference::{official, repository};
-use crate::word_list::Names as _;
+use crate::parse_catalog_entry::{self, CatalogEntry};
+use crate::reference::{official_name, repository};
+use crate::word_list::ContainsName as _;
 
 /// The built-in entries, and those that a scenario or the command line adds. The default adds none.
 ///
 /// It is immutable, and cheap to clone.
 #[derive(Clone, Default)]
 pub struct Catalog {
-    added: Option<Arc<Added>>,
+    added: Option<Arc<AddedEntries>>,
 }
 
-struct Added {
-    index: Index,
+struct AddedEntries {
+    index: RepositoryIndex,
     texts: Vec<String>,
 }
 
-/// Programs by repository, each with its variants joined in.
+/// Programs by repository, with their variants merged in.
 #[derive(Default)]
-struct Index {
+struct RepositoryIndex {
     exact: FixedMap<String, Box<Program>>,
-    patterns: Vec<(Pattern, Program)>,
+    patterns: Vec<(RepositoryPattern, Program)>,
 }
 
 /// A repository with `*` at one end or both.
-enum Pattern {
-    Begins(String),
-    Ends(String),
+enum RepositoryPattern {
+    Prefix(String),
+    Suffix(String),
     Contains(String),
 }
 
-static BUILT_IN: LazyLock<Index> = LazyLock::new(|| {
-    let mut index = Index::default();
+static BUILT_IN: LazyLock<RepositoryIndex> = LazyLock::new(|| {
+    let mut index = RepositoryIndex::default();
     for (name, text) in FILES {
         // Invariant: a test reads every built-in file.
         index.add(
-            parse_catalog_entry::program(text)
+            parse_catalog_entry::parse_program(text)
                 .unwrap_or_else(|error| panic!("{name}.ron: {error:?}")),
         );
     }
@@ -51,41 +51,43 @@ static BUILT_IN: LazyLock<Index> = LazyLock::new(|| {
 
 static UNKNOWN: LazyLock<Program> = LazyLock::new(Program::default);
 
-impl Pattern {
-    fn of(name: &str) -> Option<Pattern> {
+impl RepositoryPattern {
+    fn parse(name: &str) -> Option<RepositoryPattern> {
         let text = name.trim_matches('*').to_owned();
         match (name.starts_with('*'), name.ends_with('*')) {
             (false, false) => None,
-            (false, true) => Some(Pattern::Begins(text)),
-            (true, false) => Some(Pattern::Ends(text)),
-            (true, true) => Some(Pattern::Contains(text)),
+            (false, true) => Some(RepositoryPattern::Prefix(text)),
+            (true, false) => Some(RepositoryPattern::Suffix(text)),
+            (true, true) => Some(RepositoryPattern::Contains(text)),
         }
     }
 
     fn matches(&self, name: &str) -> bool {
         match self {
-            Pattern::Begins(text) => name.starts_with(text.as_str()),
-            Pattern::Ends(text) => name.ends_with(text.as_str()),
-            Pattern::Contains(text) => text.len() <= name.len() && name.contains(text.as_str()),
+            RepositoryPattern::Prefix(text) => name.starts_with(text.as_str()),
+            RepositoryPattern::Suffix(text) => name.ends_with(text.as_str()),
+            RepositoryPattern::Contains(text) => {
+                text.len() <= name.len() && name.contains(text.as_str())
+            }
         }
     }
 }
 
-impl Index {
+impl RepositoryIndex {
     fn add(&mut self, mut entry: Program) {
         let variants = std::mem::take(&mut entry.variants);
         for name in std::mem::take(&mut entry.repositories) {
             let mut program = entry.clone();
-            let own = variants.iter().filter(|variant| variant.repositories.has(&name));
-            own.for_each(|variant| program.join(variant));
-            match Pattern::of(&name) {
+            let matching = variants.iter().filter(|variant| variant.repositories.has(&name));
+            matching.for_each(|variant| program.join(variant));
+            match RepositoryPattern::parse(&name) {
                 Some(pattern) => self.patterns.push((pattern, program)),
                 None => drop(self.exact.insert(name, Box::new(program))),
             }
         }
     }
 
-    /// An exact name counts before a pattern, and a later entry before an earlier one.
+    /// Exact names take precedence over patterns, and later entries over earlier ones.
     fn find(&self, name: &str) -> Option<&Program> {
         self.exact.get(name).map(Box::as_ref).or_else(|| {
             let mut patterns = self.patterns.iter().rev();
@@ -98,15 +100,16 @@ impl Catalog {
     /// The catalogue without added entries.
     #[must_use]
     pub fn built_in() -> &'static Catalog {
-        static PLAIN: Catalog = Catalog { added: None };
-        &PLAIN
+        static DEFAULT: Catalog = Catalog { added: None };
+        &DEFAULT
     }
 
-    /// The built-in entries and these. An added entry replaces all that is known of its repositories.
+    /// The built-in catalogue plus `entries`. An added entry fully replaces the built-in one for its
+    /// repositories.
     #[must_use]
-    pub fn with(entries: impl IntoIterator<Item = Entry>) -> Catalog {
-        let mut added = Added { index: Index::default(), texts: Vec::new() };
-        for Entry { program, text } in entries {
+    pub fn with(entries: impl IntoIterator<Item = CatalogEntry>) -> Catalog {
+        let mut added = AddedEntries { index: RepositoryIndex::default(), texts: Vec::new() };
+        for CatalogEntry { program, text } in entries {
             added.index.add(program);
             added.texts.push(text);
         }
@@ -117,8 +120,8 @@ impl Catalog {
         self.added.as_ref().map_or(&[], |added| &added.texts)
     }
 
-    /// The program of a repository; one of which nothing is known if it has no entry.
-    pub(crate) fn named(&self, repository: &str) -> &Program {
+    /// The program of a repository, or the default program if it has no entry.
+    pub(crate) fn by_repository(&self, repository: &str) -> &Program {
         let added = self.added.as_ref().and_then(|added| added.index.find(repository));
         added.or_else(|| BUILT_IN.find(repository)).unwrap_or_else(|| &UNKNOWN)
     }
@@ -126,14 +129,18 @@ impl Catalog {
     /// The program of an image.
     #[must_use]
     pub fn program(&self, image: &str) -> &Program {
-        self.named(repository(image))
+        self.by_repository(repository(image))
     }
 
-    /// The same, where a mirror's path such as `docker/library/NAME` counts as the official image.
+    /// Like `program`, but treats a mirror path such as `docker/library/NAME` as the official image.
     #[must_use]
     pub fn mirrored(&self, image: &str) -> &Program {
         let name = repository(image);
-        self.named(if name.contains('/') { official(image).unwrap_or(name) } else { name })
+        self.by_repository(if name.contains('/') {
+            official_name(image).unwrap_or(name)
+        } else {
+            name
+        })
     }
 
     /// The program of an image, and then that of the last part of its name: `shop/nginx` is most probably
@@ -141,7 +148,7 @@ impl Catalog {
     pub fn with_origin(&self, image: &str) -> impl Iterator<Item = &Program> {
         let last = image.rsplit('/').next().unwrap_or_default();
         let last = last.split([':', '@']).next().unwrap_or_default();
-        [self.program(image), self.named(last)].into_iter()
+        [self.program(image), self.by_repository(last)].into_iter()
     }
 }
 
@@ -164,15 +171,15 @@ mod tests {
     use super::*;
     use crate::kernel::OrderedSet;
 
-    fn with(texts: &[&str]) -> Catalog {
-        Catalog::with(texts.iter().map(|text| Entry::parse(text).expect("an entry")))
+    fn catalog_with(texts: &[&str]) -> Catalog {
+        Catalog::with(texts.iter().map(|text| CatalogEntry::parse(text).expect("an entry")))
     }
 
     #[test]
-    fn every_built_in_file_is_an_entry_and_no_two_share_a_repository() {
+    fn built_in_entries_parse_and_have_unique_repositories() {
         let mut seen = OrderedSet::new();
         for (name, text) in FILES {
-            let program = parse_catalog_entry::program(text)
+            let program = parse_catalog_entry::parse_program(text)
                 .unwrap_or_else(|error| panic!("{name}: {error:?}"));
             assert!(text.contains("// Source: "), "{name} names no source");
             for repository in program.repositories {
@@ -182,19 +189,19 @@ mod tests {
     }
 
     #[test]
-    fn an_added_entry_replaces_what_is_known_of_its_repositories_only() {
-        let catalog = with(&[r#"(repositories: ["nginx"], ports: [8080])"#]);
+    fn added_entry_overrides_only_its_repositories() {
+        let catalog = catalog_with(&[r#"(repositories: ["nginx"], ports: [8080])"#]);
         assert_eq!(catalog.program("docker.io/library/nginx:1").ports, [8080]);
         assert!(catalog.program("nginx").pages.is_none());
         assert_eq!(catalog.program("httpd").ports, [80]);
         assert_eq!(Catalog::built_in().program("nginx").ports, [80]);
         assert_ne!(&catalog, Catalog::built_in());
-        assert_eq!(&with(&[]), Catalog::built_in());
+        assert_eq!(&catalog_with(&[]), Catalog::built_in());
     }
 
     #[test]
-    fn an_exact_name_counts_before_a_pattern_and_a_later_entry_before_an_earlier_one() {
-        let catalog = with(&[
+    fn exact_names_beat_patterns_and_later_entries_win() {
+        let catalog = catalog_with(&[
             r#"(repositories: ["shop/web", "shop/db"], ports: [1])"#,
             r#"(repositories: ["shop/db"], ports: [2])"#,
             r#"(repositories: ["shop/*"], ports: [3])"#,
@@ -209,10 +216,11 @@ mod tests {
 
     #[test]
     fn a_variant_extends_lists_and_replaces_other_values() {
-        let catalog = with(&[r#"(repositories: ["a", "b"], ports: [1], startup_seconds: 5,
+        let catalog =
+            catalog_with(&[r#"(repositories: ["a", "b"], ports: [1], startup_seconds: 5,
             variants: [(repositories: ["b"], ports: [2], startup_seconds: 9)])"#]);
-        let of =
+        let fields =
             |image| (catalog.program(image).ports.clone(), catalog.program(image).startup_seconds);
-        assert_eq!((of("a"), of("b")), ((vec![1], Some(5)), (vec![1, 2], Some(9))));
+        assert_eq!((fields("a"), fields("b")), ((vec![1], Some(5)), (vec![1, 2], Some(9))));
     }
 }

@@ -1,54 +1,55 @@
 //! The closed set of rules that a catalogue entry can state. `book/manual/catalog.md` is their reference.
 //!
-//! A *condition* is written as an option (`--name`, `--name=value`), a variable (`NAME`, `NAME=value`, `NAME_*`
-//! for any that begins so) or an argument (`server`; `*` for any after the first).
+//! A *condition* is an option (`--name`, `--name=value`), a variable (`NAME`, `NAME=value`, or `NAME_*` for a
+//! prefix) or an argument (`server`; `*` for any after the first).
 
 use serde::Deserialize;
 
-use crate::version_range::Versions;
-use crate::word_list::Words;
+use crate::version_range::ImageVersionRange;
+use crate::word_list::WordList;
 
 /// The usual exit code of a program that refuses to start.
-const fn failure() -> u8 {
+const fn default_exit_code() -> u8 {
     1
 }
 
-/// The user that an image names.
+/// An image's `USER`.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum User {
-    /// None, which means root.
+#[serde(rename = "User")]
+pub enum ImageUserSpec {
+    /// Unset, which means root.
     Root,
-    /// A name, whose number cannot be seen from outside.
+    /// A user name, whose UID is unknown outside the image.
     Name(String),
-    /// A number.
+    /// A numeric UID.
     Uid(u32),
 }
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct UserRule {
-    pub(crate) user: User,
+    pub(crate) user: ImageUserSpec,
     #[serde(default)]
-    pub(crate) versions: Versions,
-    /// An image of this name in a private registry may be somebody's own build.
+    pub(crate) versions: ImageVersionRange,
+    /// Applies only to public registries, because a private image with this name may be a custom build.
     #[serde(default)]
     pub(crate) public_only: bool,
 }
 
-/// What an image does without a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Runs {
-    /// It serves until somebody ends it.
+#[serde(rename = "Runs")]
+pub(crate) enum DefaultBehavior {
+    /// Runs until it is stopped.
     Server,
-    /// The same, but in a Job without ports or probes it completes like an unknown program.
+    /// Like `Server`, but completes like an unknown program in a Job without ports or probes.
     ServerOrJob,
-    /// A shell or the prompt of a language, which ends at once without input.
+    /// A shell or REPL, which exits immediately without input.
     Prompt,
 }
 
-/// What an image does with `args`.
+/// How an image handles `args`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Entrypoint {
@@ -58,7 +59,7 @@ pub(crate) enum Entrypoint {
     Absent,
 }
 
-/// What the entrypoint puts before the arguments when the first one has one of these endings.
+/// The command that the entrypoint prepends when the first argument has one of these suffixes.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ArgumentPrefix {
@@ -66,30 +67,31 @@ pub(crate) struct ArgumentPrefix {
     pub(crate) command: Vec<String>,
 }
 
-/// A server that fails without its entrypoint, which makes its data and changes the user.
+/// A server that fails without its entrypoint, which initializes its data and switches user.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct DirectStart {
     pub(crate) executables: Vec<String>,
-    /// Where its data must be already; empty: it makes them.
+    /// The data directory that must already be initialized. Empty if the server creates it.
     #[serde(default)]
     pub(crate) data: String,
-    /// It refuses to run as root, unless it is given one of these options.
+    /// The server refuses to run as root without one of these options.
     #[serde(default)]
     pub(crate) not_root_unless: Option<Vec<String>>,
-    #[serde(default = "failure")]
+    #[serde(default = "default_exit_code")]
     pub(crate) exit_code: u8,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Memory {
+#[serde(rename = "Memory")]
+pub(crate) struct MemoryRule {
     pub(crate) mebibytes: u32,
     #[serde(default)]
-    pub(crate) versions: Versions,
+    pub(crate) versions: ImageVersionRange,
 }
 
-/// The ports of images whose tag contains a word, in place of the usual ones.
+/// Ports that replace the defaults when the image tag contains `tag`.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct TagPorts {
@@ -97,7 +99,7 @@ pub(crate) struct TagPorts {
     pub(crate) ports: Vec<u16>,
 }
 
-/// A port that opens when a word, and no number, is among the settings.
+/// A port that is enabled by a keyword in the settings rather than by its number.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct PortSwitch {
@@ -105,141 +107,147 @@ pub(crate) struct PortSwitch {
     pub(crate) port: u16,
 }
 
-/// A health port that is open to other pods only when the program is told so.
+/// A health port that other pods can reach only if it is enabled.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct HealthSwitch {
     pub(crate) port: u16,
     #[serde(default)]
-    pub(crate) versions: Versions,
-    /// Whether other versions have the port open always, or never.
+    pub(crate) versions: ImageVersionRange,
+    /// Whether the port is open in all other versions.
     #[serde(default)]
     pub(crate) otherwise_open: bool,
-    /// Options and variables that open it, unless their value is `false`.
+    /// Options and variables that open the port, unless their value is `false`.
     pub(crate) opened_by: Vec<String>,
-    /// A file that is mounted here may open it, too.
+    /// A file mounted in this directory may also open the port.
     pub(crate) directory: String,
 }
 
-/// The few pages that a web server has at first.
+/// The pages that a web server serves by default.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Pages {
     pub(crate) root: String,
-    /// Where a mount may bring others: first the directory around `root`, then those of the configuration.
+    /// Directories where a mount may add pages: first the parent of `root`, then the configuration
+    /// directories.
     pub(crate) directories: Vec<String>,
     #[serde(default)]
     pub(crate) paths: Vec<String>,
     #[serde(default)]
-    pub(crate) versions: Versions,
+    pub(crate) versions: ImageVersionRange,
 }
 
-/// A server without which a program is of no use.
+/// A server that a program requires.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct Dependency {
-    /// Variables that say where it is; the first that is set counts.
+    /// Variables that hold the server's address. The first one that is set wins.
     pub(crate) variables: Vec<String>,
-    /// Where it is when nobody says so.
+    /// The default host.
     pub(crate) host: String,
-    /// 0: it is enough that its name is found.
+    /// 0 if the host name only needs to resolve.
     pub(crate) port: u16,
     pub(crate) port_variable: String,
-    /// Variables and their values with which the program needs no such server.
+    /// Variable and value pairs that remove the dependency.
     pub(crate) unless: Vec<(String, String)>,
-    /// Mounts that have only data. A file in any other mount may say where the server is.
+    /// Mounts that contain only data. Any other mount may configure the server's address.
     pub(crate) data_mounts: Vec<String>,
-    /// None: it answers every request with an error instead of exiting.
+    /// `None` if the program keeps running and fails every request.
     pub(crate) exit_code: Option<u8>,
 }
 
-/// How a program reads its options.
+/// A program's command-line option syntax.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Style {
-    /// A whole name after one dash or two, as Go's own package and MongoDB read it.
+#[serde(rename = "Style")]
+pub(crate) enum OptionStyle {
+    /// Full names after one or two dashes, as in Go's `flag` package and MongoDB.
     Whole,
-    /// Two dashes, `--no-` before what is switched off, and no letters but `-h`.
+    /// Two dashes, `--no-` for negation, and no short options except `-h`.
     Kingpin,
-    /// Two dashes, `_` for `-`, and letters after one dash.
+    /// Two dashes, `_` as an alias for `-`, and short options after one dash.
     Pflag,
-    /// The same, with words before the name: `--skip-`, `--loose-`.
+    /// Like `Pflag`, with prefixes such as `--skip-` and `--loose-`.
     Mysql,
-    /// The same, in capitals, too, and cut short where it is still clear.
+    /// Like `Mysql`, but case-insensitive and with unambiguous abbreviations.
     Mariadb,
-    /// Parts with dots between them; the names are those of Traefik.
+    /// Traefik's dot-separated option names.
     Traefik,
 }
 
-/// A program that exits when it is given an option that it does not know.
+/// The options of a program that exits on an unknown option.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Options {
+#[serde(rename = "Options")]
+pub(crate) struct OptionsRule {
     pub(crate) executables: Vec<String>,
-    /// The subcommands whose options are listed; empty: it has none.
+    /// The subcommands whose options are listed. Empty if there are none.
     #[serde(default)]
     pub(crate) subcommands: Vec<String>,
-    /// It has no other subcommands, and its entrypoint hands every word to it.
+    /// Whether the subcommand list is complete and the entrypoint passes all arguments to the program.
     #[serde(default)]
     pub(crate) no_other_subcommands: bool,
-    pub(crate) style: Style,
-    /// The versions for which the list is complete. Later ones refuse an unknown option only when it is one
-    /// letter away from a known one: then it is a typing mistake.
+    pub(crate) style: OptionStyle,
+    /// The versions for which the list is complete. For later ones, an unknown option is rejected only as a
+    /// likely typo: one character away from a known option.
     #[serde(default)]
-    pub(crate) versions: Versions,
-    #[serde(default = "failure")]
+    pub(crate) versions: ImageVersionRange,
+    #[serde(default = "default_exit_code")]
     pub(crate) exit_code: u8,
-    /// Empty: nobody has listed them.
+    /// The option names. Empty if they are not catalogued.
     #[serde(default)]
-    pub(crate) names: Words,
+    pub(crate) names: WordList,
 }
 
 /// Options or executables that some versions do not have.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Removed {
-    pub(crate) versions: Versions,
+#[serde(rename = "Removed")]
+pub(crate) struct RemovedNames {
+    pub(crate) versions: ImageVersionRange,
     pub(crate) names: Vec<String>,
 }
 
-/// What an image needs for its first start; without it, it exits with 1.
+/// The configuration required for an image's first start. Without it, the container exits with code 1.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub(crate) struct Setup {
-    /// Of each list one variable must be set.
+#[serde(rename = "Setup")]
+pub(crate) struct SetupRule {
+    /// One variable from each list must be set.
     pub(crate) variables: Vec<Vec<String>>,
-    /// Where its configuration must be mounted; empty: it has one.
+    /// The directory where configuration must be mounted. Empty if the image includes it.
     pub(crate) directory: String,
-    pub(crate) versions: Versions,
-    /// Where a file may say it instead.
+    pub(crate) versions: ImageVersionRange,
+    /// A mount at this path may provide the configuration instead.
     pub(crate) unless_mounted: String,
-    /// The line of its log that says so.
+    /// The error line in the container's log.
     pub(crate) message: String,
 }
 
 /// When all conditions of `when` hold, one of `one_of` must hold, or the program exits.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Requirement {
+#[serde(rename = "Requirement")]
+pub(crate) struct RequirementRule {
     #[serde(default)]
     pub(crate) when: Vec<String>,
     pub(crate) one_of: Vec<String>,
     #[serde(default)]
-    pub(crate) versions: Versions,
-    /// Only the image's entrypoint asks for it.
+    pub(crate) versions: ImageVersionRange,
+    /// Whether only the image's entrypoint enforces the rule.
     #[serde(default)]
     pub(crate) by_entrypoint: bool,
-    /// Where a file may say it instead.
+    /// A mount at this path may satisfy the rule instead.
     #[serde(default)]
     pub(crate) unless_mounted: String,
-    /// Variables that a `NAME_*` does not mean.
+    /// Variables excluded from `NAME_*` patterns.
     #[serde(default)]
     pub(crate) except: Vec<String>,
-    #[serde(default = "failure")]
+    #[serde(default = "default_exit_code")]
     pub(crate) exit_code: u8,
 }
 
-/// A password or a name that must not be too short or too plain.
+/// Length and complexity requirements for a password or name.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Password {
@@ -248,12 +256,12 @@ pub(crate) struct Password {
     #[serde(default)]
     pub(crate) after_slash: bool,
     pub(crate) min_length: usize,
-    /// The least number of kinds of characters: among small letters, capitals and digits; and among these
-    /// three and special characters.
+    /// The minimum number of character classes: first among lowercase, uppercase and digits, then including
+    /// special characters.
     #[serde(default)]
     pub(crate) min_kinds: (usize, usize),
     #[serde(default)]
-    pub(crate) versions: Versions,
+    pub(crate) versions: ImageVersionRange,
     #[serde(default)]
     pub(crate) when: Vec<String>,
     #[serde(default)]
@@ -261,67 +269,68 @@ pub(crate) struct Password {
     /// Files in these directories may change the rule.
     #[serde(default)]
     pub(crate) unless_mounted: Vec<String>,
-    #[serde(default = "failure")]
+    #[serde(default = "default_exit_code")]
     pub(crate) exit_code: u8,
 }
 
-/// A variable that a Service sets, and that the program takes for a setting of its own.
+/// A Service link variable that the program mistakes for one of its own settings.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct ServiceConflict {
     pub(crate) variable: String,
-    /// The names of the program, for a `command` that names it.
+    /// The program's executable names, for matching `command`.
     #[serde(default)]
     pub(crate) executables: Vec<String>,
     /// The image does not start the program by itself.
     #[serde(default)]
     pub(crate) only_by_command: bool,
-    /// Any value ends it; else only an address does (`tcp://…`).
+    /// Whether any value makes the program exit, rather than only an address (`tcp://…`).
     #[serde(default)]
     pub(crate) any_value: bool,
     #[serde(default)]
-    pub(crate) versions: Versions,
+    pub(crate) versions: ImageVersionRange,
     #[serde(default)]
     pub(crate) when: Vec<String>,
     #[serde(default)]
     pub(crate) unless: Vec<String>,
-    #[serde(default = "failure")]
+    #[serde(default = "default_exit_code")]
     pub(crate) exit_code: u8,
 }
 
-/// What an image is made from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Base {
+#[serde(rename = "Base")]
+pub(crate) enum BaseImage {
     Busybox,
     Alpine,
     Debian,
-    /// Debian with compilers and much else.
+    /// Debian with compilers and many other tools.
     BuildpackDeps,
 }
 
-/// Everything that is in an image.
+/// The complete contents of an image.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Contents {
-    pub(crate) base: Base,
-    /// Executables beside those of its base.
+#[serde(rename = "Contents")]
+pub(crate) struct ImageContents {
+    pub(crate) base: BaseImage,
+    /// Executables in addition to those of the base image.
     #[serde(default)]
-    pub(crate) executables: Words,
-    /// Names in `/` beside those that every system has.
+    pub(crate) executables: WordList,
+    /// Entries in `/` in addition to the standard ones.
     #[serde(default)]
     pub(crate) top_level: Vec<String>,
 }
 
-/// The file without which the program of an image does not start.
+/// A configuration file that the program needs in order to start.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Configuration {
-    /// Where it lies.
+    /// The file's directory.
     pub directory: String,
-    /// Its name.
+    /// The file name.
     pub file: String,
-    /// The file that it usually includes.
+    /// The file that this one usually includes.
     pub includes: String,
 }
 
@@ -330,28 +339,29 @@ pub struct Configuration {
 #[serde(deny_unknown_fields)]
 pub(crate) struct ConfigFile {
     pub(crate) executable: String,
-    /// The options that name the file; none: it is the first argument.
+    /// The options that specify the file. If empty, it is the first argument.
     #[serde(default)]
     pub(crate) options: Vec<String>,
-    /// The beginnings of the paths that the image has.
+    /// The path prefixes that exist in the image.
     #[serde(default)]
     pub(crate) in_image: Vec<String>,
-    /// What it reads when nobody names a file; empty: it does without.
+    /// The default file. Empty if none is required.
     #[serde(default)]
     pub(crate) default: String,
-    #[serde(default = "failure")]
+    #[serde(default = "default_exit_code")]
     pub(crate) exit_code: u8,
 }
 
-/// What a server writes when it starts, beside its volumes.
+/// The paths that a server writes at startup, outside its volumes.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Writes {
+#[serde(rename = "Writes")]
+pub(crate) struct StartupWrites {
     pub(crate) paths: Vec<String>,
-    /// A variable that names another place.
+    /// A variable that overrides the path.
     #[serde(default)]
     pub(crate) moved_by: String,
-    /// Where a mounted file may name other places.
+    /// A file mounted here may override the paths.
     #[serde(default)]
     pub(crate) unless_mounted: String,
     /// Only root may write there.
@@ -368,7 +378,7 @@ pub(crate) struct DataDirectory {
     /// The variable or the option that names another directory.
     #[serde(default)]
     pub(crate) moved_by: String,
-    #[serde(default = "failure")]
+    #[serde(default = "default_exit_code")]
     pub(crate) exit_code: u8,
 }
 
@@ -381,17 +391,17 @@ pub(crate) struct EmptyDirectory {
     #[serde(default)]
     pub(crate) moved_by: String,
     #[serde(default)]
-    pub(crate) versions: Versions,
+    pub(crate) versions: ImageVersionRange,
 }
 
-/// The capabilities that the entrypoint needs as root, to change the user.
+/// The capabilities that an entrypoint running as root needs to switch user.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Capabilities {
     pub(crate) names: Vec<String>,
     #[serde(default)]
-    pub(crate) versions: Versions,
-    /// The program itself needs them, so a `command` does not help.
+    pub(crate) versions: ImageVersionRange,
+    /// Whether the program itself needs them, so that overriding `command` does not help.
     #[serde(default)]
     pub(crate) with_command: bool,
 }

@@ -1,16 +1,16 @@
-//! What Prova knows of the programs in containers: a catalogue of images, and a model of the shell.
+//! Models of the programs in containers: a catalogue of images and a model of the shell.
 //!
-//! Programs are not run. The engine and the caveats ask this package how one would behave, and name no
-//! third-party image themselves. `book/manual/catalog.md` describes the entries.
+//! Programs are never executed. The engine and the caveats query this package for their behavior, and
+//! hard-code no third-party images. `book/manual/catalog.md` describes the entries.
 //!
-//! | file | what lives there |
+//! | file | contents |
 //! |---|---|
 //! | `catalog/*.ron` `built_in_catalog_files` | one entry per program; the list that embeds them |
 //! | `catalog_entry` `catalog_rule_types` `version_range` `word_list` | the fields of an entry · its rules · version ranges and word lists |
 //! | `catalog_lookup` `parse_catalog_entry` | [`Catalog`] and its matcher · reading and checking an entry |
 //! | `reference` | image references, and which of them a registry can have |
 //! | `rules` | memory, ports, users, options and rejected settings, by the entry |
-//! | `models` | what cannot be data, such as nginx's configuration; entries name it by [`Model`] |
+//! | `models` | behavior written in Rust, such as nginx's configuration; enabled by [`ProgramModel`] |
 //! | `shell` | how a container's command ends |
 //! | `container_index` `probe_outcome` | a container's place in its pod; probe outcomes |
 //!
@@ -36,7 +36,7 @@ mod word_list;
 use prova_api as api;
 use prova_kernel as kernel;
 
-pub use catalog_entry::{Model, Program};
+pub use catalog_entry::{Program, ProgramModel};
 pub use catalog_lookup::Catalog;
-pub use catalog_rule_types::{Configuration, User};
-pub use parse_catalog_entry::{Entry, EntryError, Problem};
+pub use catalog_rule_types::{Configuration, ImageUserSpec};
+pub use parse_catalog_entry::{CatalogEntry, EntryError, EntryErrorKind};

@@ -1,20 +1,20 @@
 //! The outcome of a probe.
 
-/// What a probe or a hook found.
+/// The result of a probe or lifecycle hook.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ProbeOutcome {
-    /// Good.
+    /// The probe succeeded.
     Success,
-    /// Nobody listens.
+    /// The connection was refused.
     Refused,
-    /// An answer, but a bad one.
+    /// The container reported a failure.
     Unhealthy,
-    /// No answer in time.
+    /// The probe timed out.
     TimedOut,
-    /// An HTTP server that has nothing at this path.
+    /// The HTTP path does not exist.
     NotFound,
-    /// An answer in another protocol.
+    /// The server responded in a different protocol.
     Misunderstood,
-    /// There is no such program, so that nothing was found out.
+    /// The probe could not run because its executable is missing.
     Errored,
 }

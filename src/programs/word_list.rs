@@ -3,16 +3,16 @@
 use serde::Deserialize;
 
 use crate::api::Str;
-use crate::reference::is_in;
+use crate::reference::contains_word;
 
 /// A long list of names, written as one string with white space between them.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(transparent)]
-pub(crate) struct Words(Str);
+pub(crate) struct WordList(Str);
 
-impl Words {
+impl WordList {
     pub(crate) fn has(&self, name: &str) -> bool {
-        is_in(&self.0, name)
+        contains_word(&self.0, name)
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = &str> {
@@ -25,6 +25,6 @@ impl Words {
 }
 
 /// Membership in a short list of names.
-pub(crate) trait Names {
+pub(crate) trait ContainsName {
     fn has(&self, name: &str) -> bool;
 }

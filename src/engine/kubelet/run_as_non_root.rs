@@ -4,8 +4,8 @@
 //! `verifyRunAsNonRoot`.
 
 use crate::api::Pod;
-use crate::programs::rules::user_of;
-use crate::programs::{Catalog, User};
+use crate::programs::rules::default_user;
+use crate::programs::{Catalog, ImageUserSpec};
 use crate::wire::cri::ContainerIndex;
 
 /// Checks the container's user against `runAsNonRoot`. Unknown images are assumed to be non-root.
@@ -18,13 +18,13 @@ pub(super) fn verify_run_as_non_root(
 ) -> Result<(), String> {
     let Some(user) = index.must_not_be_root(&pod.spec) else { return Ok(()) };
     let Some(container) = index.of(&pod.spec) else { return Ok(()) };
-    let message = match (user, user_of(catalog, &container.image)) {
+    let message = match (user, default_user(catalog, &container.image)) {
         (Some(0), _) => "container's runAsUser breaks non-root policy".to_owned(),
-        (Some(_), _) | (None, None | Some(User::Uid(1..))) => return Ok(()),
-        (None, Some(User::Root | User::Uid(0))) => {
+        (Some(_), _) | (None, None | Some(ImageUserSpec::Uid(1..))) => return Ok(()),
+        (None, Some(ImageUserSpec::Root | ImageUserSpec::Uid(0))) => {
             "container has runAsNonRoot and image will run as root".to_owned()
         }
-        (None, Some(User::Name(name))) => format!(
+        (None, Some(ImageUserSpec::Name(name))) => format!(
             "container has runAsNonRoot and image has non-numeric user ({name}), cannot verify user is non-root"
         ),
     };

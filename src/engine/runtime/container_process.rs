@@ -16,7 +16,7 @@ use crate::wire::node_machine_messages::{AppModel, ProxyRules};
 use super::in_pod_informers::{InPodInformers, InformerSyncState};
 
 use super::watches_required_by_image::UnsyncedBehavior;
-use crate::programs::shell::{Behavior, Need};
+use crate::programs::shell::{CommandBehavior, ServiceDependency};
 use crate::programs::{Catalog, rules};
 
 #[derive(Clone, Debug)]
@@ -27,12 +27,12 @@ pub(super) struct ContainerProcess {
     pub(super) attempt: u32,
     pub(super) model: Arc<AppModel>,
     /// The behavior derived from the container's command.
-    pub(super) behavior: Option<Box<Behavior>>,
+    pub(super) behavior: Option<Box<CommandBehavior>>,
     /// The Services that existed at creation, which determine the environment. Kept only while the command
     /// waits for a Service.
     pub(super) service_links: Option<Arc<ProxyRules>>,
     /// The Services that its command waited for, each with the container's age when it appeared.
-    pub(super) awaited: Vec<(Need, Span)>,
+    pub(super) awaited: Vec<(ServiceDependency, Span)>,
     /// The informer caches of a program that watches the API server.
     pub(super) informers: Vec<InPodInformers>,
     /// The manifest's first port, if the program listens on it. Most requests ask for that one, and the
@@ -110,11 +110,11 @@ impl ContainerProcess {
         (spec, machine_milli): (&Container, u64),
         catalog: &Catalog,
     ) -> Self {
-        let memory = model.memory.unwrap_or_else(|| rules::memory(catalog, spec));
+        let memory = model.memory.unwrap_or_else(|| rules::memory_usage(catalog, spec));
         let background = model.idle_cpu_milli;
         let first_port = spec.ports.first().map(|port| port.container_port);
         let first_open_port =
-            first_port.filter(|port| rules::listens(catalog, spec, *port).unwrap_or(true));
+            first_port.filter(|port| rules::listens_on(catalog, spec, *port).unwrap_or(true));
         ContainerProcess {
             pod,
             sandbox,
@@ -227,7 +227,7 @@ impl ContainerProcess {
         match &self.model.ports {
             Some(ports) => ports.contains(&port),
             None if self.first_open_port == Some(port) => true,
-            None => rules::listens(catalog, container, port).unwrap_or(true),
+            None => rules::listens_on(catalog, container, port).unwrap_or(true),
         }
     }
 

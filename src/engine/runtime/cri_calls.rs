@@ -194,7 +194,7 @@ impl Runtime {
         let argv = container.map(|container| container.command.iter().chain(&container.args));
         let program = argv.and_then(|mut argv| argv.next()).cloned().unwrap_or_default();
         let is_denied = pod.is_some_and(|spec| {
-            shell::is_barred(&self.config.catalog, (spec, process.index), &program)
+            shell::is_non_executable_mount(&self.config.catalog, (spec, process.index), &program)
         });
         let reason = if is_denied {
             "permission denied".to_owned()
@@ -270,7 +270,7 @@ impl Runtime {
         process.exit.stop();
         process.done.stop();
         let pod = process.pod;
-        let is_natural_exit = |behavior: &&shell::Behavior| matches!(behavior.end, shell::End::Exits(_, code) if code == end.code);
+        let is_natural_exit = |behavior: &&shell::CommandBehavior| matches!(behavior.end, shell::ProcessEnd::Exits(_, code) if code == end.code);
         let message = process.behavior.as_deref().filter(is_natural_exit);
         let message = message.and_then(|behavior| behavior.last_words.clone());
         for request in std::mem::take(&mut process.queue) {

@@ -24,18 +24,18 @@ use super::dns_resolver::{LAME_DUCK, is_cluster_dns};
 use super::endpoint_selection::EndpointSelection;
 use super::program_model_cache::{DerivedProgram, ServiceLookupLog};
 use super::sandbox::Sandbox;
-use crate::programs::rules::warms_up;
-use crate::programs::shell::{self, Behavior, Need, Term};
+use crate::programs::rules::extra_startup_time;
+use crate::programs::shell::{self, CommandBehavior, ServiceDependency, SigtermResponse};
 
 /// Applies a command's behavior to a model. The program starts `delay` after the container.
-fn apply_behavior(behavior: &Behavior, base: &AppModel, delay: Span) -> AppModel {
+fn apply_behavior(behavior: &CommandBehavior, base: &AppModel, delay: Span) -> AppModel {
     let mut model = base.clone();
     match behavior.end {
-        shell::End::Exits(after, code) => {
+        shell::ProcessEnd::Exits(after, code) => {
             (model.runs_for, model.exit_code) = (Some(delay + after), code);
         }
-        shell::End::Never => model.runs_for = None,
-        shell::End::Unknown(after) => {
+        shell::ProcessEnd::Never => model.runs_for = None,
+        shell::ProcessEnd::Unknown(after) => {
             let after = delay + after;
             model.runs_for = model.runs_for.map(|span| span + after);
             model.listens_after += after;
@@ -43,16 +43,16 @@ fn apply_behavior(behavior: &Behavior, base: &AppModel, delay: Span) -> AppModel
         }
     }
     if let Some(after) = behavior.serves
-        && !matches!(behavior.end, shell::End::Unknown(_))
+        && !matches!(behavior.end, shell::ProcessEnd::Unknown(_))
     {
         // In `prepare; nc -lk 8080`, nothing listens until `prepare` finishes.
         model.listens_after += delay + after;
         model.ready_after += delay + after;
     }
     match behavior.term {
-        Term::Unknown => {}
-        Term::Nothing => model.ignores_sigterm = true,
-        Term::Ends(span, code) => (model.stops_after, model.stop_code) = (span, code),
+        SigtermResponse::Unknown => {}
+        SigtermResponse::Nothing => model.ignores_sigterm = true,
+        SigtermResponse::Ends(span, code) => (model.stops_after, model.stop_code) = (span, code),
     }
     model.memory = behavior.load.memory.or(model.memory);
     model.idle_cpu_milli = behavior.load.cpu_milli.unwrap_or(model.idle_cpu_milli);
@@ -67,7 +67,7 @@ fn apply_behavior(behavior: &Behavior, base: &AppModel, delay: Span) -> AppModel
 }
 
 /// The Service that `need` refers to, relative to the pod's namespace.
-fn service_of(need: &Need, namespace: &Str) -> ObjectKey {
+fn service_of(need: &ServiceDependency, namespace: &Str) -> ObjectKey {
     ObjectKey::new(need.namespace.as_deref().unwrap_or(namespace), need.service.as_str())
 }
 
@@ -137,7 +137,7 @@ impl Runtime {
         &self,
         pod: &Pod,
         index: ContainerIndex,
-        (behavior, delay): (Option<&Behavior>, Span),
+        (behavior, delay): (Option<&CommandBehavior>, Span),
     ) -> Arc<AppModel> {
         let base = self.default_model(pod, index);
         let model = behavior.map(|behavior| Arc::new(apply_behavior(behavior, base, delay)));
@@ -145,13 +145,13 @@ impl Runtime {
         let container = index.of(&pod.spec);
         let ports = container
             .filter(|_| behavior.is_none_or(|behavior| behavior.serves.is_some()))
-            .and_then(|container| shell::ports(&self.config.catalog, container));
+            .and_then(|container| shell::known_ports(&self.config.catalog, container));
         let model = match ports {
             Some(ports) => Arc::new(AppModel { ports: Some(ports.into()), ..(*model).clone() }),
             None => model,
         };
         let delay = container
-            .map(|container| warms_up(&self.config.catalog, container))
+            .map(|container| extra_startup_time(&self.config.catalog, container))
             .filter(|delay| *delay > Span::ZERO);
         let model = match delay {
             Some(delay) => Arc::new(AppModel {
@@ -191,8 +191,12 @@ impl Runtime {
 
     /// The model of a long-running container whose dependencies are all reachable.
     pub(super) fn steady_state_model(&self, pod: &Pod, index: ContainerIndex) -> AppModel {
-        let behavior =
-            shell::course(&self.config.catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
+        let behavior = shell::predict_behavior(
+            &self.config.catalog,
+            (&pod.spec, index),
+            &pod.metadata,
+            &|_| Some(true),
+        );
         (*self.build_model(pod, index, (behavior.as_ref(), Span::ZERO))).clone()
     }
 
@@ -208,7 +212,8 @@ impl Runtime {
             &apps.init
         } else if pod.spec.restart_policy == RestartPolicy::Always
             || is_sidecar
-            || container.is_some_and(|container| shell::serves(&self.config.catalog, container))
+            || container
+                .is_some_and(|container| shell::is_long_running(&self.config.catalog, container))
         {
             &apps.server
         } else {
@@ -223,7 +228,7 @@ impl Runtime {
         pod: &Pod,
         index: ContainerIndex,
         (rules, lookups): (&ProxyRules, &ServiceLookupLog),
-    ) -> Option<Behavior> {
+    ) -> Option<CommandBehavior> {
         let links = |name: &str| {
             let found = linked_service(rules, pod, name);
             if found.is_some() {
@@ -233,22 +238,26 @@ impl Runtime {
             }
             found
         };
-        let links: Option<shell::Links<'_>> =
+        let links: Option<shell::ServiceLinks<'_>> =
             if has_service_rules(rules) { Some(&links) } else { None };
         let container = (&*pod.spec, index);
         let results = Cell::new(Vec::new());
-        let check = |need: &Need| {
+        let check = |need: &ServiceDependency| {
             lookups.record_result();
             let found = self.can_reach(need, pod);
-            let mut entries: Vec<(Need, Option<bool>)> = results.take();
+            let mut entries: Vec<(ServiceDependency, Option<bool>)> = results.take();
             if !entries.iter().any(|(other, _)| other == need) {
                 entries.push((need.clone(), found));
             }
             results.set(entries);
             found
         };
-        let mut behavior =
-            shell::course_among(&self.config.catalog, container, &pod.metadata, (&check, links))?;
+        let mut behavior = shell::predict_behavior_with_links(
+            &self.config.catalog,
+            container,
+            &pod.metadata,
+            (&check, links),
+        )?;
         if behavior.in_vain.is_some() {
             behavior.heard = results.into_inner();
         }
@@ -258,10 +267,10 @@ impl Runtime {
     /// Whether a pod on this node can resolve or connect to a Service, or `None` if unknown.
     ///
     /// Simplified: this node's rules are used in place of the cluster DNS.
-    pub(super) fn can_reach(&self, need: &Need, pod: &Pod) -> Option<bool> {
+    pub(super) fn can_reach(&self, need: &ServiceDependency, pod: &Pod) -> Option<bool> {
         let namespace = &pod.metadata.namespace;
         let service = service_of(need, namespace);
-        if need.service == shell::HERE {
+        if need.service == shell::LOCALHOST {
             return None;
         }
         if self.rules.policies().is_some_and(|policies| policies.bars_names(pod).is_some()) {
@@ -329,10 +338,10 @@ impl Runtime {
         {
             return true;
         }
-        let has_appeared = |(need, found): &&(Need, Option<bool>)| {
+        let has_appeared = |(need, found): &&(ServiceDependency, Option<bool>)| {
             *found == Some(false) && self.can_reach(need, &pod) != Some(false)
         };
-        let appeared: Vec<Need> =
+        let appeared: Vec<ServiceDependency> =
             results.iter().filter(has_appeared).map(|(need, _)| need.clone()).collect();
         // Its environment stays as it was.
         let links = process.service_links.clone().unwrap_or_else(|| self.rules.clone());

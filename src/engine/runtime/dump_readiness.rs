@@ -27,8 +27,11 @@ fn containers(pod: &Pod) -> impl Iterator<Item = &Container> {
 
 /// Whether the image or the command suggests that a container fails, even with every Service there.
 pub(super) fn is_guessed_to_fail(catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> bool {
-    let behavior = shell::course(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
-    behavior.is_some_and(|behavior| matches!(behavior.end, shell::End::Exits(_, code) if code != 0))
+    let behavior =
+        shell::predict_behavior(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
+    behavior.is_some_and(
+        |behavior| matches!(behavior.end, shell::ProcessEnd::Exits(_, code) if code != 0),
+    )
 }
 
 /// Whether `new` has every variable of `old`. The kubelet has resolved those of `new` that refer to objects.

@@ -13,7 +13,7 @@ use super::container_process::ContainerProcess;
 use super::handler_specs::{self, HookAction};
 use super::sandbox::Sandbox;
 use super::steady_probes::STEADY_WAIT_MAX;
-use crate::programs::shell::{self, Files, Need, ServiceLookup};
+use crate::programs::shell::{self, FileChanges, ServiceDependency, ServiceLookup};
 
 impl Runtime {
     fn process_and_sandbox(&self, id: ContainerId) -> Option<(&ContainerProcess, &Sandbox)> {
@@ -29,8 +29,8 @@ impl Runtime {
     ) {
         let Some((process, sandbox)) = self.process_and_sandbox(container) else { return };
         let asks_service = Cell::new(false);
-        let lookup = |need: &Need| {
-            asks_service.set(asks_service.get() || need.service != shell::HERE);
+        let lookup = |need: &ServiceDependency| {
+            asks_service.set(asks_service.get() || need.service != shell::LOCALHOST);
             self.can_reach_from(sandbox, need)
         };
         let (delay, outcome) = self.evaluate_probe(cx.now(), (process, sandbox), request, &lookup);
@@ -66,8 +66,16 @@ impl Runtime {
             let probe =
                 handler_specs::probe(container?, request.0).filter(|_| !process.known_healthy)?;
             let age = now.since(process.running_since()?);
-            shell::refuses(&self.config.catalog, (spec, process.index), probe)
-                .or_else(|| shell::falters(&self.config.catalog, (container?, age), probe, lookup))
+            shell::known_probe_failure(&self.config.catalog, (spec, process.index), probe).or_else(
+                || {
+                    shell::runtime_probe_failure(
+                        &self.config.catalog,
+                        (container?, age),
+                        probe,
+                        lookup,
+                    )
+                },
+            )
         };
         if closed {
             (Span::ZERO, ProbeOutcome::Refused)
@@ -108,8 +116,8 @@ impl Runtime {
     }
 
     /// Whether a command in a running container can reach a Service or a port of its own pod.
-    fn can_reach_from(&self, sandbox: &Sandbox, need: &Need) -> Option<bool> {
-        if need.service != shell::HERE {
+    fn can_reach_from(&self, sandbox: &Sandbox, need: &ServiceDependency) -> Option<bool> {
+        if need.service != shell::LOCALHOST {
             return self.can_reach(need, &sandbox.pod);
         }
         let port = need.port?;
@@ -168,14 +176,19 @@ fn program_files(
     process: &ContainerProcess,
     spec: &PodSpec,
     now: SimTime,
-) -> Files {
+) -> FileChanges {
     let (behavior, since) = (process.behavior.as_ref(), process.running_since());
     let files = behavior.zip(since).map(|(behavior, since)| behavior.files.after(now.since(since)));
-    files.unwrap_or_else(|| Files::at_start(catalog, spec, process.index))
+    files.unwrap_or_else(|| FileChanges::at_start(catalog, spec, process.index))
 }
 
 /// Like `program_files`, but allows for unknown files written by a postStart hook.
-fn files_of(catalog: &Catalog, process: &ContainerProcess, spec: &PodSpec, now: SimTime) -> Files {
+fn files_of(
+    catalog: &Catalog,
+    process: &ContainerProcess,
+    spec: &PodSpec,
+    now: SimTime,
+) -> FileChanges {
     let hook = process.index.of(spec).and_then(|container| container.post_start());
     let others = hook.is_some_and(|hook| hook.exec.is_some());
     program_files(catalog, process, spec, now).and_others(others)
@@ -192,7 +205,7 @@ fn exec_probe_outcome(
         return result;
     }
     let files = files_of(catalog, process, spec, now);
-    match shell::beside(catalog, (spec, process.index), command, files, lookup) {
+    match shell::predict_exec(catalog, (spec, process.index), command, files, lookup) {
         (None, _) => (timeout, ProbeOutcome::TimedOut),
         (Some(duration), _) if duration > timeout => (timeout, ProbeOutcome::TimedOut),
         (Some(_), Some(shell::NOT_STARTED)) => (Span::ZERO, ProbeOutcome::Errored),

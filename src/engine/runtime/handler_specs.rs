@@ -6,7 +6,7 @@ use crate::api::{Container, PodSpec};
 use crate::kernel::Span;
 use crate::programs::Catalog;
 use crate::programs::rules::probe_port;
-use crate::programs::shell::{self, Files};
+use crate::programs::shell::{self, FileChanges};
 use crate::wire::cri::{ContainerIndex, HookKind, ProbeKind};
 
 /// The probe of one kind, if the container has it.
@@ -44,7 +44,7 @@ pub(super) fn hook(
     catalog: &Catalog,
     (spec, index): (&PodSpec, ContainerIndex),
     kind: HookKind,
-    files: Files,
+    files: FileChanges,
 ) -> Option<HookAction> {
     let container = index.of(spec)?;
     let handler = match kind {
@@ -53,7 +53,8 @@ pub(super) fn hook(
     };
     Some(match handler? {
         LifecycleHandler { exec: Some(ExecAction { command }), .. } => {
-            let (duration, code) = shell::beside(catalog, (spec, index), command, files, &|_| None);
+            let (duration, code) =
+                shell::predict_exec(catalog, (spec, index), command, files, &|_| None);
             HookAction::Exec(duration.unwrap_or(Span::MAX), code.is_none_or(|code| code == 0))
         }
         // Simplified: requests to other hosts always succeed.

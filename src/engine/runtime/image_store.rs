@@ -2,7 +2,7 @@
 
 use crate::api::{Str, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
-use crate::programs::reference::{absent, unfetchable};
+use crate::programs::reference::{permanent_pull_error, public_pull_error};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerIndex, PulledImage, RuntimeReply};
 use crate::wire::node_machine_messages::{RuntimeIn, RuntimeTimer};
@@ -104,8 +104,8 @@ impl Runtime {
         let is_configured = lookup_by_image(&self.config.images.by_name, image).is_some()
             || lookup_by_image(&self.config.apps.by_image, image).is_some();
         let needs_registry = self.config.images.public && !self.images.contains(image);
-        let absent = || absent(image).filter(|_| needs_registry);
-        unfetchable(image).or_else(absent).filter(|_| !is_configured)
+        let absent = || public_pull_error(image).filter(|_| needs_registry);
+        permanent_pull_error(image).or_else(absent).filter(|_| !is_configured)
     }
 
     pub(super) fn image_status(

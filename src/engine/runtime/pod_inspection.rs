@@ -4,7 +4,7 @@ use crate::api::service::dns_service;
 use crate::api::{Pod, Str};
 use crate::kernel::{SimTime, Span};
 use crate::programs::Catalog;
-use crate::programs::shell::{self, Behavior, Need};
+use crate::programs::shell::{self, CommandBehavior, ServiceDependency};
 use crate::wire::cri::{ContainerId, ContainerIndex, RunState};
 use crate::wire::network_policy_table::ConnectionSource;
 use crate::wire::node_machine_messages::{ProxyRules, ServiceRules, TargetEndpoint};
@@ -26,9 +26,9 @@ pub struct ContainerRun<'r> {
     pub attempt: u32,
     pub state: RunState,
     /// The behavior of the command, or `None` if the image determines it.
-    pub behavior: Option<&'r Behavior>,
+    pub behavior: Option<&'r CommandBehavior>,
     /// The Services that it waited for, each with the container's age when it appeared.
-    pub awaited: &'r [(Need, Span)],
+    pub awaited: &'r [(ServiceDependency, Span)],
     /// The known images.
     pub catalog: &'r Catalog,
 }
@@ -36,7 +36,7 @@ pub struct ContainerRun<'r> {
 impl ContainerRun<'_> {
     /// Whether its command found a Service when the container had this age.
     #[must_use]
-    pub fn service_was_reachable(&self, need: &Need, age: Span) -> Option<bool> {
+    pub fn service_was_reachable(&self, need: &ServiceDependency, age: Span) -> Option<bool> {
         if self.awaited.iter().any(|(other, appeared)| other == need && age < *appeared) {
             return Some(false);
         }
@@ -44,7 +44,7 @@ impl ContainerRun<'_> {
         let result = self
             .behavior
             .and_then(|behavior| behavior.heard.iter().find(|(other, _)| other == need));
-        result.map_or((need.service != shell::HERE).then_some(true), |(_, found)| *found)
+        result.map_or((need.service != shell::LOCALHOST).then_some(true), |(_, found)| *found)
     }
 }
 

@@ -11,10 +11,10 @@ use crate::kernel::Shared;
 use crate::wire::cri::ContainerIndex;
 use crate::wire::node_machine_messages::AppModel;
 
-use crate::programs::shell::Behavior;
+use crate::programs::shell::CommandBehavior;
 
 /// A container's application model and the behavior of its command.
-pub(super) type DerivedProgram = (Arc<AppModel>, Option<Box<Behavior>>);
+pub(super) type DerivedProgram = (Arc<AppModel>, Option<Box<CommandBehavior>>);
 
 /// A container of a pod, and whether its machine knows of any Service yet.
 pub(super) type ProgramKey<'p> = (&'p Pod, ContainerIndex, bool);

@@ -49,8 +49,10 @@ impl Runtime {
                 .is_none_or(|behavior| behavior.files.after(age) == behavior.files);
         }
         // A program that degrades with age does not recover.
-        shell::falters(&self.config.catalog, (container, Span::MAX), probe, &|_| Some(false))
-            .is_none()
+        shell::runtime_probe_failure(&self.config.catalog, (container, Span::MAX), probe, &|_| {
+            Some(false)
+        })
+        .is_none()
     }
 
     pub(super) fn report_steady_probe(

@@ -6,7 +6,7 @@ use crate::api::pod_probes::Probe;
 use crate::api::{ConditionStatus, Job, Kind, Object, ObjectMeta, PodPhase};
 use crate::kernel::OrderedSet;
 use crate::kernel::Span as TimeSpan;
-use crate::programs::reference::absent;
+use crate::programs::reference::public_pull_error;
 use crate::programs::{Catalog, shell};
 use crate::scenario::caveats::container_commands::is_built_in_name;
 use crate::scenario::caveats::object_index::ObjectIndex;
@@ -103,7 +103,7 @@ fn default_cluster(manifests: &[Manifest]) -> Cluster {
     let objects = manifests.iter().flat_map(|manifest| &manifest.objects);
     let specs = objects.filter_map(|item| item.object.pod_spec());
     let mut all = specs.flat_map(|spec| spec.init_containers.iter().chain(&*spec.containers));
-    if all.any(|container| absent(&container.image).is_some()) {
+    if all.any(|container| public_pull_error(&container.image).is_some()) {
         let yes = Spanned::bare(Scalar("true".to_owned()));
         cluster.settings.insert(Spanned::bare(PUBLIC_REGISTRY_SETTING.to_owned()), yes);
     }
@@ -161,10 +161,10 @@ fn last_predicted_event(catalog: &Catalog, object: &Object) -> Option<TimeSpan> 
     let meta = ObjectMeta::default();
     let end_of = |index: u16| {
         let behavior =
-            shell::course(catalog, (spec, ContainerIndex(index)), &meta, &|_| Some(true));
+            shell::predict_behavior(catalog, (spec, ContainerIndex(index)), &meta, &|_| Some(true));
         match behavior.map(|behavior| behavior.end) {
-            Some(shell::End::Exits(after, code)) => Some((after, code)),
-            Some(shell::End::Never | shell::End::Unknown(_)) | None => None,
+            Some(shell::ProcessEnd::Exits(after, code)) => Some((after, code)),
+            Some(shell::ProcessEnd::Never | shell::ProcessEnd::Unknown(_)) | None => None,
         }
     };
     let deadline = |seconds: i64| TimeSpan::secs(u64::try_from(seconds).unwrap_or_default());
@@ -309,7 +309,7 @@ fn has_idle_pods_only(object: &Object, all: &ObjectIndex<'_>) -> bool {
 fn job_can_finish(catalog: &Catalog, job: &Job, all: Option<&ObjectIndex<'_>>) -> bool {
     let spec = &job.spec.template.spec;
     let meta = &job.metadata;
-    let exists = |need: &shell::Need| {
+    let exists = |need: &shell::ServiceDependency| {
         let namespace = need.namespace.as_deref().unwrap_or(&meta.namespace);
         let is_defined = |all: &ObjectIndex<'_>| {
             all.find_by_name(Kind::Service, (namespace, need.service.as_str())).is_some()
@@ -319,8 +319,10 @@ fn job_can_finish(catalog: &Catalog, job: &Job, all: Option<&ObjectIndex<'_>>) -
     let first = spec.init_containers.len();
     spec.containers.iter().zip(first..).all(|(container, index)| {
         let Ok(index) = u16::try_from(index) else { return true };
-        let behavior = shell::course(catalog, (spec, ContainerIndex(index)), meta, &exists);
-        let never = behavior.as_ref().is_some_and(|behavior| behavior.end == shell::End::Never);
+        let behavior =
+            shell::predict_behavior(catalog, (spec, ContainerIndex(index)), meta, &exists);
+        let never =
+            behavior.as_ref().is_some_and(|behavior| behavior.end == shell::ProcessEnd::Never);
         !never && (behavior.is_some() || !shell::is_server(catalog, container))
     })
 }

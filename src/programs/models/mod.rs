@@ -1,6 +1,7 @@
-//! Knowledge of single programs that cannot be data. An entry turns it on by a [`Model`](crate::Model).
+//! Program-specific behavior that cannot be expressed as data. An entry enables it with a
+//! [`Model`](crate::Model).
 //!
-//! Models of a few lines stand beside the rule that they refine; search for `Model::`.
+//! Short models are defined next to the rule that they refine; search for `Model::`.
 
 pub mod nginx_config_parser;
 mod nginx_directive_contexts;

@@ -7,34 +7,34 @@
 
 use crate::api::pod_volumes::VolumeMount;
 
-/// Where a file is read.
+/// The context in which nginx reads a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum DirectiveContext {
     /// `nginx.conf` itself.
     Main,
-    /// Inside its `http`.
+    /// Inside the `http` block.
     Http,
-    /// Wherever somebody includes it.
+    /// Unknown: the file may be included anywhere.
     Anywhere,
 }
 
-impl Place {
-    /// Where a file with this path in its volume comes to lie.
+impl DirectiveContext {
+    /// The context of the file at `path` in a mounted volume.
     #[must_use]
-    pub fn of(mount: &VolumeMount, path: &str) -> Self {
+    pub fn for_mounted_file(mount: &VolumeMount, path: &str) -> Self {
         let folder = mount.mount_path.trim_end_matches('/');
-        let whole =
+        let full_path =
             if mount.sub_path.is_empty() { format!("{folder}/{path}") } else { folder.to_owned() };
-        match whole.strip_prefix("/etc/nginx/") {
-            Some("nginx.conf") => Place::Main,
-            Some(rest) if rest.starts_with("conf.d/") => Place::Http,
-            _ => Place::Anywhere,
+        match full_path.strip_prefix("/etc/nginx/") {
+            Some("nginx.conf") => DirectiveContext::Main,
+            Some(rest) if rest.starts_with("conf.d/") => DirectiveContext::Http,
+            _ => DirectiveContext::Anywhere,
         }
     }
 }
 
-/// What may stand outside of all brackets in `nginx.conf`.
-const MAIN: &[&str] = &[
+/// The directives allowed at the top level of `nginx.conf`.
+const MAIN_DIRECTIVES: &[&str] = &[
     "daemon",
     "debug_points",
     "env",
@@ -65,52 +65,52 @@ const MAIN: &[&str] = &[
     "worker_shutdown_timeout",
     "working_directory",
 ];
-/// Those of them that may stand in `http`, too.
+/// The top-level directives that are also allowed in `http`.
 const ALSO_IN_HTTP: [&str; 2] = ["error_log", "include"];
 
-/// The first directive that nginx does not take where it stands, or the section that is missing.
+/// The first directive that is not allowed in its context, or the missing section.
 #[must_use]
-pub fn misplaced(text: &str, place: Place) -> Option<String> {
-    let names = outermost(text)?;
-    let has = |name: &str| names.iter().any(|own| own == name);
+pub fn find_misplaced_directive(text: &str, context: DirectiveContext) -> Option<String> {
+    let names = top_level_directives(text)?;
+    let has = |name: &str| names.iter().any(|other| other == name);
     let is_wrong = |name: &&String| {
-        let in_main = MAIN.contains(&name.as_str());
-        match place {
-            // A module may bring sections of its own.
-            Place::Main => !in_main && !has("load_module") && !has("include"),
-            Place::Http => in_main && !ALSO_IN_HTTP.contains(&name.as_str()),
-            Place::Anywhere => false,
+        let in_main = MAIN_DIRECTIVES.contains(&name.as_str());
+        match context {
+            // A module can define additional sections.
+            DirectiveContext::Main => !in_main && !has("load_module") && !has("include"),
+            DirectiveContext::Http => in_main && !ALSO_IN_HTTP.contains(&name.as_str()),
+            DirectiveContext::Anywhere => false,
         }
     };
-    let lacks_events = place == Place::Main && !has("events") && !has("include");
+    let lacks_events = context == DirectiveContext::Main && !has("events") && !has("include");
     names.iter().find(is_wrong).cloned().or_else(|| lacks_events.then(|| "events".to_owned()))
 }
 
-/// The names of the directives outside of all brackets; none when the brackets do not match.
-fn outermost(text: &str) -> Option<Vec<String>> {
+/// The names of the top-level directives, or `None` if the braces are unbalanced.
+fn top_level_directives(text: &str) -> Option<Vec<String>> {
     let mut names = Vec::new();
     let (mut depth, mut quote, mut escaped) = (0_usize, None, false);
     let mut statement = String::new();
-    for letter in text.chars() {
+    for ch in text.chars() {
         let was_escaped = escaped;
-        escaped = letter == '\\' && !was_escaped;
-        match (quote, letter) {
+        escaped = ch == '\\' && !was_escaped;
+        match (quote, ch) {
             _ if was_escaped => {}
-            (Some(own), _) if letter == own => quote = None,
-            (None, '"' | '\'') => quote = Some(letter),
+            (Some(open), _) if ch == open => quote = None,
+            (None, '"' | '\'') => quote = Some(ch),
             (None, ';' | '{') => {
                 let name = statement.split_whitespace().next().unwrap_or_default();
                 if depth == 0 && !name.is_empty() {
                     names.push(name.to_owned());
                 }
                 statement.clear();
-                depth += usize::from(letter == '{');
+                depth += usize::from(ch == '{');
             }
             (None, '}') => {
                 depth = depth.checked_sub(1)?;
                 statement.clear();
             }
-            _ if depth == 0 => statement.push(letter),
+            _ if depth == 0 => statement.push(ch),
             _ => {}
         }
     }
@@ -122,22 +122,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn directives_have_their_files() {
-        let rows = [
-            ("events {} http { server { listen 80; } }", Place::Main, None),
-            ("server { listen 80; }", Place::Main, Some("server")),
-            ("http { server { listen 80; } }", Place::Main, Some("events")),
-            ("events {} htp { }", Place::Main, Some("htp")),
-            ("load_module x.so; events {} rtmp { }", Place::Main, None),
-            ("events {} http { log_format a '{ \"x\": 1 '; }", Place::Main, None),
-            ("server { listen 80; }", Place::Http, None),
-            ("upstream a { server b; } gzip on;", Place::Http, None),
-            ("events {} http { }", Place::Http, Some("events")),
-            ("http { }", Place::Anywhere, None),
-            ("server { ", Place::Main, None),
+    fn misplaced_directives_are_detected() {
+        let cases = [
+            ("events {} http { server { listen 80; } }", DirectiveContext::Main, None),
+            ("server { listen 80; }", DirectiveContext::Main, Some("server")),
+            ("http { server { listen 80; } }", DirectiveContext::Main, Some("events")),
+            ("events {} htp { }", DirectiveContext::Main, Some("htp")),
+            ("load_module x.so; events {} rtmp { }", DirectiveContext::Main, None),
+            ("events {} http { log_format a '{ \"x\": 1 '; }", DirectiveContext::Main, None),
+            ("server { listen 80; }", DirectiveContext::Http, None),
+            ("upstream a { server b; } gzip on;", DirectiveContext::Http, None),
+            ("events {} http { }", DirectiveContext::Http, Some("events")),
+            ("http { }", DirectiveContext::Anywhere, None),
+            ("server { ", DirectiveContext::Main, None),
         ];
-        for (text, place, wrong) in rows {
-            assert_eq!(misplaced(text, place).as_deref(), wrong, "{text} {place:?}");
+        for (text, context, expected) in cases {
+            assert_eq!(
+                find_misplaced_directive(text, context).as_deref(),
+                expected,
+                "{text} {context:?}"
+            );
         }
     }
 }

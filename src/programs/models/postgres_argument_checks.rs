@@ -1,28 +1,31 @@
 //! PostgreSQL's settings as given on its command line.
 
-use super::postgres_settings_table::{BROKEN, FIXED, GONE, Row, SINCE, SWITCHES, WHOLE, WORDS};
-use crate::reference::{is_in, is_slip, version};
-use crate::word_list::Words;
+use super::postgres_settings_table::{
+    ADDED_IN, BOOL_SETTINGS, ENUM_SETTINGS, INTEGER_SETTINGS, NumericSettings, READ_ONLY_SETTINGS,
+    REAL_SETTINGS, REMOVED_IN,
+};
+use crate::reference::{contains_word, is_typo_of, version};
+use crate::word_list::WordList;
 
-/// The first version of PostgreSQL whose settings are all in its entry.
-const FIRST: u32 = 12;
-/// The first version that may have settings which are not in the list. From there on an unknown name is
-/// refused only when it is one letter away from a known one: then it is a typing mistake.
-const NEXT: u32 = 19;
-/// Older names that it still takes.
+/// The oldest PostgreSQL version whose settings are all in the catalogue.
+const FIRST_KNOWN_VERSION: u32 = 12;
+/// The first version that may have unlisted settings. From then on, an unknown name is rejected only as a
+/// likely typo: one character away from a known name.
+const FIRST_UNKNOWN_VERSION: u32 = 19;
+/// Old setting names that are still accepted.
 /// Source: postgres/postgres:src/backend/utils/misc/guc.c `map_old_guc_names`.
 const ALIASES: &str = "sort_mem vacuum_mem";
-/// Settings that have an option of one letter.
+/// The single-letter options and their settings.
 /// Source: postgres/postgres:src/backend/postmaster/postmaster.c `PostmasterMain`.
-const LETTERS: [(&str, &str); 4] =
+const SHORT_OPTIONS: [(&str, &str); 4] =
     [("-B", "shared_buffers"), ("-N", "max_connections"), ("-S", "work_mem"), ("-p", "port")];
-/// What may follow two dashes and is no setting.
+/// Long options that are not settings.
 /// Source: postgres/postgres:src/backend/main/main.c.
-const TASKS: &str = "boot check describe-config help single version";
-/// What stands for on and off.
+const MODE_OPTIONS: &str = "boot check describe-config help single version";
+/// The accepted boolean spellings.
 /// Source: postgres/postgres:src/backend/utils/adt/bool.c `parse_bool_with_len`.
-const ON_OFF: &str = "true yes on 1 false no off 0";
-/// Its units of memory \[bytes\] and of time \[µs\]: Kubernetes has others.
+const BOOLEAN_VALUES: &str = "true yes on 1 false no off 0";
+/// PostgreSQL's memory units in bytes and time units in µs, which differ from Kubernetes' units.
 /// Source: postgres/postgres:src/backend/utils/misc/guc.c `memory_unit_conversion_table`,
 /// `time_unit_conversion_table`.
 const UNITS: [&[(&str, f64)]; 2] = [
@@ -37,30 +40,33 @@ const UNITS: [&[(&str, f64)]; 2] = [
     &[("us", 1.0), ("ms", 1e3), ("s", 1e6), ("min", 6e7), ("h", 3.6e9), ("d", 8.64e10)],
 ];
 
-/// Whether a server is told a setting that its version does not have, or a value that the setting does
-/// not take: `-c NAME=VALUE`, `--NAME=VALUE`. The list `settings` has all names.
-pub(crate) fn has_bad_setting(settings: &Words, tag: &str, words: &[&str]) -> bool {
-    let version = major(tag);
-    if version.is_some_and(|own| own < FIRST) {
+/// Whether a `-c NAME=VALUE` or `--NAME=VALUE` argument has a setting unknown to this version or an invalid
+/// value. `settings` lists all names.
+pub(crate) fn has_bad_setting(settings: &WordList, tag: &str, args: &[&str]) -> bool {
+    let version = major_version(tag);
+    if version.is_some_and(|major| major < FIRST_KNOWN_VERSION) {
         return false;
     }
     let is_bad = |setting: &str| match setting.split_once('=') {
         _ if setting.contains('$') => false,
-        Some((name, value)) => is_refused(settings, version, (name, value)),
+        Some((name, value)) => is_setting_rejected(settings, version, (name, value)),
         None => true,
     };
-    let mut words = words.iter();
-    while let Some(word) = words.next() {
-        let letter = LETTERS.iter().find(|(own, _)| own == word);
-        let is_wrong = if let Some((_, name)) = letter {
-            words.next().is_some_and(|value| is_bad(&format!("{name}={value}")))
-        } else if *word == "-c" {
-            words.next().is_some_and(|own| is_bad(own))
-        } else if let Some(close) = word.strip_prefix("-c") {
-            // `"-c fsync=off"` as one word: the space belongs to the name, and no setting has such a name.
-            is_bad(close)
+    let mut args = args.iter();
+    while let Some(arg) = args.next() {
+        let short = SHORT_OPTIONS.iter().find(|(flag, _)| flag == arg);
+        let is_wrong = if let Some((_, name)) = short {
+            args.next().is_some_and(|value| is_bad(&format!("{name}={value}")))
+        } else if *arg == "-c" {
+            args.next().is_some_and(|setting| is_bad(setting))
+        } else if let Some(attached) = arg.strip_prefix("-c") {
+            // If `"-c fsync=off"` is a single argument, the space becomes part of the name, which is then
+            // unknown.
+            is_bad(attached)
         } else {
-            let long = word.strip_prefix("--").filter(|own| !own.is_empty() && !is_in(TASKS, own));
+            let long = arg
+                .strip_prefix("--")
+                .filter(|option| !option.is_empty() && !contains_word(MODE_OPTIONS, option));
             long.is_some_and(is_bad)
         };
         if is_wrong {
@@ -70,89 +76,96 @@ pub(crate) fn has_bad_setting(settings: &Words, tag: &str, words: &[&str]) -> bo
     false
 }
 
-/// The version of PostgreSQL in an image: `16`, `16-3.4`, `2.14.2-pg16`; the largest number for
-/// `latest`, none where the tag does not tell.
-fn major(tag: &str) -> Option<u32> {
+/// The major version in a tag such as `16`, `16-3.4` or `2.14.2-pg16`. The maximum for `latest`; `None` if
+/// unknown.
+fn major_version(tag: &str) -> Option<u32> {
     let mut parts = tag.split(['-', '.']);
-    let told = parts.find_map(|own| own.strip_prefix("pg")?.parse::<u32>().ok());
-    // A digest.
-    told.or_else(|| (!tag.contains(':')).then(|| version(tag).0))
+    let explicit = parts.find_map(|part| part.strip_prefix("pg")?.parse::<u32>().ok());
+    // A colon indicates a digest, which has no version.
+    explicit.or_else(|| (!tag.contains(':')).then(|| version(tag).0))
 }
 
-fn is_refused(settings: &Words, major: Option<u32>, (name, value): (&str, &str)) -> bool {
+fn is_setting_rejected(
+    settings: &WordList,
+    major: Option<u32>,
+    (name, value): (&str, &str),
+) -> bool {
     let name = name.replace('-', "_").to_ascii_lowercase();
-    // One with a dot belongs to an extension.
-    if name.contains('.') || is_in(ALIASES, &name) {
+    // Dotted names belong to extensions.
+    if name.contains('.') || contains_word(ALIASES, &name) {
         return false;
     }
-    let is_newer = major.is_none_or(|own| own >= NEXT);
+    let is_newer = major.is_none_or(|major| major >= FIRST_UNKNOWN_VERSION);
     if !settings.has(&name) {
-        return !is_newer || settings.iter().any(|own| is_slip(&name, own));
+        return !is_newer || settings.iter().any(|setting| is_typo_of(&name, setting));
     }
-    let in_row = |table: &[(u32, &str)], is_it: &dyn Fn(u32) -> bool| {
-        table.iter().any(|(first, names)| is_it(*first) && is_in(names, &name))
+    let in_row = |table: &[(u32, &str)], applies: &dyn Fn(u32) -> bool| {
+        table.iter().any(|(first, names)| applies(*first) && contains_word(names, &name))
     };
-    in_row(SINCE, &|first| major.is_some_and(|own| own < first))
-        || in_row(GONE, &|first| major.is_some_and(|own| own >= first))
-        || is_in(FIXED, &name)
-        || !takes(&name, value, is_newer)
+    in_row(ADDED_IN, &|first| major.is_some_and(|major| major < first))
+        || in_row(REMOVED_IN, &|first| major.is_some_and(|major| major >= first))
+        || contains_word(READ_ONLY_SETTINGS, &name)
+        || !accepts_value(&name, value, is_newer)
 }
 
-/// Whether a setting takes a value; settings that are free text take any.
-fn takes(name: &str, value: &str, is_newer: bool) -> bool {
-    let small = value.to_ascii_lowercase();
-    if is_in(SWITCHES, name) {
-        // `t` and `tr` are enough, `o` is not.
-        let is_begun = |own: &str| own.starts_with(&small) && small != "o";
-        return !small.is_empty() && ON_OFF.split(' ').any(is_begun);
+/// Whether `value` is valid for a setting. Free-text settings accept anything.
+fn accepts_value(name: &str, value: &str, is_newer: bool) -> bool {
+    let lower = value.to_ascii_lowercase();
+    if contains_word(BOOL_SETTINGS, name) {
+        // Unambiguous prefixes are accepted: `t` and `tr`, but not `o`.
+        let has_prefix = |literal: &str| literal.starts_with(&lower) && lower != "o";
+        return !lower.is_empty() && BOOLEAN_VALUES.split(' ').any(has_prefix);
     }
-    if let Some((words, _)) = WORDS.iter().find(|(_, names)| is_in(names, name)) {
-        let is_switch = words.starts_with("on/off ") && is_in(ON_OFF, &small);
-        return is_newer || is_switch || is_in(words, &small);
+    if let Some((choices, _)) = ENUM_SETTINGS.iter().find(|(_, names)| contains_word(names, name)) {
+        let is_switch = choices.starts_with("on/off ") && contains_word(BOOLEAN_VALUES, &lower);
+        return is_newer || is_switch || contains_word(choices, &lower);
     }
-    let row_in = |table: &'static [Row]| table.iter().find(|(.., names)| is_in(names, name));
-    // Where a whole number is wanted, a fraction is rounded: 0.6 is 1.
-    let whole = row_in(WHOLE).map(|own| (own, 0.5));
-    let Some(((unit, (least, most), _), off)) = whole.or_else(|| Some((row_in(BROKEN)?, 0.0)))
+    let row_in = |table: &'static [NumericSettings]| {
+        table.iter().find(|(.., names)| contains_word(names, name))
+    };
+    // Integer settings round fractions: 0.6 becomes 1.
+    let integer = row_in(INTEGER_SETTINGS).map(|row| (row, 0.5));
+    let Some(((unit, (min, max), _), slack)) =
+        integer.or_else(|| Some((row_in(REAL_SETTINGS)?, 0.0)))
     else {
         return true;
     };
-    let Some(own) = counted(value, unit) else { return false };
-    is_newer || (least - off..=most + off).contains(&own)
+    let Some(amount) = parse_with_unit(value, unit) else { return false };
+    is_newer || (min - slack..=max + slack).contains(&amount)
 }
 
-/// A value in the unit of its setting; none when it is no number, or has a unit that it cannot have.
-fn counted(value: &str, unit: &str) -> Option<f64> {
-    let (number, rest) = number(value.trim_start())?;
-    let own = rest.trim();
-    if own.is_empty() {
+/// Converts a value to the setting's unit. Returns `None` for an invalid number or unit.
+fn parse_with_unit(value: &str, unit: &str) -> Option<f64> {
+    let (number, rest) = parse_number_prefix(value.trim_start())?;
+    let suffix = rest.trim();
+    if suffix.is_empty() {
         return Some(number);
     }
     let size_of = |name: &str, units: &[(&str, f64)]| {
-        units.iter().find(|(known, _)| *known == name).map(|(_, size)| *size)
+        units.iter().find(|(unit, _)| *unit == name).map(|(_, size)| *size)
     };
-    UNITS.iter().find_map(|units| Some(number * size_of(own, units)? / size_of(unit, units)?))
+    UNITS.iter().find_map(|units| Some(number * size_of(suffix, units)? / size_of(unit, units)?))
 }
 
-/// The number with which a text begins, as C reads it, and the rest.
-fn number(text: &str) -> Option<(f64, &str)> {
+/// Parses a leading number with C's rules, and returns it with the remaining text.
+fn parse_number_prefix(text: &str) -> Option<(f64, &str)> {
     let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
     let sign = if text.starts_with('-') { -1.0 } else { 1.0 };
-    let cut = |text: &str, is_digit: fn(char) -> bool| {
-        text.find(|letter| !is_digit(letter)).unwrap_or(text.len())
+    let prefix_len = |text: &str, is_digit: fn(char) -> bool| {
+        text.find(|ch| !is_digit(ch)).unwrap_or(text.len())
     };
     if let Some(hex) = digits.strip_prefix("0x").or_else(|| digits.strip_prefix("0X")) {
-        let (own, rest) = hex.split_at(cut(hex, |own| own.is_ascii_hexdigit()));
-        return Some((sign * f64::from(u32::from_str_radix(own, 16).ok()?), rest));
+        let (literal, rest) = hex.split_at(prefix_len(hex, |ch| ch.is_ascii_hexdigit()));
+        return Some((sign * f64::from(u32::from_str_radix(literal, 16).ok()?), rest));
     }
-    let (own, rest) = digits.split_at(cut(digits, |own| own.is_ascii_digit()));
-    if own.len() > 1 && own.starts_with('0') && !rest.starts_with(['.', 'e', 'E']) {
-        return Some((sign * f64::from(u32::from_str_radix(own, 8).ok()?), rest));
+    let (literal, rest) = digits.split_at(prefix_len(digits, |literal| literal.is_ascii_digit()));
+    if literal.len() > 1 && literal.starts_with('0') && !rest.starts_with(['.', 'e', 'E']) {
+        return Some((sign * f64::from(u32::from_str_radix(literal, 8).ok()?), rest));
     }
-    let mut end = cut(digits, |own| own.is_ascii_digit() || own == '.');
+    let mut end = prefix_len(digits, |ch| ch.is_ascii_digit() || ch == '.');
     if let Some(power) = digits[end..].strip_prefix(['e', 'E']) {
         let signed = power.strip_prefix(['-', '+']).unwrap_or(power);
-        let count = cut(signed, |own| own.is_ascii_digit());
+        let count = prefix_len(signed, |ch| ch.is_ascii_digit());
         end = if count == 0 { end } else { digits.len() - signed.len() + count };
     }
     Some((sign * digits[..end].parse::<f64>().ok()?, &digits[end..]))
@@ -162,13 +175,12 @@ fn number(text: &str) -> Option<(f64, &str)> {
 mod tests {
     use super::*;
 
-    fn settings() -> &'static Words {
+    fn settings() -> &'static WordList {
         crate::Catalog::built_in().program("postgres").settings.as_ref().expect("settings")
     }
 
-    /// What a server of this version is told, and whether it ends because of it, as PostgreSQL 12 to 18
-    /// themselves did.
-    const ROWS: &[(&str, &[&str], bool)] = &[
+    /// The tag, the arguments, and whether the server exits, as observed with PostgreSQL 12 to 18.
+    const CASES: &[(&str, &[&str], bool)] = &[
         ("17", &["-c", "max_connections=5"], false),
         ("17", &["-c", "max_conections=5"], true),
         ("17", &["-cmax_conections=5"], true),
@@ -233,19 +245,19 @@ mod tests {
     ];
 
     #[test]
-    fn postgres_knows_its_settings_and_what_they_take() {
-        for (tag, words, bad) in ROWS {
-            assert_eq!(has_bad_setting(settings(), tag, words), *bad, "{tag} {words:?}");
+    fn setting_validation_matches_real_postgres() {
+        for (tag, args, bad) in CASES {
+            assert_eq!(has_bad_setting(settings(), tag, args), *bad, "{tag} {args:?}");
         }
     }
 
     #[test]
-    fn every_setting_of_the_tables_is_one() {
-        let rows = WHOLE.iter().chain(BROKEN).map(|(.., names)| *names);
-        let versions = SINCE.iter().chain(GONE).map(|(_, names)| *names);
-        let words = WORDS.iter().map(|(_, names)| *names);
-        let all = rows.chain(versions).chain(words).chain([FIXED, SWITCHES]);
-        for name in all.flat_map(|names| names.split(' ')) {
+    fn every_table_setting_is_in_the_catalog() {
+        let rows = INTEGER_SETTINGS.iter().chain(REAL_SETTINGS).map(|(.., names)| *names);
+        let versions = ADDED_IN.iter().chain(REMOVED_IN).map(|(_, names)| *names);
+        let enums = ENUM_SETTINGS.iter().map(|(_, names)| *names);
+        let lists = rows.chain(versions).chain(enums).chain([READ_ONLY_SETTINGS, BOOL_SETTINGS]);
+        for name in lists.flat_map(|names| names.split(' ')) {
             assert!(settings().has(name), "{name}");
         }
     }

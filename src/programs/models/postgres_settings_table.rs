@@ -1,19 +1,18 @@
 //! The valid values of PostgreSQL's settings, and the versions that have each.
 //!
-//! Source: `pg_settings` of PostgreSQL 12 to 18; each range is the widest that one of these versions has.
-//! Words that are valid and not listed there: postgres/postgres:src/backend/utils/misc/guc_tables.c
+//! Source: `pg_settings` of PostgreSQL 12 to 18; each range is the widest across these versions. Valid enum
+//! values that are not listed there: postgres/postgres:src/backend/utils/misc/guc_tables.c
 //! (`config_enum_entry`).
-//! Simplified: a setting that minor releases brought into older versions, too, is taken by all versions.
+//! Simplified: a setting that was backported in minor releases is accepted by all versions.
 
-/// Settings that are a number: the unit in which it is counted, the least and the most, the names.
-pub(super) type Row = (&'static str, (f64, f64), &'static str);
+/// A group of numeric settings: unit, (min, max), setting names.
+pub(super) type NumericSettings = (&'static str, (f64, f64), &'static str);
 
-/// The largest of many whole numbers.
+/// `INT_MAX`, the upper bound of many integer settings.
 const MAX: f64 = 2_147_483_647.0;
 
-/// Settings that are one of some words: the words, and the names of the settings. `on/off` at the beginning
-/// means that they can be switched on and off, too.
-pub(super) const WORDS: &[(&str, &str)] = &[
+/// Pairs of allowed values and setting names. A leading `on/off` means that booleans are also accepted.
+pub(super) const ENUM_SETTINGS: &[(&str, &str)] = &[
     ("base64 hex", "xmlbinary"),
     ("content document", "xmloption"),
     ("copy clone", "file_copy_method"),
@@ -52,8 +51,8 @@ pub(super) const WORDS: &[(&str, &str)] = &[
     ("pause promote shutdown", "recovery_target_action"),
     ("tlsv1 tlsv1.1 tlsv1.2 tlsv1.3", "ssl_min_protocol_version"),
 ];
-/// Settings with the first version that has them.
-pub(super) const SINCE: &[(u32, &str)] = &[
+/// Settings by the major version that added them.
+pub(super) const ADDED_IN: &[(u32, &str)] = &[
     (
         13,
         "\
@@ -109,23 +108,22 @@ pub(super) const SINCE: &[(u32, &str)] = &[
             track_cost_delay_timing vacuum_max_eager_freeze_failure_rate vacuum_truncate",
     ),
 ];
-/// Settings with the first version that has them no more.
-pub(super) const GONE: &[(u32, &str)] = &[
+/// Settings by the major version that removed them.
+pub(super) const REMOVED_IN: &[(u32, &str)] = &[
     (13, "wal_keep_segments"),
     (14, "operator_precedence_warning vacuum_cleanup_index_scale_factor"),
     (15, "stats_temp_directory"),
     (16, "force_parallel_mode lc_collate lc_ctype promote_trigger_file vacuum_defer_cleanup_age"),
     (17, "db_user_namespace old_snapshot_threshold trace_recovery_messages"),
 ];
-/// Settings that can only be read: PostgreSQL ends when it is told one.
-pub(super) const FIXED: &str = "\
+/// PostgreSQL exits if one of these is set.
+pub(super) const READ_ONLY_SETTINGS: &str = "\
     block_size data_checksums data_directory_mode debug_assertions huge_pages_status \
     in_hot_standby integer_datetimes is_superuser lc_collate lc_ctype max_function_args \
     max_identifier_length max_index_keys num_os_semaphores segment_size server_encoding \
     server_version server_version_num shared_memory_size shared_memory_size_in_huge_pages \
     ssl_library wal_block_size wal_segment_size";
-/// Settings that are on or off.
-pub(super) const SWITCHES: &str = "\
+pub(super) const BOOL_SETTINGS: &str = "\
     allow_alter_system allow_in_place_tablespaces allow_system_table_mods array_nulls autovacuum \
     bonjour check_function_bodies data_sync_retry db_user_namespace debug_pretty_print \
     debug_print_parse debug_print_plan debug_print_rewritten default_transaction_deferrable \
@@ -152,8 +150,7 @@ pub(super) const SWITCHES: &str = "\
     track_io_timing track_wal_io_timing transaction_deferrable transaction_read_only \
     transform_null_equals update_process_title vacuum_truncate wal_init_zero wal_log_hints \
     wal_receiver_create_temp_slot wal_recycle zero_damaged_pages";
-/// Settings that are a whole number.
-pub(super) const WHOLE: &[Row] = &[
+pub(super) const INTEGER_SETTINGS: &[NumericSettings] = &[
     ("", (-MAX, MAX), "max_pred_locks_per_relation"),
     ("", (-15.0, 3.0), "extra_float_digits"),
     ("", (-1.0, 1_024.0), "io_max_concurrency"),
@@ -274,8 +271,7 @@ pub(super) const WHOLE: &[Row] = &[
     ("s", (1.0, 2_147_483.0), "autovacuum_naptime"),
     ("s", (30.0, 86_400.0), "checkpoint_timeout"),
 ];
-/// Settings that are a number and may have a fraction.
-pub(super) const BROKEN: &[Row] = &[
+pub(super) const REAL_SETTINGS: &[NumericSettings] = &[
     ("", (-1.0, f64::MAX), "jit_above_cost jit_inline_above_cost jit_optimize_above_cost"),
     (
         "",

@@ -1,38 +1,46 @@
 //! Redis's settings as given on its command line.
 
-use crate::reference::{is_in, is_slip};
-use crate::version_range::Version;
-use crate::word_list::Words;
+use crate::reference::{contains_word, is_typo_of};
+use crate::version_range::ImageVersion;
+use crate::word_list::WordList;
 
-/// The first version of Redis that may have settings which are not in the list. From there on an unknown name
-/// is refused only when it is one letter away from a known one: then it is a typing mistake.
-const UNTIL: (u32, u32) = (8, 0);
+/// The first Redis version that may have settings missing from the list. From this version on, an unknown
+/// name is rejected only if it is a one-character typo of a known name.
+const FIRST_UNLISTED_VERSION: (u32, u32) = (8, 0);
 
-/// Settings of Redis that are a size, and the units that it knows: `Mi` is none of them.
+/// Settings that take a size. Redis does not accept the unit `Mi`.
 /// Source: redis/redis:src/config.c `MEMORY_CONFIG`, src/util.c `memtoull`.
-const SIZES: &str = "auto-aof-rewrite-min-size client-query-buffer-limit maxmemory \
+const SIZE_SETTINGS: &str = "auto-aof-rewrite-min-size client-query-buffer-limit maxmemory \
     proto-max-bulk-len repl-backlog-size";
 
 const UNITS: [&str; 8] = ["", "b", "k", "kb", "m", "mb", "g", "gb"];
 
-/// Those of the modules that come with it since 8.
+/// Setting prefixes of the modules bundled since Redis 8.
 /// Source: redis/redis:redis-full.conf.
-const MODULES: [&str; 4] = ["bf-", "cf-", "search-", "ts-"];
+const MODULE_PREFIXES: [&str; 4] = ["bf-", "cf-", "search-", "ts-"];
 
-/// Whether an option is none of the `settings`, or a size has a unit that Redis does not know.
-pub(crate) fn has_bad_setting(settings: &Words, version: Version, options: &[&str]) -> bool {
+/// Whether an option is not in `settings`, or a size has an invalid unit.
+pub(crate) fn has_bad_setting(
+    settings: &WordList,
+    version: ImageVersion,
+    options: &[&str],
+) -> bool {
     let is_bad = |option: &str, next: Option<&&str>| {
         let word = option.strip_prefix("--").unwrap_or_default().to_ascii_lowercase();
         let name = word.split(' ').next().unwrap_or_default();
-        let may_be_new = || version >= UNTIL && !settings.iter().any(|own| is_slip(name, own));
-        let of_module = MODULES.iter().any(|own| name.starts_with(own));
-        let is_known = || of_module || settings.has(name) || may_be_new();
-        // The value stands in the same word, or is the next one.
-        let next = next.filter(|own| !own.starts_with("--")).map(|own| own.to_ascii_lowercase());
+        let may_be_new = || {
+            version >= FIRST_UNLISTED_VERSION
+                && !settings.iter().any(|setting| is_typo_of(name, setting))
+        };
+        let is_module_setting = MODULE_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
+        let is_known = || is_module_setting || settings.has(name) || may_be_new();
+        // The value is in the same argument or in the next one.
+        let next = next.filter(|arg| !arg.starts_with("--")).map(|arg| arg.to_ascii_lowercase());
         let value = word.split(' ').nth(1).or(next.as_deref()).unwrap_or_default();
-        let unit = value.trim_start_matches(|own: char| own.is_ascii_digit());
-        let is_odd = is_in(SIZES, name) && unit != value && !UNITS.contains(&unit);
-        !name.is_empty() && (!is_known() || is_odd)
+        let unit = value.trim_start_matches(|ch: char| ch.is_ascii_digit());
+        let has_bad_unit =
+            contains_word(SIZE_SETTINGS, name) && unit != value && !UNITS.contains(&unit);
+        !name.is_empty() && (!is_known() || has_bad_unit)
     };
-    options.iter().enumerate().any(|(at, option)| is_bad(option, options.get(at + 1)))
+    options.iter().enumerate().any(|(index, option)| is_bad(option, options.get(index + 1)))
 }

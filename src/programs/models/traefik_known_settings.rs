@@ -1,9 +1,9 @@
 //! Traefik's settings, which are the same as options, as environment variables and in a file.
 
-/// What may follow each part of a name, in all versions since 2: `*` is a name that its user gives.
+/// The child keys of each key, across all versions since 2. `*` is a user-defined name.
 /// Source: traefik/traefik:docs/content/reference/static-configuration/cli-ref.md,
 /// docs/content/reference/install-configuration/configuration-options.md.
-const TREE: &str = "\
+const SETTINGS_TREE: &str = "\
     traefik: accesslog api certificatesresolvers core entrypoints experimental global hostresolver \
     hub log metrics ocsp pilot ping providers serverstransport spiffe tcpserverstransport tracing \
     accesslog: addinternals bufferingsize dualoutput fields filepath filters format otlp acme: \
@@ -105,9 +105,8 @@ const TREE: &str = "\
     keepalivemaxrequests keepalivemaxtime lifecycle respondingtimeouts udp: timeout zipkin: \
     httpendpoint id128bit samespan samplerate zookeeper: endpoints namespace password rootkey tls \
     token username";
-/// What it does not take any more since 3.
 /// Source: traefik/traefik:docs/content/migrate/v2-to-v3-details.md.
-const GONE: &str = "\
+const REMOVED_IN_V3: &str = "\
     entrypoints.*.enablehttp3 experimental.http3 metrics.influxdb pilot providers.consul.namespace \
     providers.consul.password providers.consul.username providers.consulcatalog.namespace \
     providers.docker.swarmmode providers.docker.swarmmoderefreshseconds \
@@ -117,27 +116,27 @@ const GONE: &str = "\
     tracing.elastic tracing.haystack tracing.instana tracing.jaeger tracing.spannamelimit \
     tracing.zipkin";
 
-/// Whether it knows a setting in one of its versions: `entrypoints.web.address`.
+/// Whether a Traefik version accepts a setting such as `entrypoints.web.address`.
 ///
-/// Simplified: what follows a part of which nothing is listed it takes.
-pub(crate) fn is_known(version: (u32, u32), name: &str) -> bool {
+/// Simplified: any key is accepted under a parent with no listed children.
+pub(crate) fn is_known_setting(version: (u32, u32), name: &str) -> bool {
     let parts: Vec<&str> =
         name.split('.').map(|part| part.split('[').next().unwrap_or(part)).collect();
-    let is_gone = |own: &str| {
-        let gone: Vec<&str> = own.split('.').collect();
-        gone.len() <= parts.len()
-            && gone.iter().zip(&parts).all(|(gone, part)| *gone == "*" || gone == part)
+    let is_removed = |pattern: &str| {
+        let removed: Vec<&str> = pattern.split('.').collect();
+        removed.len() <= parts.len()
+            && removed.iter().zip(&parts).all(|(removed, part)| *removed == "*" || removed == part)
     };
-    if version >= (3, 0) && GONE.split(' ').any(is_gone) {
+    if version >= (3, 0) && REMOVED_IN_V3.split(' ').any(is_removed) {
         return false;
     }
-    let mut place = "traefik".to_owned();
+    let mut parent = "traefik".to_owned();
     for part in parts {
-        let Some(known) = after(&place) else { return true };
-        place = if known.contains(&part) {
+        let Some(children) = child_keys(&parent) else { return true };
+        parent = if children.contains(&part) {
             part.to_owned()
-        } else if known.contains(&"*") {
-            format!("{place}*")
+        } else if children.contains(&"*") {
+            format!("{parent}*")
         } else {
             return false;
         };
@@ -145,9 +144,8 @@ pub(crate) fn is_known(version: (u32, u32), name: &str) -> bool {
     true
 }
 
-/// What may follow a part; none when nothing is listed.
-fn after(place: &str) -> Option<Vec<&'static str>> {
-    let mut words = TREE.split(' ');
-    words.find(|own| own.strip_suffix(':') == Some(place))?;
-    Some(words.take_while(|own| !own.ends_with(':')).collect())
+fn child_keys(parent: &str) -> Option<Vec<&'static str>> {
+    let mut words = SETTINGS_TREE.split(' ');
+    words.find(|word| word.strip_suffix(':') == Some(parent))?;
+    Some(words.take_while(|word| !word.ends_with(':')).collect())
 }

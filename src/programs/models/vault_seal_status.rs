@@ -1,36 +1,38 @@
-//! Vault's seal: `vault status` fails until somebody has unsealed the server.
+//! Vault's seal status: `vault status` fails until the server is unsealed.
 //!
 //! Source: developer.hashicorp.com/vault/docs/commands/status, /docs/concepts/seal.
 
 use crate::Catalog;
-use crate::Model;
+use crate::ProgramModel;
 use crate::api::{Container, Object};
 
-/// The command that a sealed server waits for.
-pub const UNSEAL: &str = "vault operator unseal";
+pub const UNSEAL_COMMAND: &str = "vault operator unseal";
 
-/// Whether the command of `asks` probes a server that starts sealed, and that none of `objects` unseals.
+/// Whether `probe` checks a server that starts sealed and is not auto-unsealed by a configuration in
+/// `objects`.
 #[must_use]
 pub fn is_sealed(
     catalog: &Catalog,
     container: &Container,
-    asks: &Container,
+    probe: &Container,
     objects: &[&Object],
 ) -> bool {
-    let words = |own: &Container| own.command.iter().chain(&own.args).cloned().collect::<Vec<_>>();
-    let says = |own: &Container, word: &str| {
-        words(own).join(" ").split_whitespace().any(|it| it.trim_matches('"') == word)
+    let words = |container: &Container| {
+        container.command.iter().chain(&container.args).cloned().collect::<Vec<_>>()
     };
-    // A `seal` in its configuration names a key, often of a cloud, with which Vault unseals itself.
-    let opens = |own: &&&Object| {
-        let texts = own.to_json();
+    let has_arg = |container: &Container, word: &str| {
+        words(container).join(" ").split_whitespace().any(|arg| arg.trim_matches('"') == word)
+    };
+    // A `seal` stanza names a key, often in a cloud KMS, with which Vault unseals itself.
+    let configures_auto_unseal = |object: &&&Object| {
+        let texts = object.to_json();
         let texts = ["data", "stringData"].map(|name| texts[name].to_string());
-        texts.iter().any(|own| own.contains("seal \\\""))
+        texts.iter().any(|text| text.contains("seal \\\""))
     };
-    catalog.program(&container.image).is(Model::Vault)
-        && says(asks, "status")
-        // Without arguments the image starts a server for trying out, which is not sealed.
-        && says(container, "server")
-        && !says(container, "-dev")
-        && !objects.iter().any(|own| opens(&own))
+    catalog.program(&container.image).is(ProgramModel::Vault)
+        && has_arg(probe, "status")
+        // Without arguments the image starts a dev server, which is not sealed.
+        && has_arg(container, "server")
+        && !has_arg(container, "-dev")
+        && !objects.iter().any(|object| configures_auto_unseal(&object))
 }

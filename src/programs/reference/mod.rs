@@ -1,4 +1,4 @@
-//! Parses an image reference: its repository, and whether any registry can have it.
+//! Parses image references and determines whether an image can be pulled.
 //!
 //! Source: distribution/reference:reference.go.
 
@@ -6,22 +6,25 @@ mod validate_image_reference;
 
 pub use validate_image_reference::check;
 
-/// The version of `latest`: it is after all others.
-pub const LATEST: (u32, u32) = (u32::MAX, u32::MAX);
-/// All versions: the first and the last.
-pub const EVER: ((u32, u32), (u32, u32)) = ((0, 0), LATEST);
+#[doc(hidden)]
+pub use crate::aliases::reference::*;
 
-/// Names that no server has, and places for examples.
+/// The version of the `latest` tag, greater than all others.
+pub const LATEST: (u32, u32) = (u32::MAX, u32::MAX);
+/// The inclusive range of all versions.
+pub const ALL_VERSIONS: ((u32, u32), (u32, u32)) = ((0, 0), LATEST);
+
+/// Reserved domains that never resolve to a registry.
 /// Source: RFC 2606, RFC 6761.
-const RESERVED: [&str; 6] =
+const RESERVED_DOMAINS: [&str; 6] =
     ["example", "invalid", "test", "example.com", "example.net", "example.org"];
 
-/// What stands in the names of images that are for Windows only.
+/// Substrings that identify Windows-only images.
 /// Source: learn.microsoft.com/virtualization/windowscontainers/manage-containers/container-base-images.
-const WINDOWS: [&str; 5] =
+const WINDOWS_MARKERS: [&str; 5] =
     ["windowsservercore", "nanoserver", "windows/servercore", "microsoft/iis", "microsoft/aspnet"];
 
-/// What people write where the name of their own image belongs.
+/// Substrings that identify placeholder image names.
 const PLACEHOLDERS: [&str; 11] = [
     "<",
     "changeme",
@@ -36,10 +39,10 @@ const PLACEHOLDERS: [&str; 11] = [
     "your_",
 ];
 
-/// Official images, which need no registry and no owner in their names, with those that are not cared
-/// for any more and still there.
+/// Docker Official Images, which need no registry or owner. Includes deprecated images that are still
+/// available.
 /// Source: github.com/docker-library/official-images:library.
-const OFFICIAL: &str = "adminer adoptopenjdk aerospike almalinux alpine alt amazoncorretto amazonlinux \
+const OFFICIAL_IMAGES: &str = "adminer adoptopenjdk aerospike almalinux alpine alt amazoncorretto amazonlinux \
     api-firewall arangodb archlinux azul-zulu backdrop bash bonita buildpack-deps busybox caddy \
     cassandra celery centos chronograf cirros clearlinux clefos clickhouse clojure composer consul \
     convertigo couchbase couchdb crate crux dart debian django docker drupal eclipse-mosquitto \
@@ -55,16 +58,17 @@ const OFFICIAL: &str = "adminer adoptopenjdk aerospike almalinux alpine alt amaz
     rockylinux ros ruby rust sapmachine satosa sentry silverpeas sl solr sonarqube sourcemage spark \
     spiped storm swarm swift swipl teamspeak telegraf thrift tomcat tomee traefik ubuntu unit varnish \
     vault websphere-liberty wordpress xwiki yourls znc zookeeper";
-/// Programs of the cluster itself: machines have their images before anybody asks a registry.
-const OF_CLUSTERS: [&str; 3] = ["coredns", "etcd", "pause"];
-/// Names in which somebody says that there is no such image.
-const NOWHERE: [&str; 4] = ["does-not-exist", "non-existing", "nonexistent", "nonexisting"];
-/// The last versions that were only pushed in the first format of manifests, which containerd does not
-/// read since 2.1; with the registry, where others have such names, too.
+/// Images of cluster components, which are preloaded on nodes.
+const PRELOADED_IMAGES: [&str; 3] = ["coredns", "etcd", "pause"];
+/// Substrings that mark an image as deliberately nonexistent.
+const NONEXISTENT_MARKERS: [&str; 4] =
+    ["does-not-exist", "non-existing", "nonexistent", "nonexisting"];
+/// The last version of each image that was only pushed with a schema 1 manifest, which containerd 2.1 and
+/// later cannot read. The registry is given where the name is ambiguous.
 ///
 /// Source: containerd/containerd:RELEASES.md; kubernetes/registry.k8s.io issue 295, kubernetes/website
 /// issues 46639, 47832 and 50363, kubernetes/examples issue 554, gruntwork-io/terratest issue 1564.
-const FIRST_FORMAT: &[(&str, &str, (u32, u32))] = &[
+const SCHEMA1_IMAGES: &[(&str, &str, (u32, u32))] = &[
     ("", "bobrik/socat", LATEST),
     ("", "bprashanth/nginxhttps", LATEST),
     ("", "docker/whalesay", LATEST),
@@ -75,96 +79,98 @@ const FIRST_FORMAT: &[(&str, &str, (u32, u32))] = &[
     ("k8s", "guestbook", (3, LATEST.1)),
     ("k8s", "nginx-slim", (0, 8)),
 ];
-/// The same for single tags of images in Kubernetes' own registry; later tags of them have a newer format.
+/// Individual schema 1 tags in the Kubernetes registry. Later tags use a newer format.
 ///
 /// Source: pulumi/pulumi-kubernetes pull request 3917, kubernetes/kubernetes issue 123146,
 /// kubernetes/autoscaler pull request 7675, GoogleCloudPlatform/runtimes-common pull request 835.
-const OLD_VERSIONS: &str = "pause:2.0 pause:3.0 redis:e2e redis:v1 stress:v1 ubuntu-slim:0.1";
+const SCHEMA1_TAGS: &str = "pause:2.0 pause:3.0 redis:e2e redis:v1 stress:v1 ubuntu-slim:0.1";
 
-/// Tags that most of them have.
-const TAGS: [&str; 5] = ["alpine", "bookworm", "latest", "slim", "stable"];
-/// Shorter names are too much alike to tell a slip.
-const SLIP_LENGTH_MIN: usize = 5;
+/// Tags that most official images have.
+const COMMON_TAGS: [&str; 5] = ["alpine", "bookworm", "latest", "slim", "stable"];
+/// Shorter names are too similar to detect typos.
+const MIN_TYPO_LENGTH: usize = 5;
 
-/// Whether the first part of a name is a registry, and no owner.
+/// Whether the first path component is a registry host rather than an owner.
 fn is_host(part: &str) -> bool {
     part.bytes().any(|byte| matches!(byte, b'.' | b':')) || part == "localhost"
 }
 
-/// The parts of a name: registry, repository, tag; its digest if it has only that.
-fn parts(image: &str) -> (&str, &str, &str) {
-    // Names are short: looking at each byte is sooner done than a search is set up.
-    fn cut(text: &str, mark: u8) -> Option<(&str, &str)> {
-        let place = text.bytes().position(|byte| byte == mark)?;
-        Some((&text[..place], &text[place + 1..]))
+/// Returns the registry, repository and tag (or the digest if there is no tag).
+fn split_reference(image: &str) -> (&str, &str, &str) {
+    // Names are short, so a byte scan is faster than setting up a string search.
+    fn split_at_byte(text: &str, separator: u8) -> Option<(&str, &str)> {
+        let index = text.bytes().position(|byte| byte == separator)?;
+        Some((&text[..index], &text[index + 1..]))
     }
 
-    let (name, digest) = cut(image, b'@').unwrap_or((image, "latest"));
-    let (host, rest) = cut(name, b'/').filter(|(host, _)| is_host(host)).unwrap_or(("", name));
-    let (repository, tag) = cut(rest, b':').unwrap_or((rest, digest));
+    let (name, digest) = split_at_byte(image, b'@').unwrap_or((image, "latest"));
+    let (host, rest) =
+        split_at_byte(name, b'/').filter(|(host, _)| is_host(host)).unwrap_or(("", name));
+    let (repository, tag) = split_at_byte(rest, b':').unwrap_or((rest, digest));
     (host, repository.strip_prefix("library/").unwrap_or(repository), tag)
 }
 
 /// An image without registry, tag and digest: `prom/prometheus`.
 #[must_use]
 pub fn repository(image: &str) -> &str {
-    parts(image).1
+    split_reference(image).1
 }
 
-/// The tag of an image; its digest if it has only that.
+/// The tag of an image, or its digest if it has no tag.
 #[must_use]
 pub fn tag(image: &str) -> &str {
-    parts(image).2
+    split_reference(image).2
 }
 
 /// The name of an image without registry, tag and digest, if it is an official one: `nginx` for
 /// `docker.io/library/nginx:1.27`.
 #[must_use]
-pub fn official(image: &str) -> Option<&str> {
+pub fn official_name(image: &str) -> Option<&str> {
     let name = image.split('@').next()?;
-    let (place, last) = name.rsplit_once('/').unwrap_or(("", name));
-    let own = last.split(':').next()?;
-    let rest = place.split('/').skip_while(|part| is_host(part));
+    let (prefix, last) = name.rsplit_once('/').unwrap_or(("", name));
+    let base_name = last.split(':').next()?;
+    let rest = prefix.split('/').skip_while(|part| is_host(part));
     let mut rest = rest.filter(|part| !part.is_empty());
     let owners = (rest.next(), rest.next(), rest.next());
     matches!(owners, (None | Some("library"), None, _) | (Some("docker"), Some("library"), None))
-        .then_some(own)
+        .then_some(base_name)
 }
 
-/// Registries in which an image without an owner is surely the official one, or a copy of it.
-const PUBLIC: &str =
+/// Registries in which an image without an owner is the official image or a mirror of it.
+const PUBLIC_REGISTRIES: &str =
     "docker.io index.docker.io k8s.gcr.io mirror.gcr.io registry-1.docker.io registry.k8s.io";
 
-/// Whether an image that is called like an official one may as well be somebody's own: `registry.shop.io/nginx`.
+/// Whether an image with an official name could be a private image, such as `registry.shop.io/nginx`.
 #[must_use]
 pub fn may_be_private(image: &str) -> bool {
-    let place = image.split('@').next().and_then(|name| name.rsplit_once('/'));
-    official(image).is_some()
-        && place.is_some_and(|(place, _)| !place.ends_with("library") && !is_in(PUBLIC, place))
+    let prefix = image.split('@').next().and_then(|name| name.rsplit_once('/'));
+    official_name(image).is_some()
+        && prefix.is_some_and(|(prefix, _)| {
+            !prefix.ends_with("library") && !contains_word(PUBLIC_REGISTRIES, prefix)
+        })
 }
 
-/// Why no Linux machine can fetch an image, in containerd's words; none when one perhaps can.
+/// Returns containerd's error message if no Linux node can ever pull the image.
 #[must_use]
-pub fn unfetchable(image: &str) -> Option<String> {
-    let (host, repository, tag) = parts(image);
+pub fn permanent_pull_error(image: &str) -> Option<String> {
+    let (host, repository, tag) = split_reference(image);
     let server = host.split(':').next().unwrap_or(host);
-    let is_reserved = |own: &&str| {
-        server == *own || server.strip_suffix(*own).is_some_and(|rest| rest.ends_with('.'))
+    let is_reserved = |domain: &&str| {
+        server == *domain || server.strip_suffix(*domain).is_some_and(|rest| rest.ends_with('.'))
     };
-    let whole = format!("{repository}:{tag}");
-    if !server.is_empty() && RESERVED.iter().any(is_reserved) {
-        let asked = format!("https://{host}/v2/{repository}/manifests/{tag}");
+    let tagged_name = format!("{repository}:{tag}");
+    if !server.is_empty() && RESERVED_DOMAINS.iter().any(is_reserved) {
+        let url = format!("https://{host}/v2/{repository}/manifests/{tag}");
         return Some(format!(
-            "failed to do request: Head \"{asked}\": dial tcp: lookup {server}: no such host"
+            "failed to do request: Head \"{url}\": dial tcp: lookup {server}: no such host"
         ));
     }
     let is_windows = host == "mcr.microsoft.com" && repository.starts_with("windows")
-        || WINDOWS.iter().any(|own| whole.contains(own));
+        || WINDOWS_MARKERS.iter().any(|marker| tagged_name.contains(marker));
     is_windows.then(|| "no match for platform in manifest: not found".to_owned())
 }
 
-/// The first two numbers of a tag, to compare versions: `latest` is after all of them, as is the last
-/// `8.…` for `8`.
+/// Parses a tag into (major, minor). `latest` sorts after all versions, and `8` after every `8.x`.
 #[must_use]
 pub fn version(tag: &str) -> (u32, u32) {
     let mut numbers = tag.trim_start_matches('v').split(['.', '-']).map(str::parse::<u32>);
@@ -173,21 +179,21 @@ pub fn version(tag: &str) -> (u32, u32) {
     if first == u32::MAX { LATEST } else { (first, next()) }
 }
 
-/// Why the public registries do not have an image, in containerd's words; none when they perhaps do.
+/// Returns containerd's error message if the image is known to be unavailable from public registries.
 ///
-/// Simplified: nobody has loaded it into the machines by hand.
+/// Simplified: assumes that the image was not manually loaded onto the nodes.
 #[must_use]
-pub fn absent(image: &str) -> Option<String> {
-    let (host, repository, tag) = parts(image);
+pub fn public_pull_error(image: &str) -> Option<String> {
+    let (host, repository, tag) = split_reference(image);
     let (server, port) = host.split_once(':').unwrap_or((host, "80"));
     if ["localhost", "127.0.0.1"].contains(&server) {
-        // The machine means itself.
-        let asked = format!("http://{host}/v2/{repository}/manifests/{tag}");
+        // `localhost` resolves to the node itself.
+        let url = format!("http://{host}/v2/{repository}/manifests/{tag}");
         return Some(format!(
-            "failed to do request: Head \"{asked}\": dial tcp 127.0.0.1:{port}: connect: connection refused"
+            "failed to do request: Head \"{url}\": dial tcp 127.0.0.1:{port}: connect: connection refused"
         ));
     }
-    if is_in_first_format(host, repository, tag) {
+    if has_schema1_manifest(host, repository, tag) {
         return Some(
             "media type \"application/vnd.docker.distribution.manifest.v1+prettyjws\" is no longer \
              supported since containerd v2.1, please rebuild the image as \
@@ -196,77 +202,84 @@ pub fn absent(image: &str) -> Option<String> {
                 .to_owned(),
         );
     }
-    let is_hub = ["", "docker.io", "index.docker.io", "registry-1.docker.io"].contains(&host);
-    // Versions of these images were taken away in 2025 (bitnami/containers issue 83267).
-    let is_gone = repository.starts_with("bitnami/") && tag != "latest" && !tag.contains(':');
-    let is_slip = || tag.len() >= SLIP_LENGTH_MIN && TAGS.iter().any(|own| is_slip(tag, own));
-    let is_official = is_in(OFFICIAL, repository);
-    if is_hub && (is_gone || is_official && is_slip()) {
+    let is_docker_hub =
+        ["", "docker.io", "index.docker.io", "registry-1.docker.io"].contains(&host);
+    // Versioned tags of these images were removed in 2025 (bitnami/containers issue 83267).
+    let is_removed = repository.starts_with("bitnami/") && tag != "latest" && !tag.contains(':');
+    let has_tag_typo =
+        || tag.len() >= MIN_TYPO_LENGTH && COMMON_TAGS.iter().any(|common| is_typo_of(tag, common));
+    let is_official = contains_word(OFFICIAL_IMAGES, repository);
+    if is_docker_hub && (is_removed || is_official && has_tag_typo()) {
         return Some(format!("docker.io/{}:{tag}: not found", with_owner(repository)));
     }
-    // Others without an owner may have been loaded into the machines; not those that are called almost
-    // like an official one.
-    let is_near = || {
-        let mut official = OFFICIAL.split_whitespace();
-        repository.len() >= SLIP_LENGTH_MIN && official.any(|own| self::is_slip(repository, own))
+    // Other images without an owner may be preloaded on the nodes, unless the name is a typo of an official
+    // image.
+    let has_name_typo = || {
+        let mut official = OFFICIAL_IMAGES.split_whitespace();
+        repository.len() >= MIN_TYPO_LENGTH
+            && official.any(|name| self::is_typo_of(repository, name))
     };
-    let is_of_cluster = repository.starts_with("kube-") || OF_CLUSTERS.contains(&repository);
-    let is_nobodys = !repository.contains('/') && !is_official && !is_of_cluster && is_near();
-    let is_said = NOWHERE.iter().any(|own| repository.contains(own));
-    (is_said || is_hub && is_nobodys).then(|| {
+    let is_preloaded = repository.starts_with("kube-") || PRELOADED_IMAGES.contains(&repository);
+    let is_misspelled =
+        !repository.contains('/') && !is_official && !is_preloaded && has_name_typo();
+    let is_marked_nonexistent =
+        NONEXISTENT_MARKERS.iter().any(|marker| repository.contains(marker));
+    (is_marked_nonexistent || is_docker_hub && is_misspelled).then(|| {
         "pull access denied, repository does not exist or may require authorization: server message: \
          insufficient_scope: authorization failed"
             .to_owned()
     })
 }
 
-/// The owner of official images is left out.
+/// Adds the implicit `library/` owner to official images.
 fn with_owner(repository: &str) -> String {
     let owner = if repository.contains('/') { "" } else { "library/" };
     format!("{owner}{repository}")
 }
 
-fn is_in_first_format(host: &str, repository: &str, tag: &str) -> bool {
-    let is_clusters = ["k8s.gcr.io", "registry.k8s.io"].contains(&host)
+fn has_schema1_manifest(host: &str, repository: &str, tag: &str) -> bool {
+    let is_k8s_registry = ["k8s.gcr.io", "registry.k8s.io"].contains(&host)
         || host.ends_with("gcr.io")
             && ["google-containers/", "google_containers/"]
                 .iter()
-                .any(|own| repository.starts_with(own));
+                .any(|prefix| repository.starts_with(prefix));
     let last_part = repository.rsplit('/').next().unwrap_or(repository);
-    let whole = format!("{last_part}:{tag}");
-    if is_clusters && is_in(OLD_VERSIONS, &whole) {
+    let tagged_name = format!("{last_part}:{tag}");
+    if is_k8s_registry && contains_word(SCHEMA1_TAGS, &tagged_name) {
         return true;
     }
-    FIRST_FORMAT.iter().any(|(place, name, until)| {
-        // Where the cluster's own registry has such a name, no tag means an old one.
-        let is_it = if place.is_empty() {
-            // Whoever has a registry of their own may call an image of theirs the same.
+    SCHEMA1_IMAGES.iter().any(|(registry, name, until)| {
+        // In the Kubernetes registry, the default tag of these images is an old version.
+        let name_matches = if registry.is_empty() {
+            // A private registry may have a different image with the same name.
             repository == *name && (host.is_empty() || host.ends_with("docker.io"))
         } else {
-            is_clusters && last_part == *name
+            is_k8s_registry && last_part == *name
         };
-        is_it && (version(tag) <= *until || is_clusters && tag == "latest")
+        name_matches && (version(tag) <= *until || is_k8s_registry && tag == "latest")
     })
 }
 
-/// Whether a name is most probably a slip or stands for another one, and yet there may be such an image.
+/// Whether the name is probably a mistake or a placeholder, although the image could exist.
 #[must_use]
-pub fn is_doubtful(image: &str) -> bool {
-    let (host, repository, tag) = parts(image);
-    if absent(image).is_some() {
+pub fn is_suspicious(image: &str) -> bool {
+    let (host, repository, tag) = split_reference(image);
+    if public_pull_error(image).is_some() {
         return false;
     }
     let lower = image.to_ascii_lowercase();
-    // Whether somebody answers to such a name is a matter of the network (RFC 6762).
-    let is_near = host.split(':').next().is_some_and(|server| server.ends_with(".local"));
-    is_near || is_too_old(repository, tag) || PLACEHOLDERS.iter().any(|own| lower.contains(own))
+    // Whether a `.local` name resolves depends on the network (RFC 6762).
+    let is_mdns = host.split(':').next().is_some_and(|server| server.ends_with(".local"));
+    is_mdns
+        || is_too_old(repository, tag)
+        || PLACEHOLDERS.iter().any(|marker| lower.contains(marker))
 }
 
 /// Whether an image was pushed in a format that containerd 2.1 does not read any more.
 ///
 /// Source: kubernetes/registry.k8s.io issue 295; containerd/containerd:RELEASES.md.
 fn is_too_old(repository: &str, tag: &str) -> bool {
-    let mut numbers = tag.split(['.', '-']).map(|own| own.parse::<u32>().unwrap_or(u32::MAX));
+    let mut numbers = tag.split(['.', '-']).map(|part| part.parse::<u32>().unwrap_or(u32::MAX));
     let version = (numbers.next().unwrap_or(u32::MAX), numbers.next().unwrap_or(u32::MAX));
     let last = match repository {
         "nginx" => (1, 9),
@@ -280,22 +293,23 @@ fn is_too_old(repository: &str, tag: &str) -> bool {
 
 /// Whether `name` is one of the words in `names`.
 #[must_use]
-pub fn is_in(names: &str, name: &str) -> bool {
-    // Most names are in no list, and a text is searched faster than it is split.
-    names.contains(name) && names.split_whitespace().any(|own| own == name)
+pub fn contains_word(names: &str, name: &str) -> bool {
+    // Most names do not match, and a substring search is faster than splitting.
+    names.contains(name) && names.split_whitespace().any(|word| word == name)
 }
 
-/// Whether one letter was left out, put in, changed, or changed places with its neighbour.
-pub(crate) fn is_slip(text: &str, meant: &str) -> bool {
-    let (text, meant): (Vec<char>, Vec<char>) = (text.chars().collect(), meant.chars().collect());
-    let same = text.iter().zip(&meant).take_while(|(one, two)| one == two).count();
-    let (text, meant) = (&text[same..], &meant[same..]);
-    match (text, meant) {
+/// Whether the strings differ by one deletion, insertion, substitution or adjacent transposition.
+pub(crate) fn is_typo_of(text: &str, intended: &str) -> bool {
+    let (text, intended): (Vec<char>, Vec<char>) =
+        (text.chars().collect(), intended.chars().collect());
+    let prefix_len = text.iter().zip(&intended).take_while(|(left, right)| left == right).count();
+    let (text, intended) = (&text[prefix_len..], &intended[prefix_len..]);
+    match (text, intended) {
         ([], []) => false,
-        ([_, rest @ ..], _) if rest == meant => true,
+        ([_, rest @ ..], _) if rest == intended => true,
         (_, [_, rest @ ..]) if rest == text => true,
-        ([_, one @ ..], [_, two @ ..]) if one == two => true,
-        ([a, b, one @ ..], [c, d, two @ ..]) => (a, b, one) == (d, c, two),
+        ([_, left @ ..], [_, right @ ..]) if left == right => true,
+        ([a, b, left @ ..], [c, d, right @ ..]) => (a, b, left) == (d, c, right),
         _ => false,
     }
 }
@@ -305,7 +319,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_have_parts() {
+    fn splits_reference_into_repository_and_tag() {
         let rows = [
             ("nginx", "nginx", "latest"),
             ("docker.io/library/nginx:1.27@sha256:0", "nginx", "1.27"),
@@ -313,29 +327,29 @@ mod tests {
             ("prom/prometheus:v3", "prom/prometheus", "v3"),
             ("localhost:5000/web@sha256:0", "web", "sha256:0"),
         ];
-        for (image, name, own) in rows {
-            assert_eq!((repository(image), tag(image)), (name, own), "{image}");
+        for (image, name, expected_tag) in rows {
+            assert_eq!((repository(image), tag(image)), (name, expected_tag), "{image}");
         }
     }
 
     #[test]
-    fn some_images_nobody_can_fetch() {
+    fn reserved_domains_and_windows_images_cannot_be_pulled() {
         for image in [
             "registry.example.com/team/app:1.0",
             "registry.invalid/a",
             "mcr.microsoft.com/windows/servercore:ltsc2022",
             "microsoft/iis",
         ] {
-            assert!(unfetchable(image).is_some(), "{image}");
+            assert!(permanent_pull_error(image).is_some(), "{image}");
         }
         for image in ["nginx", "shop/web", "quay.io/example/app", "localhost:5000/a", "a.b.c/web"] {
-            assert_eq!(unfetchable(image), None, "{image}");
+            assert_eq!(permanent_pull_error(image), None, "{image}");
         }
     }
 
     #[test]
-    fn some_images_are_in_no_public_registry() {
-        for (image, why) in [
+    fn images_missing_from_public_registries_have_a_pull_error() {
+        for (image, expected) in [
             ("ngnix", "pull access denied"),
             ("non-existing-repo/non-existing-image:example", "pull access denied"),
             ("nginx:latests", "docker.io/library/nginx:latests: not found"),
@@ -347,8 +361,8 @@ mod tests {
             ("registry.k8s.io/redis:e2e", "no longer supported"),
             ("gcr.io/google_containers/redis:e2e", "no longer supported"),
         ] {
-            let found = absent(image).unwrap_or_default();
-            assert!(found.contains(why), "{image}: {found}");
+            let error = public_pull_error(image).unwrap_or_default();
+            assert!(error.contains(expected), "{image}: {error}");
         }
         for image in [
             "bitnami/kubectl:latest",
@@ -368,26 +382,26 @@ mod tests {
             "shop/guestbook:v3",
             "shop/ngnix",
         ] {
-            assert_eq!(absent(image), None, "{image}");
+            assert_eq!(public_pull_error(image), None, "{image}");
         }
     }
 
     #[test]
-    fn versions_are_compared() {
+    fn tags_are_ordered_by_version() {
         assert!(version("8.4.2") < version("9") && version("9.1") < version("latest"));
         assert!(version("8.4-oracle") == (8, 4) && version("8") > (8, 4));
         assert!(version("v1.30") == (1, 30));
     }
 
     #[test]
-    fn some_names_are_doubtful() {
+    fn placeholder_local_and_old_images_are_suspicious() {
         for image in ["harbor.local/a", "your-name/image", "redis:2.6", "my-registry.io/a/b"] {
-            assert!(is_doubtful(image), "{image}");
+            assert!(is_suspicious(image), "{image}");
         }
         for image in
             ["nginx", "shop/ngnix", "node", "web:1", "nginx:1.27", "quay.io/ngnix/a:1", "redis:7"]
         {
-            assert!(!is_doubtful(image), "{image}");
+            assert!(!is_suspicious(image), "{image}");
         }
     }
 }

@@ -3,22 +3,19 @@
 //! Source: distribution/reference:{normalize,regexp,reference}.go; opencontainers/go-digest:{digest,
 //! algorithm}.go.
 
-/// The registry of images that name none.
 const DEFAULT_DOMAIN: &str = "docker.io";
-/// What it was called once.
 const LEGACY_DOMAIN: &str = "index.docker.io";
 /// The longest name without registry, tag and digest. Source: as above, `RepositoryNameTotalLengthMax`.
-const NAME_MAX: usize = 255;
-/// The longest tag.
-const TAG_MAX: usize = 128;
+const MAX_NAME_LEN: usize = 255;
+const MAX_TAG_LEN: usize = 128;
 /// The shortest digest, in hexadecimal digits.
-const DIGEST_MIN: usize = 32;
-/// What digests are made with, and how many hexadecimal digits they have.
+const MIN_DIGEST_LEN: usize = 32;
+/// Digest algorithms and their lengths in hex digits.
 const ALGORITHMS: [(&str, usize); 3] = [("sha256", 64), ("sha384", 96), ("sha512", 128)];
 
-/// Looks whether `image` can be the name of an image, with tag and digest or without.
+/// Validates an image reference with an optional tag and digest.
 ///
-/// Errors: what is wrong, in the library's own words.
+/// Errors: the upstream library's error message.
 pub fn check(image: &str) -> Result<(), String> {
     let is_hex = |text: &str| text.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
     if image.len() == 64 && is_hex(image) {
@@ -35,23 +32,23 @@ pub fn check(image: &str) -> Result<(), String> {
             "invalid reference format: repository name ({path}) must be lowercase"
         ));
     }
-    let (named, digest) = match rest.split_once('@') {
-        Some((named, digest)) => (named, Some(digest)),
+    let (tagged_name, digest) = match rest.split_once('@') {
+        Some((tagged_name, digest)) => (tagged_name, Some(digest)),
         None => (rest.as_str(), None),
     };
-    let (path, tag) = match named.split_once(':') {
+    let (path, tag) = match tagged_name.split_once(':') {
         Some((path, tag)) => (path, Some(tag)),
-        None => (named, None),
+        None => (tagged_name, None),
     };
-    let good = is_domain(domain)
+    let is_valid = is_domain(domain)
         && path.split('/').all(is_component)
         && tag.is_none_or(is_tag)
         && digest.is_none_or(is_digest);
-    if !good {
+    if !is_valid {
         return Err("invalid reference format".to_owned());
     }
-    if path.len() > NAME_MAX {
-        return Err(format!("repository name must not be more than {NAME_MAX} characters"));
+    if path.len() > MAX_NAME_LEN {
+        return Err(format!("repository name must not be more than {MAX_NAME_LEN} characters"));
     }
     digest.map_or(Ok(()), check_digest)
 }
@@ -60,20 +57,19 @@ fn has_upper(text: &str) -> bool {
     text.bytes().any(|byte| byte.is_ascii_uppercase())
 }
 
-/// Looks whether a digest that is written well can be one.
 fn check_digest(digest: &str) -> Result<(), String> {
     let (algorithm, hex) = digest.split_once(':').unwrap_or((digest, ""));
     let length = ALGORITHMS.iter().find(|(name, _)| *name == algorithm).map(|(_, length)| *length);
-    let why = match length {
+    let message = match length {
         None if !has_upper(algorithm) => "unsupported digest algorithm",
         Some(length) if hex.len() != length => "invalid checksum digest length",
         Some(_) if !has_upper(hex) => return Ok(()),
         Some(_) | None => "invalid checksum digest format",
     };
-    Err(why.to_owned())
+    Err(message.to_owned())
 }
 
-/// The registry, and what stands behind it.
+/// Splits a reference into the registry and the remainder.
 fn split_domain(image: &str) -> (&str, &str) {
     let is_domain = |first: &str| super::is_host(first) || has_upper(first);
     match image.split_once('/') {
@@ -103,11 +99,11 @@ fn is_domain(domain: &str) -> bool {
             .is_none_or(|port| !port.is_empty() && port.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
-/// Small letters and digits, with one dot, one or two underscores or any hyphens between them.
+/// Lowercase letters and digits, separated by one dot, one or two underscores, or any number of hyphens.
 fn is_component(text: &str) -> bool {
     let is_letter = |byte: &u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9');
     let edges = [text.as_bytes().first(), text.as_bytes().last()];
-    let separators = text.split(|letter: char| matches!(letter, 'a'..='z' | '0'..='9'));
+    let separators = text.split(|ch: char| matches!(ch, 'a'..='z' | '0'..='9'));
     edges.iter().all(|edge| edge.is_some_and(is_letter))
         && separators
             .filter(|part| !part.is_empty())
@@ -116,19 +112,19 @@ fn is_component(text: &str) -> bool {
 
 fn is_tag(tag: &str) -> bool {
     let is_word = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'_';
-    tag.len() <= TAG_MAX
+    tag.len() <= MAX_TAG_LEN
         && tag.bytes().next().is_some_and(is_word)
         && tag.bytes().all(|byte| is_word(byte) || matches!(byte, b'.' | b'-'))
 }
 
 fn is_digest(digest: &str) -> bool {
     let Some((algorithm, hex)) = digest.split_once(':') else { return false };
-    let starts_well = |part: &str| {
+    let is_algorithm_part = |part: &str| {
         part.bytes().next().is_some_and(|byte| byte.is_ascii_alphabetic())
             && part.bytes().all(|byte| byte.is_ascii_alphanumeric())
     };
-    algorithm.split(['-', '_', '+', '.']).all(starts_well)
-        && hex.len() >= DIGEST_MIN
+    algorithm.split(['-', '_', '+', '.']).all(is_algorithm_part)
+        && hex.len() >= MIN_DIGEST_LEN
         && hex.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
@@ -137,7 +133,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn usual_names_are_good() {
+    fn accepts_valid_references() {
         let digest = "a".repeat(64);
         for image in [
             "nginx",
@@ -149,34 +145,34 @@ mod tests {
             "[2001:db8::1]:5000/web",
             &format!("quay.io/x/y:1@sha256:{digest}"),
             &format!("web@sha512:{digest}{digest}"),
-            // The registry does not count.
-            &format!("registry.example.com/{}", "a".repeat(NAME_MAX)),
+            // The registry does not count toward the length limit.
+            &format!("registry.example.com/{}", "a".repeat(MAX_NAME_LEN)),
         ] {
             assert_eq!(check(image), Ok(()), "{image}");
         }
     }
 
     #[test]
-    fn a_digest_has_its_length_and_small_letters() {
+    fn digest_must_be_lowercase_and_of_the_right_length() {
         let check = |digest: &str, hex: &str| check(&format!("web:1@{digest}:{hex}"));
         let (good, short) = ("0a".repeat(32), "0a".repeat(20));
         assert_eq!(check("sha256", &good), Ok(()));
-        for (algorithm, hex, why) in [
+        for (algorithm, hex, message) in [
             ("sha256", &short, "invalid checksum digest length"),
             ("sha512", &good, "invalid checksum digest length"),
             ("sha256", &good.to_uppercase(), "invalid checksum digest format"),
             ("SHA256", &good, "invalid checksum digest format"),
             ("sha1", &short, "unsupported digest algorithm"),
         ] {
-            assert_eq!(check(algorithm, hex), Err(why.to_owned()), "{algorithm}:{hex}");
+            assert_eq!(check(algorithm, hex), Err(message.to_owned()), "{algorithm}:{hex}");
         }
     }
 
     #[test]
-    fn placeholders_and_slips_are_told_as_the_library_words_them() {
+    fn invalid_references_return_upstream_error_messages() {
         let format = "invalid reference format";
         let lower = |name| format!("{format}: repository name ({name}) must be lowercase");
-        for (image, why) in [
+        for (image, message) in [
             ("<your-private-image>", format.to_owned()),
             ("busyboxABC", lower("library/busyboxABC")),
             ("gcr.io/Shop/web:1", lower("Shop/web")),
@@ -189,7 +185,7 @@ mod tests {
             ("web..x", format.to_owned()),
             ("web@sha256:12", format.to_owned()),
         ] {
-            assert_eq!(check(image), Err(why), "{image}");
+            assert_eq!(check(image), Err(message), "{image}");
         }
     }
 }

@@ -1,21 +1,21 @@
 //! The default user of an image, as CRI's ImageStatus reports it.
 
 use crate::Catalog;
-use crate::Model;
-use crate::User;
+use crate::ImageUserSpec;
+use crate::ProgramModel;
 use crate::catalog_rule_types::UserRule;
 use crate::reference::{may_be_private, tag};
 
 /// The user of an image, if it is known.
 #[must_use]
-pub fn user_of<'c>(catalog: &'c Catalog, image: &str) -> Option<&'c User> {
+pub fn default_user<'c>(catalog: &'c Catalog, image: &str) -> Option<&'c ImageUserSpec> {
     /// The user of the tags `nonroot`. Source: GoogleContainerTools/distroless:README.md.
-    static NONROOT: User = User::Uid(65532);
+    static NONROOT: ImageUserSpec = ImageUserSpec::Uid(65532);
     let program = catalog.program(image);
-    if program.is(Model::Distroless) && tag(image).contains("nonroot") {
+    if program.is(ProgramModel::Distroless) && tag(image).contains("nonroot") {
         return Some(&NONROOT);
     }
-    let applies = |rule: &&UserRule| rule.versions.has_tag_of(image);
+    let applies = |rule: &&UserRule| rule.versions.matches_image(image);
     let anywhere = program.users.iter().filter(|rule| !rule.public_only).find(applies);
     let public = || {
         let rules = catalog.mirrored(image).users.iter();
@@ -26,14 +26,14 @@ pub fn user_of<'c>(catalog: &'c Catalog, image: &str) -> Option<&'c User> {
 
 #[cfg(test)]
 mod tests {
-    use crate::aliases::image_user::{ImageUser, official, user_of};
+    use crate::aliases::image_user::{ImageUser, official_name, user_of};
 
     #[test]
-    fn an_image_is_official_under_all_its_names() {
+    fn default_user_is_found_for_every_form_of_an_image_name() {
         for image in
             ["nginx", "nginx:1.27", "docker.io/library/nginx:1", "registry.k8s.io/nginx@sha256:0"]
         {
-            assert_eq!(official(image), Some("nginx"), "{image}");
+            assert_eq!(official_name(image), Some("nginx"), "{image}");
             assert_eq!(user_of(image), Some(ImageUser::Root), "{image}");
         }
         for (image, user) in [
@@ -65,7 +65,7 @@ mod tests {
             assert_eq!(user_of(image), Some(user), "{image}");
         }
         for image in ["shop/nginx", "quay.io/shop/nginx:1", "localhost:5000/shop/nginx"] {
-            assert_eq!((official(image), user_of(image)), (None, None), "{image}");
+            assert_eq!((official_name(image), user_of(image)), (None, None), "{image}");
         }
     }
 }

@@ -1,39 +1,38 @@
-//! Whether a program listens on a port, by its entry and its manifest.
+//! Determines whether a program listens on a port, from its catalogue entry and its manifest.
 
 use crate::Catalog;
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, Str};
 use crate::shell;
 
-/// The port that a probe asks; none when it asks no port, 0 when the container has none of that name.
+/// The target port of a probe. `None` if the probe uses no port, 0 if the named port does not exist.
 #[must_use]
 pub fn probe_port(container: &Container, probe: &Probe) -> Option<i32> {
-    let http = probe.http_get.as_ref().map(|own| &own.port);
-    let port = http.or_else(|| probe.tcp_socket.as_ref().map(|own| &own.port));
+    let http = probe.http_get.as_ref().map(|action| &action.port);
+    let port = http.or_else(|| probe.tcp_socket.as_ref().map(|action| &action.port));
     let port = port.map(|port| container.resolve_port(port).unwrap_or_default());
-    port.or_else(|| probe.grpc.as_ref().map(|own| own.port))
+    port.or_else(|| probe.grpc.as_ref().map(|action| action.port))
 }
 
-/// Whether the program of a container listens on `port`, by what is known of its image and by its manifest.
-/// None when that is unknown: only a probe or a hook asks at this port, the manifest names others, and the
-/// image does not decide it.
+/// Whether the container listens on `port`, based on its image and manifest. `None` if unknown: only a probe
+/// or hook uses the port, the manifest declares other ports, and the image is inconclusive.
 ///
-/// Simplified: a port that the manifest lists is open unless the options of a known program say otherwise,
-/// though the list is no promise: programs open others, and people mistake numbers.
+/// Simplified: a declared port is open unless the options of a known program show otherwise. In reality,
+/// declared ports can be incomplete or wrong.
 #[must_use]
-pub fn listens(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
-    if let Some(own) = shell::answers_health(catalog, container, port) {
-        return Some(own);
+pub fn listens_on(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
+    if let Some(is_open) = shell::answers_health(catalog, container, port) {
+        return Some(is_open);
     }
-    if shell::is_local(container) {
+    if shell::binds_only_localhost(container) {
         return Some(false);
     }
-    // Whatever names the number may open the port all the same.
-    let by_options = shell::opens_by_options(catalog, container, port);
-    if let Some(opens) = by_options.filter(|opens| *opens || !is_told(container, port)) {
+    // Any argument or variable that mentions the number may still open the port.
+    let by_options = shell::is_port_opened_by_options(catalog, container, port);
+    if let Some(opens) = by_options.filter(|opens| *opens || !mentions_port(container, port)) {
         return Some(opens);
     }
-    if port > 0 && container.ports.iter().any(|own| own.container_port == port) {
+    if port > 0 && container.ports.iter().any(|declared| declared.container_port == port) {
         return Some(true);
     }
     let probes = [&container.startup_probe, &container.readiness_probe, &container.liveness_probe];
@@ -42,79 +41,79 @@ pub fn listens(catalog: &Catalog, container: &Container, port: i32) -> Option<bo
     let hooked = || {
         let hooks = [container.post_start(), container.pre_stop()].into_iter().flatten();
         let mut requests = hooks.filter_map(|hook| hook.http_get.as_ref());
-        requests.any(|own| container.resolve_port(&own.port) == Some(port))
+        requests.any(|action| container.resolve_port(&action.port) == Some(port))
     };
     if port <= 0 || !probed() && !hooked() {
         return Some(false);
     }
-    if is_told(container, port) || !listens_elsewhere(container) {
+    if mentions_port(container, port) || !declares_any_port(container) {
         return Some(true);
     }
-    opens_by_image(catalog, container, port)
+    image_listens_on(catalog, container, port)
 }
 
-/// Servers that listen only on the port that their options name. Without such an option a file or a variable may
-/// name it.
+/// Servers that listen only on the port set by their options. Without such an option, a file or a variable
+/// may set the port.
 /// Source: docs.gunicorn.org (`bind`), hypercorn.readthedocs.io (`bind`), uvicorn.org (`--port`).
-const TOLD: [&str; 3] = ["gunicorn", "hypercorn", "uvicorn"];
+const EXPLICIT_PORT_SERVERS: [&str; 3] = ["gunicorn", "hypercorn", "uvicorn"];
 
-/// Whether the program of an image listens on a port that the manifest does not list; none when that is
-/// unknown, as with a mounted file of settings, which is not read here.
-fn opens_by_image(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
+/// Whether the image listens on a port that the manifest does not declare. `None` if unknown, for example
+/// with a mounted configuration file, which is not read here.
+fn image_listens_on(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
     let words = container.command.iter().chain(&container.args);
-    let mut names = words.flat_map(|own| own.split_whitespace());
-    if names.any(|own| TOLD.contains(&own.rsplit('/').next().unwrap_or(own))) {
-        return names_port(container, &["--bind", "--port", "-b"]).then_some(false);
+    let mut names = words.flat_map(|arg| arg.split_whitespace());
+    if names.any(|arg| EXPLICIT_PORT_SERVERS.contains(&arg.rsplit('/').next().unwrap_or(arg))) {
+        return has_port_option(container, &["--bind", "--port", "-b"]).then_some(false);
     }
     let image = Container { image: container.image.clone(), ..Container::default() };
-    let usual = shell::ports(catalog, &image).unwrap_or_default();
+    let default_ports = shell::known_ports(catalog, &image).unwrap_or_default();
     let listed = &container.ports;
-    // A list of other ports than the usual ones means that the program was told to use those.
-    let is_moved =
-        listed.is_empty() || listed.iter().any(|own| !usual.contains(&own.container_port));
-    if container.command.is_empty() && usual.contains(&port) && !is_moved {
+    // Declaring non-default ports implies that the program is configured to use them.
+    let is_overridden = listed.is_empty()
+        || listed.iter().any(|declared| !default_ports.contains(&declared.container_port));
+    if container.command.is_empty() && default_ports.contains(&port) && !is_overridden {
         return Some(true);
     }
-    shell::ports(catalog, container).is_some().then_some(false)
+    shell::known_ports(catalog, container).is_some().then_some(false)
 }
 
-/// Whether a number stands in what a container is told.
-fn is_told(container: &Container, port: i32) -> bool {
+/// Whether the port number appears in the container's command, arguments or environment.
+fn mentions_port(container: &Container, port: i32) -> bool {
     let number = port.to_string();
     let Container { command, args, env, env_from, .. } = container;
-    let mut words = command.iter().chain(args).chain(env.iter().map(|own| &own.value));
-    let says =
-        |text: &Str| text.split(|letter: char| !letter.is_ascii_digit()).any(|own| own == number);
-    // Nobody sees here what whole ConfigMaps say.
-    !env_from.is_empty() || words.any(says)
+    let mut words = command.iter().chain(args).chain(env.iter().map(|var| &var.value));
+    let contains_port =
+        |text: &Str| text.split(|ch: char| !ch.is_ascii_digit()).any(|digits| digits == number);
+    // The contents of `envFrom` sources are not available here.
+    !env_from.is_empty() || words.any(contains_port)
 }
 
-/// Whether a text is a port, or an address with one.
+/// Whether `text` is a port or `host:port`.
 fn is_port(text: &str) -> bool {
-    text.rsplit(':').next().is_some_and(|own| own.parse::<u16>().is_ok())
+    text.rsplit(':').next().is_some_and(|digits| digits.parse::<u16>().is_ok())
 }
 
-/// Whether one of these options tells the program of a container a port.
-fn names_port(container: &Container, options: &[&str]) -> bool {
+/// Whether the container passes a port to one of `options`.
+fn has_port_option(container: &Container, options: &[&str]) -> bool {
     let Container { command, args, .. } = container;
-    let words = command.iter().chain(args).flat_map(|own| own.split_whitespace());
+    let words = command.iter().chain(args).flat_map(|arg| arg.split_whitespace());
     let words: Vec<&str> = words.collect();
-    let is_told = |place: usize, word: &str| {
+    let sets_port = |index: usize, word: &str| {
         let mut values = options.iter().filter_map(|option| {
             let rest = word.strip_prefix(option)?;
-            if rest.is_empty() { words.get(place + 1).copied() } else { rest.strip_prefix('=') }
+            if rest.is_empty() { words.get(index + 1).copied() } else { rest.strip_prefix('=') }
         });
         values.any(is_port)
     };
-    words.iter().enumerate().any(|(place, word)| is_told(place, word))
+    words.iter().enumerate().any(|(index, word)| sets_port(index, word))
 }
 
-/// Whether a container lists ports, or tells its program one in the usual words.
-fn listens_elsewhere(container: &Container) -> bool {
+/// Whether the container declares a port, or sets one through a common option or `PORT`.
+fn declares_any_port(container: &Container) -> bool {
     let Container { env, ports, .. } = container;
-    ports.iter().any(|own| own.container_port > 0 && own.protocol != "UDP")
-        || names_port(container, &["--bind", "--listen", "--port"])
-        || env.iter().any(|own| own.name == "PORT" && is_port(&own.value))
+    ports.iter().any(|declared| declared.container_port > 0 && declared.protocol != "UDP")
+        || has_port_option(container, &["--bind", "--listen", "--port"])
+        || env.iter().any(|var| var.name == "PORT" && is_port(&var.value))
 }
 
 #[cfg(test)]
@@ -122,10 +121,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn options_open_ports_whatever_the_list_says() {
+    fn options_override_declared_ports() {
         let minio = ["server", "/data", "--console-address", ":9001"];
         let ping = serde_json::json!({"httpGet": {"path": "/ping", "port": 8080}});
-        for (image, args, listed, port, probe, there) in [
+        for (image, args, listed, port, probe, expected) in [
             ("minio/minio", &minio[..], 9001, 9000, None, true),
             ("traefik:v3.0", &["--api.insecure=true"][..], 80, 8080, None, true),
             (
@@ -145,16 +144,16 @@ mod tests {
             });
             let container = serde_json::from_value(json).expect("a container");
             assert_eq!(
-                listens(Catalog::built_in(), &container, port),
-                Some(there),
+                listens_on(Catalog::built_in(), &container, port),
+                Some(expected),
                 "{image} {args:?}"
             );
         }
     }
 
     #[test]
-    fn ports_are_named_by_the_list_or_by_who_asks() {
-        let asks = serde_json::json!({
+    fn ports_are_inferred_from_declarations_probes_and_hooks() {
+        let probes = serde_json::json!({
             "livenessProbe": {"httpGet": {"port": 8081}},
             "readinessProbe": {"tcpSocket": {"port": "web"}},
             "lifecycle": {"preStop": {"httpGet": {"port": 9000}}},
@@ -184,46 +183,50 @@ mod tests {
                 [yes, yes, yes, no],
             ),
         ];
-        for (more, expected) in rows {
-            let mut json = asks.clone();
-            let fields = more.as_object().expect("fields").clone();
+        for (extra, expected) in rows {
+            let mut json = probes.clone();
+            let fields = extra.as_object().expect("fields").clone();
             json.as_object_mut().expect("fields").extend(fields);
             let container: Container = serde_json::from_value(json).expect("a container");
-            let named =
-                [80, 8081, 9000, 8080].map(|port| listens(Catalog::built_in(), &container, port));
-            assert_eq!(named, expected, "{more}");
+            let actual = [80, 8081, 9000, 8080]
+                .map(|port| listens_on(Catalog::built_in(), &container, port));
+            assert_eq!(actual, expected, "{extra}");
         }
     }
 
     #[test]
     fn settings_may_open_other_ports() {
-        let asked = |image: &str, listed: i32, port: i32, more: serde_json::Value| {
+        let check = |image: &str, listed: i32, port: i32, extra: serde_json::Value| {
             let mut json = serde_json::json!({
                 "image": image, "ports": [{"containerPort": listed}],
                 "readinessProbe": {"httpGet": {"port": port}},
             });
-            let fields = more.as_object().expect("fields").clone();
+            let fields = extra.as_object().expect("fields").clone();
             json.as_object_mut().expect("fields").extend(fields);
-            listens(Catalog::built_in(), &serde_json::from_value(json).expect("a container"), port)
+            listens_on(
+                Catalog::built_in(),
+                &serde_json::from_value(json).expect("a container"),
+                port,
+            )
         };
-        let at =
+        let mounted_at =
             |path: &str| serde_json::json!({"volumeMounts": [{"name": "v", "mountPath": path}]});
         let (rabbit, search) = ("rabbitmq:3.13-management", "elasticsearch:8.14.0");
         let otel = "otel/opentelemetry-collector:0.120.0";
-        for (image, listed, port, more, there) in [
-            ("nginx:1.27", 80, 8080, at("/etc/nginx/nginx.conf"), None),
+        for (image, listed, port, extra, expected) in [
+            ("nginx:1.27", 80, 8080, mounted_at("/etc/nginx/nginx.conf"), None),
             ("nginx:1.27", 80, 8080, serde_json::json!({}), Some(false)),
-            ("nginx:1.27", 8080, 80, at("/etc/nginx/conf.d"), None),
-            (rabbit, 5672, 15672, at("/etc/rabbitmq/conf.d"), Some(true)),
-            (rabbit, 5672, 15673, at("/etc/rabbitmq/conf.d"), None),
-            (search, 9300, 9200, at("/usr/share/elasticsearch/config/a.yml"), Some(true)),
+            ("nginx:1.27", 8080, 80, mounted_at("/etc/nginx/conf.d"), None),
+            (rabbit, 5672, 15672, mounted_at("/etc/rabbitmq/conf.d"), Some(true)),
+            (rabbit, 5672, 15673, mounted_at("/etc/rabbitmq/conf.d"), None),
+            (search, 9300, 9200, mounted_at("/usr/share/elasticsearch/config/a.yml"), Some(true)),
             ("postgres:16", 5433, 5432, serde_json::json!({"args": ["-p", "5433"]}), None),
-            (otel, 4317, 13134, at("/etc/otelcol"), None),
-            // Where it answers about its health is known, and not what else it opens.
+            (otel, 4317, 13134, mounted_at("/etc/otelcol"), None),
+            // Only the health port of this image is known.
             (otel, 4317, 13134, serde_json::json!({}), None),
             ("jaegertracing/all-in-one:1.57", 4317, 16686, serde_json::json!({}), Some(true)),
             ("shop/api", 9102, 8000, serde_json::json!({"args": ["gunicorn", "a:b"]}), None),
-            // It listens on 127.0.0.1.
+            // uvicorn listens on 127.0.0.1 by default.
             (
                 "shop/api",
                 9102,
@@ -239,21 +242,25 @@ mod tests {
                 Some(false),
             ),
         ] {
-            let found = asked(image, listed, port, more.clone());
-            assert_eq!(found, there, "{image} {listed} {port} {more}");
+            let actual = check(image, listed, port, extra.clone());
+            assert_eq!(actual, expected, "{image} {listed} {port} {extra}");
         }
     }
 
     #[test]
-    fn of_known_images_the_ports_are_known() {
-        let asked = |image: &str, port: i32| {
+    fn known_images_listen_on_their_catalog_ports() {
+        let check = |image: &str, port: i32| {
             let json = serde_json::json!({
                 "image": image, "ports": [{"containerPort": 8080}],
                 "readinessProbe": {"httpGet": {"port": port}},
             });
-            listens(Catalog::built_in(), &serde_json::from_value(json).expect("a container"), port)
+            listens_on(
+                Catalog::built_in(),
+                &serde_json::from_value(json).expect("a container"),
+                port,
+            )
         };
-        for (image, port, there) in [
+        for (image, port, expected) in [
             ("haproxytech/kubernetes-ingress:3.1", 1042, Some(true)),
             ("haproxytech/kubernetes-ingress:3.1", 1043, None),
             ("ghcr.io/kedacore/keda:2.17.0", 8081, Some(true)),
@@ -262,7 +269,7 @@ mod tests {
             ("shop/web:1", 8081, None),
             ("shop/web:1", 8080, Some(true)),
         ] {
-            assert_eq!(asked(image, port), there, "{image} {port}");
+            assert_eq!(check(image, port), expected, "{image} {port}");
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Applies an entry's rules for memory, ports, users, options and settings to a container.
 //!
-//! The rules that decide how a command ends are applied in [`crate::shell`].
+//! The rules that determine how a command exits are applied in [`crate::shell`].
 
 mod default_image_user;
 mod listening_ports;
@@ -10,6 +10,6 @@ pub(crate) mod resource_estimates;
 mod tests;
 pub(crate) mod unknown_options;
 
-pub use default_image_user::user_of;
-pub use listening_ports::{listens, probe_port};
-pub use resource_estimates::{heap, memory, warms_up};
+pub use default_image_user::default_user;
+pub use listening_ports::{listens_on, probe_port};
+pub use resource_estimates::{extra_startup_time, memory_usage, pretouched_heap};

@@ -1,14 +1,14 @@
 //! Variables and options that a program rejects.
 
-use crate::Model;
 use crate::Program;
+use crate::ProgramModel;
 use crate::models::{postgres_argument_checks, redis_argument_checks};
 use crate::reference::{tag, version};
-use crate::word_list::Names as _;
+use crate::word_list::ContainsName as _;
 
 impl Program {
-    /// Whether the program ends at once because it is told something that it does not take.
-    pub(crate) fn refuses<'a>(
+    /// Whether the program exits at startup because of an unsupported variable or option.
+    pub(crate) fn rejects_settings<'a>(
         &self,
         image: &str,
         mut variables: impl Iterator<Item = (&'a str, &'a str)>,
@@ -18,17 +18,17 @@ impl Program {
         let is_removed = |option: &&str| {
             let name = option.trim_start_matches("--").split('=').next().unwrap_or_default();
             let mut removed =
-                self.removed_options.iter().filter(|own| own.versions.has_tag_of(image));
-            option.starts_with("--") && removed.any(|own| own.names.has(&name.replace('_', "-")))
+                self.removed_options.iter().filter(|rule| rule.versions.matches_image(image));
+            option.starts_with("--") && removed.any(|rule| rule.names.has(&name.replace('_', "-")))
         };
         let is_rejected = |(name, value): (&str, &str)| {
-            self.rejected_values.iter().any(|own| own.0 == name && own.1 == value)
+            self.rejected_values.iter().any(|rule| rule.0 == name && rule.1 == value)
                 || !value.is_empty() && self.removed_variables.has(name)
         };
         let has_bad_setting = |settings| {
-            self.is(Model::Redis)
+            self.is(ProgramModel::Redis)
                 && redis_argument_checks::has_bad_setting(settings, version(tag(image)), &options)
-                || self.is(Model::PostgresSettings)
+                || self.is(ProgramModel::PostgresSettings)
                     && postgres_argument_checks::has_bad_setting(settings, tag(image), &options)
         };
         variables.any(is_rejected)

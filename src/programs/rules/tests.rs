@@ -3,7 +3,7 @@
 use crate::aliases::image_facts::*;
 
 #[test]
-fn programs_refuse_what_they_do_not_know() {
+fn programs_reject_unknown_and_removed_settings() {
     let rows = [
         ("mysql:8.4", "--default-authentication-plugin=x", true),
         ("mysql", "--default_authentication_plugin=x", true),
@@ -28,26 +28,26 @@ fn programs_refuse_what_they_do_not_know() {
         ("quay.io/prometheus/prometheus", "--storage.tsdb.retention=7d", true),
         ("postgis/postgis:16-3.4", "--max-conections=5", true),
     ];
-    for (image, option, refused) in rows {
+    for (image, option, expected) in rows {
         let facts = facts_of(image).expect("it is known");
-        let found = facts.refuses(image, std::iter::empty(), std::iter::once(option));
-        assert_eq!(found, refused, "{image} {option}");
+        let actual = facts.refuses(image, std::iter::empty(), std::iter::once(option));
+        assert_eq!(actual, expected, "{image} {option}");
     }
-    let apart = |value: &str| {
-        let own = facts_of("redis:7").expect("it is known");
-        own.refuses("redis:7", std::iter::empty(), ["--maxmemory", value].into_iter())
+    let rejects_maxmemory = |value: &str| {
+        let facts = facts_of("redis:7").expect("it is known");
+        facts.refuses("redis:7", std::iter::empty(), ["--maxmemory", value].into_iter())
     };
-    assert!(apart("256Mi") && !apart("256mb"));
-    let root = |image: &str| {
-        let own = facts_of(image).expect("it is known");
-        own.refuses(image, std::iter::once(("MYSQL_USER", "root")), std::iter::empty())
+    assert!(rejects_maxmemory("256Mi") && !rejects_maxmemory("256mb"));
+    let rejects_root = |image: &str| {
+        let facts = facts_of(image).expect("it is known");
+        facts.refuses(image, std::iter::once(("MYSQL_USER", "root")), std::iter::empty())
     };
-    assert!(root("mysql:5.7") && root("mariadb:11") && !root("mongo"));
+    assert!(rejects_root("mysql:5.7") && rejects_root("mariadb:11") && !rejects_root("mongo"));
 }
 
 #[test]
-fn programs_leave_their_images() {
-    for (image, program, gone) in [
+fn removed_executables_are_missing_from_newer_images() {
+    for (image, program, is_removed) in [
         ("mongo:7", "mongo", true),
         ("mongo", "mongo", true),
         ("mongo:4.4", "mongo", false),
@@ -57,20 +57,20 @@ fn programs_leave_their_images() {
         ("mariadb:11.4", "mariadb-admin", false),
     ] {
         let facts = facts_of(image).expect("it is known");
-        assert_eq!(facts.lacks(image, program), gone, "{image} {program}");
+        assert_eq!(facts.lacks(image, program), is_removed, "{image} {program}");
     }
 }
 
 #[test]
-fn a_heap_counts_when_it_is_touched() {
+fn heap_counts_only_when_pretouched() {
     let rows = [
         ("elasticsearch:8.14.0", "-Xms1g -Xmx1g", Some(1 << 30)),
         ("eclipse-temurin:21", "-Xms2g -XX:+AlwaysPreTouch", Some(2 << 30)),
         ("eclipse-temurin:21", "-Xms2g", None),
         ("cassandra", "-Xmx512M", None),
     ];
-    for (image, told, bytes) in rows {
-        assert_eq!(heap(image, std::iter::once(told)), bytes, "{image} {told}");
+    for (image, options, bytes) in rows {
+        assert_eq!(heap(image, std::iter::once(options)), bytes, "{image} {options}");
     }
     assert!(least_memory("mysql:8.0") > least_memory("mysql:5.7"));
     assert!(unbound_memory("elasticsearch:7.10.2") > 1 << 30);

@@ -1,133 +1,143 @@
-//! Checks a program's options against the list of its entry.
+//! Checks a program's options against the list in its catalogue entry.
 
 use crate::Catalog;
-use crate::Model;
-use crate::catalog_rule_types::{Options, Style};
+use crate::ProgramModel;
+use crate::catalog_rule_types::{OptionStyle, OptionsRule};
 use crate::models::traefik_known_settings;
-use crate::reference::{is_slip, tag, version};
-use crate::word_list::Names as _;
+use crate::reference::{is_typo_of, tag, version};
+use crate::word_list::ContainsName as _;
 
-/// What stands before the names of MySQL's options.
+/// Prefixes that MySQL allows before an option name.
 /// Source: mysql/mysql-server:mysys/my_getopt.cc `special_opt_prefix`.
-const PREFIXES: [&str; 4] = ["skip-", "disable-", "enable-", "maximum-"];
+const MYSQL_OPTION_PREFIXES: [&str; 4] = ["skip-", "disable-", "enable-", "maximum-"];
 
-/// How many words stand before those that the own program of an image gets; none when another program
-/// runs. Without a `name` an entry point of the image gets the words, of which this is the `first`.
-pub(crate) fn begins(
+/// The index at which the arguments of the image's main program start, or `None` if another program runs.
+/// Without `name`, the image's entrypoint receives the arguments, starting with `first`.
+pub(crate) fn main_args_offset(
     catalog: &Catalog,
     image: &str,
     name: Option<&str>,
     first: Option<&str>,
 ) -> Option<usize> {
     let program = catalog.program(image).options.as_ref();
-    let is_named = |name: &str| program.is_some_and(|own| own.executables.has(name));
+    let is_named = |name: &str| program.is_some_and(|options| options.executables.has(name));
     match (name, first) {
         (Some(name), _) => is_named(name).then_some(0),
         (None, None) => Some(0),
-        // `traefik --ping`, where the image would have said `traefik` itself.
+        // As in `traefik --ping`, where the entrypoint would otherwise prepend `traefik`.
         (None, Some(first)) if is_named(first) => Some(1),
         (None, Some(first)) => {
-            // An empty word is passed on to a program that has no verbs.
-            let needs_none = |own: &Options| own.subcommands.is_empty() && first.is_empty();
-            let is_verb = |own: &Options| {
-                own.no_other_subcommands || needs_none(own) || own.subcommands.has(first)
+            // An empty argument is passed through to a program without subcommands.
+            let is_empty_arg =
+                |options: &OptionsRule| options.subcommands.is_empty() && first.is_empty();
+            let is_subcommand = |options: &OptionsRule| {
+                options.no_other_subcommands
+                    || is_empty_arg(options)
+                    || options.subcommands.has(first)
             };
-            (first.starts_with('-') || program.is_some_and(is_verb)).then_some(0)
+            (first.starts_with('-') || program.is_some_and(is_subcommand)).then_some(0)
         }
     }
 }
 
-/// How the own program of an image ends because of the words that it gets; none when it takes them, or
-/// nobody can tell.
-pub(crate) fn refused(catalog: &Catalog, image: &str, words: &[&str]) -> Option<i32> {
+/// The exit code if the image's main program rejects these arguments. `None` if they are accepted or the
+/// result is unknown.
+pub(crate) fn bad_option_exit_code(catalog: &Catalog, image: &str, words: &[&str]) -> Option<i32> {
     let program = catalog.program(image).options.as_ref()?;
     let version = version(tag(image));
-    let is_strange = |word: &&&str| !word.starts_with('-') && !program.subcommands.has(word);
-    let has_no_verb = !program.subcommands.is_empty() && words.first().filter(is_strange).is_some();
-    // `vault status`: another task, with options of its own.
-    if has_no_verb && !program.no_other_subcommands {
+    let is_unknown = |word: &&&str| !word.starts_with('-') && !program.subcommands.has(word);
+    let has_bad_subcommand =
+        !program.subcommands.is_empty() && words.first().filter(is_unknown).is_some();
+    // Another subcommand, such as `vault status`, has different options.
+    if has_bad_subcommand && !program.no_other_subcommands {
         return None;
     }
     let refuses = version >= program.versions.since
-        && (has_no_verb || words.iter().any(|word| program.refuses(version, word)))
-        && !words.iter().any(|word| program.reads_more(word));
+        && (has_bad_subcommand
+            || words.iter().any(|word| program.is_unknown_option(version, word)))
+        && !words.iter().any(|word| program.loads_more_options(word));
     refuses.then_some(program.exit_code.into())
 }
 
-/// Whether the program of an image ends because of the name of a variable.
+/// Whether the program exits because of an invalid environment variable name.
 ///
-/// Source: traefik/paerser:env/env.go `FindPrefixedEnvVars`: what begins with none of its parts belongs
-/// to somebody else.
-pub(crate) fn is_misnamed(catalog: &Catalog, image: &str, variable: &str) -> bool {
+/// Source: traefik/paerser:env/env.go `FindPrefixedEnvVars`: variables that do not start with a top-level key
+/// are ignored.
+pub(crate) fn is_invalid_variable(catalog: &Catalog, image: &str, variable: &str) -> bool {
     let Some(name) = variable.strip_prefix("TRAEFIK_") else { return false };
     let name = name.to_ascii_lowercase().replace('_', ".");
     let version = version(tag(image));
     let first = name.split('.').next().unwrap_or_default();
-    catalog.program(image).is(Model::Traefik)
+    catalog.program(image).is(ProgramModel::Traefik)
         && version >= (2, 0)
-        && traefik_known_settings::is_known(version, first)
-        && !traefik_known_settings::is_known(version, &name)
+        && traefik_known_settings::is_known_setting(version, first)
+        && !traefik_known_settings::is_known_setting(version, &name)
 }
 
-impl Options {
-    /// Whether an option brings others, from a file or a library.
-    fn reads_more(&self, word: &str) -> bool {
+impl OptionsRule {
+    /// Whether an option loads further options from a file or a plugin.
+    fn loads_more_options(&self, word: &str) -> bool {
         let word = word.trim_start_matches('-').to_ascii_lowercase().replace('_', "-");
         match self.style {
-            Style::Mysql | Style::Mariadb => {
+            OptionStyle::Mysql | OptionStyle::Mariadb => {
                 word.starts_with("plugin-load") || word.starts_with("early-plugin-load")
             }
-            // With a file it reads nothing else.
-            Style::Traefik => word.starts_with("configfile"),
-            Style::Whole | Style::Kingpin | Style::Pflag => false,
+            // With a configuration file, Traefik ignores other options.
+            OptionStyle::Traefik => word.starts_with("configfile"),
+            OptionStyle::Whole | OptionStyle::Kingpin | OptionStyle::Pflag => false,
         }
     }
 
-    /// Whether a word is an option that the program does not know.
-    fn refuses(&self, version: (u32, u32), word: &str) -> bool {
+    fn is_unknown_option(&self, version: (u32, u32), word: &str) -> bool {
         let Some(rest) = word.strip_prefix('-') else { return false };
         let long = rest.strip_prefix('-');
         let name = long.unwrap_or(rest).split('=').next().unwrap_or_default();
         let is_newer = version >= self.versions.end();
         let all = || self.names.iter();
-        let may_be_new = |name: &str| is_newer && !all().any(|known| is_slip(name, known));
+        let may_be_new = |name: &str| is_newer && !all().any(|known| is_typo_of(name, known));
         let is_listed = |name: &str| all().any(|known| known == name) || may_be_new(name);
-        let is_listed_nowhere = self.names.is_empty() && self.style != Style::Traefik;
-        if ["", "help", "version"].contains(&name) || is_listed_nowhere {
+        let has_no_list = self.names.is_empty() && self.style != OptionStyle::Traefik;
+        if ["", "help", "version"].contains(&name) || has_no_list {
             return false;
         }
         match self.style {
-            // `-f`, `-vvv`, and a negative number as the value of another one.
-            Style::Whole => {
-                let is_letter = name.bytes().all(|own| name.starts_with(char::from(own)));
-                let is_number = name.starts_with(|own: char| own.is_ascii_digit());
-                !is_letter && !is_number && !is_listed(name)
+            // Allow `-f`, `-vvv`, and negative numbers as option values.
+            OptionStyle::Whole => {
+                let is_short = name.bytes().all(|ch| name.starts_with(char::from(ch)));
+                let is_number = name.starts_with(|ch: char| ch.is_ascii_digit());
+                !is_short && !is_number && !is_listed(name)
             }
-            Style::Kingpin => match long {
+            OptionStyle::Kingpin => match long {
                 None => name != "h",
                 Some(_) => !is_listed(name) && !is_listed(name.trim_start_matches("no-")),
             },
-            Style::Pflag => long.is_some() && !is_listed(&name.replace('_', "-")),
-            Style::Mysql => long.is_some() && !is_of_mysql(&name.replace('_', "-"), &is_listed),
-            Style::Mariadb => {
-                let begins =
-                    |own: &str| all().any(|known| known.starts_with(own)) || may_be_new(own);
-                let name = name.to_ascii_lowercase().replace('_', "-");
-                long.is_some() && !is_of_mysql(&name, &begins)
+            OptionStyle::Pflag => long.is_some() && !is_listed(&name.replace('_', "-")),
+            OptionStyle::Mysql => {
+                long.is_some() && !is_mysql_option(&name.replace('_', "-"), &is_listed)
             }
-            Style::Traefik => {
+            OptionStyle::Mariadb => {
+                let is_prefix = |prefix: &str| {
+                    all().any(|known| known.starts_with(prefix)) || may_be_new(prefix)
+                };
+                let name = name.to_ascii_lowercase().replace('_', "-");
+                long.is_some() && !is_mysql_option(&name, &is_prefix)
+            }
+            OptionStyle::Traefik => {
                 name != "h"
-                    && !traefik_known_settings::is_known(version, &name.to_ascii_lowercase())
+                    && !traefik_known_settings::is_known_setting(
+                        version,
+                        &name.to_ascii_lowercase(),
+                    )
             }
         }
     }
 }
 
-/// Whether MySQL knows an option, perhaps with a word before its name.
+/// Whether MySQL accepts an option, with or without a prefix.
 ///
-/// Simplified: no component is there that would know others, as in a new database.
-fn is_of_mysql(name: &str, is_listed: &dyn Fn(&str) -> bool) -> bool {
-    let mut prefixes = PREFIXES.iter().filter_map(|own| name.strip_prefix(own));
+/// Simplified: assumes a new database, with no components that add options.
+fn is_mysql_option(name: &str, is_listed: &dyn Fn(&str) -> bool) -> bool {
+    let mut prefixes = MYSQL_OPTION_PREFIXES.iter().filter_map(|prefix| name.strip_prefix(prefix));
     name.starts_with("loose-") || is_listed(name) || prefixes.any(is_listed)
 }
 
@@ -136,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn programs_refuse_options_that_they_do_not_know() {
+    fn programs_reject_unknown_options() {
         let rows: &[(&str, &[&str], Option<i32>)] = &[
             ("mysql:8.4", &["--max-connections=5", "--skip_name_resolve", "--loose-x"], None),
             ("mysql:8.4", &["--max-conections=5"], Some(1)),
@@ -198,10 +208,10 @@ mod tests {
             ("shop/traefik", &["--x"], None),
         ];
         for (image, words, code) in rows {
-            let skips = begins(Catalog::built_in(), image, None, words.first().copied())
+            let offset = main_args_offset(Catalog::built_in(), image, None, words.first().copied())
                 .expect("its own program");
             assert_eq!(
-                refused(Catalog::built_in(), image, &words[skips..]),
+                bad_option_exit_code(Catalog::built_in(), image, &words[offset..]),
                 *code,
                 "{image} {words:?}"
             );
@@ -209,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn newer_versions_may_know_more_but_a_slip_stays_one() {
+    fn newer_versions_accept_unlisted_options_but_not_typos() {
         for (image, word, code) in [
             ("prom/prometheus", "--config.auto-reload", None),
             ("prom/prometheus", "--of.tomorrow", None),
@@ -218,13 +228,17 @@ mod tests {
             ("mariadb:12.1", "--max-conections=5", Some(1)),
             ("ingress-nginx/controller:v1.11.2", "--profiler-address=0.0.0.0", None),
         ] {
-            assert_eq!(refused(Catalog::built_in(), image, &[word]), code, "{image} {word}");
+            assert_eq!(
+                bad_option_exit_code(Catalog::built_in(), image, &[word]),
+                code,
+                "{image} {word}"
+            );
         }
     }
 
     #[test]
-    fn an_image_runs_its_own_program_or_another() {
-        for (image, name, first, skips) in [
+    fn args_offset_is_found_only_for_the_main_program() {
+        for (image, name, first, offset) in [
             ("mongo:7", Some("mongod"), Some("--auth"), Some(0)),
             ("mongo:7", Some("mongosh"), Some("--quiet"), None),
             ("mongo:7", None, Some("mongod"), Some(1)),
@@ -236,15 +250,15 @@ mod tests {
             ("shop/web", Some("web"), None, None),
         ] {
             assert_eq!(
-                begins(Catalog::built_in(), image, name, first),
-                skips,
+                main_args_offset(Catalog::built_in(), image, name, first),
+                offset,
                 "{image} {name:?} {first:?}"
             );
         }
     }
 
     #[test]
-    fn variables_of_traefik_are_its_settings() {
+    fn traefik_variables_are_validated_as_settings() {
         for (image, variable, bad) in [
             ("traefik:v3.1", "TRAEFIK_API_INSECURE", false),
             ("traefik:v3.1", "TRAEFIK_API_INSECUR", true),
@@ -254,7 +268,7 @@ mod tests {
             ("nginx", "TRAEFIK_API_INSECUR", false),
         ] {
             assert_eq!(
-                is_misnamed(Catalog::built_in(), image, variable),
+                is_invalid_variable(Catalog::built_in(), image, variable),
                 bad,
                 "{image} {variable}"
             );

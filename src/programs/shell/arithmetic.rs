@@ -1,154 +1,154 @@
 //! Shell arithmetic in `$(( … ))`, `((…))` and `let`: integers, variables and assignments.
 //!
-//! Source: the manual of bash(1), ARITHMETIC EVALUATION. Simplified: no bits, no powers, no `?:`.
+//! Source: bash(1), ARITHMETIC EVALUATION. Simplified: no bitwise operators, exponentiation or `?:`.
 
-use super::interpreter::Play;
-use super::lexer::is_name;
+use super::interpreter::Interpreter;
+use super::lexer::is_name_char;
 
-/// A longer sum is not worked out \[letters\].
-const LETTERS_MAX: usize = 256;
-/// More brackets within brackets are in no honest sum.
-const DEPTH_MAX: u32 = 20;
-/// What stands between two values, the weakest first.
-const SIGNS: &[&[&str]] =
+/// Expressions with more characters are not evaluated.
+const MAX_EXPRESSION_LEN: usize = 256;
+/// The nesting limit for expressions.
+const MAX_DEPTH: u32 = 20;
+/// Ordered from lowest to highest precedence.
+const BINARY_OPERATORS: &[&[&str]] =
     &[&["||"], &["&&"], &["==", "!="], &["<=", ">=", "<", ">"], &["+", "-"], &["*", "/", "%"]];
 
-impl Play<'_> {
-    /// The value of a sum, if everything in it is known.
-    pub(super) fn sum(&mut self, text: &str) -> Option<i64> {
-        let letters: Vec<char> = text.chars().filter(|own| !own.is_whitespace()).collect();
-        let value = if letters.len() > LETTERS_MAX {
+impl Interpreter<'_> {
+    /// Evaluates an arithmetic expression. Returns `None` if any operand is unknown.
+    pub(super) fn eval_arithmetic(&mut self, text: &str) -> Option<i64> {
+        let chars: Vec<char> = text.chars().filter(|ch| !ch.is_whitespace()).collect();
+        let value = if chars.len() > MAX_EXPRESSION_LEN {
             None
         } else {
-            let mut sum = Sum { letters, place: 0, depth: 0, play: self };
-            let value = sum.level(0);
-            value.filter(|_| sum.place == sum.letters.len())
+            let mut parser = ArithmeticParser { chars, position: 0, depth: 0, interpreter: self };
+            let value = parser.eval_binary(0);
+            value.filter(|_| parser.position == parser.chars.len())
         };
         if value.is_none() && (text.contains('=') || text.contains("++") || text.contains("--")) {
-            // Whatever it changes is not known any more.
-            let names = text.split(|letter| !is_name(letter));
+            // Variables that the expression may assign become unknown.
+            let names = text.split(|ch| !is_name_char(ch));
             let changed: Vec<&str> =
-                names.filter(|own| self.variables.contains_key(*own)).collect();
-            changed.into_iter().for_each(|name| self.put(name, None));
+                names.filter(|name| self.variables.contains_key(*name)).collect();
+            changed.into_iter().for_each(|name| self.set_variable(name, None));
         }
         value
     }
 }
 
-/// What is left of a sum.
-struct Sum<'p, 's> {
-    letters: Vec<char>,
-    place: usize,
+/// A recursive-descent evaluator for arithmetic expressions.
+struct ArithmeticParser<'p, 's> {
+    chars: Vec<char>,
+    position: usize,
     depth: u32,
-    play: &'p mut Play<'s>,
+    interpreter: &'p mut Interpreter<'s>,
 }
 
-impl Sum<'_, '_> {
-    fn eat(&mut self, sign: &str) -> bool {
-        let rest = self.letters.get(self.place..).unwrap_or_default();
-        let there =
-            rest.len() >= sign.len() && sign.chars().zip(rest).all(|(one, two)| one == *two);
-        self.place += if there { sign.len() } else { 0 };
-        there
+impl ArithmeticParser<'_, '_> {
+    fn eat(&mut self, op: &str) -> bool {
+        let rest = self.chars.get(self.position..).unwrap_or_default();
+        let found =
+            rest.len() >= op.len() && op.chars().zip(rest).all(|(left, right)| left == *right);
+        self.position += if found { op.len() } else { 0 };
+        found
     }
 
-    fn level(&mut self, level: usize) -> Option<i64> {
-        let Some(signs) = SIGNS.get(level) else { return self.atom() };
-        let mut value = self.level(level + 1)?;
-        while let Some(sign) = signs.iter().find(|sign| self.eat(sign)) {
-            let next = self.level(level + 1)?;
-            value = match *sign {
-                "||" => i64::from(value != 0 || next != 0),
-                "&&" => i64::from(value != 0 && next != 0),
-                "==" => i64::from(value == next),
-                "!=" => i64::from(value != next),
-                "<=" => i64::from(value <= next),
-                ">=" => i64::from(value >= next),
-                "<" => i64::from(value < next),
-                ">" => i64::from(value > next),
-                "+" => value.checked_add(next)?,
-                "-" => value.checked_sub(next)?,
-                "*" => value.checked_mul(next)?,
-                "/" => value.checked_div(next)?,
-                _ => value.checked_rem(next)?,
+    fn eval_binary(&mut self, level: usize) -> Option<i64> {
+        let Some(ops) = BINARY_OPERATORS.get(level) else { return self.eval_operand() };
+        let mut value = self.eval_binary(level + 1)?;
+        while let Some(op) = ops.iter().find(|op| self.eat(op)) {
+            let rhs = self.eval_binary(level + 1)?;
+            value = match *op {
+                "||" => i64::from(value != 0 || rhs != 0),
+                "&&" => i64::from(value != 0 && rhs != 0),
+                "==" => i64::from(value == rhs),
+                "!=" => i64::from(value != rhs),
+                "<=" => i64::from(value <= rhs),
+                ">=" => i64::from(value >= rhs),
+                "<" => i64::from(value < rhs),
+                ">" => i64::from(value > rhs),
+                "+" => value.checked_add(rhs)?,
+                "-" => value.checked_sub(rhs)?,
+                "*" => value.checked_mul(rhs)?,
+                "/" => value.checked_div(rhs)?,
+                _ => value.checked_rem(rhs)?,
             };
         }
         Some(value)
     }
 
-    fn atom(&mut self) -> Option<i64> {
+    fn eval_operand(&mut self) -> Option<i64> {
         self.depth += 1;
-        let value = if self.depth > DEPTH_MAX { None } else { self.one() };
+        let value = if self.depth > MAX_DEPTH { None } else { self.eval_unary() };
         self.depth -= 1;
         value
     }
 
-    fn one(&mut self) -> Option<i64> {
-        for (sign, by) in [("++", 1), ("--", -1)] {
-            if self.eat(sign) {
-                let name = self.name();
-                let value = self.value_of(&name)?.checked_add(by)?;
-                self.play.put(&name, Some(value.to_string()));
+    fn eval_unary(&mut self) -> Option<i64> {
+        for (op, delta) in [("++", 1), ("--", -1)] {
+            if self.eat(op) {
+                let name = self.parse_name();
+                let value = self.operand_value(&name)?.checked_add(delta)?;
+                self.interpreter.set_variable(&name, Some(value.to_string()));
                 return Some(value);
             }
         }
         if self.eat("-") {
-            return self.atom()?.checked_neg();
+            return self.eval_operand()?.checked_neg();
         }
         if self.eat("!") {
-            return self.atom().map(|value| i64::from(value == 0));
+            return self.eval_operand().map(|value| i64::from(value == 0));
         }
         if self.eat("(") {
-            let value = self.level(0)?;
+            let value = self.eval_binary(0)?;
             return self.eat(")").then_some(value);
         }
         let braced = self.eat("$") && self.eat("{");
-        let name = self.name();
+        let name = self.parse_name();
         if name.is_empty() || braced && !self.eat("}") {
             return None;
         }
-        self.changed(&name)
+        self.eval_assignment(&name)
     }
 
-    fn name(&mut self) -> String {
-        let rest = self.letters.get(self.place..).unwrap_or_default();
-        let name: String = rest.iter().take_while(|letter| is_name(**letter)).collect();
-        self.place += name.len();
+    fn parse_name(&mut self) -> String {
+        let rest = self.chars.get(self.position..).unwrap_or_default();
+        let name: String = rest.iter().take_while(|ch| is_name_char(**ch)).collect();
+        self.position += name.len();
         name
     }
 
-    fn value_of(&self, name: &str) -> Option<i64> {
-        let known = self.play.variables.get(name).map(|value| value.as_deref());
-        let text = known.unwrap_or(Some(name))?;
+    fn operand_value(&self, name: &str) -> Option<i64> {
+        let variable = self.interpreter.variables.get(name).map(|value| value.as_deref());
+        let text = variable.unwrap_or(Some(name))?;
         if text.is_empty() { Some(0) } else { text.parse().ok() }
     }
 
-    /// A number, a variable, or a variable that gets another value: `i`, `i++`, `i += 2`, `i = 3`.
-    fn changed(&mut self, name: &str) -> Option<i64> {
-        for (sign, by) in [("++", 1), ("--", -1)] {
-            if self.eat(sign) {
-                let value = self.value_of(name)?;
-                self.play.put(name, Some(value.checked_add(by)?.to_string()));
+    /// Evaluates a number, a variable or an assignment: `i`, `i++`, `i += 2`, `i = 3`.
+    fn eval_assignment(&mut self, name: &str) -> Option<i64> {
+        for (op, delta) in [("++", 1), ("--", -1)] {
+            if self.eat(op) {
+                let value = self.operand_value(name)?;
+                self.interpreter.set_variable(name, Some(value.checked_add(delta)?.to_string()));
                 return Some(value);
             }
         }
-        let signs = ["+=", "-=", "*=", "/=", "%="];
-        let sign = signs.into_iter().find(|sign| self.eat(sign));
+        let ops = ["+=", "-=", "*=", "/=", "%="];
+        let op = ops.into_iter().find(|op| self.eat(op));
         let is_equal =
-            self.letters.get(self.place..).is_some_and(|own| own.starts_with(&['=', '=']));
-        if sign.is_none() && (is_equal || !self.eat("=")) {
-            return self.value_of(name);
+            self.chars.get(self.position..).is_some_and(|rest| rest.starts_with(&['=', '=']));
+        if op.is_none() && (is_equal || !self.eat("=")) {
+            return self.operand_value(name);
         }
-        let next = self.level(0)?;
-        let value = match sign {
-            None => next,
-            Some("+=") => self.value_of(name)?.checked_add(next)?,
-            Some("-=") => self.value_of(name)?.checked_sub(next)?,
-            Some("*=") => self.value_of(name)?.checked_mul(next)?,
-            Some("/=") => self.value_of(name)?.checked_div(next)?,
-            Some(_) => self.value_of(name)?.checked_rem(next)?,
+        let rhs = self.eval_binary(0)?;
+        let value = match op {
+            None => rhs,
+            Some("+=") => self.operand_value(name)?.checked_add(rhs)?,
+            Some("-=") => self.operand_value(name)?.checked_sub(rhs)?,
+            Some("*=") => self.operand_value(name)?.checked_mul(rhs)?,
+            Some("/=") => self.operand_value(name)?.checked_div(rhs)?,
+            Some(_) => self.operand_value(name)?.checked_rem(rhs)?,
         };
-        self.play.put(name, Some(value.to_string()));
+        self.interpreter.set_variable(name, Some(value.to_string()));
         Some(value)
     }
 }

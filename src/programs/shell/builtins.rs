@@ -1,28 +1,27 @@
 //! Shell builtins: `exit`, `exec`, `wait`, `trap`, `set`, `[`, functions.
 
 use super::command_duration_models::Argument;
-use super::interpreter::{Flow, Place, Play, STEPS_MAX, Trap, Way};
+use super::interpreter::{CommandPosition, Interpreter, MAX_STEPS, ShellFlow, Termination, Trap};
 
-/// Parts of a script, functions and programs that stand deeper in one another are not played.
-pub(super) const DEPTH_MAX: u32 = 120;
+/// The nesting limit for compound commands, functions and wrapper programs.
+pub(super) const MAX_DEPTH: u32 = 120;
 
-/// The variables that hold the arguments of a function.
-const POSITIONS: [&str; 9] = ["1", "2", "3", "4", "5", "6", "7", "8", "9"];
+const POSITIONAL_PARAMS: [&str; 9] = ["1", "2", "3", "4", "5", "6", "7", "8", "9"];
 
-impl Play<'_> {
-    /// A function begins; what its caller had for arguments. None of this counts as a change.
-    fn give_arguments(&mut self, arguments: &[Argument]) -> Vec<Option<Argument>> {
-        // An argument that nobody knows may be several, or none.
-        let known = arguments.iter().position(Option::is_none).unwrap_or(usize::MAX);
-        let give = |(place, name): (usize, &str)| {
-            let value = arguments.get(place).cloned().unwrap_or_else(|| Some(String::new()));
-            self.variables.insert(name.to_owned(), value.filter(|_| place < known))
+impl Interpreter<'_> {
+    /// Binds a function's arguments and returns the caller's. This does not count as a variable change.
+    fn bind_arguments(&mut self, arguments: &[Argument]) -> Vec<Option<Argument>> {
+        // An unknown argument may expand to any number of words.
+        let known_count = arguments.iter().position(Option::is_none).unwrap_or(usize::MAX);
+        let bind = |(index, name): (usize, &str)| {
+            let value = arguments.get(index).cloned().unwrap_or_else(|| Some(String::new()));
+            self.variables.insert(name.to_owned(), value.filter(|_| index < known_count))
         };
-        POSITIONS.into_iter().enumerate().map(give).collect()
+        POSITIONAL_PARAMS.into_iter().enumerate().map(bind).collect()
     }
 
     fn restore_arguments(&mut self, outer: Vec<Option<Argument>>) {
-        for (name, value) in POSITIONS.into_iter().zip(outer) {
+        for (name, value) in POSITIONAL_PARAMS.into_iter().zip(outer) {
             match value {
                 Some(value) => drop(self.variables.insert(name.to_owned(), value)),
                 None => drop(self.variables.remove(name)),
@@ -30,138 +29,154 @@ impl Play<'_> {
         }
     }
 
-    /// `shift`, `set --`, a new shell: the arguments are other ones now.
-    pub(super) fn forget_arguments(&mut self) {
-        for name in POSITIONS {
+    /// Marks the positional parameters as unknown, after `shift` or `set --` or in a new shell.
+    pub(super) fn invalidate_arguments(&mut self) {
+        for name in POSITIONAL_PARAMS {
             if let Some(value) = self.variables.get_mut(name) {
                 *value = None;
             }
         }
     }
 
-    /// Runs a program, a function or what the shell does itself.
-    pub(super) fn program(&mut self, words: &[Argument], place: Place) -> Flow {
-        self.guessed = false;
+    /// Runs a program, function or builtin.
+    pub(super) fn run_command(
+        &mut self,
+        words: &[Argument],
+        position: CommandPosition,
+    ) -> ShellFlow {
+        self.assumes_success = false;
         let Some((Some(name), arguments)) = words.split_first() else {
-            return self.unknown(place);
+            return self.run_unknown_program(position);
         };
         if let Some(body) = self.functions.get(name).cloned() {
-            if self.depth > DEPTH_MAX || self.steps > STEPS_MAX {
-                self.unsure = true;
-                return Flow::End(Way::Never);
+            if self.depth > MAX_DEPTH || self.steps > MAX_STEPS {
+                self.uncertain = true;
+                return ShellFlow::End(Termination::Never);
             }
-            let outer = self.give_arguments(arguments);
-            let flow = self.node(&body, place);
+            let outer = self.bind_arguments(arguments);
+            let flow = self.run_node(&body, position);
             self.restore_arguments(outer);
-            let over = matches!(flow, Flow::Next | Flow::Return);
-            return if over { self.checked(place) } else { flow };
+            let returned = matches!(flow, ShellFlow::Next | ShellFlow::Return);
+            return if returned { self.apply_errexit(position) } else { flow };
         }
-        let number = arguments.first().and_then(|own| own.as_ref()?.parse::<i32>().ok());
+        let number = arguments.first().and_then(|arg| arg.as_ref()?.parse::<i32>().ok());
         match name.as_str() {
             "exit" => {
-                // A value that is not known is no code, unless it is that of a command before.
-                self.unsure_code |= arguments.first() == Some(&None) && self.status.is_some();
+                // An unknown argument makes the exit code uncertain, unless it is the previous command's
+                // status.
+                self.uncertain_code |= arguments.first() == Some(&None) && self.status.is_some();
                 self.status = number.or(self.status).map(|code| code & 0xff);
-                return Flow::End(Way::Exits(self.status.unwrap_or(0)));
+                return ShellFlow::End(Termination::Exits(self.status.unwrap_or(0)));
             }
             "return" => {
                 self.status = number.or(self.status);
-                return Flow::Return;
+                return ShellFlow::Return;
             }
             "break" | "continue" => {
                 let loops = number.and_then(|loops| u32::try_from(loops).ok()).unwrap_or(1);
-                return if name == "break" { Flow::Break(loops) } else { Flow::Continue(loops) };
+                return if name == "break" {
+                    ShellFlow::Break(loops)
+                } else {
+                    ShellFlow::Continue(loops)
+                };
             }
             "exec" if arguments.is_empty() => {}
             "exec" => {
-                let flow = self.program(arguments, Place { last: true, asked: false });
-                return Flow::End(self.way(flow));
+                let flow = self
+                    .run_command(arguments, CommandPosition { last: true, is_condition: false });
+                return ShellFlow::End(self.resolve_termination(flow));
             }
             "eval" => {
                 let text: Option<Vec<&str>> = arguments.iter().map(Option::as_deref).collect();
                 if text.is_none() {
                     self.print_unknown();
                 }
-                return self.script(&text.unwrap_or_default().join(" "), place);
+                return self.run_script(&text.unwrap_or_default().join(" "), position);
             }
-            "wait" => return self.wait(arguments, place),
-            "kill" if self.kill(arguments) => return self.checked(place),
-            "let" => return self.set_sums(arguments, place),
-            _ => return self.setting(name, arguments, place),
+            "wait" => return self.wait(arguments, position),
+            "kill" if self.kill(arguments) => return self.apply_errexit(position),
+            "let" => return self.run_let(arguments, position),
+            _ => return self.run_builtin(name, arguments, position),
         }
         self.status = Some(0);
-        Flow::Next
+        ShellFlow::Next
     }
 
-    /// Runs what changes or asks the shell's own state, and else a program.
-    fn setting(&mut self, name: &str, arguments: &[Argument], place: Place) -> Flow {
-        // Without a word these list what there is.
+    /// Runs a builtin that reads or changes shell state, falling back to an external program.
+    fn run_builtin(
+        &mut self,
+        name: &str,
+        arguments: &[Argument],
+        position: CommandPosition,
+    ) -> ShellFlow {
+        // Without arguments, these builtins print the current state.
         if arguments.is_empty() && ["set", "export", "declare", "alias", "trap"].contains(&name) {
             self.print_unknown();
         }
         match name {
             "trap" => self.set_trap(arguments),
             "set" => {
-                let is_option = |own: &str| own != "--" && own.starts_with(['-', '+']);
-                if !arguments.iter().all(|own| own.as_deref().is_some_and(is_option)) {
-                    self.forget_arguments();
+                let is_option = |arg: &str| arg != "--" && arg.starts_with(['-', '+']);
+                if !arguments.iter().all(|arg| arg.as_deref().is_some_and(is_option)) {
+                    self.invalidate_arguments();
                 }
                 self.set_options(arguments);
             }
             "[" | "test" => {
                 let end = arguments.len() - usize::from(name == "[" && !arguments.is_empty());
-                self.status = self.test(&arguments[..end]);
-                return self.checked(place);
+                self.status = self.eval_test(&arguments[..end]);
+                return self.apply_errexit(position);
             }
             "export" | "local" | "declare" | "readonly" | "typeset" => {
                 // `export $(cat file)`
                 self.has_more |= arguments.contains(&None);
-                for set in arguments.iter().flatten().filter_map(|own| own.split_once('=')) {
-                    self.put(set.0, Some(set.1.to_owned()));
+                for set in arguments.iter().flatten().filter_map(|arg| arg.split_once('=')) {
+                    self.set_variable(set.0, Some(set.1.to_owned()));
                 }
             }
-            "unset" => {
-                arguments.iter().flatten().for_each(|name| self.put(name, Some(String::new())))
-            }
+            "unset" => arguments
+                .iter()
+                .flatten()
+                .for_each(|name| self.set_variable(name, Some(String::new()))),
             "cd" if arguments.len() == 1 => {
-                let folder = arguments.first().and_then(|own| own.as_deref()).unwrap_or("~");
-                self.status = Some(i32::from(self.finds(folder) == Some(false)));
-                self.has_moved = true;
-                return self.checked(place);
+                let folder = arguments.first().and_then(|arg| arg.as_deref()).unwrap_or("~");
+                self.status = Some(i32::from(self.file_exists(folder) == Some(false)));
+                self.changed_dir = true;
+                return self.apply_errexit(position);
             }
-            "shift" => self.forget_arguments(),
+            "shift" => self.invalidate_arguments(),
             "cd" | "alias" | "shopt" | "hash" => {}
-            _ => return self.ran(name, arguments, place),
+            _ => return self.run_external(name, arguments, position),
         }
         self.status = Some(0);
-        Flow::Next
+        ShellFlow::Next
     }
 
-    /// `let i=i+1`: it fails when the last sum is nothing.
-    fn set_sums(&mut self, sums: &[Argument], place: Place) -> Flow {
-        let values = sums.iter().map(|sum| self.sum(sum.as_deref()?));
+    /// Runs `let`, which fails if the last expression is zero.
+    fn run_let(&mut self, exprs: &[Argument], position: CommandPosition) -> ShellFlow {
+        let values = exprs.iter().map(|expr| self.eval_arithmetic(expr.as_deref()?));
         self.status = values.last().flatten().map(|value| i32::from(value == 0));
-        self.checked(place)
+        self.apply_errexit(position)
     }
 
-    /// `set -e`, `set +e`, `set -eo pipefail`, `set -o errexit`.
+    /// Handles `set -e`, `set +e`, `set -eo pipefail` and `set -o errexit`.
     fn set_options(&mut self, arguments: &[Argument]) {
         let mut words = arguments.iter().flatten();
         while let Some(word) = words.next() {
-            let on = word.starts_with('-');
-            let Some(letters) = word.strip_prefix(['-', '+']).filter(|own| *own != "-") else {
+            let enabled = word.starts_with('-');
+            let Some(chars) = word.strip_prefix(['-', '+']).filter(|arg| *arg != "-") else {
                 return;
             };
-            if letters.contains('e') {
-                self.options.strict = on;
+            if chars.contains('e') {
+                self.options.errexit = enabled;
             }
-            if letters.contains('u') {
-                self.options.needs_values = on;
+            if chars.contains('u') {
+                self.options.nounset = enabled;
             }
-            match letters.ends_with('o').then(|| words.next().map(String::as_str)).flatten() {
-                Some("errexit") => self.options.strict = on,
-                Some("nounset") => self.options.needs_values = on,
-                Some("pipefail") => self.options.pipefail = on,
+            match chars.ends_with('o').then(|| words.next().map(String::as_str)).flatten() {
+                Some("errexit") => self.options.errexit = enabled,
+                Some("nounset") => self.options.nounset = enabled,
+                Some("pipefail") => self.options.pipefail = enabled,
                 Some(_) | None => {}
             }
         }
@@ -169,26 +184,26 @@ impl Play<'_> {
 
     fn set_trap(&mut self, arguments: &[Argument]) {
         let signals = ["TERM", "SIGTERM", "15"];
-        let is_term = |own: &Argument| own.as_deref().is_some_and(|own| signals.contains(&own));
+        let is_term = |arg: &Argument| arg.as_deref().is_some_and(|arg| signals.contains(&arg));
         if !arguments.iter().skip(1).any(is_term) {
             return;
         }
-        let handler = arguments.first().and_then(|own| own.as_deref()).unwrap_or_default();
+        let handler = arguments.first().and_then(|arg| arg.as_deref()).unwrap_or_default();
         self.trap = match handler.split_once("exit") {
             Some((_, code)) => {
-                let code = code.trim().split(|letter: char| !letter.is_ascii_digit()).next();
+                let code = code.trim().split(|ch: char| !ch.is_ascii_digit()).next();
                 Some(Trap::Exits(code.and_then(|code| code.parse().ok()).unwrap_or(0)))
             }
-            // The handler of the shell ends what it waits for, as a rule.
+            // Such a handler usually kills the process that the shell is waiting for.
             None if handler.contains("kill") => Some(Trap::Exits(143)),
             None if handler == "-" => None,
-            None => Some(Trap::GoesOn),
+            None => Some(Trap::Continues),
         };
     }
 
-    pub(super) fn change_files(&mut self, arguments: &[Argument], there: bool) {
-        for file in arguments.iter().flatten().filter(|own| !own.starts_with('-')) {
-            self.files.change(file.clone(), self.elapsed, there);
+    pub(super) fn set_files_exist(&mut self, arguments: &[Argument], exists: bool) {
+        for file in arguments.iter().flatten().filter(|arg| !arg.starts_with('-')) {
+            self.files.record_change(file.clone(), self.elapsed, exists);
         }
     }
 }

@@ -1,49 +1,51 @@
-//! Models of well-known commands, as far as they decide when a container exits: their duration,
-//! whether they terminate, and what they wait for.
+//! Models the well-known commands that determine when a container exits: their duration, whether they
+//! terminate, and what they wait for.
 //!
-//! Simplified: whatever is not here is a program that only its image knows; whatever is here does
-//! what its caller hopes for, unless its arguments say otherwise.
+//! Simplified: unlisted programs have unknown behavior. Listed programs are assumed to succeed unless their
+//! arguments show otherwise.
 
 use crate::kernel::Span;
-pub(super) use crate::reference::is_in;
+pub(super) use crate::reference::contains_word;
 
-use super::Need;
-use super::contacted_hosts::Asked;
-use super::stress_resource_usage::{self, Load};
+use super::ServiceDependency;
+use super::contacted_hosts::ContactedHost;
+use super::stress_resource_usage::{self, StressLoad};
 
-/// What a command does.
+/// The modeled behavior of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Ran {
-    /// It ends. No code: nobody can tell whether it succeeds.
-    Done { takes: Span, code: Option<i32> },
-    /// It ends at once, and succeeds if all is as its caller hopes.
-    Hopes,
-    /// It never ends by itself.
-    Stays,
-    /// Neither does it, and it takes so much for itself.
-    Takes(Load),
-    /// Only its image knows.
+pub(super) enum CommandModel {
+    /// Terminates. `code` is `None` if the result is unknown.
+    Done {
+        duration: Span,
+        code: Option<i32>,
+    },
+    /// Exits immediately and is assumed to succeed.
+    AssumedSuccess,
+    RunsForever,
+    /// Runs forever and consumes these resources.
+    GeneratesLoad(StressLoad),
+    /// The behavior depends on the image.
     Unknown,
-    /// It succeeds when somebody else is there.
-    Asks(Need),
-    /// It succeeds when these files are there.
+    /// Succeeds if the host is reachable.
+    Contacts(ServiceDependency),
+    /// Succeeds if these files exist.
     Reads(Vec<String>),
-    /// It runs the command that begins with this argument, at most so long.
-    Runs(usize, Option<Span>),
-    /// It runs this script.
+    /// Runs the command that starts at this argument index, with an optional timeout.
+    Wraps(usize, Option<Span>),
+    /// Runs this shell script.
     Script(String),
-    /// It needs this file, and ends with this code without it; what it does then only the file knows.
-    Needs(String, i32),
+    /// Exits with this code if the file is missing. Otherwise the behavior is unknown.
+    RequiresFile(String, i32),
 }
 
-/// An argument; none when it depends on what is not known.
+/// A command argument, or `None` if its value is unknown.
 pub(super) type Argument = Option<String>;
 
-/// Whatever takes longer never ends here \[s\]: a hundred years.
-const SECONDS_MAX: u64 = 100 * 365 * 86_400;
+/// Durations over a hundred years are treated as infinite.
+const MAX_SECONDS: u64 = 100 * 365 * 86_400;
 
-/// Programs that are over at once and succeed.
-const QUICK: &str = "addgroup adduser awk base64 basename blkid bzip2 chgrp chmod chown cksum clear column comm \
+/// Commands that succeed immediately.
+const INSTANT_COMMANDS: &str = "addgroup adduser awk base64 basename blkid bzip2 chgrp chmod chown cksum clear column comm \
     cp crontab cut date dd df dirname du echo env envsubst expr fallocate file find fmt fold \
     free getconf gpg groupadd groups gunzip gzip hexdump hostname id ifconfig install ip \
     iptables join jq keytool ldconfig ln logger lscpu lsof md5sum mkdir mkfifo mkfs.ext4 \
@@ -52,16 +54,16 @@ const QUICK: &str = "addgroup adduser awk base64 basename blkid bzip2 chgrp chmo
     ssh-keygen strings stty swapoff sync sysctl tac tar tee touch tput tr tree truncate tty \
     ulimit umask uname uniq unlink unzip update-ca-certificates uptime useradd usermod uuidgen \
     wc who whoami xargs xxd xz yq zcat zip";
-/// Programs that are over at once, and whose result is the question.
-const QUESTIONS: &str = "[[ cmp diff egrep fgrep fuser grep kill killall mountpoint pgrep pidof pkill read type \
+/// Commands that exit immediately and report the result of a check in their exit code.
+const CHECK_COMMANDS: &str = "[[ cmp diff egrep fgrep fuser grep kill killall mountpoint pgrep pidof pkill read type \
     which";
-/// Programs that ask somebody else, who answers, most probably.
-const ASKING: &str = "curl dig getent host nc ncat netcat nslookup wget";
-/// Programs that fetch or install something and then end.
-const FETCHING: &str = "apk apt apt-get aws dnf gcloud git gsutil kubectl pip pip3 yum";
-/// How long those take. Simplified: it depends on what they fetch.
-const FETCH: Span = Span::secs(5);
-/// Programs that run another one: how many arguments of their own they have at least.
+/// Commands that contact a host, which is assumed to respond.
+const NETWORK_CLIENTS: &str = "curl dig getent host nc ncat netcat nslookup wget";
+/// Commands that download or install something and exit.
+const DOWNLOAD_COMMANDS: &str = "apk apt apt-get aws dnf gcloud git gsutil kubectl pip pip3 yum";
+/// Simplified: the real time depends on the download.
+const DOWNLOAD_TIME: Span = Span::secs(5);
+/// Commands that run another command, with the minimum number of operands before it.
 const WRAPPERS: &[(&str, usize)] = &[
     ("builtin", 0),
     ("busybox", 0),
@@ -81,10 +83,8 @@ const WRAPPERS: &[(&str, usize)] = &[
     ("tini", 0),
     ("unbuffer", 0),
 ];
-/// Programs that read a script.
 const SHELLS: &str = "ash bash dash ksh sh zsh";
-/// Programs that take a program of their own language as an argument, behind these options; how they
-/// end when it fails, and when they do not find its file.
+/// Each interpreter's options for inline code, and its exit codes for a script error and for a missing file.
 const INTERPRETERS: &[(&str, &[&str], (i32, i32))] = &[
     ("node", &["-e", "--eval", "-p"], (1, 1)),
     ("perl", &["-e", "-E", "-le", "-wle", "-ne"], (255, 2)),
@@ -94,19 +94,19 @@ const INTERPRETERS: &[(&str, &[&str], (i32, i32))] = &[
     ("python3", &["-c"], (1, 2)),
     ("ruby", &["-e"], (1, 1)),
 ];
-/// What ends such a program with an error, perhaps.
-const ENDS: &[&str] = &["exit(", "exit ", "raise ", "throw ", "die(", "die ", "abort("];
-/// How statements begin that change nothing about the end.
-const HARMLESS: &[&str] =
+/// Code fragments that may exit an inline script with an error.
+const EXIT_MARKERS: &[&str] = &["exit(", "exit ", "raise ", "throw ", "die(", "die ", "abort("];
+/// Prefixes of statements that do not affect the exit code.
+const NON_EXITING_PREFIXES: &[&str] =
     &["import ", "from ", "use ", "require", "print", "puts ", "echo ", "console.log("];
-/// Programs that read what a project is from a file in their folder: what they are told then, the
-/// file, and how they end without it.
-const PROJECTS: &[(&str, &[&str], (&str, i32))] = &[
+/// Tools that need a project file in the working directory: the subcommands, the file, and the exit code if
+/// it is missing.
+const PROJECT_TOOLS: &[(&str, &[&str], (&str, i32))] = &[
     ("npm", &["start", "run", "test", "ci", "run-script"], ("package.json", 254)),
     ("yarn", &["start", "run", "test"], ("package.json", 1)),
 ];
-/// What such a program says when it goes on for ever.
-const ENDLESS: &[&str] = &[
+/// Code fragments that indicate that an inline script runs forever.
+const INFINITE_LOOP_MARKERS: &[&str] = &[
     "while True",
     "while 1",
     "while(1)",
@@ -120,220 +120,245 @@ const ENDLESS: &[&str] = &[
     "HTTPServer",
     "infinity",
 ];
-/// How long such a program takes otherwise. Simplified: it depends on what it computes.
-const COMPUTE: Span = Span::secs(5);
+/// Simplified: the real time depends on the script.
+const INLINE_SCRIPT_TIME: Span = Span::secs(5);
 
-/// Whether a program may leave files behind that nobody here knows of: what it fetches, what a
-/// program of its own makes.
-pub(super) fn brings(name: &str) -> bool {
-    is_in(FETCHING, name)
+/// Whether a program may create untracked files, by downloading or by running a script.
+pub(super) fn may_create_files(name: &str) -> bool {
+    contains_word(DOWNLOAD_COMMANDS, name)
         || ["curl", "wget"].contains(&name)
-        || INTERPRETERS.iter().any(|(own, ..)| *own == name)
+        || INTERPRETERS.iter().any(|(program, ..)| *program == name)
 }
 
-/// Whether a program that is known here can listen on a port.
+/// Whether a modeled program can listen on a port.
 pub(super) fn can_listen(name: &str) -> bool {
     let name = name.rsplit('/').next().unwrap_or(name);
-    let speaks = ["nc", "ncat", "netcat", "socat", "httpd", "nginx"].contains(&name);
-    speaks || INTERPRETERS.iter().any(|(own, ..)| *own == name)
+    let is_server = ["nc", "ncat", "netcat", "socat", "httpd", "nginx"].contains(&name);
+    is_server || INTERPRETERS.iter().any(|(program, ..)| *program == name)
 }
 
-const fn done(code: i32) -> Ran {
-    Ran::Done { takes: Span::ZERO, code: Some(code) }
+const fn exit_immediately(code: i32) -> CommandModel {
+    CommandModel::Done { duration: Span::ZERO, code: Some(code) }
 }
 
-/// What the program `name` does with `arguments`; `stdin`: whether somebody can type something.
-pub(super) fn run(name: &str, arguments: &[Argument], stdin: bool) -> Ran {
+/// Returns the behavior of `name` with `arguments`. `stdin` is true if standard input is open.
+pub(super) fn model_command(name: &str, arguments: &[Argument], stdin: bool) -> CommandModel {
     let name = name.rsplit('/').next().unwrap_or(name);
-    let given = || arguments.iter().flatten().map(String::as_str);
-    let has = |options: &[&str]| given().any(|argument| options.contains(&argument));
-    let letter = |letter: char| {
-        given().any(|own| own.starts_with('-') && !own.starts_with("--") && own.contains(letter))
+    let args = || arguments.iter().flatten().map(String::as_str);
+    let has = |options: &[&str]| args().any(|argument| options.contains(&argument));
+    let has_flag = |flag: char| {
+        args().any(|arg| arg.starts_with('-') && !arg.starts_with("--") && arg.contains(flag))
     };
     if has(&["--version", "--help"]) {
-        return done(0);
+        return exit_immediately(0);
     }
     match name {
-        "true" | ":" => done(0),
-        "false" => done(1),
-        "sleep" => sleep(arguments),
-        "pause" => Ran::Stays,
-        "yes" | "watch" | "inotifywait" => Ran::Stays,
-        "top" if !letter('n') => Ran::Stays,
-        "tail" if letter('f') || letter('F') || has(&["--follow", "--follow=name"]) => Ran::Stays,
+        "true" | ":" => exit_immediately(0),
+        "false" => exit_immediately(1),
+        "sleep" => model_sleep(arguments),
+        "pause" => CommandModel::RunsForever,
+        "yes" | "watch" | "inotifywait" => CommandModel::RunsForever,
+        "top" if !has_flag('n') => CommandModel::RunsForever,
+        "tail" if has_flag('f') || has_flag('F') || has(&["--follow", "--follow=name"]) => {
+            CommandModel::RunsForever
+        }
         "cat" | "head" | "tail" | "ls" | "stat" | "less" | "more" => {
             let files: Vec<String> =
-                given().filter(|own| own.starts_with('/')).map(str::to_owned).collect();
+                args().filter(|arg| arg.starts_with('/')).map(str::to_owned).collect();
             if name == "cat" && arguments.is_empty() && stdin {
-                Ran::Stays
+                CommandModel::RunsForever
             } else {
-                Ran::Reads(files)
+                CommandModel::Reads(files)
             }
         }
         "ping" => {
-            let count = value_of(arguments, "-c").and_then(|count| count.parse::<u64>().ok());
-            let takes = |count: u64| Span::secs(count.saturating_sub(1).min(SECONDS_MAX));
-            count.map_or(Ran::Stays, |count| Ran::Done { takes: takes(count), code: Some(0) })
+            let count = option_value(arguments, "-c").and_then(|count| count.parse::<u64>().ok());
+            let duration = |count: u64| Span::secs(count.saturating_sub(1).min(MAX_SECONDS));
+            count.map_or(CommandModel::RunsForever, |count| CommandModel::Done {
+                duration: duration(count),
+                code: Some(0),
+            })
         }
-        // Simplified: it goes on after the first connection, too.
-        "nc" | "ncat" | "netcat" if letter('l') || has(&["--listen"]) => Ran::Stays,
-        "stress" | "stress-ng" => Ran::Takes(stress_resource_usage::of(arguments)),
-        "nginx" if has(&["-t", "-T", "-v", "-V", "-h", "-s"]) => done(0),
+        // Simplified: netcat keeps listening after the first connection.
+        "nc" | "ncat" | "netcat" if has_flag('l') || has(&["--listen"]) => {
+            CommandModel::RunsForever
+        }
+        "stress" | "stress-ng" => {
+            CommandModel::GeneratesLoad(stress_resource_usage::parse_load(arguments))
+        }
+        "nginx" if has(&["-t", "-T", "-v", "-V", "-h", "-s"]) => exit_immediately(0),
         "timeout" => {
-            let time = arguments.iter().flatten().find_map(|own| duration(own).flatten());
+            let time =
+                arguments.iter().flatten().find_map(|arg| parse_sleep_duration(arg).flatten());
             let options = arguments
                 .iter()
-                .take_while(|own| own.as_deref().is_some_and(|own| own.starts_with('-')));
-            Ran::Runs(options.count() + 1, time)
+                .take_while(|arg| arg.as_deref().is_some_and(|arg| arg.starts_with('-')));
+            CommandModel::Wraps(options.count() + 1, time)
         }
-        "env" => wrapped(arguments, 0),
-        _ => by_table(name, arguments, stdin),
+        "env" => model_wrapper(arguments, 0),
+        _ => model_from_tables(name, arguments, stdin),
     }
 }
 
-fn by_table(name: &str, arguments: &[Argument], stdin: bool) -> Ran {
-    if let Some((_, own)) = WRAPPERS.iter().find(|(wrapper, _)| *wrapper == name) {
-        return wrapped(arguments, *own);
+fn model_from_tables(name: &str, arguments: &[Argument], stdin: bool) -> CommandModel {
+    if let Some((_, operands)) = WRAPPERS.iter().find(|(wrapper, _)| *wrapper == name) {
+        return model_wrapper(arguments, *operands);
     }
-    match super::contacted_hosts::asked(name, arguments) {
-        Some(Asked::Known(need)) => return Ran::Asks(need),
-        Some(Asked::Other) => return Ran::Hopes,
+    match super::contacted_hosts::contacted_host(name, arguments) {
+        Some(ContactedHost::InCluster(need)) => return CommandModel::Contacts(need),
+        Some(ContactedHost::Other) => return CommandModel::AssumedSuccess,
         None => {}
     }
-    if is_in(QUICK, name) {
-        done(0)
-    } else if is_in(ASKING, name) {
-        Ran::Hopes
-    } else if is_in(QUESTIONS, name) {
-        Ran::Done { takes: Span::ZERO, code: None }
-    } else if is_in(FETCHING, name) {
-        Ran::Done { takes: FETCH, code: Some(0) }
-    } else if is_in(SHELLS, name) {
-        shell(arguments, stdin)
-    } else if let Some((_, options, codes)) = INTERPRETERS.iter().find(|(own, ..)| *own == name) {
-        interpreter(arguments, options, *codes, stdin)
-    } else if let Some((_, words, (file, code))) = PROJECTS.iter().find(|(own, ..)| *own == name)
+    if contains_word(INSTANT_COMMANDS, name) {
+        exit_immediately(0)
+    } else if contains_word(NETWORK_CLIENTS, name) {
+        CommandModel::AssumedSuccess
+    } else if contains_word(CHECK_COMMANDS, name) {
+        CommandModel::Done { duration: Span::ZERO, code: None }
+    } else if contains_word(DOWNLOAD_COMMANDS, name) {
+        CommandModel::Done { duration: DOWNLOAD_TIME, code: Some(0) }
+    } else if contains_word(SHELLS, name) {
+        model_shell(arguments, stdin)
+    } else if let Some((_, options, codes)) =
+        INTERPRETERS.iter().find(|(program, ..)| *program == name)
+    {
+        model_interpreter(arguments, options, *codes, stdin)
+    } else if let Some((_, words, (file, code))) =
+        PROJECT_TOOLS.iter().find(|(program, ..)| *program == name)
         && arguments
             .first()
-            .is_some_and(|own| own.as_deref().is_some_and(|own| words.contains(&own)))
+            .is_some_and(|arg| arg.as_deref().is_some_and(|arg| words.contains(&arg)))
     {
-        Ran::Needs((*file).to_owned(), *code)
+        CommandModel::RequiresFile((*file).to_owned(), *code)
     } else {
-        Ran::Unknown
+        CommandModel::Unknown
     }
 }
 
-/// A program that runs another one, behind its options, its `NAME=value` and `own` arguments.
-fn wrapped(arguments: &[Argument], own: usize) -> Ran {
+/// Finds the wrapped command after the options, the `NAME=value` pairs and `operands` further arguments.
+fn model_wrapper(arguments: &[Argument], operands: usize) -> CommandModel {
     let is_option = |argument: &&Argument| {
         argument.as_deref().is_some_and(|text| text.starts_with('-') || text.contains('='))
     };
-    let first = arguments.iter().take_while(is_option).count() + own;
-    if first < arguments.len() { Ran::Runs(first, None) } else { done(0) }
+    let first = arguments.iter().take_while(is_option).count() + operands;
+    if first < arguments.len() { CommandModel::Wraps(first, None) } else { exit_immediately(0) }
 }
 
-/// `sh -ec 'script'`, `sh file`, or a shell that reads what is typed.
-fn shell(arguments: &[Argument], stdin: bool) -> Ran {
+/// Models `sh -ec 'script'`, `sh file`, or an interactive shell.
+fn model_shell(arguments: &[Argument], stdin: bool) -> CommandModel {
     let mut rest = arguments.iter();
     let mut reads_script = false;
     let mut prefix = "";
     while let Some(argument) = rest.next() {
-        let Some(text) = argument else { return Ran::Unknown };
+        let Some(text) = argument else { return CommandModel::Unknown };
         match text.strip_prefix(['-', '+']) {
-            Some(letters) if !text.starts_with("--") => {
-                reads_script |= letters.contains('c');
-                prefix = match (letters.contains('e'), letters.contains('u')) {
+            Some(chars) if !text.starts_with("--") => {
+                reads_script |= chars.contains('c');
+                prefix = match (chars.contains('e'), chars.contains('u')) {
                     (true, true) => "set -eu\n",
                     (true, false) => "set -e\n",
                     (false, true) => "set -u\n",
                     (false, false) => prefix,
                 };
-                if letters.ends_with('o') {
+                if chars.ends_with('o') {
                     rest.next();
                 }
             }
             Some(_) => {}
-            None if reads_script => return Ran::Script(format!("{prefix}{text}")),
-            None => return Ran::Needs(text.clone(), 2),
+            None if reads_script => return CommandModel::Script(format!("{prefix}{text}")),
+            None => return CommandModel::RequiresFile(text.clone(), 2),
         }
     }
     match (reads_script, stdin) {
-        (true, _) => done(2),
-        (false, true) => Ran::Stays,
-        (false, false) => done(0),
+        (true, _) => exit_immediately(2),
+        (false, true) => CommandModel::RunsForever,
+        (false, false) => exit_immediately(0),
     }
 }
 
-fn interpreter(
+fn model_interpreter(
     arguments: &[Argument],
     options: &[&str],
     (failure, missing): (i32, i32),
     stdin: bool,
-) -> Ran {
-    let place =
-        arguments.iter().position(|own| own.as_deref().is_some_and(|own| options.contains(&own)));
-    match place.and_then(|place| arguments.get(place + 1)) {
-        Some(Some(code)) if ENDLESS.iter().any(|words| code.contains(words)) => Ran::Stays,
-        Some(Some(text)) => Ran::Done { takes: COMPUTE, code: ending(text, failure) },
-        Some(None) => Ran::Done { takes: COMPUTE, code: None },
+) -> CommandModel {
+    let index =
+        arguments.iter().position(|arg| arg.as_deref().is_some_and(|arg| options.contains(&arg)));
+    match index.and_then(|index| arguments.get(index + 1)) {
+        Some(Some(code)) if INFINITE_LOOP_MARKERS.iter().any(|words| code.contains(words)) => {
+            CommandModel::RunsForever
+        }
+        Some(Some(text)) => CommandModel::Done {
+            duration: INLINE_SCRIPT_TIME,
+            code: inline_script_exit_code(text, failure),
+        },
+        Some(None) => CommandModel::Done { duration: INLINE_SCRIPT_TIME, code: None },
         None => match arguments.first() {
-            Some(Some(file)) if !file.starts_with('-') => Ran::Needs(file.clone(), missing),
-            Some(_) => Ran::Unknown,
-            None if stdin => Ran::Stays,
-            None => done(0),
+            Some(Some(file)) if !file.starts_with('-') => {
+                CommandModel::RequiresFile(file.clone(), missing)
+            }
+            Some(_) => CommandModel::Unknown,
+            None if stdin => CommandModel::RunsForever,
+            None => exit_immediately(0),
         },
     }
 }
 
-/// The exit code of a program in another language, where it is plain: it says nothing of an end, or
-/// little else. Whether an end in the middle is reached is not read.
-fn ending(text: &str, failure: i32) -> Option<i32> {
-    if !ENDS.iter().any(|own| text.contains(own)) {
+/// Infers the exit code of an inline script that has no exit statement, or only trivial statements before it.
+/// Control flow is not analyzed.
+fn inline_script_exit_code(text: &str, failure: i32) -> Option<i32> {
+    if !EXIT_MARKERS.iter().any(|marker| text.contains(marker)) {
         return Some(0);
     }
-    let mut statements = text.split([';', '\n']).map(str::trim).filter(|own| !own.is_empty());
-    let is_harmless = |own: &str| HARMLESS.iter().any(|start| own.starts_with(start));
-    let Some(first) = statements.find(|own| !is_harmless(own)) else { return Some(0) };
-    if ["raise ", "throw ", "die ", "die("].iter().any(|own| first.starts_with(own)) {
+    let mut statements =
+        text.split([';', '\n']).map(str::trim).filter(|statement| !statement.is_empty());
+    let is_harmless =
+        |statement: &str| NON_EXITING_PREFIXES.iter().any(|start| statement.starts_with(start));
+    let Some(first) = statements.find(|statement| !is_harmless(statement)) else { return Some(0) };
+    if ["raise ", "throw ", "die ", "die("].iter().any(|marker| first.starts_with(marker)) {
         return Some(failure);
     }
     let (before, code) = first.split_once("exit")?;
     let is_call = before.is_empty() || before.ends_with('.') && !before.contains([' ', '(']);
-    let code = code.trim_matches(|letter: char| letter == '(' || letter == ')' || letter == ' ');
+    let code = code.trim_matches(|ch: char| ch == '(' || ch == ')' || ch == ' ');
     if is_call && code.is_empty() { Some(0) } else { code.parse().ok().filter(|_| is_call) }
 }
 
-/// The value of an option, also where it stands close to it: `-c 3`, `-c3`.
-pub(super) fn value_of<'a>(arguments: &'a [Argument], option: &str) -> Option<&'a str> {
-    let place = arguments
+/// The value of an option, separate or attached: `-c 3`, `-c3`.
+pub(super) fn option_value<'a>(arguments: &'a [Argument], option: &str) -> Option<&'a str> {
+    let index = arguments
         .iter()
-        .position(|own| own.as_deref().is_some_and(|own| own.starts_with(option)))?;
-    let own = arguments[place].as_deref()?;
-    let close = own[option.len()..].trim_start_matches('=');
-    if close.is_empty() { arguments.get(place + 1)?.as_deref() } else { Some(close) }
+        .position(|arg| arg.as_deref().is_some_and(|arg| arg.starts_with(option)))?;
+    let arg = arguments[index].as_deref()?;
+    let attached = arg[option.len()..].trim_start_matches('=');
+    if attached.is_empty() { arguments.get(index + 1)?.as_deref() } else { Some(attached) }
 }
 
-fn sleep(arguments: &[Argument]) -> Ran {
-    let mut whole = Span::ZERO;
+fn model_sleep(arguments: &[Argument]) -> CommandModel {
+    let mut total = Span::ZERO;
     for argument in arguments {
-        // A time that nobody knows is taken for a short one.
+        // An unknown duration is assumed to be short.
         let Some(text) = argument else { continue };
-        match duration(text) {
-            Some(Some(span)) => whole += span,
-            Some(None) => return Ran::Stays,
-            None => return done(1),
+        match parse_sleep_duration(text) {
+            Some(Some(span)) => total += span,
+            Some(None) => return CommandModel::RunsForever,
+            None => return exit_immediately(1),
         }
     }
-    if arguments.is_empty() { done(1) } else { Ran::Done { takes: whole, code: Some(0) } }
+    if arguments.is_empty() {
+        exit_immediately(1)
+    } else {
+        CommandModel::Done { duration: total, code: Some(0) }
+    }
 }
 
-/// A duration as `sleep` takes it: `5`, `0.5`, `2m`; `infinity` is no span. None: not a duration.
-pub(super) fn duration(word: &str) -> Option<Option<Span>> {
+/// Parses `5`, `0.5` or `2m`. Returns `Some(None)` for `infinity` and `None` for invalid input.
+pub(super) fn parse_sleep_duration(word: &str) -> Option<Option<Span>> {
     if ["infinity", "inf"].contains(&word) {
         return Some(None);
     }
-    let place = word.find(|letter: char| letter.is_ascii_alphabetic()).unwrap_or(word.len());
-    let (number, unit) = word.split_at(place);
+    let index = word.find(|ch: char| ch.is_ascii_alphabetic()).unwrap_or(word.len());
+    let (number, unit) = word.split_at(index);
     let unit = match unit {
         "" | "s" => 1,
         "m" => 60,
@@ -344,6 +369,6 @@ pub(super) fn duration(word: &str) -> Option<Option<Span>> {
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
     let digits = format!("{whole}{fraction:0<3.3}");
     digits.bytes().all(|digit| digit.is_ascii_digit()).then_some(())?;
-    let thousandths = digits.parse::<u64>().ok().and_then(|own| own.checked_mul(unit));
-    Some(thousandths.filter(|own| *own / 1000 <= SECONDS_MAX).map(Span::millis))
+    let millis = digits.parse::<u64>().ok().and_then(|millis| millis.checked_mul(unit));
+    Some(millis.filter(|millis| *millis / 1000 <= MAX_SECONDS).map(Span::millis))
 }

@@ -2,179 +2,194 @@
 
 use crate::kernel::Span;
 
-use super::Need;
-use super::builtins::DEPTH_MAX;
-use super::command_duration_models::{Argument, Ran, brings, is_in, run};
+use super::ServiceDependency;
+use super::builtins::MAX_DEPTH;
+use super::command_duration_models::{
+    Argument, CommandModel, contains_word, may_create_files, model_command,
+};
 use super::contacted_hosts;
-use super::container_filesystem::{Inside, is_no_name};
-use super::daemonizing_servers::{Server, leaves, listens};
-use super::interpreter::{Flow, Options, Place, Play, Way};
-use super::lexer::is_name;
-use super::parser::read;
-use super::program_argument_checks::{self, Told};
+use super::container_filesystem::{ContainerFs, is_invalid_program_name};
+use super::daemonizing_servers::{Daemonizes, daemonizes, listen_port};
+use super::interpreter::{CommandPosition, Interpreter, ShellFlow, ShellOptions, Termination};
+use super::lexer::is_name_char;
+use super::parser::parse_script;
+use super::program_argument_checks::{self, ProgramInvocation};
 use super::required_privileges;
 use super::required_startup_files;
-use super::script_stdout::plain;
+use super::script_stdout::fully_known;
 
-/// How long a program takes that only its image knows, and that others follow.
-const PREPARES: Span = Span::secs(1);
-/// The result of a program that a shell does not find.
+/// The assumed duration of an unknown program that is not the last command.
+const SETUP_COMMAND_TIME: Span = Span::secs(1);
+/// The exit code for "command not found".
 pub(super) const NOT_FOUND: i32 = 127;
-/// What a shell does without a program, beside what `builtins` has.
+/// Shell builtins that the `builtins` module does not handle.
 pub(super) const BUILTINS: &str = ". : [[ bg builtin command dirs disown echo enable false fg getopts help history jobs kill \
     mapfile popd printf pushd pwd read readarray source suspend test times true type ulimit umask \
     unalias";
-/// Programs that only root may use.
+/// Package managers, which require root.
 const INSTALLERS: &str = "apk apt apt-get dnf microdnf yum";
-/// Programs whose files are not followed.
-const MAKERS: &str = "base64 bzip2 chroot cp cpio dd fallocate git gunzip gzip install ln mkfifo mktemp mount mv \
+/// Commands that create files which are not tracked.
+const FILE_CREATING_COMMANDS: &str = "base64 bzip2 chroot cp cpio dd fallocate git gunzip gzip install ln mkfifo mktemp mount mv \
     openssl patch rsync split ssh-keygen tar truncate unxz unzip xargs xz";
 
-impl Play<'_> {
-    pub(super) fn ran(&mut self, name: &str, arguments: &[Argument], place: Place) -> Flow {
-        // Only `echo` can do something with a word that nobody knows.
-        let known: Vec<Argument> = arguments.iter().map(plain).collect();
+impl Interpreter<'_> {
+    pub(super) fn run_external(
+        &mut self,
+        name: &str,
+        arguments: &[Argument],
+        position: CommandPosition,
+    ) -> ShellFlow {
+        // Only `echo` can use a partly unknown argument.
+        let known: Vec<Argument> = arguments.iter().map(fully_known).collect();
         let arguments = if name == "echo" { arguments } else { &known };
-        if !is_in(BUILTINS, name) && self.lacks(name) {
+        if !contains_word(BUILTINS, name) && self.is_program_missing(name) {
             self.print_unknown();
             self.status = Some(NOT_FOUND);
-            return self.checked(place);
+            return self.apply_errexit(position);
         }
-        if let Some(code) = self.misses(name, arguments) {
+        if let Some(code) = self.startup_failure_code(name, arguments) {
             self.print_unknown();
             self.status = Some(code);
-            return self.checked(place);
+            return self.apply_errexit(position);
         }
-        self.fill(name, arguments);
-        if is_in(INSTALLERS, name) && self.inside.is_some_and(|own| own.is_not_root()) {
+        self.invalidate_assigned_variables(name, arguments);
+        if contains_word(INSTALLERS, name) && self.fs.is_some_and(|fs| fs.is_not_root()) {
             self.status = Some(1);
-            return self.checked(place);
+            return self.apply_errexit(position);
         }
-        if self
-            .inside
-            .is_some_and(|own| required_privileges::denies(own, (name, arguments), &self.files))
-        {
+        if self.fs.is_some_and(|fs| {
+            required_privileges::is_chown_or_chmod_denied(fs, (name, arguments), &self.files)
+        }) {
             self.status = Some(1);
-            return self.checked(place);
+            return self.apply_errexit(position);
         }
-        let at_home = contacted_hosts::at_home(name, arguments).filter(|_| self.asks_at_home());
-        let mut ran = at_home.map_or_else(|| run(name, arguments, self.stdin), Ran::Asks);
-        if let Ran::Done { code: code @ None, .. } = &mut ran
+        let localhost = contacted_hosts::implicit_localhost_target(name, arguments)
+            .filter(|_| self.defaults_to_localhost());
+        let mut model = localhost
+            .map_or_else(|| model_command(name, arguments, self.stdin), CommandModel::Contacts);
+        if let CommandModel::Done { code: code @ None, .. } = &mut model
             && name.contains("python")
         {
-            *code = self.python(arguments);
+            *code = self.python_exit_code(arguments);
         }
         self.record_program(name, arguments);
-        self.print_of(name, arguments, &ran);
-        // What it may write comes after what it has to read.
-        if let Ran::Needs(file, code) = &ran
-            && self.lacks_file(file)
+        self.print_command_output(name, arguments, &model);
+        // Check the required input file before applying any writes.
+        if let CommandModel::RequiresFile(file, code) = &model
+            && self.is_file_missing(file)
         {
             self.status = Some(*code);
-            return self.checked(place);
+            return self.apply_errexit(position);
         }
-        let port = listens(name, arguments);
+        let port = listen_port(name, arguments);
         if let Some(port) = port {
-            self.opens(port);
+            self.start_listening(port);
         }
-        if !self.writes(name, arguments) {
+        if !self.apply_file_changes(name, arguments) {
             self.status = Some(1);
-            return self.checked(place);
+            return self.apply_errexit(position);
         }
-        match leaves(name, arguments, self.inside) {
-            Some(Server::Leaves) => {
+        match daemonizes(name, arguments, self.fs) {
+            Some(Daemonizes::Yes) => {
                 if port.is_none() {
-                    self.opens(None);
+                    self.start_listening(None);
                 }
                 self.status = Some(0);
-                return Flow::Next;
+                return ShellFlow::Next;
             }
-            Some(Server::MayLeave) => {
-                self.unsure = true;
-                return self.unknown(place);
+            Some(Daemonizes::Maybe) => {
+                self.uncertain = true;
+                return self.run_unknown_program(position);
             }
             None => {}
         }
-        if matches!(ran, Ran::Done { code: None, .. }) {
-            self.teller = Some(name.to_owned());
+        if matches!(model, CommandModel::Done { code: None, .. }) {
+            self.unknown_command = Some(name.to_owned());
         }
-        self.did(ran, (arguments, port), place)
+        self.apply_model(model, (arguments, port), position)
     }
 
-    /// Whether a client that is told no host asks `localhost`.
+    /// Whether a client with no host argument connects to `localhost`.
     ///
-    /// Simplified: this is looked at in probes and hooks only; the command of the container itself may get a
-    /// host from its image.
-    fn asks_at_home(&self) -> bool {
-        let told = |own: Inside<'_>| {
-            let mut env = own.container.env.iter();
-            !own.container.env_from.is_empty()
-                || env.any(|own| contacted_hosts::ELSEWHERE.contains(&own.name.as_str()))
+    /// Simplified: only checked in probes and hooks, because the container's main command may get a host from
+    /// its image.
+    fn defaults_to_localhost(&self) -> bool {
+        let has_host_env = |fs: ContainerFs<'_>| {
+            let mut env = fs.container.env.iter();
+            !fs.container.env_from.is_empty()
+                || env.any(|var| {
+                    contacted_hosts::POSTGRES_HOST_VARIABLES.contains(&var.name.as_str())
+                })
         };
-        self.is_beside && self.inside.is_some_and(|own| !told(own))
+        self.is_exec && self.fs.is_some_and(|fs| !has_host_env(fs))
     }
 
-    /// How a program ends that must read a file which surely nobody has brought, or is told something
-    /// that it does not take.
-    fn misses(&self, name: &str, arguments: &[Argument]) -> Option<i32> {
-        let inside = self.inside?;
-        let own = Some(name.rsplit('/').next().unwrap_or(name));
+    /// The exit code if a required file is known to be missing or an argument is rejected.
+    fn startup_failure_code(&self, name: &str, arguments: &[Argument]) -> Option<i32> {
+        let fs = self.fs?;
+        let program = Some(name.rsplit('/').next().unwrap_or(name));
         let (variables, has_more) = (&self.variables, self.has_more);
-        let told = Told { name: own, words: arguments, variables, has_more };
-        if let Some((code, true)) = program_argument_checks::refused(inside, told) {
+        let invocation = ProgramInvocation { name: program, words: arguments, variables, has_more };
+        if let Some((code, true)) = program_argument_checks::argument_failure(fs, invocation) {
             return Some(code);
         }
         let words: Vec<Option<&str>> = arguments.iter().map(Option::as_deref).collect();
-        let (file, code) = required_startup_files::missed(inside, name, &words)?;
-        (!self.files.others && self.files.is_there(file) != Some(true)).then_some(code)
+        let (file, code) = required_startup_files::find_missing_file(fs, name, &words)?;
+        (!self.files.has_untracked && self.files.exists(file) != Some(true)).then_some(code)
     }
 
-    /// The files that a program makes and removes; false when their folder is not there.
-    fn writes(&mut self, name: &str, arguments: &[Argument]) -> bool {
+    /// Records the files that a program creates or removes. Returns false if a file cannot be created.
+    fn apply_file_changes(&mut self, name: &str, arguments: &[Argument]) -> bool {
         match name.rsplit('/').next().unwrap_or(name) {
-            "rm" | "unlink" => self.change_files(arguments, false),
-            "touch" | "tee" if arguments.iter().flatten().any(|own| self.is_nowhere(own)) => {
+            "rm" | "unlink" => self.set_files_exist(arguments, false),
+            "touch" | "tee"
+                if arguments.iter().flatten().any(|arg| self.cannot_create_file(arg)) =>
+            {
                 return false;
             }
-            "touch" | "tee" | "mkdir" => self.change_files(arguments, true),
-            own => self.files.others |= is_in(MAKERS, own) || brings(own),
+            "touch" | "tee" | "mkdir" => self.set_files_exist(arguments, true),
+            program => {
+                self.files.has_untracked |=
+                    contains_word(FILE_CREATING_COMMANDS, program) || may_create_files(program)
+            }
         }
         true
     }
 
-    /// What follows from what a program does.
-    fn did(
+    /// Updates the interpreter state with a command's modeled behavior.
+    fn apply_model(
         &mut self,
-        ran: Ran,
+        model: CommandModel,
         (arguments, port): (&[Argument], Option<Option<i32>>),
-        place: Place,
-    ) -> Flow {
-        match ran {
-            Ran::Done { takes, code } => {
-                self.elapsed += takes;
-                self.longest = self.longest.max(takes);
+        position: CommandPosition,
+    ) -> ShellFlow {
+        match model {
+            CommandModel::Done { duration, code } => {
+                self.elapsed += duration;
+                self.longest = self.longest.max(duration);
                 self.status = code;
             }
-            Ran::Hopes => (self.status, self.guessed) = (None, true),
-            Ran::Stays => {
+            CommandModel::AssumedSuccess => (self.status, self.assumes_success) = (None, true),
+            CommandModel::RunsForever => {
                 self.longest = Span::MAX;
-                return Flow::End(Way::Never);
+                return ShellFlow::End(Termination::Never);
             }
-            Ran::Takes(load) => {
+            CommandModel::GeneratesLoad(load) => {
                 (self.load, self.longest) = (load, Span::MAX);
-                return Flow::End(Way::Never);
+                return ShellFlow::End(Termination::Never);
             }
-            Ran::Unknown if port.is_some() => return self.prepares(place),
-            Ran::Unknown => return self.unknown(place),
-            Ran::Asks(need) => {
-                let there = self.finds_somebody(need);
-                self.status = there.map(|there| i32::from(!there));
-                self.guessed = there.is_none();
+            CommandModel::Unknown if port.is_some() => return self.run_unmodeled_step(position),
+            CommandModel::Unknown => return self.run_unknown_program(position),
+            CommandModel::Contacts(need) => {
+                let reachable = self.check_reachable(need);
+                self.status = reachable.map(|reachable| i32::from(!reachable));
+                self.assumes_success = reachable.is_none();
             }
-            Ran::Reads(files) => {
-                let known: Vec<Option<bool>> = files.iter().map(|file| self.finds(file)).collect();
-                // What nobody has heard of is there, most probably.
-                (self.status, self.guessed) = if known.contains(&Some(false)) {
+            CommandModel::Reads(files) => {
+                let known: Vec<Option<bool>> =
+                    files.iter().map(|file| self.file_exists(file)).collect();
+                // Files of unknown status are assumed to exist.
+                (self.status, self.assumes_success) = if known.contains(&Some(false)) {
                     (Some(1), false)
                 } else if known.contains(&None) {
                     (None, true)
@@ -182,156 +197,172 @@ impl Play<'_> {
                     (Some(0), false)
                 };
             }
-            Ran::Runs(first, longest) => {
+            CommandModel::Wraps(first, timeout) => {
                 // `env NAME=value program`
-                let sets =
-                    arguments.iter().take(first).flatten().filter_map(|own| own.split_once('='));
-                for (name, value) in sets.filter(|(name, _)| name.chars().all(is_name)) {
-                    self.put(name, Some(value.to_owned()));
+                let assignments =
+                    arguments.iter().take(first).flatten().filter_map(|arg| arg.split_once('='));
+                for (name, value) in assignments.filter(|(name, _)| name.chars().all(is_name_char))
+                {
+                    self.set_variable(name, Some(value.to_owned()));
                 }
-                return self.within(arguments.get(first..).unwrap_or_default(), longest, place);
+                return self.run_with_timeout(
+                    arguments.get(first..).unwrap_or_default(),
+                    timeout,
+                    position,
+                );
             }
-            Ran::Needs(..) => {
-                return if port.is_some() { self.prepares(place) } else { self.unknown(place) };
+            CommandModel::RequiresFile(..) => {
+                return if port.is_some() {
+                    self.run_unmodeled_step(position)
+                } else {
+                    self.run_unknown_program(position)
+                };
             }
-            Ran::Script(script) => {
-                return self.apart(place, |play| {
-                    play.options = Options::default();
-                    play.forget_arguments();
-                    play.script(&script, place)
+            CommandModel::Script(script) => {
+                return self.run_in_subshell(position, |shell| {
+                    shell.options = ShellOptions::default();
+                    shell.invalidate_arguments();
+                    shell.run_script(&script, position)
                 });
             }
         }
-        self.checked(place)
+        self.apply_errexit(position)
     }
 
-    /// Whether the Service that a command asks for is there; the first that is not is remembered.
-    pub(super) fn finds_somebody(&mut self, need: Need) -> Option<bool> {
-        let there = (self.sight)(&need);
-        if there == Some(false) {
-            self.in_vain.get_or_insert(self.elapsed);
-            self.asks.get_or_insert(need);
+    /// Checks whether a Service is reachable, and records the first one that is not.
+    pub(super) fn check_reachable(&mut self, need: ServiceDependency) -> Option<bool> {
+        let reachable = (self.lookup)(&need);
+        if reachable == Some(false) {
+            self.first_failed_lookup.get_or_insert(self.elapsed);
+            self.missing_service.get_or_insert(need);
         }
-        there
+        reachable
     }
 
-    /// Whether a file or folder is there, if that is known.
-    pub(super) fn finds(&self, path: &str) -> Option<bool> {
-        let at_first = || self.inside?.has_file(path).filter(|there| *there || !self.files.others);
-        self.files.is_there(path.trim_end_matches('/')).or_else(at_first)
+    /// Whether a file or directory exists, if known.
+    pub(super) fn file_exists(&self, path: &str) -> Option<bool> {
+        let initial =
+            || self.fs?.has_file(path).filter(|exists| *exists || !self.files.has_untracked);
+        self.files.exists(path.trim_end_matches('/')).or_else(initial)
     }
 
-    /// Whether a file that a program shall read is surely not there.
-    fn lacks_file(&self, file: &str) -> bool {
-        let is_plain = file.chars().all(|letter| is_name(letter) || "./- ".contains(letter));
-        let short = file.trim_start_matches("./");
-        if self.files.is_there(short) == Some(true) {
+    /// Whether an input file is known to be missing.
+    fn is_file_missing(&self, file: &str) -> bool {
+        let is_plain = file.chars().all(|ch| is_name_char(ch) || "./- ".contains(ch));
+        let relative = file.trim_start_matches("./");
+        if self.files.exists(relative) == Some(true) {
             return false;
         }
         if file.starts_with('/') {
-            return is_plain && self.finds(file) == Some(false);
+            return is_plain && self.file_exists(file) == Some(false);
         }
-        // Where a program begins only its image or its manifest tells.
-        let folder = self.inside.filter(|_| !self.has_moved).and_then(|own| own.folder());
+        // The working directory is known only from the image or the manifest.
+        let folder = self.fs.filter(|_| !self.changed_dir).and_then(|fs| fs.working_dir());
         is_plain
             && folder.is_some_and(|folder| {
-                let whole = format!("{}/{short}", folder.trim_end_matches('/'));
-                self.finds(&whole) == Some(false)
+                let path = format!("{}/{relative}", folder.trim_end_matches('/'));
+                self.file_exists(&path) == Some(false)
             })
     }
 
-    /// Whether nobody can make a file: its folder is surely not there, or closed.
-    pub(super) fn is_nowhere(&self, file: &str) -> bool {
+    /// Whether the file's directory is known to be missing or not writable.
+    pub(super) fn cannot_create_file(&self, file: &str) -> bool {
         let folder = file.rsplit_once('/').map(|(folder, _)| folder);
         file.starts_with('/')
-            && (folder.is_some_and(|own| self.finds(own) == Some(false))
-                || self.inside.is_some_and(|own| own.is_locked(file)))
+            && (folder.is_some_and(|folder| self.file_exists(folder) == Some(false))
+                || self.fs.is_some_and(|fs| fs.is_unwritable(file)))
     }
 
-    /// Somebody listens from now on.
-    fn opens(&mut self, port: Option<i32>) {
-        self.serves.get_or_insert(self.elapsed);
+    fn start_listening(&mut self, port: Option<i32>) {
+        self.listens_after.get_or_insert(self.elapsed);
         if !self.ports.contains(&port) {
             self.ports.push(port);
         }
     }
 
-    /// Whether a program is surely not there.
-    pub(super) fn lacks(&self, name: &str) -> bool {
-        if is_no_name(name) {
+    /// Whether a program is known to be missing.
+    pub(super) fn is_program_missing(&self, name: &str) -> bool {
+        if is_invalid_program_name(name) {
             return true;
         }
-        let at_first = self.inside.and_then(|own| own.has_program(name));
-        // Something else may have brought it, but for what an image never has.
-        let may_come = self.files.others && !self.inside.is_some_and(|own| own.never_has(name));
-        at_first == Some(false) && !may_come && self.files.is_there(name) != Some(true)
+        let initial = self.fs.and_then(|fs| fs.has_program(name));
+        // An earlier command may have installed the program, unless the image can never have it.
+        let may_be_installed =
+            self.files.has_untracked && !self.fs.is_some_and(|fs| fs.can_never_have_program(name));
+        initial == Some(false) && !may_be_installed && self.files.exists(name) != Some(true)
     }
 
-    /// A command under a time limit (`timeout`).
-    fn within(&mut self, words: &[Argument], longest: Option<Span>, place: Place) -> Flow {
+    fn run_with_timeout(
+        &mut self,
+        words: &[Argument],
+        timeout: Option<Span>,
+        position: CommandPosition,
+    ) -> ShellFlow {
         let start = self.elapsed;
-        if self.depth > DEPTH_MAX {
-            self.unsure = true;
-            return self.unknown(place);
+        if self.depth > MAX_DEPTH {
+            self.uncertain = true;
+            return self.run_unknown_program(position);
         }
         self.depth += 1;
-        self.forks += u32::from(longest.is_some());
-        let flow = self.program(words, place);
-        self.forks -= u32::from(longest.is_some());
+        self.forks += u32::from(timeout.is_some());
+        let flow = self.run_command(words, position);
+        self.forks -= u32::from(timeout.is_some());
         self.depth -= 1;
-        let Some(longest) = longest else { return flow };
-        if matches!(flow, Flow::End(Way::Never | Way::Unknown)) || self.elapsed > start + longest {
-            self.elapsed = start + longest;
+        let Some(timeout) = timeout else { return flow };
+        if matches!(flow, ShellFlow::End(Termination::Never | Termination::Unknown))
+            || self.elapsed > start + timeout
+        {
+            self.elapsed = start + timeout;
             self.status = Some(124);
-            return self.checked(place);
+            return self.apply_errexit(position);
         }
         flow
     }
 
-    pub(super) fn script(&mut self, script: &str, place: Place) -> Flow {
-        match read(script) {
-            Some(node) => self.node(&node, place),
-            None => self.unknown(place),
+    pub(super) fn run_script(&mut self, script: &str, position: CommandPosition) -> ShellFlow {
+        match parse_script(script) {
+            Some(node) => self.run_node(&node, position),
+            None => self.run_unknown_program(position),
         }
     }
 
-    /// A failure ends a script that has said `set -e`, unless somebody asks for the result.
-    pub(super) fn checked(&mut self, place: Place) -> Flow {
+    /// Under `set -e`, a failure exits the script unless the status is used as a condition.
+    pub(super) fn apply_errexit(&mut self, position: CommandPosition) -> ShellFlow {
         match self.status {
-            None if self.options.strict && !place.asked && !self.guessed => {
-                if let Some(value) = self.blank.clone() {
-                    self.remember(Way::Exits(1), self.elapsed, Some(value));
+            None if self.options.errexit && !position.is_condition && !self.assumes_success => {
+                if let Some(value) = self.unknown_value.clone() {
+                    self.record_alternative_exit(Termination::Exits(1), self.elapsed, Some(value));
                 }
-                Flow::Next
+                ShellFlow::Next
             }
-            Some(code) if code != 0 && self.options.strict && !place.asked => {
-                Flow::End(Way::Exits(code))
+            Some(code) if code != 0 && self.options.errexit && !position.is_condition => {
+                ShellFlow::End(Termination::Exits(code))
             }
-            _ => Flow::Next,
+            _ => ShellFlow::Next,
         }
     }
 
-    /// A program that only its image knows: the last one is what the container is there for; one
-    /// that others follow prepares something, most probably.
-    pub(super) fn unknown(&mut self, place: Place) -> Flow {
-        self.opens(None);
-        self.prepares(place)
+    /// An unknown program is assumed to be the main process if it is the last command, and a setup step
+    /// otherwise.
+    pub(super) fn run_unknown_program(&mut self, position: CommandPosition) -> ShellFlow {
+        self.start_listening(None);
+        self.run_unmodeled_step(position)
     }
 
-    fn prepares(&mut self, place: Place) -> Flow {
-        self.files.others = true;
+    fn run_unmodeled_step(&mut self, position: CommandPosition) -> ShellFlow {
+        self.files.has_untracked = true;
         self.print_unknown();
-        if place.last {
+        if position.last {
             self.longest = Span::MAX;
-            return Flow::End(Way::Unknown);
+            return ShellFlow::End(Termination::Unknown);
         }
-        if place.asked {
-            (self.status, self.guessed) = (None, true);
+        if position.is_condition {
+            (self.status, self.assumes_success) = (None, true);
         } else {
-            self.remember(Way::Unknown, self.elapsed, None);
+            self.record_alternative_exit(Termination::Unknown, self.elapsed, None);
             self.status = Some(0);
         }
-        self.elapsed += PREPARES;
-        Flow::Next
+        self.elapsed += SETUP_COMMAND_TIME;
+        ShellFlow::Next
     }
 }

@@ -1,286 +1,304 @@
 //! The file system that a command sees: the image's executables and files, and the mounts.
 //!
-//! Of images that are not well known nothing is said: whoever names a program of theirs knows it.
+//! The contents of other than well-known images are unknown, so their programs are assumed to exist.
 
 use crate::Catalog;
-use crate::Model;
+use crate::ImageUserSpec;
 use crate::Program;
-use crate::User;
+use crate::ProgramModel;
 use crate::api::pod_volumes::{Volume, VolumeMount};
 use crate::api::{Container, PodSpec};
-use crate::catalog_rule_types::Contents;
+use crate::catalog_rule_types::ImageContents;
 use crate::container_index::ContainerIndex;
 use crate::reference::{repository, tag};
-use crate::rules::user_of;
-use crate::word_list::Names as _;
+use crate::rules::default_user;
+use crate::word_list::ContainsName as _;
 
-use super::command_duration_models::is_in;
+use super::command_duration_models::contains_word;
 
-/// Where a command runs.
+/// The file system of the container in which a command runs.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Inside<'s> {
+pub(super) struct ContainerFs<'s> {
     pub(super) catalog: &'s Catalog,
     spec: &'s PodSpec,
     index: ContainerIndex,
     pub(super) container: &'s Container,
-    /// A client reads the container's log.
+    /// Whether a client reads the container's log.
     pub(super) is_log_read: bool,
 }
 
-/// Where a shell looks for programs.
+/// The default search path for executables.
 pub(super) const PATH: [&str; 6] =
     ["/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/local/bin", "/usr/local/sbin"];
-/// Folders at the top of every system.
+/// The standard top-level directories.
 /// Source: refspecs.linuxfoundation.org/FHS_3.0.
-const FOLDERS: &str =
+const ROOT_DIRS: &str =
     "bin boot dev etc home lib lib64 media mnt opt proc root run sbin srv sys tmp usr var";
-/// Those of them in which no image has anything.
-const EMPTY: &str = "boot media mnt srv tmp";
+/// Top-level directories that are empty in every image.
+const EMPTY_ROOT_DIRS: &str = "boot media mnt srv tmp";
 
-/// Whether an image has no shell and none of the usual programs.
-fn is_bare(program: &Program, image: &str) -> bool {
+/// Whether an image has no shell or standard utilities.
+fn has_no_shell(program: &Program, image: &str) -> bool {
     let (name, tag) = (repository(image), tag(image));
     let is_distroless = name.starts_with("distroless/") || image.contains("/distroless/");
-    program.is(Model::Distroless) && is_distroless && !tag.contains("debug")
+    program.is(ProgramModel::Distroless) && is_distroless && !tag.contains("debug")
         || program.no_shell && !tag.contains("alpine")
 }
 
-/// Whether `path` is `folder` or lies in it.
-pub(super) fn lies_in(path: &str, folder: &str) -> bool {
+/// Whether `path` is `folder` or is under it.
+pub(super) fn is_within_dir(path: &str, folder: &str) -> bool {
     let folder = folder.trim_end_matches('/');
     path.strip_prefix(folder).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
-/// Whether no program has such a name: `command: ["sleep 3600"]` asks for a file with a space.
-pub(super) fn is_no_name(name: &str) -> bool {
+/// Detects mistakes such as `command: ["sleep 3600"]`, where the executable name contains a space.
+pub(super) fn is_invalid_program_name(name: &str) -> bool {
     name.is_empty() || name.contains(char::is_whitespace) && !name.contains('\\')
 }
 
-impl<'s> Inside<'s> {
-    pub(super) fn of(
+impl<'s> ContainerFs<'s> {
+    pub(super) fn new(
         catalog: &'s Catalog,
         spec: &'s PodSpec,
         index: ContainerIndex,
     ) -> Option<Self> {
-        Some(Inside { catalog, spec, index, container: index.of(spec)?, is_log_read: false })
+        Some(ContainerFs { catalog, spec, index, container: index.of(spec)?, is_log_read: false })
     }
 
     pub(super) const fn with_log_read(self, is_log_read: bool) -> Self {
-        Inside { is_log_read, ..self }
+        ContainerFs { is_log_read, ..self }
     }
 
-    /// The entry of its image.
+    /// The catalogue entry of the container's image.
     pub(super) fn program(&self) -> &'s Program {
         self.catalog.program(&self.container.image)
     }
 
-    /// The same, where a mirror counts as the official image.
-    pub(super) fn mirrored(&self) -> &'s Program {
+    /// The catalogue entry, treating a mirror as the official image.
+    pub(super) fn program_or_mirror(&self) -> &'s Program {
         self.catalog.mirrored(&self.container.image)
     }
 
-    fn image(&self) -> Option<&'s Contents> {
-        let contents = self.mirrored().contents.as_ref();
-        contents.filter(|_| !super::image_defaults::is_namesake(self.catalog, self.container))
+    fn image_contents(&self) -> Option<&'s ImageContents> {
+        let contents = self.program_or_mirror().contents.as_ref();
+        contents
+            .filter(|_| !super::image_defaults::is_private_lookalike(self.catalog, self.container))
     }
 
-    /// Whether all that its own program makes is known: nothing.
-    pub(super) fn is_known(&self) -> bool {
-        self.image().is_some()
+    pub(super) fn has_known_contents(&self) -> bool {
+        self.image_contents().is_some()
     }
 
-    /// Whether the image gives its programs no variables but `PATH` and such as nobody asks for.
+    /// Whether the image sets no relevant environment variables other than `PATH`.
     pub(super) fn has_no_variables(&self) -> bool {
-        self.mirrored().no_variables
+        self.program_or_mirror().no_variables
     }
 
-    /// A field of the container that its type has no place for.
-    pub(super) fn told(&self, field: &str) -> Option<&'s str> {
-        let mut all = self.spec.init_containers.iter().chain(&*self.spec.containers);
-        let place = all.position(|own| std::ptr::eq(own, self.container))?;
-        let (list, place) = match place.checked_sub(self.spec.init_containers.len()) {
-            None => ("initContainers", place),
+    /// Reads a container field that `Container` does not model.
+    pub(super) fn untyped_field(&self, field: &str) -> Option<&'s str> {
+        let mut containers = self.spec.init_containers.iter().chain(&*self.spec.containers);
+        let index = containers.position(|container| std::ptr::eq(container, self.container))?;
+        let (list, index) = match index.checked_sub(self.spec.init_containers.len()) {
+            None => ("initContainers", index),
             Some(rest) => ("containers", rest),
         };
-        self.spec.rest.at(&format!("/{list}/{place}/{field}"))?.as_str()
+        self.spec.rest.at(&format!("/{list}/{index}/{field}"))?.as_str()
     }
 
-    /// The folder in which its programs begin, if that is known.
-    pub(super) fn folder(&self) -> Option<String> {
-        let told = self.told("workingDir").map(str::to_owned);
-        told.or_else(|| self.mirrored().working_directory.clone())
+    pub(super) fn working_dir(&self) -> Option<String> {
+        let configured = self.untyped_field("workingDir").map(str::to_owned);
+        configured.or_else(|| self.program_or_mirror().working_directory.clone())
     }
 
-    /// Whether a file comes from a ConfigMap or Secret whose files nobody may run.
+    /// Whether a file is mounted from a ConfigMap or Secret without execute permission.
     ///
     /// Source: kubernetes/kubernetes:pkg/apis/core/v1/defaults.go `SetDefaults_ConfigMapVolumeSource`.
     pub(super) fn is_not_executable(&self, path: &str) -> bool {
-        let Some(mount) = self.mount(path).filter(|_| path.starts_with('/')) else { return false };
-        let Some(volume) = self.spec.volumes.iter().find(|own| own.name == mount.name) else {
+        let Some(mount) = self.find_mount(path).filter(|_| path.starts_with('/')) else {
             return false;
         };
-        let map = volume.config_map.as_ref().map(|own| (&own.items, own.default_mode));
-        let secret = volume.secret.as_ref().map(|own| (&own.items, own.default_mode));
+        let Some(volume) = self.spec.volumes.iter().find(|volume| volume.name == mount.name) else {
+            return false;
+        };
+        let map = volume.config_map.as_ref().map(|source| (&source.items, source.default_mode));
+        let secret = volume.secret.as_ref().map(|source| (&source.items, source.default_mode));
         let Some((items, mode)) = map.or(secret) else { return false };
         let inner = path.strip_prefix(mount.mount_path.trim_end_matches('/')).unwrap_or_default();
         let inner = if inner.is_empty() { &*mount.sub_path } else { inner.trim_matches('/') };
-        let item = items.iter().find(|own| own.path == inner).and_then(|own| own.mode);
+        let item = items.iter().find(|entry| entry.path == inner).and_then(|entry| entry.mode);
         item.or(mode).unwrap_or(0o644) & 0o111 == 0
     }
 
-    /// The volume that a path lies in.
-    fn mount(&self, path: &str) -> Option<&'s VolumeMount> {
+    /// The innermost mount that contains `path`.
+    fn find_mount(&self, path: &str) -> Option<&'s VolumeMount> {
         let mounts = self.container.volume_mounts.iter();
-        let mounts = mounts.filter(|own| lies_in(path, &own.mount_path));
-        mounts.max_by_key(|own| own.mount_path.len())
+        let mounts = mounts.filter(|mount| is_within_dir(path, &mount.mount_path));
+        mounts.max_by_key(|mount| mount.mount_path.len())
     }
 
-    /// Whether something is mounted at a path, in it, or over it.
+    /// Whether a volume is mounted at, below or above `path`.
     pub(super) fn is_mounted(&self, path: &str) -> bool {
         let mounts = &self.container.volume_mounts;
-        mounts.iter().any(|own| lies_in(path, &own.mount_path) || lies_in(&own.mount_path, path))
+        mounts.iter().any(|mount| {
+            is_within_dir(path, &mount.mount_path) || is_within_dir(&mount.mount_path, path)
+        })
     }
 
-    /// Whether something that may have files is mounted there: no new, empty volume.
+    /// Whether a volume that may contain files is mounted at, below or above `path`.
     pub(super) fn has_files_at(&self, path: &str) -> bool {
         let is_empty = |mount: &VolumeMount| {
-            let volume = self.spec.volumes.iter().find(|own| own.name == mount.name);
-            let has_objects = volume.is_some_and(|own| {
-                own.config_map.is_some() || own.secret.is_some() || own.projected.is_some()
+            let volume = self.spec.volumes.iter().find(|volume| volume.name == mount.name);
+            let has_objects = volume.is_some_and(|volume| {
+                volume.config_map.is_some() || volume.secret.is_some() || volume.projected.is_some()
             });
-            !has_objects && self.is_new_at(&mount.mount_path)
+            !has_objects && self.is_fresh_mount_point(&mount.mount_path)
         };
-        let mut mounts = self.container.volume_mounts.iter().filter(|own| !is_empty(own));
-        mounts.any(|own| lies_in(path, &own.mount_path) || lies_in(&own.mount_path, path))
+        let mut mounts = self.container.volume_mounts.iter().filter(|mount| !is_empty(mount));
+        mounts.any(|mount| {
+            is_within_dir(path, &mount.mount_path) || is_within_dir(&mount.mount_path, path)
+        })
     }
 
-    /// A field of its `securityContext`, or of the pod's.
-    pub(super) fn secured(&self, field: &str) -> Option<&'s serde_json::Value> {
+    /// A field of the container's `securityContext`, falling back to the pod's.
+    pub(super) fn security_context_field(&self, field: &str) -> Option<&'s serde_json::Value> {
         self.index.secured(self.spec, field)
     }
 
-    /// Whether a volume begins at a path.
-    pub(super) fn is_volume(&self, path: &str) -> bool {
+    pub(super) fn is_mount_point(&self, path: &str) -> bool {
         let path = path.trim_end_matches('/');
-        self.container.volume_mounts.iter().any(|own| own.mount_path.trim_end_matches('/') == path)
+        self.container
+            .volume_mounts
+            .iter()
+            .any(|mount| mount.mount_path.trim_end_matches('/') == path)
     }
 
-    /// Whether its programs surely do not run as root.
+    /// Whether the container is known to run as a non-root user.
     pub(super) fn is_not_root(&self) -> bool {
-        let told = self.index.secured(self.spec, "runAsUser").and_then(serde_json::Value::as_i64);
-        let own = user_of(self.catalog, &self.container.image)
-            .is_some_and(|user| !matches!(user, User::Root | User::Uid(0)));
-        told.map_or(own, |user| user != 0)
+        let run_as_user =
+            self.index.secured(self.spec, "runAsUser").and_then(serde_json::Value::as_i64);
+        let is_non_root_image = default_user(self.catalog, &self.container.image)
+            .is_some_and(|user| !matches!(user, ImageUserSpec::Root | ImageUserSpec::Uid(0)));
+        run_as_user.map_or(is_non_root_image, |user| user != 0)
     }
 
-    /// Whether a program surely may not make a file.
+    /// Whether creating `file` is known to fail.
     ///
-    /// Simplified: whoever is not root writes into volumes and folders for everybody only.
-    pub(super) fn is_locked(&self, file: &str) -> bool {
-        if let Some(mount) = self.mount(file) {
-            let volume = self.spec.volumes.iter().find(|own| own.name == mount.name);
-            let is_fixed = |own: &Volume| {
-                own.config_map.is_some() || own.secret.is_some() || own.projected.is_some()
+    /// Simplified: non-root users can write only to volumes and world-writable directories.
+    pub(super) fn is_unwritable(&self, file: &str) -> bool {
+        if let Some(mount) = self.find_mount(file) {
+            let volume = self.spec.volumes.iter().find(|volume| volume.name == mount.name);
+            let is_read_only = |volume: &Volume| {
+                volume.config_map.is_some() || volume.secret.is_some() || volume.projected.is_some()
             };
-            return mount.read_only || volume.is_some_and(is_fixed);
+            return mount.read_only || volume.is_some_and(is_read_only);
         }
-        let is_frozen = self.index.secured(self.spec, "readOnlyRootFilesystem")
+        let is_read_only_root = self.index.secured(self.spec, "readOnlyRootFilesystem")
             == Some(&serde_json::Value::Bool(true));
-        let is_open = ["/dev", "/proc", "/tmp", "/var/tmp"].iter().any(|own| lies_in(file, own));
-        let is_device = lies_in(file, "/dev") || lies_in(file, "/proc");
-        is_frozen && !is_device || self.is_known() && self.is_not_root() && !is_open
+        let is_world_writable =
+            ["/dev", "/proc", "/tmp", "/var/tmp"].iter().any(|dir| is_within_dir(file, dir));
+        let is_device = is_within_dir(file, "/dev") || is_within_dir(file, "/proc");
+        is_read_only_root && !is_device
+            || self.has_known_contents() && self.is_not_root() && !is_world_writable
     }
 
-    /// Whether a path lies in a new volume into which only root may write. No other container mounts it,
-    /// which could have changed that.
+    /// Whether `path` is in a new volume that only root can write to, and that no other container mounts (and
+    /// could `chown`).
     ///
     /// Source: kubernetes/kubernetes:pkg/volume/hostpath/host_path.go `makeDir` (`0755`);
     /// pkg/volume/csi/csi_mounter.go `supportsFSGroup`: with `fsGroup` a disk is given to that group.
-    pub(super) fn is_roots(&self, path: &str) -> bool {
-        let Some(mount) = self.mount(path).filter(|own| self.is_alone_at(own)) else {
+    pub(super) fn is_root_only_volume(&self, path: &str) -> bool {
+        let Some(mount) = self.find_mount(path).filter(|mount| self.is_exclusive_mount(mount))
+        else {
             return false;
         };
-        // These every machine has, open to all.
-        let is_open = ["/tmp", "/var/tmp", "/dev/shm"]
+        // These directories exist on every node and are world-writable.
+        let is_world_writable = ["/tmp", "/var/tmp", "/dev/shm"]
             .map(Some)
-            .contains(&self.source(mount, "hostPath/path"));
-        let is_path = self.source(mount, "hostPath/type") == Some("DirectoryOrCreate") && !is_open;
+            .contains(&self.volume_source_field(mount, "hostPath/path"));
+        let is_path = self.volume_source_field(mount, "hostPath/type") == Some("DirectoryOrCreate")
+            && !is_world_writable;
         let has_group = self.spec.rest.at("/securityContext/fsGroup").is_some();
         is_path || self.is_disk(mount) && !has_group
     }
 
-    /// Whether a volume begins at a path that surely still belongs to root: it is new or made of API objects,
-    /// and no container before this one could give it away.
-    pub(super) fn is_new_at(&self, path: &str) -> bool {
-        let Some(mount) = self.mount(path).filter(|_| self.is_volume(path)) else { return false };
-        let volume = self.spec.volumes.iter().find(|own| own.name == mount.name);
-        let is_made = volume.is_some_and(|own| {
-            own.empty_dir.is_some()
-                || own.config_map.is_some()
-                || own.secret.is_some()
-                || own.projected.is_some()
+    /// Whether `path` is the mount point of a volume still owned by root: it is new or projected from API
+    /// objects, and no earlier container mounts it.
+    pub(super) fn is_fresh_mount_point(&self, path: &str) -> bool {
+        let Some(mount) = self.find_mount(path).filter(|_| self.is_mount_point(path)) else {
+            return false;
+        };
+        let volume = self.spec.volumes.iter().find(|volume| volume.name == mount.name);
+        let is_ephemeral = volume.is_some_and(|volume| {
+            volume.empty_dir.is_some()
+                || volume.config_map.is_some()
+                || volume.secret.is_some()
+                || volume.projected.is_some()
         });
-        let is_new = is_made
+        let is_new = is_ephemeral
             || self.is_disk(mount)
-            || self.source(mount, "local/path").is_some()
-            || self.source(mount, "hostPath/type") == Some("DirectoryOrCreate");
-        let all = self.spec.init_containers.iter().chain(&*self.spec.containers);
-        let mut before = all.take_while(|own| own.name != self.container.name);
-        is_new && !before.any(|own| own.volume_mounts.iter().any(|own| own.name == mount.name))
+            || self.volume_source_field(mount, "local/path").is_some()
+            || self.volume_source_field(mount, "hostPath/type") == Some("DirectoryOrCreate");
+        let containers = self.spec.init_containers.iter().chain(&*self.spec.containers);
+        let mut before = containers.take_while(|container| container.name != self.container.name);
+        is_new
+            && !before.any(|other| other.volume_mounts.iter().any(|other| other.name == mount.name))
     }
 
-    /// Whether a path is the top folder of a new disk, where its file system has the folder `lost+found`.
+    /// Whether `path` is the root of a new disk, which contains `lost+found`.
     pub(super) fn is_new_disk(&self, path: &str) -> bool {
-        self.mount(path).is_some_and(|own| {
-            let is_top = own.mount_path.trim_end_matches('/') == path.trim_end_matches('/');
-            is_top && own.sub_path.is_empty() && self.is_disk(own) && self.is_alone_at(own)
+        self.find_mount(path).is_some_and(|mount| {
+            let is_top = mount.mount_path.trim_end_matches('/') == path.trim_end_matches('/');
+            is_top
+                && mount.sub_path.is_empty()
+                && self.is_disk(mount)
+                && self.is_exclusive_mount(mount)
         })
     }
 
-    /// Whether a path is in a new, empty folder that belongs to root and into which others may write: a
-    /// `subPath` of a new disk, or a folder that a provisioner made on the node.
+    /// Whether `path` is in a new, empty, root-owned directory that others can write to: a `subPath` of a new
+    /// disk, or a directory that a provisioner created on the node.
     ///
     /// Source: kubernetes/kubernetes:pkg/volume/util/subpath/subpath_linux.go `doSafeMakeDir`;
     /// rancher/local-path-provisioner:deploy/local-path-storage.yaml (`mkdir -m 0777`).
-    pub(super) fn is_made_at(&self, path: &str) -> bool {
-        self.mount(path).filter(|own| self.is_alone_at(own)).is_some_and(|own| {
-            let is_part = !own.sub_path.is_empty() && self.is_disk(own);
-            is_part || self.source(own, "local/path").is_some()
+    pub(super) fn is_in_provisioned_dir(&self, path: &str) -> bool {
+        self.find_mount(path).filter(|mount| self.is_exclusive_mount(mount)).is_some_and(|mount| {
+            let is_sub_path = !mount.sub_path.is_empty() && self.is_disk(mount);
+            is_sub_path || self.volume_source_field(mount, "local/path").is_some()
         })
     }
 
-    /// Whether a new disk is behind a claim. The kubelet says so by a file system without a driver
+    /// Whether a claim is backed by a new disk. The kubelet marks this with an `fsType` but no driver
     /// (`with_storage` in kubelet/pvc_mount_checks.rs); a `csi` volume in a manifest always has a driver.
     fn is_disk(&self, mount: &VolumeMount) -> bool {
-        self.source(mount, "csi/fsType").is_some_and(|own| own.starts_with("ext"))
-            && self.source(mount, "csi/driver").is_none()
+        self.volume_source_field(mount, "csi/fsType")
+            .is_some_and(|fs_type| fs_type.starts_with("ext"))
+            && self.volume_source_field(mount, "csi/driver").is_none()
     }
 
-    /// The text of a field in the source of a volume, such as `hostPath/type`.
-    fn source(&self, mount: &VolumeMount, field: &str) -> Option<&'s str> {
-        let place = self.spec.volumes.iter().position(|own| own.name == mount.name)?;
-        self.spec.rest.at(&format!("/volumes/{place}/{field}"))?.as_str()
+    /// A string field of a volume source, such as `hostPath/type`.
+    fn volume_source_field(&self, mount: &VolumeMount, field: &str) -> Option<&'s str> {
+        let index = self.spec.volumes.iter().position(|volume| volume.name == mount.name)?;
+        self.spec.rest.at(&format!("/volumes/{index}/{field}"))?.as_str()
     }
 
     /// Whether no other container of the pod mounts the same volume.
-    fn is_alone_at(&self, mount: &VolumeMount) -> bool {
-        let all = self.spec.init_containers.iter().chain(&*self.spec.containers);
-        let mut of_others = all.filter(|own| own.name != self.container.name);
-        !of_others.any(|own| own.volume_mounts.iter().any(|own| own.name == mount.name))
+    fn is_exclusive_mount(&self, mount: &VolumeMount) -> bool {
+        let containers = self.spec.init_containers.iter().chain(&*self.spec.containers);
+        let mut others = containers.filter(|container| container.name != self.container.name);
+        !others.any(|other| other.volume_mounts.iter().any(|other| other.name == mount.name))
     }
 
-    /// Whether a path lies in a volume that stays empty.
-    pub(super) fn is_empty_at(&self, path: &str) -> bool {
-        self.mount(path).is_some_and(|mount| self.is_ours(mount))
+    pub(super) fn is_in_empty_volume(&self, path: &str) -> bool {
+        self.find_mount(path).is_some_and(|mount| self.is_private_empty_dir(mount))
     }
 
-    /// Whether a volume is empty at first, and no other container can write there.
-    fn is_ours(&self, mount: &VolumeMount) -> bool {
-        let volume = self.spec.volumes.iter().find(|own| own.name == mount.name);
-        volume.is_some_and(|own| own.empty_dir.is_some()) && self.is_alone_at(mount)
+    /// Whether the volume is an `emptyDir` that no other container mounts.
+    fn is_private_empty_dir(&self, mount: &VolumeMount) -> bool {
+        let volume = self.spec.volumes.iter().find(|volume| volume.name == mount.name);
+        volume.is_some_and(|volume| volume.empty_dir.is_some()) && self.is_exclusive_mount(mount)
     }
 
-    /// Whether a file or folder is there before anybody makes it, if that is known.
+    /// Whether a file or directory exists at container start, if known.
     pub(super) fn has_file(&self, path: &str) -> Option<bool> {
         let path = path.trim_end_matches('/');
         if path.contains(['*', '?', '[', '$']) || !path.is_empty() && !path.starts_with('/') {
@@ -291,52 +309,54 @@ impl<'s> Inside<'s> {
                 .container
                 .volume_mounts
                 .iter()
-                .any(|own| lies_in(own.mount_path.trim_end_matches('/'), path))
+                .any(|mount| is_within_dir(mount.mount_path.trim_end_matches('/'), path))
         {
             return Some(true);
         }
-        if let Some(mount) = self.mount(path) {
-            return self.is_ours(mount).then_some(false);
+        if let Some(mount) = self.find_mount(path) {
+            return self.is_private_empty_dir(mount).then_some(false);
         }
-        let image = self.image()?;
+        let image = self.image_contents()?;
         let (top, rest) = path[1..].split_once('/').unwrap_or((&path[1..], ""));
-        if top == "etc" && image.has_etc(rest.split('/').next().unwrap_or_default()) == Some(false)
+        if top == "etc"
+            && image.has_etc_entry(rest.split('/').next().unwrap_or_default()) == Some(false)
         {
             return Some(false);
         }
-        let is_there = is_in(FOLDERS, top) || image.top_level.has(top);
-        match (is_there, rest) {
+        let exists = contains_word(ROOT_DIRS, top) || image.top_level.has(top);
+        match (exists, rest) {
             (false, _) => Some(false),
             (true, "") => Some(true),
-            (true, _) => is_in(EMPTY, top).then_some(false),
+            (true, _) => contains_word(EMPTY_ROOT_DIRS, top).then_some(false),
         }
     }
 
-    /// Whether an image is known to come without a program, and without the means to bring it.
-    pub(super) fn never_has(&self, program: &str) -> bool {
+    /// Whether the image lacks a program and has no way to install it.
+    pub(super) fn can_never_have_program(&self, program: &str) -> bool {
         let (entry, image) = (self.program(), &self.container.image);
-        is_bare(entry, image) && Contents::is_usual(program) || entry.lacks(image, program)
+        has_no_shell(entry, image) && ImageContents::is_standard_utility(program)
+            || entry.is_executable_removed(image, program)
     }
 
-    /// Whether a program is there, if that is known.
+    /// Whether a program exists, if known.
     pub(super) fn has_program(&self, name: &str) -> Option<bool> {
         let (folder, program) = name.rsplit_once('/').unwrap_or(("", name));
         let by_path = name.contains('/');
-        if is_no_name(name) || self.is_not_executable(name) {
+        if is_invalid_program_name(name) || self.is_not_executable(name) {
             return Some(false);
         }
-        if self.never_has(program) {
+        if self.can_never_have_program(program) {
             return Some(false);
         }
         if by_path && !PATH.contains(&folder) {
-            return self.has_file(name).filter(|there| !there);
+            return self.has_file(name).filter(|exists| !exists);
         }
-        let image = self.image()?;
-        let looks_elsewhere = self.container.env.iter().any(|own| own.name == "PATH");
-        if looks_elsewhere && !by_path || PATH.iter().any(|folder| self.is_mounted(folder)) {
+        let image = self.image_contents()?;
+        let has_custom_path = self.container.env.iter().any(|var| var.name == "PATH");
+        if has_custom_path && !by_path || PATH.iter().any(|folder| self.is_mounted(folder)) {
             return None;
         }
-        image.has(tag(&self.container.image), program)
+        image.has_executable(tag(&self.container.image), program)
     }
 }
 
@@ -350,7 +370,7 @@ mod tests {
     }
 
     #[test]
-    fn well_known_images_have_their_own_programs_only() {
+    fn known_images_contain_only_their_listed_programs() {
         let rows = [
             ("busybox", "sleep", Some(true)),
             ("busybox:1.36", "/bin/sh", Some(true)),
@@ -376,16 +396,16 @@ mod tests {
             ("nginx", "/app/server", Some(false)),
             ("nginx", "./server", None),
         ];
-        for (image, program, there) in rows {
+        for (image, program, exists) in rows {
             let spec = spec(serde_json::json!({"image": image}), serde_json::json!([]));
-            let inside =
-                Inside::of(Catalog::built_in(), &spec, ContainerIndex(0)).expect("a container");
-            assert_eq!(inside.has_program(program), there, "{image} {program}");
+            let fs = ContainerFs::new(Catalog::built_in(), &spec, ContainerIndex(0))
+                .expect("a container");
+            assert_eq!(fs.has_program(program), exists, "{image} {program}");
         }
     }
 
     #[test]
-    fn files_are_there_where_somebody_brings_them() {
+    fn file_existence_depends_on_image_and_mounts() {
         let container = serde_json::json!({"name": "a", "image": "busybox", "volumeMounts": [
             {"name": "map", "mountPath": "/config"}, {"name": "own", "mountPath": "/work/dir"},
         ]});
@@ -393,8 +413,8 @@ mod tests {
             {"name": "map", "configMap": {"name": "m"}}, {"name": "own", "emptyDir": {}},
         ]);
         let spec = spec(container, volumes);
-        let inside =
-            Inside::of(Catalog::built_in(), &spec, ContainerIndex(0)).expect("a container");
+        let fs =
+            ContainerFs::new(Catalog::built_in(), &spec, ContainerIndex(0)).expect("a container");
         let rows = [
             ("/config", Some(true)),
             ("/config/x", None),
@@ -407,8 +427,8 @@ mod tests {
             ("/nowhere/*", None),
             ("x", None),
         ];
-        for (path, there) in rows {
-            assert_eq!(inside.has_file(path), there, "{path}");
+        for (path, exists) in rows {
+            assert_eq!(fs.has_file(path), exists, "{path}");
         }
     }
 }

@@ -1,216 +1,225 @@
-//! Interprets a script's loops and `case` statements.
+//! Interprets a script's loops and `run_case` statements.
 
 use super::command_duration_models::Argument;
-use super::endless_loop_transcript::Loop;
-use super::interpreter::{Flow, Place, Play, STEPS_MAX, Way};
-use super::lexer::Word;
-use super::parser::{Node, is_constant, leaves};
-use super::script_stdout::plain;
-use super::transcript::Effect;
+use super::endless_loop_transcript::WhileLoop;
+use super::interpreter::{CommandPosition, Interpreter, MAX_STEPS, ShellFlow, Termination};
+use super::lexer::ShellWord;
+use super::parser::{ShellNode, can_exit_loop, is_constant};
+use super::script_stdout::fully_known;
+use super::transcript::CommandEffect;
 
-/// Longer words and patterns are not compared \[letters\].
-const PATTERN_MAX: usize = 256;
+/// Longer words and patterns are not matched.
+const MAX_PATTERN_LEN: usize = 256;
 
-/// What one round of a loop leads to.
-pub(super) enum Round {
-    /// The next one.
-    On,
-    /// The end of the loop.
-    Over(Flow),
+/// Whether a loop continues after an iteration.
+pub(super) enum LoopControl {
+    Continue,
+    Exit(ShellFlow),
 }
 
-impl Flow {
-    /// What follows in a loop whose body came to this.
-    pub(super) fn round(self) -> Round {
+impl ShellFlow {
+    /// Converts the result of a loop body into the loop's next action.
+    pub(super) fn loop_control(self) -> LoopControl {
         match self {
-            Flow::Next | Flow::Continue(0 | 1) => Round::On,
-            Flow::Break(0 | 1) => Round::Over(Flow::Next),
-            Flow::Break(loops) => Round::Over(Flow::Break(loops - 1)),
-            Flow::Continue(loops) => Round::Over(Flow::Continue(loops - 1)),
-            flow @ (Flow::Return | Flow::End(_)) => Round::Over(flow),
+            ShellFlow::Next | ShellFlow::Continue(0 | 1) => LoopControl::Continue,
+            ShellFlow::Break(0 | 1) => LoopControl::Exit(ShellFlow::Next),
+            ShellFlow::Break(loops) => LoopControl::Exit(ShellFlow::Break(loops - 1)),
+            ShellFlow::Continue(loops) => LoopControl::Exit(ShellFlow::Continue(loops - 1)),
+            flow @ (ShellFlow::Return | ShellFlow::End(_)) => LoopControl::Exit(flow),
         }
     }
 }
 
-impl Play<'_> {
-    /// `while`, `until`, and `for ((…))` with a `step` after each round.
-    pub(super) fn repeat(
+impl Interpreter<'_> {
+    /// Runs `while`, `until`, or `for ((…))`, which evaluates `step` after each iteration.
+    pub(super) fn run_loop(
         &mut self,
         until: bool,
-        (both, step): (&(Node, Node), Option<&str>),
-        place: Place,
-    ) -> Flow {
-        let inner = Place { last: false, ..place };
-        let is_fixed = matches!(&both.0, Node::List(nodes) if is_constant(nodes));
-        let mut rounds = 0;
+        (parts, step): (&(ShellNode, ShellNode), Option<&str>),
+        position: CommandPosition,
+    ) -> ShellFlow {
+        let inner = CommandPosition { last: false, ..position };
+        let is_fixed = matches!(&parts.0, ShellNode::List(nodes) if is_constant(nodes));
+        let mut iterations = 0;
         loop {
             let before = (self.changes, self.files.changes.len(), self.jobs.len());
-            let flow = self.node(&both.0, Place { last: false, asked: true });
-            if flow != Flow::Next {
+            let flow = self.run_node(&parts.0, CommandPosition { last: false, is_condition: true });
+            if flow != ShellFlow::Next {
                 return flow;
             }
-            let goes_on = self.status.map(|code| (code == 0) != until);
-            if goes_on == Some(false) {
+            let continues = self.status.map(|code| (code == 0) != until);
+            if continues == Some(false) {
                 self.status = Some(0);
-                return Flow::Next;
+                return ShellFlow::Next;
             }
-            self.forks += u32::from(goes_on.is_none());
-            let flow = self.node(&both.1, inner);
-            self.forks -= u32::from(goes_on.is_none());
-            if let Round::Over(flow) = flow.round() {
+            self.forks += u32::from(continues.is_none());
+            let flow = self.run_node(&parts.1, inner);
+            self.forks -= u32::from(continues.is_none());
+            if let LoopControl::Exit(flow) = flow.loop_control() {
                 return flow;
             }
             if let Some(step) = step {
-                let _ = self.sum(step);
+                let _ = self.eval_arithmetic(step);
             }
-            rounds += 1;
-            if goes_on.is_none() {
-                // It waits for something, and what is waited for comes; or for the end of a server.
-                self.remember(Way::Never, self.elapsed, None);
+            iterations += 1;
+            if continues.is_none() {
+                // Assume that the awaited condition is eventually met. The loop could also run forever,
+                // waiting for a server to exit.
+                self.record_alternative_exit(Termination::Never, self.elapsed, None);
                 self.status = Some(0);
-                return Flow::Next;
+                return ShellFlow::Next;
             }
-            // Nothing has changed, so that the next round is like this one.
-            let stands = before == (self.changes, self.files.changes.len(), self.jobs.len());
-            let never_left = is_fixed && self.functions.is_empty() && !leaves(&both.1);
-            if never_left || stands && rounds > 1 {
-                return self.continue_loop(Loop { until, both, step }, true, place);
+            // If no state changed, the next iteration is identical.
+            let is_unchanged = before == (self.changes, self.files.changes.len(), self.jobs.len());
+            let never_exits = is_fixed && self.functions.is_empty() && !can_exit_loop(&parts.1);
+            if never_exits || is_unchanged && iterations > 1 {
+                return self.continue_loop(WhileLoop { until, parts, step }, true, position);
             }
-            if self.steps > STEPS_MAX || rounds > STEPS_MAX {
-                let in_function = |body: &std::sync::Arc<Node>| leaves(body);
-                self.unsure |=
-                    !is_fixed || leaves(&both.1) || self.functions.values().any(in_function);
-                return self.continue_loop(Loop { until, both, step }, false, place);
+            if self.steps > MAX_STEPS || iterations > MAX_STEPS {
+                let in_function = |body: &std::sync::Arc<ShellNode>| can_exit_loop(body);
+                self.uncertain |= !is_fixed
+                    || can_exit_loop(&parts.1)
+                    || self.functions.values().any(in_function);
+                return self.continue_loop(WhileLoop { until, parts, step }, false, position);
             }
         }
     }
 
-    pub(super) fn each(&mut self, name: &str, of: &[Word], (body, place): (&Node, Place)) -> Flow {
-        for value in self.items(of) {
+    pub(super) fn run_for_each(
+        &mut self,
+        name: &str,
+        words: &[ShellWord],
+        (body, position): (&ShellNode, CommandPosition),
+    ) -> ShellFlow {
+        for value in self.expand_loop_items(words) {
             if value.is_none() {
-                // Nobody knows how many rounds there are.
+                // The number of iterations is unknown.
                 self.print_unknown();
             }
-            self.put(name, value);
-            if let Round::Over(flow) = self.node(body, place).round() {
+            self.set_variable(name, value);
+            if let LoopControl::Exit(flow) = self.run_node(body, position).loop_control() {
                 return flow;
             }
-            if self.steps > STEPS_MAX {
-                self.unsure = true;
-                self.record(Effect::Omits);
-                return Flow::End(Way::Never);
+            if self.steps > MAX_STEPS {
+                self.uncertain = true;
+                self.record(CommandEffect::Truncated);
+                return ShellFlow::End(Termination::Never);
             }
         }
-        Flow::Next
+        ShellFlow::Next
     }
 
-    pub(super) fn case(
+    pub(super) fn run_case(
         &mut self,
         value: &Argument,
-        arms: &[(Vec<Word>, Node)],
-        place: Place,
-    ) -> Flow {
+        arms: &[(Vec<ShellWord>, ShellNode)],
+        position: CommandPosition,
+    ) -> ShellFlow {
         for (number, (patterns, body)) in arms.iter().enumerate() {
-            match self.is_one_of(value, patterns) {
-                Some(true) => return self.node(body, place),
+            match self.matches_any(value, patterns) {
+                Some(true) => return self.run_node(body, position),
                 Some(false) => {}
-                None => return self.perhaps(value, (body, &arms[number + 1..]), place),
+                None => {
+                    return self.run_uncertain_arm(value, (body, &arms[number + 1..]), position);
+                }
             }
         }
         self.status = Some(0);
-        Flow::Next
+        ShellFlow::Next
     }
 
-    /// Nobody knows whether this arm is the one: both ways are played.
-    fn perhaps(
+    /// Explores both branches when it is unknown whether this arm matches.
+    fn run_uncertain_arm(
         &mut self,
         value: &Argument,
-        (body, rest): (&Node, &[(Vec<Word>, Node)]),
-        place: Place,
-    ) -> Flow {
-        if self.depth > super::builtins::DEPTH_MAX {
-            self.unsure = true;
-            return self.unknown(place);
+        (body, rest): (&ShellNode, &[(Vec<ShellWord>, ShellNode)]),
+        position: CommandPosition,
+    ) -> ShellFlow {
+        if self.depth > super::builtins::MAX_DEPTH {
+            self.uncertain = true;
+            return self.run_unknown_program(position);
         }
         self.depth += 1;
-        (self.status, self.guessed) = (None, false);
-        let this = |play: &mut Self| {
-            let flow = play.node(body, place);
-            // The arm for whatever else is a guard; one that names its word is not.
-            play.unsure |= matches!(flow, Flow::End(Way::Exits(code)) if code != 0);
+        (self.status, self.assumes_success) = (None, false);
+        let run_arm = |shell: &mut Self| {
+            let flow = shell.run_node(body, position);
+            // A failing default arm is treated as a guard. A failing explicit arm makes the result
+            // uncertain.
+            shell.uncertain |=
+                matches!(flow, ShellFlow::End(Termination::Exits(code)) if code != 0);
             flow
         };
-        let flow = self.branch(this, |play| play.case(value, rest, place));
+        let flow = self.branch_on_status(run_arm, |shell| shell.run_case(value, rest, position));
         self.depth -= 1;
         flow
     }
 
-    /// Whether a word fits one of these patterns, if that is known.
-    fn is_one_of(&mut self, value: &Argument, patterns: &[Word]) -> Option<bool> {
-        let mut known = Some(false);
+    /// Whether `value` matches any of `patterns`, if known.
+    fn matches_any(&mut self, value: &Argument, patterns: &[ShellWord]) -> Option<bool> {
+        let mut result = Some(false);
         for pattern in patterns {
             let pattern = self.expand(pattern);
             if pattern.as_deref() == Some("*") {
                 return Some(true);
             }
             self.steps += 1;
-            let (value, pattern) = (plain(value), plain(&pattern));
-            let fits = value.as_deref().zip(pattern.as_deref());
-            match fits.and_then(|(value, pattern)| fits_pattern(value, pattern)) {
+            let (value, pattern) = (fully_known(value), fully_known(&pattern));
+            let pair = value.as_deref().zip(pattern.as_deref());
+            match pair.and_then(|(value, pattern)| glob_match(value, pattern)) {
                 Some(true) => return Some(true),
                 Some(false) => {}
-                None => known = None,
+                None => result = None,
             }
         }
-        known
+        result
     }
 }
 
-/// Whether a text fits a pattern with `*`, `?` and `[a-z]`; none when that is too much to ask.
+/// Matches a pattern with `*`, `?` and `[a-z]`. Returns `None` if the input is too long.
 ///
 /// Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html, 2.14.
-/// Simplified: such a letter in quotes is taken for one without.
-pub(super) fn fits_pattern(text: &str, pattern: &str) -> Option<bool> {
+/// Simplified: quoted metacharacters are treated as unquoted.
+pub(super) fn glob_match(text: &str, pattern: &str) -> Option<bool> {
     if !pattern.contains(['*', '?', '[']) {
         return Some(text == pattern);
     }
-    if text.len() > PATTERN_MAX || pattern.len() > PATTERN_MAX {
+    if text.len() > MAX_PATTERN_LEN || pattern.len() > MAX_PATTERN_LEN {
         return None;
     }
     let (text, pattern): (Vec<char>, Vec<char>) =
         (text.chars().collect(), pattern.chars().collect());
-    let (mut here, mut there) = (0, 0);
-    // Where the last `*` stands, and up to where it reaches.
+    let (mut text_pos, mut pattern_pos) = (0, 0);
+    // The position of the last `*` and the end of the text that it matches.
     let mut star = None;
-    while here < text.len() {
-        if pattern.get(there) == Some(&'*') {
-            star = Some((there, here));
-            there += 1;
-        } else if let Some(length) = one_letter(text[here], &pattern[there..]) {
-            here += 1;
-            there += length;
-        } else if let Some((place, reach)) = star {
-            star = Some((place, reach + 1));
-            (there, here) = (place + 1, reach + 1);
+    while text_pos < text.len() {
+        if pattern.get(pattern_pos) == Some(&'*') {
+            star = Some((pattern_pos, text_pos));
+            pattern_pos += 1;
+        } else if let Some(length) = match_char(text[text_pos], &pattern[pattern_pos..]) {
+            text_pos += 1;
+            pattern_pos += length;
+        } else if let Some((star_pos, reach)) = star {
+            star = Some((star_pos, reach + 1));
+            (pattern_pos, text_pos) = (star_pos + 1, reach + 1);
         } else {
             return Some(false);
         }
     }
-    Some(pattern[there..].iter().all(|letter| *letter == '*'))
+    Some(pattern[pattern_pos..].iter().all(|ch| *ch == '*'))
 }
 
-/// How much of a pattern stands for this letter, if its beginning does.
-fn one_letter(letter: char, pattern: &[char]) -> Option<usize> {
+/// The length of the first pattern element, if it matches the character.
+fn match_char(ch: char, pattern: &[char]) -> Option<usize> {
     match pattern.first()? {
         '?' => Some(1),
         '[' if pattern.contains(&']') => {
-            let end = pattern.iter().skip(2).position(|own| *own == ']')? + 2;
-            let not = matches!(pattern[1], '!' | '^');
-            let set = &pattern[1 + usize::from(not)..end];
-            let range = |own: &[char]| own[1] == '-' && (own[0]..=own[2]).contains(&letter);
-            let is_in = set.contains(&letter) || set.windows(3).any(range);
-            (is_in != not).then_some(end + 1)
+            let end = pattern.iter().skip(2).position(|member| *member == ']')? + 2;
+            let negated = matches!(pattern[1], '!' | '^');
+            let set = &pattern[1 + usize::from(negated)..end];
+            let range = |window: &[char]| window[1] == '-' && (window[0]..=window[2]).contains(&ch);
+            let in_set = set.contains(&ch) || set.windows(3).any(range);
+            (in_set != negated).then_some(end + 1)
         }
-        own => (*own == letter).then_some(1),
+        literal => (*literal == ch).then_some(1),
     }
 }

@@ -4,11 +4,11 @@
 //! Source: the manuals of nginx (`daemon`), httpd(8), sshd(8), cron(8), crond(8), lighttpd(8),
 //! dnsmasq(8), redis.conf (`daemonize`), mongod(1), memcached(1), haproxy(1), php-fpm(8).
 
-use super::command_duration_models::{Argument, can_listen, value_of};
-use super::container_filesystem::Inside;
+use super::command_duration_models::{Argument, can_listen, option_value};
+use super::container_filesystem::ContainerFs;
 
-/// Programs that leave at once, but for those that are given one of these words.
-const LEAVE: &[(&str, &[&str])] = &[
+/// Servers that daemonize by default, with the flags that keep them in the foreground.
+const FOREGROUND_FLAGS: &[(&str, &[&str])] = &[
     ("apache2", &["FOREGROUND", "NO_DETACH", "-X"]),
     ("apache2ctl", &["FOREGROUND", "NO_DETACH", "-X"]),
     ("apachectl", &["FOREGROUND", "NO_DETACH", "-X"]),
@@ -19,59 +19,58 @@ const LEAVE: &[(&str, &[&str])] = &[
     ("lighttpd", &["-D"]),
     ("sshd", &["-D", "-d", "-i"]),
 ];
-/// Programs that stay, but for those that are given one of these words.
-const STAY: &[(&str, &[&str])] = &[
+/// Servers that run in the foreground by default, with the flags that daemonize them.
+const DAEMONIZE_FLAGS: &[(&str, &[&str])] = &[
     ("haproxy", &["-D"]),
     ("memcached", &["-d", "--daemon"]),
     ("mongod", &["--fork"]),
     ("php-fpm", &["-D", "--daemonize"]),
     ("redis-server", &["--daemonize yes"]),
 ];
-/// What asks a program for something else than to serve.
-const QUESTIONS: [&str; 9] = ["-t", "-T", "-v", "-V", "-h", "-s", "-S", "-l", "-M"];
-/// Where nginx reads whether it is to stay.
-const NGINX: &str = "/etc/nginx";
+/// Flags that run a one-off task instead of the server.
+const NON_SERVING_FLAGS: [&str; 9] = ["-t", "-T", "-v", "-V", "-h", "-s", "-S", "-l", "-M"];
+const NGINX_CONFIG_DIR: &str = "/etc/nginx";
 
-/// Where a program listens: the inner none for a port that its arguments do not tell, the outer one
-/// for a program that does not listen.
-pub(super) fn listens(name: &str, arguments: &[Argument]) -> Option<Option<i32>> {
+/// Returns `None` if the program does not listen, and `Some(None)` if it listens on an unknown port.
+pub(super) fn listen_port(name: &str, arguments: &[Argument]) -> Option<Option<i32>> {
     let program = name.rsplit('/').next().unwrap_or(name);
     let words = || arguments.iter().flatten().map(String::as_str);
     let number = |text: &str| text.rsplit(':').next()?.parse::<i32>().ok();
     if ["nc", "ncat", "netcat"].contains(&program) {
-        let listens = |own: &str| {
-            own == "--listen" || own.starts_with('-') && !own.starts_with("--") && own.contains('l')
+        let is_listen_flag = |arg: &str| {
+            arg == "--listen" || arg.starts_with('-') && !arg.starts_with("--") && arg.contains('l')
         };
         let port = || {
-            value_of(arguments, "-p").and_then(number).or_else(|| words().rev().find_map(number))
+            option_value(arguments, "-p")
+                .and_then(number)
+                .or_else(|| words().rev().find_map(number))
         };
-        return words().any(listens).then(port);
+        return words().any(is_listen_flag).then(port);
     }
     if program.starts_with("python")
-        && let Some(place) =
-            words().position(|own| ["http.server", "SimpleHTTPServer"].contains(&own))
+        && let Some(index) =
+            words().position(|arg| ["http.server", "SimpleHTTPServer"].contains(&arg))
     {
         // Source: docs.python.org/3/library/http.server.html.
-        return Some(Some(words().skip(place + 1).find_map(number).unwrap_or(8000)));
+        return Some(Some(words().skip(index + 1).find_map(number).unwrap_or(8000)));
     }
     can_listen(name).then_some(None)
 }
 
-/// What a server does with its caller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Server {
-    /// It comes back at once, and a process of its own goes on.
-    Leaves,
-    /// Only its configuration says whether it does.
-    MayLeave,
+pub(super) enum Daemonizes {
+    /// The command returns immediately and the server continues in the background.
+    Yes,
+    /// Depends on the server's configuration.
+    Maybe,
 }
 
-/// Whether a program is a server that leaves; none when it is none, or stays.
-pub(super) fn leaves(
+/// Returns `None` if the program is not a server or stays in the foreground.
+pub(super) fn daemonizes(
     name: &str,
     arguments: &[Argument],
-    inside: Option<Inside<'_>>,
-) -> Option<Server> {
+    fs: Option<ContainerFs<'_>>,
+) -> Option<Daemonizes> {
     let program = name.rsplit('/').next().unwrap_or(name);
     let words: Vec<&str> = arguments.iter().flatten().map(String::as_str).collect();
     let text = words.join(" ");
@@ -79,9 +78,9 @@ pub(super) fn leaves(
         return ["start", "restart"]
             .iter()
             .any(|word| words.contains(word))
-            .then_some(Server::Leaves);
+            .then_some(Daemonizes::Yes);
     }
-    let is_given = |word: &&str| {
+    let has_flag = |word: &&str| {
         if word.starts_with('-') && !word.contains(' ') {
             words.contains(word)
         } else {
@@ -89,17 +88,19 @@ pub(super) fn leaves(
         }
     };
     if program == "nginx" {
-        if text.contains("daemon off") || QUESTIONS.iter().any(is_given) {
+        if text.contains("daemon off") || NON_SERVING_FLAGS.iter().any(has_flag) {
             return None;
         }
-        let is_known = inside.is_some_and(|own| own.is_known() && !own.is_mounted(NGINX));
-        let is_told = words.iter().any(|own| own.starts_with("-c")) || text.contains("daemon");
-        return Some(if is_known && !is_told { Server::Leaves } else { Server::MayLeave });
+        let is_known =
+            fs.is_some_and(|fs| fs.has_known_contents() && !fs.is_mounted(NGINX_CONFIG_DIR));
+        let is_configured =
+            words.iter().any(|arg| arg.starts_with("-c")) || text.contains("daemon");
+        return Some(if is_known && !is_configured { Daemonizes::Yes } else { Daemonizes::Maybe });
     }
-    if let Some((_, stay)) = LEAVE.iter().find(|(own, _)| *own == program) {
-        let stays = stay.iter().chain(&QUESTIONS[..5]).any(is_given);
-        return (!stays).then_some(Server::Leaves);
+    if let Some((_, flags)) = FOREGROUND_FLAGS.iter().find(|(server, _)| *server == program) {
+        let in_foreground = flags.iter().chain(&NON_SERVING_FLAGS[..5]).any(has_flag);
+        return (!in_foreground).then_some(Daemonizes::Yes);
     }
-    let (_, leave) = STAY.iter().find(|(own, _)| *own == program)?;
-    leave.iter().any(is_given).then_some(Server::Leaves)
+    let (_, flags) = DAEMONIZE_FLAGS.iter().find(|(server, _)| *server == program)?;
+    flags.iter().any(has_flag).then_some(Daemonizes::Yes)
 }

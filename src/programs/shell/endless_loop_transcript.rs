@@ -1,30 +1,36 @@
 //! Continues an endless loop for a transcript, up to the age that the transcript covers.
 
-use super::control_flow::Round;
-use super::interpreter::{Flow, Place, Play, Way};
-use super::parser::Node;
-use super::transcript::Effect;
+use super::control_flow::LoopControl;
+use super::interpreter::{CommandPosition, Interpreter, ShellFlow, Termination};
+use super::parser::ShellNode;
+use super::transcript::CommandEffect;
 
-/// The most commands that all loops of a transcript are continued for.
-const STEPS_MAX: u32 = 30_000;
-/// Of iterations that are all alike, only the last so many are recorded.
-const ITERATIONS_KEPT: u64 = 1_000;
-/// The most consecutive iterations that take no time.
-const INSTANT_ITERATIONS_MAX: u32 = 100;
+/// The command budget shared by all continued loops in a transcript.
+const MAX_STEPS: u32 = 30_000;
+/// How many trailing iterations are recorded when all iterations are identical.
+const MAX_RECORDED_ITERATIONS: u64 = 1_000;
+/// The limit on consecutive zero-duration iterations.
+const MAX_INSTANT_ITERATIONS: u32 = 100;
 
 /// A `while` or `until` loop.
 #[derive(Clone, Copy)]
-pub(super) struct Loop<'n> {
+pub(super) struct WhileLoop<'n> {
     pub(super) until: bool,
     /// The condition and the body.
-    pub(super) both: &'n (Node, Node),
+    pub(super) parts: &'n (ShellNode, ShellNode),
     pub(super) step: Option<&'n str>,
 }
 
-impl Play<'_> {
-    /// The model takes this loop for endless. `may_end`: it still ends when a Service appears.
-    pub(super) fn continue_loop(&mut self, own: Loop<'_>, may_end: bool, place: Place) -> Flow {
-        let never = Flow::End(Way::Never);
+impl Interpreter<'_> {
+    /// Continues a loop that is considered endless. If `may_end` is set, it still exits when a Service
+    /// appears.
+    pub(super) fn continue_loop(
+        &mut self,
+        repeated: WhileLoop<'_>,
+        may_end: bool,
+        position: CommandPosition,
+    ) -> ShellFlow {
+        let never = ShellFlow::End(Termination::Never);
         let Some(recorder) = self.recorder.filter(|_| self.forks == 0 && self.is_logging()) else {
             self.record_change("/");
             return never;
@@ -32,21 +38,21 @@ impl Play<'_> {
         let (steps, mut instant_iterations) = (self.steps, 0);
         while self.elapsed <= recorder.until {
             let (start, changes, before) = (self.elapsed, self.changes, recorder.counts.get());
-            if before.steps > STEPS_MAX || instant_iterations > INSTANT_ITERATIONS_MAX {
-                self.record(Effect::Omits);
+            if before.steps > MAX_STEPS || instant_iterations > MAX_INSTANT_ITERATIONS {
+                self.record(CommandEffect::Truncated);
                 return never;
             }
             self.steps = 0;
-            let end = self.iterate(own, place);
+            let end = self.run_iteration(repeated, position);
             let spent = std::mem::replace(&mut self.steps, steps);
-            recorder.count(|counts| counts.steps += spent + 1);
+            recorder.update_counts(|counts| counts.steps += spent + 1);
             if let Some(flow) = end {
                 return if may_end { flow } else { never };
             }
             let (after, period) = (recorder.counts.get(), self.elapsed - start);
             let is_waiting = after.missed > before.missed;
             if after.found > before.found && !is_waiting {
-                // Nothing records whether the Service went on answering.
+                // It is unknown whether the Service kept responding.
                 self.print_unknown();
                 self.record_change("/");
                 return never;
@@ -57,34 +63,42 @@ impl Play<'_> {
             }
             instant_iterations = if period.is_zero() { instant_iterations + 1 } else { 0 };
             let left = (recorder.until - self.elapsed).as_nanos().checked_div(period.as_nanos());
-            if let Some(left) = left.filter(|left| is_periodic && *left > ITERATIONS_KEPT) {
-                self.record(Effect::Omits);
-                self.elapsed += period.saturating_mul(left - ITERATIONS_KEPT);
+            if let Some(left) = left.filter(|left| is_periodic && *left > MAX_RECORDED_ITERATIONS) {
+                self.record(CommandEffect::Truncated);
+                self.elapsed += period.saturating_mul(left - MAX_RECORDED_ITERATIONS);
             }
         }
-        recorder.continues_at(self.elapsed);
+        recorder.note_next_effect_time(self.elapsed);
         never
     }
 
-    /// One iteration; what follows the loop, if it is the last.
-    fn iterate(&mut self, own: Loop<'_>, place: Place) -> Option<Flow> {
-        let flow = self.node(&own.both.0, Place { last: false, asked: true });
-        if flow != Flow::Next {
+    /// Runs one iteration. Returns the control flow if the loop exits.
+    fn run_iteration(
+        &mut self,
+        repeated: WhileLoop<'_>,
+        position: CommandPosition,
+    ) -> Option<ShellFlow> {
+        let flow =
+            self.run_node(&repeated.parts.0, CommandPosition { last: false, is_condition: true });
+        if flow != ShellFlow::Next {
             return Some(flow);
         }
         let Some(code) = self.status else {
             self.print_unknown();
-            return Some(Flow::End(Way::Never));
+            return Some(ShellFlow::End(Termination::Never));
         };
-        if (code == 0) == own.until {
+        if (code == 0) == repeated.until {
             self.status = Some(0);
-            return Some(Flow::Next);
+            return Some(ShellFlow::Next);
         }
-        if let Round::Over(flow) = self.node(&own.both.1, Place { last: false, ..place }).round() {
+        if let LoopControl::Exit(flow) = self
+            .run_node(&repeated.parts.1, CommandPosition { last: false, ..position })
+            .loop_control()
+        {
             return Some(flow);
         }
-        if let Some(step) = own.step {
-            let _ = self.sum(step);
+        if let Some(step) = repeated.step {
+            let _ = self.eval_arithmetic(step);
         }
         None
     }

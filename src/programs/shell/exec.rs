@@ -1,59 +1,51 @@
 //! Interprets the command of `kubectl exec`.
 //!
-//! Invariant: nothing is guessed. One part that is not known makes the whole command an error.
+//! Invariant: nothing is guessed. If any part is not simulated, the whole command returns an error.
 
 use crate::kernel::OrderedMap;
 
-use super::command_duration_models::{Argument, is_in};
+use super::command_duration_models::{Argument, contains_word};
 use super::command_results::NOT_FOUND;
-use super::container_filesystem::Inside;
+use super::container_filesystem::ContainerFs;
 use super::environment::{Environment, host_name};
-use super::interpreter::Play;
-use super::parser::{Command, Node, read};
-use super::script_stdout::{echoed, plain};
-use super::transcript::{Subject, printf};
-use super::{Files, Links, Need, service_env_vars};
+use super::interpreter::Interpreter;
+use super::parser::{ShellNode, SimpleCommand, parse_script};
+use super::script_stdout::{echo_output, fully_known};
+use super::transcript::{TargetContainer, printf};
+use super::{FileChanges, ServiceDependency, ServiceLinks, service_env_vars};
 
-/// The most parts of a script that are run, counting each iteration.
-const STEPS_MAX: u32 = 500;
-/// The most shells within one another.
-const SHELLS_MAX: u32 = 3;
-/// The most output. Unit: bytes.
-const BYTES_MAX: usize = 2 << 20;
+/// The maximum number of syntax nodes to run, counting each iteration.
+const MAX_STEPS: u32 = 500;
+const MAX_NESTED_SHELLS: u32 = 3;
+const MAX_OUTPUT_BYTES: usize = 2 << 20;
 /// Source: containerd/containerd:pkg/oci/spec.go `defaultUnixEnv`.
 const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const INCOMPLETE: &str =
     "[prova] variables that the image sets, or whose value is not known, are missing\n";
 
-/// The result of a command.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Finished {
-    /// The standard output.
+pub struct ExecOutput {
     pub stdout: String,
-    /// The standard error.
     pub stderr: String,
-    /// The exit code.
     pub code: i32,
 }
 
-impl Finished {
-    /// A success that prints this.
+impl ExecOutput {
     #[must_use]
-    pub fn printing(stdout: impl Into<String>) -> Finished {
-        Finished { stdout: stdout.into(), ..Finished::default() }
+    pub fn success(stdout: impl Into<String>) -> ExecOutput {
+        ExecOutput { stdout: stdout.into(), ..ExecOutput::default() }
     }
 
-    /// A failure with this message.
     #[must_use]
-    pub fn failing(code: i32, stderr: impl Into<String>) -> Finished {
-        Finished { stdout: String::new(), stderr: stderr.into(), code }
+    pub fn failure(code: i32, stderr: impl Into<String>) -> ExecOutput {
+        ExecOutput { stdout: String::new(), stderr: stderr.into(), code }
     }
 
-    fn append(&mut self, next: &Finished) -> Result<(), String> {
+    fn append(&mut self, next: &ExecOutput) -> Result<(), String> {
         self.stdout.push_str(&next.stdout);
         self.stderr.push_str(&next.stderr);
         self.code = next.code;
-        if self.stdout.len() + self.stderr.len() > BYTES_MAX {
+        if self.stdout.len() + self.stderr.len() > MAX_OUTPUT_BYTES {
             return Err("output of more than 2 MiB".to_owned());
         }
         Ok(())
@@ -61,12 +53,12 @@ impl Finished {
 }
 
 /// Runs a program that needs the cluster. The error names what is not simulated.
-pub type Host<'h> = &'h dyn Fn(&str, &[&str]) -> Result<Finished, String>;
+pub type ClusterCommandRunner<'h> = &'h dyn Fn(&str, &[&str]) -> Result<ExecOutput, String>;
 
 struct Shell<'s> {
     /// Expands words.
-    play: Play<'s>,
-    host: Host<'s>,
+    interpreter: Interpreter<'s>,
+    host: ClusterCommandRunner<'s>,
     environment: OrderedMap<String, Argument>,
     host_name: String,
     /// Whether `environment` has every variable, with its value.
@@ -76,205 +68,221 @@ struct Shell<'s> {
     shells: u32,
 }
 
-/// Runs a command beside the program of a container, which has made `files`.
+/// Runs a command in a container whose main process has created `files`.
 ///
 /// Errors: the part of the command that is not simulated.
 pub fn execute(
-    subject: Subject<'_>,
-    files: Files,
+    subject: TargetContainer<'_>,
+    files: FileChanges,
     command: &[&str],
-    host: Host<'_>,
-) -> Result<Finished, String> {
-    let Subject { catalog, spec, index, meta, services } = subject;
-    let inside = Inside::of(catalog, spec, index).ok_or("this container")?;
+    host: ClusterCommandRunner<'_>,
+) -> Result<ExecOutput, String> {
+    let TargetContainer { catalog, spec, index, meta, services } = subject;
+    let fs = ContainerFs::new(catalog, spec, index).ok_or("this container")?;
     let find = |name: &str| subject.service(name);
-    let links: Links<'_> = &find;
-    let given = Environment::of(catalog, inside.container, (meta, spec), Some(links));
+    let links: ServiceLinks<'_> = &find;
+    let env = Environment::for_container(catalog, fs.container, (meta, spec), Some(links));
     let host_name = host_name(meta, spec).unwrap_or_else(|| spec.node_name.to_string());
     let mut environment: OrderedMap<String, Argument> = OrderedMap::new();
-    if inside.has_no_variables() {
+    if fs.has_no_variables() {
         environment.insert("PATH".to_owned(), Some(PATH.to_owned()));
-        environment.insert("HOME".to_owned(), (!inside.is_not_root()).then(|| "/root".to_owned()));
+        environment.insert("HOME".to_owned(), (!fs.is_not_root()).then(|| "/root".to_owned()));
     }
     environment.insert("HOSTNAME".to_owned(), Some(host_name.clone()));
-    for (name, value) in services.iter().flat_map(|own| service_env_vars::variables(own)) {
+    for (name, value) in
+        services.iter().flat_map(|service| service_env_vars::all_variables(service))
+    {
         environment.insert(name, Some(value));
     }
-    for (name, value) in given.variables.iter() {
+    for (name, value) in env.variables.iter() {
         environment.insert(name.clone(), value.clone());
     }
     let is_complete =
-        inside.has_no_variables() && !given.has_more && environment.values().all(Option::is_some);
-    let sight = |_: &Need| -> Option<bool> { None };
-    let mut play = Play::new(&sight, false);
-    (play.inside, play.files, play.namespace) = (Some(inside), files, meta.namespace.to_string());
-    (play.variables, play.has_more, play.has_links) = (environment.clone(), given.has_more, true);
+        fs.has_no_variables() && !env.has_more && environment.values().all(Option::is_some);
+    let lookup = |_: &ServiceDependency| -> Option<bool> { None };
+    let mut interpreter = Interpreter::new(&lookup, false);
+    (interpreter.fs, interpreter.files, interpreter.namespace) =
+        (Some(fs), files, meta.namespace.to_string());
+    (interpreter.variables, interpreter.has_more, interpreter.has_links) =
+        (environment.clone(), env.has_more, true);
     let (name, arguments) = command.split_first().ok_or("an empty command")?;
-    if play.lacks(name) {
-        let why = format!("exec: {name:?}: executable file not found in $PATH");
+    if interpreter.is_program_missing(name) {
+        let reason = format!("exec: {name:?}: executable file not found in $PATH");
         let message = "OCI runtime exec failed: exec failed: unable to start container process";
-        return Ok(Finished::failing(NOT_FOUND, format!("{message}: {why}\n")));
+        return Ok(ExecOutput::failure(NOT_FOUND, format!("{message}: {reason}\n")));
     }
     let (has_exited, steps, shells) = (false, 0, 0);
     let mut shell =
-        Shell { play, host, environment, host_name, is_complete, has_exited, steps, shells };
-    shell.program(name, arguments, None)
+        Shell { interpreter, host, environment, host_name, is_complete, has_exited, steps, shells };
+    shell.run_program(name, arguments, None)
 }
 
 impl Shell<'_> {
-    fn node(&mut self, node: &Node, input: Option<&str>) -> Result<Finished, String> {
+    fn run_node(&mut self, node: &ShellNode, input: Option<&str>) -> Result<ExecOutput, String> {
         self.steps += 1;
-        if self.steps > STEPS_MAX {
-            return Err(format!("a script of more than {STEPS_MAX} steps"));
+        if self.steps > MAX_STEPS {
+            return Err(format!("a script of more than {MAX_STEPS} steps"));
         }
-        let mut all = Finished::default();
+        let mut output = ExecOutput::default();
         match node {
-            Node::Command(command) => all = self.command(command, input)?,
-            Node::List(nodes) => {
+            ShellNode::SimpleCommand(command) => output = self.run_command(command, input)?,
+            ShellNode::List(nodes) => {
                 for node in nodes {
-                    self.next(node, &mut all)?;
+                    self.run_unless_exited(node, &mut output)?;
                 }
             }
-            Node::Chain(first, rest) => {
-                self.next(first, &mut all)?;
+            ShellNode::Chain(first, rest) => {
+                self.run_unless_exited(first, &mut output)?;
                 for (after_success, node) in rest {
-                    if *after_success == (all.code == 0) {
-                        self.next(node, &mut all)?;
+                    if *after_success == (output.code == 0) {
+                        self.run_unless_exited(node, &mut output)?;
                     }
                 }
             }
-            Node::If(parts) => {
-                self.next(&parts.0, &mut all)?;
-                let branch = if all.code == 0 { &parts.1 } else { &parts.2 };
-                self.next(branch, &mut all)?;
+            ShellNode::If(parts) => {
+                self.run_unless_exited(&parts.0, &mut output)?;
+                let branch = if output.code == 0 { &parts.1 } else { &parts.2 };
+                self.run_unless_exited(branch, &mut output)?;
             }
-            Node::For { name, of, body } => {
-                for value in self.play.items(of) {
-                    self.play.put(name, Some(value.ok_or("a loop over unknown values")?));
-                    self.next(body, &mut all)?;
+            ShellNode::For { name, words, body } => {
+                for value in self.interpreter.expand_loop_items(words) {
+                    self.interpreter
+                        .set_variable(name, Some(value.ok_or("a loop over unknown values")?));
+                    self.run_unless_exited(body, &mut output)?;
                 }
             }
-            Node::Pipe(nodes) => {
+            ShellNode::Pipe(nodes) => {
                 for (number, node) in nodes.iter().enumerate() {
-                    let passed = std::mem::take(&mut all.stdout);
-                    all.append(&self.node(node, (number > 0).then_some(passed.as_str()))?)?;
+                    let piped = std::mem::take(&mut output.stdout);
+                    output.append(&self.run_node(node, (number > 0).then_some(piped.as_str()))?)?;
                     self.has_exited = false;
                 }
             }
-            Node::Test(_)
-            | Node::Sum(_)
-            | Node::Not(_)
-            | Node::Background(_)
-            | Node::Subshell(_)
-            | Node::Redirected(_)
-            | Node::While { .. }
-            | Node::Case { .. }
-            | Node::Function { .. } => return Err("this shell syntax".to_owned()),
+            ShellNode::Test(_)
+            | ShellNode::Arithmetic(_)
+            | ShellNode::Not(_)
+            | ShellNode::Background(_)
+            | ShellNode::Subshell(_)
+            | ShellNode::Redirected(_)
+            | ShellNode::While { .. }
+            | ShellNode::Case { .. }
+            | ShellNode::Function { .. } => return Err("this shell syntax".to_owned()),
         }
-        self.play.status = Some(all.code);
-        Ok(all)
+        self.interpreter.status = Some(output.code);
+        Ok(output)
     }
 
-    /// Runs a part of a script, unless the shell has exited.
-    fn next(&mut self, node: &Node, all: &mut Finished) -> Result<(), String> {
-        if self.has_exited { Ok(()) } else { all.append(&self.node(node, None)?) }
+    fn run_unless_exited(
+        &mut self,
+        node: &ShellNode,
+        output: &mut ExecOutput,
+    ) -> Result<(), String> {
+        if self.has_exited { Ok(()) } else { output.append(&self.run_node(node, None)?) }
     }
 
-    fn command(&mut self, command: &Command, input: Option<&str>) -> Result<Finished, String> {
-        if command.writes.iter().any(|file| file.plain() != Some("/dev/null")) {
+    fn run_command(
+        &mut self,
+        command: &SimpleCommand,
+        input: Option<&str>,
+    ) -> Result<ExecOutput, String> {
+        if command.writes.iter().any(|file| file.as_literal() != Some("/dev/null")) {
             return Err("writing a file".to_owned());
         }
-        if !command.sets.is_empty() {
+        if !command.assignments.is_empty() {
             return Err("setting a variable".to_owned());
         }
-        self.play.blank = None;
+        self.interpreter.unknown_value = None;
         let mut fields = Vec::new();
         for word in &command.words {
-            self.play.fields(word, &mut fields);
+            self.interpreter.expand_fields(word, &mut fields);
             if fields.len() > 1000 {
                 return Err("a command of more than 1000 words".to_owned());
             }
         }
-        let Some(words) = fields.iter().map(plain).collect::<Option<Vec<String>>>() else {
-            return Err(format!("the value of {}", self.play.blank.as_deref().unwrap_or("a word")));
+        let Some(words) = fields.iter().map(fully_known).collect::<Option<Vec<String>>>() else {
+            return Err(format!(
+                "the value of {}",
+                self.interpreter.unknown_value.as_deref().unwrap_or("a word")
+            ));
         };
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        let Some((name, arguments)) = words.split_first() else { return Ok(Finished::default()) };
-        let is_builtin = *name == "exit" || is_in(super::command_results::BUILTINS, name);
-        let mut result = if !is_builtin && self.play.lacks(name) {
-            Finished::failing(NOT_FOUND, format!("sh: {name}: not found\n"))
+        let Some((name, arguments)) = words.split_first() else { return Ok(ExecOutput::default()) };
+        let is_builtin = *name == "exit" || contains_word(super::command_results::BUILTINS, name);
+        let mut result = if !is_builtin && self.interpreter.is_program_missing(name) {
+            ExecOutput::failure(NOT_FOUND, format!("sh: {name}: not found\n"))
         } else {
-            self.program(name, arguments, input)?
+            self.run_program(name, arguments, input)?
         };
         if command.writes.len() > usize::from(command.to_file) {
             result.stderr.clear();
         }
-        if command.joins_errors {
+        if command.merges_stderr {
             result.stdout.insert_str(0, &std::mem::take(&mut result.stderr));
         }
         if command.to_file {
             result.stdout.clear();
-        } else if command.to_errors {
+        } else if command.to_stderr {
             result.stderr.push_str(&std::mem::take(&mut result.stdout));
         }
         Ok(result)
     }
 
-    fn program(
+    fn run_program(
         &mut self,
         name: &str,
         arguments: &[&str],
         input: Option<&str>,
-    ) -> Result<Finished, String> {
+    ) -> Result<ExecOutput, String> {
         let name = name.rsplit('/').next().unwrap_or(name);
         match (name, arguments, input) {
-            ("true" | ":", ..) => Ok(Finished::default()),
-            ("false", ..) => Ok(Finished::failing(1, "")),
+            ("true" | ":", ..) => Ok(ExecOutput::default()),
+            ("false", ..) => Ok(ExecOutput::failure(1, "")),
             ("exit", [code], _) if self.shells > 0 => {
                 self.has_exited = true;
                 let code = code.parse::<u8>().map_err(|_| format!("exit {code}"))?;
-                Ok(Finished::failing(code.into(), ""))
+                Ok(ExecOutput::failure(code.into(), ""))
             }
             ("echo", ..) => echo(arguments),
             ("printf", ..) => {
-                Ok(Finished::printing(printf(arguments).ok_or("this format of printf")?))
+                Ok(ExecOutput::success(printf(arguments).ok_or("this format of printf")?))
             }
-            ("hostname", [], _) => Ok(Finished::printing(format!("{}\n", self.host_name))),
+            ("hostname", [], _) => Ok(ExecOutput::success(format!("{}\n", self.host_name))),
             ("env", [], _) | ("printenv", ..) => Ok(self.print_environment(arguments)),
-            ("sh" | "ash" | "bash" | "dash", ["-c", script], _) => self.script(script),
+            ("sh" | "ash" | "bash" | "dash", ["-c", script], _) => self.run_script(script),
             ("sh" | "ash" | "bash" | "dash", ..) => Err("a shell without -c".to_owned()),
             ("grep", _, Some(input)) => grep(arguments, input),
             _ => (self.host)(name, arguments),
         }
     }
 
-    fn script(&mut self, script: &str) -> Result<Finished, String> {
+    fn run_script(&mut self, script: &str) -> Result<ExecOutput, String> {
         // The lexer drops input redirections, so they cannot be found in the parsed script.
-        let is_read = self.shells < SHELLS_MAX && !script.contains('<');
-        let node = is_read.then(|| read(script)).flatten().ok_or("this shell syntax")?;
+        let is_supported = self.shells < MAX_NESTED_SHELLS && !script.contains('<');
+        let node =
+            is_supported.then(|| parse_script(script)).flatten().ok_or("this shell syntax")?;
         self.shells += 1;
-        let result = self.node(&node, None);
+        let result = self.run_node(&node, None);
         self.shells -= 1;
         self.has_exited = false;
         result
     }
 
-    /// These variables, or all of them.
-    fn print_environment(&self, names: &[&str]) -> Finished {
-        let mut result = Finished::default();
+    /// Prints the named variables, or all variables if `names` is empty.
+    fn print_environment(&self, names: &[&str]) -> ExecOutput {
+        let mut result = ExecOutput::default();
         for name in names {
             match self.environment.get(*name) {
                 Some(Some(value)) => result.stdout.push_str(&format!("{value}\n")),
                 Some(None) | None => result.code = 1,
             }
-            if result.stdout.len() > BYTES_MAX {
+            if result.stdout.len() > MAX_OUTPUT_BYTES {
                 break;
             }
         }
         if names.is_empty() {
-            let all = self.environment.iter();
+            let vars = self.environment.iter();
             let lines =
-                all.filter_map(|(name, value)| Some(format!("{name}={}\n", value.as_ref()?)));
+                vars.filter_map(|(name, value)| Some(format!("{name}={}\n", value.as_ref()?)));
             result.stdout = lines.collect();
         }
         if !self.is_complete && (names.is_empty() || result.code != 0) {
@@ -284,17 +292,17 @@ impl Shell<'_> {
     }
 }
 
-fn echo(arguments: &[&str]) -> Result<Finished, String> {
-    let has_option = arguments.first().is_some_and(|own| is_in("-e -E -ne -en", own));
-    if has_option || arguments.iter().any(|own| own.contains(['\\', '*'])) {
+fn echo(arguments: &[&str]) -> Result<ExecOutput, String> {
+    let has_option = arguments.first().is_some_and(|arg| contains_word("-e -E -ne -en", arg));
+    if has_option || arguments.iter().any(|arg| arg.contains(['\\', '*'])) {
         return Err("echo with escapes or patterns".to_owned());
     }
-    let words: Vec<Argument> = arguments.iter().map(|own| Some((*own).to_owned())).collect();
-    Ok(Finished::printing(echoed(&words)))
+    let words: Vec<Argument> = arguments.iter().map(|arg| Some((*arg).to_owned())).collect();
+    Ok(ExecOutput::success(echo_output(&words)))
 }
 
-/// `grep [-i] TEXT`, behind a pipe.
-fn grep(arguments: &[&str], input: &str) -> Result<Finished, String> {
+/// Runs `grep [-i] TEXT` on piped input.
+fn grep(arguments: &[&str], input: &str) -> Result<ExecOutput, String> {
     let (ignores_case, pattern) = match arguments {
         [pattern] => (false, *pattern),
         ["-i", pattern] => (true, *pattern),
@@ -310,5 +318,5 @@ fn grep(arguments: &[&str], input: &str) -> Result<Finished, String> {
         stdout.push_str(line);
         stdout.push('\n');
     }
-    Ok(Finished { code: i32::from(stdout.is_empty()), stdout, stderr: String::new() })
+    Ok(ExecOutput { code: i32::from(stdout.is_empty()), stdout, stderr: String::new() })
 }

@@ -1,150 +1,174 @@
 //! Images that exit when their manifest names no command: some immediately, some for lack of
 //! configuration.
 
-use crate::Model;
+use crate::ProgramModel;
 use crate::api::Container;
 use crate::kernel::Span;
-use crate::reference::{official, tag};
+use crate::reference::{official_name, tag};
 
-use super::command_duration_models::{Argument, is_in};
-use super::container_filesystem::Inside;
+use super::command_duration_models::{Argument, contains_word};
+use super::container_filesystem::ContainerFs;
 use super::environment::Environment;
-use super::image_contents::ENTRY;
+use super::image_contents::ENTRYPOINT_SCRIPT;
 use super::image_defaults::is_server;
-use super::program_argument_checks::{Told, refused};
-use super::{Behavior, End, Files, Load, Term};
+use super::program_argument_checks::{ProgramInvocation, argument_failure};
+use super::{CommandBehavior, FileChanges, ProcessEnd, SigtermResponse, StressLoad};
 
 /// Source: docker-library/postgres:docker-entrypoint.sh `docker_error_old_databases`.
-const OTHER_FOLDER: &str =
+const POSTGRES_DATA_DIR_ERROR: &str =
     "Error: in 18+, these Docker images are configured to store database data in a";
 
-/// Servers of other images whose options are known.
-const OWN: [&str; 2] = ["postgres", "prometheus"];
-/// How long such a program runs before it ends. Simplified: a typical time for all of them.
-const LOOKS: Span = Span::secs(1);
+/// Servers whose options are also checked in unofficial images.
+const KNOWN_SERVERS: [&str; 2] = ["postgres", "prometheus"];
+/// Simplified: one typical value for all programs.
+const TIME_TO_EXIT: Span = Span::secs(1);
 
-/// What becomes of a server that is told something that it does not take, or not all that it needs.
-pub(super) fn misled(inside: Inside<'_>, given: &Environment) -> Option<Behavior> {
-    let container = inside.container;
-    let variables = given.variables.iter();
+/// The behavior of a server with a rejected or missing setting.
+pub(super) fn invalid_settings_failure(
+    fs: ContainerFs<'_>,
+    env: &Environment,
+) -> Option<CommandBehavior> {
+    let container = fs.container;
+    let variables = env.variables.iter();
     let variables = variables.filter_map(|(name, value)| Some((name.as_str(), value.as_deref()?)));
-    let options = container.command.iter().chain(&container.args).map(|own| own.as_str());
-    let refuses = || inside.program().refuses(&container.image, variables, options);
+    let options = container.command.iter().chain(&container.args).map(|arg| arg.as_str());
+    let refuses = || fs.program().rejects_settings(&container.image, variables, options);
     let first = container.command.iter().chain(&container.args).next();
-    // Where no script of the image stands before its program, every option is the program's.
-    let is_told = official(&container.image).is_none()
-        && first.is_some_and(|own| {
-            own.starts_with('-') || OWN.contains(&own.rsplit('/').next().unwrap_or_default())
+    // Without an entrypoint script, all options go directly to the program.
+    let passes_options = official_name(&container.image).is_none()
+        && first.is_some_and(|arg| {
+            arg.starts_with('-')
+                || KNOWN_SERVERS.contains(&arg.rsplit('/').next().unwrap_or_default())
         });
-    if (is_server(inside.catalog, container) || is_told) && refuses() {
-        return Some(course(End::Exits(LOOKS, 1), true));
+    if (is_server(fs.catalog, container) || passes_options) && refuses() {
+        return Some(behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 1), true));
     }
-    let command = given.command(&container.command);
-    let program = command.first().map(|own| own.as_deref().unwrap_or_default());
-    let name = program.map(|own| own.rsplit('/').next().unwrap_or(own));
-    let name = name.filter(|own| *own != ENTRY);
+    let command = env.expand_command(&container.command);
+    let program = command.first().map(|arg| arg.as_deref().unwrap_or_default());
+    let name = program.map(|arg| arg.rsplit('/').next().unwrap_or(arg));
+    let name = name.filter(|arg| *arg != ENTRYPOINT_SCRIPT);
     let mut words: Vec<Argument> = command.iter().skip(1).cloned().collect();
-    words.extend(given.command(&container.args));
-    let (variables, has_more) = (&given.variables, given.has_more);
-    let (code, is_sure) = refused(inside, Told { name, words: &words, variables, has_more })?;
-    let end = if is_sure { End::Exits(LOOKS, code) } else { End::Unknown(Span::ZERO) };
-    Some(course(end, is_sure))
+    words.extend(env.expand_command(&container.args));
+    let (variables, has_more) = (&env.variables, env.has_more);
+    let (code, is_certain) =
+        argument_failure(fs, ProgramInvocation { name, words: &words, variables, has_more })?;
+    let end = if is_certain {
+        ProcessEnd::Exits(TIME_TO_EXIT, code)
+    } else {
+        ProcessEnd::Unknown(Span::ZERO)
+    };
+    Some(behavior_with_end(end, is_certain))
 }
 
-/// What a container does whose image alone says what it runs, if it surely ends.
+/// The behavior of a container that runs its image's default command, if that command is known to exit.
 ///
-/// Simplified: a volume that another database has filled before needs no password.
-pub(super) fn ends(inside: Inside<'_>, given: &Environment) -> Option<Behavior> {
-    let (container, program) = (inside.container, inside.program());
-    // `server /data`, `start-dev`: what it is told it does.
-    let is_silent = container.args.is_empty();
-    if let Some(code) = program.exit_code.filter(|_| is_silent) {
-        return Some(course(End::Exits(Span::ZERO, code.into()), true));
+/// Simplified: in reality, an already initialized database volume needs no password.
+pub(super) fn default_command_exit(
+    fs: ContainerFs<'_>,
+    env: &Environment,
+) -> Option<CommandBehavior> {
+    let (container, program) = (fs.container, fs.program());
+    // Arguments such as `server /data` or `start-dev` override the default behavior.
+    let has_no_args = container.args.is_empty();
+    if let Some(code) = program.exit_code.filter(|_| has_no_args) {
+        return Some(behavior_with_end(ProcessEnd::Exits(Span::ZERO, code.into()), true));
     }
     let is_set = |variable: &str| {
-        given.variables.get(variable).is_some_and(|value| value.as_deref() != Some(""))
+        env.variables.get(variable).is_some_and(|value| value.as_deref() != Some(""))
     };
-    if program.is(Model::Ghost) && is_lonely_ghost(container, &is_set) {
-        return Some(course(End::Exits(LOOKS, 2), !given.has_more));
+    if program.is(ProgramModel::Ghost) && ghost_lacks_database(container, &is_set) {
+        return Some(behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 2), !env.has_more));
     }
-    if program.is(Model::PostgresImage) && misses_data(container) && !is_set("PGDATA") {
-        return Some(course(End::Exits(LOOKS, 1), true).saying(OTHER_FOLDER, Some(inside)));
+    if program.is(ProgramModel::PostgresImage)
+        && mounts_legacy_postgres_dir(container)
+        && !is_set("PGDATA")
+    {
+        return Some(
+            behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 1), true)
+                .with_error_message(POSTGRES_DATA_DIR_ERROR, Some(fs)),
+        );
     }
-    let setup = program.setup.as_ref().filter(|own| own.versions.has_tag_of(&container.image))?;
-    if !setup.unless_mounted.is_empty() && inside.has_files_at(&setup.unless_mounted) {
+    let setup =
+        program.setup.as_ref().filter(|setup| setup.versions.matches_image(&container.image))?;
+    if !setup.unless_mounted.is_empty() && fs.has_files_at(&setup.unless_mounted) {
         return None;
     }
-    // Its options may name a file elsewhere: `configs` looks for that one.
+    // The options may point to another file, which `required_startup_files` checks.
     let lacks_file =
-        is_silent && !setup.directory.is_empty() && !inside.has_files_at(&setup.directory);
+        has_no_args && !setup.directory.is_empty() && !fs.has_files_at(&setup.directory);
     if lacks_file {
-        return Some(course(End::Exits(LOOKS, 1), true));
+        return Some(behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 1), true));
     }
     if setup.variables.iter().all(|any| any.iter().any(|name| is_set(name))) {
         return None;
     }
-    let is_sure = !given.has_more;
-    let end = if is_sure { End::Exits(LOOKS, 1) } else { End::Unknown(Span::ZERO) };
-    Some(course(end, is_sure).saying(&setup.message, Some(inside)))
+    let is_certain = !env.has_more;
+    let end = if is_certain {
+        ProcessEnd::Exits(TIME_TO_EXIT, 1)
+    } else {
+        ProcessEnd::Unknown(Span::ZERO)
+    };
+    Some(behavior_with_end(end, is_certain).with_error_message(&setup.message, Some(fs)))
 }
 
-/// Ghost looks for a database of its own since version 5, unless it is told to play.
-fn is_lonely_ghost(container: &Container, is_set: &dyn Fn(&str) -> bool) -> bool {
+/// Since version 5, Ghost requires an external database unless it runs in development mode.
+fn ghost_lacks_database(container: &Container, is_set: &dyn Fn(&str) -> bool) -> bool {
     let first = tag(&container.image).split(['.', '-']).next().unwrap_or_default();
-    let told = ["NODE_ENV", "database__client", "database__connection__host", "url__database"];
-    !is_in("1 2 3 4", first) && !told.into_iter().any(is_set)
+    let names = ["NODE_ENV", "database__client", "database__connection__host", "url__database"];
+    !contains_word("1 2 3 4", first) && !names.into_iter().any(is_set)
 }
 
-/// PostgreSQL 18 keeps its data in another folder, and ends when a volume is where it was.
+/// PostgreSQL 18 moved its data directory, and exits if a volume is mounted at the old path.
 ///
 /// Source: docker-library/postgres:docker-entrypoint.sh `docker_error_old_databases`.
-fn misses_data(container: &Container) -> bool {
+fn mounts_legacy_postgres_dir(container: &Container) -> bool {
     let tag = tag(&container.image);
     let version = tag.split(['.', '-']).next().unwrap_or_default().parse::<u32>();
-    // Who names only a digest has most probably taken the newest one.
+    // A digest-only reference is assumed to be the latest version.
     let is_newest = || ["latest", "alpine"].contains(&tag) || tag.contains(':');
     let is_new = version.map_or_else(|_| is_newest(), |version| version >= 18);
     let mut mounts = container.volume_mounts.iter();
-    is_new && mounts.any(|own| own.mount_path.trim_end_matches('/') == "/var/lib/postgresql/data")
+    is_new
+        && mounts.any(|mount| mount.mount_path.trim_end_matches('/') == "/var/lib/postgresql/data")
 }
 
-pub(super) fn course(end: End, is_sure: bool) -> Behavior {
-    Behavior {
+pub(super) fn behavior_with_end(end: ProcessEnd, is_certain: bool) -> CommandBehavior {
+    CommandBehavior {
         starts: true,
         ports: None,
         end,
-        is_sure,
+        is_sure: is_certain,
         hangs_on: None,
-        term: Term::Unknown,
-        serves: (!is_sure).then_some(Span::ZERO),
-        load: Load::default(),
+        term: SigtermResponse::Unknown,
+        serves: (!is_certain).then_some(Span::ZERO),
+        load: StressLoad::default(),
         in_vain: None,
         asks: None,
         heard: Vec::new(),
-        files: Files::default(),
+        files: FileChanges::default(),
         last_words: None,
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::aliases::shell::{End, course};
+    use crate::aliases::shell::{ProcessEnd, course};
     use crate::api::{ObjectMeta, PodSpec};
     use crate::container_index::ContainerIndex;
 
     #[test]
-    fn images_end_when_they_are_not_told_enough() {
+    fn images_exit_without_required_configuration() {
         let code = |container: serde_json::Value| {
             let spec: PodSpec =
                 serde_json::from_value(serde_json::json!({"containers": [container]}))
                     .expect("a pod's spec");
-            let course = course((&spec, ContainerIndex(0)), &ObjectMeta::default(), &|_| None);
-            course.and_then(|course| match course.end {
-                End::Exits(_, code) => Some(code),
-                End::Never | End::Unknown(_) => None,
+            let behavior = course((&spec, ContainerIndex(0)), &ObjectMeta::default(), &|_| None);
+            behavior.and_then(|behavior| match behavior.end {
+                ProcessEnd::Exits(_, code) => Some(code),
+                ProcessEnd::Never | ProcessEnd::Unknown(_) => None,
             })
         };
-        for (image, ends) in [
+        for (image, expected) in [
             ("hello-world", Some(0)),
             ("curlimages/curl:8.10.1", Some(2)),
             ("quay.io/minio/minio", Some(0)),
@@ -161,7 +185,7 @@ mod tests {
             ("registry.k8s.io/pause:3.10", None),
             ("shop/mysql", None),
         ] {
-            assert_eq!(code(serde_json::json!({"image": image})), ends, "{image}");
+            assert_eq!(code(serde_json::json!({"image": image})), expected, "{image}");
         }
         let env = serde_json::json!([
             {"name": "CLUSTER_ID", "value": "MkU3OEVBNTcwNTJENDM2Qk"},
@@ -175,14 +199,14 @@ mod tests {
         assert_eq!(code(kafka), None);
         let args = serde_json::json!({"image": "minio/minio", "args": ["server", "/data"]});
         assert_eq!(code(args), None);
-        let at = |image: &str, path: &str, args: &[&str]| {
+        let with_mount = |image: &str, path: &str, args: &[&str]| {
             let mounts = [serde_json::json!({"name": "v", "mountPath": path})];
             code(serde_json::json!({"image": image, "args": args, "volumeMounts": mounts}))
         };
-        assert_eq!(at("haproxy:2.9", "/c", &["-f", "/c/haproxy.cfg"]), None);
-        assert_eq!(at("haproxy:2.9", "/c", &["-f", "/d/haproxy.cfg"]), Some(1));
-        assert_eq!(at("haproxy:2.9", "/c", &[]), Some(1));
-        assert_eq!(at("couchdb:3.3", "/opt/couchdb/etc/local.d", &[]), None);
-        assert_eq!(at("couchdb:3.3", "/opt/couchdb/data", &[]), Some(1));
+        assert_eq!(with_mount("haproxy:2.9", "/c", &["-f", "/c/haproxy.cfg"]), None);
+        assert_eq!(with_mount("haproxy:2.9", "/c", &["-f", "/d/haproxy.cfg"]), Some(1));
+        assert_eq!(with_mount("haproxy:2.9", "/c", &[]), Some(1));
+        assert_eq!(with_mount("couchdb:3.3", "/opt/couchdb/etc/local.d", &[]), None);
+        assert_eq!(with_mount("couchdb:3.3", "/opt/couchdb/data", &[]), Some(1));
     }
 }

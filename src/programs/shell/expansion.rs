@@ -1,180 +1,183 @@
 //! Evaluates a script's words, tests and arithmetic, as far as their values are known.
 
-use super::command_duration_models::{Argument, Ran, is_in, run};
-use super::control_flow::fits_pattern;
-use super::interpreter::{Play, STEPS_MAX};
-use super::lexer::{Fallback, Part, Word, is_name};
-use super::parser::{Node, read};
-use super::script_stdout::{SOME_WORD, plain};
-use super::service_env_vars::may_be_one;
+use super::command_duration_models::{Argument, CommandModel, contains_word, model_command};
+use super::control_flow::glob_match;
+use super::interpreter::{Interpreter, MAX_STEPS};
+use super::lexer::{Fallback, ShellWord, WordPart, is_name_char};
+use super::parser::{ShellNode, parse_script};
+use super::script_stdout::{UNKNOWN_WORD, fully_known};
+use super::service_env_vars::may_be_service_variable;
 
-/// A longer text is not known \[bytes\]: a script may double one without end.
-pub(super) const TEXT_MAX: usize = 64 << 10;
+/// Longer values become unknown, because a script could double a string forever.
+pub(super) const MAX_VALUE_BYTES: usize = 64 << 10;
 /// Variables that a shell or the runtime sets.
 /// Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html 2.5.3, and bash(1).
-const GIVEN: &str = "_ COLUMNS EUID FUNCNAME GROUPS HISTFILE HOME HOSTNAME HOSTTYPE IFS LINENO LINES LOGNAME \
+const PRESET_VARIABLES: &str = "_ COLUMNS EUID FUNCNAME GROUPS HISTFILE HOME HOSTNAME HOSTTYPE IFS LINENO LINES LOGNAME \
     MACHTYPE OLDPWD OPTARG OPTERR OPTIND OSTYPE PATH PIPESTATUS PPID PS1 PS2 PS3 PS4 PWD RANDOM \
     REPLY SECONDS SHELL SHELLOPTS SHLVL SRANDOM TERM UID USER";
-/// What the names of further variables have in them that bash sets by itself.
-const OF_BASH: &str = "BASH";
+/// A substring of the other variables that bash sets itself.
+const BASH_VARIABLE_MARKER: &str = "BASH";
 
-/// So much of a value is shown \[letters\].
-const SHOWN_MAX: usize = 40;
-/// A longer value is not trimmed \[bytes\].
-const TRIMMED_MAX: usize = 128;
-/// So much text is as much work as a command \[bytes\].
-const STEP: usize = 4 << 10;
+const MAX_DISPLAY_CHARS: usize = 40;
+/// Longer values are not matched against prefix or suffix patterns.
+const MAX_TRIM_BYTES: usize = 128;
+/// Expanding this many bytes counts as one step.
+const BYTES_PER_STEP: usize = 4 << 10;
 
-impl Play<'_> {
+impl Interpreter<'_> {
     /// The value of a word, if it is known.
-    pub(super) fn expand(&mut self, word: &Word) -> Argument {
+    pub(super) fn expand(&mut self, word: &ShellWord) -> Argument {
         let mut text = String::new();
         for part in &word.parts {
             match part {
-                Part::Text(own) => text.push_str(own),
-                Part::Variable { name, default } => {
-                    let value = self.value_of(name, default.as_deref())?;
-                    if value.contains(SOME_WORD) {
-                        self.lacks_value(format!("${name}"));
+                WordPart::Text(literal) => text.push_str(literal),
+                WordPart::Variable { name, default } => {
+                    let value = self.expand_variable(name, default.as_deref())?;
+                    if value.contains(UNKNOWN_WORD) {
+                        self.record_unknown_value(format!("${name}"));
                     }
                     text.push_str(&value);
                 }
-                Part::Trimmed { name, pattern, at_end, longest } => {
-                    let (value, pattern) = (self.value_of(name, None), self.expand(pattern));
-                    match trimmed((plain(&value), pattern), *at_end, *longest) {
+                WordPart::Trimmed { name, pattern, at_end, longest } => {
+                    let (value, pattern) = (self.expand_variable(name, None), self.expand(pattern));
+                    match trim_pattern((fully_known(&value), pattern), *at_end, *longest) {
                         Some(rest) => text.push_str(&rest),
-                        None => return self.lacks_value(format!("${name}")),
+                        None => return self.record_unknown_value(format!("${name}")),
                     }
                 }
-                Part::Printed(script) => match self.printed(script) {
-                    Some(printed) if printed.contains(SOME_WORD) => {
-                        self.lacks_value(format!("$({})", script.trim()));
-                        text.push_str(&printed);
+                WordPart::CommandSubstitution(script) => {
+                    match self.expand_command_substitution(script) {
+                        Some(printed) if printed.contains(UNKNOWN_WORD) => {
+                            self.record_unknown_value(format!("$({})", script.trim()));
+                            text.push_str(&printed);
+                        }
+                        Some(printed) => text.push_str(&printed),
+                        None => return self.record_unknown_value(format!("$({})", script.trim())),
                     }
-                    Some(printed) => text.push_str(&printed),
-                    None => return self.lacks_value(format!("$({})", script.trim())),
-                },
-                Part::Sum(sum) => match self.sum(sum) {
+                }
+                WordPart::Arithmetic(expr) => match self.eval_arithmetic(expr) {
                     Some(value) => text.push_str(&value.to_string()),
-                    None => return self.lacks_value(format!("$(({}))", sum.trim())),
+                    None => return self.record_unknown_value(format!("$(({}))", expr.trim())),
                 },
-                Part::Unread => return None,
+                WordPart::Unsupported => return None,
             }
-            if text.len() > TEXT_MAX {
+            if text.len() > MAX_VALUE_BYTES {
                 return None;
             }
         }
-        // Long texts are work, too.
-        self.steps += u32::try_from(text.len() / STEP).unwrap_or(STEPS_MAX);
-        (text.len() < STEP || self.steps <= STEPS_MAX).then_some(text)
+        // Long strings count against the step budget.
+        self.steps += u32::try_from(text.len() / BYTES_PER_STEP).unwrap_or(MAX_STEPS);
+        (text.len() < BYTES_PER_STEP || self.steps <= MAX_STEPS).then_some(text)
     }
 
-    /// Nobody knows this value; the first such one of a command is remembered.
-    fn lacks_value(&mut self, written: String) -> Argument {
-        self.blank.get_or_insert(shortened(written));
+    /// Records the first unknown value in the current command and returns `None`.
+    fn record_unknown_value(&mut self, source: String) -> Argument {
+        self.unknown_value.get_or_insert(truncate_for_display(source));
         None
     }
 
-    /// The value of a variable. One that is not set may come from the image.
-    fn value_of(&mut self, name: &str, default: Option<&Fallback>) -> Argument {
-        let known = match name {
+    /// The value of a variable. An unset variable may be defined by the image.
+    fn expand_variable(&mut self, name: &str, default: Option<&Fallback>) -> Argument {
+        let stored = match name {
             "?" => return self.status.map(|code| code.to_string()),
-            "!" => return Some(self.started.to_string()),
+            "!" => return Some(self.jobs_started.to_string()),
             _ => self.variables.get(name).cloned(),
         };
-        let is_unset = known.is_none() && self.is_unset(name);
+        let is_unset = stored.is_none() && self.is_unset(name);
         let Some(default) = default else {
-            self.is_broken |= is_unset && self.options.needs_values;
-            let known = known.flatten().or_else(|| is_unset.then(String::new));
-            return known.or_else(|| self.lacks_value(format!("${name}")));
+            self.expansion_failed |= is_unset && self.options.nounset;
+            let stored = stored.flatten().or_else(|| is_unset.then(String::new));
+            return stored.or_else(|| self.record_unknown_value(format!("${name}")));
         };
-        match known {
-            // It may come from the image, and then nobody misses it.
-            None if self.has_more || default.ends && !is_unset => {
-                self.lacks_value(format!("${name}"))
+        match stored {
+            // The image may define the variable, so it is not treated as missing.
+            None if self.has_more || default.is_error && !is_unset => {
+                self.record_unknown_value(format!("${name}"))
             }
-            Some(None) => self.lacks_value(format!("${name}")),
+            Some(None) => self.record_unknown_value(format!("${name}")),
             Some(Some(value)) if !value.is_empty() || !default.for_empty => Some(value),
-            None | Some(Some(_)) if default.ends => {
-                self.is_broken = true;
+            None | Some(Some(_)) if default.is_error => {
+                self.expansion_failed = true;
                 None
             }
             None | Some(Some(_)) => {
                 let value = self.expand(&default.word);
                 if default.assigns {
-                    self.put(name, value.clone());
+                    self.set_variable(name, value.clone());
                 }
                 value
             }
         }
     }
 
-    /// Whether a variable is surely not set: neither the manifest nor the image has it.
+    /// Whether a variable is known to be unset in both the manifest and the image.
     fn is_unset(&self, name: &str) -> bool {
         !self.has_more
-            && name.starts_with(|letter: char| letter == '_' || letter.is_ascii_alphabetic())
-            && name.chars().all(is_name)
-            && !is_in(GIVEN, name)
-            && !name.contains(OF_BASH)
-            && (self.has_links || !may_be_one(name))
-            && self.inside.is_some_and(|own| own.has_no_variables())
+            && name.starts_with(|ch: char| ch == '_' || ch.is_ascii_alphabetic())
+            && name.chars().all(is_name_char)
+            && !contains_word(PRESET_VARIABLES, name)
+            && !name.contains(BASH_VARIABLE_MARKER)
+            && (self.has_links || !may_be_service_variable(name))
+            && self.fs.is_some_and(|fs| fs.has_no_variables())
     }
 
-    /// Variables that a builtin fills with what nobody knows here.
-    pub(super) fn fill(&mut self, name: &str, arguments: &[Argument]) {
+    /// Marks the variables assigned by a builtin such as `read` as unknown.
+    pub(super) fn invalidate_assigned_variables(&mut self, name: &str, arguments: &[Argument]) {
         let fills = ["getopts", "mapfile", "read", "readarray"].contains(&name);
-        for own in arguments.iter().flatten().filter(|own| fills && own.chars().all(is_name)) {
-            self.put(own, None);
+        for arg in arguments.iter().flatten().filter(|arg| fills && arg.chars().all(is_name_char)) {
+            self.set_variable(arg, None);
         }
-        // Another script may set any of them.
+        // A sourced script may set any variable.
         self.has_more |= [".", "source"].contains(&name);
     }
 
-    /// The words that a word becomes: a value without quotes is cut at its spaces.
-    pub(super) fn fields(&mut self, word: &Word, into: &mut Vec<Argument>) {
-        let is_cut = !word.quoted && word.parts.iter().any(|part| !matches!(part, Part::Text(_)));
+    /// Expands a word and splits unquoted values on whitespace.
+    pub(super) fn expand_fields(&mut self, word: &ShellWord, into: &mut Vec<Argument>) {
+        let is_split =
+            !word.quoted && word.parts.iter().any(|part| !matches!(part, WordPart::Text(_)));
         match self.expand(word) {
-            Some(text) if is_cut => {
-                into.extend(text.split_whitespace().map(|own| Some(own.to_owned())));
+            Some(text) if is_split => {
+                into.extend(text.split_whitespace().map(|word| Some(word.to_owned())));
             }
             value => into.push(value),
         }
     }
 
-    /// What a command prints, where that is known.
-    fn printed(&mut self, script: &str) -> Argument {
-        let is_played = self.steps <= STEPS_MAX;
-        self.fact(script).or_else(|| self.substituted(&is_played.then(|| read(script))??))
+    /// The output of a command, if known.
+    fn expand_command_substitution(&mut self, script: &str) -> Argument {
+        let has_budget = self.steps <= MAX_STEPS;
+        self.known_command_output(script)
+            .or_else(|| self.run_substitution(&has_budget.then(|| parse_script(script))??))
     }
 
-    /// What one of the few commands prints that tell a fact of the container, or reckon.
-    fn fact(&mut self, script: &str) -> Argument {
-        // No deeper: what a command prints that is made of other commands' output is not known.
+    /// The output of the few supported commands that print container information or do arithmetic.
+    fn known_command_output(&mut self, script: &str) -> Argument {
+        // Nested command substitutions are not evaluated.
         if script.contains("$(") || script.contains('`') {
             return None;
         }
-        let Some(Node::List(nodes)) = read(script) else { return None };
-        if let Some(code) = self.code_of_answer(script, &nodes) {
+        let Some(ShellNode::List(nodes)) = parse_script(script) else { return None };
+        if let Some(code) = self.http_status_output(script, &nodes) {
             return code;
         }
-        let [Node::Command(command)] = nodes.as_slice() else { return None };
+        let [ShellNode::SimpleCommand(command)] = nodes.as_slice() else { return None };
         let words: Option<Vec<String>> =
             command.words.iter().map(|word| self.expand(word)).collect();
         let words = words?;
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         match words.as_slice() {
             ["echo", rest @ ..] => Some(rest.join(" ")),
-            ["expr", sum @ ..] => Some(self.sum(&sum.join(" "))?.to_string()),
-            ["date"] => self.recorder.map(|own| (own.date)(self.elapsed)),
-            ["seq", last] => numbers("1", last),
-            ["seq", first, last] => numbers(first, last),
-            // The machines here have Linux on Intel's processors.
+            ["expr", expr @ ..] => Some(self.eval_arithmetic(&expr.join(" "))?.to_string()),
+            ["date"] => self.recorder.map(|recorder| (recorder.date)(self.elapsed)),
+            ["seq", last] => format_sequence("1", last),
+            ["seq", first, last] => format_sequence(first, last),
+            // Simulated nodes run Linux on x86-64.
             ["uname", "-m"] | ["arch"] => Some("x86_64".to_owned()),
             ["uname"] | ["uname", "-s"] => Some("Linux".to_owned()),
             ["hostname"] | ["cat", "/etc/hostname" | "/proc/sys/kernel/hostname"] => {
                 self.variables.get("HOSTNAME").cloned().flatten()
             }
-            // The pod's own namespace, as every pod can read it.
+            // Every pod can read its namespace from this file.
             ["cat", "/var/run/secrets/kubernetes.io/serviceaccount/namespace"] => {
                 Some(self.namespace.clone())
             }
@@ -182,43 +185,44 @@ impl Play<'_> {
         }
     }
 
-    /// The HTTP status code that a command prints of a server's answer, as `wget -S URL 2>&1 | awk …` and
-    /// `curl -w '%{http_code}' URL` do. None when the command does something else; `Some(None)` when the code
-    /// is unknown.
+    /// The HTTP status printed by `wget -S URL 2>&1 | awk …` or `curl -w '%{http_code}' URL`. `None` for
+    /// other commands, `Some(None)` if the status is unknown.
     ///
-    /// Simplified: every server that answers says 200.
-    fn code_of_answer(&mut self, script: &str, nodes: &[Node]) -> Option<Argument> {
+    /// Simplified: every reachable server returns 200.
+    fn http_status_output(&mut self, script: &str, nodes: &[ShellNode]) -> Option<Argument> {
         let (first, is_piped) = match nodes {
-            [Node::Pipe(parts)] => (parts.first()?, true),
+            [ShellNode::Pipe(parts)] => (parts.first()?, true),
             [first] => (first, false),
             _ => return None,
         };
-        let Node::Command(command) = first else { return None };
+        let ShellNode::SimpleCommand(command) = first else { return None };
         let words: Vec<Argument> = command.words.iter().map(|word| self.expand(word)).collect();
         let (Some(name), arguments) = words.split_first()? else { return None };
-        let says_code = script.contains("%{http_code}") || script.contains("%{response_code}");
+        let prints_code = script.contains("%{http_code}") || script.contains("%{response_code}");
         let prints_second = is_piped && script.contains("HTTP") && script.contains("$2");
-        if !["curl", "wget"].contains(&name.as_str()) || !says_code && !prints_second {
+        if !["curl", "wget"].contains(&name.as_str()) || !prints_code && !prints_second {
             return None;
         }
-        let Ran::Asks(need) = run(name, arguments, false) else { return Some(None) };
+        let CommandModel::Contacts(need) = model_command(name, arguments, false) else {
+            return Some(None);
+        };
         // Source: curl(1) `--write-out`; without an answer wget prints no such line.
-        let silence = if says_code { "000" } else { "" };
-        let there = self.finds_somebody(need);
-        Some(there.map(|there| if there { "200" } else { silence }.to_owned()))
+        let no_response = if prints_code { "000" } else { "" };
+        let reachable = self.check_reachable(need);
+        Some(reachable.map(|reachable| if reachable { "200" } else { no_response }.to_owned()))
     }
 
-    /// What a `for` goes through: words, numbers, or one thing that is not known.
-    pub(super) fn items(&mut self, of: &[Word]) -> Vec<Argument> {
+    /// Expands the word list of a `for` loop. An unknown word counts as one item.
+    pub(super) fn expand_loop_items(&mut self, words: &[ShellWord]) -> Vec<Argument> {
         let mut items = Vec::new();
-        for word in of {
+        for word in words {
             let Some(text) = self.expand(word) else {
                 items.push(None);
                 continue;
             };
             let braces = text.strip_prefix('{').and_then(|rest| rest.strip_suffix('}'));
             let range = braces.and_then(|range| range.split_once(".."));
-            let range = range.and_then(|(first, last)| numbers(first, last));
+            let range = range.and_then(|(first, last)| format_sequence(first, last));
             let text = range.unwrap_or(text);
             if word.quoted {
                 items.push(Some(text));
@@ -230,33 +234,34 @@ impl Play<'_> {
     }
 
     /// The result of `[ … ]`, if it is known.
-    pub(super) fn test(&self, words: &[Argument]) -> Option<i32> {
+    pub(super) fn eval_test(&self, words: &[Argument]) -> Option<i32> {
         let words: Option<Vec<&str>> = words.iter().map(Option::as_deref).collect();
         let number = |text: &str| text.trim().parse::<i64>().ok();
         let words = words?;
-        let asks_for_any = matches!(words.as_slice(), [_] | ["-z" | "-n", _] | ["!", ..]);
-        if !asks_for_any && words.iter().any(|own| own.contains(SOME_WORD)) {
+        let is_emptiness_test = matches!(words.as_slice(), [_] | ["-z" | "-n", _] | ["!", ..]);
+        if !is_emptiness_test && words.iter().any(|word| word.contains(UNKNOWN_WORD)) {
             return None;
         }
         let holds = match words.as_slice() {
             [] => false,
             ["!", rest @ ..] => {
-                let rest: Vec<Argument> = rest.iter().map(|own| Some((*own).to_owned())).collect();
-                return self.test(&rest).map(|code| i32::from(code == 0));
+                let rest: Vec<Argument> =
+                    rest.iter().map(|word| Some((*word).to_owned())).collect();
+                return self.eval_test(&rest).map(|code| i32::from(code == 0));
             }
-            [one] => !one.is_empty(),
+            [text] => !text.is_empty(),
             // `[ $EMPTY = a ]`: the shell leaves out the empty word, and `[` reports an error.
             ["-eq" | "-ge" | "-gt" | "-le" | "-lt" | "-ne" | "=" | "==" | "!=", _] => {
                 return Some(2);
             }
             ["-z", text] => text.is_empty(),
             ["-n", text] => !text.is_empty(),
-            ["-e" | "-f" | "-d" | "-s" | "-r", file] => self.finds(file)?,
-            [one, "=" | "==", other] => one == other,
-            [one, "!=", other] => one != other,
-            [one, sign, other] => {
-                let order = number(one)?.cmp(&number(other)?);
-                match *sign {
+            ["-e" | "-f" | "-d" | "-s" | "-r", file] => self.file_exists(file)?,
+            [left, "=" | "==", right] => left == right,
+            [left, "!=", right] => left != right,
+            [left, op, right] => {
+                let order = number(left)?.cmp(&number(right)?);
+                match *op {
                     "-eq" => order.is_eq(),
                     "-ne" => order.is_ne(),
                     "-lt" => order.is_lt(),
@@ -272,36 +277,35 @@ impl Play<'_> {
     }
 }
 
-/// A value without the beginning or the end that fits a pattern.
-fn trimmed((value, pattern): (Argument, Argument), at_end: bool, longest: bool) -> Argument {
-    let (value, pattern) = (value.filter(|own| own.len() <= TRIMMED_MAX)?, pattern?);
-    let mut places: Vec<usize> = value.char_indices().map(|(place, _)| place).collect();
-    places.push(value.len());
+/// Removes the prefix or suffix that matches a pattern.
+fn trim_pattern((value, pattern): (Argument, Argument), at_end: bool, longest: bool) -> Argument {
+    let (value, pattern) = (value.filter(|value| value.len() <= MAX_TRIM_BYTES)?, pattern?);
+    let mut offsets: Vec<usize> = value.char_indices().map(|(offset, _)| offset).collect();
+    offsets.push(value.len());
     if longest != at_end {
-        places.reverse();
+        offsets.reverse();
     }
-    for place in places {
-        let (start, end) = value.split_at(place);
-        let (gone, rest) = if at_end { (end, start) } else { (start, end) };
-        if fits_pattern(gone, &pattern)? {
+    for offset in offsets {
+        let (start, end) = value.split_at(offset);
+        let (removed, rest) = if at_end { (end, start) } else { (start, end) };
+        if glob_match(removed, &pattern)? {
             return Some(rest.to_owned());
         }
     }
     Some(value)
 }
 
-/// The beginning of a text, on one line.
-fn shortened(text: String) -> String {
+fn truncate_for_display(text: String) -> String {
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    if line.chars().count() <= SHOWN_MAX {
+    if line.chars().count() <= MAX_DISPLAY_CHARS {
         return line;
     }
-    line.chars().take(SHOWN_MAX).chain(std::iter::once('…')).collect()
+    line.chars().take(MAX_DISPLAY_CHARS).chain(std::iter::once('…')).collect()
 }
 
-/// The numbers from one to another, as `seq` prints them.
-fn numbers(first: &str, last: &str) -> Argument {
+/// Formats a range of numbers like `seq`.
+fn format_sequence(first: &str, last: &str) -> Argument {
     let (first, last) = (first.parse::<i64>().ok()?, last.parse::<i64>().ok()?);
-    let last = last.min(first.saturating_add(i64::from(STEPS_MAX)));
+    let last = last.min(first.saturating_add(i64::from(MAX_STEPS)));
     Some((first..=last).map(|number| number.to_string()).collect::<Vec<_>>().join(" "))
 }

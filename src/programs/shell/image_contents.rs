@@ -4,18 +4,18 @@
 //! busybox.net/downloads/BusyBox.html, and the lists of Debian's essential packages
 //! (packages.debian.org).
 
-use super::command_duration_models::is_in;
-use crate::catalog_rule_types::{Base, Contents};
+use super::command_duration_models::contains_word;
+use crate::catalog_rule_types::{BaseImage, ImageContents};
 
 /// The entry point of official images.
-pub(super) const ENTRY: &str = "docker-entrypoint.sh";
+pub(super) const ENTRYPOINT_SCRIPT: &str = "docker-entrypoint.sh";
 
-/// What may have come with a package of such an image, and what it may have removed.
-const PERHAPS: &str = "c_rehash curl file gosu gpg gpgv less openssl pgrep pkill ps setpriv su-exec tini top \
+/// Programs that an image's packages may or may not have installed.
+const OPTIONAL_PROGRAMS: &str = "c_rehash curl file gosu gpg gpgv less openssl pgrep pkill ps setpriv su-exec tini top \
     update-ca-certificates xz zstd";
-/// What the images with compilers have beside Debian's own.
+/// Programs that buildpack-deps adds to Debian.
 /// Source: github.com/docker-library/buildpack-deps.
-const TOOLS: &str = "aclocal addr2line ar as autoconf autoheader autom4te automake autoreconf bunzip2 bzcat \
+const BUILD_TOOLS: &str = "aclocal addr2line ar as autoconf autoheader autom4te automake autoreconf bunzip2 bzcat \
     bzip2 c++ c89 c99 c_rehash cc compare composite convert cpp curl curl-config dpkg-buildpackage \
     dpkg-source file free g++ gcc gencat git gpg gpgv hg identify import ld libtool libtoolize m4 \
     magick make mariadb_config mogrify montage mysql_config nm objcopy objdump openssl patch \
@@ -24,7 +24,7 @@ const TOOLS: &str = "aclocal addr2line ar as autoconf autoheader autom4te automa
     sysctl tload top unxz unzip update-ca-certificates uptime vmstat w watch wget xml2-config \
     xmlcatalog xmllint xslt-config xz xzcat";
 
-/// What BusyBox does when it is called by these names.
+/// BusyBox applets.
 const BUSYBOX: &str = "\
     [ [[ acpid add-shell addgroup adduser adjtimex ar arch arp arping ascii ash awk base64 \
     basename bc beep blkdiscard blkid blockdev bootchartd brctl bunzip2 bzcat bzip2 cal cat \
@@ -58,15 +58,15 @@ const BUSYBOX: &str = "\
     unlink unlzma unlzop unshare unxz unzip uptime users usleep uudecode uuencode vconfig vi \
     vlock volname w wall watch watchdog wc wget which who whoami xargs xxd xz xzcat yes zcat \
     zcip";
-/// Those of them that Alpine keeps in packages of their own, or does without.
+/// BusyBox applets that Alpine omits or packages separately.
 const NOT_IN_ALPINE: &str = "bootchartd chat chpst dhcprelay dnsd envuidgid fakeidentd ftpd ftpget ftpput httpd \
     inetd lpd lpq lpr man popmaildir reformime runsv runsvdir rx setuidgid sv svlogd svok tcpsvd \
     telnet telnetd tftp tftpd udhcpd udpsvd";
-/// What Alpine has beside BusyBox.
+/// Programs that Alpine adds to BusyBox.
 const ALPINE: &str =
     "apk getconf getent iconv ldconfig ldd scanelf ssl_client update-ca-certificates";
 
-/// What Debian has at least.
+/// Programs in a minimal Debian image.
 const DEBIAN: &str = "\
     [ add-shell addpart agetty apt apt-cache apt-cdrom apt-config apt-get apt-key apt-mark arch \
     awk b2sum base32 base64 basename basenc bash bashbug blkdiscard blkid blkzone blockdev \
@@ -99,8 +99,8 @@ const DEBIAN: &str = "\
     yes ypdomainname zcat zcmp zdiff zdump zegrep zfgrep zforce zgrep zic zless zmore znew \
     zramctl";
 
-/// What lies in the folder `etc` of the images made from Alpine, BusyBox and plain Debian.
-const ETC: &str = "\
+/// The contents of `/etc` in images based on Alpine, BusyBox or plain Debian.
+const ETC_ENTRIES: &str = "\
     .pwd.lock adduser.conf alpine-release alternatives apk apt bash.bashrc bindresvport.blacklist \
     busybox-paths.d ca-certificates ca-certificates.conf conf.d cron.d cron.daily crontabs \
     debconf.conf debian_version default deluser.conf dpkg e2scrub.conf environment fstab gai.conf \
@@ -113,40 +113,49 @@ const ETC: &str = "\
     selinux services shadow shadow- shells skel ssl ssl1.1 subgid subuid sudoers sysctl.conf \
     sysctl.d systemd terminfo timezone ucf.conf udhcpc udhcpd.conf update-motd.d xattr.conf";
 
-impl Contents {
-    /// Whether a program is one that every usual system has.
-    pub(super) fn is_usual(program: &str) -> bool {
-        program == "bash" || is_in(BUSYBOX, program) || is_in(DEBIAN, program)
+impl ImageContents {
+    pub(super) fn is_standard_utility(program: &str) -> bool {
+        program == "bash" || contains_word(BUSYBOX, program) || contains_word(DEBIAN, program)
     }
 
-    /// Whether something can lie in the folder `etc`, if that is known.
-    pub(super) fn has_etc(&self, name: &str) -> Option<bool> {
-        let is_plain = self.base != Base::BuildpackDeps;
-        is_plain.then(|| name.is_empty() || is_in(ETC, name))
+    /// Whether `/etc/<name>` can exist, if known.
+    pub(super) fn has_etc_entry(&self, name: &str) -> Option<bool> {
+        let is_plain = self.base != BaseImage::BuildpackDeps;
+        is_plain.then(|| name.is_empty() || contains_word(ETC_ENTRIES, name))
     }
 
-    /// Whether it has a program; none when that is not sure.
-    pub(super) fn has(&self, tag: &str, program: &str) -> Option<bool> {
+    /// Whether the image contains a program, if known.
+    pub(super) fn has_executable(&self, tag: &str, program: &str) -> Option<bool> {
         // `python3.12`, `pip3`
-        let plain =
-            program.trim_end_matches(|letter: char| letter.is_ascii_digit() || letter == '.');
-        if self.executables.has(program) || self.executables.has(plain) || program == ENTRY {
+        let unversioned = program.trim_end_matches(|ch: char| ch.is_ascii_digit() || ch == '.');
+        if self.executables.has(program)
+            || self.executables.has(unversioned)
+            || program == ENTRYPOINT_SCRIPT
+        {
             return Some(true);
         }
         let base = match self.base {
-            _ if tag.contains("alpine") => Base::Alpine,
-            Base::BuildpackDeps if tag.contains("slim") => Base::Debian,
-            base @ (Base::Busybox | Base::Alpine | Base::Debian | Base::BuildpackDeps) => base,
+            _ if tag.contains("alpine") => BaseImage::Alpine,
+            BaseImage::BuildpackDeps if tag.contains("slim") => BaseImage::Debian,
+            base @ (BaseImage::Busybox
+            | BaseImage::Alpine
+            | BaseImage::Debian
+            | BaseImage::BuildpackDeps) => base,
         };
-        let in_alpine =
-            || is_in(ALPINE, program) || is_in(BUSYBOX, program) && !is_in(NOT_IN_ALPINE, program);
-        let has = match base {
-            Base::Busybox => program == "busybox" || is_in(BUSYBOX, program),
-            Base::Alpine => program == "busybox" || in_alpine(),
-            Base::Debian => is_in(DEBIAN, program),
-            Base::BuildpackDeps => is_in(DEBIAN, program) || is_in(TOOLS, program),
+        let in_alpine = || {
+            contains_word(ALPINE, program)
+                || contains_word(BUSYBOX, program) && !contains_word(NOT_IN_ALPINE, program)
         };
-        // Who has a server of its own may have brought more.
-        (has || self.executables.is_empty() || !is_in(PERHAPS, program)).then_some(has)
+        let is_listed = match base {
+            BaseImage::Busybox => program == "busybox" || contains_word(BUSYBOX, program),
+            BaseImage::Alpine => program == "busybox" || in_alpine(),
+            BaseImage::Debian => contains_word(DEBIAN, program),
+            BaseImage::BuildpackDeps => {
+                contains_word(DEBIAN, program) || contains_word(BUILD_TOOLS, program)
+            }
+        };
+        // Images that install their own programs may also install optional ones.
+        (is_listed || self.executables.is_empty() || !contains_word(OPTIONAL_PROGRAMS, program))
+            .then_some(is_listed)
     }
 }

@@ -1,231 +1,237 @@
 //! The default command and ports of an image, used where the manifest does not specify everything.
 
 use crate::Catalog;
-use crate::Model;
 use crate::Program;
+use crate::ProgramModel;
 use crate::api::pod::RestartPolicy;
 use crate::api::{Container, PodSpec, Str};
-use crate::catalog_rule_types::{Entrypoint, Runs};
+use crate::catalog_rule_types::{DefaultBehavior, Entrypoint};
 use crate::container_index::ContainerIndex;
 use crate::reference::{may_be_private, repository, tag};
 
-use super::command_duration_models::is_in;
-use super::container_filesystem::{PATH, is_no_name, lies_in};
+use super::command_duration_models::contains_word;
+use super::container_filesystem::{PATH, is_invalid_program_name, is_within_dir};
 
-/// Whether an image is there to put a program into, and has none to start.
+/// Whether this is a base image with no program to run.
 ///
-/// Source: GoogleContainerTools/distroless:base/README.md. Simplified: containerd refuses to make such a
-/// container, and here it is made and does not start.
-fn has_nothing(program: &Program, image: &str) -> bool {
+/// Source: GoogleContainerTools/distroless:base/README.md. Simplified: containerd refuses to create such a
+/// container; here it is created and fails to start.
+fn has_no_default_command(program: &Program, image: &str) -> bool {
     let name = repository(image).strip_prefix("distroless/").unwrap_or_default();
-    program.is(Model::Distroless)
+    program.is(ProgramModel::Distroless)
         && ["base", "cc", "static"].contains(&name.split('-').next().unwrap_or_default())
 }
 
-/// Whether a tag of an image whose program is a prompt has a server instead: `php:8-apache`.
-fn has_server(program: &Program, image: &str) -> bool {
+/// Whether the tag selects a server variant of an interactive image, such as `php:8-apache`.
+fn has_server_tag(program: &Program, image: &str) -> bool {
     program.server_tags.iter().any(|word| tag(image).contains(word.as_str()))
 }
 
-/// Whether only the image says what a container runs.
-const fn is_silent(container: &Container) -> bool {
+const fn uses_default_command(container: &Container) -> bool {
     container.command.is_empty() && container.args.is_empty()
 }
 
-/// Whether a file or a variable may tell the program of a container another port.
+/// Whether a mounted file or an environment variable may change the program's ports.
 ///
 /// Source: 31z4/zookeeper-docker:docker-entrypoint.sh (`ZOO_SERVERS`) and apache/couchdb-docker:
 /// docker-entrypoint.sh (`NODENAME`): with these the replicas also open the ports on which they talk to each
 /// other; jenkinsci/docker:jenkins.sh (`JENKINS_OPTS`: `--httpPort=…`); doc.traefik.io/traefik/reference/
 /// static-configuration/env (`TRAEFIK_…`); influxdata/influxdb:services/graphite (`INFLUXDB_GRAPHITE_ENABLED`).
 #[must_use]
-pub fn is_set(container: &Container) -> bool {
+pub fn may_override_ports(container: &Container) -> bool {
     let Container { env, env_from, volume_mounts, .. } = container;
     let mut mounts = volume_mounts.iter();
-    mounts.any(|own| own.mount_path.contains("/etc") || own.mount_path.contains("/conf"))
+    mounts.any(|mount| mount.mount_path.contains("/etc") || mount.mount_path.contains("/conf"))
         || !env_from.is_empty()
-        || env.iter().any(|own| {
-            let opens = ["NODENAME", "ZOO_SERVERS"].contains(&own.name.as_str());
-            let opens = opens || own.name.starts_with("TRAEFIK_") || own.name.ends_with("_ENABLED");
-            opens || own.name.contains("PORT") || own.value.contains("Port=")
+        || env.iter().any(|var| {
+            let opens = ["NODENAME", "ZOO_SERVERS"].contains(&var.name.as_str());
+            let opens = opens || var.name.starts_with("TRAEFIK_") || var.name.ends_with("_ENABLED");
+            opens || var.name.contains("PORT") || var.value.contains("Port=")
         })
 }
 
-/// The ports that a container listens on, if its image alone decides that.
+/// The ports that a container listens on, if the image alone determines them.
 #[must_use]
-pub fn ports(catalog: &Catalog, container: &Container) -> Option<Vec<i32>> {
-    usual_ports(catalog, container).filter(|_| !is_namesake(catalog, container))
+pub fn known_ports(catalog: &Catalog, container: &Container) -> Option<Vec<i32>> {
+    default_ports(catalog, container).filter(|_| !is_private_lookalike(catalog, container))
 }
 
-/// Whether a container most probably runs somebody's own image that is only called like an official one: it lies
-/// in another registry, and its manifest names none of the ports that the official one would open.
+/// Whether the image is probably a private one that shares its name with an official image: it is in another
+/// registry, and the manifest declares none of the official image's ports.
 #[must_use]
-pub fn is_namesake(catalog: &Catalog, container: &Container) -> bool {
-    let named = &container.ports;
-    let is_unnamed = |usual: Vec<i32>| !named.iter().any(|own| usual.contains(&own.container_port));
-    !named.is_empty()
+pub fn is_private_lookalike(catalog: &Catalog, container: &Container) -> bool {
+    let declared = &container.ports;
+    let is_undeclared =
+        |defaults: Vec<i32>| !declared.iter().any(|port| defaults.contains(&port.container_port));
+    !declared.is_empty()
         && may_be_private(&container.image)
-        && usual_ports(catalog, container).is_some_and(is_unnamed)
+        && default_ports(catalog, container).is_some_and(is_undeclared)
 }
 
-fn usual_ports(catalog: &Catalog, container: &Container) -> Option<Vec<i32>> {
+fn default_ports(catalog: &Catalog, container: &Container) -> Option<Vec<i32>> {
     let image = &container.image;
-    if is_set(container) || !is_silent(container) {
+    if may_override_ports(container) || !uses_default_command(container) {
         return None;
     }
     let mut program = catalog.mirrored(image);
     if program.ports.is_empty()
         && let Some((_, rest)) = image.split_once('/')
     {
-        // `mirror/prom/prometheus` is a copy, too; `shop/nginx` is not.
+        // `mirror/prom/prometheus` counts as a mirror, but `shop/nginx` does not.
         let name = rest.split([':', '@']).next().unwrap_or_default();
-        let origin = catalog.named(name);
-        if name.contains('/') || origin.is(Model::AnyOwner) {
+        let origin = catalog.by_repository(name);
+        if name.contains('/') || origin.is(ProgramModel::AnyOwner) {
             program = origin;
         }
     }
-    let by_tag = program.tag_ports.iter().find(|own| tag(image).contains(own.tag.as_str()));
-    let ports = by_tag.map_or(&program.ports, |own| &own.ports);
+    let by_tag = program.tag_ports.iter().find(|rule| tag(image).contains(rule.tag.as_str()));
+    let ports = by_tag.map_or(&program.ports, |rule| &rule.ports);
     (!ports.is_empty()).then(|| ports.iter().copied().map(i32::from).collect())
 }
 
-/// Endings of files that are data and no programs.
-const DATA: &str =
+const DATA_FILE_EXTENSIONS: &str =
     ".cfg .conf .csv .db .env .hcl .html .ini .json .properties .sql .toml .txt .xml .yaml .yml";
 
-/// What the entry point of an image puts before the arguments when this is the first; none: nothing.
-fn leads<'p>(program: &'p Program, first: &str) -> Option<&'p [String]> {
+/// The command that the entrypoint prepends when `first` is the first argument, if any.
+fn entrypoint_prefix<'p>(program: &'p Program, first: &str) -> Option<&'p [String]> {
     let mut prefixes = program.argument_prefixes.iter();
-    let found = prefixes.find(|own| own.endings.iter().any(|end| first.ends_with(end.as_str())))?;
+    let found =
+        prefixes.find(|rule| rule.endings.iter().any(|end| first.ends_with(end.as_str())))?;
     Some(&found.command)
 }
 
-/// Whether the entry point of Node's image puts `node` before the arguments: it does so when the first one is
-/// no command, such as `server.ts` or `/app`.
+/// The Node.js entrypoint prepends `node` when the first argument is not a command, such as `server.ts` or
+/// `/app`.
 ///
 /// Source: nodejs/docker-node:docker-entrypoint.sh. Simplified: a shell script is always a command.
-fn goes_to_node(program: &Program, container: &Container, first: &str) -> bool {
+fn entrypoint_prepends_node(program: &Program, container: &Container, first: &str) -> bool {
     let Container { image, env, volume_mounts, .. } = container;
-    if !program.is(Model::Node) || first.starts_with('-') || is_no_name(first) {
+    if !program.is(ProgramModel::Node) || first.starts_with('-') || is_invalid_program_name(first) {
         return false;
     }
     if let Some((folder, _)) = first.rsplit_once('/') {
         return !PATH.contains(&folder) && !first.ends_with(".sh");
     }
-    // Somebody may have brought more commands.
+    // A custom `PATH` or a mount may provide more commands.
     let mut mounts = volume_mounts.iter();
-    let has_more = env.iter().any(|own| own.name == "PATH")
-        || mounts.any(|own| PATH.iter().any(|folder| lies_in(&own.mount_path, folder)));
-    let is_command = program.contents.as_ref().and_then(|own| own.has(tag(image), first));
+    let has_more = env.iter().any(|var| var.name == "PATH")
+        || mounts.any(|mount| PATH.iter().any(|folder| is_within_dir(&mount.mount_path, folder)));
+    let is_command =
+        program.contents.as_ref().and_then(|contents| contents.has_executable(tag(image), first));
     !has_more && is_command == Some(false)
 }
 
-/// Whether the first argument of a container is itself the program to run, for an image of which nothing is
-/// known. Else the image's own program gets it, as it gets most paths into volumes.
-fn names_program(container: &Container, first: &str) -> bool {
+/// For an unknown image, whether the first argument is the executable rather than an argument to the
+/// entrypoint. Most paths in volumes count as arguments.
+fn is_executable_arg(container: &Container, first: &str) -> bool {
     let Some((folder, _)) = first.rsplit_once('/').filter(|_| first.starts_with('/')) else {
         return ["sh", "bash", "sleep", "tail"].contains(&first);
     };
-    let mut mounts = container.volume_mounts.iter().map(|own| own.mount_path.as_str());
-    let is_brought = mounts.any(|own| lies_in(first, own) || lies_in(own, first));
-    let is_data = is_brought || DATA.split(' ').any(|own| first.ends_with(own));
+    let mut mounts = container.volume_mounts.iter().map(|mount| mount.mount_path.as_str());
+    let is_mounted = mounts.any(|mount| is_within_dir(first, mount) || is_within_dir(mount, first));
+    let is_data =
+        is_mounted || DATA_FILE_EXTENSIONS.split(' ').any(|extension| first.ends_with(extension));
     PATH.contains(&folder) || first.ends_with(".sh") || !is_data
 }
 
-/// Whether the first argument of a container is no option and no program, but a word for the program of its
-/// image, such as the path of a file.
+/// Whether the first argument is an operand, such as a file path, rather than an option or an executable.
 #[must_use]
-pub fn is_told_file(catalog: &Catalog, container: &Container) -> bool {
-    let first = container.args.first().filter(|own| !own.starts_with('-'));
-    let is_run = || command(catalog, container).is_some_and(|words| words.first() == first);
+pub fn first_arg_is_operand(catalog: &Catalog, container: &Container) -> bool {
+    let first = container.args.first().filter(|arg| !arg.starts_with('-'));
+    let is_run =
+        || effective_command(catalog, container).is_some_and(|words| words.first() == first);
     container.command.is_empty() && first.is_some() && !is_run()
 }
 
-/// The whole command of a container; none when only its image knows it.
-pub(super) fn command(catalog: &Catalog, container: &Container) -> Option<Vec<Str>> {
+/// The full command line of a container, or `None` if it depends on an unknown entrypoint.
+pub(super) fn effective_command(catalog: &Catalog, container: &Container) -> Option<Vec<Str>> {
     let Container { image, command, args, .. } = container;
     if !command.is_empty() {
         return Some(command.iter().chain(args).cloned().collect());
     }
     let program = catalog.mirrored(image);
-    let has_prompt = program.runs == Some(Runs::Prompt);
+    let has_prompt = program.runs == Some(DefaultBehavior::Prompt);
     let is_copy = |name: &str| name.ends_with("/stress");
     match args.first() {
-        // Where the image has a program of its own, these are only its arguments.
+        // The image has its own entrypoint, which receives these arguments.
         Some(_)
-            if program.is(Model::Stress) && image.split(['@', ':']).next().is_some_and(is_copy) =>
+            if program.is(ProgramModel::Stress)
+                && image.split(['@', ':']).next().is_some_and(is_copy) =>
         {
             Some(std::iter::once(Str::from("stress")).chain(args.iter().cloned()).collect())
         }
         Some(first) => {
-            if goes_to_node(program, container, first) {
+            if entrypoint_prepends_node(program, container, first) {
                 return Some(
                     std::iter::once(Str::from("node")).chain(args.iter().cloned()).collect(),
                 );
             }
-            if let Some(prefix) = leads(program, first) {
+            if let Some(prefix) = entrypoint_prefix(program, first) {
                 return Some(prefix.iter().map(Str::from).chain(args.iter().cloned()).collect());
             }
             let passes = has_prompt || program.entrypoint.is_some();
-            let is_bare = program.entrypoint == Some(Entrypoint::Absent);
-            let is_program = !first.starts_with('-') || is_bare;
-            (names_program(container, first) || passes && is_program).then(|| args.clone())
+            let has_no_entrypoint = program.entrypoint == Some(Entrypoint::Absent);
+            let is_program = !first.starts_with('-') || has_no_entrypoint;
+            (is_executable_arg(container, first) || passes && is_program).then(|| args.clone())
         }
-        None if has_nothing(program, image) => Some(vec![Str::from("")]),
-        None if has_prompt && !has_server(program, image) => Some(vec![Str::from("sh")]),
+        None if has_no_default_command(program, image) => Some(vec![Str::from("")]),
+        None if has_prompt && !has_server_tag(program, image) => Some(vec![Str::from("sh")]),
         None => None,
     }
 }
 
-/// Whether the arguments of an image go to a script of its own.
-pub(super) fn has_entry(catalog: &Catalog, container: &Container) -> bool {
+pub(super) fn has_entrypoint_script(catalog: &Catalog, container: &Container) -> bool {
     catalog.mirrored(&container.image).entrypoint == Some(Entrypoint::Script)
 }
 
-/// Programs of official images that serve until somebody ends them.
-const SERVING: &str =
+/// Long-running servers in official images.
+const SERVER_EXECUTABLES: &str =
     "caddy httpd-foreground mariadbd memcached mongod mysqld nginx postgres redis-server";
 
-/// Whether a container surely runs the server that its official image is there for.
+/// Whether the container is known to run its official image's main server.
 #[must_use]
 pub fn is_server(catalog: &Catalog, container: &Container) -> bool {
     let Container { image, command, args, .. } = container;
     let entry = catalog.mirrored(image);
     let has_server =
-        matches!(entry.runs, Some(Runs::Server | Runs::ServerOrJob)) || has_server(entry, image);
+        matches!(entry.runs, Some(DefaultBehavior::Server | DefaultBehavior::ServerOrJob))
+            || has_server_tag(entry, image);
     let first = command.iter().chain(args).next();
-    let program = first.map(|own| own.rsplit('/').next().unwrap_or(own));
-    let is_told = |own: &str| own.starts_with('-') || leads(entry, own).is_some();
+    let program = first.map(|arg| arg.rsplit('/').next().unwrap_or(arg));
+    let is_server_arg = |arg: &str| arg.starts_with('-') || entrypoint_prefix(entry, arg).is_some();
     has_server
-        && !is_namesake(catalog, container)
-        && program.is_none_or(|own| command.is_empty() && is_told(own) || is_in(SERVING, own))
+        && !is_private_lookalike(catalog, container)
+        && program.is_none_or(|arg| {
+            command.is_empty() && is_server_arg(arg) || contains_word(SERVER_EXECUTABLES, arg)
+        })
 }
 
-/// Whether the program of a container serves until somebody ends it, by its image or its manifest.
+/// Whether the image or manifest indicates a long-running server.
 #[must_use]
-pub fn serves(catalog: &Catalog, container: &Container) -> bool {
+pub fn is_long_running(catalog: &Catalog, container: &Container) -> bool {
     let probed = container.readiness_probe.is_some() || container.liveness_probe.is_some();
     let program = catalog.mirrored(&container.image);
-    let is_server = program.runs == Some(Runs::Server) || has_server(program, &container.image);
+    let is_server =
+        program.runs == Some(DefaultBehavior::Server) || has_server_tag(program, &container.image);
     !container.ports.is_empty() || probed || is_server
 }
 
-/// Whether a container is wanted to run for ever: whatever ends is started again.
-pub(super) fn is_to_stay(spec: &PodSpec, index: ContainerIndex) -> bool {
-    let sidecar = index.of(spec).is_some_and(|own| own.restart_policy.is_some());
+pub(super) fn is_always_restarted(spec: &PodSpec, index: ContainerIndex) -> bool {
+    let sidecar = index.of(spec).is_some_and(|container| container.restart_policy.is_some());
     sidecar || !index.is_init(spec) && spec.restart_policy == RestartPolicy::Always
 }
 
-/// Whether a container's standard input has no end: somebody may type, or a terminal waits for it.
+/// Whether `stdin` or `tty` keeps the container's standard input open.
 pub(super) fn has_stdin(spec: &PodSpec, index: ContainerIndex) -> bool {
-    let place = usize::from(index.0);
-    let (list, place) = match place.checked_sub(spec.init_containers.len()) {
-        None => ("initContainers", place),
+    let position = usize::from(index.0);
+    let (list, position) = match position.checked_sub(spec.init_containers.len()) {
+        None => ("initContainers", position),
         Some(rest) => ("containers", rest),
     };
-    let container = spec.rest.get(list).and_then(|all| all.get(place));
-    let says = |field: &str| container.and_then(|own| own.get(field)?.as_bool()) == Some(true);
-    says("stdin") || says("tty")
+    let container = spec.rest.get(list).and_then(|all| all.get(position));
+    let is_enabled =
+        |field: &str| container.and_then(|container| container.get(field)?.as_bool()) == Some(true);
+    is_enabled("stdin") || is_enabled("tty")
 }
 
 #[cfg(test)]
@@ -233,7 +239,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn node_gets_all_that_is_no_command() {
+    fn node_entrypoint_prepends_node_to_non_commands() {
         for (args, by_node) in [
             (["server.ts", "a"], true),
             (["server.js", "a"], true),
@@ -245,19 +251,21 @@ mod tests {
             (["/app/run.sh", "a"], false),
         ] {
             let json = serde_json::json!({"image": "node:24", "args": args});
-            let words =
-                command(Catalog::built_in(), &serde_json::from_value(json).expect("a container"));
-            let first = words.as_ref().and_then(|own| own.first()).map(Str::as_str);
+            let words = effective_command(
+                Catalog::built_in(),
+                &serde_json::from_value(json).expect("a container"),
+            );
+            let first = words.as_ref().and_then(|words| words.first()).map(Str::as_str);
             assert_eq!(first, Some(if by_node { "node" } else { args[0] }), "{args:?}");
         }
     }
 
     #[test]
-    fn some_servers_have_several_ports() {
-        let found = |image: &str, env: &str, value: &str| {
+    fn default_ports_are_unknown_when_env_overrides_them() {
+        let ports_with = |image: &str, env: &str, value: &str| {
             let env = serde_json::json!([{"name": env, "value": value}]);
             let json = serde_json::json!({"image": image, "env": env});
-            ports(Catalog::built_in(), &serde_json::from_value(json).expect("a container"))
+            known_ports(Catalog::built_in(), &serde_json::from_value(json).expect("a container"))
         };
         for (image, env, value, expected) in [
             ("jenkins/jenkins:lts", "A", "", Some(vec![8080, 50000])),
@@ -268,7 +276,7 @@ mod tests {
             ("zookeeper:3.9", "A", "", Some(vec![2181, 8080])),
             ("zookeeper:3.9", "ZOO_SERVERS", "server.1=a:2888:3888;2181", None),
         ] {
-            assert_eq!(found(image, env, value), expected, "{image} {env}");
+            assert_eq!(ports_with(image, env, value), expected, "{image} {env}");
         }
     }
 }

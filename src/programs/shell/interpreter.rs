@@ -1,182 +1,174 @@
 //! Interprets a script without running its programs, to find its duration and exit status.
 //!
-//! Where a test decides that nobody can answer, both ways are played. A way out with an error is a
-//! guard, and scripts are written to pass their guards; any other end is remembered beside the one
-//! that is reached.
+//! When a condition cannot be evaluated, both branches are explored. An error exit is treated as a guard that
+//! the script is expected to pass. Any other exit is recorded as an alternative outcome.
 
 use std::sync::Arc;
 
 use crate::api::Str;
 use crate::kernel::{OrderedMap, Span};
 
-use super::builtins::DEPTH_MAX;
+use super::builtins::MAX_DEPTH;
 use super::command_duration_models::Argument;
-use super::command_duration_models::is_in;
-use super::container_filesystem::Inside;
-use super::parser::{Command, Node};
-use super::script_stdout::Output;
-use super::stress_resource_usage::Load;
+use super::command_duration_models::contains_word;
+use super::container_filesystem::ContainerFs;
+use super::parser::{ShellNode, SimpleCommand};
+use super::script_stdout::CapturedOutput;
+use super::stress_resource_usage::StressLoad;
 use super::transcript::Recorder;
-use super::{Files, NOT_STARTED, Need, ServiceLookup};
+use super::{FileChanges, NOT_STARTED, ServiceDependency, ServiceLookup};
 
-/// How a script ends.
+/// How a script terminates.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Way {
+pub(super) enum Termination {
     Exits(i32),
     Never,
-    /// In a program that only its image knows.
+    /// The script reaches a program with unknown behavior.
     Unknown,
 }
 
-/// One end that a script can come to.
+/// A possible outcome of a script.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Reached {
+pub(super) struct PossibleExit {
     pub(super) after: Span,
-    pub(super) way: Way,
-    /// The value that leads there instead of elsewhere, if nobody knows it.
-    pub(super) by: Option<String>,
+    pub(super) termination: Termination,
+    /// The unknown value that selects this outcome, if any.
+    pub(super) depends_on: Option<String>,
 }
 
-/// What follows after a part of a script.
+/// The control flow after a statement.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Flow {
+pub(super) enum ShellFlow {
     Next,
-    /// Out of so many loops.
+    /// `break n`.
     Break(u32),
-    /// On with the next round, out of so many loops but one.
+    /// `continue n`.
     Continue(u32),
     Return,
-    End(Way),
+    End(Termination),
 }
 
-/// Where a command stands.
+/// The syntactic position of a command.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Place {
-    /// Nothing follows it.
+pub(super) struct CommandPosition {
+    /// Whether this is the last command of the script.
     pub(super) last: bool,
-    /// Its result is asked for, so that a failure ends nothing.
-    pub(super) asked: bool,
+    /// Whether the exit status is tested, so that `set -e` does not apply.
+    pub(super) is_condition: bool,
 }
 
 /// What SIGTERM does to a script that has a `trap` for it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Trap {
-    /// The script ends with this code.
+    /// The script exits with this code.
     Exits(i32),
-    /// It goes on.
-    GoesOn,
+    Continues,
 }
 
-/// What a script has `set`.
+/// Options enabled with `set`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Options {
-    /// `-e`: a failure ends it.
-    pub(super) strict: bool,
-    /// `-u`: a variable without a value ends it.
-    pub(super) needs_values: bool,
-    /// `-o pipefail`: a pipe fails with any of its commands.
+pub(super) struct ShellOptions {
+    /// `-e`: exit when a command fails.
+    pub(super) errexit: bool,
+    /// `-u`: exit on an unset variable.
+    pub(super) nounset: bool,
+    /// `-o pipefail`: a pipeline fails if any of its commands fails.
     pub(super) pipefail: bool,
 }
 
-/// Something that runs in the background.
 #[derive(Clone, Debug)]
-pub(super) struct Job {
-    /// What `$!` says of it.
-    pub(super) number: usize,
-    pub(super) reached: Reached,
+pub(super) struct BackgroundJob {
+    /// The value of `$!`.
+    pub(super) pid: usize,
+    pub(super) exit: PossibleExit,
 }
 
-/// A script while it is played.
+/// The state of a script during interpretation.
 #[derive(Clone)]
-pub(super) struct Play<'s> {
-    /// Whether a Service can be found, or answers.
-    pub(super) sight: ServiceLookup<'s>,
-    /// The container; none when nothing is known of it.
-    pub(super) inside: Option<Inside<'s>>,
-    /// It runs beside the container's own program, as probes and hooks do.
-    pub(super) is_beside: bool,
-    /// Whether the program is there with which it begins.
+pub(super) struct Interpreter<'s> {
+    /// Checks whether a Service resolves or responds.
+    pub(super) lookup: ServiceLookup<'s>,
+    /// The container's file system, if known.
+    pub(super) fs: Option<ContainerFs<'s>>,
+    /// Whether the script runs alongside the main process, as probes and hooks do.
+    pub(super) is_exec: bool,
+    /// Whether the initial executable exists.
     pub(super) starts: bool,
     pub(super) stdin: bool,
-    /// What it has left for the kubelet to read.
-    pub(super) last_words: Option<Str>,
-    /// What it has printed; none when nobody reads it.
-    pub(super) output: Option<Output>,
-    /// Gets what it prints and writes; none unless a client asks.
+    pub(super) termination_message: Option<Str>,
+    /// Captured output, or `None` if it is not needed.
+    pub(super) output: Option<CapturedOutput>,
+    /// Records output and file writes. Only set when a client requests them.
     pub(super) recorder: Option<&'s Recorder<'s>>,
-    /// How many enclosing parts may not run, or not at this time.
+    /// The number of enclosing blocks whose execution or timing is uncertain.
     pub(super) forks: u32,
     pub(super) elapsed: Span,
-    /// The result of the last command, if it is known.
+    /// The exit status of the last command, if known.
     pub(super) status: Option<i32>,
-    /// Values that are known; none for those that are not.
+    /// Shell variables. Unknown values are `None`.
     pub(super) variables: OrderedMap<String, Option<String>>,
-    /// Any other variable may be there as well.
+    /// Whether variables that are not in `variables` may be set.
     pub(super) has_more: bool,
-    /// The variables of Services are among them.
+    /// Whether `variables` includes the Service link variables.
     pub(super) has_links: bool,
-    /// The pod's own.
     pub(super) namespace: String,
-    /// How often a variable got another value.
+    /// The number of variable changes so far.
     pub(super) changes: u32,
-    pub(super) files: Files,
-    /// Ends that a test would lead to that nobody can answer.
-    pub(super) others: Vec<Reached>,
-    /// When a Service was first asked for in vain.
-    pub(super) in_vain: Option<Span>,
-    pub(super) asks: Option<Need>,
+    pub(super) files: FileChanges,
+    /// Outcomes of branches whose condition could not be evaluated.
+    pub(super) alternative_exits: Vec<PossibleExit>,
+    /// The time of the first failed attempt to reach a Service.
+    pub(super) first_failed_lookup: Option<Span>,
+    pub(super) missing_service: Option<ServiceDependency>,
     pub(super) trap: Option<Trap>,
-    /// When something was started that can listen on a port.
-    pub(super) serves: Option<Span>,
-    /// The ports of all that listens; none for one that is not known.
+    /// When the first process that can listen on a port started.
+    pub(super) listens_after: Option<Span>,
+    /// Listening ports. Unknown ports are `None`.
     pub(super) ports: Vec<Option<i32>>,
-    /// What a load generator in it takes.
-    pub(super) load: Load,
-    /// The longest single command that the script waited for; a `trap` waits for it, too.
+    /// The resource usage of a load generator in the script.
+    pub(super) load: StressLoad,
+    /// The duration of the longest foreground command, which delays a `trap` handler.
     pub(super) longest: Span,
-    pub(super) functions: OrderedMap<String, Arc<Node>>,
-    /// Ends of what runs in the background.
-    pub(super) jobs: Vec<Job>,
-    /// How many were started.
-    pub(super) started: usize,
-    pub(super) options: Options,
-    /// How it ends was given up, or depends on a value that is not known.
-    pub(super) unsure: bool,
-    /// The code that it ends with does.
-    pub(super) unsure_code: bool,
-    /// The last result is not known, but a good one is most probable.
-    pub(super) guessed: bool,
-    /// The value that the last command was given and nobody knows, as the script has it.
-    pub(super) blank: Option<String>,
-    /// A value is missing without which the script says that it cannot go on.
-    pub(super) is_broken: bool,
-    /// It has changed its folder.
-    pub(super) has_moved: bool,
-    /// The program whose result the last one is, if nobody can tell it.
-    pub(super) teller: Option<String>,
+    pub(super) functions: OrderedMap<String, Arc<ShellNode>>,
+    pub(super) jobs: Vec<BackgroundJob>,
+    pub(super) jobs_started: usize,
+    pub(super) options: ShellOptions,
+    /// Whether interpretation hit a limit or the outcome depends on an unknown value.
+    pub(super) uncertain: bool,
+    /// Whether the exit code depends on an unknown value.
+    pub(super) uncertain_code: bool,
+    /// Whether the last status is unknown but probably zero.
+    pub(super) assumes_success: bool,
+    /// The source text of an unknown value in the last command.
+    pub(super) unknown_value: Option<String>,
+    /// Whether a required variable was unset, which aborts the script.
+    pub(super) expansion_failed: bool,
+    pub(super) changed_dir: bool,
+    /// The program that produced the last status, if that status is unknown.
+    pub(super) unknown_command: Option<String>,
     pub(super) steps: u32,
     pub(super) depth: u32,
 }
 
-/// What only a shell understands, so that no program has such a name.
-const GRAMMAR: &str = "! . break case continue eval exec exit export for if local return set shift source trap \
+/// Keywords and builtins that do not exist as executables.
+const SHELL_KEYWORDS: &str = "! . break case continue eval exec exit export for if local return set shift source trap \
     unset until while { (";
 
-/// How a shell ends that misses a value. Source: busybox ash; bash says 127, dash 2.
-const NO_VALUE: i32 = 2;
+/// Source: BusyBox ash. bash uses 127 and dash 2.
+const UNSET_VARIABLE_EXIT_CODE: i32 = 2;
 
-/// So many commands are played; what goes on after them goes on for ever.
-pub(super) const STEPS_MAX: u32 = 1500;
+/// A script that runs more commands than this is assumed to run forever.
+pub(super) const MAX_STEPS: u32 = 1500;
 
-impl<'s> Play<'s> {
-    pub(super) fn new(sight: ServiceLookup<'s>, stdin: bool) -> Self {
-        Play {
-            sight,
-            inside: None,
-            is_beside: false,
+impl<'s> Interpreter<'s> {
+    pub(super) fn new(lookup: ServiceLookup<'s>, stdin: bool) -> Self {
+        Interpreter {
+            lookup,
+            fs: None,
+            is_exec: false,
             starts: true,
             stdin,
-            last_words: None,
+            termination_message: None,
             output: None,
             recorder: None,
             forks: 0,
@@ -187,282 +179,303 @@ impl<'s> Play<'s> {
             has_links: false,
             namespace: String::new(),
             changes: 0,
-            files: Files::default(),
-            others: Vec::new(),
-            in_vain: None,
-            asks: None,
+            files: FileChanges::default(),
+            alternative_exits: Vec::new(),
+            first_failed_lookup: None,
+            missing_service: None,
             trap: None,
-            serves: None,
+            listens_after: None,
             ports: Vec::new(),
-            load: Load::default(),
+            load: StressLoad::default(),
             longest: Span::ZERO,
             functions: OrderedMap::new(),
             jobs: Vec::new(),
-            started: 0,
-            options: Options::default(),
-            unsure: false,
-            unsure_code: false,
-            guessed: false,
-            blank: None,
-            is_broken: false,
-            has_moved: false,
-            teller: None,
+            jobs_started: 0,
+            options: ShellOptions::default(),
+            uncertain: false,
+            uncertain_code: false,
+            assumes_success: false,
+            unknown_value: None,
+            expansion_failed: false,
+            changed_dir: false,
+            unknown_command: None,
             steps: 0,
             depth: 0,
         }
     }
 
-    /// Plays one command to its end.
-    pub(super) fn whole(&mut self, words: &[Argument]) -> Way {
-        // No shell is there yet that would know what these words mean.
+    pub(super) fn run_to_completion(&mut self, words: &[Argument]) -> Termination {
+        // The runtime executes the command directly, without a shell.
         if let Some(Some(name)) = words.first()
-            && (is_in(GRAMMAR, name) || self.lacks(name))
+            && (contains_word(SHELL_KEYWORDS, name) || self.is_program_missing(name))
         {
             self.starts = false;
-            return Way::Exits(NOT_STARTED);
+            return Termination::Exits(NOT_STARTED);
         }
-        let flow = self.program(words, Place { last: true, asked: false });
-        self.way(flow)
+        let flow = self.run_command(words, CommandPosition { last: true, is_condition: false });
+        self.resolve_termination(flow)
     }
 
-    pub(super) fn way(&self, flow: Flow) -> Way {
-        if let Flow::End(way) = flow { way } else { Way::Exits(self.status.unwrap_or(0)) }
+    pub(super) fn resolve_termination(&self, flow: ShellFlow) -> Termination {
+        if let ShellFlow::End(termination) = flow {
+            termination
+        } else {
+            Termination::Exits(self.status.unwrap_or(0))
+        }
     }
 
-    /// A variable gets a value.
-    pub(super) fn put(&mut self, name: &str, value: Argument) {
+    pub(super) fn set_variable(&mut self, name: &str, value: Argument) {
         if self.variables.get(name) != Some(&value) {
             self.changes += 1;
             self.variables.insert(name.to_owned(), value);
         }
     }
 
-    pub(super) fn node(&mut self, node: &Node, place: Place) -> Flow {
-        if self.depth > DEPTH_MAX {
-            self.unsure = true;
-            return self.unknown(place);
+    pub(super) fn run_node(&mut self, node: &ShellNode, position: CommandPosition) -> ShellFlow {
+        if self.depth > MAX_DEPTH {
+            self.uncertain = true;
+            return self.run_unknown_program(position);
         }
         self.depth += 1;
-        let flow = self.one(node, place);
+        let flow = self.dispatch_node(node, position);
         self.depth -= 1;
         flow
     }
 
-    fn one(&mut self, node: &Node, place: Place) -> Flow {
+    fn dispatch_node(&mut self, node: &ShellNode, position: CommandPosition) -> ShellFlow {
         match node {
-            Node::Command(command) => self.command(command, place),
-            Node::Test(words) => {
-                self.forget();
+            ShellNode::SimpleCommand(command) => self.run_simple_command(command, position),
+            ShellNode::Test(words) => {
+                self.clear_unknown_inputs();
                 let words: Vec<Argument> = words.iter().map(|word| self.expand(word)).collect();
-                self.status = self.test(&words);
-                self.checked(place)
+                self.status = self.eval_test(&words);
+                self.apply_errexit(position)
             }
-            Node::Sum(sum) => {
-                self.forget();
-                self.status = self.sum(sum).map(|value| i32::from(value == 0));
-                self.checked(place)
+            ShellNode::Arithmetic(expr) => {
+                self.clear_unknown_inputs();
+                self.status = self.eval_arithmetic(expr).map(|value| i32::from(value == 0));
+                self.apply_errexit(position)
             }
-            Node::List(nodes) => self.list(nodes, place),
-            Node::Chain(first, rest) => self.chain(first, rest, place),
-            Node::Not(node) => {
-                let flow = self.node(node, Place { last: false, asked: true });
+            ShellNode::List(nodes) => self.run_list(nodes, position),
+            ShellNode::Chain(first, rest) => self.run_and_or(first, rest, position),
+            ShellNode::Not(node) => {
+                let flow = self.run_node(node, CommandPosition { last: false, is_condition: true });
                 self.status = self.status.map(|code| i32::from(code == 0));
                 flow
             }
-            Node::Pipe(nodes) => self.pipe(nodes, place),
-            Node::Background(node) => self.background(node),
-            Node::Subshell(node) => self.apart(place, |play| play.node(node, place)),
-            Node::Redirected(node) => {
+            ShellNode::Pipe(nodes) => self.run_pipeline(nodes, position),
+            ShellNode::Background(node) => self.run_in_background(node),
+            ShellNode::Subshell(node) => {
+                self.run_in_subshell(position, |shell| shell.run_node(node, position))
+            }
+            ShellNode::Redirected(node) => {
                 self.print_unknown();
                 self.record_change("/");
-                self.unheard(|play| play.node(node, place))
+                self.run_uncaptured(|shell| shell.run_node(node, position))
             }
-            Node::If(parts) => {
-                let flow = self.node(&parts.0, Place { last: false, asked: true });
-                if flow != Flow::Next {
+            ShellNode::If(parts) => {
+                let flow =
+                    self.run_node(&parts.0, CommandPosition { last: false, is_condition: true });
+                if flow != ShellFlow::Next {
                     return flow;
                 }
-                let otherwise = |play: &mut Self| {
-                    play.status = Some(0);
-                    play.node(&parts.2, place)
+                let otherwise = |shell: &mut Self| {
+                    shell.status = Some(0);
+                    shell.run_node(&parts.2, position)
                 };
-                self.branch(|play| play.node(&parts.1, place), otherwise)
+                self.branch_on_status(|shell| shell.run_node(&parts.1, position), otherwise)
             }
-            Node::While { until, both, step } => {
-                self.repeat(*until, (both, step.as_deref()), place)
+            ShellNode::While { until, parts, step } => {
+                self.run_loop(*until, (parts, step.as_deref()), position)
             }
-            Node::For { name, of, body } => {
-                self.each(name, of, (body, Place { last: false, ..place }))
+            ShellNode::For { name, words, body } => {
+                self.run_for_each(name, words, (body, CommandPosition { last: false, ..position }))
             }
-            Node::Case { word, arms } => {
+            ShellNode::Case { word, arms } => {
                 let value = self.expand(word);
-                self.case(&value, arms, place)
+                self.run_case(&value, arms, position)
             }
-            Node::Function { name, body } => {
+            ShellNode::Function { name, body } => {
                 self.functions.insert(name.clone(), Arc::clone(body));
                 self.status = Some(0);
-                Flow::Next
+                ShellFlow::Next
             }
         }
     }
 
-    /// `one && other || third`.
-    fn chain(&mut self, first: &Node, rest: &[(bool, Node)], place: Place) -> Flow {
-        // What follows only a failure leaves the command before it the last one.
+    /// Runs a list such as `a && b || c`.
+    fn run_and_or(
+        &mut self,
+        first: &ShellNode,
+        rest: &[(bool, ShellNode)],
+        position: CommandPosition,
+    ) -> ShellFlow {
+        // A command followed only by `||` alternatives still counts as the last one.
         let last_and = rest.iter().rposition(|(and, _)| *and);
-        let place_of = |before: usize| Place {
-            last: place.last && last_and.is_none_or(|last| last < before),
-            asked: place.asked || before < rest.len(),
+        let position_at = |before: usize| CommandPosition {
+            last: position.last && last_and.is_none_or(|last| last < before),
+            is_condition: position.is_condition || before < rest.len(),
         };
-        let mut flow = self.node(first, place_of(0));
+        let mut flow = self.run_node(first, position_at(0));
         for (before, (and, node)) in rest.iter().enumerate() {
-            if flow != Flow::Next {
+            if flow != ShellFlow::Next {
                 return flow;
             }
-            let here = place_of(before + 1);
-            if *and && std::mem::take(&mut self.guessed) && self.status.is_none() {
+            let current = position_at(before + 1);
+            if *and && std::mem::take(&mut self.assumes_success) && self.status.is_none() {
                 self.status = Some(0);
             }
             flow = if *and {
-                self.branch(|play| play.node(node, here), |_| Flow::Next)
+                self.branch_on_status(|shell| shell.run_node(node, current), |_| ShellFlow::Next)
             } else {
-                self.branch(|_| Flow::Next, |play| play.node(node, here))
+                self.branch_on_status(|_| ShellFlow::Next, |shell| shell.run_node(node, current))
             };
         }
         flow
     }
 
-    fn list(&mut self, nodes: &[Node], place: Place) -> Flow {
-        for (number, node) in nodes.iter().enumerate() {
-            let last = place.last && number + 1 == nodes.len();
-            let flow = self.node(node, Place { last, ..place });
-            if flow != Flow::Next {
+    fn run_list(&mut self, nodes: &[ShellNode], position: CommandPosition) -> ShellFlow {
+        for (index, node) in nodes.iter().enumerate() {
+            let last = position.last && index + 1 == nodes.len();
+            let flow = self.run_node(node, CommandPosition { last, ..position });
+            if flow != ShellFlow::Next {
                 return flow;
             }
         }
-        Flow::Next
+        ShellFlow::Next
     }
 
-    /// Goes the way that the last result tells, or both when it tells nothing.
-    pub(super) fn branch(
+    /// Runs the branch selected by the last status, or both branches if it is unknown.
+    pub(super) fn branch_on_status(
         &mut self,
-        yes: impl FnOnce(&mut Self) -> Flow,
-        no: impl FnOnce(&mut Self) -> Flow,
-    ) -> Flow {
+        on_success: impl FnOnce(&mut Self) -> ShellFlow,
+        on_failure: impl FnOnce(&mut Self) -> ShellFlow,
+    ) -> ShellFlow {
         match self.status {
-            Some(0) => return yes(self),
-            Some(_) => return no(self),
+            Some(0) => return on_success(self),
+            Some(_) => return on_failure(self),
             None => {}
         }
-        let by = self.blank.clone().filter(|_| !self.guessed);
-        let teller = self.teller.clone();
+        let depends_on = self.unknown_value.clone().filter(|_| !self.assumes_success);
+        let unknown_command = self.unknown_command.clone();
         self.forks += 1;
         let mut other = self.clone();
-        let known = self.others.len();
-        let one = yes(self);
-        // Both ways count, or a script that forks at each step would never be through.
+        let shared = self.alternative_exits.len();
+        let then_flow = on_success(self);
+        // Both branches share the step budget, to bound scripts that branch at every step.
         other.steps = self.steps;
-        let two = no(&mut other);
+        let else_flow = on_failure(&mut other);
         self.steps = other.steps;
         self.forks -= 1;
         other.forks = self.forks;
-        let unsure = self.unsure || other.unsure;
-        (self.unsure, other.unsure) = (unsure, unsure);
-        let more = other.others.split_off(known.min(other.others.len()));
-        self.others.extend(more);
-        let are_alike = one == two;
-        match (one, two) {
-            (Flow::End(way), flow) => {
-                self.remember(way, self.elapsed, by);
-                other.others = std::mem::take(&mut self.others);
+        let uncertain = self.uncertain || other.uncertain;
+        (self.uncertain, other.uncertain) = (uncertain, uncertain);
+        let more = other.alternative_exits.split_off(shared.min(other.alternative_exits.len()));
+        self.alternative_exits.extend(more);
+        let same_flow = then_flow == else_flow;
+        match (then_flow, else_flow) {
+            (ShellFlow::End(termination), flow) => {
+                self.record_alternative_exit(termination, self.elapsed, depends_on);
+                other.alternative_exits = std::mem::take(&mut self.alternative_exits);
                 *self = other;
                 flow
             }
-            (flow, Flow::End(way)) => {
-                self.remember(way, other.elapsed, by);
+            (flow, ShellFlow::End(termination)) => {
+                self.record_alternative_exit(termination, other.elapsed, depends_on);
                 flow
             }
-            (Flow::Next, flow) | (flow, _) => {
+            (ShellFlow::Next, flow) | (flow, _) => {
                 let changed = |(name, value): (&String, &Option<String>)| {
                     (self.variables.get(name) != Some(value)).then(|| name.clone())
                 };
                 let changed: Vec<String> = other.variables.iter().filter_map(changed).collect();
-                changed.iter().for_each(|name| self.put(name, None));
+                changed.iter().for_each(|name| self.set_variable(name, None));
                 self.elapsed = self.elapsed.max(other.elapsed);
-                self.join_output(other.output.take(), are_alike);
+                self.merge_branch_output(other.output.take(), same_flow);
                 if self.status != other.status || self.status.is_none() {
                     self.status = None;
-                    self.guessed |= other.guessed;
-                    (self.blank, self.teller) = (by, teller);
+                    self.assumes_success |= other.assumes_success;
+                    (self.unknown_value, self.unknown_command) = (depends_on, unknown_command);
                 }
                 flow
             }
         }
     }
 
-    /// One more end that the script can come to, `by` a value that nobody knows; the first of its
-    /// kind counts.
-    pub(super) fn remember(&mut self, way: Way, after: Span, by: Option<String>) {
-        if self.others.iter().all(|known| known.way != way || known.by.is_some() != by.is_some()) {
-            self.others.push(Reached { after, way, by });
+    /// Records a possible outcome, unless an equivalent one is already recorded.
+    pub(super) fn record_alternative_exit(
+        &mut self,
+        termination: Termination,
+        after: Span,
+        depends_on: Option<String>,
+    ) {
+        if self.alternative_exits.iter().all(|exit| {
+            exit.termination != termination || exit.depends_on.is_some() != depends_on.is_some()
+        }) {
+            self.alternative_exits.push(PossibleExit { after, termination, depends_on });
         }
     }
 
-    /// What the last command was given is of no interest any more.
-    fn forget(&mut self) {
-        (self.guessed, self.blank, self.teller) = (false, None, None);
+    /// Resets the tracking of unknown values before the next command.
+    fn clear_unknown_inputs(&mut self) {
+        (self.assumes_success, self.unknown_value, self.unknown_command) = (false, None, None);
     }
 
-    /// Whether nobody knows the last result, nor has reason to hope.
-    pub(super) const fn has_open_result(&self) -> bool {
-        self.status.is_none() && !self.guessed
+    /// Whether the last status is unknown and not assumed to be zero.
+    pub(super) const fn is_status_unknown(&self) -> bool {
+        self.status.is_none() && !self.assumes_success
     }
 
-    fn command(&mut self, command: &Command, place: Place) -> Flow {
+    fn run_simple_command(
+        &mut self,
+        command: &SimpleCommand,
+        position: CommandPosition,
+    ) -> ShellFlow {
         self.steps += 1;
-        self.forget();
-        for (name, value) in &command.sets {
+        self.clear_unknown_inputs();
+        for (name, value) in &command.assignments {
             let value = self.expand(value);
-            self.put(name, value);
+            self.set_variable(name, value);
         }
-        let mut has_last_word = false;
+        let mut writes_message = false;
         for file in &command.writes {
             if let Some(file) = self.expand(file) {
-                if self.is_nowhere(&file) {
-                    // The shell cannot make the file and does not run the command.
+                if self.cannot_create_file(&file) {
+                    // The redirection fails, so the command does not run.
                     self.status = Some(1);
-                    return self.checked(place);
+                    return self.apply_errexit(position);
                 }
-                has_last_word |= self.is_for_last_words(&file);
-                self.record_opening(command, &file);
-                self.files.change(file, self.elapsed, true);
+                writes_message |= self.is_termination_message_path(&file);
+                self.record_file_open(command, &file);
+                self.files.record_change(file, self.elapsed, true);
             } else {
                 self.record_change("/");
             }
         }
-        if command.words.is_empty() && !self.is_broken {
+        if command.words.is_empty() && !self.expansion_failed {
             self.status = Some(0);
-            return Flow::Next;
+            return ShellFlow::Next;
         }
         let mut words = Vec::new();
-        command.words.iter().for_each(|word| self.fields(word, &mut words));
-        if std::mem::take(&mut self.is_broken) {
-            self.status = Some(NO_VALUE);
-            return Flow::End(Way::Exits(NO_VALUE));
+        command.words.iter().for_each(|word| self.expand_fields(word, &mut words));
+        if std::mem::take(&mut self.expansion_failed) {
+            self.status = Some(UNSET_VARIABLE_EXIT_CODE);
+            return ShellFlow::End(Termination::Exits(UNSET_VARIABLE_EXIT_CODE));
         }
         if words.is_empty() {
             self.status = Some(0);
-            return Flow::Next;
+            return ShellFlow::Next;
         }
-        if has_last_word {
-            self.last_words = Some(super::termination_message::printed(&words));
+        if writes_message {
+            self.termination_message = Some(super::termination_message::from_command(&words));
         }
-        if self.is_heard(command) {
-            return self.heard(command.joins_errors, |play| play.program(&words, place));
+        if self.is_captured(command) {
+            return self
+                .run_captured(command.merges_stderr, |shell| shell.run_command(&words, position));
         }
-        let flow = self.redirect(command, &words, place);
+        let flow = self.run_redirected(command, &words, position);
         if words.len() == 1 && words[0].as_deref() == Some("exec") {
-            // From now on everything goes elsewhere.
+            // A bare `exec` redirects all later output.
             self.output = None;
         }
         flow

@@ -2,171 +2,187 @@
 //! programs open theirs only when configured to.
 
 use crate::Catalog;
-use crate::Model;
+use crate::ProgramModel;
 use crate::api::Container;
 use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::pod_probes::HttpGetAction;
 use crate::reference::{tag, version};
 
-const KEYCLOAK_FILES: &str = "/opt/keycloak/conf";
-/// Since this version it answers health checks on a port of their own, 9000.
-const KEYCLOAK_APART: (u32, u32) = (25, 0);
-const HEALTH: [&str; 2] = ["--health-enabled", "KC_HEALTH_ENABLED"];
+const KEYCLOAK_CONFIG_DIR: &str = "/opt/keycloak/conf";
+/// The first Keycloak version that serves health checks on management port 9000.
+const KEYCLOAK_MANAGEMENT_PORT_SINCE: (u32, u32) = (25, 0);
+const KEYCLOAK_HEALTH_SETTINGS: [&str; 2] = ["--health-enabled", "KC_HEALTH_ENABLED"];
 
-/// Settings with which Keycloak answers health checks on its usual port all the same: the first when it is
-/// `false`, the second when it is `true`; each as an option and as a variable.
+/// Settings that keep Keycloak's health checks on the main port: the first if `false`, the second if `true`.
+/// Each has an option and a variable form.
 /// Source: keycloak.org/observability/health, keycloak.org/docs/latest/upgrading (25.0.0).
-const TOGETHER: [&[&str]; 2] = [
+const KEYCLOAK_MAIN_PORT_SETTINGS: [&[&str]; 2] = [
     &["--http-management-health-enabled", "KC_HTTP_MANAGEMENT_HEALTH_ENABLED"],
     &["--legacy-observability-interface", "KC_LEGACY_OBSERVABILITY_INTERFACE"],
 ];
 
-/// Whether the program of a container answers health checks on `port`; none when that is no port for health
-/// checks of a well-known image.
+/// Whether the container serves health checks on `port`. `None` if it is not the health port of a well-known
+/// image.
 #[must_use]
-pub fn answers(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
+pub fn serves_health_checks(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
     let program =
-        Some(catalog.program(&container.image)).filter(|own| own.has_health_port(port))?;
-    let Some(switch) = program.health_switch.as_ref().filter(|own| i32::from(own.port) == port)
+        Some(catalog.program(&container.image)).filter(|program| program.has_health_port(port))?;
+    let Some(switch) =
+        program.health_switch.as_ref().filter(|switch| i32::from(switch.port) == port)
     else {
         return Some(true);
     };
-    if !switch.versions.has_tag_of(&container.image) {
+    if !switch.versions.matches_image(&container.image) {
         return Some(switch.otherwise_open);
     }
-    let told = |name: &String| said(container, name).is_some_and(|own| own != "false");
-    Some(may_say(container, &switch.directory) || switch.opened_by.iter().any(told))
+    let is_enabled =
+        |name: &String| setting_value(container, name).is_some_and(|value| value != "false");
+    Some(
+        may_have_external_config(container, &switch.directory)
+            || switch.opened_by.iter().any(is_enabled),
+    )
 }
 
-/// Options that open the entry point `traefik` of Traefik, port 8080: there are its ping, its dashboard and
-/// its metrics.
-const INNER: [&str; 4] =
+/// Options that open the `traefik` entry point on port 8080, which serves ping, the dashboard and metrics.
+const TRAEFIK_INTERNAL_OPTIONS: [&str; 4] =
     ["--api.insecure", "--metrics.prometheus", "--ping", "--providers.rest.insecure"];
 
-/// Whether MinIO, NATS or Traefik listens on a port that its manifest need not list, by its options; none for
-/// all other programs and ports, and when a file or a variable may decide it.
+/// Whether the options of MinIO, NATS or Traefik open `port`. `None` for other programs and ports, or if a
+/// file or variable may override the options.
 #[must_use]
-pub fn opens_by_options(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
-    let is_told = |names: &[&str]| names.iter().any(|own| said(container, own).is_some());
+pub fn is_port_opened_by_options(
+    catalog: &Catalog,
+    container: &Container,
+    port: i32,
+) -> Option<bool> {
+    let has_setting =
+        |names: &[&str]| names.iter().any(|option| setting_value(container, option).is_some());
     let is = |model| catalog.program(&container.image).is(model);
     match port {
-        9000 if is(Model::Minio) => {
-            let is_moved = is_told(&["--address", "MINIO_ADDRESS"]);
-            (serves_files(container) && !is_moved).then_some(true)
+        9000 if is(ProgramModel::Minio) => {
+            let is_moved = has_setting(&["--address", "MINIO_ADDRESS"]);
+            (is_minio_server(container) && !is_moved).then_some(true)
         }
         // Without an address the console takes any free port.
-        9001 if is(Model::Minio) => {
-            let is_moved = is_told(&["--address", "MINIO_ADDRESS"]);
-            let is_there = is_told(&["--console-address", "MINIO_CONSOLE_ADDRESS"]);
-            (serves_files(container) && !is_moved && !is_there).then_some(false)
+        9001 if is(ProgramModel::Minio) => {
+            let is_moved = has_setting(&["--address", "MINIO_ADDRESS"]);
+            let has_console = has_setting(&["--console-address", "MINIO_CONSOLE_ADDRESS"]);
+            (is_minio_server(container) && !is_moved && !has_console).then_some(false)
         }
-        // The first option takes the place of the image's own file, which opens it.
-        8222 if is(Model::Nats) => {
+        // Any option replaces the image's default configuration file, which opens this port.
+        8222 if is(ProgramModel::Nats) => {
             let first = container.command.iter().chain(&container.args).next()?;
             let is_server = first.starts_with('-') || first.ends_with("nats-server");
             let opens = ["-m", "-ms", "-c", "--http_port", "--https_port", "--config"];
-            (is_server && !is_told(&opens)).then_some(false)
+            (is_server && !has_setting(&opens)).then_some(false)
         }
-        8080 if is(Model::Traefik) => opens_inner(container),
+        8080 if is(ProgramModel::Traefik) => traefik_opens_internal_port(container),
         _ => None,
     }
 }
 
-/// Whether a container runs MinIO's server, and no file or variable tells it more than is read here.
+/// Whether the container runs the MinIO server with no external configuration.
 ///
 /// Source: minio/minio:cmd/globals.go `GlobalMinioDefaultPort`; min.io/docs/minio/linux/reference/
 /// minio-server/minio-server.html (`--console-address`).
-fn serves_files(container: &Container) -> bool {
+fn is_minio_server(container: &Container) -> bool {
     let mut words = container.command.iter().chain(&container.args);
-    words.any(|own| own.split_whitespace().any(|own| own == "server"))
-        && !may_say(container, "/etc")
+    words.any(|arg| arg.split_whitespace().any(|arg| arg == "server"))
+        && !may_have_external_config(container, "/etc")
 }
 
-/// Whether Traefik opens its entry point `traefik` at port 8080; none when a file, a variable or an option
-/// may move it.
+/// Whether the `traefik` entry point listens on port 8080. `None` if a file, variable or option may change
+/// the port.
 ///
 /// Source: traefik/traefik:pkg/config/static/static_config.go `SetEffectiveConfiguration`.
-fn opens_inner(container: &Container) -> Option<bool> {
+fn traefik_opens_internal_port(container: &Container) -> Option<bool> {
     let Container { image, command, args, env, .. } = container;
-    let is_silent = !may_say(container, "/etc/traefik")
-        && !env.iter().any(|own| own.name.starts_with("TRAEFIK_"));
-    if !is_silent || version(tag(image)) < (2, 0) {
+    let has_only_args = !may_have_external_config(container, "/etc/traefik")
+        && !env.iter().any(|var| var.name.starts_with("TRAEFIK_"));
+    if !has_only_args || version(tag(image)) < (2, 0) {
         return None;
     }
-    let words = command.iter().chain(args).flat_map(|own| own.split_whitespace());
+    let words = command.iter().chain(args).flat_map(|arg| arg.split_whitespace());
     let words: Vec<String> = words.map(str::to_lowercase).collect();
-    let names = |start: &str| words.iter().any(|own| own.starts_with(start));
-    let is_open = words.iter().any(|own| own.starts_with("--entrypoints") && own.contains('$'));
-    if is_open || names("--configfile") || names("--entrypoints.traefik") {
+    let has_prefix = |start: &str| words.iter().any(|arg| arg.starts_with(start));
+    let has_variable =
+        words.iter().any(|arg| arg.starts_with("--entrypoints") && arg.contains('$'));
+    if has_variable || has_prefix("--configfile") || has_prefix("--entrypoints.traefik") {
         return None;
     }
     let is_on = |name: &&str| {
-        let says =
-            |own: &String| own.strip_prefix(name).is_some_and(|it| ["", "=true"].contains(&it));
-        let is_elsewhere =
-            ["entrypoint", "manualrouting"].iter().any(|own| names(&format!("{name}.{own}")));
-        words.iter().any(says) && !is_elsewhere
+        let enables = |arg: &String| {
+            arg.strip_prefix(name).is_some_and(|value| ["", "=true"].contains(&value))
+        };
+        let is_elsewhere = ["entrypoint", "manualrouting"]
+            .iter()
+            .any(|option| has_prefix(&format!("{name}.{option}")));
+        words.iter().any(enables) && !is_elsewhere
     };
-    if INNER.iter().any(is_on) {
+    if TRAEFIK_INTERNAL_OPTIONS.iter().any(is_on) {
         return Some(true);
     }
-    (!INNER.iter().any(|own| names(own))).then_some(false)
+    (!TRAEFIK_INTERNAL_OPTIONS.iter().any(|option| has_prefix(option))).then_some(false)
 }
 
-/// Whether Traefik is asked for its ping at its inner port, where it has only other pages.
+/// Whether the request is for `/ping` on Traefik's internal port, which is open but has ping disabled.
 ///
 /// Source: doc.traefik.io/traefik/operations/ping.
-fn has_no_ping(container: &Container, get: &HttpGetAction) -> bool {
+fn is_traefik_ping_disabled(container: &Container, get: &HttpGetAction) -> bool {
     let mut words = container.command.iter().chain(&container.args);
     get.path == "/ping"
         && container.resolve_port(&get.port) == Some(8080)
-        && opens_inner(container) == Some(true)
-        && !words.any(|own| own.to_lowercase().contains("--ping"))
+        && traefik_opens_internal_port(container) == Some(true)
+        && !words.any(|arg| arg.to_lowercase().contains("--ping"))
 }
 
-/// Whether a health check goes to a port of Keycloak or Traefik that does not answer health checks: it gets a 404.
-pub(super) fn is_astray(catalog: &Catalog, container: &Container, get: &HttpGetAction) -> bool {
+/// Whether a health check targets a Keycloak or Traefik port that does not serve it.
+pub(super) fn health_check_returns_404(
+    catalog: &Catalog,
+    container: &Container,
+    get: &HttpGetAction,
+) -> bool {
     let program = catalog.program(&container.image);
-    if program.is(Model::Traefik) && has_no_ping(container, get) {
+    if program.is(ProgramModel::Traefik) && is_traefik_ping_disabled(container, get) {
         return true;
     }
     let port = container.resolve_port(&get.port).unwrap_or_default();
-    if !program.is(Model::Keycloak)
-        || !get.path.split('/').any(|own| own == "health")
+    if !program.is(ProgramModel::Keycloak)
+        || !get.path.split('/').any(|segment| segment == "health")
         || program.has_health_port(port)
-        || may_say(container, KEYCLOAK_FILES)
+        || may_have_external_config(container, KEYCLOAK_CONFIG_DIR)
     {
         return false;
     }
     let has = |names: &[&str], word: &str| {
-        names
-            .iter()
-            .any(|name| said(container, name).is_some_and(|own| own == word || own.is_empty()))
+        names.iter().any(|name| {
+            setting_value(container, name).is_some_and(|value| value == word || value.is_empty())
+        })
     };
-    let is_apart = version(tag(&container.image)) >= KEYCLOAK_APART
-        && !has(TOGETHER[0], "false")
-        && !has(TOGETHER[1], "true");
-    is_apart || !has(&HEALTH, "true")
+    let has_management_port = version(tag(&container.image)) >= KEYCLOAK_MANAGEMENT_PORT_SINCE
+        && !has(KEYCLOAK_MAIN_PORT_SETTINGS[0], "false")
+        && !has(KEYCLOAK_MAIN_PORT_SETTINGS[1], "true");
+    has_management_port || !has(&KEYCLOAK_HEALTH_SETTINGS, "true")
 }
 
-/// Whether `envFrom` or a file that is mounted in `folder` may tell a program more: neither is read here.
-fn may_say(container: &Container, folder: &str) -> bool {
+/// Whether `envFrom` or a mount under `folder` may configure the program. Neither is read here.
+fn may_have_external_config(container: &Container, folder: &str) -> bool {
     let mut mounts = container.volume_mounts.iter();
-    !container.env_from.is_empty() || mounts.any(|own| own.mount_path.starts_with(folder))
+    !container.env_from.is_empty() || mounts.any(|mount| mount.mount_path.starts_with(folder))
 }
 
-/// What a container is told by an option, `--name=value` or `--name value`, or by a variable; empty when
-/// nobody knows the value.
-pub(super) fn said<'a>(container: &'a Container, name: &str) -> Option<&'a str> {
+/// The value of an option (`--name=value` or `--name value`) or environment variable. Empty if the value is
+/// unknown.
+pub(super) fn setting_value<'a>(container: &'a Container, name: &str) -> Option<&'a str> {
     if !name.starts_with('-') {
-        // Of two variables with one name the last counts.
-        let own = container.env.iter().rev().find(|own| own.name == name)?;
+        // The last duplicate variable wins.
+        let var = container.env.iter().rev().find(|var| var.name == name)?;
         let is_known =
-            own.value_from.is_none() && own.value != REDACTED_VALUE && !own.value.contains("$(");
-        return Some(if is_known { own.value.as_str() } else { "" });
+            var.value_from.is_none() && var.value != REDACTED_VALUE && !var.value.contains("$(");
+        return Some(if is_known { var.value.as_str() } else { "" });
     }
     let all = container.command.iter().chain(&container.args);
-    let mut words = all.flat_map(|own| own.split_whitespace());
+    let mut words = all.flat_map(|arg| arg.split_whitespace());
     while let Some(word) = words.next() {
         match word.strip_prefix(name) {
             Some("") => return Some(words.next().unwrap_or_default()),
@@ -182,15 +198,15 @@ mod tests {
     use super::*;
     use serde_json::{Value, json};
 
-    fn container(image: &str, more: &Value) -> Container {
+    fn container(image: &str, extra: &Value) -> Container {
         let mut all = json!({"name": "c", "image": image});
-        let fields = more.as_object().expect("fields").clone();
+        let fields = extra.as_object().expect("fields").clone();
         all.as_object_mut().expect("fields").extend(fields);
         serde_json::from_value(all).expect("a container")
     }
 
     #[test]
-    fn the_options_of_a_server_open_ports_or_leave_them_shut() {
+    fn server_options_determine_open_ports() {
         for (image, args, port, open) in [
             ("minio/minio", json!(["server", "/data"]), 9000, Some(true)),
             ("minio/minio", json!(["server", "/data"]), 9001, Some(false)),
@@ -199,7 +215,7 @@ mod tests {
             ("nats:2.10", json!(["-js", "-m", "8222"]), 8222, None),
             ("nats:2.10", json!([]), 8222, None),
         ] {
-            let found = opens_by_options(
+            let found = is_port_opened_by_options(
                 Catalog::built_in(),
                 &container(image, &json!({"args": args})),
                 port,
@@ -209,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn some_ports_are_opened_when_somebody_says_so() {
+    fn health_ports_open_only_when_enabled() {
         let keycloak = "quay.io/keycloak/keycloak:26.0";
         let otel = "otel/opentelemetry-collector-contrib:0.120.0";
         let on = json!({"env": [{"name": "KC_HEALTH_ENABLED", "value": "true"}]});
@@ -217,7 +233,7 @@ mod tests {
         let other = json!({"env": [{"name": "KC_HEALTH_ENABLED",
             "valueFrom": {"configMapKeyRef": {"name": "m", "key": "k"}}}]});
         let file = json!({"volumeMounts": [{"name": "v", "mountPath": "/etc/otelcol-contrib"}]});
-        for (image, more, port, open) in [
+        for (image, extra, port, open) in [
             (keycloak, on.clone(), 9000, Some(true)),
             (keycloak, json!({"args": ["start", "--health-enabled=true"]}), 9000, Some(true)),
             (keycloak, json!({"args": ["start", "--metrics-enabled", "true"]}), 9000, Some(true)),
@@ -234,15 +250,15 @@ mod tests {
             ("shop/web", json!({}), 8081, None),
         ] {
             assert_eq!(
-                answers(Catalog::built_in(), &container(image, &more), port),
+                serves_health_checks(Catalog::built_in(), &container(image, &extra), port),
                 open,
-                "{image} {more} {port}"
+                "{image} {extra} {port}"
             );
         }
     }
 
     #[test]
-    fn traefik_opens_its_inner_port_for_its_ping() {
+    fn traefik_ping_opens_the_internal_port() {
         for (args, open) in [
             (json!(["--ping", "--entrypoints.web.address=:80"]), Some(true)),
             (json!(["--ping=true", "--ping.entryPoint=web"]), None),
@@ -251,50 +267,66 @@ mod tests {
             (json!(["--ping", "--entryPoints.traefik.address=:9000"]), None),
             (json!(["--providers.kubernetesingress"]), Some(false)),
         ] {
-            let own = container("traefik:v3.0", &json!({"args": args}));
-            assert_eq!(opens_by_options(Catalog::built_in(), &own, 8080), open, "{args}");
-            assert_eq!(opens_by_options(Catalog::built_in(), &own, 8081), None, "{args}");
+            let traefik = container("traefik:v3.0", &json!({"args": args}));
+            assert_eq!(
+                is_port_opened_by_options(Catalog::built_in(), &traefik, 8080),
+                open,
+                "{args}"
+            );
+            assert_eq!(
+                is_port_opened_by_options(Catalog::built_in(), &traefik, 8081),
+                None,
+                "{args}"
+            );
         }
         let other = container("nginx", &json!({"args": ["--ping"]}));
-        assert_eq!(opens_by_options(Catalog::built_in(), &other, 8080), None);
+        assert_eq!(is_port_opened_by_options(Catalog::built_in(), &other, 8080), None);
     }
 
     #[test]
-    fn traefik_has_no_ping_until_it_is_told() {
-        for (args, astray) in [
+    fn traefik_ping_returns_404_unless_enabled() {
+        for (args, expected) in [
             (json!(["--api.insecure=true"]), true),
             (json!(["--api.insecure=true", "--ping"]), false),
             (json!(["--api.insecure=true", "--entrypoints.traefik.address=:8080"]), false),
         ] {
             let get = serde_json::from_value(json!({"path": "/ping", "port": 8080}));
-            let own = container("traefik:v3.0", &json!({"args": args}));
+            let traefik = container("traefik:v3.0", &json!({"args": args}));
             assert_eq!(
-                is_astray(Catalog::built_in(), &own, &get.expect("a request")),
-                astray,
+                health_check_returns_404(Catalog::built_in(), &traefik, &get.expect("a request")),
+                expected,
                 "{args}"
             );
         }
     }
 
     #[test]
-    fn minio_answers_where_nobody_moves_it() {
+    fn minio_listens_on_9000_unless_overridden() {
         for (args, open) in [
             (json!(["server", "/data", "--console-address", ":9001"]), Some(true)),
             (json!(["server", "/data", "--address", ":9100"]), None),
         ] {
-            let own = container("minio/minio", &json!({"args": args}));
-            assert_eq!(opens_by_options(Catalog::built_in(), &own, 9000), open, "{args}");
-            assert_eq!(opens_by_options(Catalog::built_in(), &own, 9001), None, "{args}");
+            let minio = container("minio/minio", &json!({"args": args}));
+            assert_eq!(
+                is_port_opened_by_options(Catalog::built_in(), &minio, 9000),
+                open,
+                "{args}"
+            );
+            assert_eq!(
+                is_port_opened_by_options(Catalog::built_in(), &minio, 9001),
+                None,
+                "{args}"
+            );
         }
     }
 
     #[test]
-    fn keycloak_says_nothing_of_its_health_at_its_usual_port() {
+    fn keycloak_health_returns_404_on_the_main_port() {
         let on = json!({"env": [{"name": "KC_HEALTH_ENABLED", "value": "true"}]});
         let together = json!({"args": [
             "start", "--health-enabled=true", "--http-management-health-enabled=false",
         ]});
-        for (image, more, path, port, astray) in [
+        for (image, extra, path, port, expected) in [
             ("keycloak/keycloak:26.0", on.clone(), "/health/ready", 8080, true),
             ("keycloak/keycloak:26.0", on.clone(), "/health/ready", 9000, false),
             ("keycloak/keycloak:26.0", on.clone(), "/realms/master", 8080, false),
@@ -305,8 +337,9 @@ mod tests {
         ] {
             let get = serde_json::from_value(json!({"path": path, "port": port}));
             let get: HttpGetAction = get.expect("a request");
-            let found = is_astray(Catalog::built_in(), &container(image, &more), &get);
-            assert_eq!(found, astray, "{image} {more} {path} {port}");
+            let found =
+                health_check_returns_404(Catalog::built_in(), &container(image, &extra), &get);
+            assert_eq!(found, expected, "{image} {extra} {path} {port}");
         }
     }
 }

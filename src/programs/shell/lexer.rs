@@ -2,177 +2,191 @@
 //!
 //! Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html, 2.2 to 2.7.
 
-/// A piece of a word.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Part {
-    /// As it stands there.
+pub(super) enum WordPart {
+    /// Literal text.
     Text(String),
     /// `$NAME`, `${NAME}`, `${NAME:-default}`.
-    Variable { name: String, default: Option<Box<Fallback>> },
-    /// `${NAME#pattern}`, `${NAME%pattern}`, and the same with the sign twice.
-    Trimmed { name: String, pattern: Word, at_end: bool, longest: bool },
-    /// What a command prints: `$(…)`, `` `…` ``.
-    Printed(String),
+    Variable {
+        name: String,
+        default: Option<Box<Fallback>>,
+    },
+    /// `${NAME#pattern}`, `${NAME%pattern}`, and the `##` and `%%` forms.
+    Trimmed {
+        name: String,
+        pattern: ShellWord,
+        at_end: bool,
+        longest: bool,
+    },
+    /// `$(…)` or `` `…` ``.
+    CommandSubstitution(String),
     /// `$((…))`.
-    Sum(String),
-    /// Something that is not read.
-    Unread,
+    Arithmetic(String),
+    Unsupported,
 }
 
-/// What stands for a variable that has no value: `${NAME:-word}`, `${NAME-word}`, `${NAME:=word}`.
+/// The fallback for an unset variable: `${NAME:-word}`, `${NAME-word}`, `${NAME:=word}`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Fallback {
-    pub(super) word: Word,
-    /// An empty value counts as none.
+    pub(super) word: ShellWord,
+    /// Whether the fallback also applies to an empty value.
     pub(super) for_empty: bool,
-    /// The variable has this value from now on.
+    /// Whether the fallback is assigned to the variable.
     pub(super) assigns: bool,
-    /// The word is an error, and the script ends with it.
-    pub(super) ends: bool,
+    /// Whether the script exits with `word` as the error message.
+    pub(super) is_error: bool,
 }
 
 /// A word before its expansion.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Word {
-    pub(super) parts: Vec<Part>,
-    /// A part of it was quoted, so it is no keyword.
+pub(super) struct ShellWord {
+    pub(super) parts: Vec<WordPart>,
+    /// Whether any part is quoted. A quoted word is never a keyword.
     pub(super) quoted: bool,
 }
 
-/// A word or a sign of a script.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Token {
-    Word(Word),
+pub(super) enum ShellToken {
+    ShellWord(ShellWord),
     /// `;` (also for the end of a line), `;;`, `&`, `&&`, `|`, `||`, `(`, `)`.
-    Sign(&'static str),
-    /// A stream goes to this file; whether that is the standard output; whether it appends.
-    Into(Word, bool, bool),
-    /// `>&2`: the standard output goes where errors go.
-    ToErrors,
-    /// `2>&1`: errors go where the standard output goes.
-    JoinsErrors,
+    Operator(&'static str),
+    /// A redirection to a file: (target, is stdout, appends).
+    Redirect(ShellWord, bool, bool),
+    /// `>&2`.
+    StdoutToStderr,
+    /// `2>&1`.
+    StderrToStdout,
     /// `((…))`.
-    Sum(String),
+    Arithmetic(String),
 }
 
-impl Word {
-    /// The word, if it is plain text without quotes: a keyword, a sign, a simple name.
-    pub(super) fn plain(&self) -> Option<&str> {
+impl ShellWord {
+    /// The text of the word if it has no quotes or expansions.
+    pub(super) fn as_literal(&self) -> Option<&str> {
         match self.parts.as_slice() {
-            [Part::Text(text)] if !self.quoted => Some(text),
+            [WordPart::Text(text)] if !self.quoted => Some(text),
             _ => None,
         }
     }
 
-    fn push(&mut self, letter: char) {
-        if let Some(Part::Text(text)) = self.parts.last_mut() {
-            text.push(letter);
+    fn push(&mut self, ch: char) {
+        if let Some(WordPart::Text(text)) = self.parts.last_mut() {
+            text.push(ch);
         } else {
-            self.parts.push(Part::Text(letter.to_string()));
+            self.parts.push(WordPart::Text(ch.to_string()));
         }
     }
 }
 
-/// Cuts a script; none when a quote or a bracket is not closed.
-pub(super) fn cut(script: &str) -> Option<Vec<Token>> {
-    let mut cutter = Cutter::over(script, 0);
+/// Returns `None` if a quote or bracket is not closed.
+pub(super) fn tokenize(script: &str) -> Option<Vec<ShellToken>> {
+    let mut lexer = ShellLexer::new(script, 0);
     let mut tokens = Vec::new();
-    while let Some(token) = cutter.token()? {
+    while let Some(token) = lexer.next_token()? {
         tokens.push(token);
     }
     Some(tokens)
 }
 
-struct Cutter {
-    letters: Vec<char>,
-    place: usize,
-    /// Ends of here-documents that begin with the next line.
-    here: Vec<String>,
-    /// The number before the next redirection is not that of the standard output.
+struct ShellLexer {
+    chars: Vec<char>,
+    position: usize,
+    /// Delimiters of the here-documents that start on the next line.
+    heredoc_delimiters: Vec<String>,
+    /// Whether the next redirection applies to a descriptor other than stdout.
     is_other_stream: bool,
-    /// How many defaults stand around this text.
+    /// The nesting depth of `${…}` expansions.
     depth: u32,
 }
 
-/// Letters that end a word outside of quotes.
-const ENDS: &str = " \t\n;&|()<>";
-/// More defaults within defaults are in no honest script.
-const DEPTH_MAX: u32 = 10;
-/// A longer sum is none.
-const SUM_MAX: usize = 256;
+/// Characters that end an unquoted word.
+const METACHARACTERS: &str = " \t\n;&|()<>";
+/// The nesting limit for `${…}` expansions.
+const MAX_DEPTH: u32 = 10;
+const MAX_ARITHMETIC_LEN: usize = 256;
 
-impl Cutter {
-    fn over(text: &str, depth: u32) -> Self {
-        let letters = text.chars().collect();
-        Cutter { letters, place: 0, here: Vec::new(), is_other_stream: false, depth }
+impl ShellLexer {
+    fn new(text: &str, depth: u32) -> Self {
+        let chars = text.chars().collect();
+        ShellLexer {
+            chars,
+            position: 0,
+            heredoc_delimiters: Vec::new(),
+            is_other_stream: false,
+            depth,
+        }
     }
 
     fn peek(&self, ahead: usize) -> Option<char> {
-        self.letters.get(self.place + ahead).copied()
+        self.chars.get(self.position + ahead).copied()
     }
 
-    fn take(&mut self) -> Option<char> {
-        let letter = self.peek(0)?;
-        self.place += 1;
-        Some(letter)
+    fn next_char(&mut self) -> Option<char> {
+        let ch = self.peek(0)?;
+        self.position += 1;
+        Some(ch)
     }
 
-    fn eat(&mut self, wanted: char) -> bool {
-        let there = self.peek(0) == Some(wanted);
-        self.place += usize::from(there);
-        there
+    fn eat(&mut self, expected: char) -> bool {
+        let found = self.peek(0) == Some(expected);
+        self.position += usize::from(found);
+        found
     }
 
-    /// The next token, or none at the end. The outer none: the script is broken.
-    fn token(&mut self) -> Option<Option<Token>> {
+    /// Returns `Some(None)` at the end of input and `None` on a syntax error.
+    fn next_token(&mut self) -> Option<Option<ShellToken>> {
         loop {
-            let Some(letter) = self.peek(0) else { return Some(None) };
-            match letter {
-                ' ' | '\t' | '\r' => self.place += 1,
-                '\\' if self.peek(1) == Some('\n') => self.place += 2,
+            let Some(ch) = self.peek(0) else { return Some(None) };
+            match ch {
+                ' ' | '\t' | '\r' => self.position += 1,
+                '\\' if self.peek(1) == Some('\n') => self.position += 2,
                 '#' => {
-                    while self.peek(0).is_some_and(|letter| letter != '\n') {
-                        self.place += 1;
+                    while self.peek(0).is_some_and(|ch| ch != '\n') {
+                        self.position += 1;
                     }
                 }
                 '\n' => {
-                    self.place += 1;
+                    self.position += 1;
                     self.skip_here_documents();
-                    return Some(Some(Token::Sign(";")));
+                    return Some(Some(ShellToken::Operator(";")));
                 }
-                '&' if self.peek(1) == Some('>') => self.place += 1,
+                '&' if self.peek(1) == Some('>') => self.position += 1,
                 '(' if self.peek(1) == Some('(') => {
-                    let sum = self.sum().map(Token::Sum);
-                    return Some(Some(sum.unwrap_or_else(|| Token::Sign(self.sign(letter)))));
+                    let expr = self.read_arithmetic().map(ShellToken::Arithmetic);
+                    return Some(Some(
+                        expr.unwrap_or_else(|| ShellToken::Operator(self.read_operator(ch))),
+                    ));
                 }
-                ';' | '&' | '|' | '(' | ')' => return Some(Some(Token::Sign(self.sign(letter)))),
+                ';' | '&' | '|' | '(' | ')' => {
+                    return Some(Some(ShellToken::Operator(self.read_operator(ch))));
+                }
                 '<' | '>' => {
-                    if let Some(token) = self.redirection()? {
+                    if let Some(token) = self.read_redirection()? {
                         return Some(Some(token));
                     }
                 }
                 _ => {
-                    let word = self.word(ENDS)?;
+                    let word = self.read_word(METACHARACTERS)?;
                     let number = word
-                        .plain()
-                        .is_some_and(|text| text.bytes().all(|letter| letter.is_ascii_digit()));
-                    // `2>file`: the number of a stream is no argument.
+                        .as_literal()
+                        .is_some_and(|text| text.bytes().all(|ch| ch.is_ascii_digit()));
+                    // In `2>file`, the number is a file descriptor, not an argument.
                     if !(number && matches!(self.peek(0), Some('<' | '>'))) {
-                        return Some(Some(Token::Word(word)));
+                        return Some(Some(ShellToken::ShellWord(word)));
                     }
-                    self.is_other_stream = word.plain() != Some("1");
+                    self.is_other_stream = word.as_literal() != Some("1");
                 }
             }
         }
     }
 
-    /// `((…))`, if both brackets close together.
-    fn sum(&mut self) -> Option<String> {
-        let rest = self.letters.get(self.place + 2..)?;
+    /// Reads `((…))` if both parentheses close together.
+    fn read_arithmetic(&mut self) -> Option<String> {
+        let rest = self.chars.get(self.position + 2..)?;
         let mut depth = 0u32;
-        let end = rest.iter().take(SUM_MAX).position(|letter| {
-            let closes = *letter == ')' && depth == 0;
-            match letter {
+        let end = rest.iter().take(MAX_ARITHMETIC_LEN).position(|ch| {
+            let closes = *ch == ')' && depth == 0;
+            match ch {
                 '(' => depth += 1,
                 ')' => depth = depth.saturating_sub(1),
                 _ => {}
@@ -181,13 +195,13 @@ impl Cutter {
         })?;
         (rest.get(end + 1) == Some(&')')).then_some(())?;
         let text = rest[..end].iter().collect();
-        self.place += end + 4;
+        self.position += end + 4;
         Some(text)
     }
 
-    fn sign(&mut self, letter: char) -> &'static str {
-        self.place += 1;
-        match letter {
+    fn read_operator(&mut self, ch: char) -> &'static str {
+        self.position += 1;
+        match ch {
             ';' if self.eat(';') => ";;",
             ';' => ";",
             '&' if self.eat('&') => "&&",
@@ -202,50 +216,50 @@ impl Cutter {
         }
     }
 
-    /// `>`, `>>`, `<`, `2>&1`, `<<END`: only files that are written are told of.
-    fn redirection(&mut self) -> Option<Option<Token>> {
-        let first = self.take();
+    /// Reads `>`, `>>`, `<`, `2>&1` or `<<END`. Only output redirections produce a token.
+    fn read_redirection(&mut self) -> Option<Option<ShellToken>> {
+        let first = self.next_char();
         let is_output = !std::mem::take(&mut self.is_other_stream);
         let writes = first == Some('>');
         let appends = writes && self.peek(0) == Some('>');
-        let here = !writes && self.eat('<');
-        let line = here && self.eat('<');
-        if !here && self.eat('(') {
-            self.enclosed('(', ')')?;
+        let is_heredoc = !writes && self.eat('<');
+        let is_here_string = is_heredoc && self.eat('<');
+        if !is_heredoc && self.eat('(') {
+            self.read_balanced('(', ')')?;
             return Some(None);
         }
         while matches!(self.peek(0), Some('>' | '|' | '-')) {
-            self.place += 1;
+            self.position += 1;
         }
         let stream = self.eat('&');
         while matches!(self.peek(0), Some(' ' | '\t')) {
-            self.place += 1;
+            self.position += 1;
         }
-        let target = self.word(ENDS)?;
-        if here && !line {
-            let text = |part: &Part| {
-                if let Part::Text(text) = part { text.clone() } else { String::new() }
+        let target = self.read_word(METACHARACTERS)?;
+        if is_heredoc && !is_here_string {
+            let text = |part: &WordPart| {
+                if let WordPart::Text(text) = part { text.clone() } else { String::new() }
             };
-            self.here.push(target.parts.iter().map(text).collect());
+            self.heredoc_delimiters.push(target.parts.iter().map(text).collect());
         }
-        let to_stream = stream && target.plain().is_some_and(|text| text.len() == 1);
+        let to_stream = stream && target.as_literal().is_some_and(|text| text.len() == 1);
         if to_stream {
-            if writes && !is_output && target.plain() == Some("1") {
-                return Some(Some(Token::JoinsErrors));
+            if writes && !is_output && target.as_literal() == Some("1") {
+                return Some(Some(ShellToken::StderrToStdout));
             }
-            let is_aside = writes && is_output && target.plain() != Some("1");
-            return Some(is_aside.then_some(Token::ToErrors));
+            let to_stderr = writes && is_output && target.as_literal() != Some("1");
+            return Some(to_stderr.then_some(ShellToken::StdoutToStderr));
         }
-        Some(writes.then_some(Token::Into(target, is_output, appends)))
+        Some(writes.then_some(ShellToken::Redirect(target, is_output, appends)))
     }
 
     fn skip_here_documents(&mut self) {
-        for end in std::mem::take(&mut self.here) {
-            while self.place < self.letters.len() {
-                let rest = &self.letters[self.place..];
-                let length = rest.iter().position(|letter| *letter == '\n').unwrap_or(rest.len());
+        for end in std::mem::take(&mut self.heredoc_delimiters) {
+            while self.position < self.chars.len() {
+                let rest = &self.chars[self.position..];
+                let length = rest.iter().position(|ch| *ch == '\n').unwrap_or(rest.len());
                 let line: String = rest[..length].iter().collect();
-                self.place += (length + 1).min(rest.len());
+                self.position += (length + 1).min(rest.len());
                 if line.trim_start_matches('\t') == end {
                     break;
                 }
@@ -253,23 +267,22 @@ impl Cutter {
         }
     }
 
-    /// A word up to one of the letters in `ends`.
-    fn word(&mut self, ends: &str) -> Option<Word> {
-        let mut word = Word::default();
-        while let Some(letter) = self.peek(0) {
+    fn read_word(&mut self, delimiters: &str) -> Option<ShellWord> {
+        let mut word = ShellWord::default();
+        while let Some(ch) = self.peek(0) {
             // An array: `names=(a b c)`.
-            let array = letter == '('
-                && matches!(word.parts.last(), Some(Part::Text(text)) if text.ends_with('='));
-            if ends.contains(letter) && !array {
+            let array = ch == '('
+                && matches!(word.parts.last(), Some(WordPart::Text(text)) if text.ends_with('='));
+            if delimiters.contains(ch) && !array {
                 break;
             }
-            self.place += 1;
-            match letter {
+            self.position += 1;
+            match ch {
                 '(' if array => {
-                    self.enclosed('(', ')')?;
-                    word.parts.push(Part::Unread);
+                    self.read_balanced('(', ')')?;
+                    word.parts.push(WordPart::Unsupported);
                 }
-                '\\' => match self.take() {
+                '\\' => match self.next_char() {
                     Some('\n') | None => {}
                     Some(escaped) => {
                         word.quoted = true;
@@ -278,26 +291,26 @@ impl Cutter {
                 },
                 '\'' => {
                     word.quoted = true;
-                    word.parts.push(Part::Text(self.until('\'')?));
+                    word.parts.push(WordPart::Text(self.read_until('\'')?));
                 }
-                '"' => self.quoted(&mut word)?,
+                '"' => self.read_double_quoted(&mut word)?,
                 '$' | '`' => {
-                    let part = self.expansion(letter)?;
+                    let part = self.read_expansion(ch)?;
                     word.parts.push(part);
                 }
-                _ => word.push(letter),
+                _ => word.push(ch),
             }
         }
         Some(word)
     }
 
-    fn quoted(&mut self, word: &mut Word) -> Option<()> {
+    fn read_double_quoted(&mut self, word: &mut ShellWord) -> Option<()> {
         word.quoted = true;
-        word.parts.push(Part::Text(String::new()));
+        word.parts.push(WordPart::Text(String::new()));
         loop {
-            match self.take()? {
+            match self.next_char()? {
                 '"' => return Some(()),
-                '\\' => match self.take()? {
+                '\\' => match self.next_char()? {
                     '\n' => {}
                     escaped if "$`\"\\".contains(escaped) => word.push(escaped),
                     other => {
@@ -305,111 +318,113 @@ impl Cutter {
                         word.push(other);
                     }
                 },
-                letter @ ('$' | '`') => {
-                    let part = self.expansion(letter)?;
+                ch @ ('$' | '`') => {
+                    let part = self.read_expansion(ch)?;
                     word.parts.push(part);
                 }
-                letter => word.push(letter),
+                ch => word.push(ch),
             }
         }
     }
 
-    fn until(&mut self, end: char) -> Option<String> {
-        let rest = &self.letters[self.place..];
-        let length = rest.iter().position(|letter| *letter == end)?;
+    fn read_until(&mut self, end: char) -> Option<String> {
+        let rest = &self.chars[self.position..];
+        let length = rest.iter().position(|ch| *ch == end)?;
         let text = rest[..length].iter().collect();
-        self.place += length + 1;
+        self.position += length + 1;
         Some(text)
     }
 
-    /// What stands before the closing bracket that belongs to the opening one before this place.
-    fn enclosed(&mut self, open: char, close: char) -> Option<String> {
-        let start = self.place;
+    /// Reads up to the bracket that matches the opening bracket just consumed.
+    fn read_balanced(&mut self, open: char, close: char) -> Option<String> {
+        let start = self.position;
         let mut depth = 1;
         while depth > 0 {
-            match self.take()? {
-                '\'' => drop(self.until('\'')?),
-                '"' => drop(self.until('"')?),
-                '\\' => drop(self.take()),
-                letter if letter == open => depth += 1,
-                letter if letter == close => depth -= 1,
+            match self.next_char()? {
+                '\'' => drop(self.read_until('\'')?),
+                '"' => drop(self.read_until('"')?),
+                '\\' => drop(self.next_char()),
+                ch if ch == open => depth += 1,
+                ch if ch == close => depth -= 1,
                 _ => {}
             }
         }
-        Some(self.letters[start..self.place - 1].iter().collect())
+        Some(self.chars[start..self.position - 1].iter().collect())
     }
 
-    fn expansion(&mut self, first: char) -> Option<Part> {
+    fn read_expansion(&mut self, first: char) -> Option<WordPart> {
         if first == '`' {
-            return Some(Part::Printed(self.until('`')?));
+            return Some(WordPart::CommandSubstitution(self.read_until('`')?));
         }
-        let simple = |name: String| Part::Variable { name, default: None };
+        let simple = |name: String| WordPart::Variable { name, default: None };
         Some(match self.peek(0) {
             Some('(') => {
-                self.place += 1;
-                let inside = self.enclosed('(', ')')?;
-                // Every level is cut again when it runs, so the cost grows with the depth.
-                if is_too_deep(&inside) {
-                    return Some(Part::Unread);
+                self.position += 1;
+                let inner = self.read_balanced('(', ')')?;
+                // Each level is tokenized again when it runs, so the cost grows with the depth.
+                if is_too_deep(&inner) {
+                    return Some(WordPart::Unsupported);
                 }
-                let sum = inside.strip_prefix('(').and_then(|rest| rest.strip_suffix(')'));
-                sum.map(|sum| Part::Sum(sum.to_owned())).unwrap_or(Part::Printed(inside))
+                let expr = inner.strip_prefix('(').and_then(|rest| rest.strip_suffix(')'));
+                expr.map(|expr| WordPart::Arithmetic(expr.to_owned()))
+                    .unwrap_or(WordPart::CommandSubstitution(inner))
             }
             Some('{') => {
-                self.place += 1;
-                let inside = self.enclosed('{', '}')?;
-                braced(&inside, self.depth)
+                self.position += 1;
+                let inner = self.read_balanced('{', '}')?;
+                parse_braced_expansion(&inner, self.depth)
             }
-            Some(letter) if "?#@*$!-0123456789".contains(letter) => {
-                self.place += 1;
-                simple(letter.to_string())
+            Some(ch) if "?#@*$!-0123456789".contains(ch) => {
+                self.position += 1;
+                simple(ch.to_string())
             }
-            Some(letter) if is_name(letter) => {
+            Some(ch) if is_name_char(ch) => {
                 let mut name = String::new();
-                while let Some(letter) = self.peek(0).filter(|letter| is_name(*letter)) {
-                    name.push(letter);
-                    self.place += 1;
+                while let Some(ch) = self.peek(0).filter(|ch| is_name_char(*ch)) {
+                    name.push(ch);
+                    self.position += 1;
                 }
                 simple(name)
             }
-            _ => Part::Text("$".to_owned()),
+            _ => WordPart::Text("$".to_owned()),
         })
     }
 }
 
 /// Whether the brackets in `$(…)` nest beyond the limit.
-fn is_too_deep(inside: &str) -> bool {
+fn is_too_deep(inner: &str) -> bool {
     let mut depth = 1_u32;
-    inside.bytes().any(|letter| {
-        depth = (depth + u32::from(letter == b'(')).saturating_sub(u32::from(letter == b')'));
-        depth > super::parser::DEPTH_MAX
+    inner.bytes().any(|ch| {
+        depth = (depth + u32::from(ch == b'(')).saturating_sub(u32::from(ch == b')'));
+        depth > super::parser::MAX_DEPTH
     })
 }
 
-/// Whether a letter may stand in the name of a variable.
-pub(super) const fn is_name(letter: char) -> bool {
-    letter.is_ascii_alphanumeric() || letter == '_'
+/// Whether a character is valid in a variable name.
+pub(super) const fn is_name_char(ch: char) -> bool {
+    ch.is_ascii_alphanumeric() || ch == '_'
 }
 
-/// `${NAME}`, `${NAME:-default}`, `${NAME:?why}` and `${NAME##pattern}`; what else can stand there is not read.
-fn braced(inside: &str, depth: u32) -> Part {
-    let end = inside.find(|letter| !is_name(letter)).unwrap_or(inside.len());
-    let (name, rest) = inside.split_at(end);
-    let sign = ["##", "%%", "#", "%"].into_iter().find(|own| rest.starts_with(own));
-    if let Some(sign) = sign.filter(|_| !name.is_empty() && depth < DEPTH_MAX) {
-        let pattern = Cutter::over(&rest[sign.len()..], depth + 1).word("");
-        let (name, at_end, longest) = (name.to_owned(), sign.starts_with('%'), sign.len() == 2);
-        let trimmed = |pattern| Part::Trimmed { name, pattern, at_end, longest };
-        return pattern.filter(|own| !own.quoted).map_or(Part::Unread, trimmed);
+/// Parses `${NAME}`, `${NAME:-default}`, `${NAME:?message}` and `${NAME##pattern}`. Other forms are
+/// unsupported.
+fn parse_braced_expansion(inner: &str, depth: u32) -> WordPart {
+    let end = inner.find(|ch| !is_name_char(ch)).unwrap_or(inner.len());
+    let (name, rest) = inner.split_at(end);
+    let op = ["##", "%%", "#", "%"].into_iter().find(|op| rest.starts_with(op));
+    if let Some(op) = op.filter(|_| !name.is_empty() && depth < MAX_DEPTH) {
+        let pattern = ShellLexer::new(&rest[op.len()..], depth + 1).read_word("");
+        let (name, at_end, longest) = (name.to_owned(), op.starts_with('%'), op.len() == 2);
+        let trimmed = |pattern| WordPart::Trimmed { name, pattern, at_end, longest };
+        return pattern.filter(|word| !word.quoted).map_or(WordPart::Unsupported, trimmed);
     }
     let (rest, for_empty) = rest.strip_prefix(':').map_or((rest, false), |rest| (rest, true));
     let simple = rest.is_empty() && !for_empty;
-    let default = rest.strip_prefix(['-', '=', '?']).filter(|_| depth < DEPTH_MAX);
-    let word = default.and_then(|text| Cutter::over(text, depth + 1).word(""));
-    let (assigns, ends) = (rest.starts_with('='), rest.starts_with('?'));
-    let default = word.map(|word| Fallback { word, for_empty, assigns, ends });
+    let default = rest.strip_prefix(['-', '=', '?']).filter(|_| depth < MAX_DEPTH);
+    let word = default.and_then(|text| ShellLexer::new(text, depth + 1).read_word(""));
+    let (assigns, is_error) = (rest.starts_with('='), rest.starts_with('?'));
+    let default = word.map(|word| Fallback { word, for_empty, assigns, is_error });
     if name.is_empty() || !simple && default.is_none() {
-        return Part::Unread;
+        return WordPart::Unsupported;
     }
-    Part::Variable { name: name.to_owned(), default: default.map(Box::new) }
+    WordPart::Variable { name: name.to_owned(), default: default.map(Box::new) }
 }

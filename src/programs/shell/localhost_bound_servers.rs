@@ -3,89 +3,112 @@
 
 use crate::api::Container;
 
-/// How such a server is told its address.
-struct Server {
+/// How a server's bind address is configured.
+struct BindOptions {
     /// The program, or the command that starts it.
     name: &'static str,
-    /// Options whose value is an address; none: a word with a colon is.
+    /// Options that take an address. If empty, any argument with a colon is an address.
     options: &'static [&'static str],
-    /// Whether it takes `127.0.0.1` when it is told nothing.
-    by_itself: bool,
-    /// Variables and options that tell it an address, too, or a file with one.
-    others: &'static [&'static str],
+    defaults_to_localhost: bool,
+    /// Other variables and options that set the address or a socket file.
+    overrides: &'static [&'static str],
 }
 
-const SERVERS: &[Server] = &[
-    // docs.gunicorn.org/en/stable/settings.html (`bind`): it may have a file of settings in its folder.
-    Server { name: "gunicorn", options: &["--bind", "-b"], by_itself: false, others: &[] },
+const SERVERS: &[BindOptions] = &[
+    // docs.gunicorn.org/en/stable/settings.html (`bind`): a configuration file in the working directory may
+    // set it.
+    BindOptions {
+        name: "gunicorn",
+        options: &["--bind", "-b"],
+        defaults_to_localhost: false,
+        overrides: &[],
+    },
     // hypercorn.readthedocs.io/en/latest/how_to_guides/configuring.html (`bind`)
-    Server { name: "hypercorn", options: &["--bind", "-b"], by_itself: false, others: &[] },
+    BindOptions {
+        name: "hypercorn",
+        options: &["--bind", "-b"],
+        defaults_to_localhost: false,
+        overrides: &[],
+    },
     // docs.djangoproject.com/en/stable/ref/django-admin/#runserver; Flask-Script has options for it
-    Server { name: "runserver", options: &[], by_itself: true, others: &["--host", "-h"] },
+    BindOptions {
+        name: "runserver",
+        options: &[],
+        defaults_to_localhost: true,
+        overrides: &["--host", "-h"],
+    },
     // uvicorn.org/settings (`--host`)
-    Server {
+    BindOptions {
         name: "uvicorn",
         options: &["--host"],
-        by_itself: true,
-        others: &["UVICORN_HOST", "--uds", "--fd"],
+        defaults_to_localhost: true,
+        overrides: &["UVICORN_HOST", "--uds", "--fd"],
     },
 ];
 
-/// What stands before a command, or ends the one before.
-const BEFORE: [&str; 10] = ["&&", "||", "|", ";", "--", "-c", "-m", "exec", "manage.py", "run"];
+/// Tokens after which a command starts.
+const COMMAND_PREFIXES: [&str; 10] =
+    ["&&", "||", "|", ";", "--", "-c", "-m", "exec", "manage.py", "run"];
 
-/// Programs that listen for such a server when they run beside it, and `&`, which lets anything do so.
-const BESIDE: [&str; 9] =
+/// Reverse proxies that may expose a localhost server, and `&`, which could start one.
+const PROXY_COMMANDS: [&str; 9] =
     ["&", "apache2", "caddy", "envoy", "haproxy", "httpd", "nginx", "socat", "supervisord"];
 
-/// The name of a program without its folder.
-fn name_of(word: &str) -> &str {
+fn basename(word: &str) -> &str {
     word.rsplit('/').next().unwrap_or(word)
 }
 
-/// Whether the server of a container surely listens on `127.0.0.1` only.
+/// Whether the container's server is known to listen only on `127.0.0.1`.
 #[must_use]
-pub fn is_local(container: &Container) -> bool {
+pub fn binds_only_localhost(container: &Container) -> bool {
     let Container { command, args, env, env_from, .. } = container;
-    let words = command.iter().chain(args).flat_map(|own| own.split([' ', '\n', '\t', '\'', '"']));
-    let words: Vec<&str> = words.filter(|own| !own.is_empty()).collect();
-    let is_beside =
-        |own: &&str| BESIDE.contains(&name_of(own)) || own.ends_with('&') && !own.ends_with("&&");
-    if words.iter().any(is_beside) {
-        return false;
-    }
-    let begins = |place: usize| place == 0 || BEFORE.contains(&name_of(words[place - 1]));
-    let found = (0..words.len()).filter(|place| begins(*place)).find_map(|place| {
-        let server = SERVERS.iter().find(|own| own.name == name_of(words[place]))?;
-        let told = words[place + 1..].split(|own| ["&&", "||", "|", ";"].contains(own)).next();
-        Some((server, told.unwrap_or_default()))
-    });
-    let Some((server, told)) = found else { return false };
-    let is_other = |own: &&str| {
-        env.iter().any(|it| it.name == *own) || told.iter().any(|it| it.starts_with(own))
+    let words =
+        command.iter().chain(args).flat_map(|word| word.split([' ', '\n', '\t', '\'', '"']));
+    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    let is_proxy = |word: &&str| {
+        PROXY_COMMANDS.contains(&basename(word)) || word.ends_with('&') && !word.ends_with("&&")
     };
-    let may_be_open = |own: &&str| own.contains('$') || own.contains("0.0.0.0");
-    let is_open = told.iter().any(may_be_open) || !env_from.is_empty();
-    if is_open || server.others.iter().any(is_other) {
+    if words.iter().any(is_proxy) {
         return false;
     }
-    let addresses = server.addresses(told);
-    let is_here = |own: &&str| own.starts_with("127.0.0.1") || own.starts_with("localhost");
-    if addresses.is_empty() { server.by_itself } else { addresses.iter().all(is_here) }
+    let starts_command =
+        |index: usize| index == 0 || COMMAND_PREFIXES.contains(&basename(words[index - 1]));
+    let found = (0..words.len()).filter(|index| starts_command(*index)).find_map(|index| {
+        let server = SERVERS.iter().find(|server| server.name == basename(words[index]))?;
+        let arguments =
+            words[index + 1..].split(|word| ["&&", "||", "|", ";"].contains(word)).next();
+        Some((server, arguments.unwrap_or_default()))
+    });
+    let Some((server, arguments)) = found else { return false };
+    let has_override = |name: &&str| {
+        env.iter().any(|var| var.name == *name) || arguments.iter().any(|arg| arg.starts_with(name))
+    };
+    let may_be_open = |word: &&str| word.contains('$') || word.contains("0.0.0.0");
+    let is_open = arguments.iter().any(may_be_open) || !env_from.is_empty();
+    if is_open || server.overrides.iter().any(has_override) {
+        return false;
+    }
+    let addresses = server.bind_addresses(arguments);
+    let is_loopback =
+        |address: &&str| address.starts_with("127.0.0.1") || address.starts_with("localhost");
+    if addresses.is_empty() {
+        server.defaults_to_localhost
+    } else {
+        addresses.iter().all(is_loopback)
+    }
 }
 
-impl Server {
-    /// The addresses that stand in what it is told.
-    fn addresses<'w>(&self, told: &[&'w str]) -> Vec<&'w str> {
+impl BindOptions {
+    fn bind_addresses<'w>(&self, arguments: &[&'w str]) -> Vec<&'w str> {
         if self.options.is_empty() {
-            // `runserver 8000` names a port alone.
-            return told.iter().filter(|own| own.contains(':')).copied().collect();
+            // `runserver 8000` sets only the port.
+            return arguments.iter().filter(|word| word.contains(':')).copied().collect();
         }
-        let named = told.iter().enumerate().filter_map(|(place, word)| {
-            let rest = self.options.iter().find_map(|own| word.strip_prefix(own))?;
-            if rest.is_empty() { told.get(place + 1).copied() } else { rest.strip_prefix('=') }
+        let values = arguments.iter().enumerate().filter_map(|(index, word)| {
+            let rest = self.options.iter().find_map(|option| word.strip_prefix(option))?;
+            if rest.is_empty() { arguments.get(index + 1).copied() } else { rest.strip_prefix('=') }
         });
-        named.collect()
+        values.collect()
     }
 }
 
@@ -94,11 +117,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_listens_on_the_own_machine_only_is_closed_to_the_cluster() {
-        let local =
-            |json: serde_json::Value| is_local(&serde_json::from_value(json).expect("a container"));
+    fn detects_servers_bound_to_localhost() {
+        let local = |json: serde_json::Value| {
+            binds_only_localhost(&serde_json::from_value(json).expect("a container"))
+        };
         let runs = |words: &str| local(serde_json::json!({"command": ["sh", "-c", words]}));
-        for (words, wanted) in [
+        for (words, expected) in [
             ("gunicorn -b 127.0.0.1:8000 app:app", true),
             ("gunicorn --bind=0.0.0.0:8000 app:app", false),
             ("gunicorn -b 127.0.0.1:8000 -b 10.0.0.1:8000 app:app", false),
@@ -119,7 +143,7 @@ mod tests {
             ("pip install uvicorn && uvicorn main:app", true),
             ("node server.js", false),
         ] {
-            assert_eq!(runs(words), wanted, "{words}");
+            assert_eq!(runs(words), expected, "{words}");
         }
         let host = serde_json::json!([{"name": "UVICORN_HOST", "value": "0.0.0.0"}]);
         assert!(!local(serde_json::json!({"args": ["uvicorn", "main:app"], "env": host})));

@@ -1,9 +1,8 @@
-//! A model of a container's command, as far as it decides when the container exits.
+//! Models a container's command to predict when the container exits.
 //!
-//! Programs are not run, but `false`, `sleep 5` and `sh -c "prepare; exit 3"` say by themselves how
-//! they end, and an image without a program of its own ends at once. So a small reader of shell
-//! scripts plays the command over the time that it takes. What only an image knows is left to the
-//! image.
+//! Programs are not run, but the result of `false`, `sleep 5` or `sh -c "prepare; exit 3"` is evident, and an
+//! image without a main program exits immediately. A small shell interpreter evaluates the command in
+//! simulated time. Unknown programs are left to the image's model.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -27,7 +26,7 @@
 //! | `skipped_entrypoint_failures` | servers without the entry point of their image |
 //! | `localhost_bound_servers` | servers that bind to `127.0.0.1` |
 //!
-//! Simplified: no files but those that a script makes and removes by name.
+//! Simplified: only files that a script creates or removes by name are tracked.
 
 mod arithmetic;
 mod builtins;
@@ -73,339 +72,372 @@ use crate::container_index::ContainerIndex;
 use crate::kernel::Span;
 
 use command_duration_models::Argument;
-use container_filesystem::Inside;
+use container_filesystem::ContainerFs;
 use environment::Environment;
 #[doc(hidden)]
-pub use exec::{Finished, Host, execute};
-pub use failures_after_startup::falters;
-pub use image_defaults::{is_namesake, is_server, is_set, is_told_file, ports, serves};
-use interpreter::{Play, Reached, Trap, Way};
-pub use known_health_ports::{answers as answers_health, opens_by_options};
-pub use localhost_bound_servers::is_local;
+pub use exec::{ClusterCommandRunner, ExecOutput, execute};
+pub use failures_after_startup::runtime_probe_failure;
+pub use image_defaults::{
+    first_arg_is_operand, is_long_running, is_private_lookalike, is_server, known_ports,
+    may_override_ports,
+};
+use interpreter::{Interpreter, PossibleExit, Termination, Trap};
+pub use known_health_ports::{is_port_opened_by_options, serves_health_checks as answers_health};
+pub use localhost_bound_servers::binds_only_localhost;
 #[doc(hidden)]
-pub use parser::DEPTH_MAX as NESTING_MAX;
-pub use probe_responses::refuses;
-pub use service_env_vars::Links;
-pub use stress_resource_usage::Load;
+pub use parser::MAX_DEPTH as NESTING_MAX;
+pub use probe_responses::known_probe_failure;
+pub use service_env_vars::ServiceLinks;
+pub use stress_resource_usage::StressLoad;
 #[doc(hidden)]
-pub use transcript::{Effect, Subject, Transcript, transcript};
+pub use transcript::{CommandEffect, CommandTranscript, TargetContainer, record_transcript};
 
-/// Whether a Service can be found, or answers; none when nobody can tell.
-pub type ServiceLookup<'s> = &'s dyn Fn(&Need) -> Option<bool>;
+/// Returns whether a Service resolves or responds, or `None` if unknown.
+pub type ServiceLookup<'s> = &'s dyn Fn(&ServiceDependency) -> Option<bool>;
 
-/// Exit code of a container whose program is not there.
+/// The exit code of a container whose executable is missing.
 /// Source: containerd/containerd:internal/cri/server/container_start.go `errorStartExitCode`.
 pub const NOT_STARTED: i32 = 128;
 
 /// The name under which a program reaches its own pod.
-pub const HERE: &str = "localhost";
+pub const LOCALHOST: &str = "localhost";
 
-/// A Service that a command asks for, or [`HERE`].
+/// A Service that a command contacts, or [`LOCALHOST`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Need {
-    /// One of its pods; none means any.
+pub struct ServiceDependency {
+    /// A specific pod of the Service, or `None` for any.
     pub pod: Option<String>,
-    /// Its name.
+    /// The name of the Service.
     pub service: String,
-    /// Its namespace; none means the pod's own.
+    /// The namespace of the Service. Defaults to the pod's namespace.
     pub namespace: Option<String>,
-    /// The port; none means any.
+    /// The port, or `None` for any.
     pub port: Option<i32>,
-    /// Whether somebody must answer; else its name must be found.
+    /// Whether a backend must respond. Otherwise the name only has to resolve.
     pub answers: bool,
 }
 
-/// How the program of a container ends by itself.
+/// How a container's process terminates if it is not signaled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
-    /// After so long, with this code.
+pub enum ProcessEnd {
+    /// Exits after this duration with this code.
     Exits(Span, i32),
-    /// Never.
+    /// Runs forever.
     Never,
-    /// After so long, something begins that only its image knows.
+    /// Starts a program with unknown behavior after this duration.
     Unknown(Span),
 }
 
-/// What SIGTERM does to it.
+/// How a process responds to SIGTERM.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Term {
-    /// Only its image knows.
+pub enum SigtermResponse {
+    /// The response depends on the image.
     Unknown,
-    /// Nothing: a first process without a handler for the signal does not get it.
+    /// The signal is ignored, because PID 1 has no handler for it.
     /// Source: man7.org/linux/man-pages/man7/pid_namespaces.7.html.
     Nothing,
-    /// It ends after at most so long, with this code.
+    /// Exits within this duration with this code.
     Ends(Span, i32),
 }
 
-/// What the command of a container does.
+/// The predicted behavior of a container's command.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Behavior {
-    /// Whether its program is there at all.
+pub struct CommandBehavior {
+    /// Whether the executable exists.
     pub starts: bool,
-    /// How it ends.
-    pub end: End,
-    /// Whether the end is sure; else a test decides that nobody can answer here.
+    /// How the process terminates.
+    pub end: ProcessEnd,
+    /// False if `end` depends on a condition that cannot be evaluated.
     pub is_sure: bool,
-    /// What decides whether it succeeds and nobody knows, of a container that is there to end: a
-    /// value as the script has it, or a program whose result it is.
+    /// For a run-to-completion container, the unknown value or program that determines whether it succeeds.
     pub hangs_on: Option<String>,
-    /// What SIGTERM does.
-    pub term: Term,
-    /// When something in it was started that can listen on a port; none means never.
+    /// The response to SIGTERM.
+    pub term: SigtermResponse,
+    /// When the first process that can listen on a port starts, if any.
     pub serves: Option<Span>,
-    /// Its ports, if its command tells all of them.
+    /// The listening ports, if the command specifies all of them.
     pub ports: Option<Vec<i32>>,
-    /// What a load generator in it takes.
-    pub load: Load,
-    /// When it first asked in vain for a Service.
+    /// The resource usage of a load generator in the command.
+    pub load: StressLoad,
+    /// The time of the first failed attempt to reach a Service.
     pub in_vain: Option<Span>,
-    /// For which Service that was.
-    pub asks: Option<Need>,
-    /// All Services that it asked for, with what it found; whoever plays it again fills this in.
-    pub heard: Vec<(Need, Option<bool>)>,
-    /// Files that it makes and removes.
-    pub files: Files,
-    /// What it leaves for the kubelet to read at that end.
+    /// The first Service that could not be reached.
+    pub asks: Option<ServiceDependency>,
+    /// All Service lookups and their results. Filled in by callers that re-evaluate the command.
+    pub heard: Vec<(ServiceDependency, Option<bool>)>,
+    /// The files that the command creates and removes.
+    pub files: FileChanges,
+    /// The termination message.
     pub last_words: Option<Str>,
 }
 
-/// Files that a command makes and removes, with the moments.
+/// A timestamped log of the files that a command creates and removes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Files {
+pub struct FileChanges {
     changes: Vec<(String, Span, bool)>,
-    /// Something ran that may have made others.
-    others: bool,
+    /// Whether a program may have created files that are not in `changes`.
+    has_untracked: bool,
 }
 
-/// So many changes are remembered.
-const CHANGES_MAX: usize = 32;
+const MAX_FILE_CHANGES: usize = 32;
 
-impl Files {
-    fn change(&mut self, file: String, at: Span, there: bool) {
-        if self.changes.len() >= CHANGES_MAX {
-            self.others = true;
-        } else if self.is_there(&file) != Some(there) {
-            self.changes.push((file, at, there));
+impl FileChanges {
+    fn record_change(&mut self, file: String, at: Span, exists: bool) {
+        if self.changes.len() >= MAX_FILE_CHANGES {
+            self.has_untracked = true;
+        } else if self.exists(&file) != Some(exists) {
+            self.changes.push((file, at, exists));
         }
     }
 
-    /// Whether a file is there after all changes; none when nothing was heard of it.
-    fn is_there(&self, file: &str) -> Option<bool> {
+    /// Whether a file exists after all changes, or `None` if no change affects it.
+    fn exists(&self, file: &str) -> Option<bool> {
         let mut last = self.changes.iter().rev();
-        let known = last.find(|(known, ..)| known == file).map(|(.., there)| *there);
-        // Who makes a file has its folder.
-        let holds =
-            |known: &str| known.strip_prefix(file).is_some_and(|rest| rest.starts_with('/'));
-        known.or_else(|| {
-            self.changes.iter().any(|(own, _, there)| *there && holds(own)).then_some(true)
+        let state = last.find(|(path, ..)| path == file).map(|(.., exists)| *exists);
+        // Creating a file implies that its directory exists.
+        let is_child =
+            |path: &str| path.strip_prefix(file).is_some_and(|rest| rest.starts_with('/'));
+        state.or_else(|| {
+            self.changes.iter().any(|(path, _, exists)| *exists && is_child(path)).then_some(true)
         })
     }
 
-    /// The files of a container whose command says nothing of them.
+    /// The initial state of a container, with no recorded changes.
     #[must_use]
     pub fn at_start(catalog: &Catalog, spec: &PodSpec, index: ContainerIndex) -> Self {
-        let is_known = Inside::of(catalog, spec, index).is_some_and(|own| own.is_known());
-        Files { changes: Vec::new(), others: !is_known }
+        let is_known =
+            ContainerFs::new(catalog, spec, index).is_some_and(|fs| fs.has_known_contents());
+        FileChanges { changes: Vec::new(), has_untracked: !is_known }
     }
 
-    /// The same, when something else may have made others.
+    /// If `has_untracked` is true, marks that untracked files may exist.
     #[must_use]
-    pub fn and_others(self, others: bool) -> Self {
-        Files { others: self.others || others, ..self }
+    pub fn and_others(self, has_untracked: bool) -> Self {
+        FileChanges { has_untracked: self.has_untracked || has_untracked, ..self }
     }
 
-    /// The files as they are after so long.
+    /// The changes made up to `span` after the start.
     #[must_use]
     pub fn after(&self, span: Span) -> Self {
         let changes = self.changes.iter().filter(|(_, at, _)| *at <= span).cloned().collect();
-        Files { changes, others: self.others }
+        FileChanges { changes, has_untracked: self.has_untracked }
     }
 }
 
-/// Plays the command of a container; `sight` tells whether a Service is there.
+/// Interprets a container's command. `lookup` reports whether a Service is reachable.
 #[must_use]
-pub fn course(
+pub fn predict_behavior(
     catalog: &Catalog,
-    place: (&PodSpec, ContainerIndex),
+    container: (&PodSpec, ContainerIndex),
     meta: &ObjectMeta,
-    sight: ServiceLookup<'_>,
-) -> Option<Behavior> {
-    course_among(catalog, place, meta, (sight, None))
+    lookup: ServiceLookup<'_>,
+) -> Option<CommandBehavior> {
+    predict_behavior_with_links(catalog, container, meta, (lookup, None))
 }
 
-/// The same with `links`: the Services that there were when the container was made, whose variables it has.
-/// None: they are unknown.
+/// Like `predict_behavior`, with the variables of the Services that existed when the container was created.
+/// `links` is `None` if they are unknown.
 #[must_use]
-pub fn course_among(
+pub fn predict_behavior_with_links(
     catalog: &Catalog,
     (spec, index): (&PodSpec, ContainerIndex),
     meta: &ObjectMeta,
-    (sight, links): (ServiceLookup<'_>, Option<Links<'_>>),
-) -> Option<Behavior> {
-    interpret(catalog, (spec, index), meta, (sight, links), None)
+    (lookup, links): (ServiceLookup<'_>, Option<ServiceLinks<'_>>),
+) -> Option<CommandBehavior> {
+    interpret(catalog, (spec, index), meta, (lookup, links), None)
 }
 
-/// The same; `recorder` gets what the command prints and writes.
+/// Interprets a container's command, sending its output and file writes to `recorder`.
 fn interpret(
     catalog: &Catalog,
     (spec, index): (&PodSpec, ContainerIndex),
     meta: &ObjectMeta,
-    (sight, links): (ServiceLookup<'_>, Option<Links<'_>>),
+    (lookup, links): (ServiceLookup<'_>, Option<ServiceLinks<'_>>),
     recorder: Option<&transcript::Recorder<'_>>,
-) -> Option<Behavior> {
+) -> Option<CommandBehavior> {
     let container = index.of(spec)?;
-    let environment = Environment::of(catalog, container, (meta, spec), links);
+    let environment = Environment::for_container(catalog, container, (meta, spec), links);
     let is_log = recorder.is_some();
-    let inside = Inside::of(catalog, spec, index).map(|own| own.with_log_read(is_log));
-    let refused = required_privileges::refused(catalog, spec, index);
-    let misled = || exits_without_command::misled(inside?, &environment);
-    let fails = || skipped_entrypoint_failures::fails(inside?);
-    let denied = || new_volume_failures::fails(inside?);
-    if let Some(course) = refused.or_else(misled).or_else(denied).or_else(fails) {
-        return Some(course);
+    let fs = ContainerFs::new(catalog, spec, index).map(|fs| fs.with_log_read(is_log));
+    let refused = required_privileges::privilege_failure(catalog, spec, index);
+    let misconfigured = || exits_without_command::invalid_settings_failure(fs?, &environment);
+    let fails = || skipped_entrypoint_failures::direct_start_failure(fs?);
+    let denied = || new_volume_failures::new_volume_failure(fs?);
+    if let Some(behavior) = refused.or_else(misconfigured).or_else(denied).or_else(fails) {
+        return Some(behavior);
     }
-    let told = environment.command(&container.args);
-    let unread = inside.and_then(|inside| required_startup_files::unread(inside, &told));
-    if unread.is_some() {
-        return unread;
+    let args = environment.expand_command(&container.args);
+    let missing_file = fs.and_then(|fs| required_startup_files::missing_file_failure(fs, &args));
+    if missing_file.is_some() {
+        return missing_file;
     }
-    let Some(words) = image_defaults::command(catalog, container) else {
-        let ends = exits_without_command::ends(inside?, &environment);
-        return ends.or_else(|| failures_after_startup::gives_up(catalog, container, sight));
+    let Some(words) = image_defaults::effective_command(catalog, container) else {
+        let ends = exits_without_command::default_command_exit(fs?, &environment);
+        return ends
+            .or_else(|| failures_after_startup::dependency_failure(catalog, container, lookup));
     };
-    let mut play = Play::new(sight, image_defaults::has_stdin(spec, index));
-    play.inside = inside;
+    let mut shell = Interpreter::new(lookup, image_defaults::has_stdin(spec, index));
+    shell.fs = fs;
     if let Some(recorder) = recorder {
         recorder.has_command.set(true);
-        play.recorder = Some(recorder);
+        shell.recorder = Some(recorder);
     }
-    let log =
-        script_stdout::Output { has_errors: true, is_log, ..script_stdout::Output::default() };
-    play.output = termination_message::falls_back(inside).then_some(log);
-    let words = environment.command(&words);
-    (play.variables, play.has_more) = (environment.variables, environment.has_more);
-    play.has_links = environment.has_links;
+    let log = script_stdout::CapturedOutput {
+        includes_stderr: true,
+        is_log,
+        ..script_stdout::CapturedOutput::default()
+    };
+    shell.output = termination_message::needs_log(fs).then_some(log);
+    let words = environment.expand_command(&words);
+    (shell.variables, shell.has_more) = (environment.variables, environment.has_more);
+    shell.has_links = environment.has_links;
     if let Some(host) = environment::host_name(meta, spec) {
-        play.variables.entry("HOSTNAME".to_owned()).or_insert(Some(host));
+        shell.variables.entry("HOSTNAME".to_owned()).or_insert(Some(host));
     }
-    play.namespace = meta.namespace.to_string();
-    let stays = image_defaults::is_to_stay(spec, index);
-    let mut way = play.whole(&words);
-    if way == Way::Exits(NOT_STARTED)
+    shell.namespace = meta.namespace.to_string();
+    let restarts = image_defaults::is_always_restarted(spec, index);
+    let mut termination = shell.run_to_completion(&words);
+    if termination == Termination::Exits(NOT_STARTED)
         && container.command.is_empty()
-        && image_defaults::has_entry(catalog, container)
+        && image_defaults::has_entrypoint_script(catalog, container)
     {
-        // The image's own script has started, and does not find it.
-        way = Way::Exits(command_results::NOT_FOUND);
-        play.starts = true;
+        // The entrypoint script starts, then fails to find the executable.
+        termination = Termination::Exits(command_results::NOT_FOUND);
+        shell.starts = true;
     }
-    let first = !shares_processes(spec);
-    Some(finish(play, way, (stays, first)))
+    let is_pid1 = !shares_processes(spec);
+    Some(select_behavior(shell, termination, (restarts, is_pid1)))
 }
 
-/// Whether a program of a container is a file of a ConfigMap or Secret that nobody may run.
+/// Whether `program` is mounted from a ConfigMap or Secret without execute permission.
 #[must_use]
-pub fn is_barred(
+pub fn is_non_executable_mount(
     catalog: &Catalog,
     (spec, index): (&PodSpec, ContainerIndex),
     program: &str,
 ) -> bool {
-    Inside::of(catalog, spec, index).is_some_and(|own| own.is_not_executable(program))
+    ContainerFs::new(catalog, spec, index).is_some_and(|fs| fs.is_not_executable(program))
 }
 
-/// How long a command takes that is run beside a container's program, and its result.
+/// Returns the duration and exit code of a command executed in a running container.
 ///
-/// `files` are those that the program has made or removed so far. No time: it never ends. No code:
-/// nobody can tell. [`NOT_STARTED`]: there is no such program.
+/// `files` holds the main process's changes so far. The duration is `None` if the command never exits. The
+/// code is `None` if unknown, or [`NOT_STARTED`] if the executable is missing.
 #[must_use]
-pub fn beside(
+pub fn predict_exec(
     catalog: &Catalog,
-    place: (&PodSpec, ContainerIndex),
+    container: (&PodSpec, ContainerIndex),
     command: &[Str],
-    files: Files,
-    sight: ServiceLookup<'_>,
+    files: FileChanges,
+    lookup: ServiceLookup<'_>,
 ) -> (Option<Span>, Option<i32>) {
-    let mut play = Play::new(sight, false);
-    play.inside = Inside::of(catalog, place.0, place.1);
-    play.is_beside = true;
-    play.files = files;
+    let mut shell = Interpreter::new(lookup, false);
+    shell.fs = ContainerFs::new(catalog, container.0, container.1);
+    shell.is_exec = true;
+    shell.files = files;
     let words: Vec<Argument> = command.iter().map(|word| Some(word.to_string())).collect();
-    match play.whole(&words) {
-        Way::Exits(code) => {
-            let is_known = !play.unsure && !play.unsure_code;
-            (Some(play.elapsed), play.status.filter(|_| is_known).map(|_| code))
+    match shell.run_to_completion(&words) {
+        Termination::Exits(code) => {
+            let is_known = !shell.uncertain && !shell.uncertain_code;
+            (Some(shell.elapsed), shell.status.filter(|_| is_known).map(|_| code))
         }
-        Way::Never => (None, None),
-        Way::Unknown => (Some(play.elapsed), None),
+        Termination::Never => (None, None),
+        Termination::Unknown => (Some(shell.elapsed), None),
     }
 }
 
-/// Chooses among the ends that a command can come to.
-fn finish(play: Play<'_>, way: Way, (stays, first): (bool, bool)) -> Behavior {
-    let is_good = |way: &Way| match way {
-        Way::Exits(code) => !stays && *code == 0,
-        Way::Never => stays,
-        Way::Unknown => true,
+/// Selects one of the command's possible outcomes.
+fn select_behavior(
+    shell: Interpreter<'_>,
+    termination: Termination,
+    (restarts, is_pid1): (bool, bool),
+) -> CommandBehavior {
+    let is_expected = |termination: &Termination| match termination {
+        Termination::Exits(code) => !restarts && *code == 0,
+        Termination::Never => restarts,
+        Termination::Unknown => true,
     };
-    let last = Reached { after: play.elapsed, way, by: None };
-    let better = play.others.iter().find(|other| is_good(&other.way) && !is_good(&last.way));
-    let early = play.others.iter().any(|other| other.way == Way::Exits(0));
-    let is_sure = !play.unsure
-        && if stays {
-            better.is_none() && !(is_good(&last.way) && early)
+    let last = PossibleExit { after: shell.elapsed, termination, depends_on: None };
+    let better = shell
+        .alternative_exits
+        .iter()
+        .find(|other| is_expected(&other.termination) && !is_expected(&last.termination));
+    let early =
+        shell.alternative_exits.iter().any(|other| other.termination == Termination::Exits(0));
+    let is_sure = !shell.uncertain
+        && if restarts {
+            better.is_none() && !(is_expected(&last.termination) && early)
         } else {
-            !play.unsure_code
+            !shell.uncertain_code
         };
-    let Reached { after, way, by } = better.cloned().unwrap_or_else(|| last.clone());
-    let hangs_on = if stays {
+    let PossibleExit { after, termination, depends_on } =
+        better.cloned().unwrap_or_else(|| last.clone());
+    let hangs_on = if restarts {
         None
-    } else if play.unsure_code || matches!(way, Way::Exits(_)) && play.has_open_result() {
-        play.blank.or(play.teller)
+    } else if shell.uncertain_code
+        || matches!(termination, Termination::Exits(_)) && shell.is_status_unknown()
+    {
+        shell.unknown_value.or(shell.unknown_command)
     } else {
-        // Another end is bad, or would have been if a value were another one.
-        let all = play.others.iter().chain(std::iter::once(&last));
-        let mut bad = all.filter(|other| is_good(&other.way) != is_good(&way));
-        bad.find_map(|other| other.by.clone().or_else(|| by.clone()))
+        // Find the unknown value that separates success from failure.
+        let all = shell.alternative_exits.iter().chain(std::iter::once(&last));
+        let mut bad =
+            all.filter(|other| is_expected(&other.termination) != is_expected(&termination));
+        bad.find_map(|other| other.depends_on.clone().or_else(|| depends_on.clone()))
     };
-    let term = match (&way, play.trap) {
-        (Way::Unknown, None) => Term::Unknown,
-        (_, Some(Trap::Exits(code))) if play.longest < Span::MAX => Term::Ends(play.longest, code),
-        (_, None) if !first => Term::Ends(Span::ZERO, TERMINATED),
-        _ => Term::Nothing,
+    let term = match (&termination, shell.trap) {
+        (Termination::Unknown, None) => SigtermResponse::Unknown,
+        (_, Some(Trap::Exits(code))) if shell.longest < Span::MAX => {
+            SigtermResponse::Ends(shell.longest, code)
+        }
+        (_, None) if !is_pid1 => SigtermResponse::Ends(Span::ZERO, TERMINATED),
+        _ => SigtermResponse::Nothing,
     };
-    let end = match way {
-        Way::Exits(code) => End::Exits(after, code),
-        Way::Never => End::Never,
-        Way::Unknown => End::Unknown(after),
+    let end = match termination {
+        Termination::Exits(code) => ProcessEnd::Exits(after, code),
+        Termination::Never => ProcessEnd::Never,
+        Termination::Unknown => ProcessEnd::Unknown(after),
     };
-    let ports: Option<Vec<i32>> = play.ports.iter().copied().collect();
+    let ports: Option<Vec<i32>> = shell.ports.iter().copied().collect();
     let ports = ports.filter(|ports| !ports.is_empty());
-    let Play { starts, serves, load, in_vain, asks, files, last_words, output, .. } = play;
-    let log = output.filter(|_| way == last.way && !matches!(way, Way::Exits(0)));
-    let last_words = last_words.or_else(|| Some(termination_message::end_of(&log?.text)));
-    let last_words = last_words.and_then(|own| termination_message::shown(&own));
-    Behavior {
+    let Interpreter {
+        starts,
+        listens_after,
+        load,
+        first_failed_lookup,
+        missing_service,
+        files,
+        termination_message,
+        output,
+        ..
+    } = shell;
+    let log = output.filter(|_| {
+        termination == last.termination && !matches!(termination, Termination::Exits(0))
+    });
+    let last_words =
+        termination_message.or_else(|| Some(termination_message::from_log_tail(&log?.text)));
+    let last_words = last_words.and_then(|message| termination_message::format_message(&message));
+    CommandBehavior {
         starts,
         ports,
         end,
         is_sure,
         hangs_on,
         term,
-        serves,
+        serves: listens_after,
         load,
-        in_vain,
-        asks,
+        in_vain: first_failed_lookup,
+        asks: missing_service,
         heard: Vec::new(),
         files,
-        last_words: last_words.filter(|_| is_sure && !play.unsure_code),
+        last_words: last_words.filter(|_| is_sure && !shell.uncertain_code),
     }
 }
 
-/// Exit code of a process that SIGTERM ended: 128 + 15.
+/// The exit code of a process killed by SIGTERM: 128 + 15.
 pub const TERMINATED: i32 = 143;
 
-/// Whether the first process of the sandbox is the pause container's, or the node's own.
+/// Whether the container shares the PID namespace of the pod or the node.
 fn shares_processes(spec: &PodSpec) -> bool {
     ["shareProcessNamespace", "hostPID"]
         .iter()

@@ -1,73 +1,77 @@
 //! Programs that exit because of a new volume: root owns it and they run as another user, or it is
 //! a disk whose `lost+found` directory makes it non-empty.
 //!
-//! Simplified: who may write into an older folder of the node, to a file server or to a disk that was
-//! formatted before is unknown; here every program may.
+//! Simplified: existing host directories, network volumes and previously formatted disks are assumed to be
+//! writable.
 
-use crate::Model;
+use crate::ProgramModel;
 use crate::api::{Container, Str};
 use crate::kernel::Span;
 use crate::reference::{tag, version};
 
-use super::container_filesystem::Inside;
-use super::known_health_ports::said as told;
-use super::{Behavior, End, exits_without_command};
+use super::container_filesystem::ContainerFs;
+use super::known_health_ports::setting_value as told;
+use super::{CommandBehavior, ProcessEnd, exits_without_command};
 
-/// The option with which MySQL ignores `lost+found`, and where a mounted file may set it.
-const IGNORES: &str = "ignore-db-dir";
-const SETTINGS: [&str; 3] = ["/etc/my.cnf", "/etc/my.cnf.d", "/etc/mysql"];
-/// The entry point of official images, where a manifest names it.
-const ENTRY: &str = "docker-entrypoint.sh";
-/// How long such a program runs before it ends. Simplified: a typical time for all of them.
-const LOOKS: Span = Span::secs(1);
+/// The option that makes MySQL ignore `lost+found`.
+const MYSQL_IGNORE_OPTION: &str = "ignore-db-dir";
+const MYSQL_CONFIG_PATHS: [&str; 3] = ["/etc/my.cnf", "/etc/my.cnf.d", "/etc/mysql"];
+const ENTRYPOINT_SCRIPT: &str = "docker-entrypoint.sh";
+/// Simplified: one typical value for all programs.
+const TIME_TO_EXIT: Span = Span::secs(1);
 
-/// How a program ends that may not write into a new volume, or does not find it empty.
-pub(super) fn fails(inside: Inside<'_>) -> Option<Behavior> {
-    let container = inside.container;
-    let keeper = inside.program().data_directory.as_ref();
-    let closed = keeper.filter(|own| {
-        let folder = told(container, &own.moved_by).unwrap_or(&own.path);
-        runs(container, &own.executable) && inside.is_not_root() && inside.is_roots(folder)
+/// The behavior of a program whose new volume is not writable or not empty.
+pub(super) fn new_volume_failure(fs: ContainerFs<'_>) -> Option<CommandBehavior> {
+    let container = fs.container;
+    let data_dir = fs.program().data_directory.as_ref();
+    let unwritable = data_dir.filter(|dir| {
+        let folder = told(container, &dir.moved_by).unwrap_or(&dir.path);
+        runs_main_program(container, &dir.executable)
+            && fs.is_not_root()
+            && fs.is_root_only_volume(folder)
     });
-    let code =
-        closed.map(|own| own.exit_code.into()).or_else(|| finds_something(inside).then_some(1))?;
-    Some(exits_without_command::course(End::Exits(LOOKS, code), true))
+    let code = unwritable
+        .map(|dir| dir.exit_code.into())
+        .or_else(|| fails_on_lost_and_found(fs).then_some(1))?;
+    Some(exits_without_command::behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, code), true))
 }
 
-/// Whether a database is to be created in the top folder of a new disk, where `lost+found` is in its way.
-fn finds_something(inside: Inside<'_>) -> bool {
-    let container = inside.container;
-    let program = inside.program();
-    let minds = program.empty_directory.as_ref();
-    let Some(maker) = minds.filter(|own| own.versions.contains(base(tag(&container.image)))) else {
+/// Whether a database that needs an empty directory is initialized at the root of a new disk.
+fn fails_on_lost_and_found(fs: ContainerFs<'_>) -> bool {
+    let container = fs.container;
+    let program = fs.program();
+    let rule = program.empty_directory.as_ref();
+    let Some(rule) =
+        rule.filter(|rule| rule.versions.contains(database_version(tag(&container.image))))
+    else {
         return false;
     };
     let mut words = container.command.iter().chain(&container.args);
-    // Simplified: nobody reads here what its files say.
-    let may_ignore =
-        program.is(Model::Mysql) && SETTINGS.iter().any(|path| inside.is_mounted(path));
-    runs(container, &maker.executable)
+    // Simplified: mounted configuration files are not read.
+    let may_ignore = program.is(ProgramModel::Mysql)
+        && MYSQL_CONFIG_PATHS.iter().any(|path| fs.is_mounted(path));
+    runs_main_program(container, &rule.executable)
         && !may_ignore
-        && !words.any(|own| own.contains(IGNORES))
-        && inside.is_new_disk(told(container, &maker.moved_by).unwrap_or(&maker.path))
+        && !words.any(|arg| arg.contains(MYSQL_IGNORE_OPTION))
+        && fs.is_new_disk(told(container, &rule.moved_by).unwrap_or(&rule.path))
 }
 
 /// The version of the database in an image: `latest-pg16` has PostgreSQL 16.
-fn base(tag: &str) -> (u32, u32) {
+fn database_version(tag: &str) -> (u32, u32) {
     let mut parts = tag.split(['.', '-']);
-    let number = parts.find_map(|own| own.strip_prefix("pg")?.parse().ok());
+    let number = parts.find_map(|part| part.strip_prefix("pg")?.parse().ok());
     number.map_or_else(|| version(tag), |number| (number, u32::MAX))
 }
 
-/// Whether a container runs its image's own program, by itself or through the entry point.
-fn runs(container: &Container, program: &str) -> bool {
-    let last = |own: &str| own.rsplit('/').next() == Some(program);
+/// Whether a container runs its image's main program, directly or through the entrypoint.
+fn runs_main_program(container: &Container, program: &str) -> bool {
+    let is_program = |arg: &str| arg.rsplit('/').next() == Some(program);
     let mut words = container.command.iter().chain(&container.args).peekable();
-    let is_entry = |own: &&Str| own.rsplit('/').next() == Some(ENTRY);
+    let is_entry = |arg: &&Str| arg.rsplit('/').next() == Some(ENTRYPOINT_SCRIPT);
     let by_entry = words.next_if(is_entry).is_some();
     let takes_options = by_entry || container.command.is_empty();
-    // Without a word the entry point has nothing to start.
-    words.next().map_or(!by_entry, |own| takes_options && own.starts_with('-') || last(own))
+    // Without arguments the entrypoint has nothing to start.
+    words.next().map_or(!by_entry, |arg| takes_options && arg.starts_with('-') || is_program(arg))
 }
 
 #[cfg(test)]
@@ -77,8 +81,8 @@ mod tests {
     use crate::container_index::ContainerIndex;
     use serde_json::{Value, json};
 
-    /// How a container ends that has a volume at `path`.
-    fn ends(image: &str, path: &str, (volume, more): (&Value, Value)) -> Option<i32> {
+    /// The exit code of a container with a volume at `path`.
+    fn exit_code(image: &str, path: &str, (volume, extra): (&Value, Value)) -> Option<i32> {
         let mut volume = volume.clone();
         volume["name"] = json!("v");
         let mut spec = json!({
@@ -87,7 +91,7 @@ mod tests {
             }],
             "volumes": [volume],
         });
-        for (field, value) in more.as_object().into_iter().flatten() {
+        for (field, value) in extra.as_object().into_iter().flatten() {
             match field.as_str() {
                 "args" | "command" | "env" => spec["containers"][0][field] = value.clone(),
                 _ => spec[field] = value.clone(),
@@ -96,12 +100,16 @@ mod tests {
         let pod = Object::from_json(Kind::Pod, json!({"spec": spec})).expect("a pod");
         let spec = pod.pod_spec().expect("a pod's spec");
         let first = u16::try_from(spec.init_containers.len()).expect("few containers");
-        let course = fails(Inside::of(crate::Catalog::built_in(), spec, ContainerIndex(first))?)?;
-        if let End::Exits(_, code) = course.end { Some(code) } else { None }
+        let behavior = new_volume_failure(ContainerFs::new(
+            crate::Catalog::built_in(),
+            spec,
+            ContainerIndex(first),
+        )?)?;
+        if let ProcessEnd::Exits(_, code) = behavior.end { Some(code) } else { None }
     }
 
     #[test]
-    fn a_new_folder_of_the_machine_is_roots() {
+    fn new_host_path_is_writable_only_by_root() {
         let new = json!({"hostPath": {"path": "/data/x", "type": "DirectoryOrCreate"}});
         let old = json!({"hostPath": {"path": "/data/x"}});
         let data = "/var/lib/grafana";
@@ -111,14 +119,14 @@ mod tests {
         let as_root = json!({"securityContext": {"runAsUser": 0}});
         let grouped = json!({"securityContext": {"fsGroup": 472}});
         let elsewhere = json!({"env": [{"name": "GF_PATHS_DATA", "value": "/tmp"}]});
-        for (image, path, volume, more, code) in [
+        for (image, path, volume, extra, code) in [
             ("grafana/grafana:11.1.0", data, &new, json!({}), Some(1)),
             ("grafana/grafana:11.1.0", data, &old, json!({}), None),
             ("grafana/grafana:11.1.0", data, &json!({"emptyDir": {}}), json!({}), None),
             ("grafana/grafana:11.1.0", "/etc/grafana", &new, json!({}), None),
             ("grafana/grafana:11.1.0", data, &new, opened, None),
             ("grafana/grafana:11.1.0", data, &new, as_root, None),
-            // A group is given to no path of the machine.
+            // `fsGroup` does not apply to hostPath volumes.
             ("grafana/grafana:11.1.0", data, &new, grouped, Some(1)),
             ("grafana/grafana:11.1.0", data, &new, elsewhere, None),
             ("prom/prometheus:v2.53.0", "/prometheus", &new, json!({}), Some(2)),
@@ -140,18 +148,22 @@ mod tests {
             ("nginx", "/usr/share/nginx/html", &new, json!({}), None),
             ("postgres:16", "/var/lib/postgresql/data", &new, json!({}), None),
         ] {
-            assert_eq!(ends(image, path, (volume, more.clone())), code, "{image} {path} {more}");
+            assert_eq!(
+                exit_code(image, path, (volume, extra.clone())),
+                code,
+                "{image} {path} {extra}"
+            );
         }
     }
 
     #[test]
-    fn a_new_disk_is_roots_and_not_empty() {
+    fn new_disk_is_root_owned_and_not_empty() {
         let disk = json!({"persistentVolumeClaim": {"claimName": "c"}, "csi": {"fsType": "ext4"}});
         let other = json!({"persistentVolumeClaim": {"claimName": "c"}});
         let folder = json!({"env": [{"name": "PGDATA", "value": "/var/lib/postgresql/data/db"}]});
         let group = json!({"securityContext": {"fsGroup": 472}});
         let (postgres, mysql) = ("/var/lib/postgresql/data", "/var/lib/mysql");
-        for (image, path, volume, more, code) in [
+        for (image, path, volume, extra, code) in [
             ("postgres:16", postgres, &disk, json!({}), Some(1)),
             ("postgres:16", postgres, &other, json!({}), None),
             ("postgres:16", postgres, &disk, folder, None),
@@ -162,17 +174,21 @@ mod tests {
             ("grafana/grafana:11.1.0", "/var/lib/grafana", &disk, json!({}), Some(1)),
             ("grafana/grafana:11.1.0", "/var/lib/grafana", &disk, group, None),
         ] {
-            assert_eq!(ends(image, path, (volume, more.clone())), code, "{image} {path} {more}");
+            assert_eq!(
+                exit_code(image, path, (volume, extra.clone())),
+                code,
+                "{image} {path} {extra}"
+            );
         }
     }
 
     #[test]
-    fn a_database_begins_in_many_ways() {
+    fn postgres_volume_checks_cover_command_and_image_variants() {
         let disk = json!({"persistentVolumeClaim": {"claimName": "c"}, "csi": {"fsType": "ext4"}});
         let folder = json!([{"name": "PGDATA", "value": "/var/lib/postgresql/data/db"}]);
         let (entry, user) = ("docker-entrypoint.sh", json!({"runAsUser": 999}));
         let grouped = json!({"runAsUser": 999, "fsGroup": 999});
-        for (image, more, code) in [
+        for (image, extra, code) in [
             ("postgres:16", json!({"command": [entry, "postgres"]}), Some(1)),
             ("postgres:16", json!({"command": [entry], "args": ["-c", "a=b"]}), Some(1)),
             ("postgres:16", json!({"command": [entry]}), None),
@@ -183,14 +199,14 @@ mod tests {
             ("postgres:16", json!({"env": folder, "securityContext": user}), Some(1)),
             ("postgres:16", json!({"env": folder, "securityContext": grouped}), None),
         ] {
-            let found = ends(image, "/var/lib/postgresql/data", (&disk, more.clone()));
-            assert_eq!(found, code, "{image} {more}");
+            let found = exit_code(image, "/var/lib/postgresql/data", (&disk, extra.clone()));
+            assert_eq!(found, code, "{image} {extra}");
         }
     }
 
     #[test]
-    fn a_file_may_tell_mysql_not_to_mind() {
-        let told = |path: &str| {
+    fn mounted_mysql_config_may_ignore_lost_and_found() {
+        let starts_with_mount = |path: &str| {
             let spec = json!({
                 "containers": [{"name": "c", "image": "mysql:5.7", "volumeMounts": [
                     {"name": "v", "mountPath": "/var/lib/mysql"}, {"name": "m", "mountPath": path},
@@ -202,13 +218,13 @@ mod tests {
             });
             let pod = Object::from_json(Kind::Pod, json!({"spec": spec})).expect("a pod");
             let spec = pod.pod_spec().expect("a pod's spec");
-            fails(
-                Inside::of(crate::Catalog::built_in(), spec, ContainerIndex(0))
+            new_volume_failure(
+                ContainerFs::new(crate::Catalog::built_in(), spec, ContainerIndex(0))
                     .expect("a container"),
             )
             .is_none()
         };
-        assert!(told("/etc/mysql/conf.d") && told("/etc/my.cnf"));
-        assert!(!told("/docker-entrypoint-initdb.d"));
+        assert!(starts_with_mount("/etc/mysql/conf.d") && starts_with_mount("/etc/my.cnf"));
+        assert!(!starts_with_mount("/docker-entrypoint-initdb.d"));
     }
 }

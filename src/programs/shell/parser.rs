@@ -4,386 +4,401 @@
 
 use std::sync::Arc;
 
-use super::lexer::{Part, Token, Word, cut, is_name};
+use super::lexer::{ShellToken, ShellWord, WordPart, is_name_char, tokenize};
 
-/// A part of a script that can be run.
+/// A node in the syntax tree of a script.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Node {
+pub(super) enum ShellNode {
     /// A program, a function, or only assignments.
-    Command(Command),
+    SimpleCommand(SimpleCommand),
     /// `[[ … ]]`.
-    Test(Vec<Word>),
-    /// One after the other.
-    List(Vec<Node>),
+    Test(Vec<ShellWord>),
+    /// Commands that run in sequence.
+    List(Vec<ShellNode>),
     /// `((…))`.
-    Sum(String),
-    /// `one && other || third`: the first, then the others, each with whether it follows a success.
-    Chain(Box<Node>, Vec<(bool, Node)>),
-    /// `! one`.
-    Not(Box<Node>),
-    /// `one | other`.
-    Pipe(Vec<Node>),
-    /// `one &`.
-    Background(Box<Node>),
-    /// `( one )`.
-    Subshell(Box<Node>),
-    /// `{ …; } >file`, and the same behind a branch or a loop.
-    Redirected(Box<Node>),
+    Arithmetic(String),
+    /// `a && b || c`. The flag of each later command is true for `&&`.
+    Chain(Box<ShellNode>, Vec<(bool, ShellNode)>),
+    /// `! command`.
+    Not(Box<ShellNode>),
+    /// `a | b`.
+    Pipe(Vec<ShellNode>),
+    /// `command &`.
+    Background(Box<ShellNode>),
+    /// `( command )`.
+    Subshell(Box<ShellNode>),
+    /// A compound command with redirected output, such as `{ …; } >file`.
+    Redirected(Box<ShellNode>),
     /// `if … then … else … fi`: test, then, else.
-    If(Box<(Node, Node, Node)>),
-    /// `while … do … done`, or `until …`; `step` is worked out after each round.
-    While { until: bool, both: Box<(Node, Node)>, step: Option<String> },
+    If(Box<(ShellNode, ShellNode, ShellNode)>),
+    /// A `while` or `until` loop. `step` is evaluated after each iteration.
+    While { until: bool, parts: Box<(ShellNode, ShellNode)>, step: Option<String> },
     /// `for name in … do … done`.
-    For { name: String, of: Vec<Word>, body: Box<Node> },
+    For { name: String, words: Vec<ShellWord>, body: Box<ShellNode> },
     /// `case word in … esac`.
-    Case { word: Word, arms: Vec<(Vec<Word>, Node)> },
+    Case { word: ShellWord, arms: Vec<(Vec<ShellWord>, ShellNode)> },
     /// `name() …`.
-    Function { name: String, body: Arc<Node> },
+    Function { name: String, body: Arc<ShellNode> },
 }
 
-/// A simple command.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Command {
-    /// `NAME=value` before it.
-    pub(super) sets: Vec<(String, Word)>,
-    pub(super) words: Vec<Word>,
-    /// Files that its output goes to.
-    pub(super) writes: Vec<Word>,
-    /// Its standard output goes to one of them.
+pub(super) struct SimpleCommand {
+    /// Leading `NAME=value` assignments.
+    pub(super) assignments: Vec<(String, ShellWord)>,
+    pub(super) words: Vec<ShellWord>,
+    /// The targets of output redirections.
+    pub(super) writes: Vec<ShellWord>,
+    /// Whether stdout is redirected to a file.
     pub(super) to_file: bool,
-    /// One of them is appended to.
+    /// Whether any redirection appends.
     pub(super) appends: bool,
-    /// Its standard output goes where errors go.
-    pub(super) to_errors: bool,
-    /// Its errors go where its standard output goes.
-    pub(super) joins_errors: bool,
+    /// Whether stdout is redirected to stderr.
+    pub(super) to_stderr: bool,
+    /// Whether stderr is redirected to stdout.
+    pub(super) merges_stderr: bool,
 }
 
-/// Reads a script; none when it is broken or uses what is not read here.
-pub(super) fn read(script: &str) -> Option<Node> {
-    let mut reader = Reader { tokens: cut(script)?, place: 0, depth: 0 };
-    let node = reader.list(&[])?;
-    (reader.place == reader.tokens.len()).then_some(node)
+/// Returns `None` for invalid or unsupported syntax.
+pub(super) fn parse_script(script: &str) -> Option<ShellNode> {
+    let mut parser = ShellParser { tokens: tokenize(script)?, position: 0, depth: 0 };
+    let node = parser.parse_list(&[])?;
+    (parser.position == parser.tokens.len()).then_some(node)
 }
 
-struct Reader {
-    tokens: Vec<Token>,
-    place: usize,
-    /// How many brackets, branches and loops stand around this place.
+struct ShellParser {
+    tokens: Vec<ShellToken>,
+    position: usize,
+    /// The current nesting depth.
     depth: u32,
 }
 
-/// More levels of brackets, branches, loops or `$(…)` are not interpreted.
+/// The nesting limit for groups, conditionals, loops and `$(…)`.
 #[doc(hidden)]
-pub const DEPTH_MAX: u32 = 60;
+pub const MAX_DEPTH: u32 = 60;
 
-impl Reader {
-    fn sign(&mut self, wanted: &str) -> bool {
-        let there =
-            matches!(self.tokens.get(self.place), Some(Token::Sign(sign)) if *sign == wanted);
-        self.place += usize::from(there);
-        there
+impl ShellParser {
+    fn eat_operator(&mut self, expected: &str) -> bool {
+        let found = matches!(self.tokens.get(self.position), Some(ShellToken::Operator(op)) if *op == expected);
+        self.position += usize::from(found);
+        found
     }
 
-    fn keyword(&self) -> Option<&str> {
-        match self.tokens.get(self.place) {
-            Some(Token::Word(word)) => word.plain(),
+    fn peek_keyword(&self) -> Option<&str> {
+        match self.tokens.get(self.position) {
+            Some(ShellToken::ShellWord(word)) => word.as_literal(),
             _ => None,
         }
     }
 
-    fn eat(&mut self, keyword: &str) -> bool {
-        let there = self.keyword() == Some(keyword);
-        self.place += usize::from(there);
-        there
+    fn eat_keyword(&mut self, keyword: &str) -> bool {
+        let found = self.peek_keyword() == Some(keyword);
+        self.position += usize::from(found);
+        found
     }
 
-    fn word(&mut self) -> Option<Word> {
-        let Some(Token::Word(word)) = self.tokens.get(self.place) else { return None };
-        self.place += 1;
+    fn next_word(&mut self) -> Option<ShellWord> {
+        let Some(ShellToken::ShellWord(word)) = self.tokens.get(self.position) else { return None };
+        self.position += 1;
         Some(word.clone())
     }
 
-    fn skip_ends(&mut self) {
-        while self.sign(";") {}
+    fn skip_separators(&mut self) {
+        while self.eat_operator(";") {}
     }
 
-    /// Commands up to one of the keywords in `ends`, to `)`, to `;;` or to the end.
-    fn list(&mut self, ends: &[&str]) -> Option<Node> {
+    /// Parses commands up to a keyword in `ends`, `)`, `;;` or the end of input.
+    fn parse_list(&mut self, ends: &[&str]) -> Option<ShellNode> {
         let mut nodes = Vec::new();
         loop {
-            self.skip_ends();
-            let over = match self.tokens.get(self.place) {
-                None | Some(Token::Sign(")" | ";;")) => true,
-                Some(_) => self.keyword().is_some_and(|word| ends.contains(&word)),
+            self.skip_separators();
+            let at_end = match self.tokens.get(self.position) {
+                None | Some(ShellToken::Operator(")" | ";;")) => true,
+                Some(_) => self.peek_keyword().is_some_and(|word| ends.contains(&word)),
             };
-            if over {
-                return Some(Node::List(nodes));
+            if at_end {
+                return Some(ShellNode::List(nodes));
             }
-            let node = self.and_or()?;
-            nodes.push(if self.sign("&") { Node::Background(Box::new(node)) } else { node });
+            let node = self.parse_and_or()?;
+            nodes.push(if self.eat_operator("&") {
+                ShellNode::Background(Box::new(node))
+            } else {
+                node
+            });
         }
     }
 
-    fn and_or(&mut self) -> Option<Node> {
-        let first = self.pipe()?;
+    fn parse_and_or(&mut self) -> Option<ShellNode> {
+        let first = self.parse_pipeline()?;
         let mut rest = Vec::new();
         loop {
-            let and = self.sign("&&");
-            if !and && !self.sign("||") {
+            let and = self.eat_operator("&&");
+            if !and && !self.eat_operator("||") {
                 break;
             }
-            self.skip_ends();
-            rest.push((and, self.pipe()?));
+            self.skip_separators();
+            rest.push((and, self.parse_pipeline()?));
         }
-        Some(if rest.is_empty() { first } else { Node::Chain(Box::new(first), rest) })
+        Some(if rest.is_empty() { first } else { ShellNode::Chain(Box::new(first), rest) })
     }
 
-    fn pipe(&mut self) -> Option<Node> {
-        let not = self.eat("!");
-        let mut nodes = vec![self.command()?];
-        while self.sign("|") {
-            self.skip_ends();
-            nodes.push(self.command()?);
+    fn parse_pipeline(&mut self) -> Option<ShellNode> {
+        let negated = self.eat_keyword("!");
+        let mut nodes = vec![self.parse_command()?];
+        while self.eat_operator("|") {
+            self.skip_separators();
+            nodes.push(self.parse_command()?);
         }
-        let node = if nodes.len() == 1 { nodes.pop()? } else { Node::Pipe(nodes) };
-        Some(if not { Node::Not(Box::new(node)) } else { node })
+        let node = if nodes.len() == 1 { nodes.pop()? } else { ShellNode::Pipe(nodes) };
+        Some(if negated { ShellNode::Not(Box::new(node)) } else { node })
     }
 
-    fn command(&mut self) -> Option<Node> {
+    fn parse_command(&mut self) -> Option<ShellNode> {
         self.depth += 1;
-        let node = if self.depth > DEPTH_MAX { None } else { self.one() };
+        let node = if self.depth > MAX_DEPTH { None } else { self.parse_compound_or_simple() };
         self.depth -= 1;
         node
     }
 
-    fn one(&mut self) -> Option<Node> {
-        let node = if let Some(sum) = self.sum() {
-            Node::Sum(sum)
-        } else if self.eat("function") {
-            let name = self.word()?.plain()?.to_owned();
-            let _ = self.sign("(") && self.sign(")");
-            return self.function(name);
-        } else if self.sign("(") {
-            let inside = self.list(&[])?;
-            self.sign(")").then(|| Node::Subshell(Box::new(inside)))?
-        } else if self.eat("{") {
-            self.block("}")?
-        } else if self.eat("if") {
-            self.branches()?
-        } else if self.eat("while") {
-            self.repeat(false)?
-        } else if self.eat("until") {
-            self.repeat(true)?
-        } else if self.eat("for") {
-            self.each()?
-        } else if self.eat("case") {
-            self.case()?
-        } else if self.eat("[[") {
+    fn parse_compound_or_simple(&mut self) -> Option<ShellNode> {
+        let node = if let Some(expr) = self.next_arithmetic() {
+            ShellNode::Arithmetic(expr)
+        } else if self.eat_keyword("function") {
+            let name = self.next_word()?.as_literal()?.to_owned();
+            let _ = self.eat_operator("(") && self.eat_operator(")");
+            return self.parse_function(name);
+        } else if self.eat_operator("(") {
+            let body = self.parse_list(&[])?;
+            self.eat_operator(")").then(|| ShellNode::Subshell(Box::new(body)))?
+        } else if self.eat_keyword("{") {
+            self.parse_block("}")?
+        } else if self.eat_keyword("if") {
+            self.parse_if()?
+        } else if self.eat_keyword("while") {
+            self.parse_while(false)?
+        } else if self.eat_keyword("until") {
+            self.parse_while(true)?
+        } else if self.eat_keyword("for") {
+            self.parse_for()?
+        } else if self.eat_keyword("case") {
+            self.parse_case()?
+        } else if self.eat_keyword("[[") {
             let mut words = Vec::new();
-            while !self.eat("]]") {
-                match self.tokens.get(self.place)? {
-                    Token::Word(word) => words.push(word.clone()),
-                    // A sign makes the test one that nobody answers here.
-                    Token::Sign(_)
-                    | Token::Into(..)
-                    | Token::ToErrors
-                    | Token::JoinsErrors
-                    | Token::Sum(_) => {
-                        words.push(Word { parts: vec![Part::Unread], quoted: false });
+            while !self.eat_keyword("]]") {
+                match self.tokens.get(self.position)? {
+                    ShellToken::ShellWord(word) => words.push(word.clone()),
+                    // An operator makes the result of the test unknown.
+                    ShellToken::Operator(_)
+                    | ShellToken::Redirect(..)
+                    | ShellToken::StdoutToStderr
+                    | ShellToken::StderrToStdout
+                    | ShellToken::Arithmetic(_) => {
+                        words.push(ShellWord { parts: vec![WordPart::Unsupported], quoted: false });
                     }
                 }
-                self.place += 1;
+                self.position += 1;
             }
-            Node::Test(words)
+            ShellNode::Test(words)
         } else {
-            return self.simple();
+            return self.parse_simple_command();
         };
-        Some(self.redirected(node))
+        Some(self.parse_redirections(node))
     }
 
-    /// A compound command with the redirections behind it.
-    fn redirected(&mut self, node: Node) -> Node {
-        let mut goes_elsewhere = false;
-        while let Some(token @ (Token::Into(..) | Token::ToErrors | Token::JoinsErrors)) =
-            self.tokens.get(self.place)
+    /// Applies trailing redirections to a compound command.
+    fn parse_redirections(&mut self, node: ShellNode) -> ShellNode {
+        let mut is_redirected = false;
+        while let Some(
+            token @ (ShellToken::Redirect(..)
+            | ShellToken::StdoutToStderr
+            | ShellToken::StderrToStdout),
+        ) = self.tokens.get(self.position)
         {
-            goes_elsewhere |= !matches!(token, Token::Into(_, false, _));
-            self.place += 1;
+            is_redirected |= !matches!(token, ShellToken::Redirect(_, false, _));
+            self.position += 1;
         }
-        if goes_elsewhere { Node::Redirected(Box::new(node)) } else { node }
+        if is_redirected { ShellNode::Redirected(Box::new(node)) } else { node }
     }
 
-    fn sum(&mut self) -> Option<String> {
-        let Some(Token::Sum(sum)) = self.tokens.get(self.place) else { return None };
-        self.place += 1;
-        Some(sum.clone())
+    fn next_arithmetic(&mut self) -> Option<String> {
+        let Some(ShellToken::Arithmetic(expr)) = self.tokens.get(self.position) else {
+            return None;
+        };
+        self.position += 1;
+        Some(expr.clone())
     }
 
-    fn block(&mut self, end: &str) -> Option<Node> {
-        let inside = self.list(&[end])?;
-        self.eat(end).then_some(inside)
+    fn parse_block(&mut self, end: &str) -> Option<ShellNode> {
+        let body = self.parse_list(&[end])?;
+        self.eat_keyword(end).then_some(body)
     }
 
-    fn branches(&mut self) -> Option<Node> {
-        let test = self.block("then")?;
-        let then = self.list(&["elif", "else", "fi"])?;
-        let other = if self.eat("elif") {
+    fn parse_if(&mut self) -> Option<ShellNode> {
+        let test = self.parse_block("then")?;
+        let then = self.parse_list(&["elif", "else", "fi"])?;
+        let other = if self.eat_keyword("elif") {
             self.depth += 1;
-            let other = if self.depth > DEPTH_MAX { None } else { self.branches() };
+            let other = if self.depth > MAX_DEPTH { None } else { self.parse_if() };
             self.depth -= 1;
             other?
-        } else if self.eat("else") {
-            self.block("fi")?
+        } else if self.eat_keyword("else") {
+            self.parse_block("fi")?
         } else {
-            self.eat("fi").then(|| Node::List(Vec::new()))?
+            self.eat_keyword("fi").then(|| ShellNode::List(Vec::new()))?
         };
-        Some(Node::If(Box::new((test, then, other))))
+        Some(ShellNode::If(Box::new((test, then, other))))
     }
 
-    fn repeat(&mut self, until: bool) -> Option<Node> {
-        let test = self.block("do")?;
-        Some(Node::While { until, both: Box::new((test, self.block("done")?)), step: None })
+    fn parse_while(&mut self, until: bool) -> Option<ShellNode> {
+        let test = self.parse_block("do")?;
+        Some(ShellNode::While {
+            until,
+            parts: Box::new((test, self.parse_block("done")?)),
+            step: None,
+        })
     }
 
-    fn each(&mut self) -> Option<Node> {
-        if let Some(sums) = self.sum() {
-            return self.counted(&sums);
+    fn parse_for(&mut self) -> Option<ShellNode> {
+        if let Some(exprs) = self.next_arithmetic() {
+            return self.parse_arithmetic_for(&exprs);
         }
-        let name = self.word()?.plain()?.to_owned();
-        self.skip_ends();
-        let mut of = Vec::new();
-        if self.eat("in") {
-            while let Some(word) = self.word() {
-                of.push(word);
+        let name = self.next_word()?.as_literal()?.to_owned();
+        self.skip_separators();
+        let mut words = Vec::new();
+        if self.eat_keyword("in") {
+            while let Some(word) = self.next_word() {
+                words.push(word);
             }
         }
-        self.skip_ends();
-        self.eat("do").then_some(())?;
-        Some(Node::For { name, of, body: Box::new(self.block("done")?) })
+        self.skip_separators();
+        self.eat_keyword("do").then_some(())?;
+        Some(ShellNode::For { name, words, body: Box::new(self.parse_block("done")?) })
     }
 
     /// `for ((first; test; step)) do … done`.
-    fn counted(&mut self, sums: &str) -> Option<Node> {
-        let mut sums = sums.split(';').map(str::trim);
-        let (first, test, step) = (sums.next()?, sums.next()?, sums.next()?);
-        self.skip_ends();
-        self.eat("do").then_some(())?;
-        // Without a test it goes on for ever.
-        let test = Node::Sum(if test.is_empty() { "1" } else { test }.to_owned());
-        let both = Box::new((test, self.block("done")?));
+    fn parse_arithmetic_for(&mut self, exprs: &str) -> Option<ShellNode> {
+        let mut exprs = exprs.split(';').map(str::trim);
+        let (first, test, step) = (exprs.next()?, exprs.next()?, exprs.next()?);
+        self.skip_separators();
+        self.eat_keyword("do").then_some(())?;
+        // An empty condition is always true.
+        let test = ShellNode::Arithmetic(if test.is_empty() { "1" } else { test }.to_owned());
+        let parts = Box::new((test, self.parse_block("done")?));
         let step = Some(step.to_owned()).filter(|step| !step.is_empty());
-        let first = (!first.is_empty()).then(|| Node::Sum(first.to_owned()));
-        let rounds = Node::While { until: false, both, step };
-        // What the first sum comes to is nobody's failure.
-        let first = first.map(|first| Node::Not(Box::new(first)));
-        Some(Node::List(first.into_iter().chain([rounds]).collect()))
+        let first = (!first.is_empty()).then(|| ShellNode::Arithmetic(first.to_owned()));
+        let while_loop = ShellNode::While { until: false, parts, step };
+        // The initializer's status must not trigger `set -e`.
+        let first = first.map(|first| ShellNode::Not(Box::new(first)));
+        Some(ShellNode::List(first.into_iter().chain([while_loop]).collect()))
     }
 
-    fn case(&mut self) -> Option<Node> {
-        let word = self.word()?;
-        self.skip_ends();
-        self.eat("in").then_some(())?;
+    fn parse_case(&mut self) -> Option<ShellNode> {
+        let word = self.next_word()?;
+        self.skip_separators();
+        self.eat_keyword("in").then_some(())?;
         let mut arms = Vec::new();
         loop {
-            self.skip_ends();
-            if self.eat("esac") {
-                return Some(Node::Case { word, arms });
+            self.skip_separators();
+            if self.eat_keyword("esac") {
+                return Some(ShellNode::Case { word, arms });
             }
-            self.sign("(");
-            let mut patterns = vec![self.word()?];
-            while self.sign("|") {
-                patterns.push(self.word()?);
+            self.eat_operator("(");
+            let mut patterns = vec![self.next_word()?];
+            while self.eat_operator("|") {
+                patterns.push(self.next_word()?);
             }
-            self.sign(")").then_some(())?;
-            arms.push((patterns, self.list(&["esac"])?));
-            self.sign(";;");
+            self.eat_operator(")").then_some(())?;
+            arms.push((patterns, self.parse_list(&["esac"])?));
+            self.eat_operator(";;");
         }
     }
 
-    fn simple(&mut self) -> Option<Node> {
-        let mut command = Command::default();
+    fn parse_simple_command(&mut self) -> Option<ShellNode> {
+        let mut command = SimpleCommand::default();
         loop {
-            match self.tokens.get(self.place) {
-                Some(Token::Word(word)) => {
-                    match assignment(word).filter(|_| command.words.is_empty()) {
-                        Some(set) => command.sets.push(set),
+            match self.tokens.get(self.position) {
+                Some(ShellToken::ShellWord(word)) => {
+                    match parse_assignment(word).filter(|_| command.words.is_empty()) {
+                        Some(set) => command.assignments.push(set),
                         None => command.words.push(word.clone()),
                     }
                 }
-                Some(Token::Into(file, is_output, appends)) => {
+                Some(ShellToken::Redirect(file, is_output, appends)) => {
                     command.appends |= *appends;
-                    let is_stream = |name: &str| *is_output && file.plain() == Some(name);
-                    command.to_errors |= is_stream("/dev/stderr");
+                    let is_stream = |name: &str| *is_output && file.as_literal() == Some(name);
+                    command.to_stderr |= is_stream("/dev/stderr");
                     command.to_file |=
                         *is_output && !is_stream("/dev/stderr") && !is_stream("/dev/stdout");
                     command.writes.push(file.clone());
                 }
-                Some(Token::ToErrors) => command.to_errors = true,
-                Some(Token::JoinsErrors) => command.joins_errors = true,
-                Some(Token::Sign("(")) if command.words.len() == 1 => {
-                    let name = command.words.first()?.plain()?.to_owned();
-                    (self.sign("(") && self.sign(")")).then_some(())?;
-                    return self.function(name);
+                Some(ShellToken::StdoutToStderr) => command.to_stderr = true,
+                Some(ShellToken::StderrToStdout) => command.merges_stderr = true,
+                Some(ShellToken::Operator("(")) if command.words.len() == 1 => {
+                    let name = command.words.first()?.as_literal()?.to_owned();
+                    (self.eat_operator("(") && self.eat_operator(")")).then_some(())?;
+                    return self.parse_function(name);
                 }
-                Some(Token::Sign(_) | Token::Sum(_)) | None => break,
+                Some(ShellToken::Operator(_) | ShellToken::Arithmetic(_)) | None => break,
             }
-            self.place += 1;
+            self.position += 1;
         }
-        let empty = command == Command::default();
-        (!empty).then_some(Node::Command(command))
+        let empty = command == SimpleCommand::default();
+        (!empty).then_some(ShellNode::SimpleCommand(command))
     }
 
-    fn function(&mut self, name: String) -> Option<Node> {
-        self.skip_ends();
-        Some(Node::Function { name, body: Arc::new(self.command()?) })
+    fn parse_function(&mut self, name: String) -> Option<ShellNode> {
+        self.skip_separators();
+        Some(ShellNode::Function { name, body: Arc::new(self.parse_command()?) })
     }
 }
 
 /// `NAME=value`.
-fn assignment(word: &Word) -> Option<(String, Word)> {
-    let Some(Part::Text(first)) = word.parts.first() else { return None };
+fn parse_assignment(word: &ShellWord) -> Option<(String, ShellWord)> {
+    let Some(WordPart::Text(first)) = word.parts.first() else { return None };
     let (name, value) = first.split_once('=')?;
     let (name, adds) = name.strip_suffix('+').map_or((name, false), |name| (name, true));
-    if name.is_empty() || !name.chars().all(is_name) {
+    if name.is_empty() || !name.chars().all(is_name_char) {
         return None;
     }
-    let before = adds.then(|| Part::Variable { name: name.to_owned(), default: None });
-    let mut parts: Vec<Part> = before.into_iter().collect();
-    parts.push(Part::Text(value.to_owned()));
+    let before = adds.then(|| WordPart::Variable { name: name.to_owned(), default: None });
+    let mut parts: Vec<WordPart> = before.into_iter().collect();
+    parts.push(WordPart::Text(value.to_owned()));
     parts.extend_from_slice(&word.parts[1..]);
-    Some((name.to_owned(), Word { parts, quoted: word.quoted }))
+    Some((name.to_owned(), ShellWord { parts, quoted: word.quoted }))
 }
 
 /// Whether a test always has the same result: `true`, `:`, `[ 1 ]`.
-pub(super) fn is_constant(test: &[Node]) -> bool {
-    let [Node::Command(command)] = test else { return false };
-    command.words.iter().all(|word| word.plain().is_some())
+pub(super) fn is_constant(test: &[ShellNode]) -> bool {
+    let [ShellNode::SimpleCommand(command)] = test else { return false };
+    command.words.iter().all(|word| word.as_literal().is_some())
         && matches!(
-            command.words.first().and_then(Word::plain),
+            command.words.first().and_then(ShellWord::as_literal),
             Some("true" | "false" | ":" | "[" | "test")
         )
 }
 
-/// Whether something in a loop can end it.
-pub(super) fn leaves(node: &Node) -> bool {
+pub(super) fn can_exit_loop(node: &ShellNode) -> bool {
     match node {
-        Node::Command(command) => match command.words.first().map(Word::plain) {
+        ShellNode::SimpleCommand(command) => match command.words.first().map(ShellWord::as_literal)
+        {
             Some(Some(name)) => ["exit", "break", "return", "exec", "eval"].contains(&name),
             Some(None) => true,
             None => false,
         },
-        Node::Test(_) | Node::Sum(_) => false,
-        Node::List(nodes) | Node::Pipe(nodes) => nodes.iter().any(leaves),
-        Node::Chain(first, rest) => leaves(first) || rest.iter().any(|(_, node)| leaves(node)),
-        Node::Not(node)
-        | Node::Background(node)
-        | Node::Subshell(node)
-        | Node::Redirected(node) => leaves(node),
-        Node::If(parts) => leaves(&parts.0) || leaves(&parts.1) || leaves(&parts.2),
-        Node::While { both, .. } => leaves(&both.0) || leaves(&both.1),
-        Node::For { body, .. } => leaves(body),
-        Node::Case { arms, .. } => arms.iter().any(|(_, body)| leaves(body)),
-        Node::Function { .. } => true,
+        ShellNode::Test(_) | ShellNode::Arithmetic(_) => false,
+        ShellNode::List(nodes) | ShellNode::Pipe(nodes) => nodes.iter().any(can_exit_loop),
+        ShellNode::Chain(first, rest) => {
+            can_exit_loop(first) || rest.iter().any(|(_, node)| can_exit_loop(node))
+        }
+        ShellNode::Not(node)
+        | ShellNode::Background(node)
+        | ShellNode::Subshell(node)
+        | ShellNode::Redirected(node) => can_exit_loop(node),
+        ShellNode::If(parts) => {
+            can_exit_loop(&parts.0) || can_exit_loop(&parts.1) || can_exit_loop(&parts.2)
+        }
+        ShellNode::While { parts, .. } => can_exit_loop(&parts.0) || can_exit_loop(&parts.1),
+        ShellNode::For { body, .. } => can_exit_loop(body),
+        ShellNode::Case { arms, .. } => arms.iter().any(|(_, body)| can_exit_loop(body)),
+        ShellNode::Function { .. } => true,
     }
 }

@@ -5,51 +5,52 @@ use crate::api::pod_probes::Probe;
 use crate::api::{Container, PodSpec};
 use crate::container_index::ContainerIndex;
 use crate::probe_outcome::ProbeOutcome;
-use crate::word_list::Names as _;
+use crate::word_list::ContainsName as _;
 
-use super::container_filesystem::Inside;
-use super::image_defaults::{is_server, is_set};
+use super::container_filesystem::ContainerFs;
+use super::image_defaults::{is_server, may_override_ports};
 use super::known_health_ports;
 
-/// The bad answer that a probe surely gets; none when it is good, or nobody can tell.
+/// Returns the outcome if the probe is certain to fail.
 #[must_use]
-pub fn refuses(
+pub fn known_probe_failure(
     catalog: &Catalog,
     (spec, index): (&PodSpec, ContainerIndex),
     probe: &Probe,
 ) -> Option<ProbeOutcome> {
     let container: &Container = index.of(spec)?;
-    let own = probe.http_get.as_ref().filter(|own| own.host.is_empty());
-    if own.is_some_and(|get| known_health_ports::is_astray(catalog, container, get)) {
+    let get = probe.http_get.as_ref().filter(|get| get.host.is_empty());
+    if get.is_some_and(|get| known_health_ports::health_check_returns_404(catalog, container, get))
+    {
         return Some(ProbeOutcome::NotFound);
     }
     let program = catalog.mirrored(&container.image);
-    // Whoever runs a command in it may have changed what it answers.
+    // A `postStart` command may change what the server returns.
     let is_changed = container.post_start().is_some_and(|hook| hook.exec.is_some());
-    if !is_server(catalog, container) || is_set(container) || is_changed {
+    if !is_server(catalog, container) || may_override_ports(container) || is_changed {
         return None;
     }
-    let is_strange = match &probe.http_get {
+    let is_wrong_protocol = match &probe.http_get {
         Some(get) if !get.host.is_empty() => return None,
         Some(get) => get.scheme == "HTTPS" && program.no_tls || program.no_http,
         None => probe.grpc.is_some() && program.no_tls,
     };
-    if is_strange {
+    if is_wrong_protocol {
         return Some(ProbeOutcome::Misunderstood);
     }
     let get = probe.http_get.as_ref()?;
-    let pages = program.pages.as_ref().filter(|own| own.versions.has_tag_of(&container.image))?;
+    let pages =
+        program.pages.as_ref().filter(|pages| pages.versions.matches_image(&container.image))?;
     let folders = &pages.directories;
-    let inside = Inside::of(catalog, spec, index)?;
+    let fs = ContainerFs::new(catalog, spec, index)?;
 
-    let is_own = folders.iter().skip(1).any(|folder| inside.is_mounted(folder));
-    if inside.is_empty_at(&pages.root) && !is_own {
-        // Simplified: for the folder itself it is 403.
+    let is_customized = folders.iter().skip(1).any(|folder| fs.is_mounted(folder));
+    if fs.is_in_empty_volume(&pages.root) && !is_customized {
+        // Simplified: the real status for the directory itself is 403.
         return Some(ProbeOutcome::NotFound);
     }
     let path = get.path.split(['?', '#']).next().unwrap_or_default();
-    let is_missing =
-        !folders.iter().any(|folder| inside.is_mounted(folder)) && !pages.paths.has(path);
+    let is_missing = !folders.iter().any(|folder| fs.is_mounted(folder)) && !pages.paths.has(path);
     is_missing.then_some(ProbeOutcome::NotFound)
 }
 
@@ -58,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn known_servers_answer_known_requests() {
+    fn known_servers_fail_probes_with_wrong_path_or_protocol() {
         let rows = [
             (
                 "nginx",
@@ -82,18 +83,18 @@ mod tests {
             ),
             ("tomcat:8.0", r#"{"httpGet": {"path": "/", "port": 8080}}"#, None),
         ];
-        for (image, probe, answer) in rows {
+        for (image, probe, expected) in rows {
             let json = serde_json::json!({"containers": [{"image": image}]});
             let spec: PodSpec = serde_json::from_value(json).expect("a pod's spec");
             let probe: Probe = serde_json::from_str(probe).expect("a probe");
             assert_eq!(
-                refuses(Catalog::built_in(), (&spec, ContainerIndex(0)), &probe),
-                answer,
+                known_probe_failure(Catalog::built_in(), (&spec, ContainerIndex(0)), &probe),
+                expected,
                 "{image} {probe:?}"
             );
         }
-        // Whoever brings pages knows them; an empty folder has none.
-        for (source, answer) in [
+        // Mounted content is assumed to include the page, but an `emptyDir` has none.
+        for (source, expected) in [
             (r#"{"name": "v", "configMap": {"name": "c"}}"#, None),
             (r#"{"name": "v", "emptyDir": {}}"#, Some(ProbeOutcome::NotFound)),
         ] {
@@ -106,8 +107,8 @@ mod tests {
             let probe: Probe =
                 serde_json::from_str(r#"{"httpGet": {"path": "/", "port": 80}}"#).expect("a probe");
             assert_eq!(
-                refuses(Catalog::built_in(), (&spec, ContainerIndex(0)), &probe),
-                answer,
+                known_probe_failure(Catalog::built_in(), (&spec, ContainerIndex(0)), &probe),
+                expected,
                 "{source}"
             );
         }

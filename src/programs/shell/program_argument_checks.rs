@@ -1,141 +1,153 @@
 //! Checks the arguments of well-known programs: unknown arguments and missing required settings.
 //!
-//! Simplified: a volume that another program has filled before may say some of it, too.
+//! Simplified: in reality, an already initialized volume may also supply settings.
 
-use crate::Model;
-use crate::catalog_rule_types::{Password, Requirement};
+use crate::ProgramModel;
+use crate::catalog_rule_types::{Password, RequirementRule};
 use crate::kernel::OrderedMap;
 use crate::rules::unknown_options;
-use crate::word_list::Names as _;
+use crate::word_list::ContainsName as _;
 
-use super::command_duration_models::{Argument, is_in};
-use super::container_filesystem::Inside;
+use super::command_duration_models::{Argument, contains_word};
+use super::container_filesystem::ContainerFs;
 use super::service_env_conflicts;
 
-/// What a program is told.
+/// The arguments and environment of a program.
 #[derive(Clone, Copy)]
-pub(super) struct Told<'t> {
-    /// Its name; none for the image's own, which an entry point of the image starts.
+pub(super) struct ProgramInvocation<'t> {
+    /// The program name, or `None` if the image's entrypoint starts it.
     pub(super) name: Option<&'t str>,
     pub(super) words: &'t [Argument],
     pub(super) variables: &'t OrderedMap<String, Argument>,
-    /// Others may have been brought.
+    /// Whether further variables may be set.
     pub(super) has_more: bool,
 }
 
-/// Options without a value, of the programs that must be told a word.
-const SWITCHES: &str = "--anonymous --json --quiet";
+/// Options that take no value, for programs that require an operand.
+const BOOLEAN_FLAGS: &str = "--anonymous --json --quiet";
 
-/// How a program ends because of what it is told; the second is false when that hangs on a value that
-/// nobody knows. None: it begins its work.
-pub(super) fn refused(inside: Inside<'_>, told: Told<'_>) -> Option<(i32, bool)> {
-    if let Some(code) = service_env_conflicts::ended(inside, &told) {
+/// Returns the exit code caused by bad settings and whether it is certain, or `None` if the program starts.
+pub(super) fn argument_failure(
+    fs: ContainerFs<'_>,
+    invocation: ProgramInvocation<'_>,
+) -> Option<(i32, bool)> {
+    if let Some(code) = service_env_conflicts::conflict_exit_code(fs, &invocation) {
         return Some((code, true));
     }
-    let image = inside.container.image.as_str();
-    let first = match told.words.first() {
+    let image = fs.container.image.as_str();
+    let first = match invocation.words.first() {
         None => None,
         Some(first) => Some(first.as_deref()?),
     };
-    let skips = unknown_options::begins(inside.catalog, image, told.name, first)?;
-    let told = Told { words: &told.words[skips..], ..told };
-    let words: Vec<&str> = told.words.iter().flatten().map(String::as_str).collect();
-    // With a file of its own it reads nothing else.
-    let reads_file = inside.program().is(Model::Traefik) && inside.is_mounted("/etc/traefik");
-    let code = unknown_options::refused(inside.catalog, image, &words).filter(|_| !reads_file);
+    let offset = unknown_options::main_args_offset(fs.catalog, image, invocation.name, first)?;
+    let invocation = ProgramInvocation { words: &invocation.words[offset..], ..invocation };
+    let words: Vec<&str> = invocation.words.iter().flatten().map(String::as_str).collect();
+    // With a configuration file, Traefik ignores options and variables.
+    let reads_file = fs.program().is(ProgramModel::Traefik) && fs.is_mounted("/etc/traefik");
+    let code =
+        unknown_options::bad_option_exit_code(fs.catalog, image, &words).filter(|_| !reads_file);
     if code.is_some() {
         return code.map(|code| (code, true));
     }
-    if let Some(code) = told.spurned(inside) {
+    if let Some(code) = invocation.weak_password_exit_code(fs) {
         return Some((code, true));
     }
-    let mut names = told.variables.keys();
-    let is_read = !reads_file && !words.iter().any(|own| own.starts_with('-'));
-    let is_wrong = is_read
-        && names.any(|own| unknown_options::is_misnamed(inside.catalog, image, own))
-        || told.name.is_none() && inside.program().file_variables && told.says_twice();
-    if is_wrong { Some((1, true)) } else { told.lacks(inside) }
+    let mut names = invocation.variables.keys();
+    let reads_env = !reads_file && !words.iter().any(|arg| arg.starts_with('-'));
+    let is_wrong = reads_env
+        && names.any(|key| unknown_options::is_invalid_variable(fs.catalog, image, key))
+        || invocation.name.is_none()
+            && fs.program().file_variables
+            && invocation.has_file_variable_conflict();
+    if is_wrong { Some((1, true)) } else { invocation.missing_setting_failure(fs) }
 }
 
-impl Told<'_> {
-    /// How the program ends because it is not told enough.
-    fn lacks(&self, inside: Inside<'_>) -> Option<(i32, bool)> {
-        // `--hostname=$(HOST)`: nobody knows the word, and yet it says something.
-        let is_open = self.words.iter().any(Option::is_none);
-        let may_say = |own: &str| is_open && own.starts_with(['-', '*']);
-        let unmet = inside.program().requires.iter().filter(|own| {
-            own.versions.has_tag_of(&inside.container.image)
-                && (!own.by_entrypoint || self.name.is_none())
-                && (own.unless_mounted.is_empty() || !inside.is_mounted(&own.unless_mounted))
-                && own.when.iter().all(|it| self.says_except(it, &own.except) == Some(true))
-                && !own.one_of.iter().any(|it| may_say(it) || self.says(it) == Some(true))
+impl ProgramInvocation<'_> {
+    /// Returns the exit code caused by a missing setting, and whether it is certain.
+    fn missing_setting_failure(&self, fs: ContainerFs<'_>) -> Option<(i32, bool)> {
+        // An unknown argument, such as `--hostname=$(HOST)`, may supply the setting.
+        let has_unknown_arg = self.words.iter().any(Option::is_none);
+        let may_be_set = |setting: &str| has_unknown_arg && setting.starts_with(['-', '*']);
+        let unmet = fs.program().requires.iter().filter(|rule| {
+            rule.versions.matches_image(&fs.container.image)
+                && (!rule.by_entrypoint || self.name.is_none())
+                && (rule.unless_mounted.is_empty() || !fs.is_mounted(&rule.unless_mounted))
+                && rule
+                    .when
+                    .iter()
+                    .all(|setting| self.has_setting_except(setting, &rule.except) == Some(true))
+                && !rule
+                    .one_of
+                    .iter()
+                    .any(|setting| may_be_set(setting) || self.has_setting(setting) == Some(true))
         });
-        let is_sure = |own: &Requirement| self.meets((&[], &own.one_of));
-        unmet.map(|own| (own.exit_code.into(), is_sure(own))).max_by_key(|(_, is_sure)| *is_sure)
+        let is_sure = |rule: &RequirementRule| self.meets_conditions((&[], &rule.one_of));
+        unmet.map(|rule| (rule.exit_code.into(), is_sure(rule))).max_by_key(|(_, is_sure)| *is_sure)
     }
 
-    /// Whether surely all conditions of `when` hold, and surely none of `unless`.
-    pub(super) fn meets(&self, (when, unless): (&[String], &[String])) -> bool {
-        when.iter().all(|own| self.says(own) == Some(true))
-            && unless.iter().all(|own| self.says(own) == Some(false))
+    /// Whether all of `when` are known to be true and all of `unless` are known to be false.
+    pub(super) fn meets_conditions(&self, (when, unless): (&[String], &[String])) -> bool {
+        when.iter().all(|setting| self.has_setting(setting) == Some(true))
+            && unless.iter().all(|setting| self.has_setting(setting) == Some(false))
     }
 
-    /// Whether something is said; none when nobody can tell.
-    fn says(&self, what: &str) -> Option<bool> {
-        self.says_except(what, &[])
+    /// Whether an option, operand or variable is set, if known.
+    fn has_setting(&self, setting: &str) -> Option<bool> {
+        self.has_setting_except(setting, &[])
     }
 
-    /// The same, where a `NAME_*` does not mean the variables in `except`.
-    fn says_except(&self, what: &str, except: &[String]) -> Option<bool> {
-        let (name, wanted) = what.split_once('=').map_or((what, None), |(a, b)| (a, Some(b)));
+    /// Like `has_setting`, but `NAME_*` does not match the variables in `except`.
+    fn has_setting_except(&self, setting: &str, except: &[String]) -> Option<bool> {
+        let (name, expected) =
+            setting.split_once('=').map_or((setting, None), |(a, b)| (a, Some(b)));
         if name.starts_with('-') {
-            return self.has_option(name.trim_start_matches('-'), wanted);
+            return self.has_option(name.trim_start_matches('-'), expected);
         }
-        if !name.starts_with(|letter: char| letter.is_ascii_uppercase()) {
-            return self.has_word(name);
+        if !name.starts_with(|ch: char| ch.is_ascii_uppercase()) {
+            return self.has_operand(name);
         }
         if let Some(start) = name.strip_suffix('*') {
-            let is_setting = |own: &String| own.starts_with(start) && !except.has(own);
-            let is_said = self.variables.keys().any(is_setting);
-            return (is_said || !self.has_more).then_some(is_said);
+            let is_setting = |key: &String| key.starts_with(start) && !except.has(key);
+            let is_set = self.variables.keys().any(is_setting);
+            return (is_set || !self.has_more).then_some(is_set);
         }
         match self.variables.get(name) {
-            Some(Some(value)) => {
-                Some(wanted.map_or(!value.is_empty(), |own| own.eq_ignore_ascii_case(value)))
-            }
-            Some(None) => wanted.is_none().then_some(true),
+            Some(Some(value)) => Some(
+                expected.map_or(!value.is_empty(), |expected| expected.eq_ignore_ascii_case(value)),
+            ),
+            Some(None) => expected.is_none().then_some(true),
             None => (!self.has_more).then_some(false),
         }
     }
 
-    fn has_option(&self, name: &str, wanted: Option<&str>) -> Option<bool> {
-        for (place, word) in self.words.iter().enumerate() {
+    fn has_option(&self, name: &str, expected: Option<&str>) -> Option<bool> {
+        for (index, word) in self.words.iter().enumerate() {
             let word = word.as_deref()?;
             let Some(option) = word.strip_prefix('-') else { continue };
             let option = option.strip_prefix('-').unwrap_or(option);
-            let (own, value) = option.split_once('=').map_or((option, None), |(a, b)| (a, Some(b)));
-            if own != name {
+            let (key, value) = option.split_once('=').map_or((option, None), |(a, b)| (a, Some(b)));
+            if key != name {
                 continue;
             }
-            let Some(wanted) = wanted else { return Some(true) };
-            let next = self.words.get(place + 1).and_then(|own| own.as_deref());
+            let Some(expected) = expected else { return Some(true) };
+            let next = self.words.get(index + 1).and_then(|arg| arg.as_deref());
             let value = value.or(next).unwrap_or_default();
-            return Some(value.eq_ignore_ascii_case(wanted));
+            return Some(value.eq_ignore_ascii_case(expected));
         }
         Some(false)
     }
 
-    /// Whether a word is there that is neither an option nor its value; `*` is any but the first.
-    fn has_word(&self, wanted: &str) -> Option<bool> {
+    /// Whether a positional argument is present. `*` matches any except the first.
+    fn has_operand(&self, expected: &str) -> Option<bool> {
         let mut is_value = false;
         let mut count = 0;
         for word in self.words {
             let word = word.as_deref()?;
             if word.starts_with('-') {
-                is_value = !word.contains('=') && !is_in(SWITCHES, word);
+                is_value = !word.contains('=') && !contains_word(BOOLEAN_FLAGS, word);
             } else if !std::mem::take(&mut is_value) {
                 count += 1;
-                if word == wanted || wanted == "*" && count > 1 && word != "server" {
+                if word == expected || expected == "*" && count > 1 && word != "server" {
                     return Some(true);
                 }
             }
@@ -143,57 +155,56 @@ impl Told<'_> {
         Some(false)
     }
 
-    /// How the program ends because of a password that it does not take.
-    fn spurned(&self, inside: Inside<'_>) -> Option<i32> {
-        let mut own = inside.program().passwords.iter().filter(|own| {
-            own.versions.has_tag_of(&inside.container.image)
-                && !own.unless_mounted.iter().any(|it| inside.is_mounted(it))
-                && self.meets((&own.when, &own.unless))
+    fn weak_password_exit_code(&self, fs: ContainerFs<'_>) -> Option<i32> {
+        let mut rules = fs.program().passwords.iter().filter(|rule| {
+            rule.versions.matches_image(&fs.container.image)
+                && !rule.unless_mounted.iter().any(|path| fs.is_mounted(path))
+                && self.meets_conditions((&rule.when, &rule.unless))
         });
-        own.find(|own| self.is_weak(own)).map(|own| own.exit_code.into())
+        rules.find(|rule| self.is_weak_password(rule)).map(|rule| rule.exit_code.into())
     }
 
-    /// Whether a password is too short or too plain.
-    fn is_weak(&self, own: &Password) -> bool {
-        let Some(Some(value)) = self.variables.get(&own.variable) else { return false };
-        // `neo4j/secret`; `none` means that it needs no password.
-        let value = if own.after_slash {
+    /// Whether a password is too short or has too few character classes.
+    fn is_weak_password(&self, rule: &Password) -> bool {
+        let Some(Some(value)) = self.variables.get(&rule.variable) else { return false };
+        // The format is `neo4j/secret`, or `none` to disable authentication.
+        let value = if rule.after_slash {
             value.split('/').nth(1).unwrap_or_default()
         } else {
             value.as_str()
         };
-        let is_there = |kind: fn(&char) -> bool| usize::from(value.chars().any(|own| kind(&own)));
-        let plain = is_there(char::is_ascii_lowercase)
-            + is_there(char::is_ascii_uppercase)
-            + is_there(char::is_ascii_digit);
-        let all = plain + is_there(|own| !own.is_ascii_alphanumeric());
-        let is_short = value.chars().count() < own.min_length;
-        !value.is_empty() && (is_short || plain < own.min_kinds.0 || all < own.min_kinds.1)
+        let has_class = |kind: fn(&char) -> bool| usize::from(value.chars().any(|ch| kind(&ch)));
+        let plain = has_class(char::is_ascii_lowercase)
+            + has_class(char::is_ascii_uppercase)
+            + has_class(char::is_ascii_digit);
+        let all = plain + has_class(|ch| !ch.is_ascii_alphanumeric());
+        let is_short = value.chars().count() < rule.min_length;
+        !value.is_empty() && (is_short || plain < rule.min_kinds.0 || all < rule.min_kinds.1)
     }
 
-    /// Whether a value is given twice: as it is, and as the name of a file that has it.
-    fn says_twice(&self) -> bool {
+    /// Whether both `NAME` and `NAME_FILE` are set.
+    fn has_file_variable_conflict(&self) -> bool {
         let is_set =
             |name: &str| self.variables.get(name).is_some_and(|value| value.as_deref() != Some(""));
-        let mut files = self.variables.keys().filter_map(|own| own.strip_suffix("_FILE"));
-        files.any(|own| is_set(own) && is_set(&format!("{own}_FILE")))
+        let mut files = self.variables.keys().filter_map(|key| key.strip_suffix("_FILE"));
+        files.any(|key| is_set(key) && is_set(&format!("{key}_FILE")))
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::aliases::shell::{End, course};
+    use crate::aliases::shell::{ProcessEnd, course};
     use crate::api::{ObjectMeta, PodSpec};
     use crate::container_index::ContainerIndex;
-    use crate::shell::tests::ends;
+    use crate::shell::tests::exit_code;
 
     #[test]
-    fn programs_are_told_all_that_they_need() {
+    fn programs_exit_without_required_settings() {
         let keycloak = "quay.io/keycloak/keycloak:26.0";
         let kafka = "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://a:9092";
-        let deaf = "KAFKA_PROCESS_ROLES=controller KAFKA_NODE_ID=1 CLUSTER_ID=a \
+        let no_listeners = "KAFKA_PROCESS_ROLES=controller KAFKA_NODE_ID=1 CLUSTER_ID=a \
             KAFKA_CONTROLLER_LISTENER_NAMES=C KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9093";
-        let controller = format!("{deaf} KAFKA_LISTENERS=C://:9093");
+        let controller = format!("{no_listeners} KAFKA_LISTENERS=C://:9093");
         let root = "MONGO_INITDB_ROOT_USERNAME=a MONGO_INITDB_ROOT_PASSWORD=b";
         let rows = [
             (keycloak, ["", "start", ""], Some(1)),
@@ -214,7 +225,7 @@ mod tests {
             ("apache/kafka:3.8.0", ["", "", kafka], Some(1)),
             ("apache/kafka:3.8.0", ["", "", "KAFKA_NODE_ID=1"], Some(1)),
             ("apache/kafka:3.8.0", ["", "", "KAFKA_HEAP_OPTS=-Xmx512m"], None),
-            ("apache/kafka:3.8.0", ["", "", deaf], Some(1)),
+            ("apache/kafka:3.8.0", ["", "", no_listeners], Some(1)),
             ("confluentinc/cp-kafka:7.6.0", ["", "", controller.as_str()], None),
             ("bitnami/mongodb", ["", "", ""], None),
             ("bitnamilegacy/mongodb:7.0", ["", "", "MONGODB_USERNAME=a"], Some(1)),
@@ -238,13 +249,13 @@ mod tests {
                 Some(1),
             ),
         ];
-        for (image, told, code) in rows {
-            assert_eq!(ends(image, told, None), code, "{image} {told:?}");
+        for (image, invocation, code) in rows {
+            assert_eq!(exit_code(image, invocation, None), code, "{image} {invocation:?}");
         }
     }
 
     #[test]
-    fn some_passwords_are_too_plain() {
+    fn weak_passwords_are_rejected() {
         let sql = "mcr.microsoft.com/mssql/server:2022-latest";
         let search = "opensearchproject/opensearch:2";
         let lax = "NEO4J_AUTH=neo4j/test NEO4J_dbms_security_auth__minimum__password__length=4";
@@ -253,7 +264,7 @@ mod tests {
             let all = "MODE=setup USERNAME=a ORG=b BUCKET=c PASSWORD=";
             format!("{all}{password}")
                 .split(' ')
-                .fold(String::new(), |all, own| format!("{all} DOCKER_INFLUXDB_INIT_{own}"))
+                .fold(String::new(), |all, setting| format!("{all} DOCKER_INFLUXDB_INIT_{setting}"))
         };
         let (short, long) = (influx("short"), influx("long-enough"));
         for (image, env, code) in [
@@ -264,7 +275,7 @@ mod tests {
             ("neo4j:4.4", "NEO4J_AUTH=neo4j/test", None),
             (sql, "ACCEPT_EULA=Y MSSQL_SA_PASSWORD=secretsecret", Some(1)),
             (sql, "ACCEPT_EULA=Y MSSQL_SA_PASSWORD=Secret-123", None),
-            // It starts, and nobody can log in.
+            // The server starts, although logins fail.
             (sql, "ACCEPT_EULA=Y", None),
             (search, "OPENSEARCH_INITIAL_ADMIN_PASSWORD=admin-admin1", Some(1)),
             (search, "OPENSEARCH_INITIAL_ADMIN_PASSWORD=LongHorseBattery7", None),
@@ -275,17 +286,17 @@ mod tests {
             ("postgres:16", "POSTGRES_PASSWORD=a POSTGRES_PASSWORD_FILE=/b", Some(1)),
             ("postgres:16", "POSTGRES_PASSWORD=a", None),
         ] {
-            assert_eq!(ends(image, ["", "", env], None), code, "{image} {env}");
+            assert_eq!(exit_code(image, ["", "", env], None), code, "{image} {env}");
         }
     }
 
     #[test]
-    fn scripts_tell_programs_as_well() {
+    fn arguments_in_scripts_are_checked() {
         let spec = serde_json::json!({"containers": [{
             "image": "mongo:7", "command": ["sh", "-c", "exec mongod --replset rs0"],
         }]});
         let spec: PodSpec = serde_json::from_value(spec).expect("a pod's spec");
-        let course = course((&spec, ContainerIndex(0)), &ObjectMeta::default(), &|_| None);
-        assert!(matches!(course.map(|own| own.end), Some(End::Exits(_, 2))));
+        let behavior = course((&spec, ContainerIndex(0)), &ObjectMeta::default(), &|_| None);
+        assert!(matches!(behavior.map(|behavior| behavior.end), Some(ProcessEnd::Exits(_, 2))));
     }
 }

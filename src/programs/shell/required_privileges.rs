@@ -1,152 +1,156 @@
 //! Images that fail to start when their container lacks privileges that they need.
 //!
-//! Simplified: only images whose end is sure are here; others start.
+//! Simplified: only certain failures are modeled. Other images start.
 
 use serde_json::Value;
 
 use crate::Catalog;
-use crate::Model;
+use crate::ProgramModel;
 use crate::api::{Container, PodSpec};
-use crate::catalog_rule_types::Writes;
+use crate::catalog_rule_types::StartupWrites;
 use crate::container_index::ContainerIndex;
 use crate::kernel::Span;
 use crate::reference::{tag, version};
 
 use super::command_duration_models::Argument;
-use super::container_filesystem::Inside;
-use super::{Behavior, End, Files, exits_without_command, image_defaults};
+use super::container_filesystem::ContainerFs;
+use super::{CommandBehavior, FileChanges, ProcessEnd, exits_without_command, image_defaults};
 
-/// How long they try.
-const TRIES: Span = Span::millis(500);
+const TIME_TO_EXIT: Span = Span::millis(500);
 
-/// Where a program writes instead of `path`, if a variable says so.
-fn moved<'a>(container: &'a Container, (path, variable): (&'a str, &str)) -> &'a str {
-    let told = container.env.iter().rev().find(|own| own.name == variable);
-    told.map(|own| own.value.as_str()).filter(|own| !own.is_empty()).unwrap_or(path)
+/// The value of `variable` if it is set, otherwise `path`.
+fn path_with_override<'a>(container: &'a Container, (path, variable): (&'a str, &str)) -> &'a str {
+    let configured = container.env.iter().rev().find(|var| var.name == variable);
+    configured.map(|var| var.value.as_str()).filter(|value| !value.is_empty()).unwrap_or(path)
 }
 
-/// Whether a container is without a capability that every container has at first.
-fn lacks(capabilities: Option<&Value>, need: &str) -> bool {
+/// Whether a default capability was dropped and not added back.
+fn lacks_capability(capabilities: Option<&Value>, capability: &str) -> bool {
     let has = |field: &str, word: &str| {
-        let list = capabilities.and_then(|own| own.get(field)?.as_array());
-        let named =
-            |own: &Value| own.as_str().is_some_and(|own| own.trim_start_matches("CAP_") == word);
-        list.is_some_and(|all| all.iter().any(named))
+        let list = capabilities.and_then(|caps| caps.get(field)?.as_array());
+        let matches = |name: &Value| {
+            name.as_str().is_some_and(|name| name.trim_start_matches("CAP_") == word)
+        };
+        list.is_some_and(|all| all.iter().any(matches))
     };
-    (has("drop", "ALL") || has("drop", need)) && !has("add", need) && !has("add", "ALL")
+    (has("drop", "ALL") || has("drop", capability)) && !has("add", capability) && !has("add", "ALL")
 }
 
-/// What becomes of a container whose program is denied what it needs; none when nothing is known to
-/// be in its way.
-pub(super) fn refused(
+/// The behavior of a container that is known to lack a required privilege.
+pub(super) fn privilege_failure(
     catalog: &Catalog,
     spec: &PodSpec,
     index: ContainerIndex,
-) -> Option<Behavior> {
+) -> Option<CommandBehavior> {
     let container = index.of(spec)?;
-    let said = |field: &str| index.secured(spec, field);
-    let user = said("runAsUser").and_then(Value::as_i64).unwrap_or(0);
-    let is_frozen = said("readOnlyRootFilesystem").and_then(Value::as_bool) == Some(true);
-    let capabilities = said("capabilities");
+    let security = |field: &str| index.secured(spec, field);
+    let user = security("runAsUser").and_then(Value::as_i64).unwrap_or(0);
+    let is_read_only = security("readOnlyRootFilesystem").and_then(Value::as_bool) == Some(true);
+    let capabilities = security("capabilities");
     let image = container.image.as_str();
-    let binds =
-        catalog.program(image).needs_net_bind_service.is_some_and(|own| own.has_tag_of(image));
-    if binds && container.command.is_empty() && lacks(capabilities, "NET_BIND_SERVICE") {
-        return Some(exits_without_command::course(End::Exits(Span::ZERO, 1), true));
+    let binds = catalog
+        .program(image)
+        .needs_net_bind_service
+        .is_some_and(|versions| versions.matches_image(image));
+    if binds && container.command.is_empty() && lacks_capability(capabilities, "NET_BIND_SERVICE") {
+        return Some(exits_without_command::behavior_with_end(
+            ProcessEnd::Exits(Span::ZERO, 1),
+            true,
+        ));
     }
-    if user == 0 && !is_frozen && capabilities.is_none()
+    if user == 0 && !is_read_only && capabilities.is_none()
         || !image_defaults::is_server(catalog, container)
     {
         return None;
     }
     let program = catalog.mirrored(image);
-    // Those with PHP's own server of processes have no Apache.
+    // PHP-FPM images do not include Apache.
     if tag(image).contains("fpm") {
         return None;
     }
-    let inside = Inside::of(catalog, spec, index)?;
-    let cannot_write = program
-        .writes
-        .as_ref()
-        .is_some_and(|own| (is_frozen || user != 0 && own.root_only) && !has_room(own, inside));
-    let cannot_change = program.capabilities.as_ref().is_some_and(|own| {
+    let fs = ContainerFs::new(catalog, spec, index)?;
+    let cannot_write = program.writes.as_ref().is_some_and(|rule| {
+        (is_read_only || user != 0 && rule.root_only) && !has_writable_mounts(rule, fs)
+    });
+    let cannot_change = program.capabilities.as_ref().is_some_and(|rule| {
         user == 0
-            && own.versions.has_tag_of(image)
-            && (own.with_command || container.command.is_empty())
-            && own.names.iter().any(|need| lacks(capabilities, need))
+            && rule.versions.matches_image(image)
+            && (rule.with_command || container.command.is_empty())
+            && rule.names.iter().any(|capability| lacks_capability(capabilities, capability))
     });
     let cannot_own =
-        program.is(Model::PostgresImage) && user != 0 && is_anothers(container, inside);
+        program.is(ProgramModel::PostgresImage) && user != 0 && is_pgdata_root_owned(container, fs);
     (cannot_write || cannot_change || cannot_own)
-        .then(|| exits_without_command::course(End::Exits(TRIES, 1), true))
+        .then(|| exits_without_command::behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 1), true))
 }
 
-/// Whether volumes cover all that a program writes, or a mounted file may name other places.
-fn has_room(writes: &Writes, inside: Inside<'_>) -> bool {
+/// Whether volumes cover every path that the program writes, or a mounted file may configure other paths.
+fn has_writable_mounts(writes: &StartupWrites, fs: ContainerFs<'_>) -> bool {
     // `/var/run` is `/run`.
-    let has_place = |path: &String| {
-        let path = moved(inside.container, (path, &writes.moved_by));
+    let is_covered = |path: &String| {
+        let path = path_with_override(fs.container, (path, &writes.moved_by));
         let other = path.strip_prefix("/var").unwrap_or(path);
-        inside.is_mounted(path)
-            || inside.is_mounted(other)
-            || inside.is_mounted(&format!("/var{other}"))
+        fs.is_mounted(path) || fs.is_mounted(other) || fs.is_mounted(&format!("/var{other}"))
     };
-    !writes.unless_mounted.is_empty() && inside.is_mounted(&writes.unless_mounted)
-        || writes.paths.iter().all(has_place)
+    !writes.unless_mounted.is_empty() && fs.is_mounted(&writes.unless_mounted)
+        || writes.paths.iter().all(is_covered)
 }
 
-/// Whether the folder of PostgreSQL's data is itself a new volume, which is root's: whoever makes a
-/// database there closes the folder to all others, and that only its owner may.
+/// Whether PostgreSQL's data directory is the root of a new, root-owned volume. `initdb` must `chmod` the
+/// directory, which only its owner can do.
 ///
 /// Source: postgres/postgres:src/bin/initdb/initdb.c `create_data_directory`;
 /// kubernetes/kubernetes:pkg/volume/volume_linux.go `changeFilePermission` (the group alone changes);
 /// goharbor/harbor-helm issue 330, docker-library/postgres issue 1270.
-fn is_anothers(container: &Container, inside: Inside<'_>) -> bool {
+fn is_pgdata_root_owned(container: &Container, fs: ContainerFs<'_>) -> bool {
     let mut env = container.env.iter().rev();
-    let told = env.find(|own| own.name == "PGDATA").map(|own| own.value.as_str());
-    let usual = version(tag(&container.image)) < (18, 0);
-    let Some(folder) = told.or(usual.then_some("/var/lib/postgresql/data")) else { return false };
+    let configured = env.find(|var| var.name == "PGDATA").map(|var| var.value.as_str());
+    let has_legacy_path = version(tag(&container.image)) < (18, 0);
+    let Some(folder) = configured.or(has_legacy_path.then_some("/var/lib/postgresql/data")) else {
+        return false;
+    };
     let mut mounts = container.volume_mounts.iter();
     let is_volume =
-        mounts.any(|own| own.mount_path.trim_end_matches('/') == folder.trim_end_matches('/'));
-    is_volume && (inside.is_empty_at(folder) || inside.is_made_at(folder))
+        mounts.any(|mount| mount.mount_path.trim_end_matches('/') == folder.trim_end_matches('/'));
+    is_volume && (fs.is_in_empty_volume(folder) || fs.is_in_provisioned_dir(folder))
 }
 
-/// Whether `chown`, `chgrp` or `chmod` fails with «Operation not permitted»: only its owner may change the
-/// mode of a file, and only root with the capability `CHOWN` may give it to another user.
+/// Whether `chown`, `chgrp` or `chmod` fails with `EPERM`. Only the owner can change a file's mode, and only
+/// root with `CAP_CHOWN` can change its owner.
 ///
 /// Source: man7.org/linux/man-pages/man2/{chown,chmod}.2.html (`EPERM`).
-/// Simplified: a new volume belongs to root; the owners of older folders and of other files are unknown, and
-/// there it succeeds.
-pub(super) fn denies(
-    inside: Inside<'_>,
+/// Simplified: new volumes are owned by root. The command is assumed to succeed on other paths, whose owners
+/// are unknown.
+pub(super) fn is_chown_or_chmod_denied(
+    fs: ContainerFs<'_>,
     (name, arguments): (&str, &[Argument]),
-    files: &Files,
+    files: &FileChanges,
 ) -> bool {
-    let gives = match name.rsplit('/').next().unwrap_or(name) {
+    let changes_owner = match name.rsplit('/').next().unwrap_or(name) {
         "chgrp" | "chown" => true,
         "chmod" => false,
         _ => return false,
     };
-    let mut words = arguments.iter().flatten().filter(|own| !own.starts_with('-'));
+    let mut words = arguments.iter().flatten().filter(|arg| !arg.starts_with('-'));
     let Some(first) = words.next() else { return false };
-    if inside.is_not_root() {
-        return words.any(|own| inside.is_new_at(own) && files.is_there(own) != Some(true));
+    if fs.is_not_root() {
+        return words.any(|arg| fs.is_fresh_mount_point(arg) && files.exists(arg) != Some(true));
     }
-    let has_all = inside.secured("privileged").and_then(Value::as_bool) == Some(true);
+    let is_privileged =
+        fs.security_context_field("privileged").and_then(Value::as_bool) == Some(true);
     let owner = first.split([':', '.']).next().unwrap_or_default();
-    gives
-        && !has_all
+    changes_owner
+        && !is_privileged
         && !["", "0", "root"].contains(&owner)
         && words.next().is_some()
-        && lacks(inside.secured("capabilities"), "CHOWN")
+        && lacks_capability(fs.security_context_field("capabilities"), "CHOWN")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// An image, its security context, the folders where volumes are, and whether it fails.
+    /// Test cases: image, security context, mount paths, and whether the container fails.
     const ROWS: &[(&str, &str, &str, bool)] = &[
         ("nginx", r#"{"runAsUser": 1000}"#, "[]", true),
         ("nginx", r#"{"runAsUser": 0}"#, "[]", false),
@@ -207,22 +211,26 @@ mod tests {
     ];
 
     #[test]
-    fn a_database_must_own_its_folder() {
+    fn postgres_must_own_its_data_directory() {
         let path = "/var/lib/postgresql/data";
-        let fails = |behind: &Value, part: &str, folder: &str| {
-            let mut volume = behind.clone();
+        let fails = |source: &Value, sub_path: &str, folder: &str| {
+            let mut volume = source.clone();
             volume["name"] = serde_json::json!("v");
             volume["persistentVolumeClaim"] = serde_json::json!({"claimName": "c"});
             let json = serde_json::json!({"spec": {
                 "containers": [{
                     "name": "c", "image": "postgres:16", "env": [{"name": "PGDATA", "value": folder}],
-                    "volumeMounts": [{"name": "v", "mountPath": path, "subPath": part}],
+                    "volumeMounts": [{"name": "v", "mountPath": path, "subPath": sub_path}],
                 }],
                 "securityContext": {"runAsUser": 999, "fsGroup": 999}, "volumes": [volume],
             }});
             let pod = crate::api::Object::from_json(crate::api::Kind::Pod, json).expect("a pod");
-            refused(Catalog::built_in(), pod.pod_spec().expect("a pod's spec"), ContainerIndex(0))
-                .is_some()
+            privilege_failure(
+                Catalog::built_in(),
+                pod.pod_spec().expect("a pod's spec"),
+                ContainerIndex(0),
+            )
+            .is_some()
         };
         let disk = serde_json::json!({"csi": {"fsType": "ext4"}});
         let folder = serde_json::json!({"local": {"path": "/opt/v"}});
@@ -233,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn only_of_new_volumes_the_owner_is_known() {
+    fn chmod_is_denied_only_on_new_volumes() {
         let denied = |volume: &Value, before: &str| {
             let mut volume = volume.clone();
             volume["name"] = serde_json::json!("v");
@@ -252,22 +260,22 @@ mod tests {
             }});
             let pod = crate::api::Object::from_json(crate::api::Kind::Pod, json).expect("a pod");
             let spec = pod.pod_spec().expect("a pod's spec");
-            let inside =
-                Inside::of(Catalog::built_in(), spec, ContainerIndex(1)).expect("a container");
-            let words = ["775", "/data"].map(|own| Some(own.to_owned()));
-            denies(inside, ("chmod", &words), &Files::default())
+            let fs = ContainerFs::new(Catalog::built_in(), spec, ContainerIndex(1))
+                .expect("a container");
+            let words = ["775", "/data"].map(|arg| Some(arg.to_owned()));
+            is_chown_or_chmod_denied(fs, ("chmod", &words), &FileChanges::default())
         };
         let path = |kind: &str| serde_json::json!({"hostPath": {"path": "/srv/d", "type": kind}});
         let empty = serde_json::json!({"emptyDir": {}});
         assert!(denied(&empty, "") && denied(&path("DirectoryOrCreate"), ""));
         assert!(!denied(&path("Directory"), "") && !denied(&path(""), ""));
         assert!(!denied(&serde_json::json!({"nfs": {"server": "a", "path": "/"}}), ""));
-        // Another one may have given it away.
+        // An earlier container may have changed the owner.
         assert!(!denied(&empty, "busybox"));
     }
 
     #[test]
-    fn official_images_need_some_rights() {
+    fn official_images_fail_without_required_privileges() {
         for &(image, context, mounts, fails) in ROWS {
             let [context, mounts]: [Value; 2] =
                 [context, mounts].map(|text| serde_json::from_str(text).expect("JSON"));
@@ -283,7 +291,7 @@ mod tests {
             }});
             let pod = crate::api::Object::from_json(crate::api::Kind::Pod, json).expect("a pod");
             let spec = pod.pod_spec().expect("a pod's spec");
-            let found = refused(Catalog::built_in(), spec, ContainerIndex(0));
+            let found = privilege_failure(Catalog::built_in(), spec, ContainerIndex(0));
             assert_eq!(found.is_some(), fails, "{image} {context} {mounts:?}");
         }
     }

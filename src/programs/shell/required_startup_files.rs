@@ -1,114 +1,121 @@
 //! Files that servers and interpreters read at startup, and without which they exit immediately.
 
-use crate::Model;
+use crate::ProgramModel;
 use crate::api::Container;
 use crate::catalog_rule_types::ConfigFile;
 use crate::kernel::Span;
-use crate::reference::official;
+use crate::reference::official_name;
 
-use super::command_duration_models::{Argument, is_in};
-use super::container_filesystem::Inside;
-use super::image_defaults::is_told_file;
-use super::{Behavior, End, exits_without_command};
+use super::command_duration_models::{Argument, contains_word};
+use super::container_filesystem::ContainerFs;
+use super::image_defaults::first_arg_is_operand;
+use super::{CommandBehavior, ProcessEnd, exits_without_command};
 
-/// Modules that Python does not come with, and that run a server.
-const MODULES: &str = "celery django flask gunicorn hypercorn jupyter streamlit uvicorn waitress";
-/// How long a program looks for its file.
-const LOOKS: Span = Span::millis(500);
+/// Server modules that are not in Python's standard library.
+const PYTHON_SERVER_MODULES: &str =
+    "celery django flask gunicorn hypercorn jupyter streamlit uvicorn waitress";
+const TIME_TO_EXIT: Span = Span::millis(500);
 
 impl ConfigFile {
-    /// The file that a program shall read; none when nobody can tell.
-    fn file<'w>(&'w self, words: &[Option<&'w str>]) -> Option<&'w str> {
+    /// The path of the file that the program reads, if known.
+    fn path_from_args<'w>(&'w self, words: &[Option<&'w str>]) -> Option<&'w str> {
         if self.options.is_empty() {
-            return (*words.first()?).filter(|own| !own.starts_with('-'));
+            return (*words.first()?).filter(|path| !path.starts_with('-'));
         }
-        for (place, word) in words.iter().enumerate() {
+        for (index, word) in words.iter().enumerate() {
             let word = (*word)?;
             for option in &self.options {
                 match word.strip_prefix(option.as_str()) {
-                    Some("") => return *words.get(place + 1)?,
+                    Some("") => return *words.get(index + 1)?,
                     Some(rest) if rest.starts_with('=') => return Some(&rest[1..]),
                     Some(_) | None => {}
                 }
             }
         }
-        Some(self.default.as_str()).filter(|own| !own.is_empty())
+        Some(self.default.as_str()).filter(|path| !path.is_empty())
     }
 }
 
-/// Whether somebody may have brought files that the image does not have.
-fn has_own_files(container: &Container) -> bool {
-    // Every pod has a token.
-    container.volume_mounts.iter().any(|own| !own.mount_path.starts_with("/var/run/secrets/"))
+/// Whether a volume may provide files that are not in the image.
+fn has_custom_mounts(container: &Container) -> bool {
+    // Ignore the service account token, which every pod mounts.
+    container.volume_mounts.iter().any(|mount| !mount.mount_path.starts_with("/var/run/secrets/"))
 }
 
-/// Whether an image comes from a registry of somebody's own, whose build may bring the file.
-fn is_of_own_registry(image: &str) -> bool {
+/// An image from a private registry may be a custom build that includes the file.
+fn is_from_private_registry(image: &str) -> bool {
     const PUBLIC: [&str; 4] = ["docker.io", "index.docker.io", "quay.io", "registry.k8s.io"];
     let host = image.split_once('/').map_or("", |(host, _)| host);
     (host.contains(['.', ':']) || host == "localhost") && !PUBLIC.contains(&host)
 }
 
-/// The result of a program that surely does not find what it must read, and the file.
-pub(super) fn missed<'w>(
-    inside: Inside<'w>,
+/// Returns a required file that is known to be missing, and the resulting exit code.
+pub(super) fn find_missing_file<'w>(
+    fs: ContainerFs<'w>,
     program: &str,
     words: &[Option<&'w str>],
 ) -> Option<(&'w str, i32)> {
-    if is_of_own_registry(&inside.container.image) {
+    if is_from_private_registry(&fs.container.image) {
         return None;
     }
-    let entry = inside.program();
+    let entry = fs.program();
     let program = program.rsplit('/').next().unwrap_or(program);
-    if entry.is(Model::Python) && program.starts_with("python") {
+    if entry.is(ProgramModel::Python) && program.starts_with("python") {
         let [Some("-m"), Some(module), ..] = words else { return None };
-        let is_missing = is_in(MODULES, module) && !has_own_files(inside.container);
+        let is_missing =
+            contains_word(PYTHON_SERVER_MODULES, module) && !has_custom_mounts(fs.container);
         return is_missing.then_some((*module, 1));
     }
-    let row = entry.reads.as_ref().filter(|own| own.executable == program)?;
-    let file = row.file(words)?;
-    // nginx looks for it beside its own (`--prefix=/etc/nginx`).
-    let is_own = row.in_image.iter().any(|own| file.starts_with(own.as_str()))
-        || entry.is(Model::Nginx) && file == "nginx.conf";
-    let is_there = if file.starts_with('/') {
-        inside.is_mounted(file) && !inside.is_empty_at(file)
+    let config = entry.reads.as_ref().filter(|config| config.executable == program)?;
+    let file = config.path_from_args(words)?;
+    // nginx resolves relative paths against `--prefix=/etc/nginx`.
+    let is_in_image = config.in_image.iter().any(|path| file.starts_with(path.as_str()))
+        || entry.is(ProgramModel::Nginx) && file == "nginx.conf";
+    let is_mounted = if file.starts_with('/') {
+        fs.is_mounted(file) && !fs.is_in_empty_volume(file)
     } else {
-        has_own_files(inside.container)
+        has_custom_mounts(fs.container)
     };
-    // `env:NAME` is no file.
+    // `env:NAME` is not a file path.
     let is_plain = !file.contains(['$', '*', ',', ':']) && !file.starts_with("/dev/");
-    (is_plain && !is_own && !is_there).then_some((file, row.exit_code.into()))
+    (is_plain && !is_in_image && !is_mounted).then_some((file, config.exit_code.into()))
 }
 
-/// What becomes of an image's own program that is only told options, one of them a file that is not
-/// there.
-pub(super) fn unread(inside: Inside<'_>, words: &[Argument]) -> Option<Behavior> {
-    let Container { image, command, args, .. } = inside.container;
+/// The behavior of an image's main program when its `args` refer to a missing file.
+pub(super) fn missing_file_failure(
+    fs: ContainerFs<'_>,
+    words: &[Argument],
+) -> Option<CommandBehavior> {
+    let Container { image, command, args, .. } = fs.container;
     let first = args.first().filter(|_| command.is_empty())?;
-    let is_unknown = official(image).is_none() && is_told_file(inside.catalog, inside.container);
-    if is_unknown && inside.has_file(first) == Some(false) {
-        // An image of somebody's own may read, make or run this file that is not there: nobody can tell.
-        return Some(exits_without_command::course(End::Unknown(Span::ZERO), false));
+    let is_unknown =
+        official_name(image).is_none() && first_arg_is_operand(fs.catalog, fs.container);
+    if is_unknown && fs.has_file(first) == Some(false) {
+        // An unknown image could read, create or execute the missing file.
+        return Some(exits_without_command::behavior_with_end(
+            ProcessEnd::Unknown(Span::ZERO),
+            false,
+        ));
     }
-    let is_told = first.starts_with('-') || first.ends_with(".conf");
-    let row = inside.program().reads.as_ref()?;
+    let is_config_arg = first.starts_with('-') || first.ends_with(".conf");
+    let config = fs.program().reads.as_ref()?;
     let words: Vec<Option<&str>> = words.iter().map(Option::as_deref).collect();
-    let (_, code) = missed(inside, &row.executable, &words).filter(|_| is_told)?;
-    Some(exits_without_command::course(End::Exits(LOOKS, code), true))
+    let (_, code) = find_missing_file(fs, &config.executable, &words).filter(|_| is_config_arg)?;
+    Some(exits_without_command::behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, code), true))
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::aliases::shell::{End, course};
+    use crate::aliases::shell::{ProcessEnd, course};
     use crate::api::{ObjectMeta, PodSpec};
     use crate::container_index::ContainerIndex;
 
     #[test]
-    fn programs_end_without_the_files_that_they_must_read() {
+    fn programs_exit_when_a_required_file_is_missing() {
         let conf = "/usr/local/etc/redis/redis.conf";
         let shell = "sleep 1; redis-server /a.conf";
-        type Row<'a> = (&'a str, &'a [&'a str], &'a [&'a str], &'a str, Option<i32>);
-        let rows: [Row<'_>; 37] = [
+        type StartupFileCase<'a> = (&'a str, &'a [&'a str], &'a [&'a str], &'a str, Option<i32>);
+        let rows: [StartupFileCase<'_>; 37] = [
             ("redis:7", &["redis-server", conf], &[], "", Some(1)),
             ("redis:7", &["redis-server", conf], &[], "/usr/local/etc/redis", None),
             ("redis:7", &["redis-server", conf], &[], conf, None),
@@ -120,7 +127,7 @@ mod tests {
             ("prom/prometheus", &[], &["--config.file=/etc/x.yml"], "", Some(2)),
             ("prom/prometheus", &[], &["--config.file=/etc/prometheus/prometheus.yml"], "", None),
             ("prom/prometheus", &[], &["--config.file=/config/x.yml"], "/config", None),
-            // Whoever gives arguments takes away those of the image.
+            // `args` replaces the image's default arguments.
             ("prom/prometheus", &[], &["--web.enable-lifecycle"], "", Some(2)),
             ("prom/prometheus", &[], &[], "", None),
             ("prom/prometheus:v2.55.0", &[], &["--storage.path=/x"], "/config", Some(1)),
@@ -137,24 +144,25 @@ mod tests {
             ("python:3.12", &["python", "-m", "flask", "run"], &[], "", Some(1)),
             ("python:3.12", &["sh", "-c", "pip install flask; python -m flask"], &[], "", None),
             ("postgres:16", &[], &["-c", "config_file=/etc/x.conf"], "", Some(1)),
-            // The entry point puts its program before the file.
+            // The entrypoint prepends the server executable.
             ("redis:7", &[], &[conf], "/usr/local/etc/redis", None),
             ("registry:2", &[], &["/config/config.yml"], "/config", None),
             ("registry:2", &[], &["/config/config.yml"], "", Some(1)),
             ("registry:2", &[], &["serve", "/config/config.yml"], "", Some(1)),
             ("node:22", &[], &["/app/server.js"], "/app", None),
-            // This one runs what it is given.
+            // The nginx entrypoint executes its first argument.
             ("nginx", &[], &["/etc/nginx/nginx.conf"], "/etc/nginx", Some(127)),
-            // Of others the first argument is their program's, unless it is surely a program.
+            // For unknown images, the first argument goes to the entrypoint unless it is clearly an
+            // executable.
             ("acme/server:1", &[], &["/secrets/k.json", "--port=80"], "/secrets", None),
             ("acme/server:1", &[], &["/config/settings"], "/config", None),
             ("acme/server:1", &[], &["/bin/false"], "/config", Some(1)),
             ("acme/server:1", &[], &["/config/run.sh"], "/config", Some(128)),
         ];
-        for (image, command, args, mount, wanted) in rows {
+        for (image, command, args, mount, expected) in rows {
             let mounts: &[&str] = if mount.is_empty() { &[] } else { &[mount] };
             let mounts =
-                mounts.iter().map(|own| serde_json::json!({"name": "v", "mountPath": own}));
+                mounts.iter().map(|path| serde_json::json!({"name": "v", "mountPath": path}));
             let spec = serde_json::json!({
                 "containers": [{
                     "name": "a", "image": image, "command": command, "args": args,
@@ -164,12 +172,12 @@ mod tests {
                 "volumes": [{"name": "v", "configMap": {"name": "m"}}],
             });
             let spec: PodSpec = serde_json::from_value(spec).expect("a pod's spec");
-            let course = course((&spec, ContainerIndex(0)), &ObjectMeta::default(), &|_| None);
-            let code = course.and_then(|course| match course.end {
-                End::Exits(_, code) => Some(code),
-                End::Never | End::Unknown(_) => None,
+            let behavior = course((&spec, ContainerIndex(0)), &ObjectMeta::default(), &|_| None);
+            let code = behavior.and_then(|behavior| match behavior.end {
+                ProcessEnd::Exits(_, code) => Some(code),
+                ProcessEnd::Never | ProcessEnd::Unknown(_) => None,
             });
-            assert_eq!(code, wanted, "{image} {command:?} {args:?} {mount}");
+            assert_eq!(code, expected, "{image} {command:?} {args:?} {mount}");
         }
     }
 }

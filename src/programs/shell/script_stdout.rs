@@ -1,173 +1,182 @@
 //! A script's standard output, as read by `$(…)`, the next command of a pipeline, or the log.
 //!
-//! Simplified: of programs only `echo`, `getent hosts` and `redis-cli ping` print something that is known, and
-//! only `awk '{ print $1 }'` and `head -n 1` pass something on. What a failing `cp` or `mkdir` complains of is
-//! left out.
+//! Simplified: only the output of `echo`, `getent hosts` and `redis-cli ping` is known, and the only
+//! supported filters are `awk '{ print $1 }'` and `head -n 1`. Error messages of commands such as `cp` or
+//! `mkdir` are omitted.
 //! Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html, 2.6.3; getent(1);
 //! redis.io/docs/latest/commands/ping.
 
-use super::command_duration_models::{Argument, Ran, is_in};
-use super::interpreter::{Flow, Place, Play, Way};
-use super::parser::{Command, Node};
+use super::command_duration_models::{Argument, CommandModel, contains_word};
+use super::interpreter::{CommandPosition, Interpreter, ShellFlow, Termination};
+use super::parser::{ShellNode, SimpleCommand};
 
-/// Stands where something was printed that nobody knows; perhaps nothing was.
-pub(super) const UNKNOWN: char = '…';
-/// Stands for a word of which only this is known: it is not empty.
-pub(super) const SOME_WORD: char = '\u{fffc}';
+/// A placeholder for unknown, possibly empty output.
+pub(super) const UNKNOWN_OUTPUT: char = '…';
+/// A placeholder for an unknown, non-empty word.
+pub(super) const UNKNOWN_WORD: char = '\u{fffc}';
 
-/// Programs that print nothing when all goes well, unless they are asked to (`-v`).
-const SILENT: &str = ": chgrp chmod chown cp false ln mkdir mv rm rmdir sleep sync touch true";
-/// Of a longer output only the end is kept \[bytes\].
-const BYTES_MAX: usize = 8 << 10;
+/// Commands that print nothing on success without `-v`.
+const SILENT_COMMANDS: &str =
+    ": chgrp chmod chown cp false ln mkdir mv rm rmdir sleep sync touch true";
+/// Longer output is truncated from the start.
+const MAX_OUTPUT_BYTES: usize = 8 << 10;
 
-/// What has been printed so far.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Output {
+pub(super) struct CapturedOutput {
     pub(super) text: String,
-    /// The reader gets the standard error, too.
-    pub(super) has_errors: bool,
-    /// The text goes to a transcript instead.
+    pub(super) includes_stderr: bool,
+    /// Whether output is sent to a transcript instead of `text`.
     pub(super) is_log: bool,
 }
 
-impl Output {
-    fn add(&mut self, text: &str) {
-        // Two unknown things are one.
-        let text =
-            if self.text.ends_with(UNKNOWN) { text.trim_start_matches(UNKNOWN) } else { text };
+impl CapturedOutput {
+    fn append(&mut self, text: &str) {
+        // Collapse consecutive placeholders.
+        let text = if self.text.ends_with(UNKNOWN_OUTPUT) {
+            text.trim_start_matches(UNKNOWN_OUTPUT)
+        } else {
+            text
+        };
         self.text.push_str(text);
-        if self.text.len() > BYTES_MAX {
-            self.text = format!("{UNKNOWN}{}", tail(&self.text, BYTES_MAX / 2));
+        if self.text.len() > MAX_OUTPUT_BYTES {
+            self.text = format!("{UNKNOWN_OUTPUT}{}", tail(&self.text, MAX_OUTPUT_BYTES / 2));
         }
     }
 }
 
-/// The end of a text, of at most so many bytes.
+/// The last `bytes` bytes of `text` at most, starting at a character boundary.
 pub(super) fn tail(text: &str, bytes: usize) -> &str {
-    let mut starts = text.char_indices().map(|(place, _)| place);
-    starts.find(|place| text.len() - place <= bytes).map_or("", |place| &text[place..])
+    let mut starts = text.char_indices().map(|(offset, _)| offset);
+    starts.find(|offset| text.len() - offset <= bytes).map_or("", |offset| &text[offset..])
 }
 
-/// A value, unless a part of it is [`SOME_WORD`].
-pub(super) fn plain(value: &Argument) -> Argument {
-    value.clone().filter(|own| !own.contains(SOME_WORD))
+/// Returns the value unless it contains [`UNKNOWN_WORD`].
+pub(super) fn fully_known(value: &Argument) -> Argument {
+    value.clone().filter(|arg| !arg.contains(UNKNOWN_WORD))
 }
 
-/// What `echo` prints.
-pub(super) fn echoed(arguments: &[Argument]) -> String {
-    let unknown = UNKNOWN.to_string();
-    let words: Vec<&str> = arguments.iter().map(|own| own.as_deref().unwrap_or(&unknown)).collect();
-    // Shells differ in what they make of backslashes and of other options.
-    let is_plain = |own: &[&str]| {
-        !own.first().is_some_and(|first| ["-e", "-E", "-ne", "-en"].contains(first))
-            && !own.iter().any(|word| word.contains('\\'))
+pub(super) fn echo_output(arguments: &[Argument]) -> String {
+    let unknown = UNKNOWN_OUTPUT.to_string();
+    let words: Vec<&str> = arguments.iter().map(|arg| arg.as_deref().unwrap_or(&unknown)).collect();
+    // Shells differ in how they handle backslashes and other options.
+    let is_plain = |words: &[&str]| {
+        !words.first().is_some_and(|first| ["-e", "-E", "-ne", "-en"].contains(first))
+            && !words.iter().any(|word| word.contains('\\'))
     };
     match words.as_slice() {
-        ["-n", said @ ..] if is_plain(said) => said.join(" "),
-        said if is_plain(said) => said.join(" ") + "\n",
+        ["-n", rest @ ..] if is_plain(rest) => rest.join(" "),
+        rest if is_plain(rest) => rest.join(" ") + "\n",
         _ => unknown + "\n",
     }
 }
 
-impl Play<'_> {
-    /// Something is printed.
+impl Interpreter<'_> {
     pub(super) fn print(&mut self, text: &str) {
         if self.is_logging() {
             self.record_print(text);
         } else if let Some(output) = &mut self.output {
-            output.add(text);
+            output.append(text);
         }
     }
 
-    /// Something is printed that nobody knows.
     pub(super) fn print_unknown(&mut self) {
-        self.print(UNKNOWN.encode_utf8(&mut [0; 4]));
+        self.print(UNKNOWN_OUTPUT.encode_utf8(&mut [0; 4]));
     }
 
-    /// A program is about to do what `ran` says.
-    pub(super) fn print_of(&mut self, name: &str, arguments: &[Argument], ran: &Ran) {
-        // `command -v` names a program instead of running it.
+    /// Prints the modeled output of a command that is about to run.
+    pub(super) fn print_command_output(
+        &mut self,
+        name: &str,
+        arguments: &[Argument],
+        model: &CommandModel,
+    ) {
+        // `command -v` prints a program's path instead of running it.
         if name == "command"
-            && matches!(arguments.first(), Some(Some(own)) if own == "-v" || own == "-V")
+            && matches!(arguments.first(), Some(Some(arg)) if arg == "-v" || arg == "-V")
         {
             return self.print_unknown();
         }
-        // What these run prints for itself.
-        if self.output.is_none() || matches!(ran, Ran::Runs(..) | Ran::Script(_)) {
+        // The wrapped command or script prints its own output.
+        if self.output.is_none()
+            || matches!(model, CommandModel::Wraps(..) | CommandModel::Script(_))
+        {
             return;
         }
         let words: Vec<Option<&str>> = arguments.iter().map(Option::as_deref).collect();
         if let Some(text) = self.recorded_output(name.rsplit('/').next().unwrap_or(name), &words) {
             return self.print(&text);
         }
-        let answers = if let Ran::Asks(need) = ran { (self.sight)(need) } else { None };
+        let answers =
+            if let CommandModel::Contacts(need) = model { (self.lookup)(need) } else { None };
         let is_verbose =
-            || words.iter().flatten().any(|own| own.starts_with('-') && own.contains('v'));
+            || words.iter().flatten().any(|arg| arg.starts_with('-') && arg.contains('v'));
         match (name.rsplit('/').next().unwrap_or(name), words.as_slice(), answers) {
-            ("echo", ..) => self.print(&echoed(arguments)),
+            ("echo", ..) => self.print(&echo_output(arguments)),
             ("getent", [Some("hosts"), _], Some(true)) => {
-                self.print(&format!("{SOME_WORD} {SOME_WORD}\n"));
+                self.print(&format!("{UNKNOWN_WORD} {UNKNOWN_WORD}\n"));
             }
             ("getent", [Some("hosts"), _], Some(false)) => {}
             ("redis-cli", [.., Some("ping" | "PING")], _)
-                if answers == Some(true) || *ran == Ran::Hopes =>
+                if answers == Some(true) || *model == CommandModel::AssumedSuccess =>
             {
                 self.print("PONG\n");
             }
-            (own, ..) if is_in(SILENT, own) && !is_verbose() => {}
+            (program, ..) if contains_word(SILENT_COMMANDS, program) && !is_verbose() => {}
             _ => self.print_unknown(),
         }
     }
 
-    /// Plays a part whose output reaches the reader; `with_errors`: its errors do, too.
-    pub(super) fn heard(
+    /// Runs a block with stdout captured, and stderr too if `with_stderr` is set.
+    pub(super) fn run_captured(
         &mut self,
-        with_errors: bool,
-        part: impl FnOnce(&mut Self) -> Flow,
-    ) -> Flow {
-        let Some(output) = self.output.as_mut().filter(|own| with_errors && !own.has_errors) else {
-            return part(self);
+        with_stderr: bool,
+        run: impl FnOnce(&mut Self) -> ShellFlow,
+    ) -> ShellFlow {
+        let Some(output) =
+            self.output.as_mut().filter(|output| with_stderr && !output.includes_stderr)
+        else {
+            return run(self);
         };
-        output.has_errors = true;
-        let flow = part(self);
-        self.output.iter_mut().for_each(|own| own.has_errors = false);
+        output.includes_stderr = true;
+        let flow = run(self);
+        self.output.iter_mut().for_each(|output| output.includes_stderr = false);
         flow
     }
 
-    /// Plays a part whose output goes elsewhere.
-    pub(super) fn unheard(&mut self, part: impl FnOnce(&mut Self) -> Flow) -> Flow {
+    /// Runs a block whose output is redirected.
+    pub(super) fn run_uncaptured(&mut self, run: impl FnOnce(&mut Self) -> ShellFlow) -> ShellFlow {
         let output = self.output.take();
-        let flow = part(self);
+        let flow = run(self);
         self.output = output;
         flow
     }
 
-    /// Whether what a command prints reaches the reader.
-    pub(super) fn is_heard(&self, command: &Command) -> bool {
-        let has_errors = self.output.as_ref().is_some_and(|own| own.has_errors);
-        !command.to_file && (has_errors || !command.to_errors)
+    pub(super) fn is_captured(&self, command: &SimpleCommand) -> bool {
+        let includes_stderr = self.output.as_ref().is_some_and(|output| output.includes_stderr);
+        !command.to_file && (includes_stderr || !command.to_stderr)
     }
 
-    /// Two ways of a script come together: what they have printed alike is known. `are_alike`: both go on at
-    /// the same place.
-    pub(super) fn join_output(&mut self, other: Option<Output>, are_alike: bool) {
-        let (Some(own), Some(other)) = (&mut self.output, other) else {
+    /// Keeps the common prefix of two branches' output. `same_flow` is true if both continue at the same
+    /// point.
+    pub(super) fn merge_branch_output(&mut self, other: Option<CapturedOutput>, same_flow: bool) {
+        let (Some(output), Some(other)) = (&mut self.output, other) else {
             self.output = None;
             return;
         };
-        if *own != other || !are_alike {
-            let pairs = own.text.chars().zip(other.text.chars());
-            let same = pairs.take_while(|(one, two)| one == two).map(|(one, _)| one.len_utf8());
+        if *output != other || !same_flow {
+            let pairs = output.text.chars().zip(other.text.chars());
+            let same =
+                pairs.take_while(|(left, right)| left == right).map(|(left, _)| left.len_utf8());
             let same = same.sum();
-            own.text.truncate(same);
+            output.text.truncate(same);
             self.print_unknown();
         }
     }
 
-    /// What a later command of a pipe makes of what it reads, where that is known.
-    pub(super) fn passed_on(&mut self, node: &Node, input: &str) -> Option<String> {
-        let Node::Command(command) = node else { return None };
-        if input.contains(UNKNOWN) || command.to_file || command.to_errors {
+    /// The output of a pipeline stage for `input`, if known.
+    pub(super) fn apply_pipe_filter(&mut self, node: &ShellNode, input: &str) -> Option<String> {
+        let ShellNode::SimpleCommand(command) = node else { return None };
+        if input.contains(UNKNOWN_OUTPUT) || command.to_file || command.to_stderr {
             return None;
         }
         let words: Vec<String> =
@@ -181,19 +190,22 @@ impl Play<'_> {
         }
     }
 
-    /// What `$(…)` comes to, if all that it prints is known and it surely ends; only then does it take its time.
-    pub(super) fn substituted(&mut self, node: &Node) -> Argument {
+    /// Evaluates `$(…)` if it is certain to exit and all its output is known. Time advances only in that
+    /// case.
+    pub(super) fn run_substitution(&mut self, node: &ShellNode) -> Argument {
         let mut inner = Box::new(self.clone());
-        (inner.output, inner.others) = (Some(Output::default()), Vec::new());
-        (inner.unsure, inner.is_broken) = (false, false);
-        let flow = inner.node(node, Place { last: false, asked: false });
+        (inner.output, inner.alternative_exits) = (Some(CapturedOutput::default()), Vec::new());
+        (inner.uncertain, inner.expansion_failed) = (false, false);
+        let flow = inner.run_node(node, CommandPosition { last: false, is_condition: false });
         self.steps = inner.steps;
-        let ends = !matches!(flow, Flow::End(Way::Never | Way::Unknown));
-        // With `set -e` its failure may end the script, and that is not played.
-        let is_harmless = inner.status == Some(0) || !self.options.strict;
-        let is_sure = ends && is_harmless && !inner.unsure && inner.others.is_empty();
-        let text = inner.output.filter(|own| is_sure && !own.text.contains(UNKNOWN))?.text;
-        (self.elapsed, self.in_vain, self.asks) = (inner.elapsed, inner.in_vain, inner.asks);
+        let ends = !matches!(flow, ShellFlow::End(Termination::Never | Termination::Unknown));
+        // Under `set -e` a failure could exit the script, which is not modeled.
+        let is_harmless = inner.status == Some(0) || !self.options.errexit;
+        let is_sure = ends && is_harmless && !inner.uncertain && inner.alternative_exits.is_empty();
+        let text =
+            inner.output.filter(|output| is_sure && !output.text.contains(UNKNOWN_OUTPUT))?.text;
+        (self.elapsed, self.first_failed_lookup, self.missing_service) =
+            (inner.elapsed, inner.first_failed_lookup, inner.missing_service);
         Some(text.trim_end_matches('\n').to_owned())
     }
 }

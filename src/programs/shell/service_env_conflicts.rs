@@ -6,15 +6,15 @@ use std::sync::LazyLock;
 
 use crate::Program;
 use crate::catalog_rule_types::ServiceConflict;
-use crate::word_list::Names as _;
+use crate::word_list::ContainsName as _;
 
-use super::container_filesystem::Inside;
-use super::program_argument_checks::Told;
+use super::container_filesystem::ContainerFs;
+use super::program_argument_checks::ProgramInvocation;
 use super::service_env_vars;
 
-/// The conflict of `celery flower`, which people put into their own images.
+/// Applies to every image, because `celery flower` often runs in custom images.
 /// Source: mher/flower issues 738, 948.
-static CELERY: LazyLock<ServiceConflict> = LazyLock::new(|| ServiceConflict {
+static CELERY_FLOWER_CONFLICT: LazyLock<ServiceConflict> = LazyLock::new(|| ServiceConflict {
     variable: "FLOWER_PORT".to_owned(),
     executables: vec!["celery".to_owned()],
     only_by_command: true,
@@ -24,42 +24,46 @@ static CELERY: LazyLock<ServiceConflict> = LazyLock::new(|| ServiceConflict {
 });
 
 fn conflicts(program: &Program) -> impl Iterator<Item = &ServiceConflict> {
-    program.service_conflicts.iter().chain([&*CELERY])
+    program.service_conflicts.iter().chain([&*CELERY_FLOWER_CONFLICT])
 }
 
-/// The variables of Services that decide how a program ends.
-pub(super) fn variables(program: &Program) -> impl Iterator<Item = &str> {
-    let conditions = program.requires.iter().flat_map(|own| &own.when);
-    let conditions = conditions.filter(|own| service_env_vars::may_be_one(own));
-    conflicts(program).map(|own| &own.variable).chain(conditions).map(String::as_str)
+/// The Service environment variables that can make a program exit.
+pub(super) fn conflicting_variables(program: &Program) -> impl Iterator<Item = &str> {
+    let conditions = program.requires.iter().flat_map(|rule| &rule.when);
+    let conditions = conditions.filter(|name| service_env_vars::may_be_service_variable(name));
+    conflicts(program).map(|conflict| &conflict.variable).chain(conditions).map(String::as_str)
 }
 
-/// The exit code of a program that takes the address of a Service for a setting of its own; none when it
-/// does not end because of that.
-pub(super) fn ended(inside: Inside<'_>, told: &Told<'_>) -> Option<i32> {
-    let found = conflicts(inside.program()).find(|own| own.strikes(&inside.container.image, told));
-    found.map(|own| own.exit_code.into())
+/// The exit code if the program misreads a Service variable as one of its settings.
+pub(super) fn conflict_exit_code(
+    fs: ContainerFs<'_>,
+    invocation: &ProgramInvocation<'_>,
+) -> Option<i32> {
+    let found = conflicts(fs.program())
+        .find(|conflict| conflict.applies_to(&fs.container.image, invocation));
+    found.map(|conflict| conflict.exit_code.into())
 }
 
 impl ServiceConflict {
-    fn strikes(&self, image: &str, told: &Told<'_>) -> bool {
-        let value = told.variables.get(&self.variable).and_then(|own| own.as_deref());
+    fn applies_to(&self, image: &str, invocation: &ProgramInvocation<'_>) -> bool {
+        let value = invocation.variables.get(&self.variable).and_then(|value| value.as_deref());
         let is_bad =
-            value.is_some_and(|own| own.contains("://") || self.any_value && !own.is_empty());
+            value.is_some_and(|value| value.contains("://") || self.any_value && !value.is_empty());
         is_bad
-            && self.versions.has_tag_of(image)
-            && self.runs(told)
-            && told.meets((&self.when, &self.unless))
+            && self.versions.matches_image(image)
+            && self.matches_program(invocation)
+            && invocation.meets_conditions((&self.when, &self.unless))
     }
 
-    /// Whether it is this program that runs.
-    fn runs(&self, told: &Told<'_>) -> bool {
-        let first = told.words.first().map(|own| own.as_deref().unwrap_or_default());
-        let is_it = |own: &str| self.executables.has(own.rsplit('/').next().unwrap_or(own));
-        match (told.name, first) {
-            (Some(name), _) => is_it(name),
+    fn matches_program(&self, invocation: &ProgramInvocation<'_>) -> bool {
+        let first = invocation.words.first().map(|arg| arg.as_deref().unwrap_or_default());
+        let is_program = |name: &str| self.executables.has(name.rsplit('/').next().unwrap_or(name));
+        match (invocation.name, first) {
+            (Some(name), _) => is_program(name),
             (None, None) => !self.only_by_command,
-            (None, Some(first)) => is_it(first) || !self.only_by_command && first.starts_with('-'),
+            (None, Some(first)) => {
+                is_program(first) || !self.only_by_command && first.starts_with('-')
+            }
         }
     }
 }
@@ -68,29 +72,28 @@ impl ServiceConflict {
 mod tests {
     use std::sync::Arc;
 
-    use crate::aliases::shell::{End, course_among};
+    use crate::aliases::shell::{ProcessEnd, course_among};
     use crate::api::{ObjectMeta, PodSpec, Service};
     use crate::container_index::ContainerIndex;
-    use crate::shell::tests::ends;
+    use crate::shell::tests::exit_code;
 
-    /// How a container ends beside a Service.
-    fn ends_beside(service: &str, image: &str, told: [&str; 3]) -> Option<i32> {
+    fn exit_code_with_service(service: &str, image: &str, invocation: [&str; 3]) -> Option<i32> {
         let json = serde_json::json!({
             "metadata": {"name": service}, "spec": {"clusterIP": "10.96.0.9", "ports": [{"port": 80}]},
         });
-        let known: Arc<Service> = Arc::new(serde_json::from_value(json).expect("a Service"));
-        let links = |name: &str| (name == service).then(|| known.clone());
-        ends(image, told, Some(&links))
+        let object: Arc<Service> = Arc::new(serde_json::from_value(json).expect("a Service"));
+        let links = |name: &str| (name == service).then(|| object.clone());
+        exit_code(image, invocation, Some(&links))
     }
 
     #[test]
-    fn a_service_can_keep_its_own_program_from_starting() {
+    fn service_variable_conflict_prevents_startup() {
         let kafka = "KAFKA_PROCESS_ROLES=controller KAFKA_NODE_ID=1 CLUSTER_ID=a \
             KAFKA_LISTENERS=C://:9093 KAFKA_CONTROLLER_LISTENER_NAMES=C KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9093";
         let set = "KAFKA_PORT=9092";
         let master = "/opt/spark/bin/spark-class org.apache.spark.deploy.master.Master";
         let run = "/etc/confluent/docker/run";
-        for (image, told, service, code) in [
+        for (image, invocation, service, code) in [
             ("confluentinc/cp-kafka:7.6.0", ["", "", kafka], "kafka", Some(1)),
             ("confluentinc/cp-kafka:7.6.0", ["", "", kafka], "broker", None),
             ("confluentinc/cp-kafka:7.6.0", [run, "", kafka], "kafka", Some(1)),
@@ -124,12 +127,16 @@ mod tests {
             ("verdaccio/verdaccio:5", ["", "", ""], "verdaccio", Some(1)),
             ("verdaccio/verdaccio:5", ["", "", ""], "npm", None),
         ] {
-            assert_eq!(ends_beside(service, image, told), code, "{image} {told:?} {service}");
+            assert_eq!(
+                exit_code_with_service(service, image, invocation),
+                code,
+                "{image} {invocation:?} {service}"
+            );
         }
     }
 
     #[test]
-    fn a_script_can_take_the_variable_away() {
+    fn unsetting_the_variable_avoids_the_conflict() {
         let image = "confluentinc/cp-schema-registry:7.6.0";
         let spec = |script: &str| {
             let command = ["bash", "-c", script];
@@ -139,18 +146,19 @@ mod tests {
             "metadata": {"name": "schema-registry"},
             "spec": {"clusterIP": "10.96.0.9", "ports": [{"port": 8081}]},
         });
-        let known: Arc<Service> = Arc::new(serde_json::from_value(json).expect("a Service"));
-        let links = |name: &str| (name == "schema-registry").then(|| known.clone());
+        let object: Arc<Service> = Arc::new(serde_json::from_value(json).expect("a Service"));
+        let links = |name: &str| (name == "schema-registry").then(|| object.clone());
         for (script, fails) in [
             ("exec /etc/confluent/docker/run", true),
             ("unset SCHEMA_REGISTRY_PORT; exec /etc/confluent/docker/run", false),
             ("exec env SCHEMA_REGISTRY_PORT= /etc/confluent/docker/run", false),
         ] {
             let spec: PodSpec = serde_json::from_value(spec(script)).expect("a pod's spec");
-            let place = (&spec, ContainerIndex(0));
-            let course = course_among(place, &ObjectMeta::default(), (&|_| None, Some(&links)));
-            let end = course.map(|own| own.end);
-            assert_eq!(matches!(end, Some(End::Exits(_, 1))), fails, "{script} {end:?}");
+            let container = (&spec, ContainerIndex(0));
+            let behavior =
+                course_among(container, &ObjectMeta::default(), (&|_| None, Some(&links)));
+            let end = behavior.map(|behavior| behavior.end);
+            assert_eq!(matches!(end, Some(ProcessEnd::Exits(_, 1))), fails, "{script} {end:?}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The Service environment variables of a container's namespace: `DB_SERVICE_HOST`, `DB_PORT` …
 //!
-//! Each is made only when somebody asks for its name: a namespace with a thousand Services brings ten
-//! thousand of them into each of its containers, and a program reads one or two.
+//! Variables are computed on demand: a thousand Services add ten thousand variables to each container, and a
+//! program reads only one or two.
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/envvars/envvars.go `FromServices`.
 
@@ -10,64 +10,70 @@ use std::sync::Arc;
 use crate::api::service::{ServicePort, ServiceSpec};
 use crate::api::{Container, Service};
 
-use super::lexer::is_name;
+use super::lexer::is_name_char;
 
-/// Finds a Service by its name, if a container gets the variables of that Service.
-pub type Links<'s> = &'s dyn Fn(&str) -> Option<Arc<Service>>;
+/// Looks up, by name, a Service whose variables are injected into the container.
+pub type ServiceLinks<'s> = &'s dyn Fn(&str) -> Option<Arc<Service>>;
 
-/// What follows the name of the Service in the name of a variable.
-const MARKS: [&str; 2] = ["_PORT", "_SERVICE_"];
+/// Substrings that follow the Service name in a variable name.
+const NAME_MARKERS: [&str; 2] = ["_PORT", "_SERVICE_"];
 
-/// Whether a Service may have brought a variable.
-pub(super) fn may_be_one(variable: &str) -> bool {
-    MARKS.iter().any(|own| variable.contains(own))
+pub(super) fn may_be_service_variable(variable: &str) -> bool {
+    NAME_MARKERS.iter().any(|marker| variable.contains(marker))
 }
 
-/// All names in a container's command and variables that may be those of such variables.
-pub(super) fn named(container: &Container) -> impl Iterator<Item = &str> {
-    let values = container.env.iter().map(|own| own.value.as_str());
-    let words = container.command.iter().chain(&container.args).map(|own| own.as_str());
-    let texts = words.chain(values).filter(|text| may_be_one(text));
-    texts.flat_map(|text| text.split(|letter| !is_name(letter))).filter(|own| may_be_one(own))
+/// The possible Service variable names in a container's command and environment values.
+pub(super) fn referenced_variables(container: &Container) -> impl Iterator<Item = &str> {
+    let values = container.env.iter().map(|var| var.value.as_str());
+    let words = container.command.iter().chain(&container.args).map(|arg| arg.as_str());
+    let texts = words.chain(values).filter(|text| may_be_service_variable(text));
+    texts
+        .flat_map(|text| text.split(|ch| !is_name_char(ch)))
+        .filter(|name| may_be_service_variable(name))
 }
 
-/// The value of a variable that a Service has brought.
+/// The value of a Service environment variable.
 ///
-/// Simplified: where two Services bring the same variable, as `db` and `db-service` do, chance decides
-/// in reality; here it is the Service with the shorter name.
-pub(super) fn value(links: Links<'_>, variable: &str) -> Option<String> {
-    let parts = variable.match_indices('_').map(|(place, _)| variable.split_at(place));
-    let mut parts = parts.filter(|(_, rest)| MARKS.iter().any(|own| rest.starts_with(own)));
+/// Simplified: if two Services define the same variable (`db` and `db-service`), the shorter name wins. In a
+/// real cluster the result is random.
+pub(super) fn lookup_variable(links: ServiceLinks<'_>, variable: &str) -> Option<String> {
+    let parts = variable.match_indices('_').map(|(index, _)| variable.split_at(index));
+    let mut parts =
+        parts.filter(|(_, rest)| NAME_MARKERS.iter().any(|marker| rest.starts_with(marker)));
     parts.find_map(|(first, rest)| {
         let name = first.trim_start_matches('_').to_ascii_lowercase().replace('_', "-");
         let service = links(&name)?;
-        (in_capitals(&service.metadata.name) == first).then(|| told(&service.spec, rest))?
+        (to_env_var_name(&service.metadata.name) == first)
+            .then(|| value_for_suffix(&service.spec, rest))?
     })
 }
 
-/// Every variable that a Service brings, with its value.
-pub(super) fn variables(service: &Service) -> Vec<(String, String)> {
-    let mut ends = ["_SERVICE_HOST", "_SERVICE_PORT", "_PORT"].map(str::to_owned).to_vec();
+/// The names and values of a Service's environment variables.
+pub(super) fn all_variables(service: &Service) -> Vec<(String, String)> {
+    let mut suffixes = ["_SERVICE_HOST", "_SERVICE_PORT", "_PORT"].map(str::to_owned).to_vec();
     for port in &service.spec.ports {
         let protocol = if port.protocol.is_empty() { "TCP" } else { port.protocol.as_str() };
-        ends.push(format!("_SERVICE_PORT_{}", in_capitals(&port.name)));
-        let of_port = |end: &str| format!("_PORT_{}_{protocol}{end}", port.port);
-        ends.extend(["", "_PROTO", "_PORT", "_ADDR"].map(of_port));
+        suffixes.push(format!("_SERVICE_PORT_{}", to_env_var_name(&port.name)));
+        let port_suffix = |suffix: &str| format!("_PORT_{}_{protocol}{suffix}", port.port);
+        suffixes.extend(["", "_PROTO", "_PORT", "_ADDR"].map(port_suffix));
     }
-    let name = in_capitals(&service.metadata.name);
-    ends.iter()
-        .filter_map(|end| Some((format!("{name}{end}"), told(&service.spec, end)?)))
+    let name = to_env_var_name(&service.metadata.name);
+    suffixes
+        .iter()
+        .filter_map(|suffix| {
+            Some((format!("{name}{suffix}"), value_for_suffix(&service.spec, suffix)?))
+        })
         .collect()
 }
 
-/// The name of a Service or a port as it stands in that of a variable: `MY_DB` for `my-db`.
-fn in_capitals(name: &str) -> String {
-    let own = name.to_ascii_uppercase().replace(['-', '.'], "_");
-    if own.starts_with(|letter: char| letter.is_ascii_digit()) { format!("_{own}") } else { own }
+/// Converts a Service or port name such as `my-db` to `MY_DB`.
+fn to_env_var_name(name: &str) -> String {
+    let upper = name.to_ascii_uppercase().replace(['-', '.'], "_");
+    if upper.starts_with(|ch: char| ch.is_ascii_digit()) { format!("_{upper}") } else { upper }
 }
 
-/// The value of the variable whose name is that of the Service and `end`, such as `_PORT_80_TCP`.
-fn told(spec: &ServiceSpec, end: &str) -> Option<String> {
+/// The value of the Service variable with the given suffix, such as `_PORT_80_TCP`.
+fn value_for_suffix(spec: &ServiceSpec, suffix: &str) -> Option<String> {
     let host = spec.cluster_ip.as_str();
     let protocol = |port: &ServicePort| {
         if port.protocol.is_empty() { "tcp".to_owned() } else { port.protocol.to_ascii_lowercase() }
@@ -77,20 +83,22 @@ fn told(spec: &ServiceSpec, end: &str) -> Option<String> {
         format!("{}://{host}:{}", protocol(port), port.port)
     };
     let first = spec.ports.first()?;
-    match end {
+    match suffix {
         "_SERVICE_HOST" => return Some(host.to_owned()),
         "_SERVICE_PORT" => return Some(first.port.to_string()),
         "_PORT" => return Some(url(first)),
         _ => {}
     }
-    if let Some(name) = end.strip_prefix("_SERVICE_PORT_") {
-        let mut ports = spec.ports.iter().filter(|own| !own.name.is_empty());
-        return ports.find(|own| in_capitals(&own.name) == name).map(|own| own.port.to_string());
+    if let Some(name) = suffix.strip_prefix("_SERVICE_PORT_") {
+        let mut ports = spec.ports.iter().filter(|port| !port.name.is_empty());
+        return ports
+            .find(|port| to_env_var_name(&port.name) == name)
+            .map(|port| port.port.to_string());
     }
-    let end = end.strip_prefix("_PORT_")?;
+    let suffix = suffix.strip_prefix("_PORT_")?;
     spec.ports.iter().find_map(|port| {
-        let own = format!("{}_{}", port.port, protocol(port).to_ascii_uppercase());
-        match end.strip_prefix(&own)? {
+        let prefix = format!("{}_{}", port.port, protocol(port).to_ascii_uppercase());
+        match suffix.strip_prefix(&prefix)? {
             "" => Some(url(port)),
             "_PROTO" => Some(protocol(port)),
             "_PORT" => Some(port.port.to_string()),
@@ -105,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn services_bring_the_variables_of_docker_and_of_kubernetes() {
+    fn service_defines_docker_link_and_kubernetes_variables() {
         let service = |name: &str| {
             let json = serde_json::json!({"metadata": {"name": name}, "spec": {
                 "clusterIP": "10.96.0.9",
@@ -116,7 +124,7 @@ mod tests {
         let links = |name: &str| {
             ["my-db", "my-db-service"].contains(&name).then(|| Arc::new(service(name)))
         };
-        for (variable, value_told) in [
+        for (variable, expected) in [
             ("MY_DB_SERVICE_HOST", Some("10.96.0.9")),
             ("MY_DB_SERVICE_PORT", Some("5432")),
             ("MY_DB_SERVICE_PORT_SQL", Some("5432")),
@@ -133,7 +141,7 @@ mod tests {
             ("DB_PORT", None),
             ("MY_DB_HOST", None),
         ] {
-            assert_eq!(value(&links, variable).as_deref(), value_told, "{variable}");
+            assert_eq!(lookup_variable(&links, variable).as_deref(), expected, "{variable}");
         }
     }
 }

@@ -2,37 +2,41 @@
 //! their data and switched the user.
 
 use crate::kernel::Span;
-use crate::word_list::Names as _;
+use crate::word_list::ContainsName as _;
 
-use super::container_filesystem::Inside;
-use super::{Behavior, End, exits_without_command};
+use super::container_filesystem::ContainerFs;
+use super::{CommandBehavior, ProcessEnd, exits_without_command};
 
-/// What tells such a server to make its data, or that they are elsewhere.
-const TOLD: [&str; 5] = ["--initialize", "--datadir", "--help", "--version", "-D"];
-/// How long it looks around.
-const LOOKS: Span = Span::millis(500);
+/// Options with which the server does not need an initialized default data directory.
+const EXEMPT_OPTIONS: [&str; 5] = ["--initialize", "--datadir", "--help", "--version", "-D"];
+const TIME_TO_EXIT: Span = Span::millis(500);
 
-/// What becomes of a server whose image would have helped it; none when it gets along.
-pub(super) fn fails(inside: Inside<'_>) -> Option<Behavior> {
-    let container = inside.container;
-    let (own, command) = (inside.program().direct_start.as_ref()?, &container.command);
-    let program = command.first().map(|own| own.rsplit('/').next().unwrap_or(own));
-    let is_direct = program.is_some_and(|name| own.executables.has(name));
+/// The behavior of a server that fails without its entrypoint, or `None` if it starts.
+pub(super) fn direct_start_failure(fs: ContainerFs<'_>) -> Option<CommandBehavior> {
+    let container = fs.container;
+    let (rule, command) = (fs.program().direct_start.as_ref()?, &container.command);
+    let program = command.first().map(|path| path.rsplit('/').next().unwrap_or(path));
+    let is_direct = program.is_some_and(|name| rule.executables.has(name));
     let words = || command.iter().skip(1).chain(&container.args);
-    let says = |option: &str| words().any(|word| word.starts_with(option));
-    // An entry point that only runs the program leaves the user as it is.
-    let runs_itself = is_direct || own.data.is_empty() && command.is_empty();
+    let has_option = |option: &str| words().any(|word| word.starts_with(option));
+    // An entrypoint that only runs the program does not switch the user.
+    let runs_itself = is_direct || rule.data.is_empty() && command.is_empty();
     let is_root = runs_itself
-        && !inside.is_not_root()
-        && own
+        && !fs.is_not_root()
+        && rule
             .not_root_unless
             .as_ref()
-            .is_some_and(|options| !options.iter().any(|option| says(option)));
-    let has_data = own.data.is_empty()
-        || inside.is_mounted(&own.data) && !inside.is_empty_at(&own.data)
-        || container.env.iter().any(|own| own.name == "PGDATA");
-    let ends = is_root || is_direct && !has_data && !TOLD.into_iter().any(says);
-    ends.then(|| exits_without_command::course(End::Exits(LOOKS, own.exit_code.into()), true))
+            .is_some_and(|options| !options.iter().any(|option| has_option(option)));
+    let has_data = rule.data.is_empty()
+        || fs.is_mounted(&rule.data) && !fs.is_in_empty_volume(&rule.data)
+        || container.env.iter().any(|var| var.name == "PGDATA");
+    let fails = is_root || is_direct && !has_data && !EXEMPT_OPTIONS.into_iter().any(has_option);
+    fails.then(|| {
+        exits_without_command::behavior_with_end(
+            ProcessEnd::Exits(TIME_TO_EXIT, rule.exit_code.into()),
+            true,
+        )
+    })
 }
 
 #[cfg(test)]
@@ -44,7 +48,7 @@ mod tests {
     use crate::container_index::ContainerIndex;
 
     #[test]
-    fn some_servers_need_the_entry_point_of_their_image() {
+    fn servers_fail_without_their_entrypoint() {
         let claim = r#"{"persistentVolumeClaim": {"claimName": "c"}}"#;
         let empty = r#"{"emptyDir": {}}"#;
         let rows = [
@@ -59,7 +63,7 @@ mod tests {
             ("memcached:1.6", "", "/x", empty, 11211, false),
             ("memcached:1.6", "memcached -u nobody", "/x", empty, 0, false),
         ];
-        for (image, command, path, source, user, ends) in rows {
+        for (image, command, path, source, user, fails) in rows {
             let command: Vec<&str> = command.split_whitespace().collect();
             let mut volume: Value = serde_json::from_str(source).expect("a volume");
             volume["name"] = "v".into();
@@ -70,9 +74,13 @@ mod tests {
             }]}});
             let pod = Object::from_json(Kind::Pod, json).expect("a pod");
             let spec = pod.pod_spec().expect("a pod's spec");
-            let inside = Inside::of(crate::Catalog::built_in(), spec, ContainerIndex(0))
+            let fs = ContainerFs::new(crate::Catalog::built_in(), spec, ContainerIndex(0))
                 .expect("a container");
-            assert_eq!(fails(inside).is_some(), ends, "{image} {command:?} {path} {user}");
+            assert_eq!(
+                direct_start_failure(fs).is_some(),
+                fails,
+                "{image} {command:?} {path} {user}"
+            );
         }
     }
 }

@@ -1,178 +1,191 @@
 //! Parts of a script that run in their own process: subshells, pipelines, background jobs.
 
-use super::command_duration_models::{Argument, is_in};
-use super::interpreter::{Flow, Job, Place, Play, Reached, Way};
-use super::lexer::Word;
-use super::parser::Node;
-use super::script_stdout::Output;
+use super::command_duration_models::{Argument, contains_word};
+use super::interpreter::{
+    BackgroundJob, CommandPosition, Interpreter, PossibleExit, ShellFlow, Termination,
+};
+use super::lexer::ShellWord;
+use super::parser::ShellNode;
+use super::script_stdout::CapturedOutput;
 
-/// Exit codes of what a signal ended: 128 and its number.
+/// The exit code after SIGKILL: 128 + 9.
 const KILLED: i32 = 137;
 
-/// Whether a command succeeds only if it finds a text in what it reads: `grep`, but not `grep -v`.
-fn searches(node: &Node) -> bool {
-    let Node::Command(command) = node else { return false };
-    let mut words = command.words.iter().map(Word::plain);
-    let is_search = words.next().flatten().is_some_and(|own| is_in("egrep fgrep grep", own));
-    let turns = |own: &str| own.starts_with('-') && !own.starts_with("--") && own.contains('v');
-    is_search && !words.any(|own| own.is_some_and(|own| turns(own) || own == "--invert-match"))
+/// Whether the command is `grep` without `-v`, which fails on empty input.
+fn is_positive_grep(node: &ShellNode) -> bool {
+    let ShellNode::SimpleCommand(command) = node else { return false };
+    let mut words = command.words.iter().map(ShellWord::as_literal);
+    let is_search =
+        words.next().flatten().is_some_and(|arg| contains_word("egrep fgrep grep", arg));
+    let inverts = |arg: &str| arg.starts_with('-') && !arg.starts_with("--") && arg.contains('v');
+    is_search && !words.any(|arg| arg.is_some_and(|arg| inverts(arg) || arg == "--invert-match"))
 }
 
-impl Play<'_> {
-    /// Plays a part that has a process of its own: what it sets is gone with it, and its end ends
-    /// nothing else, but its result counts.
-    pub(super) fn apart(&mut self, place: Place, part: impl FnOnce(&mut Self) -> Flow) -> Flow {
-        let flow = self.alone(part);
-        if flow == Flow::Next { self.checked(place) } else { flow }
+impl Interpreter<'_> {
+    /// Runs a block in a subshell. Only its exit status affects the parent shell.
+    pub(super) fn run_in_subshell(
+        &mut self,
+        position: CommandPosition,
+        run: impl FnOnce(&mut Self) -> ShellFlow,
+    ) -> ShellFlow {
+        let flow = self.run_isolated(run);
+        if flow == ShellFlow::Next { self.apply_errexit(position) } else { flow }
     }
 
-    fn alone(&mut self, part: impl FnOnce(&mut Self) -> Flow) -> Flow {
+    fn run_isolated(&mut self, run: impl FnOnce(&mut Self) -> ShellFlow) -> ShellFlow {
         let (options, variables) = (self.options, self.variables.clone());
         let (functions, jobs) = (self.functions.clone(), self.jobs.clone());
         let changes = self.changes;
-        let flow = part(self);
+        let flow = run(self);
         (self.options, self.variables, self.changes) = (options, variables, changes);
         (self.functions, self.jobs) = (functions, jobs);
         match flow {
-            Flow::End(Way::Exits(_)) => Flow::Next,
-            Flow::Return | Flow::Break(_) | Flow::Continue(_) => Flow::Next,
-            Flow::Next | Flow::End(Way::Never | Way::Unknown) => flow,
+            ShellFlow::End(Termination::Exits(_)) => ShellFlow::Next,
+            ShellFlow::Return | ShellFlow::Break(_) | ShellFlow::Continue(_) => ShellFlow::Next,
+            ShellFlow::Next | ShellFlow::End(Termination::Never | Termination::Unknown) => flow,
         }
     }
 
-    /// A pipe ends with its last command, but a reader waits for a writer that never ends.
-    pub(super) fn pipe(&mut self, nodes: &[Node], place: Place) -> Flow {
-        let (start, mut end, mut stays) = (self.elapsed, self.elapsed, None);
+    /// A pipeline exits with its last command, unless an earlier command runs forever.
+    pub(super) fn run_pipeline(
+        &mut self,
+        nodes: &[ShellNode],
+        position: CommandPosition,
+    ) -> ShellFlow {
+        let (start, mut end, mut blocked) = (self.elapsed, self.elapsed, None);
         let (mut failed, mut is_silent) = (Some(0), false);
-        let (outer, mut passed) = (self.output.take(), None::<String>);
-        for (number, node) in nodes.iter().enumerate() {
+        let (outer, mut piped) = (self.output.take(), None::<String>);
+        for (index, node) in nodes.iter().enumerate() {
             self.elapsed = start;
-            self.output = outer.as_ref().map(|_| Output::default());
-            let writes_yes = matches!(node, Node::Command(command)
-                if command.words.first().and_then(Word::plain) == Some("yes"));
-            let flow = self.alone(|play| play.node(node, place));
-            let own = self.output.take().map(|own| own.text);
-            passed = passed.and_then(|input| self.passed_on(node, &input)).or(own);
-            // `yes` ends when nobody reads it.
-            if let Flow::End(way) = flow
-                && !(writes_yes && number + 1 < nodes.len())
+            self.output = outer.as_ref().map(|_| CapturedOutput::default());
+            let writes_yes = matches!(node, ShellNode::SimpleCommand(command)
+                if command.words.first().and_then(ShellWord::as_literal) == Some("yes"));
+            let flow = self.run_isolated(|shell| shell.run_node(node, position));
+            let printed = self.output.take().map(|output| output.text);
+            piped = piped.and_then(|input| self.apply_pipe_filter(node, &input)).or(printed);
+            // `yes` exits when its reader closes the pipe.
+            if let ShellFlow::End(termination) = flow
+                && !(writes_yes && index + 1 < nodes.len())
             {
-                stays = Some(way);
+                blocked = Some(termination);
             } else {
                 end = end.max(self.elapsed);
             }
-            // Without an answer there is nothing to find: `redis-cli ping | grep PONG`.
-            if self.status.is_none() && is_silent && searches(node) {
+            // Without a response, `grep` finds no match: `redis-cli ping | grep PONG`.
+            if self.status.is_none() && is_silent && is_positive_grep(node) {
                 self.status = Some(1);
             }
-            is_silent = self.asks.is_some() && self.status.is_some_and(|own| own != 0);
+            is_silent = self.missing_service.is_some() && self.status.is_some_and(|code| code != 0);
             failed = if self.status == Some(0) { failed } else { self.status };
         }
         (self.elapsed, self.output) = (end, outer);
-        match passed {
+        match piped {
             Some(text) => self.print(&text),
             None => self.print_unknown(),
         }
-        if let Some(way) = stays {
-            return Flow::End(way);
+        if let Some(termination) = blocked {
+            return ShellFlow::End(termination);
         }
         if self.options.pipefail {
             self.status = failed;
         }
-        self.checked(place)
+        self.apply_errexit(position)
     }
 
-    pub(super) fn background(&mut self, node: &Node) -> Flow {
+    pub(super) fn run_in_background(&mut self, node: &ShellNode) -> ShellFlow {
         let mut job = self.clone();
         job.forks += 1;
-        let flow = job.node(node, Place { last: true, asked: true });
-        let reached = Reached { after: job.elapsed, way: job.way(flow), by: None };
+        let flow = job.run_node(node, CommandPosition { last: true, is_condition: true });
+        let exit = PossibleExit {
+            after: job.elapsed,
+            termination: job.resolve_termination(flow),
+            depends_on: None,
+        };
         self.print_unknown();
-        self.started += 1;
-        self.jobs.push(Job { number: self.started, reached });
-        self.serves = self.serves.or(job.serves);
+        self.jobs_started += 1;
+        self.jobs.push(BackgroundJob { pid: self.jobs_started, exit });
+        self.listens_after = self.listens_after.or(job.listens_after);
         self.ports = std::mem::take(&mut job.ports);
-        self.files.others |= job.files.others;
-        self.unsure |= job.unsure;
+        self.files.has_untracked |= job.files.has_untracked;
+        self.uncertain |= job.uncertain;
         self.steps = job.steps;
         self.status = Some(0);
-        Flow::Next
+        ShellFlow::Next
     }
 
     /// `wait`, `wait $!`, `wait -n`.
-    pub(super) fn wait(&mut self, arguments: &[Argument], place: Place) -> Flow {
-        // A trap is served at once while the shell waits.
+    pub(super) fn wait(&mut self, arguments: &[Argument], position: CommandPosition) -> ShellFlow {
+        // Traps run immediately during `wait`.
         self.longest = super::Span::ZERO;
         self.status = Some(0);
-        if arguments.iter().any(|own| own.as_deref() == Some("-n")) {
-            let first = (0..self.jobs.len()).min_by_key(|place| self.jobs[*place].ends_after());
-            return first.map_or(Flow::Next, |first| self.wait_for(first, place));
+        if arguments.iter().any(|arg| arg.as_deref() == Some("-n")) {
+            let first = (0..self.jobs.len()).min_by_key(|index| self.jobs[*index].exit_time());
+            return first.map_or(ShellFlow::Next, |first| self.wait_for_job(first, position));
         }
-        let numbers: Option<Vec<usize>> =
-            arguments.iter().map(|own| own.as_deref()?.parse().ok()).collect();
-        let numbers = numbers.filter(|numbers| !numbers.is_empty());
-        for number in numbers.iter().flatten() {
-            let Some(job) = self.jobs.iter().position(|job| job.number == *number) else {
+        let pids: Option<Vec<usize>> =
+            arguments.iter().map(|arg| arg.as_deref()?.parse().ok()).collect();
+        let pids = pids.filter(|pids| !pids.is_empty());
+        for pid in pids.iter().flatten() {
+            let Some(job) = self.jobs.iter().position(|job| job.pid == *pid) else {
                 self.status = Some(127);
                 continue;
             };
-            let flow = self.wait_for(job, Place { asked: true, ..place });
-            if flow != Flow::Next {
+            let flow = self.wait_for_job(job, CommandPosition { is_condition: true, ..position });
+            if flow != ShellFlow::Next {
                 return flow;
             }
         }
-        if numbers.is_some() {
-            return self.checked(place);
+        if pids.is_some() {
+            return self.apply_errexit(position);
         }
         while !self.jobs.is_empty() {
-            let flow = self.wait_for(0, Place { asked: true, ..place });
-            if flow != Flow::Next {
+            let flow = self.wait_for_job(0, CommandPosition { is_condition: true, ..position });
+            if flow != ShellFlow::Next {
                 return flow;
             }
         }
-        // Without a number, or with one that nobody knows.
+        // There was no PID argument, or it was unknown.
         self.status = arguments.is_empty().then_some(0);
-        Flow::Next
+        ShellFlow::Next
     }
 
-    fn wait_for(&mut self, job: usize, place: Place) -> Flow {
-        let Reached { after, way, .. } = self.jobs.remove(job).reached;
-        match way {
-            Way::Exits(code) => {
+    fn wait_for_job(&mut self, job: usize, position: CommandPosition) -> ShellFlow {
+        let PossibleExit { after, termination, .. } = self.jobs.remove(job).exit;
+        match termination {
+            Termination::Exits(code) => {
                 self.elapsed = self.elapsed.max(after);
                 self.status = Some(code);
-                self.checked(place)
+                self.apply_errexit(position)
             }
-            Way::Never | Way::Unknown => Flow::End(way),
+            Termination::Never | Termination::Unknown => ShellFlow::End(termination),
         }
     }
 
-    /// `kill $!` ends a job, `kill -0 $!` asks for it. False: no job is meant.
+    /// Runs `kill $!` or `kill -0 $!`. Returns false if the target is not a background job.
     pub(super) fn kill(&mut self, arguments: &[Argument]) -> bool {
         let words = || arguments.iter().flatten().map(String::as_str);
-        let number = words().next_back().and_then(|own| own.parse::<usize>().ok());
-        let job = self.jobs.iter_mut().find(|job| Some(job.number) == number);
+        let pid = words().next_back().and_then(|arg| arg.parse::<usize>().ok());
+        let job = self.jobs.iter_mut().find(|job| Some(job.pid) == pid);
         let Some(job) = job else { return false };
-        let runs = job.ends_after() > self.elapsed;
+        let runs = job.exit_time() > self.elapsed;
         let signal = words().next().unwrap_or_default();
-        // Whoever asks again may get another answer.
+        // Counts as a state change, because polling again may give a different result.
         self.changes += 1;
         if runs && signal != "-0" {
             let hard = ["-9", "-KILL", "-SIGKILL"].contains(&signal);
-            let way = Way::Exits(if hard { KILLED } else { super::TERMINATED });
-            job.reached = Reached { after: self.elapsed, way, by: None };
+            let termination = Termination::Exits(if hard { KILLED } else { super::TERMINATED });
+            job.exit = PossibleExit { after: self.elapsed, termination, depends_on: None };
         }
         self.status = Some(i32::from(!runs));
         true
     }
 }
 
-impl Job {
-    /// When it ends.
-    fn ends_after(&self) -> super::Span {
-        match self.reached.way {
-            Way::Exits(_) => self.reached.after,
-            Way::Never | Way::Unknown => super::Span::MAX,
+impl BackgroundJob {
+    fn exit_time(&self) -> super::Span {
+        match self.exit.termination {
+            Termination::Exits(_) => self.exit.after,
+            Termination::Never | Termination::Unknown => super::Span::MAX,
         }
     }
 }

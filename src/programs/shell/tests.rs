@@ -13,32 +13,36 @@ fn meta() -> ObjectMeta {
     ObjectMeta { name: "a".into(), namespace: "shop".into(), ..ObjectMeta::default() }
 }
 
-/// The course of a container in a pod whose restart policy is `policy`.
-fn played(container: serde_json::Value, policy: &str, sight: ServiceLookup<'_>) -> Behavior {
+/// The behavior of a container under the given restart policy.
+fn behavior_of(
+    container: serde_json::Value,
+    policy: &str,
+    lookup: ServiceLookup<'_>,
+) -> CommandBehavior {
     let json = serde_json::json!({"containers": [container], "restartPolicy": policy});
     let spec: PodSpec = serde_json::from_value(json).expect("a pod's spec");
-    course(Catalog::built_in(), (&spec, ContainerIndex(0)), &meta(), sight)
+    predict_behavior(Catalog::built_in(), (&spec, ContainerIndex(0)), &meta(), lookup)
         .expect("a command that is read")
 }
 
-fn sh(script: &str, policy: &str) -> Behavior {
+fn run_script(script: &str, policy: &str) -> CommandBehavior {
     let container = serde_json::json!({"image": "shop/tools", "command": ["sh", "-c", script]});
-    played(container, policy, &|_| Some(true))
+    behavior_of(container, policy, &|_| Some(true))
 }
 
-fn exits(seconds: u64, code: i32) -> End {
-    End::Exits(Span::secs(seconds), code)
+fn exits(seconds: u64, code: i32) -> ProcessEnd {
+    ProcessEnd::Exits(Span::secs(seconds), code)
 }
 
-/// How a container ends: its command, its arguments and its variables are lists with spaces.
-pub(super) fn ends(
+/// The exit code of a container. `command`, `args` and `env` are space-separated lists.
+pub(super) fn exit_code(
     image: &str,
     [command, args, env]: [&str; 3],
-    links: Option<Links<'_>>,
+    links: Option<ServiceLinks<'_>>,
 ) -> Option<i32> {
     let words = |text: &str| text.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
-    let env = env.split_whitespace().map(|own| {
-        let (name, value) = own.split_once('=').expect("a variable");
+    let env = env.split_whitespace().map(|var| {
+        let (name, value) = var.split_once('=').expect("a variable");
         serde_json::json!({"name": name, "value": value})
     });
     let container = serde_json::json!({
@@ -47,38 +51,42 @@ pub(super) fn ends(
     });
     let spec: PodSpec = serde_json::from_value(serde_json::json!({"containers": [container]}))
         .expect("a pod's spec");
-    let place = (&spec, ContainerIndex(0));
-    let course =
-        course_among(Catalog::built_in(), place, &ObjectMeta::default(), (&|_| None, links))?;
-    if let End::Exits(_, code) = course.end { Some(code) } else { None }
+    let target = (&spec, ContainerIndex(0));
+    let behavior = predict_behavior_with_links(
+        Catalog::built_in(),
+        target,
+        &ObjectMeta::default(),
+        (&|_| None, links),
+    )?;
+    if let ProcessEnd::Exits(_, code) = behavior.end { Some(code) } else { None }
 }
 
 #[test]
-fn plain_commands_end_as_they_say() {
+fn simple_commands_have_expected_duration_and_exit_code() {
     let rows = [
         (vec!["true"], exits(0, 0)),
         (vec!["false"], exits(0, 1)),
         (vec!["/bin/sleep", "5"], exits(5, 0)),
         (vec!["sleep", "1m", "30"], exits(90, 0)),
-        (vec!["sleep", "infinity"], End::Never),
-        (vec!["sleep", "99999999999999999999d"], End::Never),
+        (vec!["sleep", "infinity"], ProcessEnd::Never),
+        (vec!["sleep", "99999999999999999999d"], ProcessEnd::Never),
         (vec!["sleep", "soon"], exits(0, 1)),
-        (vec!["tail", "-f", "/dev/null"], End::Never),
+        (vec!["tail", "-f", "/dev/null"], ProcessEnd::Never),
         (vec!["ping", "-c", "4", "10.0.0.1"], exits(3, 0)),
         (vec!["bash", "-ec", "false; sleep 9"], exits(0, 1)),
         (vec!["timeout", "3", "sleep", "9"], exits(3, 124)),
-        (vec!["/app/server", "--port=80"], End::Unknown(Span::ZERO)),
+        (vec!["/app/server", "--port=80"], ProcessEnd::Unknown(Span::ZERO)),
         (vec!["tini", "--", "sleep", "2"], exits(2, 0)),
         (vec!["env", "A=b", "sh", "-c", "exit 4"], exits(0, 4)),
     ];
     for (command, end) in rows {
         let container = serde_json::json!({"image": "shop/web", "command": command});
-        assert_eq!(played(container, "Never", &|_| Some(true)).end, end, "{command:?}");
+        assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, end, "{command:?}");
     }
 }
 
 #[test]
-fn scripts_are_played() {
+fn scripts_have_expected_duration_and_exit_code() {
     let rows = [
         ("exit 3", exits(0, 3)),
         ("sleep 10; exit 1", exits(10, 1)),
@@ -88,14 +96,14 @@ fn scripts_are_played() {
         ("true && false; echo $?", exits(0, 0)),
         ("true && false", exits(0, 1)),
         ("! true", exits(0, 1)),
-        ("while true; do echo x; sleep 1; done", End::Never),
-        ("while :\ndo\n  date >> /log\n  sleep 5\ndone;", End::Never),
-        ("i=0; while true; do echo \"$i: $(date)\"; i=$((i+1)); sleep 1; done", End::Never),
+        ("while true; do echo x; sleep 1; done", ProcessEnd::Never),
+        ("while :\ndo\n  date >> /log\n  sleep 5\ndone;", ProcessEnd::Never),
+        ("i=0; while true; do echo \"$i: $(date)\"; i=$((i+1)); sleep 1; done", ProcessEnd::Never),
         ("i=0; while [ $i -lt 3 ]; do sleep 2; i=$((i + 1)); done", exits(6, 0)),
         ("for i in 1 2 3; do sleep 1; done; exit 2", exits(3, 2)),
         ("for i in $(seq 1 4); do if [ $i = 3 ]; then exit 7; fi; sleep 1; done", exits(2, 7)),
         ("for i in {1..5}; do sleep 1; done", exits(5, 0)),
-        ("until false; do sleep 1; done", End::Never),
+        ("until false; do sleep 1; done", ProcessEnd::Never),
         ("(exit 4); echo on", exits(0, 0)),
         ("(exit 4)", exits(0, 4)),
         ("f() { sleep 2; return 6; }\nf", exits(2, 6)),
@@ -105,20 +113,20 @@ fn scripts_are_played() {
         ("sleep 3 & sleep 1", exits(1, 0)),
         ("sleep 3 & sleep 1; wait; exit 1", exits(3, 1)),
         ("cat <<END > /file\nexit 9\nEND\nsleep 2", exits(2, 0)),
-        ("tail -f /log | grep x", End::Never),
+        ("tail -f /log | grep x", ProcessEnd::Never),
         ("yes | head -n 1 2>&1 >/dev/null", exits(0, 0)),
-        ("sleep 5; /app/server --x", End::Unknown(Span::secs(5))),
-        ("cat /config && exec java -jar app.jar", End::Unknown(Span::ZERO)),
-        ("./prepare && exec java -jar app.jar", End::Unknown(Span::secs(1))),
-        ("echo \"unclosed", End::Unknown(Span::ZERO)),
+        ("sleep 5; /app/server --x", ProcessEnd::Unknown(Span::secs(5))),
+        ("cat /config && exec java -jar app.jar", ProcessEnd::Unknown(Span::ZERO)),
+        ("./prepare && exec java -jar app.jar", ProcessEnd::Unknown(Span::secs(1))),
+        ("echo \"unclosed", ProcessEnd::Unknown(Span::ZERO)),
     ];
     for (script, end) in rows {
-        assert_eq!(sh(script, "Never").end, end, "{script}");
+        assert_eq!(run_script(script, "Never").end, end, "{script}");
     }
 }
 
 #[test]
-fn a_strict_script_ends_with_the_first_failure() {
+fn errexit_stops_at_the_first_failure() {
     let rows = [
         ("set -e; set +e; false; sleep 2", exits(2, 0)),
         ("set -o errexit; false; sleep 2", exits(0, 1)),
@@ -139,12 +147,12 @@ fn a_strict_script_ends_with_the_first_failure() {
         ("(set -e; false; sleep 9); sleep 2", exits(2, 0)),
     ];
     for (script, end) in rows {
-        assert_eq!(sh(script, "Never").end, end, "{script}");
+        assert_eq!(run_script(script, "Never").end, end, "{script}");
     }
 }
 
 #[test]
-fn the_forms_of_bash_are_read() {
+fn bash_extensions_are_supported() {
     let rows = [
         ("function f { sleep 2; }; f", exits(2, 0)),
         ("function f() { exit 3; }\nf", exits(0, 3)),
@@ -152,7 +160,7 @@ fn the_forms_of_bash_are_read() {
         ("i=0; while ((i < 3)); do sleep 1; ((i += 1)); done; exit 1", exits(3, 1)),
         ("i=0; until (( i >= 3 )); do sleep 1; let i=i+1; done; exit 1", exits(3, 1)),
         ("for ((i=0; i<4; i++)); do sleep 1; done; exit 1", exits(4, 1)),
-        ("for ((;;)); do sleep 1; done", End::Never),
+        ("for ((;;)); do sleep 1; done", ProcessEnd::Never),
         ("while true; do while true; do break 2; done; sleep 1; done; exit 1", exits(0, 1)),
         ("for i in 1 2; do for j in 1 2; do continue 2; done; sleep 9; done; exit 1", exits(0, 1)),
         ("CMD='sleep 5'; $CMD", exits(5, 0)),
@@ -164,23 +172,24 @@ fn the_forms_of_bash_are_read() {
         ("((echo x); exit 3)", exits(0, 3)),
     ];
     for (script, end) in rows {
-        let course = sh(script, "Never");
-        assert_eq!((course.end, course.is_sure), (end, true), "{script}");
+        let behavior = run_script(script, "Never");
+        assert_eq!((behavior.end, behavior.is_sure), (end, true), "{script}");
     }
-    // It ends some day, and nobody plays it so long.
-    let long = sh("i=0; while [ $i -lt 9999 ]; do sleep 1; i=$((i+1)); done; exit 1", "Always");
+    // The loop is finite but exceeds the step limit.
+    let long =
+        run_script("i=0; while [ $i -lt 9999 ]; do sleep 1; i=$((i+1)); done; exit 1", "Always");
     assert!(!long.is_sure);
 }
 
 #[test]
-fn a_host_name_that_is_cut_ends_in_no_dash() {
+fn truncated_hostname_has_no_trailing_dash() {
     let meta = ObjectMeta { name: format!("{}-0", "a".repeat(62)).into(), ..meta() };
     let name = environment::host_name(&meta, &PodSpec::default());
     assert_eq!(name, Some("a".repeat(62)));
 }
 
 #[test]
-fn guards_are_passed_and_retries_succeed() {
+fn unknown_guards_and_retries_are_assumed_to_succeed() {
     let rows = [
         ("[[ $HOSTNAME =~ -([0-9]+)$ ]] || exit 1\nsleep 2", exits(2, 0)),
         ("if [ ! -f /config ]; then echo missing; exit 1; fi; sleep 2", exits(2, 0)),
@@ -188,13 +197,13 @@ fn guards_are_passed_and_retries_succeed() {
         ("until [ -f /ready ]; do sleep 2; done", exits(2, 0)),
     ];
     for (script, end) in rows {
-        let course = sh(script, "Never");
-        assert_eq!((course.end, course.is_sure), (end, true), "{script}");
+        let behavior = run_script(script, "Never");
+        assert_eq!((behavior.end, behavior.is_sure), (end, true), "{script}");
     }
 }
 
 #[test]
-fn an_end_that_a_test_decides_is_not_sure_where_the_container_is_to_stay() {
+fn unknown_conditions_make_long_running_containers_uncertain() {
     for (script, sure) in [
         ("sleep 10; exit 1", true),
         ("while true; do sleep 1; done", true),
@@ -203,36 +212,39 @@ fn an_end_that_a_test_decides_is_not_sure_where_the_container_is_to_stay() {
         ("if grep -q x /f; then sleep infinity; fi", false),
         ("while pgrep nginx; do sleep 60; done", false),
     ] {
-        assert_eq!(sh(script, "Always").is_sure, sure, "{script}");
+        assert_eq!(run_script(script, "Always").is_sure, sure, "{script}");
     }
 }
 
 #[test]
-fn a_first_process_hears_sigterm_only_with_a_handler() {
+fn pid_1_ignores_sigterm_without_a_handler() {
     let rows = [
-        ("sleep 3600", Term::Nothing),
-        ("trap 'exit 0' TERM; sleep 9999 & wait", Term::Ends(Span::ZERO, 0)),
-        ("trap 'exit 3' TERM; while true; do sleep 2; done", Term::Ends(Span::secs(2), 3)),
-        ("trap '' TERM; while true; do sleep 2; done", Term::Nothing),
-        ("trap 'exit 0' TERM; sleep infinity", Term::Nothing),
-        ("exec /app/server", Term::Unknown),
+        ("sleep 3600", SigtermResponse::Nothing),
+        ("trap 'exit 0' TERM; sleep 9999 & wait", SigtermResponse::Ends(Span::ZERO, 0)),
+        (
+            "trap 'exit 3' TERM; while true; do sleep 2; done",
+            SigtermResponse::Ends(Span::secs(2), 3),
+        ),
+        ("trap '' TERM; while true; do sleep 2; done", SigtermResponse::Nothing),
+        ("trap 'exit 0' TERM; sleep infinity", SigtermResponse::Nothing),
+        ("exec /app/server", SigtermResponse::Unknown),
     ];
     for (script, term) in rows {
-        assert_eq!(sh(script, "Always").term, term, "{script}");
+        assert_eq!(run_script(script, "Always").term, term, "{script}");
     }
 }
 
 #[test]
-fn the_containers_variables_are_known() {
+fn script_reads_container_environment() {
     let container = serde_json::json!({
         "image": "busybox", "command": ["sh", "-c", "sleep $(WAIT); exit ${CODE:-9}"],
         "env": [{"name": "WAIT", "value": "7"}, {"name": "CODE", "value": "3"}],
     });
-    assert_eq!(played(container, "Never", &|_| Some(true)).end, exits(7, 3));
+    assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, exits(7, 3));
 }
 
 #[test]
-fn the_environment_is_put_in_as_the_kubelet_does() {
+fn variable_expansion_matches_the_kubelet() {
     let from = serde_json::json!({"configMapKeyRef": {"name": "c", "key": "k"}});
     let env = serde_json::json!([
         {"name": "B", "value": "$(A)"}, {"name": "A", "value": "3"}, {"name": "C", "value": "$(A)"},
@@ -253,18 +265,18 @@ fn the_environment_is_put_in_as_the_kubelet_does() {
         let container = serde_json::json!({
             "image": "busybox", "command": ["sh", "-c", script], "env": env,
         });
-        let course = played(container, "Never", &|_| Some(true));
-        assert_eq!((course.end, course.is_sure), (end, sure), "{script}");
+        let behavior = behavior_of(container, "Never", &|_| Some(true));
+        assert_eq!((behavior.end, behavior.is_sure), (end, sure), "{script}");
     }
     let container = serde_json::json!({
         "image": "busybox", "envFrom": [{"configMapRef": {"name": "c"}}],
         "command": ["sh", "-c", "[ ${MODE:-dev} = prod ] || exit 1; sleep 2"],
     });
-    assert_eq!(played(container, "Never", &|_| Some(true)).end, exits(2, 0));
+    assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, exits(2, 0));
 }
 
 #[test]
-fn a_command_says_whom_it_asks() {
+fn contacted_service_is_extracted_from_arguments() {
     let rows = [
         ("curl -u a:b http://es:9200", Some("es:9200")),
         ("curl -sSH 'accept: x/y' -o /x https://es/health", Some("es:443")),
@@ -281,25 +293,25 @@ fn a_command_says_whom_it_asks() {
         ("curl https://api.github.com/x", None),
         ("curl http://10.0.0.1/", None),
     ];
-    for (script, asked) in rows {
-        let course = sh_without_services(script);
-        let found = course.asks.map(|need| {
-            let namespace = need.namespace.map(|own| format!(".{own}")).unwrap_or_default();
-            let port = need.port.map(|own| format!(":{own}")).unwrap_or_default();
+    for (script, expected) in rows {
+        let behavior = sh_without_services(script);
+        let found = behavior.asks.map(|need| {
+            let namespace = need.namespace.map(|name| format!(".{name}")).unwrap_or_default();
+            let port = need.port.map(|port| format!(":{port}")).unwrap_or_default();
             format!("{}{namespace}{port}", need.service)
         });
-        assert_eq!(found.as_deref(), asked, "{script}");
+        assert_eq!(found.as_deref(), expected, "{script}");
     }
-    assert_eq!(sh("nc -lk -p 8080 -e cat", "Always").end, End::Never);
+    assert_eq!(run_script("nc -lk -p 8080 -e cat", "Always").end, ProcessEnd::Never);
 }
 
-fn sh_without_services(script: &str) -> Behavior {
+fn sh_without_services(script: &str) -> CommandBehavior {
     let container = serde_json::json!({"image": "shop/tools", "command": ["sh", "-c", script]});
-    played(container, "Never", &|_| Some(false))
+    behavior_of(container, "Never", &|_| Some(false))
 }
 
 #[test]
-fn whoever_waits_for_a_service_goes_on_when_it_is_there() {
+fn wait_loop_exits_when_the_service_is_available() {
     let scripts = [
         "until nslookup db; do echo waiting; sleep 2; done",
         "until nc -z db 5432; do sleep 1; done; sleep 3",
@@ -308,38 +320,43 @@ fn whoever_waits_for_a_service_goes_on_when_it_is_there() {
     ];
     for script in scripts {
         let container = serde_json::json!({"image": "busybox", "command": ["sh", "-c", script]});
-        let course = played(container.clone(), "Never", &|need| Some(need.service != "db"));
-        assert_eq!((course.end, course.in_vain), (End::Never, Some(Span::ZERO)), "{script}");
-        let course = played(container, "Never", &|need| Some(need.service == "db"));
-        assert!(matches!(course.end, End::Exits(span, 0) if span < MINUTE), "{script}");
-        assert_eq!(course.in_vain, None, "{script}");
+        let behavior = behavior_of(container.clone(), "Never", &|need| Some(need.service != "db"));
+        assert_eq!(
+            (behavior.end, behavior.in_vain),
+            (ProcessEnd::Never, Some(Span::ZERO)),
+            "{script}"
+        );
+        let behavior = behavior_of(container, "Never", &|need| Some(need.service == "db"));
+        assert!(matches!(behavior.end, ProcessEnd::Exits(span, 0) if span < MINUTE), "{script}");
+        assert_eq!(behavior.in_vain, None, "{script}");
     }
 }
 
 #[test]
-fn a_command_beside_the_program_sees_its_files() {
-    let course = sh("touch /tmp/healthy; sleep 30; rm -f /tmp/healthy; sleep 600", "Always");
+fn exec_command_sees_files_of_the_main_process() {
+    let behavior =
+        run_script("touch /tmp/healthy; sleep 30; rm -f /tmp/healthy; sleep 600", "Always");
     let command = ["cat", "/tmp/healthy"].map(Str::from);
     let json = serde_json::json!({"containers": [{"image": "busybox"}]});
     let spec: PodSpec = serde_json::from_value(json).expect("a pod's spec");
-    assert!(course.is_sure);
+    assert!(behavior.is_sure);
     let at = |seconds| {
-        beside(
+        predict_exec(
             Catalog::built_in(),
             (&spec, ContainerIndex(0)),
             &command,
-            course.files.after(Span::secs(seconds)),
+            behavior.files.after(Span::secs(seconds)),
             &|_| None,
         )
         .1
     };
     assert_eq!((at(5), at(31)), (Some(0), Some(1)));
     assert_eq!(
-        beside(
+        predict_exec(
             Catalog::built_in(),
             (&spec, ContainerIndex(0)),
             &["sleep", "5"].map(Str::from),
-            Files::default(),
+            FileChanges::default(),
             &|_| None
         )
         .0,
@@ -348,7 +365,7 @@ fn a_command_beside_the_program_sees_its_files() {
 }
 
 #[test]
-fn no_script_is_too_much() {
+fn pathological_scripts_do_not_hang_or_panic() {
     let deep = format!("{}true{}", "(".repeat(5000), ")".repeat(5000));
     let scripts = [
         ":(){ :|:& };:".to_owned(),
@@ -371,29 +388,29 @@ fn no_script_is_too_much() {
         format!("sh -c {}", "env ".repeat(5000)),
     ];
     for script in &scripts {
-        sh(script, "Always");
+        run_script(script, "Always");
     }
     let mut env = vec![serde_json::json!({"name": "A0", "value": "xxxxxxxx"})];
-    env.extend((1..60).map(|place| {
-        let value = format!("$(A{0})$(A{0})", place - 1);
-        serde_json::json!({"name": format!("A{place}"), "value": value})
+    env.extend((1..60).map(|index| {
+        let value = format!("$(A{0})$(A{0})", index - 1);
+        serde_json::json!({"name": format!("A{index}"), "value": value})
     }));
     let container = serde_json::json!({
         "image": "busybox", "command": ["sh", "-c", "echo $(A59); sleep 1"], "env": env,
     });
-    assert_eq!(played(container, "Never", &|_| Some(true)).end, exits(1, 0));
-    // Whatever is cut off in the middle is read or left alone.
-    let whole = "f() { a=${B:-c}; }\nif [ \"$a\" = 'b' ]; then f | g >>h 2>&1; else for i in `seq 3`; do echo $((i*2)); done; fi <<E\nx\nE\ncase $x in a|b) exit 1;; esac; trap 'exit 0' TERM; { sleep 1 & wait; }";
-    for end in 0..=whole.len() {
-        sh(&whole[..end], "Never");
-        sh(&whole[end..], "Never");
+    assert_eq!(behavior_of(container, "Never", &|_| Some(true)).end, exits(1, 0));
+    // Truncated scripts must not panic.
+    let script = "f() { a=${B:-c}; }\nif [ \"$a\" = 'b' ]; then f | g >>h 2>&1; else for i in `seq 3`; do echo $((i*2)); done; fi <<E\nx\nE\ncase $x in a|b) exit 1;; esac; trap 'exit 0' TERM; { sleep 1 & wait; }";
+    for end in 0..=script.len() {
+        run_script(&script[..end], "Never");
+        run_script(&script[end..], "Never");
     }
 }
 
 #[test]
-fn what_is_echoed_into_the_termination_log_are_the_last_words() {
-    let words = |script: &str| sh(script, "Never").last_words;
-    let said = words("WHO=db; echo start; echo no $WHO > /dev/termination-log; exit 1");
-    assert_eq!(said.as_deref(), Some("no db\n"));
-    assert_eq!(words("echo no db > /tmp/log; exit 1"), None);
+fn echo_to_termination_log_sets_the_termination_message() {
+    let message_of = |script: &str| run_script(script, "Never").last_words;
+    let message = message_of("WHO=db; echo start; echo no $WHO > /dev/termination-log; exit 1");
+    assert_eq!(message.as_deref(), Some("no db\n"));
+    assert_eq!(message_of("echo no db > /tmp/log; exit 1"), None);
 }

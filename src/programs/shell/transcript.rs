@@ -1,8 +1,8 @@
-//! The transcript of a container's command: what it prints and writes, and when.
+//! A timestamped record of a container command's output and file writes.
 //!
-//! The command is interpreted again whenever a client asks, so a run without clients records nothing.
+//! The command is reinterpreted on each client request, so a run without clients records nothing.
 //!
-//! Invariant: what is printed where the model cannot decide a condition is recorded as unknown.
+//! Invariant: output under a condition that cannot be evaluated is recorded as unknown.
 //! Simplified: `trap` handlers print nothing, and a program that is not modelled changes only the
 //! files that its arguments name.
 
@@ -14,73 +14,65 @@ use crate::api::{ObjectMeta, PodSpec, Service};
 use crate::container_index::ContainerIndex;
 use crate::kernel::Span;
 
-use super::command_duration_models::{Argument, is_in};
-use super::interpreter::{Flow, Place, Play};
-use super::parser::Command;
-use super::script_stdout::{Output, SOME_WORD, UNKNOWN};
-use super::{End, Links, Need};
+use super::command_duration_models::{Argument, contains_word};
+use super::interpreter::{CommandPosition, Interpreter, ShellFlow};
+use super::parser::SimpleCommand;
+use super::script_stdout::{CapturedOutput, UNKNOWN_OUTPUT, UNKNOWN_WORD};
+use super::{ProcessEnd, ServiceDependency, ServiceLinks};
 
-/// The most text that a transcript holds. Unit: bytes.
-const BYTES_MAX: usize = 1 << 20;
-/// Programs that leave the contents of the files in their arguments as they are.
-const READERS: &str = "cat chgrp chmod chown cut diff du echo grep head ls md5sum mkdir printf \
+const MAX_TRANSCRIPT_BYTES: usize = 1 << 20;
+/// Commands that do not change the contents of the files in their arguments.
+const CONTENT_PRESERVING_COMMANDS: &str = "cat chgrp chmod chown cut diff du echo grep head ls md5sum mkdir printf \
     sha256sum stat tail touch wc";
 
 /// A container whose command is interpreted.
 #[derive(Clone, Copy, Debug)]
-pub struct Subject<'s> {
-    /// The known images.
+pub struct TargetContainer<'s> {
     pub catalog: &'s Catalog,
     /// The pod's spec, with the values of the container's environment.
     pub spec: &'s PodSpec,
-    /// The container.
     pub index: ContainerIndex,
-    /// The pod's metadata.
     pub meta: &'s ObjectMeta,
-    /// The Services whose environment variables it has; of two with one name, the last counts.
+    /// The Services whose environment variables are injected. The last duplicate name wins.
     pub services: &'s [Arc<Service>],
 }
 
-impl Subject<'_> {
+impl TargetContainer<'_> {
     pub(super) fn service(&self, name: &str) -> Option<Arc<Service>> {
-        self.services.iter().rev().find(|own| own.metadata.name == name).cloned()
+        self.services.iter().rev().find(|service| service.metadata.name == name).cloned()
     }
 }
 
-/// Something that a command does.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Effect {
-    /// It prints this; `…` stands for a value that is not known.
+pub enum CommandEffect {
+    /// Output text. `…` marks an unknown value.
     Prints(String),
-    /// It may print something that is not known.
+    /// Possible output with unknown contents.
     PrintsUnknown,
-    /// It does more than the transcript holds.
-    Omits,
-    /// It writes into a file.
+    /// Some effects were omitted from the transcript.
+    Truncated,
     Writes {
         /// The absolute path.
         path: String,
-        /// None when it is not known.
+        /// `None` if unknown.
         text: Option<String>,
-        /// Whether the earlier contents stay.
         appends: bool,
     },
-    /// It may change every file whose path begins with this.
+    /// Any file with this path prefix may have changed.
     Alters(String),
 }
 
-/// What a command has done up to some age of its container.
+/// The effects of a command up to a given container age.
 #[derive(Clone, Debug, Default)]
-pub struct Transcript {
-    /// In order, each with the container's age.
-    pub effects: Vec<(Span, Effect)>,
-    /// The earliest age at which there can be more.
+pub struct CommandTranscript {
+    /// The effects, sorted by container age.
+    pub effects: Vec<(Span, CommandEffect)>,
+    /// The earliest age at which another effect can occur.
     pub next: Option<Span>,
 }
 
-/// How much has happened so far.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Counts {
+pub(super) struct RecorderCounts {
     pub(super) effects: usize,
     bytes: usize,
     /// Commands in the additional iterations of endless loops.
@@ -91,65 +83,69 @@ pub(super) struct Counts {
     pub(super) missed: usize,
 }
 
-/// Collects effects. It stands outside the interpreter's state, which is cloned at each fork.
+/// Collects effects. Kept separate from the interpreter state, which is cloned at each branch.
 pub(super) struct Recorder<'r> {
     pub(super) until: Span,
     pub(super) date: &'r dyn Fn(Span) -> String,
-    pub(super) counts: Cell<Counts>,
+    pub(super) counts: Cell<RecorderCounts>,
     /// Whether there was a command to interpret.
     pub(super) has_command: Cell<bool>,
     /// When the current command started.
     clock: Cell<Span>,
-    effects: Cell<Vec<(Span, Effect)>>,
+    effects: Cell<Vec<(Span, CommandEffect)>>,
     next: Cell<Option<Span>>,
 }
 
 impl Recorder<'_> {
-    pub(super) fn count(&self, change: impl FnOnce(&mut Counts)) {
+    pub(super) fn update_counts(&self, change: impl FnOnce(&mut RecorderCounts)) {
         let mut counts = self.counts.get();
         change(&mut counts);
         self.counts.set(counts);
     }
 
-    pub(super) fn continues_at(&self, at: Span) {
+    pub(super) fn note_next_effect_time(&self, at: Span) {
         self.next.set(Some(self.next.get().map_or(at, |next| next.min(at))));
     }
 
-    fn add(&self, at: Span, effect: Effect) {
+    fn add(&self, at: Span, effect: CommandEffect) {
         let bytes = self.counts.get().bytes;
-        if bytes > BYTES_MAX {
+        if bytes > MAX_TRANSCRIPT_BYTES {
             return;
         }
         if at > self.until {
-            return self.continues_at(at);
+            return self.note_next_effect_time(at);
         }
         let size = match &effect {
-            Effect::Prints(text) | Effect::Alters(text) => text.len(),
-            Effect::Writes { path, text, .. } => path.len() + text.as_ref().map_or(0, String::len),
-            Effect::PrintsUnknown | Effect::Omits => 0,
+            CommandEffect::Prints(text) | CommandEffect::Alters(text) => text.len(),
+            CommandEffect::Writes { path, text, .. } => {
+                path.len() + text.as_ref().map_or(0, String::len)
+            }
+            CommandEffect::PrintsUnknown | CommandEffect::Truncated => 0,
         };
-        let effect = if bytes + size > BYTES_MAX { Effect::Omits } else { effect };
+        let effect =
+            if bytes + size > MAX_TRANSCRIPT_BYTES { CommandEffect::Truncated } else { effect };
         let mut effects = self.effects.take();
-        let is_repeated = effect == Effect::PrintsUnknown
-            && effects.last().is_some_and(|(_, last)| *last == Effect::PrintsUnknown);
+        let is_repeated = effect == CommandEffect::PrintsUnknown
+            && effects.last().is_some_and(|(_, last)| *last == CommandEffect::PrintsUnknown);
         if !is_repeated {
             effects.push((at, effect));
         }
-        self.count(|counts| (counts.effects, counts.bytes) = (effects.len(), bytes + size));
+        self.update_counts(|counts| (counts.effects, counts.bytes) = (effects.len(), bytes + size));
         self.effects.set(effects);
     }
 }
 
-/// What the command of a container does up to the age `until`.
+/// Records the effects of a container's command up to the age `until`.
 ///
-/// `sees` tells whether a Service was there at an age, and `date` what `date` printed then.
+/// `lookup_at` returns whether a Service was reachable at a given age, and `date` returns the output of
+/// `date` at that age.
 #[must_use]
-pub fn transcript(
-    subject: Subject<'_>,
+pub fn record_transcript(
+    subject: TargetContainer<'_>,
     until: Span,
-    sees: &dyn Fn(&Need, Span) -> Option<bool>,
+    lookup_at: &dyn Fn(&ServiceDependency, Span) -> Option<bool>,
     date: &dyn Fn(Span) -> String,
-) -> Transcript {
+) -> CommandTranscript {
     let recorder = Recorder {
         until,
         date,
@@ -159,87 +155,90 @@ pub fn transcript(
         effects: Cell::default(),
         next: Cell::default(),
     };
-    let sight = |need: &Need| {
-        let found = sees(need, recorder.clock.get());
-        recorder.count(|counts| match found {
+    let lookup = |need: &ServiceDependency| {
+        let found = lookup_at(need, recorder.clock.get());
+        recorder.update_counts(|counts| match found {
             Some(false) => counts.missed += 1,
             Some(true) | None => counts.found += 1,
         });
         found
     };
     let find = |name: &str| subject.service(name);
-    let links: Links<'_> = &find;
-    let place = (subject.spec, subject.index);
-    let course = super::interpret(
+    let links: ServiceLinks<'_> = &find;
+    let container = (subject.spec, subject.index);
+    let behavior = super::interpret(
         subject.catalog,
-        place,
+        container,
         subject.meta,
-        (&sight, Some(links)),
+        (&lookup, Some(links)),
         Some(&recorder),
     );
     if !recorder.has_command.get() {
-        recorder.add(Span::ZERO, Effect::PrintsUnknown);
-        if let Some(course) = course
-            && let (End::Exits(after, _), Some(words)) = (course.end, &course.last_words)
+        recorder.add(Span::ZERO, CommandEffect::PrintsUnknown);
+        if let Some(behavior) = behavior
+            && let (ProcessEnd::Exits(after, _), Some(words)) = (behavior.end, &behavior.last_words)
         {
-            recorder.add(after, Effect::Prints(words.trim_end_matches(UNKNOWN).to_owned()));
+            recorder.add(
+                after,
+                CommandEffect::Prints(words.trim_end_matches(UNKNOWN_OUTPUT).to_owned()),
+            );
         }
     }
     let mut effects = recorder.effects.take();
     // Background jobs are interpreted ahead of the commands that follow them.
     effects.sort_by_key(|(at, _)| *at);
-    Transcript { effects, next: recorder.next.get() }
+    CommandTranscript { effects, next: recorder.next.get() }
 }
 
-impl Play<'_> {
-    /// Whether what is printed now goes to a transcript.
+impl Interpreter<'_> {
+    /// Whether output currently goes to a transcript.
     pub(super) fn is_logging(&self) -> bool {
-        self.output.as_ref().is_some_and(|own| own.is_log)
+        self.output.as_ref().is_some_and(|output| output.is_log)
     }
 
-    pub(super) fn record(&self, effect: Effect) {
+    pub(super) fn record(&self, effect: CommandEffect) {
         let Some(recorder) = self.recorder else { return };
         let effect = match effect {
-            Effect::Prints(_) if self.forks > 0 => Effect::PrintsUnknown,
-            Effect::Writes { path, .. } if self.forks > 0 => Effect::Alters(path),
-            Effect::Prints(_)
-            | Effect::PrintsUnknown
-            | Effect::Omits
-            | Effect::Writes { .. }
-            | Effect::Alters(_) => effect,
+            CommandEffect::Prints(_) if self.forks > 0 => CommandEffect::PrintsUnknown,
+            CommandEffect::Writes { path, .. } if self.forks > 0 => CommandEffect::Alters(path),
+            CommandEffect::Prints(_)
+            | CommandEffect::PrintsUnknown
+            | CommandEffect::Truncated
+            | CommandEffect::Writes { .. }
+            | CommandEffect::Alters(_) => effect,
         };
         recorder.add(self.elapsed, effect);
     }
 
     pub(super) fn record_print(&self, text: &str) {
-        if text.chars().eq([UNKNOWN]) {
-            self.record(Effect::PrintsUnknown);
+        if text.chars().eq([UNKNOWN_OUTPUT]) {
+            self.record(CommandEffect::PrintsUnknown);
         } else {
-            self.record(Effect::Prints(text.replace(SOME_WORD, "…")));
+            self.record(CommandEffect::Prints(text.replace(UNKNOWN_WORD, "…")));
         }
     }
 
-    /// Every file whose path begins with `prefix` may change.
+    /// Records that any file whose path starts with `prefix` may change.
     pub(super) fn record_change(&self, prefix: &str) {
         if self.recorder.is_some() {
-            self.record(Effect::Alters(prefix.to_owned()));
+            self.record(CommandEffect::Alters(prefix.to_owned()));
         }
     }
 
-    /// A program starts, which may look up a Service or change the files that it is given.
+    /// Records the start of a program, which may look up a Service or change the files in its arguments.
     pub(super) fn record_program(&self, name: &str, arguments: &[Argument]) {
         let Some(recorder) = self.recorder else { return };
         recorder.clock.set(self.elapsed);
-        if is_in(READERS, name.rsplit('/').next().unwrap_or(name)) {
+        if contains_word(CONTENT_PRESERVING_COMMANDS, name.rsplit('/').next().unwrap_or(name)) {
             return;
         }
-        for path in arguments.iter().flatten().filter(|own| own.starts_with('/')) {
+        for path in arguments.iter().flatten().filter(|arg| arg.starts_with('/')) {
             self.record_change(path.split(['*', '?', '[']).next().unwrap_or(path));
         }
     }
 
-    /// The shell opens a file for a redirection of `command`.
-    pub(super) fn record_opening(&self, command: &Command, file: &str) {
+    /// Records that a redirection of `command` opens `file`.
+    pub(super) fn record_file_open(&self, command: &SimpleCommand, file: &str) {
         if self.recorder.is_none() || file.starts_with("/dev/") {
             return;
         }
@@ -247,29 +246,38 @@ impl Play<'_> {
             return self.record_change("/");
         }
         let text = (command.to_file && command.writes.len() == 1).then(String::new);
-        self.record(Effect::Writes { path: file.to_owned(), text, appends: command.appends });
+        self.record(CommandEffect::Writes {
+            path: file.to_owned(),
+            text,
+            appends: command.appends,
+        });
     }
 
-    /// Runs a command whose standard output goes elsewhere, and records what a file gets of it.
-    pub(super) fn redirect(&mut self, command: &Command, words: &[Argument], place: Place) -> Flow {
+    /// Runs a command with redirected stdout and records the file write.
+    pub(super) fn run_redirected(
+        &mut self,
+        command: &SimpleCommand,
+        words: &[Argument],
+        position: CommandPosition,
+    ) -> ShellFlow {
         let file = match command.writes.as_slice() {
             [file] if command.to_file && self.recorder.is_some() => self.expand(file),
             _ => None,
         };
-        let Some(path) = file.filter(|own| own.starts_with('/') && !own.starts_with("/dev/"))
+        let Some(path) = file.filter(|path| path.starts_with('/') && !path.starts_with("/dev/"))
         else {
-            return self.unheard(|play| play.program(words, place));
+            return self.run_uncaptured(|shell| shell.run_command(words, position));
         };
-        let outer = self.output.replace(Output::default());
-        let flow = self.program(words, place);
-        let text = std::mem::replace(&mut self.output, outer).map(|own| own.text);
-        let is_exec = words.first().is_some_and(|own| own.as_deref() == Some("exec"));
-        let text = text.filter(|own| !is_exec && !own.contains([UNKNOWN, SOME_WORD]));
-        self.record(Effect::Writes { path, text, appends: true });
+        let outer = self.output.replace(CapturedOutput::default());
+        let flow = self.run_command(words, position);
+        let text = std::mem::replace(&mut self.output, outer).map(|output| output.text);
+        let is_exec = words.first().is_some_and(|arg| arg.as_deref() == Some("exec"));
+        let text = text.filter(|text| !is_exec && !text.contains([UNKNOWN_OUTPUT, UNKNOWN_WORD]));
+        self.record(CommandEffect::Writes { path, text, appends: true });
         flow
     }
 
-    /// What a program prints that only a transcript follows.
+    /// The output of commands that are modeled only for transcripts.
     pub(super) fn recorded_output(&self, name: &str, words: &[Option<&str>]) -> Option<String> {
         let recorder = self.recorder?;
         match (name, words) {
@@ -281,21 +289,22 @@ impl Play<'_> {
     }
 }
 
-/// What `printf` prints; none for a format with more than `%s`, `%d`, `%%`, `\n`, `\t` and `\\`.
+/// Formats like `printf`. Returns `None` for anything other than `%s`, `%d`, `%%`, `\n`, `\t` and `\\`.
 pub(super) fn printf(words: &[&str]) -> Option<String> {
-    let (format, mut values) = words.split_first().filter(|(own, _)| !own.starts_with('-'))?;
+    let (format, mut values) =
+        words.split_first().filter(|(format, _)| !format.starts_with('-'))?;
     let mut text = String::new();
     loop {
-        let (mut letters, before) = (format.chars(), values.len());
-        while let Some(letter) = letters.next() {
-            if !matches!(letter, '%' | '\\') {
-                text.push(letter);
+        let (mut chars, before) = (format.chars(), values.len());
+        while let Some(ch) = chars.next() {
+            if !matches!(ch, '%' | '\\') {
+                text.push(ch);
                 continue;
             }
-            match (letter, letters.next()?) {
+            match (ch, chars.next()?) {
                 ('\\', 'n') => text.push('\n'),
                 ('\\', 't') => text.push('\t'),
-                ('\\', '\\') | ('%', '%') => text.push(letter),
+                ('\\', '\\') | ('%', '%') => text.push(ch),
                 ('%', conversion @ ('s' | 'd')) => {
                     let value = values.first().copied();
                     values = values.get(1..).unwrap_or_default();
@@ -308,7 +317,7 @@ pub(super) fn printf(words: &[&str]) -> Option<String> {
                 _ => return None,
             }
         }
-        if text.len() > super::expansion::TEXT_MAX {
+        if text.len() > super::expansion::MAX_VALUE_BYTES {
             return None;
         }
         // The format is used again as long as it consumes values.

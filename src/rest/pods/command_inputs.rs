@@ -9,7 +9,7 @@ use prova_engine::api::meta::EPOCH_UNIX_SECS;
 use prova_engine::api::pod_env::{EnvVarSource, ResourceFieldSelector};
 use prova_engine::api::{Container, Kind, Pod, PodSpec, Service, Str};
 use prova_engine::kernel::{SimTime, Span};
-use prova_engine::programs::shell::{self, Need, Subject, Transcript};
+use prova_engine::programs::shell::{self, CommandTranscript, ServiceDependency, TargetContainer};
 use prova_engine::runtime::ContainerRun;
 use prova_engine::wire::cri::RunState;
 use prova_protocol::time;
@@ -53,8 +53,8 @@ impl<'a> Inputs<'a> {
         Some(Inputs { run, started, spec, services: linked_services(env, run.pod, started) })
     }
 
-    pub(super) fn subject(&self) -> Subject<'_> {
-        Subject {
+    pub(super) fn subject(&self) -> TargetContainer<'_> {
+        TargetContainer {
             catalog: self.run.catalog,
             spec: &self.spec,
             index: self.run.index,
@@ -69,19 +69,19 @@ impl<'a> Inputs<'a> {
     }
 
     /// What its command has done so far. No effect is later than [`Inputs::until`].
-    pub(super) fn transcript(&self, env: Env<'_>) -> Transcript {
+    pub(super) fn transcript(&self, env: Env<'_>) -> CommandTranscript {
         let age = self.until(env).since(self.started);
         // The runtime lets a waiting script go on as soon as its Service appears, and so it can end
         // before the retry that the script would have slept for.
         let has_ended_early = !self.run.awaited.is_empty()
             && matches!(
                 (self.run.state, self.run.behavior.map(|own| own.end)),
-                (RunState::Exited { code, .. }, Some(shell::End::Exits(_, own))) if own == code
+                (RunState::Exited { code, .. }, Some(shell::ProcessEnd::Exits(_, own))) if own == code
             );
         let until = if has_ended_early { age + Span::mins(5) } else { age };
-        let sees = |need: &Need, age: Span| self.run.service_was_reachable(need, age);
+        let sees = |need: &ServiceDependency, age: Span| self.run.service_was_reachable(need, age);
         let date = |age: Span| date(unix_seconds(env, self.started + age));
-        let mut transcript = shell::transcript(self.subject(), until, &sees, &date);
+        let mut transcript = shell::record_transcript(self.subject(), until, &sees, &date);
         for (at, _) in &mut transcript.effects {
             *at = age.min(*at);
         }

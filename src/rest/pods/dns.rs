@@ -5,7 +5,7 @@
 
 use prova_engine::api::service::dns_service;
 use prova_engine::api::{Kind, ObjectKey, Service};
-use prova_engine::programs::shell::Finished;
+use prova_engine::programs::shell::ExecOutput;
 use prova_engine::wire::dns::{self, DnsRecord};
 use prova_engine::wire::node_machine_messages::ProxyRules;
 
@@ -122,7 +122,7 @@ fn is_internal(context: &Context<'_>, rules: &ProxyRules, name: &str) -> bool {
 }
 
 /// Simplified: BusyBox also reports each search domain that lacks the name.
-pub(super) fn nslookup(context: &Context<'_>, arguments: &[&str]) -> Result<Finished, String> {
+pub(super) fn nslookup(context: &Context<'_>, arguments: &[&str]) -> Result<ExecOutput, String> {
     let name = match arguments {
         [name] if !name.starts_with('-') => *name,
         _ => return Err("nslookup with anything but one name".to_owned()),
@@ -142,5 +142,5 @@ pub(super) fn nslookup(context: &Context<'_>, arguments: &[&str]) -> Result<Fini
             (";; connection timed out; no servers could be reached\n\n".to_owned(), 1)
         }
     };
-    Ok(Finished { stdout, stderr: String::new(), code })
+    Ok(ExecOutput { stdout, stderr: String::new(), code })
 }

@@ -3,7 +3,7 @@
 use std::cell::{Cell, OnceCell};
 
 use prova_engine::api::Pod;
-use prova_engine::programs::shell::{self, Files, Finished};
+use prova_engine::programs::shell::{self, ExecOutput, FileChanges};
 use prova_engine::runtime::Runtime;
 use prova_engine::wire::cri::RunState;
 use prova_protocol::message::{EXEC_RESULT, Response};
@@ -55,12 +55,12 @@ pub(super) fn handle(env: Env<'_>, pod: &Pod, query: &Query) -> Result<Response,
         .and_then(|run| Inputs::of(env, pod, run))
         .ok_or_else(|| container::backend_error(&format!("container not found ({name:?})")))?;
     let age = env.sim.now().since(inputs.started);
-    let made = inputs.run.behavior.map_or_else(Files::default, |own| own.files.after(age));
+    let made = inputs.run.behavior.map_or_else(FileChanges::default, |own| own.files.after(age));
     let (connections, files) = (Cell::new(0), OnceCell::new());
     let context = Context { env, pod, runtime, inputs, connections, files };
     let host = |name: &str, arguments: &[&str]| context.run(name, arguments);
     let result = shell::execute(context.inputs.subject(), made, &command, &host);
-    let Finished { stdout, stderr, code } = result.map_err(|part| not_simulated(&part))?;
+    let ExecOutput { stdout, stderr, code } = result.map_err(|part| not_simulated(&part))?;
     let response =
         Response::json(200, &json!({"stdout": stdout, "stderr": stderr, "exitCode": code}));
     Ok(Response { content_type: EXEC_RESULT.to_owned(), ..response })
@@ -76,7 +76,7 @@ fn not_simulated(part: &str) -> Response {
 
 impl Context<'_> {
     /// Errors: the part of the command that is not simulated.
-    fn run(&self, name: &str, arguments: &[&str]) -> Result<Finished, String> {
+    fn run(&self, name: &str, arguments: &[&str]) -> Result<ExecOutput, String> {
         let files = || self.files.get_or_init(|| FileSystem::of(self));
         match name {
             "cat" => files().cat(arguments),
@@ -90,14 +90,14 @@ impl Context<'_> {
     }
 
     /// Simplified: the time zone is UTC, whatever `TZ` says.
-    fn date(&self, arguments: &[&str]) -> Result<Finished, String> {
+    fn date(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
         let now = unix_seconds(self.env, self.env.sim.now());
         match arguments {
-            [] | ["-u"] => Ok(Finished::printing(format!("{}\n", date(now)))),
-            ["+%s"] | ["-u", "+%s"] => Ok(Finished::printing(format!("{now}\n"))),
+            [] | ["-u"] => Ok(ExecOutput::success(format!("{}\n", date(now)))),
+            ["+%s"] | ["-u", "+%s"] => Ok(ExecOutput::success(format!("{now}\n"))),
             // An operand that is not a format is the time to set, in digits.
             [word] if word.bytes().all(|byte| byte.is_ascii_alphabetic()) => {
-                Ok(Finished::failing(1, format!("date: invalid date '{word}'\n")))
+                Ok(ExecOutput::failure(1, format!("date: invalid date '{word}'\n")))
             }
             _ => Err(format!("date {}", arguments.join(" "))),
         }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use prova_engine::api::pod_volumes::VolumeMount;
-use prova_engine::programs::shell::Finished;
+use prova_engine::programs::shell::ExecOutput;
 
 use super::exec::Context;
 use super::{dns, volumes, written_files};
@@ -98,8 +98,8 @@ impl FileSystem {
         (!inside.is_empty()).then(|| names.collect())
     }
 
-    pub(super) fn cat(&self, arguments: &[&str]) -> Result<Finished, String> {
-        let mut result = Finished::default();
+    pub(super) fn cat(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
+        let mut result = ExecOutput::default();
         for (written, path) in operands("cat", arguments)? {
             let error = match (self.files.get(&path), self.is_complete(&path)) {
                 (Some(Some(text)), _) => {
@@ -122,23 +122,23 @@ impl FileSystem {
         Ok(result)
     }
 
-    pub(super) fn list(&self, arguments: &[&str]) -> Result<Finished, String> {
+    pub(super) fn list(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
         let arguments: Vec<&str> = arguments.iter().copied().filter(|own| *own != "-1").collect();
         let operands = operands("ls", &arguments)?;
         let [(written, path)] = operands.as_slice() else {
             return Err("ls of several paths".to_owned());
         };
         if self.files.contains_key(path) {
-            return Ok(Finished::printing(format!("{written}\n")));
+            return Ok(ExecOutput::success(format!("{written}\n")));
         }
         match (self.entries(path), self.is_complete(path)) {
-            (Some(names), Some(is_complete)) => Ok(Finished {
+            (Some(names), Some(is_complete)) => Ok(ExecOutput {
                 stdout: names.into_iter().flat_map(|name| [name, "\n"]).collect(),
                 stderr: if is_complete { "" } else { INCOMPLETE }.to_owned(),
                 code: 0,
             }),
             (None, Some(true)) => {
-                Ok(Finished::failing(1, format!("ls: {written}: No such file or directory\n")))
+                Ok(ExecOutput::failure(1, format!("ls: {written}: No such file or directory\n")))
             }
             (_, None) | (None, Some(false)) => Err(format!("the directory {written}")),
         }

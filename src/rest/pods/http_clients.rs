@@ -3,7 +3,7 @@
 //! Simplified: the response is not known, so every answer counts as a success.
 //! Source: busybox.net/downloads/BusyBox.html, `wget`; curl(1), "Exit codes".
 
-use prova_engine::programs::shell::Finished;
+use prova_engine::programs::shell::ExecOutput;
 use prova_engine::wire::node_machine_messages::TargetEndpoint;
 
 use super::exec::Context;
@@ -102,15 +102,15 @@ fn authority(url: &str) -> Option<(&str, i32)> {
     (!host.is_empty() && !host.contains('@')).then_some((host, i32::from(port)))
 }
 
-fn answered(by: &TargetEndpoint) -> Finished {
+fn answered(by: &TargetEndpoint) -> ExecOutput {
     let (namespace, name, address, port) = (&by.pod.namespace, &by.pod.name, &by.address, by.port);
     let stderr = format!(
         "[prova] answered by pod {namespace}/{name} at {address}:{port}; the response is not simulated\n"
     );
-    Finished { stderr, ..Finished::default() }
+    ExecOutput { stderr, ..ExecOutput::default() }
 }
 
-pub(super) fn wget(context: &Context<'_>, arguments: &[&str]) -> Result<Finished, String> {
+pub(super) fn wget(context: &Context<'_>, arguments: &[&str]) -> Result<ExecOutput, String> {
     let Call { host, port, .. } = WGET.parse(arguments)?;
     let error = match network::connect(context, host, port)? {
         Outcome::Answered(by) => return Ok(answered(&by)),
@@ -120,10 +120,10 @@ pub(super) fn wget(context: &Context<'_>, arguments: &[&str]) -> Result<Finished
         }
         Outcome::TimedOut => "download timed out".to_owned(),
     };
-    Ok(Finished::failing(1, format!("wget: {error}\n")))
+    Ok(ExecOutput::failure(1, format!("wget: {error}\n")))
 }
 
-pub(super) fn curl(context: &Context<'_>, arguments: &[&str]) -> Result<Finished, String> {
+pub(super) fn curl(context: &Context<'_>, arguments: &[&str]) -> Result<ExecOutput, String> {
     let Call { host, port, switches } = CURL.parse(arguments)?;
     let failed = format!("Failed to connect to {host} port {port}");
     let (code, error) = match network::connect(context, host, port)? {
@@ -135,5 +135,5 @@ pub(super) fn curl(context: &Context<'_>, arguments: &[&str]) -> Result<Finished
     let has = |short: &str, long: &str| switches.iter().any(|own| own == short || own == long);
     let is_silent = has("-s", "--silent") && !has("-S", "--show-error");
     let stderr = if is_silent { String::new() } else { format!("curl: ({code}) {error}\n") };
-    Ok(Finished::failing(code, stderr))
+    Ok(ExecOutput::failure(code, stderr))
 }

@@ -1,7 +1,7 @@
 //! The log of one run of a container: what its command printed, between lines about its lifecycle.
 
 use prova_engine::kernel::SimTime;
-use prova_engine::programs::shell::Effect;
+use prova_engine::programs::shell::CommandEffect;
 use prova_engine::wire::cri::RunState;
 
 use super::command_inputs::Inputs;
@@ -56,11 +56,11 @@ impl Log {
         for (age, effect) in transcript.effects {
             let at = inputs.started + age;
             match effect {
-                Effect::Prints(text) => self.print(at, &text),
-                Effect::PrintsUnknown if !self.partial.is_empty() => self.print(at, "…\n"),
-                Effect::PrintsUnknown => self.note(at, UNKNOWN),
-                Effect::Omits => self.note(at, OMITTED),
-                Effect::Writes { .. } | Effect::Alters(_) => {}
+                CommandEffect::Prints(text) => self.print(at, &text),
+                CommandEffect::PrintsUnknown if !self.partial.is_empty() => self.print(at, "…\n"),
+                CommandEffect::PrintsUnknown => self.note(at, UNKNOWN),
+                CommandEffect::Truncated => self.note(at, OMITTED),
+                CommandEffect::Writes { .. } | CommandEffect::Alters(_) => {}
             }
         }
     }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use prova_engine::api::pod_volumes::VolumeMount;
 use prova_engine::kernel::SimTime;
-use prova_engine::programs::shell::Effect;
+use prova_engine::programs::shell::CommandEffect;
 use prova_engine::runtime::ContainerRun;
 
 use super::command_inputs::Inputs;
@@ -24,7 +24,7 @@ pub(super) fn of(context: &Context<'_>) -> Contents {
     if runs.len() > RUNS_MAX {
         return Contents::new();
     }
-    let mut effects: Vec<(SimTime, Effect)> = Vec::new();
+    let mut effects: Vec<(SimTime, CommandEffect)> = Vec::new();
     for inputs in runs.iter().filter_map(|run| Inputs::of(context.env, context.pod, *run)) {
         for (age, effect) in inputs.transcript(context.env).effects {
             let seen = seen_from(&context.inputs.run, &inputs.run, effect);
@@ -46,13 +46,13 @@ pub(super) fn of(context: &Context<'_>) -> Contents {
         if files.len() > PATHS_MAX || altered.len() > PATHS_MAX {
             (files, altered) = (Contents::new(), BTreeSet::from([String::new()]));
         }
-        if let Effect::Writes { path, text, appends } = effect {
+        if let CommandEffect::Writes { path, text, appends } = effect {
             let is_new =
                 starts_empty(&path) && !altered.iter().any(|own| path.starts_with(own.as_str()));
             let before = files.remove(&path).unwrap_or_else(|| is_new.then(String::new));
             let before = if appends { before } else { Some(String::new()) };
             files.insert(path, before.zip(text).map(|(before, text)| before + text.as_str()));
-        } else if let Effect::Alters(prefix) = effect {
+        } else if let CommandEffect::Alters(prefix) = effect {
             files.retain(|path, _| !path.starts_with(prefix.as_str()));
             altered.insert(prefix);
         }
@@ -66,7 +66,11 @@ fn mounts<'r>(run: &ContainerRun<'r>) -> &'r [VolumeMount] {
 }
 
 /// What an effect of `writer` does to files, with the paths that they have for `reader`.
-fn seen_from(reader: &ContainerRun<'_>, writer: &ContainerRun<'_>, effect: Effect) -> Vec<Effect> {
+fn seen_from(
+    reader: &ContainerRun<'_>,
+    writer: &ContainerRun<'_>,
+    effect: CommandEffect,
+) -> Vec<CommandEffect> {
     let translate = |path: &str| -> Option<String> {
         let path = normalize(path);
         if reader.id == writer.id {
@@ -78,15 +82,15 @@ fn seen_from(reader: &ContainerRun<'_>, writer: &ContainerRun<'_>, effect: Effec
         same.find_map(|own| mounted_at(own, inner.trim_matches('/')))
     };
     let prefix = match effect {
-        Effect::Prints(_) | Effect::PrintsUnknown => return Vec::new(),
-        Effect::Writes { path, text, appends } => {
-            let seen = translate(&path).map(|path| Effect::Writes { path, text, appends });
+        CommandEffect::Prints(_) | CommandEffect::PrintsUnknown => return Vec::new(),
+        CommandEffect::Writes { path, text, appends } => {
+            let seen = translate(&path).map(|path| CommandEffect::Writes { path, text, appends });
             return seen.into_iter().collect();
         }
-        Effect::Omits => "/".to_owned(),
-        Effect::Alters(prefix) => prefix,
+        CommandEffect::Truncated => "/".to_owned(),
+        CommandEffect::Alters(prefix) => prefix,
     };
     let inside = mounts(writer).iter().map(|own| own.mount_path.as_str());
     let inside = inside.filter(|path| path.starts_with(prefix.as_str()));
-    inside.chain([prefix.as_str()]).filter_map(translate).map(Effect::Alters).collect()
+    inside.chain([prefix.as_str()]).filter_map(translate).map(CommandEffect::Alters).collect()
 }

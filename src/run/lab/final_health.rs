@@ -400,8 +400,9 @@ fn listens(catalog: &Catalog, pod: &Pod) -> Option<Vec<i32>> {
     let first = spec.init_containers.len();
     let own = |(container, place): (&Container, usize)| {
         let index = ContainerIndex(u16::try_from(place).ok()?);
-        let course = shell::course(catalog, (spec, index), &pod.metadata, &|_| Some(true));
-        course.and_then(|course| course.ports).or_else(|| shell::ports(catalog, container))
+        let course =
+            shell::predict_behavior(catalog, (spec, index), &pod.metadata, &|_| Some(true));
+        course.and_then(|course| course.ports).or_else(|| shell::known_ports(catalog, container))
     };
     let has_sidecars = spec.init_containers.iter().any(|own| own.restart_policy.is_some());
     let ports: Option<Vec<Vec<i32>>> = spec.containers.iter().zip(first..).map(own).collect();

@@ -208,5 +208,5 @@ fn the_catalogue_page_has_every_field_and_keyword_of_an_entry() {
     entries.retain(|entry| !entry.is_on(&page));
     assert_eq!(entries, []);
     let example = page.split_once("```text\n").and_then(|(_, rest)| rest.split_once("```"));
-    assert!(prova::programs::Entry::parse(example.unwrap().0).is_ok());
+    assert!(prova::programs::CatalogEntry::parse(example.unwrap().0).is_ok());
 }

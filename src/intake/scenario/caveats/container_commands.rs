@@ -13,7 +13,7 @@ use crate::api::pod_env::EnvVar;
 use crate::api::{Container, Kind, Object, ObjectMeta, PodSpec, Service, Str};
 use crate::kernel::{OrderedSet, Span};
 use crate::programs::Catalog;
-use crate::programs::shell::{self, Behavior, End, Need};
+use crate::programs::shell::{self, CommandBehavior, ProcessEnd, ServiceDependency};
 use crate::wire::cri::ContainerIndex;
 
 /// The completion index of an Indexed Job's pods.
@@ -62,11 +62,16 @@ pub(super) fn command_caveats(
             if let Some((file, read)) = script {
                 let effective = spec.with_container(usize::from(position), read);
                 // The simulation does not run such scripts, so it would not reveal a missing Service.
-                let lookup =
-                    |need: &Need| is_resolvable(need, &meta.namespace, objects).then_some(true);
+                let lookup = |need: &ServiceDependency| {
+                    is_resolvable(need, &meta.namespace, objects).then_some(true)
+                };
                 for meta in with_ordinals(object, meta) {
-                    let behavior =
-                        shell::course(objects.catalog, (&effective, index), &meta, &lookup);
+                    let behavior = shell::predict_behavior(
+                        objects.catalog,
+                        (&effective, index),
+                        &meta,
+                        &lookup,
+                    );
                     caveats.extend(behavior.and_then(|behavior| {
                         script_exit_caveat(object, (container, &file), spec, &behavior)
                     }));
@@ -75,7 +80,9 @@ pub(super) fn command_caveats(
             }
             // Assume that every awaited Service is available.
             let behavior =
-                shell::course(objects.catalog, (&effective, index), meta, &|_| Some(true));
+                shell::predict_behavior(objects.catalog, (&effective, index), meta, &|_| {
+                    Some(true)
+                });
             let ports =
                 behavior.as_ref().and_then(|behavior| behavior.ports.clone()).unwrap_or_default();
             if let Some(port) =
@@ -117,7 +124,7 @@ pub(super) fn inline_script<'o>(
     spec: &PodSpec,
     find: &dyn Fn(Kind, &Str) -> Option<&'o Object>,
 ) -> Option<(Str, Container)> {
-    if shell::is_told_file(catalog, container) {
+    if shell::first_arg_is_operand(catalog, container) {
         return None;
     }
     let argv = container.command.iter().chain(&container.args).map(Str::as_str);
@@ -188,12 +195,12 @@ fn script_exit_caveat(
     object: &Object,
     (container, file): (&Container, &Str),
     spec: &PodSpec,
-    behavior: &Behavior,
+    behavior: &CommandBehavior,
 ) -> Option<Caveat> {
     let is_init = spec.init_containers.iter().any(|init| init.name == container.name);
     let must_run = container.restart_policy.is_some()
         || !is_init && spec.restart_policy == RestartPolicy::Always;
-    let End::Exits(after, code) = behavior.end else { return None };
+    let ProcessEnd::Exits(after, code) = behavior.end else { return None };
     // A container that succeeds after running this long restarts without backoff.
     // Source: kubernetes/kubernetes:pkg/kubelet/kubelet.go `MaxContainerBackOff`, twice of it.
     let must_run = must_run && (code != 0 || after < Span::mins(10));
@@ -219,7 +226,7 @@ fn is_job_or_cron_job(object: &Object) -> bool {
 
 /// Whether the name is a built-in Service or refers to the pod itself.
 pub(in crate::scenario) fn is_built_in_name(name: &str) -> bool {
-    [shell::HERE, "kubernetes", "kube-dns"].contains(&name)
+    [shell::LOCALHOST, "kubernetes", "kube-dns"].contains(&name)
 }
 
 fn service_exists(name: &str, objects: &ObjectIndex<'_>) -> bool {
@@ -229,7 +236,7 @@ fn service_exists(name: &str, objects: &ObjectIndex<'_>) -> bool {
 
 /// Whether the Service reliably resolves from `namespace`. A headless Service resolves only while it has
 /// pods.
-fn is_resolvable(need: &Need, namespace: &str, objects: &ObjectIndex<'_>) -> bool {
+fn is_resolvable(need: &ServiceDependency, namespace: &str, objects: &ObjectIndex<'_>) -> bool {
     let namespace = need.namespace.as_deref().unwrap_or(namespace);
     let service = objects.find_by_name(Kind::Service, (namespace, &need.service));
     let is_sure = |object: &Object| {
@@ -251,10 +258,14 @@ fn with_ordinals(object: &Object, first: &ObjectMeta) -> Vec<ObjectMeta> {
     sample_indexes(set.spec.replicas).into_iter().map(named).collect()
 }
 
-fn behavior_caveat(object: &Object, container: &Container, behavior: &Behavior) -> Option<Caveat> {
+fn behavior_caveat(
+    object: &Object,
+    container: &Container,
+    behavior: &CommandBehavior,
+) -> Option<Caveat> {
     let field = format!("spec.containers[{}].command", container.name);
     if is_job_or_cron_job(object)
-        && behavior.end == End::Never
+        && behavior.end == ProcessEnd::Never
         && container.restart_policy.is_none()
     {
         // A Job completes when its programs end.

@@ -4,7 +4,7 @@ use super::{Caveat, CaveatKind};
 use crate::api::network_policy::{PolicyDirection, PolicyRules};
 use crate::api::{Object, ObjectMeta, PodSpec, Service};
 use crate::programs::Catalog;
-use crate::programs::shell::{self, Need};
+use crate::programs::shell::{self, ServiceDependency};
 use crate::scenario::check::split_service;
 use crate::scenario::manifest::selects;
 use crate::scenario::schema::Traffic;
@@ -56,18 +56,18 @@ pub(super) fn awaited_services(
     spec: &PodSpec,
     index: ContainerIndex,
     meta: &ObjectMeta,
-) -> Vec<Need> {
-    let mut awaited: Vec<Need> = Vec::new();
+) -> Vec<ServiceDependency> {
+    let mut awaited: Vec<ServiceDependency> = Vec::new();
     // Each iteration makes one more Service available.
     loop {
-        let lookup = |need: &Need| Some(awaited.contains(need));
-        let behavior = shell::course(catalog, (spec, index), meta, &lookup);
+        let lookup = |need: &ServiceDependency| Some(awaited.contains(need));
+        let behavior = shell::predict_behavior(catalog, (spec, index), meta, &lookup);
         match behavior.and_then(|behavior| behavior.asks) {
             Some(need) if !awaited.contains(&need) => awaited.push(need),
             Some(_) | None => break,
         }
     }
-    awaited.retain(|need| need.service != shell::HERE);
+    awaited.retain(|need| need.service != shell::LOCALHOST);
     awaited
 }
 

@@ -6,7 +6,8 @@ use super::{Caveat, CaveatKind};
 use crate::api::pod_volumes::Volume;
 use crate::api::{Container, Kind, Object, PodSpec, Str};
 use crate::programs::models::nginx_config_parser::{
-    self, Place, beside, ports, unreadable, upstreams, without_comments,
+    self, DirectiveContext, find_syntax_error, listen_ports, localhost_targets, strip_comments,
+    upstreams,
 };
 
 /// Caveats for configuration errors that could keep nginx from serving.
@@ -19,7 +20,7 @@ pub(super) fn nginx_caveats(
     for container in spec
         .containers
         .iter()
-        .filter(|container| nginx_config_parser::is_run_by(objects.catalog, container))
+        .filter(|container| nginx_config_parser::runs_nginx(objects.catalog, container))
     {
         let files = config_files(object, (spec, container), objects);
         for (source, file, text, context) in &files {
@@ -27,8 +28,8 @@ pub(super) fn nginx_caveats(
             let mut add_caveat = |reason: &str, turn| {
                 caveats.push(Caveat::with_source(object, source, &field(reason), turn));
             };
-            if let Some(reason) =
-                unreadable(text).or_else(|| nginx_config_parser::misplaced(text, *context))
+            if let Some(reason) = find_syntax_error(text)
+                .or_else(|| nginx_config_parser::find_misplaced_directive(text, *context))
             {
                 add_caveat(&reason, CaveatKind::Unready);
                 continue;
@@ -42,11 +43,11 @@ pub(super) fn nginx_caveats(
                     add_caveat(&host, CaveatKind::Unready);
                 }
             }
-            for target in beside(text) {
+            for target in localhost_targets(text) {
                 let port = target.rsplit(':').next().and_then(|port| port.parse().ok());
                 // nginx may proxy to itself.
                 let is_self =
-                    |port| files.iter().any(|(_, _, text, _)| ports(text).contains(&port));
+                    |port| files.iter().any(|(_, _, text, _)| listen_ports(text).contains(&port));
                 if port.is_some_and(|port| {
                     !is_self(port)
                         && is_closed_in_other_containers(objects.catalog, spec, container, port)
@@ -55,12 +56,12 @@ pub(super) fn nginx_caveats(
                 }
             }
         }
-        let replaces = nginx_config_parser::replaces_server(
+        let replaces = nginx_config_parser::replaces_default_server(
             container,
             files.iter().map(|(_, _, text, _)| text.as_str()),
         );
         let all = files.iter().filter(|_| replaces);
-        let listens: Vec<i32> = all.flat_map(|(_, _, text, _)| ports(text)).collect();
+        let listens: Vec<i32> = all.flat_map(|(_, _, text, _)| listen_ports(text)).collect();
         let probes =
             [&container.readiness_probe, &container.liveness_probe, &container.startup_probe];
         let probed = probes.into_iter().flatten().filter_map(|probe| {
@@ -81,12 +82,12 @@ fn config_files<'m>(
     object: &Object,
     (spec, container): (&PodSpec, &Container),
     objects: &ObjectIndex<'m>,
-) -> Vec<(&'m Object, Str, String, Place)> {
+) -> Vec<(&'m Object, Str, String, DirectiveContext)> {
     let mut files = Vec::new();
     for mount in container
         .volume_mounts
         .iter()
-        .filter(|mount| mount.mount_path.starts_with(nginx_config_parser::DIRECTORY))
+        .filter(|mount| mount.mount_path.starts_with(nginx_config_parser::CONFIG_DIR))
     {
         let volume = spec.volumes.iter().find(|volume| volume.name == mount.name);
         let Some(map) = volume.and_then(|volume: &Volume| volume.config_map.as_ref()) else {
@@ -101,8 +102,8 @@ fn config_files<'m>(
             let path = path.unwrap_or(key);
             let is_mounted = mount.sub_path.is_empty() || mount.sub_path == *path;
             if is_listed && is_mounted && path.ends_with(".conf") {
-                let context = Place::of(mount, path);
-                files.push((found, key.clone(), without_comments(text), context));
+                let context = DirectiveContext::for_mounted_file(mount, path);
+                files.push((found, key.clone(), strip_comments(text), context));
             }
         }
     }
@@ -117,10 +118,10 @@ pub(super) fn nginx_listens_on(
 ) -> bool {
     spec.containers
         .iter()
-        .filter(|container| nginx_config_parser::is_run_by(objects.catalog, container))
+        .filter(|container| nginx_config_parser::runs_nginx(objects.catalog, container))
         .any(|container| {
             let files = config_files(object, (spec, container), objects);
-            files.iter().any(|(_, _, text, _)| ports(text).contains(&port))
+            files.iter().any(|(_, _, text, _)| listen_ports(text).contains(&port))
         })
 }
 
@@ -149,7 +150,7 @@ mod tests {
     fn local_upstream_ports_are_checked_against_other_containers() {
         let text = "upstream php { server 127.0.0.1:9000; } server { listen 80; location / { \
             fastcgi_pass php; } location /a { proxy_pass http://localhost:8080/b; } }";
-        assert_eq!(beside(text), ["localhost:8080", "127.0.0.1:9000"]);
+        assert_eq!(localhost_targets(text), ["localhost:8080", "127.0.0.1:9000"]);
         assert!(upstreams(text).is_empty());
         let pod = |image: &str| -> PodSpec {
             let web = serde_json::json!({"name": "w", "image": "nginx",

@@ -6,7 +6,7 @@ use super::{Caveat, CaveatKind};
 use crate::api::validation::APP_ARMOR;
 use crate::api::{Kind, Object, PodSpec};
 use crate::programs::Catalog;
-use crate::programs::rules::user_of;
+use crate::programs::rules::default_user;
 use crate::scenario::manifest::Manifest;
 use crate::scenario::syntax_tree::Node;
 use crate::wire::cri::ContainerIndex;
@@ -116,7 +116,7 @@ pub(super) fn has_unknown_user(catalog: &Catalog, spec: &PodSpec) -> bool {
     let all = spec.init_containers.iter().chain(&*spec.containers).zip(0..);
     let mut images =
         all.filter(|(_, index)| ContainerIndex(*index).must_not_be_root(spec) == Some(None));
-    images.any(|(container, _)| user_of(catalog, &container.image).is_none())
+    images.any(|(container, _)| default_user(catalog, &container.image).is_none())
 }
 
 #[cfg(test)]

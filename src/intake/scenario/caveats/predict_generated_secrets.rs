@@ -9,8 +9,10 @@ use crate::api::rbac::{RbacPolicy, RbacUser, RequestTarget};
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::{Kind, Object, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::programs::models::secret_creating_commands::{MAKERS, VARIABLES};
-use crate::programs::{Catalog, Model};
+use crate::programs::models::secret_creating_commands::{
+    SECRET_CREATING_COMMANDS, SECRET_NAME_VARIABLES,
+};
+use crate::programs::{Catalog, ProgramModel};
 use crate::scenario::manifest::{Manifest, ManifestObject};
 use crate::scenario::syntax_tree::{Node, Value};
 
@@ -103,7 +105,7 @@ fn cert_manager_secrets(
     let specs = items.iter().filter_map(|item| item.object.pod_spec());
     let mut containers = specs.flat_map(|spec| spec.containers.iter());
     if !containers.any(|container| {
-        catalog.with_origin(&container.image).any(|program| program.is(Model::CertManager))
+        catalog.with_origin(&container.image).any(|program| program.is(ProgramModel::CertManager))
     }) {
         return OrderedSet::new();
     }
@@ -169,9 +171,11 @@ fn might_create_secrets(object: &Object) -> bool {
     spec.init_containers.iter().chain(&*spec.containers).any(|container| {
         let mut words = container.command.iter().chain(&container.args);
         let makes = |word: &Str| {
-            word.contains("create") || MAKERS.iter().any(|(command, _)| word.contains(command))
+            word.contains("create")
+                || SECRET_CREATING_COMMANDS.iter().any(|(command, _)| word.contains(command))
         };
-        words.any(makes) || container.env.iter().any(|var| VARIABLES.contains(&var.name.as_str()))
+        words.any(makes)
+            || container.env.iter().any(|var| SECRET_NAME_VARIABLES.contains(&var.name.as_str()))
     })
 }
 
@@ -189,7 +193,9 @@ fn creates_secret(object: &Object, name: &str, itself: bool) -> bool {
     let later = spec.containers.iter().filter(|_| !itself);
     let has = |word: &str, part: &str| word.split(['=', ' ', '\n']).any(|token| token == part);
     let is_known = |word: &str| {
-        MAKERS.iter().any(|(command, secret)| word.contains(command) && *secret == name)
+        SECRET_CREATING_COMMANDS
+            .iter()
+            .any(|(command, secret)| word.contains(command) && *secret == name)
     };
     spec.init_containers.iter().chain(later).any(|container| {
         let words = || container.command.iter().chain(&container.args).map(Str::as_str);
@@ -197,7 +203,7 @@ fn creates_secret(object: &Object, name: &str, itself: bool) -> bool {
         let creates =
             words().any(|word| has(word, "create")) && words().any(|word| has(word, name));
         let names_secret =
-            |var: &EnvVar| VARIABLES.contains(&var.name.as_str()) && var.value == name;
+            |var: &EnvVar| SECRET_NAME_VARIABLES.contains(&var.name.as_str()) && var.value == name;
         creates || words().any(is_known) || container.env.iter().any(names_secret)
     })
 }

@@ -13,7 +13,7 @@ use super::{Caveat, CaveatKind};
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, Object, PodSpec};
 use crate::programs::models::vault_seal_status;
-use crate::programs::rules::{listens, probe_port};
+use crate::programs::rules::{listens_on, probe_port};
 use crate::programs::{Catalog, shell};
 
 /// Caveats for probes that might never succeed.
@@ -47,7 +47,7 @@ pub(super) fn probe_caveats(
             };
             let sealed = || {
                 vault_seal_status::is_sealed(catalog, container, &exec, objects)
-                    .then(|| vault_seal_status::UNSEAL.into())
+                    .then(|| vault_seal_status::UNSEAL_COMMAND.into())
             };
             if let Some(reason) = find_missing_file(cx, &exec).or_else(sealed) {
                 let field = format!("spec.containers[{}].{name} ({reason})", container.name);
@@ -68,9 +68,9 @@ fn unverifiable_port(
     let port = probe_port(container, probe)?;
     // Known programs' ports are simulated, and a pod's containers share one address.
     let is_open =
-        spec.containers.iter().any(|container| listens(catalog, container, port) == Some(true));
-    let is_simulated = shell::ports(catalog, container).is_some();
-    (listens(catalog, container, port).is_none() && !is_open && !is_simulated).then_some(port)
+        spec.containers.iter().any(|container| listens_on(catalog, container, port) == Some(true));
+    let is_simulated = shell::known_ports(catalog, container).is_some();
+    (listens_on(catalog, container, port).is_none() && !is_open && !is_simulated).then_some(port)
 }
 
 /// The container with its command replaced by the probe's.

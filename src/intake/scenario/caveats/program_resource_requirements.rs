@@ -5,9 +5,9 @@ use super::{Caveat, CaveatKind};
 use crate::api::pod_volumes::EmptyDirVolumeSource;
 use crate::api::{Container, Object, PodSpec, Quantity};
 use crate::programs::Catalog;
-use crate::programs::reference::{is_doubtful, tag};
-use crate::programs::rules::heap;
-use crate::programs::shell::is_namesake;
+use crate::programs::reference::{is_suspicious, tag};
+use crate::programs::rules::pretouched_heap;
+use crate::programs::shell::is_private_lookalike;
 
 pub(super) fn requirement_caveats(
     catalog: &Catalog,
@@ -18,7 +18,7 @@ pub(super) fn requirement_caveats(
     let mut add_caveat = |field: String, turn| caveats.push(Caveat::new(object, &field, turn));
     for container in spec.init_containers.iter().chain(&*spec.containers) {
         let name = &container.name;
-        if is_doubtful(&container.image) || is_namesake(catalog, container) {
+        if is_suspicious(&container.image) || is_private_lookalike(catalog, container) {
             add_caveat(
                 format!("spec.containers[{name}].image ({})", container.image),
                 CaveatKind::Unready,
@@ -68,7 +68,7 @@ fn bytes(size: &Quantity) -> i128 {
 fn heap_over_limit<'c>(catalog: &Catalog, container: &'c Container) -> Option<&'c str> {
     let limit = bytes(container.resources.limits.get("memory")?);
     // An initial heap above the limit is a certain failure, not a caveat.
-    if heap(catalog, &container.image, args_and_env(container))
+    if pretouched_heap(catalog, &container.image, args_and_env(container))
         .is_some_and(|size| i128::from(size) > limit)
     {
         return None;

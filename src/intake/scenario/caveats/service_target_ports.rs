@@ -6,7 +6,7 @@ use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind};
 use crate::api::{Container, IntOrString, Kind, Object, PodSpec, Str};
 use crate::programs::reference::repository;
-use crate::programs::{Catalog, Model, shell};
+use crate::programs::{Catalog, ProgramModel, shell};
 
 /// The highest port that traditionally requires root.
 const PRIVILEGED_MAX: i32 = 1023;
@@ -22,18 +22,18 @@ fn is_closed(
     texts: &[String],
 ) -> bool {
     // Known programs' ports are simulated.
-    if shell::ports(catalog, container).is_some() {
+    if shell::known_ports(catalog, container).is_some() {
         return false;
     }
     if catalog.program(&container.image).has_health_port(port) {
         return false;
     }
-    if shell::is_local(container) {
+    if shell::binds_only_localhost(container) {
         return true;
     }
     // Configuration often changes the client port, but rarely the peer ports.
     let image = Container { image: container.image.clone(), ..Container::default() };
-    let defaults = shell::ports(catalog, &image).unwrap_or_default();
+    let defaults = shell::known_ports(catalog, &image).unwrap_or_default();
     if defaults.len() > 1 && port > PRIVILEGED_MAX && defaults.contains(&port) {
         return false;
     }
@@ -55,7 +55,7 @@ fn is_closed(
             && has_visible_config(catalog, spec, container, port)
     };
     // Command-line options take precedence over declared ports.
-    let is_shut = shell::opens_by_options(catalog, container, port) == Some(false);
+    let is_shut = shell::is_port_opened_by_options(catalog, container, port) == Some(false);
     let is_open =
         !is_shut && container.ports.iter().any(|declared| declared.container_port == port);
     (declares || is_shut || is_known())
@@ -89,8 +89,9 @@ fn has_visible_config(catalog: &Catalog, spec: &PodSpec, container: &Container, 
     let mut env = container.env.iter();
     let is_variable = env.any(|var| var.name.contains("PORT") && var.value_from.is_some());
     // Traefik enables its internal port with a flag that does not contain the number.
-    let is_inner = entry.is(Model::Traefik) && port == 8080;
-    let is_inner = is_inner && shell::opens_by_options(catalog, container, port) != Some(false);
+    let is_inner = entry.is(ProgramModel::Traefik) && port == 8080;
+    let is_inner =
+        is_inner && shell::is_port_opened_by_options(catalog, container, port) != Some(false);
     is_default && !is_hidden && !is_variable && !is_inner && !entry.opens_more_ports
 }
 
@@ -143,7 +144,7 @@ pub(super) fn is_closed_in_other_containers(
     port: i32,
 ) -> bool {
     let is_shut = |container: &Container| {
-        shell::ports(catalog, container).is_some_and(|ports| !ports.contains(&port))
+        shell::known_ports(catalog, container).is_some_and(|ports| !ports.contains(&port))
     };
     let sidecars =
         spec.init_containers.iter().filter(|container| container.restart_policy.is_some());

@@ -1,7 +1,7 @@
 //! Reads the catalogue entries that a scenario and the command line add.
 
 use super::{ScenarioLoader, looks_like_scenario, read_error_diagnostic, verbatim_span};
-use crate::programs::{Catalog, Entry, EntryError, Problem};
+use crate::programs::{Catalog, CatalogEntry, EntryError, EntryErrorKind};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::did_you_mean::nearest;
 use crate::scenario::schema::ManifestSource;
@@ -33,7 +33,7 @@ impl ScenarioLoader<'_> {
         &mut self,
         (scenario, id): ScenarioFile<'_>,
         source: &Spanned<ManifestSource>,
-    ) -> Option<Entry> {
+    ) -> Option<CatalogEntry> {
         let location = Place { file: id, span: source.span };
         match &source.value {
             ManifestSource::Inline(text) => {
@@ -60,7 +60,7 @@ impl ScenarioLoader<'_> {
     }
 
     /// A scenario can reference any file, so files that do not look like entries are never quoted.
-    fn parse_catalog_file(&mut self, name: &str, text: String) -> Option<Entry> {
+    fn parse_catalog_file(&mut self, name: &str, text: String) -> Option<CatalogEntry> {
         if !looks_like_scenario(&text) {
             let location = Place { file: self.files.add(name, "\n"), ..Place::default() };
             self.diagnostics
@@ -73,26 +73,30 @@ impl ScenarioLoader<'_> {
     }
 
     /// Reads the text that begins at `start` in `file`.
-    fn parse_catalog_entry(&mut self, text: &str, (file, start): (FileId, usize)) -> Option<Entry> {
+    fn parse_catalog_entry(
+        &mut self,
+        text: &str,
+        (file, start): (FileId, usize),
+    ) -> Option<CatalogEntry> {
         let report = |EntryError { offset, problem }| {
             let location = Place { file, span: Span::new(start + offset, start + offset) };
             self.diagnostics.push(entry_diagnostic(problem, location));
         };
-        Entry::parse(text).map_err(report).ok()
+        CatalogEntry::parse(text).map_err(report).ok()
     }
 }
 
-fn entry_diagnostic(problem: Problem, location: Place) -> Diagnostic {
+fn entry_diagnostic(problem: EntryErrorKind, location: Place) -> Diagnostic {
     let error = |code, name: &str| Diagnostic::error(code, location).arg("name", name);
     match problem {
-        Problem::UnknownName(name, known) => {
+        EntryErrorKind::UnknownName(name, known) => {
             error(&texts::UNKNOWN_NAME, &name).suggest(nearest(&name, known.iter().copied()))
         }
-        Problem::MissingField(name) => error(&texts::MISSING_FIELD, name),
-        Problem::BadVersions(range) => error(&texts::BAD_VERSIONS, &range),
-        Problem::BadRepository(name) => error(&texts::BAD_REPOSITORY, &name),
-        Problem::BadVariant(name) => error(&texts::BAD_VARIANT, &name),
-        Problem::Syntax(detail) => {
+        EntryErrorKind::MissingField(name) => error(&texts::MISSING_FIELD, name),
+        EntryErrorKind::BadVersions(range) => error(&texts::BAD_VERSIONS, &range),
+        EntryErrorKind::BadRepository(name) => error(&texts::BAD_REPOSITORY, &name),
+        EntryErrorKind::BadVariant(name) => error(&texts::BAD_VARIANT, &name),
+        EntryErrorKind::Syntax(detail) => {
             Diagnostic::error(&texts::UNREADABLE, location).arg("detail", detail)
         }
     }

@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn a_known_image_has_only_what_it_has() {
+fn missing_programs_and_files_fail_in_known_images() {
     let rows = [
         ("busybox", "slep 3600", exits(0, 127)),
         ("busybox", "slep 3600; sleep 2", exits(2, 0)),
@@ -16,14 +16,14 @@ fn a_known_image_has_only_what_it_has() {
         ("alpine", "apk add curl; curl x.org; sleep 9", exits(14, 0)),
         ("nginx", "service nginx start", exits(0, 0)),
         ("nginx", "nginx; sleep 5", exits(5, 0)),
-        ("nginx", "nginx -g 'daemon off;'", End::Unknown(Span::ZERO)),
+        ("nginx", "nginx -g 'daemon off;'", ProcessEnd::Unknown(Span::ZERO)),
         ("httpd", "httpd -k start", exits(0, 0)),
-        ("httpd", "httpd -DFOREGROUND", End::Unknown(Span::ZERO)),
+        ("httpd", "httpd -DFOREGROUND", ProcessEnd::Unknown(Span::ZERO)),
     ];
     for (image, script, end) in rows {
         let container = serde_json::json!({"image": image, "command": ["sh", "-c", script]});
-        let course = played(container, "Never", &|_| Some(true));
-        assert_eq!((course.end, course.is_sure), (end, true), "{image} {script}");
+        let behavior = behavior_of(container, "Never", &|_| Some(true));
+        assert_eq!((behavior.end, behavior.is_sure), (end, true), "{image} {script}");
     }
     let rows = [
         (serde_json::json!({"image": "busybox", "command": ["sleep 3600"]}), NOT_STARTED),
@@ -32,13 +32,13 @@ fn a_known_image_has_only_what_it_has() {
         (serde_json::json!({"image": "nginx", "args": ["sleep 1000"]}), 127),
     ];
     for (container, code) in rows {
-        let end = played(container.clone(), "Always", &|_| Some(true)).end;
+        let end = behavior_of(container.clone(), "Always", &|_| Some(true)).end;
         assert_eq!(end, exits(0, code), "{container}");
     }
 }
 
 #[test]
-fn images_have_programs_of_their_own() {
+fn images_run_their_default_commands() {
     let rows = [
         (serde_json::json!({"image": "busybox:1.36"}), Some(exits(0, 0))),
         (serde_json::json!({"image": "docker.io/library/hello-world"}), Some(exits(0, 0))),
@@ -48,7 +48,7 @@ fn images_have_programs_of_their_own() {
         (serde_json::json!({"image": "php"}), Some(exits(0, 0))),
         (serde_json::json!({"image": "php:8.2-apache"}), None),
         (serde_json::json!({"image": "php:8.2-fpm-alpine"}), None),
-        (serde_json::json!({"image": "ubuntu", "tty": true}), Some(End::Never)),
+        (serde_json::json!({"image": "ubuntu", "tty": true}), Some(ProcessEnd::Never)),
         (serde_json::json!({"image": "amazoncorretto:21"}), Some(exits(0, 0))),
         (
             serde_json::json!({"image": "gcr.io/distroless/base-debian12"}),
@@ -57,13 +57,16 @@ fn images_have_programs_of_their_own() {
         (serde_json::json!({"image": "mcr.microsoft.com/dotnet/sdk:8.0"}), Some(exits(0, 0))),
         (
             serde_json::json!({"image": "registry.access.redhat.com/ubi9/ubi", "tty": true}),
-            Some(End::Never),
+            Some(ProcessEnd::Never),
         ),
         (
             serde_json::json!({"image": "nicolaka/netshoot", "args": ["sleep", "3"]}),
             Some(exits(3, 0)),
         ),
-        (serde_json::json!({"image": "maven", "command": ["cat"], "tty": true}), Some(End::Never)),
+        (
+            serde_json::json!({"image": "maven", "command": ["cat"], "tty": true}),
+            Some(ProcessEnd::Never),
+        ),
         (serde_json::json!({"image": "postgres:16"}), Some(exits(1, 1))),
         (
             serde_json::json!({"image": "mysql:8", "env": [{"name": "MYSQL_ROOT_PASSWORD", "value": "x"}]}),
@@ -84,13 +87,15 @@ fn images_have_programs_of_their_own() {
         let pod = Object::from_json(Kind::Pod, json).expect("a pod");
         let spec = pod.pod_spec().expect("a pod's spec");
         let found =
-            course(Catalog::built_in(), (spec, ContainerIndex(0)), &meta(), &|_| Some(true));
-        assert_eq!(found.map(|course| course.end), end, "{container}");
+            predict_behavior(Catalog::built_in(), (spec, ContainerIndex(0)), &meta(), &|_| {
+                Some(true)
+            });
+        assert_eq!(found.map(|behavior| behavior.end), end, "{container}");
     }
 }
 
 #[test]
-fn official_images_listen_on_their_own_ports() {
+fn official_images_listen_on_their_default_ports() {
     let rows = [
         (serde_json::json!({"image": "nginx:1.27"}), Some(vec![80])),
         (serde_json::json!({"image": "php:8-fpm"}), Some(vec![9000])),
@@ -105,14 +110,14 @@ fn official_images_listen_on_their_own_ports() {
         ),
         (serde_json::json!({"image": "postgres", "env": [{"name": "PGPORT", "value": "1"}]}), None),
     ];
-    for (json, known) in rows {
+    for (json, expected) in rows {
         let container = serde_json::from_value(json.clone()).expect("a container");
-        assert_eq!(ports(Catalog::built_in(), &container), known, "{json}");
+        assert_eq!(known_ports(Catalog::built_in(), &container), expected, "{json}");
     }
 }
 
 #[test]
-fn a_command_says_where_and_when_it_listens() {
+fn listen_time_and_ports_are_inferred_from_the_command() {
     let rows = [
         ("sleep 60; nc -lk -p 8080 -e echo hi", Some(60), Some(vec![8080])),
         ("nc -lvnp 81", Some(0), Some(vec![81])),
@@ -121,17 +126,17 @@ fn a_command_says_where_and_when_it_listens() {
         ("until nc -z db 5432; do sleep 1; done; sleep 9", None, None),
     ];
     for (script, serves, ports) in rows {
-        let course = sh(script, "Always");
-        assert_eq!((course.serves, course.ports), (serves.map(Span::secs), ports), "{script}");
+        let behavior = run_script(script, "Always");
+        assert_eq!((behavior.serves, behavior.ports), (serves.map(Span::secs), ports), "{script}");
     }
 }
 
 #[test]
-fn a_load_generator_takes_what_it_says() {
+fn stress_memory_usage_follows_its_arguments() {
     let container = serde_json::json!({
         "image": "polinux/stress", "command": ["stress"],
         "args": ["--vm", "1", "--vm-bytes", "250M", "--vm-hang", "1"],
     });
-    let course = played(container, "Always", &|_| Some(true));
-    assert_eq!((course.end, course.load.memory), (End::Never, Some(250 << 20)));
+    let behavior = behavior_of(container, "Always", &|_| Some(true));
+    assert_eq!((behavior.end, behavior.load.memory), (ProcessEnd::Never, Some(250 << 20)));
 }

@@ -4,16 +4,16 @@ use serde_json::json;
 
 use super::*;
 
-/// The code that a script ends with, if no unknown value decides it; `is_there`: Services are.
-fn code(script: &str, is_there: bool) -> Option<i32> {
+/// The exit code of a script, unless it depends on an unknown value.
+fn exit_code_of(script: &str, services_up: bool) -> Option<i32> {
     let container = json!({"image": "shop/tools", "command": ["sh", "-c", script]});
-    let course = played(container, "Never", &|_| Some(is_there));
-    let End::Exits(_, code) = course.end else { return None };
-    course.hangs_on.is_none().then_some(code)
+    let behavior = behavior_of(container, "Never", &|_| Some(services_up));
+    let ProcessEnd::Exits(_, code) = behavior.end else { return None };
+    behavior.hangs_on.is_none().then_some(code)
 }
 
 #[test]
-fn what_a_function_prints_is_a_value() {
+fn command_substitution_captures_function_output() {
     let rows = [
         ("f() { echo $2; }; exit $(f 3 4)", Some(4)),
         ("f() { echo ${1:-5}; }; g() { f; }; exit $(g 3)", Some(5)),
@@ -34,59 +34,60 @@ fn what_a_function_prints_is_a_value() {
         ("set -e; f() { echo 0; false; }; X=$(f); exit $X", None),
     ];
     for (script, expected) in rows {
-        assert_eq!(code(script, true), expected, "{script}");
+        assert_eq!(exit_code_of(script, true), expected, "{script}");
     }
-    assert_eq!(sh("f() { sleep 3; echo 4; }; exit $(f)", "Never").end, exits(3, 4));
-    sh("f() { echo $(f) $(f); }; f", "Never");
+    assert_eq!(run_script("f() { sleep 3; echo 4; }; exit $(f)", "Never").end, exits(3, 4));
+    run_script("f() { echo $(f) $(f); }; f", "Never");
 }
 
 #[test]
-fn a_service_that_is_there_has_an_address_that_nobody_knows() {
+fn resolved_service_address_is_non_empty_but_unknown() {
     let found = "IP=$(getent hosts db | awk '{ print $1 }')";
     let needs = format!("{found}; if [ -z \"$IP\" ]; then exit 1; fi");
-    assert_eq!((code(&needs, true), code(&needs, false)), (Some(0), Some(1)));
-    assert_eq!(code(&format!("{found}; [ $IP != 10.0.0.1 ] || exit 1"), true), None);
-    assert_eq!(code(&format!("{found}; case $IP in 10.*) exit 1;; esac"), true), None);
-    assert_eq!(code("[ \"$(redis-cli -h db ping)\" = PONG ] || exit 1", true), Some(0));
-    assert_eq!(code("[ -n \"$(redis-cli -h db get key)\" ] || exit 1", true), None);
+    assert_eq!((exit_code_of(&needs, true), exit_code_of(&needs, false)), (Some(0), Some(1)));
+    assert_eq!(exit_code_of(&format!("{found}; [ $IP != 10.0.0.1 ] || exit 1"), true), None);
+    assert_eq!(exit_code_of(&format!("{found}; case $IP in 10.*) exit 1;; esac"), true), None);
+    assert_eq!(exit_code_of("[ \"$(redis-cli -h db ping)\" = PONG ] || exit 1", true), Some(0));
+    assert_eq!(exit_code_of("[ -n \"$(redis-cli -h db get key)\" ] || exit 1", true), None);
 }
 
 #[test]
-fn the_log_speaks_for_a_container_that_fails_if_its_policy_says_so() {
-    let words = |image: &str, command: &[&str], policy: &str| {
+fn fallback_to_logs_on_error_uses_the_log_tail() {
+    let message_of = |image: &str, command: &[&str], policy: &str| {
         let container = json!({"name": "c", "image": image, "command": command, "terminationMessagePolicy": policy});
         let pod = json!({"metadata": {"name": "a"}, "spec": {"containers": [container], "restartPolicy": "Never"}});
         let pod = Object::from_json(Kind::Pod, pod).expect("a pod");
-        let place = (pod.pod_spec().expect("a spec"), ContainerIndex(0));
-        course(Catalog::built_in(), place, &meta(), &|_| Some(true))
-            .and_then(|own| own.last_words)
+        let target = (pod.pod_spec().expect("a spec"), ContainerIndex(0));
+        predict_behavior(Catalog::built_in(), target, &meta(), &|_| Some(true))
+            .and_then(|behavior| behavior.last_words)
             .unwrap_or_default()
     };
-    let said = |script: &str| words("busybox", &["sh", "-c", script], "FallbackToLogsOnError");
-    assert_eq!(said("echo one; date; echo two >&2; echo no >/tmp/a; exit 1"), "one\n…two\n");
-    assert_eq!(said("echo log; echo file >/dev/termination-log; exit 1"), "file\n");
-    assert_eq!(said("echo all is well"), "");
-    assert_eq!(said("date; exit 1"), "");
-    assert!(said("for i in $(seq 1 100); do echo $i; done; exit 1").starts_with("21\n22\n"));
-    assert_eq!(words("busybox", &["sh", "-c", "echo one; exit 1"], "File"), "");
-    assert!(words("postgres:16", &[], "FallbackToLogsOnError").contains("superuser password"));
-    assert_eq!(words("postgres:16", &[], "File"), "");
+    let message =
+        |script: &str| message_of("busybox", &["sh", "-c", script], "FallbackToLogsOnError");
+    assert_eq!(message("echo one; date; echo two >&2; echo no >/tmp/a; exit 1"), "one\n…two\n");
+    assert_eq!(message("echo log; echo file >/dev/termination-log; exit 1"), "file\n");
+    assert_eq!(message("echo all is well"), "");
+    assert_eq!(message("date; exit 1"), "");
+    assert!(message("for i in $(seq 1 100); do echo $i; done; exit 1").starts_with("21\n22\n"));
+    assert_eq!(message_of("busybox", &["sh", "-c", "echo one; exit 1"], "File"), "");
+    assert!(message_of("postgres:16", &[], "FallbackToLogsOnError").contains("superuser password"));
+    assert_eq!(message_of("postgres:16", &[], "File"), "");
 }
 
 #[test]
-fn a_small_python_program_ends_by_its_environment() {
+fn python_exit_code_depends_on_the_environment() {
     let code = |program: &str, index: &str| {
         let env = json!([{"name": "N", "value": index}]);
         let container =
             json!({"image": "python", "command": ["python3", "-c", program], "env": env});
-        let course = played(container, "Never", &|_| None);
-        let End::Exits(_, code) = course.end else { return None };
-        course.hangs_on.is_none().then_some(code)
+        let behavior = behavior_of(container, "Never", &|_| None);
+        let ProcessEnd::Exits(_, code) = behavior.end else { return None };
+        behavior.hangs_on.is_none().then_some(code)
     };
     let even = "import os, sys\nprint('a')\nif int(os.environ.get('N')) % 2 == 0:\n  sys.exit(1)";
-    assert_eq!(["4", "5", "x"].map(|own| code(even, own)), [Some(1), Some(0), None]);
-    let one = "import os\nif os.environ['N'] == '2':\n  exit(0)\nelse:\n  exit(3)";
-    assert_eq!(["2", "1"].map(|own| code(one, own)), [Some(0), Some(3)]);
+    assert_eq!(["4", "5", "x"].map(|index| code(even, index)), [Some(1), Some(0), None]);
+    let branching = "import os\nif os.environ['N'] == '2':\n  exit(0)\nelse:\n  exit(3)";
+    assert_eq!(["2", "1"].map(|index| code(branching, index)), [Some(0), Some(3)]);
     assert_eq!(code(&even.replace("import os, sys", "import sys"), "5"), None);
     assert_eq!(code(&even.replace("print('a')", "work()"), "5"), None);
 }

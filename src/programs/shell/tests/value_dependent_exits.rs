@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn an_end_that_hangs_on_an_unknown_value_names_it() {
+fn reports_the_unknown_value_that_determines_the_exit() {
     let rows = [
         ("[ \"$MODE\" = ok ] || exit 1; sleep 2", Some("$MODE")),
         ("if [ \"$(curl -s db/x)\" = ok ]; then exit 0; fi; exit 3", Some("$(curl -s db/x)")),
@@ -22,30 +22,30 @@ fn an_end_that_hangs_on_an_unknown_value_names_it() {
         ("[ $(hostname) = a ] && [ $HOSTNAME = a ] || exit 1", None),
     ];
     for (script, value) in rows {
-        assert_eq!(sh(script, "Never").hangs_on.as_deref(), value, "{script}");
-        assert_eq!(sh(script, "Always").hangs_on, None, "{script}");
+        assert_eq!(run_script(script, "Never").hangs_on.as_deref(), value, "{script}");
+        assert_eq!(run_script(script, "Always").hangs_on, None, "{script}");
     }
 }
 
 #[test]
-fn plain_images_have_no_variables_of_their_own() {
+fn base_images_define_no_extra_variables() {
     let rows = [
         ("busybox", "[ -n \"$MODE\" ] || exit 3", exits(0, 3), None),
         ("shop/tool", "[ -n \"$MODE\" ] || exit 3", exits(0, 0), Some("$MODE")),
         ("busybox", "[ -n \"$DB_SERVICE_HOST\" ] || exit 3", exits(0, 0), Some("$DB_SERVICE_HOST")),
         ("busybox", "read MODE; [ \"$MODE\" = x ] || exit 3", exits(0, 0), Some("$MODE")),
-        // What the other script does takes as long as any program that prepares something.
+        // The sourced script takes the default time of an unknown setup command.
         ("busybox", ". /etc/profile; [ \"$MODE\" = x ] || exit 3", exits(1, 0), Some("$MODE")),
     ];
     for (image, script, end, value) in rows {
         let container = serde_json::json!({"image": image, "command": ["sh", "-c", script]});
-        let course = played(container, "Never", &|_| Some(true));
-        assert_eq!((course.end, course.hangs_on.as_deref()), (end, value), "{image} {script}");
+        let behavior = behavior_of(container, "Never", &|_| Some(true));
+        assert_eq!((behavior.end, behavior.hangs_on.as_deref()), (end, value), "{image} {script}");
     }
 }
 
 #[test]
-fn a_missing_value_can_end_a_script() {
+fn unset_required_variable_aborts_the_script() {
     let rows = [
         (": ${MODE:?must be set}; sleep 9", exits(0, 2)),
         ("MODE=a; : ${MODE:?must be set}; sleep 9", exits(9, 0)),
@@ -55,12 +55,12 @@ fn a_missing_value_can_end_a_script() {
     ];
     for (script, end) in rows {
         let container = serde_json::json!({"image": "busybox", "command": ["sh", "-c", script]});
-        assert_eq!(played(container, "Always", &|_| Some(true)).end, end, "{script}");
+        assert_eq!(behavior_of(container, "Always", &|_| Some(true)).end, end, "{script}");
     }
 }
 
 #[test]
-fn a_program_of_another_language_ends_as_it_says() {
+fn inline_script_exit_code_is_inferred() {
     let rows = [
         (["python3", "-c", "import sys; sys.exit(3)"], Some(3)),
         (["python3", "-c", "print('a')"], Some(0)),
@@ -71,14 +71,14 @@ fn a_program_of_another_language_ends_as_it_says() {
     ];
     for (command, code) in rows {
         let container = serde_json::json!({"image": "shop/tool", "command": command});
-        let course = played(container, "Never", &|_| Some(true));
-        let End::Exits(_, found) = course.end else { panic!("{command:?} ends") };
-        assert_eq!(course.hangs_on.is_none().then_some(found), code, "{command:?}");
+        let behavior = behavior_of(container, "Never", &|_| Some(true));
+        let ProcessEnd::Exits(_, found) = behavior.end else { panic!("{command:?} ends") };
+        assert_eq!(behavior.hangs_on.is_none().then_some(found), code, "{command:?}");
     }
 }
 
 #[test]
-fn not_everybody_may_write_everywhere() {
+fn security_context_restricts_file_writes() {
     let end = |context: &str, script: &str| {
         let context: serde_json::Value = serde_json::from_str(context).expect("JSON");
         let container = serde_json::json!({
@@ -87,37 +87,37 @@ fn not_everybody_may_write_everywhere() {
         let json = serde_json::json!({"spec": {"containers": [container]}});
         let pod = Object::from_json(Kind::Pod, json).expect("a pod");
         let spec = pod.pod_spec().expect("a pod's spec");
-        course(Catalog::built_in(), (spec, ContainerIndex(0)), &meta(), &|_| Some(true))
+        predict_behavior(Catalog::built_in(), (spec, ContainerIndex(0)), &meta(), &|_| Some(true))
             .expect("a command")
             .end
     };
-    let (user, frozen) = (r#"{"runAsUser": 1000}"#, r#"{"readOnlyRootFilesystem": true}"#);
+    let (user, read_only) = (r#"{"runAsUser": 1000}"#, r#"{"readOnlyRootFilesystem": true}"#);
     assert_eq!(end("{}", "touch /ready && sleep 9"), exits(9, 0));
     assert_eq!(end(user, "touch /ready && sleep 9"), exits(0, 1));
     assert_eq!(end(user, "touch /tmp/ready && sleep 9"), exits(9, 0));
-    assert_eq!(end(frozen, "set -e; echo a > /tmp/a; sleep 9"), exits(0, 1));
-    assert_eq!(end(frozen, "set -e; echo a > /dev/null; sleep 9"), exits(9, 0));
+    assert_eq!(end(read_only, "set -e; echo a > /tmp/a; sleep 9"), exits(0, 1));
+    assert_eq!(end(read_only, "set -e; echo a > /dev/null; sleep 9"), exits(9, 0));
 }
 
 #[test]
-fn a_program_needs_its_file() {
+fn command_fails_when_its_file_is_missing() {
     let volumes = serde_json::json!([{"name": "v", "configMap": {"name": "c"}}]);
     let end = |image: &str, command: &[&str]| {
         let json = serde_json::json!({"restartPolicy": "Never", "volumes": volumes, "containers": [{
             "image": image, "command": command, "volumeMounts": [{"name": "v", "mountPath": "/scripts"}],
         }]});
         let spec: PodSpec = serde_json::from_value(json).expect("a pod's spec");
-        course(Catalog::built_in(), (&spec, ContainerIndex(0)), &meta(), &|_| Some(true))
+        predict_behavior(Catalog::built_in(), (&spec, ContainerIndex(0)), &meta(), &|_| Some(true))
             .expect("a command")
             .end
     };
-    let unknown = End::Unknown(Span::ZERO);
+    let unknown = ProcessEnd::Unknown(Span::ZERO);
     assert_eq!(end("busybox", &["sh", "/app/run.sh"]), exits(0, 2));
     assert_eq!(end("busybox", &["sh", "/scripts/run.sh"]), unknown);
     assert_eq!(end("node:22", &["node", "server.js"]), exits(0, 1));
     assert_eq!(end("node:22", &["npm", "start"]), exits(0, 254));
     assert_eq!(end("shop/web", &["node", "server.js"]), unknown);
-    // Nobody may run the files of a ConfigMap, if nobody says so.
+    // ConfigMap files are not executable by default.
     assert_eq!(end("busybox", &["/scripts/run.sh"]), exits(0, NOT_STARTED));
     assert_eq!(
         end("gcr.io/distroless/static-debian12", &["sh", "-c", "sleep 9"]),
@@ -128,7 +128,7 @@ fn a_program_needs_its_file() {
 }
 
 #[test]
-fn a_case_compares_with_patterns() {
+fn case_matches_glob_patterns() {
     let rows = [
         ("case prod-eu in dev) exit 1;; prod*) exit 2;; *) exit 3;; esac", exits(0, 2)),
         ("case amd64 in x86_64|amd64) exit 2;; *) exit 3;; esac", exits(0, 2)),
@@ -137,25 +137,25 @@ fn a_case_compares_with_patterns() {
         ("case x in y) exit 1;; esac; sleep 1", exits(1, 0)),
     ];
     for (script, end) in rows {
-        assert_eq!(sh(script, "Never").end, end, "{script}");
+        assert_eq!(run_script(script, "Never").end, end, "{script}");
     }
-    let of = |script| {
-        let course = sh(script, "Always");
-        (course.end, course.is_sure)
+    let outcome = |script| {
+        let behavior = run_script(script, "Always");
+        (behavior.end, behavior.is_sure)
     };
     let guard = "case $(uname -m) in x86_64) A=1;; *) exit 1;; esac; sleep infinity";
-    assert_eq!(of(guard), (End::Never, true));
-    assert!(!of("case $(date +%u) in 7) sleep infinity;; *) exit 1;; esac").1);
-    assert!(!of("case $(date +%u) in 7) exit 1;; esac; sleep infinity").1);
-    // The name of the host is that of the pod.
+    assert_eq!(outcome(guard), (ProcessEnd::Never, true));
+    assert!(!outcome("case $(date +%u) in 7) sleep infinity;; *) exit 1;; esac").1);
+    assert!(!outcome("case $(date +%u) in 7) exit 1;; esac; sleep infinity").1);
+    // The hostname is the pod name.
     assert_eq!(
-        of("case $(hostname) in nobody*) exit 1;; esac; sleep infinity"),
-        (End::Never, true)
+        outcome("case $(hostname) in nobody*) exit 1;; esac; sleep infinity"),
+        (ProcessEnd::Never, true)
     );
 }
 
 #[test]
-fn variables_of_services_are_known_where_the_services_are() {
+fn service_variables_are_set_for_existing_services() {
     let json = serde_json::json!({
         "metadata": {"name": "db"}, "spec": {"clusterIP": "10.96.0.9", "ports": [{"port": 7}]},
     });
@@ -175,42 +175,46 @@ fn variables_of_services_are_known_where_the_services_are() {
             "env": [{"name": "OWN", "value": env}],
         }]});
         let spec: PodSpec = serde_json::from_value(spec).expect("a pod's spec");
-        let place = (&spec, ContainerIndex(0));
-        let course =
-            course_among(Catalog::built_in(), place, &meta(), (&|_| Some(true), Some(&links)));
-        let course = course.expect("a command that is read");
-        assert_eq!((course.end, course.hangs_on), (exits(0, code), None), "{script}");
+        let target = (&spec, ContainerIndex(0));
+        let behavior = predict_behavior_with_links(
+            Catalog::built_in(),
+            target,
+            &meta(),
+            (&|_| Some(true), Some(&links)),
+        );
+        let behavior = behavior.expect("a command that is read");
+        assert_eq!((behavior.end, behavior.hangs_on), (exits(0, code), None), "{script}");
     }
 }
 
 #[test]
-fn a_script_reads_the_code_of_an_answer() {
-    let waits = |asks: &str| {
+fn script_reads_the_http_status_code() {
+    let waits = |request: &str| {
         format!(
-            "for i in $(seq 1 3); do CODE=$({asks}); if [ $CODE -eq 200 ]; then exit 0; fi; sleep 10; done; exit 1"
+            "for i in $(seq 1 3); do CODE=$({request}); if [ $CODE -eq 200 ]; then exit 0; fi; sleep 10; done; exit 1"
         )
     };
-    for asks in [
+    for request in [
         "wget --server-response http://web:80 2>&1 | awk '/^  HTTP/{print $2}'",
         "curl -s -o /dev/null -w '%{http_code}' http://web",
     ] {
-        let played = |there: Option<bool>| {
+        let run = |reachable: Option<bool>| {
             let container = serde_json::json!({
-                "image": "shop/tools", "command": ["sh", "-ec", waits(asks)],
+                "image": "shop/tools", "command": ["sh", "-ec", waits(request)],
             });
-            played(container, "Never", &|_| there)
+            behavior_of(container, "Never", &|_| reachable)
         };
-        let good = played(Some(true));
-        assert_eq!((good.end, good.hangs_on), (exits(0, 0), None), "{asks}");
-        let bad = played(Some(false));
-        let asked = bad.asks.map(|own| own.service);
-        assert_eq!((bad.end, asked.as_deref()), (exits(30, 1), Some("web")), "{asks}");
-        assert!(played(None).hangs_on.is_some(), "{asks}");
+        let good = run(Some(true));
+        assert_eq!((good.end, good.hangs_on), (exits(0, 0), None), "{request}");
+        let bad = run(Some(false));
+        let service = bad.asks.map(|target| target.service);
+        assert_eq!((bad.end, service.as_deref()), (exits(30, 1), Some("web")), "{request}");
+        assert!(run(None).hangs_on.is_some(), "{request}");
     }
 }
 
 #[test]
-fn who_may_not_give_files_away_fails() {
+fn chown_and_chmod_fail_without_permission() {
     let ends = |context: serde_json::Value, script: &str| {
         let json = serde_json::json!({"spec": {
             "restartPolicy": "Never",
@@ -222,25 +226,27 @@ fn who_may_not_give_files_away_fails() {
         }});
         let pod = Object::from_json(Kind::Pod, json).expect("a pod");
         let spec = pod.pod_spec().expect("a pod's spec");
-        let course =
-            course(Catalog::built_in(), (spec, ContainerIndex(0)), &meta(), &|_| Some(true));
-        course.expect("a command that is read").end
+        let behavior =
+            predict_behavior(Catalog::built_in(), (spec, ContainerIndex(0)), &meta(), &|_| {
+                Some(true)
+            });
+        behavior.expect("a command that is read").end
     };
     let none = serde_json::json!({"capabilities": {"drop": ["ALL"]}});
     let some = serde_json::json!({"capabilities": {"drop": ["ALL"], "add": ["CHOWN"]}});
     let user = serde_json::json!({"runAsUser": 1000});
-    let give = "chown -R 999:999 /data";
+    let chown = "chown -R 999:999 /data";
     for (context, script, code) in [
-        (serde_json::json!({}), give, 0),
-        (none.clone(), give, 1),
+        (serde_json::json!({}), chown, 0),
+        (none.clone(), chown, 1),
         (none.clone(), "chown root /data", 0),
         (none.clone(), "chmod -R 777 /data", 0),
         (none, "chown 999 /data || true", 0),
-        (some, give, 0),
-        (user.clone(), give, 1),
+        (some, chown, 0),
+        (user.clone(), chown, 1),
         (user.clone(), "chmod 777 /data", 1),
         (user, "touch /data/a; chmod 600 /data/a", 0),
-        (serde_json::json!({"privileged": true, "capabilities": {"drop": ["ALL"]}}), give, 0),
+        (serde_json::json!({"privileged": true, "capabilities": {"drop": ["ALL"]}}), chown, 0),
     ] {
         assert_eq!(ends(context.clone(), script), exits(0, code), "{context} {script}");
     }
