@@ -20,7 +20,7 @@ pub(crate) fn format_selector(selector: &Value) -> String {
     let equal = selector.pairs("matchLabels").into_iter();
     let mut terms: Vec<_> = equal.map(|(key, value)| (key, format!("{key}={value}"))).collect();
     for expression in selector.list("matchExpressions") {
-        let (key, mut values) = (expression.text("key"), expression.texts("values"));
+        let (key, mut values) = (expression.text("key"), expression.strings("values"));
         values.sort_unstable();
         let term = match expression.text("operator") {
             "Exists" => key.to_owned(),

@@ -88,7 +88,7 @@ impl Discovery {
                 self.api_versions.push(api_version.trim_start_matches('/').to_owned());
                 let resources = version.list("resources").iter();
                 for entry in resources.filter(|entry| !entry.text("responseKind.kind").is_empty()) {
-                    let texts = |key| entry.texts(key).into_iter().map(str::to_owned).collect();
+                    let texts = |key| entry.strings(key).into_iter().map(str::to_owned).collect();
                     self.resources.push(Arc::new(ApiResource {
                         group: group.name().to_owned(),
                         version: version.text("version").to_owned(),

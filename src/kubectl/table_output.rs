@@ -47,14 +47,14 @@ impl TablePrinter {
             cells.extend(self.with_namespace.then(|| ("NAMESPACE", object.namespace().to_owned())));
             for (index, column) in &visible {
                 let prefix = if name_column == Some(*index) { &self.name_prefix } else { "" };
-                let cell = row["cells"][index].shown("");
+                let cell = row["cells"][index].display_at("");
                 let truncated =
                     cell.split_once(['\x0c', '\n', '\r']).map(|(first, _)| format!("{first}..."));
                 cells.push((column.text("name"), format!("{prefix}{}", truncated.unwrap_or(cell))));
             }
             let labels = object.at("metadata.labels");
             for key in &keys {
-                cells.push((key.rsplit('/').next().unwrap_or(key), labels[key].shown("")));
+                cells.push((key.rsplit('/').next().unwrap_or(key), labels[key].display_at("")));
             }
             cells.extend(
                 shows_labels

@@ -4,20 +4,20 @@ use serde_json::{Number, Value};
 
 /// Compact JSON as `encoding/json` writes it, with HTML characters escaped.
 #[must_use]
-pub fn json(value: &Value) -> String {
+pub fn to_json(value: &Value) -> String {
     let mut text = String::new();
-    for letter in value.to_string().chars() {
-        match letter {
+    for ch in value.to_string().chars() {
+        match ch {
             '<' | '>' | '&' | '\u{2028}' | '\u{2029}' => {
-                text.push_str(&format!("\\u{:04x}", u32::from(letter)));
+                text.push_str(&format!("\\u{:04x}", u32::from(ch)));
             }
-            _ => text.push(letter),
+            _ => text.push(ch),
         }
     }
     text
 }
 
-/// The verb `%q`.
+/// Quotes a string like Go's `%q`.
 #[must_use]
 pub fn quote(text: &str) -> String {
     let mut quoted = String::from('"');
@@ -34,30 +34,30 @@ pub fn quote(text: &str) -> String {
     quoted + "\""
 }
 
-/// The verb `%v`.
+/// Formats a value like Go's `%v`.
 #[must_use]
 pub fn print(value: &Value) -> String {
     match value {
         Value::Null => "<nil>".to_owned(),
-        Value::Bool(own) => own.to_string(),
-        Value::Number(own) => number(own),
-        Value::String(own) => own.clone(),
+        Value::Bool(flag) => flag.to_string(),
+        Value::Number(num) => format_number(num),
+        Value::String(text) => text.clone(),
         Value::Array(items) => print_list(items),
         Value::Object(map) => {
             let entries: Vec<_> =
-                map.iter().map(|(key, own)| format!("{key}:{}", print(own))).collect();
+                map.iter().map(|(key, value)| format!("{key}:{}", print(value))).collect();
             format!("map[{}]", entries.join(" "))
         }
     }
 }
 
-/// The verb `%v` for a slice.
+/// Formats a slice like Go's `%v`.
 pub(crate) fn print_list(items: &[Value]) -> String {
     format!("[{}]", items.iter().map(print).collect::<Vec<_>>().join(" "))
 }
 
 /// A number after a round trip through Go's JSON, which turns a whole float into an integer.
-pub(crate) fn number(number: &Number) -> String {
+pub(crate) fn format_number(number: &Number) -> String {
     let float = number.as_f64().filter(|_| number.is_f64());
     let Some(float) = float else { return number.to_string() };
     let scientific = format!("{float:e}");
@@ -69,12 +69,12 @@ pub(crate) fn number(number: &Number) -> String {
     format!("{digits}e{exponent:+03}")
 }
 
-/// The verb `%T` for a decoded JSON value.
+/// The Go type name (`%T`) of a decoded JSON value.
 pub(crate) fn type_name(value: &Value) -> &'static str {
     match value {
         Value::Null => "<nil>",
         Value::Bool(_) => "bool",
-        Value::Number(own) if own.is_f64() => "float64",
+        Value::Number(num) if num.is_f64() => "float64",
         Value::Number(_) => "int64",
         Value::String(_) => "string",
         Value::Array(_) => "[]interface {}",

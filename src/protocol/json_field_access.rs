@@ -1,43 +1,38 @@
-//! Reading and changing JSON objects by dotted paths, without a panic on any shape.
+//! Reads and modifies JSON objects by dotted paths, without panicking on unexpected types.
 
 use serde_json::{Map, Value};
 
-pub use crate::go_formatting::{json as go_json, print as go_format};
+pub use crate::go_formatting::{print as go_format, to_json as go_json};
 
 /// A missing field, or one of another type, reads as Go's zero value.
 pub trait Json {
     /// The value at a path; the empty path is the value itself.
     fn at(&self, path: &str) -> &Value;
     /// The value at a path, created as null when it is missing.
-    fn slot(&mut self, path: &str) -> &mut Value;
+    fn at_mut(&mut self, path: &str) -> &mut Value;
 
     /// Whether there is a value other than null.
     fn has(&self, path: &str) -> bool {
         !self.at(path).is_null()
     }
 
-    /// A string.
     fn text(&self, path: &str) -> &str {
         self.at(path).as_str().unwrap_or_default()
     }
 
-    /// An integer.
     fn int(&self, path: &str) -> i64 {
         self.at(path).as_i64().unwrap_or_default()
     }
 
-    /// Whether the value is `true`.
     fn is_true(&self, path: &str) -> bool {
         self.at(path) == true
     }
 
-    /// The items of a list.
     fn list(&self, path: &str) -> &[Value] {
         self.at(path).as_array().map_or(&[], Vec::as_slice)
     }
 
-    /// The strings of a list.
-    fn texts(&self, path: &str) -> Vec<&str> {
+    fn strings(&self, path: &str) -> Vec<&str> {
         self.list(path).iter().filter_map(Value::as_str).collect()
     }
 
@@ -48,28 +43,25 @@ pub trait Json {
     }
 
     /// A scalar as text, such as a port that is a number or a name; empty when it is missing.
-    fn shown(&self, path: &str) -> String {
+    fn display_at(&self, path: &str) -> String {
         if self.has(path) { go_format(self.at(path)) } else { String::new() }
     }
 
-    /// The object's name.
     fn name(&self) -> &str {
         self.text("metadata.name")
     }
 
-    /// The object's namespace.
     fn namespace(&self) -> &str {
         self.text("metadata.namespace")
     }
 
-    /// The value of an annotation.
     fn annotation(&self, key: &str) -> Option<&str> {
         self.at("metadata.annotations")[key].as_str()
     }
 
-    /// Sets a field, and creates the maps above it.
+    /// Sets a field, creating missing parent maps.
     fn set(&mut self, path: &str, value: impl Into<Value>) {
-        *self.slot(path) = value.into();
+        *self.at_mut(path) = value.into();
     }
 
     /// Sets a field unless the value is empty, as Go's `omitempty` does.
@@ -82,21 +74,20 @@ pub trait Json {
 
     /// Sets an entry of a map whose keys may contain dots.
     fn insert(&mut self, path: &str, key: &str, value: impl Into<Value>) {
-        *child(self.slot(path), key) = value.into();
+        *child(self.at_mut(path), key) = value.into();
     }
 
-    /// Takes an entry out of the map at a path.
+    /// Removes an entry from the map at `path`.
     fn remove(&mut self, path: &str, key: &str) -> Option<Value> {
         self.at(path).get(key)?;
-        self.slot(path).as_object_mut()?.remove(key)
+        self.at_mut(path).as_object_mut()?.remove(key)
     }
 
-    /// The items of a list, to change them.
     fn list_mut(&mut self, path: &str) -> &mut [Value] {
         if !self.at(path).is_array() {
             return &mut [];
         }
-        self.slot(path).as_array_mut().map_or(&mut [], Vec::as_mut_slice)
+        self.at_mut(path).as_array_mut().map_or(&mut [], Vec::as_mut_slice)
     }
 }
 
@@ -105,7 +96,7 @@ impl Json for Value {
         path.split_terminator('.').fold(self, |value, key| &value[key])
     }
 
-    fn slot(&mut self, path: &str) -> &mut Value {
+    fn at_mut(&mut self, path: &str) -> &mut Value {
         path.split_terminator('.').fold(self, child)
     }
 }

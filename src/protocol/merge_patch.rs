@@ -32,8 +32,8 @@ pub fn two_way(original: &Value, modified: &Value) -> Value {
     Value::Object(patch)
 }
 
-/// The patch of `kubectl apply` for a custom kind: it sets what differs from `current`, and deletes
-/// what `original` had and `modified` has not.
+/// The `kubectl apply` patch for a custom kind: sets the fields that differ from `current`, and deletes those
+/// in `original` but not in `modified`.
 ///
 /// Source: kubernetes/apimachinery:pkg/util/jsonmergepatch/patch.go.
 #[must_use]
@@ -48,11 +48,11 @@ pub fn three_way(original: &Value, modified: &Value, current: &Value) -> Value {
     Value::Object(patch)
 }
 
-/// Only the deletions of a patch, or only the rest.
+/// Keeps only the deletions of a patch if `is_deletion` is set, otherwise only the other changes.
 fn filter(patch: &Map<String, Value>, is_deletion: bool) -> Map<String, Value> {
-    let keep = |value: &Value| match value.as_object().filter(|own| !own.is_empty()) {
+    let keep = |value: &Value| match value.as_object().filter(|map| !map.is_empty()) {
         Some(inner) => {
-            Some(filter(inner, is_deletion)).filter(|own| !own.is_empty()).map(Value::Object)
+            Some(filter(inner, is_deletion)).filter(|map| !map.is_empty()).map(Value::Object)
         }
         None => (value.is_null() == is_deletion).then(|| value.clone()),
     };
@@ -62,8 +62,8 @@ fn filter(patch: &Map<String, Value>, is_deletion: bool) -> Map<String, Value> {
 fn combine(patch: &mut Map<String, Value>, other: Map<String, Value>) {
     for (key, value) in other {
         match (patch.entry(key).or_insert(Value::Null), value) {
-            (Value::Object(own), Value::Object(value)) => combine(own, value),
-            (own, value) => *own = value,
+            (Value::Object(existing), Value::Object(value)) => combine(existing, value),
+            (existing, value) => *existing = value,
         }
     }
 }

@@ -11,37 +11,37 @@ pub const JSON: &str = "application/json";
 /// WebSocket frames.
 pub const EXEC_RESULT: &str = "application/vnd.prova.exec+json";
 
-/// One request.
+/// An HTTP request to the Kubernetes API.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Request {
     /// The HTTP method, in upper case.
     pub method: String,
     /// The path with its query, percent-encoded.
     pub target: String,
-    /// The header `Accept`.
+    /// The `Accept` header.
     pub accept: String,
-    /// The header `Content-Type`.
+    /// The `Content-Type` header.
     pub content_type: String,
-    /// The header `User-Agent`; it names the field manager when the query does not.
+    /// The `User-Agent` header, which provides the default field manager.
     pub user_agent: String,
-    /// The body.
+    /// The request body.
     pub body: Vec<u8>,
-    /// Who sends it.
+    /// The identity of the sender.
     pub caller: Caller,
 }
 
 /// The sender of a request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Caller {
-    /// What the simulated API server authenticates.
+    /// The credential that the simulated API server authenticates.
     pub credential: Credential,
-    /// The header `Impersonate-User`; empty without it.
+    /// The `Impersonate-User` header, or empty.
     pub impersonate_user: String,
-    /// The headers `Impersonate-Group`.
+    /// The `Impersonate-Group` headers.
     pub impersonate_groups: Vec<String>,
 }
 
-/// The credential of a request. Secrets of the HTTP server never get this far.
+/// The credential of a request. It never contains the HTTP server's secrets.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Credential {
     /// The scenario's current context: the administrator, until a step changes it.
@@ -52,22 +52,19 @@ pub enum Credential {
     /// A service account token from a TokenRequest, as `header.claims` without the signature,
     /// which the HTTP server has verified.
     Token(String),
-    /// None.
+    /// No credential.
     Anonymous,
 }
 
-/// One response, or the head of a streamed one.
+/// An HTTP response, or the head of a streamed response.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Response {
-    /// The HTTP status code.
     pub status: u16,
-    /// The header `Content-Type`.
     pub content_type: String,
     /// The texts of the `Warning` headers.
     pub warnings: Vec<String>,
-    /// The header `Retry-After`, in seconds.
+    /// The `Retry-After` header, in seconds.
     pub retry_after: Option<u32>,
-    /// The body.
     pub body: Vec<u8>,
 }
 
@@ -79,7 +76,7 @@ impl Request {
         Request { method, target: target.into(), accept, ..Request::default() }
     }
 
-    /// The same request with a JSON body of this media type.
+    /// Sets a JSON body and its media type.
     #[must_use]
     pub fn with_body(self, content_type: &str, body: &Value) -> Request {
         let body = body.to_string().into_bytes();

@@ -5,25 +5,22 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::schema::builtin_type_table::{Field, Struct, Type};
-use crate::schema::{self, Shape};
+use crate::schema::builtin_type_table::{BuiltinType, Struct, StructField};
+use crate::schema::{self, SchemaCursor};
 
 const GVK: &str = "x-kubernetes-group-version-kind";
 
 /// One served version of a kind.
 #[derive(Clone, Debug, Default)]
-pub struct Resource {
+pub struct OpenApiResource {
     /// The API group; empty for the core group.
     pub group: String,
-    /// The version.
     pub version: String,
-    /// The kind.
     pub kind: String,
-    /// The name in paths.
+    /// The resource name used in URL paths.
     pub plural: String,
-    /// Whether its objects are in namespaces.
     pub namespaced: bool,
-    /// Its subresources; `status` and `scale` get paths.
+    /// Only `status` and `scale` get paths in the document.
     pub subresources: Vec<String>,
     /// The `openAPIV3Schema` of a custom kind, if it has one.
     pub custom_schema: Option<Value>,
@@ -31,12 +28,12 @@ pub struct Resource {
 
 /// The response to `GET /openapi/v3`. Clients cache a document by the hash in its URL.
 #[must_use]
-pub fn index(resources: &[Resource]) -> Value {
+pub fn index(resources: &[OpenApiResource]) -> Value {
     const SEED: u64 = hash(0xcbf2_9ce4_8422_2325, env!("CARGO_PKG_VERSION").as_bytes());
     let mut hashes = std::collections::BTreeMap::new();
     for resource in resources {
-        let own = hashes.entry(base_path(resource)).or_insert(SEED);
-        *own = hash(*own, format!("{resource:?}").as_bytes());
+        let digest = hashes.entry(base_path(resource)).or_insert(SEED);
+        *digest = hash(*digest, format!("{resource:?}").as_bytes());
     }
     let entry = |(path, hash): (String, u64)| {
         let url = format!("/openapi/v3/{path}?hash={hash:016X}");
@@ -47,9 +44,11 @@ pub fn index(resources: &[Resource]) -> Value {
 
 /// The document of one group and version, if any of the resources belongs to it.
 #[must_use]
-pub fn document(group: &str, version: &str, resources: &[Resource]) -> Option<Value> {
+pub fn document(group: &str, version: &str, resources: &[OpenApiResource]) -> Option<Value> {
     let (mut paths, mut schemas) = (Map::new(), Schemas(Map::new()));
-    for resource in resources.iter().filter(|own| own.group == group && own.version == version) {
+    for resource in
+        resources.iter().filter(|resource| resource.group == group && resource.version == version)
+    {
         add_paths(resource, &mut paths, &mut schemas);
     }
     (!paths.is_empty()).then(|| {
@@ -69,50 +68,50 @@ const fn hash(mut hash: u64, mut bytes: &[u8]) -> u64 {
     hash
 }
 
-fn api_version(resource: &Resource) -> String {
-    let Resource { group, version, .. } = resource;
+fn api_version(resource: &OpenApiResource) -> String {
+    let OpenApiResource { group, version, .. } = resource;
     if group.is_empty() { version.clone() } else { format!("{group}/{version}") }
 }
 
-fn base_path(resource: &Resource) -> String {
+fn base_path(resource: &OpenApiResource) -> String {
     format!("{}/{}", if resource.group.is_empty() { "api" } else { "apis" }, api_version(resource))
 }
 
-fn reference(name: &str) -> Value {
+fn schema_ref(name: &str) -> Value {
     json!({"$ref": format!("#/components/schemas/{name}")})
 }
 
-/// What the operations on one path take and return.
-struct Target {
+/// The request and response type of the operations on a path.
+struct OperationTarget {
     gvk: Value,
     schema: Value,
     is_custom: bool,
 }
 
-fn add_paths(resource: &Resource, paths: &mut Map<String, Value>, schemas: &mut Schemas) {
-    let Resource { group, version, kind, plural, .. } = resource;
+fn add_paths(resource: &OpenApiResource, paths: &mut Map<String, Value>, schemas: &mut Schemas) {
+    let OpenApiResource { group, version, kind, plural, .. } = resource;
     let gvk = |kind: &str| json!({"group": group, "version": version, "kind": kind});
     let built_in = schema::built_in_type(&api_version(resource), kind);
     let name = match built_in {
-        Some(Type::Struct(name)) => schemas.add_struct(name),
+        Some(BuiltinType::Struct(name)) => schemas.add_struct(name),
         _ => schemas.add_custom(resource),
     };
     schemas.set_kind(&name, &gvk(kind));
     let list_name = format!("{name}List");
     let list = json!({"type": "object", "required": ["items"], "properties": {
         "apiVersion": {"type": "string"}, "kind": {"type": "string"},
-        "items": {"type": "array", "items": {"allOf": [reference(&name)]}},
-        "metadata": schemas.of(&Type::Struct("meta.v1.ListMeta")),
+        "items": {"type": "array", "items": {"allOf": [schema_ref(&name)]}},
+        "metadata": schemas.type_schema(&BuiltinType::Struct("meta.v1.ListMeta")),
     }});
     schemas.0.insert(list_name.clone(), list);
     schemas.set_kind(&list_name, &gvk(&format!("{kind}List")));
 
     let is_custom = built_in.is_none();
-    let object = Target { gvk: gvk(kind), schema: reference(&name), is_custom };
-    let list = Target { gvk: gvk(kind), schema: reference(&list_name), is_custom };
+    let object = OperationTarget { gvk: gvk(kind), schema: schema_ref(&name), is_custom };
+    let list = OperationTarget { gvk: gvk(kind), schema: schema_ref(&list_name), is_custom };
     let scope = if resource.namespaced { "/namespaces/{namespace}" } else { "" };
     let collection = format!("/{}{scope}/{plural}", base_path(resource));
-    let mut add = |path: String, actions: &[&str], target: &Target| {
+    let mut add = |path: String, actions: &[&str], target: &OperationTarget| {
         let parameters: Vec<_> = ["name", "namespace"]
             .into_iter()
             .filter(|name| path.contains(&format!("{{{name}}}")))
@@ -127,21 +126,21 @@ fn add_paths(resource: &Resource, paths: &mut Map<String, Value>, schemas: &mut 
     add(collection.clone(), &["list"], &list);
     add(collection.clone(), &["post"], &object);
     add(format!("{collection}/{{name}}"), &["get", "put", "patch", "delete"], &object);
-    if resource.subresources.iter().any(|own| own == "status") {
+    if resource.subresources.iter().any(|name| name == "status") {
         add(format!("{collection}/{{name}}/status"), &["get", "put", "patch"], &object);
     }
-    if resource.subresources.iter().any(|own| own == "scale") {
+    if resource.subresources.iter().any(|name| name == "scale") {
         let gvk = json!({"group": "autoscaling", "version": "v1", "kind": "Scale"});
         let name = schemas.add_struct("autoscaling.v1.Scale");
         schemas.set_kind(&name, &gvk);
-        let scale = Target { gvk, schema: reference(&name), is_custom };
+        let scale = OperationTarget { gvk, schema: schema_ref(&name), is_custom };
         add(format!("{collection}/{{name}}/scale"), &["get", "put", "patch"], &scale);
     }
 }
 
 /// kubectl leaves validation to the server if `patch` has the parameter `fieldValidation`, and
 /// chooses the type of an apply's patch by its media types.
-fn operation(action: &str, target: &Target) -> Value {
+fn operation(action: &str, target: &OperationTarget) -> Value {
     let content = json!({"application/json": {"schema": target.schema}});
     let parameters = match action {
         "list" => "continue fieldSelector labelSelector resourceVersion",
@@ -163,7 +162,8 @@ fn operation(action: &str, target: &Target) -> Value {
             "merge-patch+json",
             "strategic-merge-patch+json",
         ];
-        for name in types.iter().filter(|own| !target.is_custom || !own.starts_with("strategic")) {
+        for name in types.iter().filter(|name| !target.is_custom || !name.starts_with("strategic"))
+        {
             operation["requestBody"]["content"][format!("application/{name}")] =
                 json!({"schema": {"type": "object"}});
         }
@@ -191,29 +191,30 @@ impl Schemas {
             _ => "api",
         };
         let name = format!("io.k8s.{package}.{short}");
-        let Some(own) = Struct::named(short).filter(|_| !self.0.contains_key(&name)) else {
+        let Some(definition) = Struct::by_name(short).filter(|_| !self.0.contains_key(&name))
+        else {
             return name;
         };
-        // The entry comes first, because a type may contain itself.
+        // Insert a placeholder first, because types may be recursive.
         self.0.insert(name.clone(), Value::Null);
         let mut schema = json!({"type": "object"});
-        for field in &own.fields {
-            schema["properties"][field.name] = self.field(field);
+        for field in &definition.fields {
+            schema["properties"][field.name] = self.field_schema(field);
         }
-        let required = own.fields.iter().filter(|field| field.is("required"));
+        let required = definition.fields.iter().filter(|field| field.has_mark("required"));
         let required: Vec<_> = required.map(|field| field.name).collect();
         if !required.is_empty() {
             schema["required"] = required.into();
         }
-        if own.is_atomic {
+        if definition.is_atomic {
             schema["x-kubernetes-map-type"] = "atomic".into();
         }
         self.0.insert(name.clone(), schema);
         name
     }
 
-    fn field(&mut self, field: &'static Field) -> Value {
-        let mut schema = self.of(&field.shape);
+    fn field_schema(&mut self, field: &'static StructField) -> Value {
+        let mut schema = self.type_schema(&field.shape);
         let marks = [
             ("patch", "patch-strategy"),
             ("by", "patch-merge-key"),
@@ -228,47 +229,58 @@ impl Schemas {
         if let Some(keys) = field.mark("keys") {
             schema["x-kubernetes-list-map-keys"] = keys.split(',').collect();
         }
-        if let Some(default) = Shape::BuiltIn(&field.shape, Some(field)).default() {
+        if let Some(default) = SchemaCursor::BuiltIn(&field.shape, Some(field)).default() {
             schema["default"] = default;
         }
         schema
     }
 
-    fn of(&mut self, shape: &Type) -> Value {
+    fn type_schema(&mut self, shape: &BuiltinType) -> Value {
         let formatted = |name: &str, format: &str| json!({"type": name, "format": format});
         let text_or = |other: &str| json!({"oneOf": [{"type": "string"}, {"type": other}]});
         let (package, schema) = match shape {
-            Type::Text => return json!({"type": "string"}),
-            Type::Bool => return json!({"type": "boolean"}),
-            Type::Int32 => return formatted("integer", "int32"),
-            Type::Int64 => return formatted("integer", "int64"),
-            Type::Number => return formatted("number", "double"),
-            Type::Bytes => return formatted("string", "byte"),
-            Type::Any => return json!({"x-kubernetes-preserve-unknown-fields": true}),
-            Type::List(item) => return json!({"type": "array", "items": self.of(item)}),
-            Type::Map(value) => {
-                return json!({"type": "object", "additionalProperties": self.of(value)});
+            BuiltinType::Text => return json!({"type": "string"}),
+            BuiltinType::Bool => return json!({"type": "boolean"}),
+            BuiltinType::Int32 => return formatted("integer", "int32"),
+            BuiltinType::Int64 => return formatted("integer", "int64"),
+            BuiltinType::Number => return formatted("number", "double"),
+            BuiltinType::Bytes => return formatted("string", "byte"),
+            BuiltinType::Any => return json!({"x-kubernetes-preserve-unknown-fields": true}),
+            BuiltinType::List(item) => {
+                return json!({"type": "array", "items": self.type_schema(item)});
             }
-            Type::Struct(name) => return json!({"allOf": [reference(&self.add_struct(name))]}),
-            Type::Time(_) => ("apimachinery.pkg.apis.meta.v1", formatted("string", "date-time")),
-            Type::Quantity => ("apimachinery.pkg.api.resource", text_or("number")),
-            Type::IntOrText => ("apimachinery.pkg.util.intstr", text_or("integer")),
-            Type::Either(..) => ("apiextensions-apiserver.pkg.apis.apiextensions.v1", json!({})),
+            BuiltinType::Map(value) => {
+                return json!({"type": "object", "additionalProperties": self.type_schema(value)});
+            }
+            BuiltinType::Struct(name) => {
+                return json!({"allOf": [schema_ref(&self.add_struct(name))]});
+            }
+            BuiltinType::Time(_) => {
+                ("apimachinery.pkg.apis.meta.v1", formatted("string", "date-time"))
+            }
+            BuiltinType::Quantity => ("apimachinery.pkg.api.resource", text_or("number")),
+            BuiltinType::IntOrText => ("apimachinery.pkg.util.intstr", text_or("integer")),
+            BuiltinType::Either(..) => {
+                ("apiextensions-apiserver.pkg.apis.apiextensions.v1", json!({}))
+            }
         };
         let name = format!("io.k8s.{package}.{}", shape.name());
         self.0.insert(name.clone(), schema);
-        json!({"allOf": [reference(&name)]})
+        json!({"allOf": [schema_ref(&name)]})
     }
 
-    fn add_custom(&mut self, resource: &Resource) -> String {
+    fn add_custom(&mut self, resource: &OpenApiResource) -> String {
         let group: Vec<_> = resource.group.split('.').rev().collect();
         let name = format!("{}.{}.{}", group.join("."), resource.version, resource.kind);
         let open = json!({"type": "object", "x-kubernetes-preserve-unknown-fields": true});
         let mut schema = resource.custom_schema.clone().filter(Value::is_object).unwrap_or(open);
         let mut properties = schema["properties"].as_object().cloned().unwrap_or_default();
-        properties.insert("apiVersion".to_owned(), self.of(&Type::Text));
-        properties.insert("kind".to_owned(), self.of(&Type::Text));
-        properties.insert("metadata".to_owned(), self.of(&Type::Struct("meta.v1.ObjectMeta")));
+        properties.insert("apiVersion".to_owned(), self.type_schema(&BuiltinType::Text));
+        properties.insert("kind".to_owned(), self.type_schema(&BuiltinType::Text));
+        properties.insert(
+            "metadata".to_owned(),
+            self.type_schema(&BuiltinType::Struct("meta.v1.ObjectMeta")),
+        );
         schema["properties"] = properties.into();
         // A custom kind's name must not displace a built-in type that others refer to.
         self.0.entry(name.clone()).or_insert(schema);

@@ -8,7 +8,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Map, Value};
 
-use crate::schema::builtin_type_table::{Struct, Type};
+use crate::schema::builtin_type_table::{BuiltinType, Struct};
 use crate::schema::{self, Schema};
 use crate::time;
 
@@ -18,13 +18,13 @@ pub const MEDIA_TYPE: &str = "application/vnd.kubernetes.protobuf";
 const MAGIC: &[u8] = b"k8s\0";
 
 /// How deep values may nest; only the schema of a CustomResourceDefinition is recursive.
-const DEPTH_MAX: usize = 100;
+const MAX_DEPTH: usize = 100;
 
 /// How many fields a body may have. Two bytes on the wire can become a kilobyte of JSON values.
-const FIELDS_MAX: usize = 200_000;
+const MAX_FIELDS: usize = 200_000;
 
 /// The Unix time of Go's zero time, in the year 1, and the last second of the year 9999.
-const TIMES: std::ops::RangeInclusive<i64> = -62_135_596_800..=253_402_300_799;
+const VALID_UNIX_SECONDS: std::ops::RangeInclusive<i64> = -62_135_596_800..=253_402_300_799;
 
 /// Decodes a body into the JSON that Go would print for it, with `apiVersion` and `kind`.
 ///
@@ -34,13 +34,14 @@ pub fn decode(body: &[u8]) -> Result<Value, String> {
     let envelope = body.strip_prefix(MAGIC).ok_or(
         "provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]",
     )?;
-    let mut decoder = Decoder { fields_left: FIELDS_MAX };
-    let envelope = decoder.message(&[Wire::Bytes(envelope)])?;
-    let type_meta = decoder.message(envelope.all(1))?;
-    let (api_version, kind) = (text(type_meta.all(1))?, text(type_meta.all(2))?);
+    let mut decoder = Decoder { fields_left: MAX_FIELDS };
+    let envelope = decoder.parse_message(&[WireValue::Bytes(envelope)])?;
+    let type_meta = decoder.parse_message(envelope.occurrences(1))?;
+    let (api_version, kind) =
+        (decode_string(type_meta.occurrences(1))?, decode_string(type_meta.occurrences(2))?);
     let unknown = || format!("no kind {kind:?} is registered for version {api_version:?}");
     let shape = schema::built_in_type(&api_version, &kind).ok_or_else(unknown)?;
-    let mut object = decoder.value(shape, envelope.all(2), 0)?;
+    let mut object = decoder.decode_value(shape, envelope.occurrences(2), 0)?;
     Schema::built_in(&api_version, &kind).ok_or_else(unknown)?.normalize(&mut object);
     if let Value::Object(map) = &mut object {
         map.extend([("apiVersion".into(), api_version.into()), ("kind".into(), kind.into())]);
@@ -50,17 +51,17 @@ pub fn decode(body: &[u8]) -> Result<Value, String> {
 
 /// One occurrence of a field.
 #[derive(Clone, Copy)]
-enum Wire<'a> {
+enum WireValue<'a> {
     Varint(u64),
     Fixed(&'a [u8]),
     Bytes(&'a [u8]),
 }
 
 /// The occurrences of a message's fields, by number.
-struct Message<'a>(BTreeMap<u64, Vec<Wire<'a>>>);
+struct ProtoMessage<'a>(BTreeMap<u64, Vec<WireValue<'a>>>);
 
-impl<'a> Message<'a> {
-    fn all(&self, number: u64) -> &[Wire<'a>] {
+impl<'a> ProtoMessage<'a> {
+    fn occurrences(&self, number: u64) -> &[WireValue<'a>] {
         self.0.get(&number).map_or(&[], Vec::as_slice)
     }
 }
@@ -76,135 +77,161 @@ impl Decoder {
     }
 
     /// Splits a message into fields. Several occurrences of a message merge.
-    fn message<'a>(&mut self, parts: &[Wire<'a>]) -> Result<Message<'a>, String> {
+    fn parse_message<'a>(&mut self, parts: &[WireValue<'a>]) -> Result<ProtoMessage<'a>, String> {
         let mut fields: BTreeMap<u64, Vec<_>> = BTreeMap::new();
         for part in parts {
-            let mut rest = bytes(&[*part])?;
+            let mut rest = decode_bytes(&[*part])?;
             while !rest.is_empty() {
                 self.count_field()?;
-                let tag = varint(&mut rest)?;
+                let tag = read_varint(&mut rest)?;
                 let wire = match tag & 7 {
                     _ if tag >> 3 == 0 => return Err("proto: illegal tag 0".to_owned()),
-                    0 => Wire::Varint(varint(&mut rest)?),
-                    1 => Wire::Fixed(take(&mut rest, 8)?),
-                    2 => Wire::Bytes(varint(&mut rest).and_then(|size| take(&mut rest, size))?),
-                    5 => Wire::Fixed(take(&mut rest, 4)?),
+                    0 => WireValue::Varint(read_varint(&mut rest)?),
+                    1 => WireValue::Fixed(take(&mut rest, 8)?),
+                    2 => WireValue::Bytes(
+                        read_varint(&mut rest).and_then(|size| take(&mut rest, size))?,
+                    ),
+                    5 => WireValue::Fixed(take(&mut rest, 4)?),
                     other => return Err(format!("proto: illegal wireType {other}")),
                 };
                 fields.entry(tag >> 3).or_default().push(wire);
             }
         }
-        Ok(Message(fields))
+        Ok(ProtoMessage(fields))
     }
 
-    fn value(&mut self, shape: &Type, wires: &[Wire<'_>], depth: usize) -> Result<Value, String> {
-        if depth > DEPTH_MAX {
+    fn decode_value(
+        &mut self,
+        shape: &BuiltinType,
+        wires: &[WireValue<'_>],
+        depth: usize,
+    ) -> Result<Value, String> {
+        if depth > MAX_DEPTH {
             return Err("proto: exceeded max depth".to_owned());
         }
         Ok(match shape {
-            Type::Text => text(wires)?.into(),
-            Type::Bool => (integer(wires)? != 0).into(),
-            Type::Int32 => (integer(wires)? << 32 >> 32).into(),
-            Type::Int64 => integer(wires)?.into(),
-            Type::Number => match wires.last() {
-                Some(Wire::Fixed(bits)) => float(bits)?,
+            BuiltinType::Text => decode_string(wires)?.into(),
+            BuiltinType::Bool => (decode_integer(wires)? != 0).into(),
+            BuiltinType::Int32 => (decode_integer(wires)? << 32 >> 32).into(),
+            BuiltinType::Int64 => decode_integer(wires)?.into(),
+            BuiltinType::Number => match wires.last() {
+                Some(WireValue::Fixed(bits)) => decode_float(bits)?,
                 _ => return Err(wrong_type()),
             },
-            Type::Bytes => STANDARD.encode(bytes(wires)?).into(),
-            Type::Time(name) => timestamp(&self.message(wires)?, *name != "Time")?,
-            Type::Quantity => match text(self.message(wires)?.all(1))? {
-                own if own.is_empty() => "0".into(),
-                own => own.into(),
+            BuiltinType::Bytes => STANDARD.encode(decode_bytes(wires)?).into(),
+            BuiltinType::Time(name) => {
+                decode_timestamp(&self.parse_message(wires)?, *name != "Time")?
+            }
+            BuiltinType::Quantity => {
+                match decode_string(self.parse_message(wires)?.occurrences(1))? {
+                    quantity if quantity.is_empty() => "0".into(),
+                    quantity => quantity.into(),
+                }
+            }
+            BuiltinType::IntOrText => match self.parse_message(wires)? {
+                message if decode_integer(message.occurrences(1))? == 0 => {
+                    self.decode_value(&BuiltinType::Int32, message.occurrences(2), depth)?
+                }
+                message => decode_string(message.occurrences(3))?.into(),
             },
-            Type::IntOrText => match self.message(wires)? {
-                own if integer(own.all(1))? == 0 => self.value(&Type::Int32, own.all(2), depth)?,
-                own => text(own.all(3))?.into(),
-            },
-            Type::Any => match bytes(self.message(wires)?.all(1))? {
+            BuiltinType::Any => match decode_bytes(self.parse_message(wires)?.occurrences(1))? {
                 [] => Value::Null,
                 raw => serde_json::from_slice(raw).map_err(|error| error.to_string())?,
             },
-            Type::List(item) => self.list(item, wires, depth + 1)?.into(),
-            Type::Map(value) => self.map(value, wires, depth + 1)?.into(),
-            Type::Struct(_) => match shape.as_struct() {
-                Some(own) => self.fields(own, wires, depth + 1)?.into(),
+            BuiltinType::List(item) => self.decode_list(item, wires, depth + 1)?.into(),
+            BuiltinType::Map(value) => self.decode_map(value, wires, depth + 1)?.into(),
+            BuiltinType::Struct(_) => match shape.as_struct() {
+                Some(definition) => self.decode_struct(definition, wires, depth + 1)?.into(),
                 None => Value::Null,
             },
-            Type::Either(one, other) => {
-                let own = self.message(wires)?;
-                let (first, second) = if matches!(**other, Type::Bool) { (2, 1) } else { (1, 2) };
-                let (shape, number) =
-                    if own.all(first).is_empty() { (other, second) } else { (one, first) };
-                self.value(shape, own.all(number), depth + 1)?
+            BuiltinType::Either(left, right) => {
+                let message = self.parse_message(wires)?;
+                let (first, second) =
+                    if matches!(**right, BuiltinType::Bool) { (2, 1) } else { (1, 2) };
+                let (shape, number) = if message.occurrences(first).is_empty() {
+                    (right, second)
+                } else {
+                    (left, first)
+                };
+                self.decode_value(shape, message.occurrences(number), depth + 1)?
             }
         })
     }
 
-    fn list(
+    fn decode_list(
         &mut self,
-        item: &Type,
-        wires: &[Wire<'_>],
+        item: &BuiltinType,
+        wires: &[WireValue<'_>],
         depth: usize,
     ) -> Result<Vec<Value>, String> {
         let mut items = Vec::new();
         for &wire in wires {
-            if let (Type::Int32 | Type::Int64 | Type::Bool, Wire::Bytes(mut packed)) = (item, wire)
+            if let (
+                BuiltinType::Int32 | BuiltinType::Int64 | BuiltinType::Bool,
+                WireValue::Bytes(mut packed),
+            ) = (item, wire)
             {
                 while !packed.is_empty() {
                     self.count_field()?;
-                    items.push(self.value(item, &[Wire::Varint(varint(&mut packed)?)], depth)?);
+                    items.push(self.decode_value(
+                        item,
+                        &[WireValue::Varint(read_varint(&mut packed)?)],
+                        depth,
+                    )?);
                 }
             } else {
-                items.push(self.value(item, &[wire], depth)?);
+                items.push(self.decode_value(item, &[wire], depth)?);
             }
         }
         Ok(items)
     }
 
-    fn map(
+    fn decode_map(
         &mut self,
-        of: &Type,
-        wires: &[Wire<'_>],
+        value_type: &BuiltinType,
+        wires: &[WireValue<'_>],
         depth: usize,
     ) -> Result<Map<String, Value>, String> {
         let mut map = Map::new();
         for &wire in wires {
-            let entry = self.message(&[wire])?;
+            let entry = self.parse_message(&[wire])?;
             // A map's value cannot be repeated, so a list is wrapped in a message.
-            let value = if matches!(of, Type::List(_)) {
-                let wrapper = self.message(entry.all(2))?;
-                self.value(of, wrapper.all(1), depth)?
+            let value = if matches!(value_type, BuiltinType::List(_)) {
+                let wrapper = self.parse_message(entry.occurrences(2))?;
+                self.decode_value(value_type, wrapper.occurrences(1), depth)?
             } else {
-                self.value(of, entry.all(2), depth)?
+                self.decode_value(value_type, entry.occurrences(2), depth)?
             };
-            map.insert(text(entry.all(1))?, value);
+            map.insert(decode_string(entry.occurrences(1))?, value);
         }
         Ok(map)
     }
 
-    fn fields(
+    fn decode_struct(
         &mut self,
-        of: &Struct,
-        wires: &[Wire<'_>],
+        definition: &Struct,
+        wires: &[WireValue<'_>],
         depth: usize,
     ) -> Result<Map<String, Value>, String> {
-        // This message and those inlined in it, by the numbers that lead to them.
-        let mut messages = BTreeMap::from([(&[][..], self.message(wires)?)]);
+        // This message and its inlined messages, keyed by field number path.
+        let mut messages = BTreeMap::from([(&[][..], self.parse_message(wires)?)]);
         let mut map = Map::new();
-        for field in &of.fields {
+        for field in &definition.fields {
             let Some((number, path)) = field.numbers.split_last() else { continue };
             for (index, step) in path.iter().enumerate() {
                 if !messages.contains_key(&path[..=index]) {
-                    let inlined = self.message(messages[&path[..index]].all(*step))?;
+                    let inlined =
+                        self.parse_message(messages[&path[..index]].occurrences(*step))?;
                     messages.insert(&path[..=index], inlined);
                 }
             }
-            let wires = messages[path].all(*number);
+            let wires = messages[path].occurrences(*number);
             if !wires.is_empty() {
-                let value = self.value(&field.shape, wires, depth)?;
+                let value = self.decode_value(&field.shape, wires, depth)?;
                 // The table has no type for a struct without fields, such as a CRD's `subresources.status`.
-                let is_empty_struct =
-                    value.is_null() && matches!(field.shape, Type::Any) && field.is("pointer");
+                let is_empty_struct = value.is_null()
+                    && matches!(field.shape, BuiltinType::Any)
+                    && field.has_mark("pointer");
                 map.insert(
                     field.name.to_owned(),
                     if is_empty_struct { Map::new().into() } else { value },
@@ -226,7 +253,7 @@ fn take<'a>(rest: &mut &'a [u8], size: u64) -> Result<&'a [u8], String> {
     Ok(taken)
 }
 
-fn varint(rest: &mut &[u8]) -> Result<u64, String> {
+fn read_varint(rest: &mut &[u8]) -> Result<u64, String> {
     let mut value = 0;
     for shift in (0..64).step_by(7) {
         let byte = *rest.split_off_first().ok_or("unexpected EOF")?;
@@ -238,41 +265,43 @@ fn varint(rest: &mut &[u8]) -> Result<u64, String> {
     Err("proto: integer overflow".to_owned())
 }
 
-// Of several occurrences of a scalar the last counts; without any it has its zero value.
+// The last occurrence of a scalar wins. A missing scalar has its zero value.
 
-fn integer(wires: &[Wire<'_>]) -> Result<i64, String> {
+fn decode_integer(wires: &[WireValue<'_>]) -> Result<i64, String> {
     match wires.last() {
         None => Ok(0),
-        Some(Wire::Varint(value)) => Ok(value.cast_signed()),
+        Some(WireValue::Varint(value)) => Ok(value.cast_signed()),
         Some(_) => Err(wrong_type()),
     }
 }
 
-fn bytes<'a>(wires: &[Wire<'a>]) -> Result<&'a [u8], String> {
+fn decode_bytes<'a>(wires: &[WireValue<'a>]) -> Result<&'a [u8], String> {
     match wires.last() {
         None => Ok(&[]),
-        Some(Wire::Bytes(bytes)) => Ok(bytes),
+        Some(WireValue::Bytes(bytes)) => Ok(bytes),
         Some(_) => Err(wrong_type()),
     }
 }
 
-fn text(wires: &[Wire<'_>]) -> Result<String, String> {
-    Ok(String::from_utf8_lossy(bytes(wires)?).into_owned())
+fn decode_string(wires: &[WireValue<'_>]) -> Result<String, String> {
+    Ok(String::from_utf8_lossy(decode_bytes(wires)?).into_owned())
 }
 
 /// Go prints a whole float without a fraction.
-fn float(bits: &[u8]) -> Result<Value, String> {
+fn decode_float(bits: &[u8]) -> Result<Value, String> {
     let float = f64::from_le_bytes(bits.try_into().map_err(|_| wrong_type())?);
     Ok(float.to_string().parse::<i64>().map_or(float.into(), Value::from))
 }
 
-fn timestamp(message: &Message<'_>, is_micro: bool) -> Result<Value, String> {
-    let seconds = integer(message.all(1))?;
-    if message.0.is_empty() || seconds == *TIMES.start() {
+fn decode_timestamp(message: &ProtoMessage<'_>, is_micro: bool) -> Result<Value, String> {
+    let seconds = decode_integer(message.occurrences(1))?;
+    if message.0.is_empty() || seconds == *VALID_UNIX_SECONDS.start() {
         return Ok(Value::Null);
     }
-    let micros = u32::try_from(integer(message.all(2))? / 1000).ok().filter(|own| *own < 1_000_000);
-    if micros.is_none() || !TIMES.contains(&seconds) {
+    let micros = u32::try_from(decode_integer(message.occurrences(2))? / 1000)
+        .ok()
+        .filter(|micros| *micros < 1_000_000);
+    if micros.is_none() || !VALID_UNIX_SECONDS.contains(&seconds) {
         return Err("proto: timestamp out of range".to_owned());
     }
     Ok(time::format(seconds, micros.filter(|_| is_micro)).into())

@@ -19,9 +19,9 @@ pub fn format(unix_seconds: i64, micros: Option<u32>) -> String {
 #[must_use]
 pub fn parse(rfc3339: &str) -> Option<(i64, u32)> {
     let (date, rest) = rfc3339.split_once('T')?;
-    let [year, month, day] = numbers(date, '-', [4, 2, 2])?;
+    let [year, month, day] = parse_fixed_width_numbers(date, '-', [4, 2, 2])?;
     let (clock, rest) = rest.split_at_checked(8)?;
-    let [hour, minute, second] = numbers(clock, ':', [2, 2, 2])?;
+    let [hour, minute, second] = parse_fixed_width_numbers(clock, ':', [2, 2, 2])?;
     let (fraction, zone) = rest.split_at(rest.find(['Z', '+', '-'])?);
     let nanos = match fraction.strip_prefix(['.', ',']) {
         Some(digits) if is_digits(digits) => format!("{digits:0<9}").get(..9)?.parse().ok()?,
@@ -31,11 +31,12 @@ pub fn parse(rfc3339: &str) -> Option<(i64, u32)> {
     let offset = if zone == "Z" {
         0
     } else {
-        let [hours, minutes] = numbers(zone.strip_prefix(['+', '-'])?, ':', [2, 2])?;
+        let [hours, minutes] =
+            parse_fixed_width_numbers(zone.strip_prefix(['+', '-'])?, ':', [2, 2])?;
         let size = (hours <= 24 && minutes <= 60).then_some(hours * 3600 + minutes * 60)?;
         if zone.starts_with('-') { -size } else { size }
     };
-    let days = days_of(year, month, day)?;
+    let days = days_since_epoch(year, month, day)?;
     (hour < 24 && minute < 60 && second < 60)
         .then_some((days * DAY + hour * 3600 + minute * 60 + second - offset, nanos))
 }
@@ -53,16 +54,21 @@ pub(crate) fn is_digits(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-fn numbers<const N: usize>(text: &str, separator: char, widths: [usize; N]) -> Option<[i64; N]> {
+fn parse_fixed_width_numbers<const N: usize>(
+    text: &str,
+    separator: char,
+    widths: [usize; N],
+) -> Option<[i64; N]> {
     let (mut parts, mut numbers) = (text.split(separator), [0; N]);
     for (number, width) in numbers.iter_mut().zip(widths) {
-        *number = parts.next().filter(|own| own.len() == width && is_digits(own))?.parse().ok()?;
+        *number =
+            parts.next().filter(|part| part.len() == width && is_digits(part))?.parse().ok()?;
     }
     parts.next().is_none().then_some(numbers)
 }
 
 /// The days from 1970 to a date of a four-digit year, if the date exists.
-pub(crate) fn days_of(year: i64, month: i64, day: i64) -> Option<i64> {
+pub(crate) fn days_since_epoch(year: i64, month: i64, day: i64) -> Option<i64> {
     Some(calendar::days(year, month, day))
         .filter(|days| calendar::date(*days) == (year, month, day))
 }

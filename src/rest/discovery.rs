@@ -307,7 +307,7 @@ pub(crate) fn root_paths(env: Env<'_>) -> Response {
 
 /// `/openapi/v3` and the documents below it.
 pub(crate) fn open_api_v3(env: Env<'_>, path: &[&str]) -> Result<Response, Response> {
-    let describe = |resource: Resource| openapi::Resource {
+    let describe = |resource: Resource| openapi::OpenApiResource {
         custom_schema: matches!(resource.kind, Kind::Custom(_)).then(|| {
             let stated = resource.definition.as_ref();
             let stated = stated.and_then(|own| own.pointer("/schema/openAPIV3Schema")).cloned();

@@ -7,7 +7,7 @@
 //! Source: kubernetes/kubectl:pkg/drain/drain.go, pkg/cmd/drain/drain.go.
 
 use prova_protocol::kubectl_rules::drain::{
-    DaemonSet, Filter, Flags, POLL_SECONDS, RETRY_SECONDS, daemon_set_of,
+    DaemonSetLookup, DrainFilter, Flags, POLL_SECONDS, RETRY_SECONDS, daemon_set_of,
 };
 
 use crate::api::{Kind, Node, Object, ObjectKey, Resource as _, Str, Uid};
@@ -133,10 +133,10 @@ impl DrainCommand {
     /// Selects the pods to evict. If any pod needs a flag that is missing, none is evicted.
     fn select_pods(&mut self, items: &[Object], now: SimTime) {
         let DrainFlags { ignore_daemonsets, delete_emptydir_data, force, .. } = self.flags;
-        let mut filter = Filter::new(Flags { ignore_daemonsets, delete_emptydir_data, force });
+        let mut filter = DrainFilter::new(Flags { ignore_daemonsets, delete_emptydir_data, force });
         for pod in items {
             let json = pod.to_json();
-            if filter.removes(&json, daemon_set_of(&json).map(|_| DaemonSet::Found)) {
+            if filter.should_remove(&json, daemon_set_of(&json).map(|_| DaemonSetLookup::Found)) {
                 let (key, uid) = (pod.key(), pod.meta().uid);
                 self.pods.push(DrainingPod {
                     key,

@@ -42,34 +42,36 @@ impl WorkloadEdit {
     ) -> Result<EditOutcome, Str> {
         let mut json = workload.to_json();
         let resource = format!("{}.apps", workload.kind().plural());
-        let changed = |json: &Value, change| rollout::changed(json, &resource, &change);
+        let changed = |json: &Value, change| rollout::apply_change(json, &resource, &change);
         match self {
             WorkloadEdit::Image { container, image } => {
                 let pattern = if container.is_empty() { "*" } else { container };
-                pod_template::set_image(json.slot("spec.template.spec"), pattern, image)?;
+                pod_template::set_image(json.at_mut("spec.template.spec"), pattern, image)?;
             }
             WorkloadEdit::Undo { revision } => {
                 let revisions = rollout::revisions(&json, replica_sets.iter().map(Object::to_json));
                 let target =
                     rollout::undo_target(&json, &revisions, *revision).map_err(format_error)?;
                 if let Some(text) =
-                    rollout::skipped_undo(&json, target, *revision).map_err(format_error)?
+                    rollout::skipped_undo_message(&json, target, *revision).map_err(format_error)?
                 {
                     return Ok(EditOutcome::Skipped(text.into()));
                 }
-                let (template, annotations) = rollout::rolled_back(&json, target);
+                let (template, annotations) =
+                    rollout::rollback_template_and_annotations(&json, target);
                 json.set("spec.template", template);
                 json.set("metadata.annotations", annotations);
             }
             WorkloadEdit::Pause(true) => {
-                json = changed(&json, rollout::Change::Pause).map_err(format_error)?
+                json = changed(&json, rollout::RolloutChange::Pause).map_err(format_error)?
             }
             WorkloadEdit::Pause(false) => {
-                json = changed(&json, rollout::Change::Resume).map_err(format_error)?
+                json = changed(&json, rollout::RolloutChange::Resume).map_err(format_error)?
             }
             WorkloadEdit::Restart => {
                 let second = Time(SimTime::ZERO + Span::secs(now.as_secs())).rfc3339();
-                json = changed(&json, rollout::Change::Restart(second)).map_err(format_error)?;
+                json = changed(&json, rollout::RolloutChange::Restart(second))
+                    .map_err(format_error)?;
             }
         }
         Object::from_json(workload.kind(), json).map(EditOutcome::Write).map_err(format_error)
@@ -83,7 +85,7 @@ pub(super) fn job_from_cron_job(cron_job: &Object) -> Result<Object, Str> {
     let meta = cron_job.meta();
     let name = format!("{}-manual", meta.name);
     let mut json = json!({"metadata": {"name": name, "namespace": meta.namespace}});
-    job::fill_from(&mut json, &cron_job.to_json());
+    job::fill_from_cron_job(&mut json, &cron_job.to_json());
     Object::from_json(Kind::Job, json).map_err(format_error)
 }
 
@@ -97,8 +99,8 @@ pub(super) fn patch_error(object: &Object, patch: &Patch) -> Option<Str> {
     let Patch::Labels(changes) = patch else { return None };
     let json = object.to_json();
     changes.iter().find_map(|(key, value)| {
-        let old = labels::overwritten(json.at("metadata.labels"), key, value.as_deref())?;
-        Some(format_error(labels::refusal(key, old)))
+        let old = labels::overwritten_value(json.at("metadata.labels"), key, value.as_deref())?;
+        Some(format_error(labels::overwrite_error(key, old)))
     })
 }
 

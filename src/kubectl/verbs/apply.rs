@@ -265,7 +265,7 @@ fn upgrade_managed_fields(
     let Some(ours) = remaining.iter_mut().find(is_ours).filter(|_| !old.is_empty()) else {
         return Ok(false);
     };
-    old.iter().for_each(|entry| merge_patch::apply(ours.slot("fieldsV1"), &entry["fieldsV1"]));
+    old.iter().for_each(|entry| merge_patch::apply(ours.at_mut("fieldsV1"), &entry["fieldsV1"]));
     let patch = json!([
         {"op": "replace", "path": "/metadata/managedFields", "value": remaining},
         {"op": "replace", "path": "/metadata/resourceVersion", "value": object.at("metadata.resourceVersion")},

@@ -65,8 +65,9 @@ fn run_can_i(cx: &mut Context<'_>) -> Result {
     if args.is_on("no-headers") {
         return fail("--no-headers cannot be set without --list specified");
     }
-    let status =
-        create_review(cx, "authorization", "SelfSubjectAccessReview", spec)?.slot("status").take();
+    let status = create_review(cx, "authorization", "SelfSubjectAccessReview", spec)?
+        .at_mut("status")
+        .take();
     let parts = match status.is_true("allowed") {
         true => vec!["yes"],
         false => ["no", status.text("reason"), status.text("evaluationError")]
@@ -156,7 +157,7 @@ fn run_whoami(cx: &mut Context<'_>) -> Result {
     let (user, mut text) = (review.at("status.userInfo"), "ATTRIBUTE\tVALUE\n".to_owned());
     for (title, key) in [("Username", "username"), ("UID", "uid"), ("Groups", "groups")] {
         if user.has(key) {
-            text += &format!("{title}\t{}\n", user.shown(key));
+            text += &format!("{title}\t{}\n", user.display_at(key));
         }
     }
     for (key, values) in user["extra"].as_object().into_iter().flatten() {

@@ -3,7 +3,7 @@
 //! Source: kubernetes/kubectl:pkg/drain/drain.go.
 
 use prova_protocol::kubectl_rules::drain::{
-    DaemonSet, Filter, Flags, POLL_SECONDS, RETRY_SECONDS, daemon_set_of,
+    DaemonSetLookup, DrainFilter, Flags, POLL_SECONDS, RETRY_SECONDS, daemon_set_of,
 };
 use prova_protocol::message::{JSON, Request};
 use serde_json::{Value, json};
@@ -49,7 +49,7 @@ impl PodToEvict {
 /// The pods to evict from a node, and the filter's warnings and errors.
 struct DrainPlan {
     evictions: Vec<PodToEvict>,
-    filter: Filter,
+    filter: DrainFilter,
 }
 
 fn run(cx: &mut Context<'_>) -> Result {
@@ -112,7 +112,7 @@ fn drain(cx: &mut Context<'_>, node: &str) -> Result {
 
 fn plan_drain(cx: &mut Context<'_>, node: &str) -> Result<DrainPlan> {
     let args = cx.args;
-    let mut filter = Filter::new(Flags {
+    let mut filter = DrainFilter::new(Flags {
         ignore_daemonsets: args.is_on("ignore-daemonsets"),
         delete_emptydir_data: args.is_on("delete-emptydir-data"),
         force: args.is_on("force"),
@@ -122,7 +122,7 @@ fn plan_drain(cx: &mut Context<'_>, node: &str) -> Result<DrainPlan> {
     })?;
     let mut evictions = Vec::new();
     for pod in pods.iter() {
-        if filter.removes(pod, lookup_daemon_set(cx, pod)?) {
+        if filter.should_remove(pod, lookup_daemon_set(cx, pod)?) {
             evictions.push(PodToEvict {
                 namespace: pod.namespace().to_owned(),
                 name: pod.name().to_owned(),
@@ -135,13 +135,13 @@ fn plan_drain(cx: &mut Context<'_>, node: &str) -> Result<DrainPlan> {
     Ok(DrainPlan { evictions, filter })
 }
 
-fn lookup_daemon_set(cx: &mut Context<'_>, pod: &Value) -> Result<Option<DaemonSet>> {
+fn lookup_daemon_set(cx: &mut Context<'_>, pod: &Value) -> Result<Option<DaemonSetLookup>> {
     let Some(name) = daemon_set_of(pod) else { return Ok(None) };
     let path = resource_discovery::path("apps/v1", "daemonsets", pod.namespace(), name);
     Ok(Some(match cx.get(&path).catch_failure()? {
-        Ok(_) => DaemonSet::Found,
-        Err(error) if error.code() == 404 => DaemonSet::NotFound(error.to_string()),
-        Err(error) => DaemonSet::Unreadable(error.to_string()),
+        Ok(_) => DaemonSetLookup::Found,
+        Err(error) if error.code() == 404 => DaemonSetLookup::NotFound(error.to_string()),
+        Err(error) => DaemonSetLookup::Unreadable(error.to_string()),
     }))
 }
 

@@ -84,8 +84,9 @@ pub(super) fn overwrite_conflicts<'a>(
     map: &'a Value,
     changes: &[KeyChange<'a>],
 ) -> Vec<(&'a str, &'a str)> {
-    let conflict =
-        |(key, new): &(&'a str, Option<&str>)| Some((*key, labels::overwritten(map, key, *new)?));
+    let conflict = |(key, new): &(&'a str, Option<&str>)| {
+        Some((*key, labels::overwritten_value(map, key, *new)?))
+    };
     changes.iter().filter(|_| !args.is_on("overwrite")).filter_map(conflict).collect()
 }
 
@@ -163,7 +164,7 @@ fn run(cx: &mut Context<'_>) -> Result {
                 cx.println(format!("label {} not found.", quote(key)))?;
             }
         }
-        let conflict = |(key, old)| labels::refusal(key, old).into();
+        let conflict = |(key, old)| labels::overwrite_error(key, old).into();
         aggregate_errors(
             overwrite_conflicts(args, labels, &changes).into_iter().map(conflict).collect(),
         )?;

@@ -1,6 +1,6 @@
 //! `kubectl taint`.
 
-use prova_protocol::kubectl_rules::taints::{self, covers};
+use prova_protocol::kubectl_rules::taints::{self, matches_taint};
 use serde_json::{Value, json};
 
 use crate::context::Context;
@@ -45,7 +45,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     if cx.discovery()?.find(kind)?.kind != "Node" {
         return fail(format!("invalid resource type {kind}, only node types are supported"));
     }
-    let conflicts = removed.iter().filter(|old| added.iter().any(|new| covers(old, new)));
+    let conflicts = removed.iter().filter(|old| added.iter().any(|new| matches_taint(old, new)));
     let conflicts = join(
         conflicts.map(|taint| format!("{}={}", taint.text("key"), taint.text("effect"))),
         ", ",

@@ -81,10 +81,10 @@ pub(super) fn find_pods(
             .list("status.conditions")
             .iter()
             .find(is_ready)
-            .map(|c| c.shown("lastTransitionTime"));
+            .map(|c| c.display_at("lastTransitionTime"));
         let restarts =
             pod.list("status.containerStatuses").iter().map(|c| c.int("restartCount")).max();
-        let created = pod.shown("metadata.creationTimestamp");
+        let created = pod.display_at("metadata.creationTimestamp");
         (
             !pod.has("spec.nodeName"),
             phase.unwrap_or(0),

@@ -92,7 +92,7 @@ fn sort_by_usage(metrics: &mut [Value], resource: &str) {
             Reverse(amount),
             entry.namespace().to_owned(),
             entry.name().to_owned(),
-            entry.shown("name"),
+            entry.display_at("name"),
         )
     });
 }

@@ -10,14 +10,13 @@ use std::cmp::Ordering;
 use serde_json::Value;
 
 use crate::go_formatting;
-use parse::Step;
+use parse::JsonPathStep;
 
 /// The work that one evaluation may do, in values visited and bytes printed. Unions and recursive
 /// descents multiply, so a short template could otherwise run for ever.
-const BUDGET: usize = 16 << 20;
+const WORK_BUDGET: usize = 16 << 20;
 
-/// How deep `range` may nest.
-const RANGES_MAX: usize = 32;
+const MAX_RANGE_DEPTH: usize = 32;
 
 /// Checks the syntax of a template. kubectl reports these errors before it sends a request.
 ///
@@ -33,8 +32,8 @@ pub fn check(template: &str) -> Result<(), String> {
 /// client-go's message for bad syntax, an index out of bounds, or a missing key unless allowed.
 pub fn render(template: &str, object: &Value, allow_missing: bool) -> Result<String, String> {
     let mut text = String::new();
-    let mut walk = Walk { allow_missing, budget: BUDGET };
-    walk.print(&parse::template(template)?, object, &mut text, 0)?;
+    let mut evaluator = JsonPathEvaluator { allow_missing, budget: WORK_BUDGET };
+    evaluator.print(&parse::template(template)?, object, &mut text, 0)?;
     Ok(text)
 }
 
@@ -44,10 +43,10 @@ pub fn render(template: &str, object: &Value, allow_missing: bool) -> Result<Str
 /// client-go's message for bad syntax or an index out of bounds.
 pub fn find<'a>(path: &str, object: &'a Value) -> Result<Vec<&'a Value>, String> {
     let braced = if path.starts_with('{') { path.to_owned() } else { format!("{{{path}}}") };
-    let mut walk = Walk { allow_missing: true, budget: BUDGET };
+    let mut evaluator = JsonPathEvaluator { allow_missing: true, budget: WORK_BUDGET };
     let mut values = vec![object];
     for step in parse::template(&braced)?.first().into_iter().flatten() {
-        values = walk.select(step, &values)?;
+        values = evaluator.select(step, &values)?;
     }
     Ok(values)
 }
@@ -58,22 +57,22 @@ pub fn to_text(value: &Value) -> String {
     if value.is_string() || value.is_number() {
         go_formatting::print(value)
     } else {
-        go_formatting::json(value)
+        go_formatting::to_json(value)
     }
 }
 
-struct Walk {
+struct JsonPathEvaluator {
     allow_missing: bool,
     budget: usize,
 }
 
-fn after_keyword<'a>(action: &'a [Step], keyword: &str) -> Option<&'a [Step]> {
+fn after_keyword<'a>(action: &'a [JsonPathStep], keyword: &str) -> Option<&'a [JsonPathStep]> {
     let (first, rest) = action.split_first()?;
-    matches!(first, Step::Identifier(name) if name == keyword).then_some(rest)
+    matches!(first, JsonPathStep::Identifier(name) if name == keyword).then_some(rest)
 }
 
-impl Walk {
-    fn spend(&mut self, work: usize) -> Result<(), String> {
+impl JsonPathEvaluator {
+    fn consume_budget(&mut self, work: usize) -> Result<(), String> {
         self.budget = self.budget.saturating_sub(work);
         if self.budget == 0 {
             Err("the expression has too many results".to_owned())
@@ -84,7 +83,7 @@ impl Walk {
 
     fn print(
         &mut self,
-        mut actions: &[Vec<Step>],
+        mut actions: &[Vec<JsonPathStep>],
         current: &Value,
         text: &mut String,
         depth: usize,
@@ -97,23 +96,23 @@ impl Walk {
             let Some(path) = after_keyword(action, "range") else {
                 for (index, value) in self.evaluate(action, current)?.into_iter().enumerate() {
                     let printed = to_text(value);
-                    self.spend(printed.len() / 4 + 1)?;
+                    self.consume_budget(printed.len() / 4 + 1)?;
                     text.push_str(if index > 0 { " " } else { "" });
                     text.push_str(&printed);
                 }
                 continue;
             };
-            if depth >= RANGES_MAX {
+            if depth >= MAX_RANGE_DEPTH {
                 return Err("ranges are nested too deeply".to_owned());
             }
             let mut open = 1;
-            let end = rest.iter().position(|own| {
-                open += i64::from(after_keyword(own, "range").is_some());
-                open -= i64::from(after_keyword(own, "end").is_some());
+            let end = rest.iter().position(|action| {
+                open += i64::from(after_keyword(action, "range").is_some());
+                open -= i64::from(after_keyword(action, "end").is_some());
                 open == 0
             });
             let (body, after) = rest.split_at(end.unwrap_or(rest.len()));
-            self.spend(body.len())?;
+            self.consume_budget(body.len())?;
             for item in self.evaluate(path, current)? {
                 self.print(body, item, text, depth + 1)?;
             }
@@ -122,14 +121,18 @@ impl Walk {
         Ok(())
     }
 
-    fn evaluate<'a>(&mut self, steps: &'a [Step], on: &'a Value) -> Result<Vec<&'a Value>, String> {
-        let mut values = vec![on];
-        self.spend(1)?;
+    fn evaluate<'a>(
+        &mut self,
+        steps: &'a [JsonPathStep],
+        root: &'a Value,
+    ) -> Result<Vec<&'a Value>, String> {
+        let mut values = vec![root];
+        self.consume_budget(1)?;
         for step in steps {
-            self.spend(values.len() + 1)?;
-            values = if let Step::Text(text) = step {
+            self.consume_budget(values.len() + 1)?;
+            values = if let JsonPathStep::Text(text) = step {
                 vec![text]
-            } else if let Step::Constant(constant) = step {
+            } else if let JsonPathStep::Constant(constant) = step {
                 vec![constant; values.len()]
             } else {
                 self.select(step, &values)?
@@ -138,10 +141,14 @@ impl Walk {
         Ok(values)
     }
 
-    fn select<'a>(&mut self, step: &Step, input: &[&'a Value]) -> Result<Vec<&'a Value>, String> {
+    fn select<'a>(
+        &mut self,
+        step: &JsonPathStep,
+        input: &[&'a Value],
+    ) -> Result<Vec<&'a Value>, String> {
         let mut found = Vec::new();
-        self.spend(input.len() + 1)?;
-        if let Step::Union(paths) = step {
+        self.consume_budget(input.len() + 1)?;
+        if let JsonPathStep::Union(paths) = step {
             for path in paths {
                 let mut values = input.to_vec();
                 for step in path {
@@ -154,19 +161,21 @@ impl Walk {
         for &value in input {
             let before = found.len();
             match step {
-                Step::Text(_) | Step::Constant(_) | Step::Union(_) => {}
-                Step::Identifier(name) => return Err(format!("unrecognized identifier {name}")),
-                Step::Field(name) => found.extend(value.get(name)),
-                Step::Wildcard => found.extend(children(value)),
-                Step::Recursive => descend(value, &mut found),
-                Step::Index(index) => {
+                JsonPathStep::Text(_) | JsonPathStep::Constant(_) | JsonPathStep::Union(_) => {}
+                JsonPathStep::Identifier(name) => {
+                    return Err(format!("unrecognized identifier {name}"));
+                }
+                JsonPathStep::Field(name) => found.extend(value.get(name)),
+                JsonPathStep::Wildcard => found.extend(children(value)),
+                JsonPathStep::Recursive => collect_descendants(value, &mut found),
+                JsonPathStep::Index(index) => {
                     let end = Some(index.saturating_add(1)).filter(|end| *end != 0);
                     found.extend(slice(value, Some(*index), end, None)?);
                 }
-                Step::Slice(start, end, stride) => {
+                JsonPathStep::Slice(start, end, stride) => {
                     found.extend(slice(value, *start, *end, *stride)?)
                 }
-                Step::Filter(left, operator, right) => {
+                JsonPathStep::Filter(left, operator, right) => {
                     let not_list = || {
                         format!(
                             "{} is not array or slice and cannot be filtered",
@@ -174,15 +183,15 @@ impl Walk {
                         )
                     };
                     for item in value.as_array().ok_or_else(not_list)? {
-                        if self.passes(item, left, operator, right)? {
+                        if self.matches_filter(item, left, operator, right)? {
                             found.push(item);
                         }
                     }
                 }
             }
-            self.spend(found.len() - before)?;
+            self.consume_budget(found.len() - before)?;
         }
-        if let Step::Field(name) = step
+        if let JsonPathStep::Field(name) = step
             && found.is_empty()
             && !input.is_empty()
             && !self.allow_missing
@@ -192,16 +201,16 @@ impl Walk {
         Ok(found)
     }
 
-    fn passes(
+    fn matches_filter(
         &mut self,
         item: &Value,
-        left: &[Step],
+        left: &[JsonPathStep],
         operator: &str,
-        right: &[Step],
+        right: &[JsonPathStep],
     ) -> Result<bool, String> {
         let left = self.evaluate(left, item);
         if operator.is_empty() {
-            self.spend(left.as_ref().map_or_else(String::len, Vec::len))?;
+            self.consume_budget(left.as_ref().map_or_else(String::len, Vec::len))?;
             return Ok(left.is_ok_and(|found| !found.is_empty()));
         }
         let (left, right) = match (&left?[..], &self.evaluate(right, item)?[..]) {
@@ -223,7 +232,7 @@ impl Walk {
 }
 
 fn compare(left: &Value, right: &Value, is_equality: bool) -> Result<Ordering, &'static str> {
-    let is_scalar = |own: &Value| own.is_string() || own.is_number() || own.is_boolean();
+    let is_scalar = |value: &Value| value.is_string() || value.is_number() || value.is_boolean();
     match (left, right) {
         (Value::String(a), Value::String(b)) => Ok(a.cmp(b)),
         (Value::Bool(a), Value::Bool(b)) if is_equality => Ok(a.cmp(b)),
@@ -243,11 +252,11 @@ fn children(value: &Value) -> impl Iterator<Item = &Value> {
     entries.chain(value.as_array().into_iter().flatten())
 }
 
-/// Collects a value and all below it that have elements; in Go, a string has its bytes.
-fn descend<'a>(value: &'a Value, found: &mut Vec<&'a Value>) {
-    if children(value).next().is_some() || value.as_str().is_some_and(|own| !own.is_empty()) {
+/// Collects a value and its descendants that have elements. As in Go, a string's bytes count as elements.
+fn collect_descendants<'a>(value: &'a Value, found: &mut Vec<&'a Value>) {
+    if children(value).next().is_some() || value.as_str().is_some_and(|text| !text.is_empty()) {
         found.push(value);
-        children(value).for_each(|child| descend(child, found));
+        children(value).for_each(|child| collect_descendants(child, found));
     }
 }
 
@@ -268,13 +277,13 @@ fn slice(
     if start == end && start < i64::MAX {
         return Ok(Vec::new());
     }
-    let place = |index: i64, shown: i64| {
-        let inside = usize::try_from(index).ok().filter(|_| shown < length);
-        inside.ok_or_else(|| format!("array index out of bounds: index {shown}, length {length}"))
+    let checked = |index: i64, reported: i64| {
+        let valid = usize::try_from(index).ok().filter(|_| reported < length);
+        valid.ok_or_else(|| format!("array index out of bounds: index {reported}, length {length}"))
     };
-    let part = items.get(place(start, start)?..place(end, end.saturating_sub(1))?);
+    let part = items.get(checked(start, start)?..checked(end, end.saturating_sub(1))?);
     let part =
         part.ok_or_else(|| format!("starting index {start} is greater than ending index {end}"))?;
-    let stride = usize::try_from(stride.unwrap_or(1)).ok().filter(|own| *own > 0);
+    let stride = usize::try_from(stride.unwrap_or(1)).ok().filter(|stride| *stride > 0);
     Ok(part.iter().step_by(stride.ok_or("step must be > 0")?).collect())
 }

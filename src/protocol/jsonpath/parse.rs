@@ -5,10 +5,10 @@
 use serde_json::Value;
 
 /// How deep filters and unions may nest.
-const DEPTH_MAX: usize = 16;
+const MAX_DEPTH: usize = 16;
 
-/// One step from a list of values to the next.
-pub(super) enum Step {
+/// A path operation that maps a list of values to a new list.
+pub(super) enum JsonPathStep {
     /// Text outside braces or in quotes.
     Text(Value),
     /// A number or a Boolean.
@@ -20,117 +20,117 @@ pub(super) enum Step {
     Index(i64),
     /// Start, end and stride.
     Slice(Option<i64>, Option<i64>, Option<i64>),
-    Union(Vec<Vec<Step>>),
+    Union(Vec<Vec<JsonPathStep>>),
     /// Without an operator, it tests whether the left side exists.
-    Filter(Vec<Step>, String, Vec<Step>),
+    Filter(Vec<JsonPathStep>, String, Vec<JsonPathStep>),
 }
 
-/// The actions of a template; text between them is an action, too.
-pub(super) fn template(mut rest: &str) -> Result<Vec<Vec<Step>>, String> {
+/// Parses a template into actions. Literal text also becomes an action.
+pub(super) fn template(mut rest: &str) -> Result<Vec<Vec<JsonPathStep>>, String> {
     let mut actions = Vec::new();
     while !rest.is_empty() {
-        if let Some(inside) = rest.strip_prefix('{') {
-            rest = inside;
-            actions.push(action(&mut rest, 0)?);
+        if let Some(inner) = rest.strip_prefix('{') {
+            rest = inner;
+            actions.push(parse_action(&mut rest, 0)?);
         } else {
             let (text, after) = rest.split_at(rest.find('{').unwrap_or(rest.len()));
-            actions.push(vec![Step::Text(text.into())]);
+            actions.push(vec![JsonPathStep::Text(text.into())]);
             rest = after;
         }
     }
     Ok(actions)
 }
 
-fn nested(text: &str, depth: usize) -> Result<Vec<Step>, String> {
-    if depth >= DEPTH_MAX {
+fn parse_nested(text: &str, depth: usize) -> Result<Vec<JsonPathStep>, String> {
+    if depth >= MAX_DEPTH {
         return Err("expression is nested too deeply".to_owned());
     }
-    action(&mut format!("{text}}}").as_str(), depth + 1)
+    parse_action(&mut format!("{text}}}").as_str(), depth + 1)
 }
 
-fn action(rest: &mut &str, depth: usize) -> Result<Vec<Step>, String> {
+fn parse_action(rest: &mut &str, depth: usize) -> Result<Vec<JsonPathStep>, String> {
     let mut steps = Vec::new();
     loop {
         let before = *rest;
-        let letter = before.chars().next().filter(|own| !"\r\n".contains(*own));
-        let letter = letter.ok_or("unclosed action")?;
-        *rest = &before[letter.len_utf8()..];
-        match letter {
+        let ch = before.chars().next().filter(|ch| !"\r\n".contains(*ch));
+        let ch = ch.ok_or("unclosed action")?;
+        *rest = &before[ch.len_utf8()..];
+        match ch {
             '}' => return Ok(steps),
             ' ' | '@' | '$' => {}
-            '[' if rest.starts_with("?(") => steps.push(filter(rest, depth)?),
+            '[' if rest.starts_with("?(") => steps.push(parse_filter(rest, depth)?),
             '[' => {
-                let (inside, after) = rest.split_once(']').ok_or("unterminated array")?;
-                steps.extend(subscript(inside, depth)?);
+                let (inner, after) = rest.split_once(']').ok_or("unterminated array")?;
+                steps.extend(parse_subscript(inner, depth)?);
                 *rest = after;
             }
             '.' if rest.starts_with('.') => {
-                if matches!(steps.last(), Some(Step::Recursive)) {
+                if matches!(steps.last(), Some(JsonPathStep::Recursive)) {
                     return Err("invalid multiple recursive descent".to_owned());
                 }
-                steps.push(Step::Recursive);
+                steps.push(JsonPathStep::Recursive);
                 *rest = &rest[1..];
-                if rest.starts_with(is_word) {
-                    steps.push(field(rest));
+                if rest.starts_with(is_word_char) {
+                    steps.push(parse_field(rest));
                 }
             }
-            '.' => steps.push(field(rest)),
-            '"' | '\'' => steps.push(Step::Text(quoted(rest, letter)?.into())),
+            '.' => steps.push(parse_field(rest)),
+            '"' | '\'' => steps.push(JsonPathStep::Text(parse_quoted(rest, ch)?.into())),
             '+' | '-' | '0'..='9' => {
-                let digits = take(rest, |own| own != '.' && !own.is_ascii_digit());
-                let text = format!("{letter}{digits}");
+                let digits = take_until(rest, |ch| ch != '.' && !ch.is_ascii_digit());
+                let text = format!("{ch}{digits}");
                 let number = text.parse::<i64>().map(Value::from);
                 let number = number.or_else(|_| text.parse::<f64>().map(Value::from));
-                steps.push(Step::Constant(
+                steps.push(JsonPathStep::Constant(
                     number.map_err(|_| format!("cannot parse number {text}"))?,
                 ));
             }
-            _ if is_word(letter) => {
-                let word = format!("{letter}{}", take(rest, is_terminator));
-                let constant = word.parse::<bool>().map(|own| Step::Constant(own.into()));
-                steps.push(constant.unwrap_or(Step::Identifier(word)));
+            _ if is_word_char(ch) => {
+                let word = format!("{ch}{}", take_until(rest, is_terminator));
+                let constant = word.parse::<bool>().map(|flag| JsonPathStep::Constant(flag.into()));
+                steps.push(constant.unwrap_or(JsonPathStep::Identifier(word)));
             }
             _ => {
-                let code = u32::from(letter);
-                return Err(format!("unrecognized character in action: U+{code:04X} '{letter}'"));
+                let code = u32::from(ch);
+                return Err(format!("unrecognized character in action: U+{code:04X} '{ch}'"));
             }
         }
     }
 }
 
-fn is_word(letter: char) -> bool {
-    letter == '_' || letter.is_alphanumeric()
+fn is_word_char(ch: char) -> bool {
+    ch == '_' || ch.is_alphanumeric()
 }
 
-fn is_terminator(letter: char) -> bool {
-    " \t\r\n.,[]$@{}".contains(letter)
+fn is_terminator(ch: char) -> bool {
+    " \t\r\n.,[]$@{}".contains(ch)
 }
 
-fn take<'a>(rest: &mut &'a str, is_end: impl FnMut(char) -> bool) -> &'a str {
+fn take_until<'a>(rest: &mut &'a str, is_end: impl FnMut(char) -> bool) -> &'a str {
     let (taken, after) = rest.split_at(rest.find(is_end).unwrap_or(rest.len()));
     *rest = after;
     taken
 }
 
-/// Takes the text up to an end that no backslash escapes.
+/// Consumes text up to the first unescaped terminator.
 fn take_escaped<'a>(rest: &mut &'a str, is_end: impl Fn(char) -> bool) -> &'a str {
     let mut is_escaped = false;
-    take(rest, |letter| {
-        let ends = !is_escaped && is_end(letter);
-        is_escaped = !is_escaped && letter == '\\';
+    take_until(rest, |ch| {
+        let ends = !is_escaped && is_end(ch);
+        is_escaped = !is_escaped && ch == '\\';
         ends
     })
 }
 
-fn field(rest: &mut &str) -> Step {
+fn parse_field(rest: &mut &str) -> JsonPathStep {
     match take_escaped(rest, is_terminator) {
-        "*" => Step::Wildcard,
-        name => Step::Field(name.replace('\\', "")),
+        "*" => JsonPathStep::Wildcard,
+        name => JsonPathStep::Field(name.replace('\\', "")),
     }
 }
 
-fn quoted(rest: &mut &str, quote: char) -> Result<String, String> {
-    let raw = take_escaped(rest, |letter| letter == quote || letter == '\n');
+fn parse_quoted(rest: &mut &str, quote: char) -> Result<String, String> {
+    let raw = take_escaped(rest, |ch| ch == quote || ch == '\n');
     *rest = rest.strip_prefix(quote).ok_or("unterminated quoted string")?;
     unescape(raw).ok_or_else(|| format!("unquote string {quote}{raw}{quote} error invalid syntax"))
 }
@@ -156,40 +156,44 @@ fn unescape(mut rest: &str) -> Option<String> {
     Some(text + rest)
 }
 
-fn subscript(inside: &str, depth: usize) -> Result<Vec<Step>, String> {
-    if inside.contains(',') {
-        let parts = inside.split(',').map(|part| subscript(part.trim_matches(' '), depth));
-        return Ok(vec![Step::Union(parts.collect::<Result<_, _>>()?)]);
+fn parse_subscript(inner: &str, depth: usize) -> Result<Vec<JsonPathStep>, String> {
+    if inner.contains(',') {
+        let parts = inner.split(',').map(|part| parse_subscript(part.trim_matches(' '), depth));
+        return Ok(vec![JsonPathStep::Union(parts.collect::<Result<_, _>>()?)]);
     }
-    if let Some(key) = inside.strip_prefix('\'').and_then(|own| own.strip_suffix('\'')) {
-        return nested(&format!(".{key}"), depth);
+    if let Some(key) = inner.strip_prefix('\'').and_then(|key| key.strip_suffix('\'')) {
+        return parse_nested(&format!(".{key}"), depth);
     }
     let bound = |part: &str| if part.is_empty() { Some(None) } else { part.parse().ok().map(Some) };
     let bounds: Option<Vec<_>> =
-        if inside == "*" { Some(vec![None, None]) } else { inside.split(':').map(bound).collect() };
+        if inner == "*" { Some(vec![None, None]) } else { inner.split(':').map(bound).collect() };
     Ok(vec![match bounds.as_deref() {
-        Some(&[index]) => Step::Index(index.unwrap_or(0)),
-        Some(&[start, end]) => Step::Slice(start, end, None),
-        Some(&[start, end, stride]) => Step::Slice(start, end, stride),
-        _ => return Err(format!("invalid array index {inside}")),
+        Some(&[index]) => JsonPathStep::Index(index.unwrap_or(0)),
+        Some(&[start, end]) => JsonPathStep::Slice(start, end, None),
+        Some(&[start, end, stride]) => JsonPathStep::Slice(start, end, stride),
+        _ => return Err(format!("invalid array index {inner}")),
     }])
 }
 
-fn filter(rest: &mut &str, depth: usize) -> Result<Step, String> {
+fn parse_filter(rest: &mut &str, depth: usize) -> Result<JsonPathStep, String> {
     *rest = &rest[2..];
     let (mut quote, mut previous) = (None, ' ');
-    let mut inside = take(rest, |letter| {
+    let mut inner = take_until(rest, |ch| {
         match quote {
-            None if "\"'".contains(letter) => quote = Some(letter),
-            Some(open) if open == letter && previous != '\\' => quote = None,
+            None if "\"'".contains(ch) => quote = Some(ch),
+            Some(open) if open == ch && previous != '\\' => quote = None,
             _ => {}
         }
-        previous = letter;
-        letter == ')' && quote.is_none()
+        previous = ch;
+        ch == ')' && quote.is_none()
     });
     let after = rest.strip_prefix(')').ok_or("unterminated filter")?;
     *rest = after.strip_prefix(']').ok_or("unclosed array expect ]")?;
-    let left = take(&mut inside, |own| "!<>=".contains(own));
-    let operator = take(&mut inside, |own| !"!<>=".contains(own));
-    Ok(Step::Filter(nested(left, depth)?, operator.to_owned(), nested(inside, depth)?))
+    let left = take_until(&mut inner, |ch| "!<>=".contains(ch));
+    let operator = take_until(&mut inner, |ch| !"!<>=".contains(ch));
+    Ok(JsonPathStep::Filter(
+        parse_nested(left, depth)?,
+        operator.to_owned(),
+        parse_nested(inner, depth)?,
+    ))
 }

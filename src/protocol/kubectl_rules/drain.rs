@@ -1,4 +1,4 @@
-//! Which pods `kubectl drain` removes, which it leaves, and which stop it.
+//! The pod filters of `kubectl drain`.
 //!
 //! Source: kubernetes/kubectl:pkg/drain/filters.go `makeFilters`, pkg/drain/drain.go.
 
@@ -7,15 +7,15 @@ use serde_json::Value;
 use super::{controller, is_finished};
 use crate::json_field_access::Json;
 
-/// The wait before an eviction that was refused with 429 is tried again.
+/// The delay before retrying an eviction that returned 429.
 ///
 /// Source: pkg/cmd/drain/drain.go `EvictErrorRetryDelay`.
 pub const RETRY_SECONDS: u32 = 5;
 
-/// The wait between two checks whether an evicted pod is gone.
+/// The interval for polling whether an evicted pod is deleted.
 pub const POLL_SECONDS: u32 = 1;
 
-/// The flags that let pods go which would otherwise stop the drain.
+/// Flags that override the checks which block a drain.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Flags {
     /// `--ignore-daemonsets`
@@ -28,12 +28,11 @@ pub struct Flags {
 
 /// The result of reading the DaemonSet that [`daemon_set_of`] names.
 #[derive(Clone, Debug)]
-pub enum DaemonSet {
-    /// It exists.
+pub enum DaemonSetLookup {
     Found,
-    /// It does not exist; the error's text.
+    /// The DaemonSet does not exist. Holds the error message.
     NotFound(String),
-    /// It could not be read; the error's text.
+    /// The request failed. Holds the error message.
     Unreadable(String),
 }
 
@@ -44,14 +43,14 @@ pub fn daemon_set_of(pod: &Value) -> Option<&str> {
     owner.map(|owner| owner.text("name"))
 }
 
-/// Messages, each with the pods that it is about, in the order in which they first occurred.
+/// Pod names grouped by message, in order of first occurrence.
 #[derive(Clone, Debug, Default)]
-struct Messages(Vec<(String, Vec<String>)>);
+struct PodsByMessage(Vec<(String, Vec<String>)>);
 
-impl Messages {
+impl PodsByMessage {
     fn add(&mut self, message: &str, pod: &Value) {
         let pod = format!("{}/{}", pod.namespace(), pod.name());
-        match self.0.iter_mut().find(|(known, _)| known == message) {
+        match self.0.iter_mut().find(|(existing, _)| existing == message) {
             Some((_, pods)) => pods.push(pod),
             None => self.0.push((message.to_owned(), vec![pod])),
         }
@@ -62,37 +61,36 @@ impl Messages {
     }
 }
 
-/// Filters the pods of one node, and collects what is to be said about them.
+/// Filters the pods of one node and collects warnings and errors.
 #[derive(Clone, Debug, Default)]
-pub struct Filter {
+pub struct DrainFilter {
     flags: Flags,
-    warnings: Messages,
-    errors: Messages,
+    warnings: PodsByMessage,
+    errors: PodsByMessage,
 }
 
-impl Filter {
-    /// A filter that has seen no pod.
+impl DrainFilter {
     #[must_use]
-    pub fn new(flags: Flags) -> Filter {
-        Filter { flags, ..Filter::default() }
+    pub fn new(flags: Flags) -> DrainFilter {
+        DrainFilter { flags, ..DrainFilter::default() }
     }
 
-    /// Whether the pod is to be removed. `daemon_set` is given for a pod that has one.
-    pub fn removes(&mut self, pod: &Value, daemon_set: Option<DaemonSet>) -> bool {
+    /// Whether to remove the pod. `daemon_set` is set for pods controlled by a DaemonSet.
+    pub fn should_remove(&mut self, pod: &Value, daemon_set: Option<DaemonSetLookup>) -> bool {
         const UNMANAGED: &str =
             "cannot delete Pods that declare no controller (use --force to override)";
         let flags = self.flags;
         let is_local = pod.list("spec.volumes").iter().any(|volume| volume.has("emptyDir"));
         let error = match daemon_set {
-            Some(DaemonSet::Found) if flags.ignore_daemonsets => {
+            Some(DaemonSetLookup::Found) if flags.ignore_daemonsets => {
                 self.warnings.add("ignoring DaemonSet-managed Pods", pod);
                 return false;
             }
-            Some(DaemonSet::Found) => {
+            Some(DaemonSetLookup::Found) => {
                 "DaemonSet-managed Pods (use --ignore-daemonsets to ignore)".to_owned()
             }
-            Some(DaemonSet::Unreadable(error)) => error,
-            Some(DaemonSet::NotFound(error)) if !flags.force => error,
+            Some(DaemonSetLookup::Unreadable(error)) => error,
+            Some(DaemonSetLookup::NotFound(error)) if !flags.force => error,
             _ if pod.annotation("kubernetes.io/config.mirror").is_some() => return false,
             _ if is_finished(pod) => return true,
             _ if is_local && !flags.delete_emptydir_data => {
@@ -103,13 +101,13 @@ impl Filter {
                 self.warnings.add("deleting Pods that declare no controller", pod);
                 return true;
             }
-            Some(DaemonSet::NotFound(_)) | None => UNMANAGED.to_owned(),
+            Some(DaemonSetLookup::NotFound(_)) | None => UNMANAGED.to_owned(),
         };
         self.errors.add(&error, pod);
         false
     }
 
-    /// Why no pod at all is removed; empty if the drain can go on.
+    /// The errors that block the drain, if any.
     #[must_use]
     pub fn errors(&self) -> Vec<String> {
         self.errors.lines().map(|line| format!("cannot delete {line}")).collect()

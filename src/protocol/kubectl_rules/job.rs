@@ -1,4 +1,4 @@
-//! The Job that `kubectl create job --from` makes of a CronJob.
+//! Builds a Job from a CronJob for `kubectl create job --from`.
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/create/create_job.go `createJobFromCronJob`.
 
@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 
 use crate::json_field_access::Json;
 
-/// Gives `job`, which has its name, the template of `cron_job` and that CronJob as its owner.
-pub fn fill_from(job: &mut Value, cron_job: &Value) {
+/// Copies the template of `cron_job` into `job` and sets the owner reference.
+pub fn fill_from_cron_job(job: &mut Value, cron_job: &Value) {
     let template = cron_job.at("spec.jobTemplate");
     job.insert("metadata.annotations", "cronjob.kubernetes.io/instantiate", "manual");
     for (key, value) in template.pairs("metadata.annotations") {

@@ -1,17 +1,16 @@
-//! What `kubectl label` and `kubectl annotate` refuse without `--overwrite`.
+//! The `--overwrite` check of `kubectl label` and `kubectl annotate`.
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/label/label.go `validateNoOverwrites`.
 
 use serde_json::Value;
 
-/// The present value of `key` in `map`, if `new` would replace it with another.
+/// The current value of `key`, if `new` would change it.
 #[must_use]
-pub fn overwritten<'a>(map: &'a Value, key: &str, new: Option<&str>) -> Option<&'a str> {
+pub fn overwritten_value<'a>(map: &'a Value, key: &str, new: Option<&str>) -> Option<&'a str> {
     map[key].as_str().filter(|old| new.is_some_and(|new| new != *old))
 }
 
-/// The refusal to replace the label `key`, whose value is `old`.
 #[must_use]
-pub fn refusal(key: &str, old: &str) -> String {
+pub fn overwrite_error(key: &str, old: &str) -> String {
     format!("'{key}' already has a value ({old}), and --overwrite is false")
 }

@@ -1,7 +1,7 @@
-//! What kubectl's verbs change and refuse, as functions of the objects that they have read.
+//! The mutations and checks of kubectl commands, as pure functions of API objects.
 //!
-//! The built-in kubectl and the steps of a scenario (`drain`, `rollback`, `taint` and so on) both decide
-//! here. They differ only in how their requests travel: as HTTP, or as messages of the simulation.
+//! Shared by the built-in kubectl, which sends HTTP requests, and by scenario steps (`drain`, `rollback`,
+//! `taint` and so on), which send simulation messages.
 //!
 //! | File | Verbs |
 //! |---|---|

@@ -9,8 +9,8 @@ use crate::json_field_access::Json;
 
 /// Calls `change` for the containers whose name matches a pattern with `*`. Returns whether any did.
 ///
-/// Errors: the first of `change`.
-pub fn for_containers<E>(
+/// Errors: the first error from `change`.
+pub fn update_matching_containers<E>(
     spec: &mut Value,
     pattern: &str,
     mut change: impl FnMut(&mut Value) -> Result<(), E>,
@@ -38,12 +38,12 @@ pub fn for_containers<E>(
 
 /// Sets the image of the containers of a pod spec that match `pattern`.
 ///
-/// Errors: none matches.
+/// Errors: no container matches.
 pub fn set_image(spec: &mut Value, pattern: &str, image: &str) -> Result<(), String> {
-    let is_found = for_containers::<String>(spec, pattern, |container| {
+    let is_found = update_matching_containers::<String>(spec, pattern, |container| {
         container.set("image", image);
         Ok(())
     })?;
-    let refusal = || format!("error: unable to find container named {}", quote(pattern));
-    is_found.then_some(()).ok_or_else(refusal)
+    let error = || format!("error: unable to find container named {}", quote(pattern));
+    is_found.then_some(()).ok_or_else(error)
 }

@@ -1,4 +1,4 @@
-//! What `kubectl rollout restart`, `pause`, `resume` and `undo` change, and in which states they refuse.
+//! The mutations and preconditions of `kubectl rollout restart`, `pause`, `resume` and `undo`.
 //!
 //! Source: kubernetes/kubectl:pkg/polymorphichelpers/{rollback,objectpauser,objectresumer,
 //! objectrestarter}.go; the messages are those of kubectl 1.34.3.
@@ -14,8 +14,8 @@ use crate::json_field_access::Json;
 /// The annotation that numbers a Deployment's ReplicaSets.
 pub const REVISION: &str = "deployment.kubernetes.io/revision";
 
-/// The annotations of a Deployment that a rollback leaves as they are.
-const KEPT: [&str; 6] = [
+/// Deployment annotations that a rollback does not change.
+const PRESERVED_ANNOTATIONS: [&str; 6] = [
     LAST_APPLIED,
     REVISION,
     "deployment.kubernetes.io/revision-history",
@@ -26,7 +26,7 @@ const KEPT: [&str; 6] = [
 
 /// A change of a workload that needs no other object.
 #[derive(Clone, Debug)]
-pub enum Change {
+pub enum RolloutChange {
     /// `rollout restart` at this time, in RFC 3339 and whole seconds.
     Restart(String),
     /// `rollout pause`
@@ -37,28 +37,37 @@ pub enum Change {
 
 /// The workload after a change. `resource` is its plural with the group, as in `deployments.apps`.
 ///
-/// Errors: its kind or its state does not allow the change.
-pub fn changed(workload: &Value, resource: &str, change: &Change) -> Result<Value, String> {
+/// Errors: the workload's kind or state does not allow the change.
+pub fn apply_change(
+    workload: &Value,
+    resource: &str,
+    change: &RolloutChange,
+) -> Result<Value, String> {
     let (mut new, kind) = (workload.clone(), workload.text("kind"));
     let is_paused = workload.is_true("spec.paused");
-    let refuse = |why: &str| Err(format!("error: {resource} {} {why}", quote(workload.name())));
+    let refuse =
+        |reason: &str| Err(format!("error: {resource} {} {reason}", quote(workload.name())));
     match change {
-        Change::Restart(_) if !matches!(kind, "Deployment" | "DaemonSet" | "StatefulSet") => {
+        RolloutChange::Restart(_)
+            if !matches!(kind, "Deployment" | "DaemonSet" | "StatefulSet") =>
+        {
             return refuse("restarting is not supported");
         }
-        Change::Restart(_) if is_paused => {
+        RolloutChange::Restart(_) if is_paused => {
             return refuse("can't restart paused deployment (run rollout resume first)");
         }
-        Change::Restart(now) => {
+        RolloutChange::Restart(now) => {
             let annotations = "spec.template.metadata.annotations";
             new.insert(annotations, "kubectl.kubernetes.io/restartedAt", now.as_str());
         }
-        Change::Pause if kind != "Deployment" => return refuse("pausing is not supported"),
-        Change::Pause if is_paused => return refuse("is already paused"),
-        Change::Pause => new.set("spec.paused", true),
-        Change::Resume if kind != "Deployment" => return refuse("resuming is not supported"),
-        Change::Resume if !is_paused => return refuse("is not paused"),
-        Change::Resume => drop(new.remove("spec", "paused")),
+        RolloutChange::Pause if kind != "Deployment" => return refuse("pausing is not supported"),
+        RolloutChange::Pause if is_paused => return refuse("is already paused"),
+        RolloutChange::Pause => new.set("spec.paused", true),
+        RolloutChange::Resume if kind != "Deployment" => {
+            return refuse("resuming is not supported");
+        }
+        RolloutChange::Resume if !is_paused => return refuse("is not paused"),
+        RolloutChange::Resume => drop(new.remove("spec", "paused")),
     }
     if new == *workload {
         return Err(format!(
@@ -70,14 +79,17 @@ pub fn changed(workload: &Value, resource: &str, change: &Change) -> Result<Valu
     Ok(new)
 }
 
-/// The ReplicaSets or ControllerRevisions among `found` that belong to a workload, by revision.
-pub fn revisions(workload: &Value, found: impl IntoIterator<Item = Value>) -> BTreeMap<i64, Value> {
+/// The ReplicaSets or ControllerRevisions controlled by a workload, keyed by revision.
+pub fn revisions(
+    workload: &Value,
+    candidates: impl IntoIterator<Item = Value>,
+) -> BTreeMap<i64, Value> {
     let number = |revision: &Value| {
         let annotated = revision.annotation(REVISION).and_then(|text| text.parse().ok());
         annotated.unwrap_or(revision.int("revision"))
     };
-    let own = found.into_iter().filter(|revision| is_controlled_by(revision, workload));
-    own.map(|revision| (number(&revision), revision)).collect()
+    let owned = candidates.into_iter().filter(|revision| is_controlled_by(revision, workload));
+    owned.map(|revision| (number(&revision), revision)).collect()
 }
 
 /// The pod template of a ReplicaSet or ControllerRevision.
@@ -92,26 +104,29 @@ pub fn template_of(revision: &Value) -> Value {
 /// Whether two pod templates are equal apart from the label `pod-template-hash`.
 #[must_use]
 pub fn same_template(a: &Value, b: &Value) -> bool {
-    let plain = |template: &Value| {
+    let normalize = |template: &Value| {
         let mut template = template.clone();
         template.remove("metadata.labels", "pod-template-hash");
         template.remove("metadata", "creationTimestamp");
         template
     };
-    plain(a) == plain(b)
+    normalize(a) == normalize(b)
 }
 
 /// The revision that an undo returns to; 0 means the one before the newest.
 ///
-/// Errors: there is none.
+/// Errors: the revision does not exist.
 pub fn undo_target<'a>(
     workload: &Value,
     revisions: &'a BTreeMap<i64, Value>,
-    wanted: i64,
+    to_revision: i64,
 ) -> Result<&'a Value, String> {
-    let found = if wanted == 0 { revisions.values().nth_back(1) } else { revisions.get(&wanted) };
-    found.ok_or_else(|| match workload.text("kind") {
-        _ if wanted != 0 => format!("unable to find specified revision {wanted} in history"),
+    let target =
+        if to_revision == 0 { revisions.values().nth_back(1) } else { revisions.get(&to_revision) };
+    target.ok_or_else(|| match workload.text("kind") {
+        _ if to_revision != 0 => {
+            format!("unable to find specified revision {to_revision} in history")
+        }
         "Deployment" => {
             format!("no rollout history found for deployment {}", quote(workload.name()))
         }
@@ -119,13 +134,13 @@ pub fn undo_target<'a>(
     })
 }
 
-/// The report of an undo that has nothing to change; none if it has.
+/// The message to print if the undo would change nothing.
 ///
 /// Errors: the Deployment is paused.
-pub fn skipped_undo(
+pub fn skipped_undo_message(
     workload: &Value,
     revision: &Value,
-    wanted: i64,
+    to_revision: i64,
 ) -> Result<Option<String>, String> {
     if workload.is_true("spec.paused") {
         return Err("you cannot rollback a paused deployment; resume it first with 'kubectl \
@@ -133,17 +148,24 @@ pub fn skipped_undo(
             .to_owned());
     }
     let is_same = same_template(&template_of(revision), workload.at("spec.template"));
-    Ok(is_same
-        .then(|| format!("skipped rollback (current template already matches revision {wanted})")))
+    Ok(is_same.then(|| {
+        format!("skipped rollback (current template already matches revision {to_revision})")
+    }))
 }
 
 /// The pod template and the annotations of a Deployment after an undo to a ReplicaSet.
 #[must_use]
-pub fn rolled_back(deployment: &Value, replica_set: &Value) -> (Value, Value) {
+pub fn rollback_template_and_annotations(
+    deployment: &Value,
+    replica_set: &Value,
+) -> (Value, Value) {
     let mut template = template_of(replica_set);
     template.remove("metadata.labels", "pod-template-hash");
-    let own = deployment.pairs("metadata.annotations").into_iter();
+    let preserved = deployment.pairs("metadata.annotations").into_iter();
     let restored = replica_set.pairs("metadata.annotations").into_iter();
-    let own = own.filter(|(key, _)| KEPT.contains(key));
-    (template, own.chain(restored.filter(|(key, _)| !KEPT.contains(key))).collect())
+    let preserved = preserved.filter(|(key, _)| PRESERVED_ANNOTATIONS.contains(key));
+    (
+        template,
+        preserved.chain(restored.filter(|(key, _)| !PRESERVED_ANNOTATIONS.contains(key))).collect(),
+    )
 }

@@ -7,32 +7,34 @@ use serde_json::Value;
 use crate::go_formatting::quote;
 use crate::json_field_access::Json;
 
-/// Whether `pattern` has the key of `taint`, and its effect or none.
+/// Whether the keys are equal and the effect of `pattern` is equal or empty.
 #[must_use]
-pub fn covers(pattern: &Value, taint: &Value) -> bool {
+pub fn matches_taint(pattern: &Value, taint: &Value) -> bool {
     pattern["key"] == taint["key"]
         && (pattern["effect"] == "" || pattern["effect"] == taint["effect"])
 }
 
-/// The node's new taints, and the word that reports the change.
+/// Returns the node's new taints and the operation name to print.
 ///
-/// Errors: a taint would be replaced without `overwrites`, or one to remove is not there.
+/// Errors: a taint would be replaced without `overwrites`, or a taint to remove does not exist.
 pub fn update(
     node: &Value,
     (added, removed): (&[Value], &[Value]),
     overwrites: bool,
 ) -> Result<(Vec<Value>, &'static str), Vec<String>> {
     let old = node.list("spec.taints");
-    let taken = added.iter().filter(|new| old.iter().any(|taint| covers(new, taint)));
-    let taken = taken.map(|taint| taint.text("key")).collect::<Vec<_>>().join(",");
-    if !taken.is_empty() && !overwrites {
+    let conflicts = added.iter().filter(|new| old.iter().any(|taint| matches_taint(new, taint)));
+    let conflicts = conflicts.map(|taint| taint.text("key")).collect::<Vec<_>>().join(",");
+    if !conflicts.is_empty() && !overwrites {
         let name = node.name();
         return Err(vec![format!(
-            "node {name} already has {taken} taint(s) with same effect(s) and --overwrite is false"
+            "node {name} already has {conflicts} taint(s) with same effect(s) and --overwrite is false"
         )]);
     }
     let mut taints = added.to_vec();
-    taints.extend(old.iter().filter(|taint| !added.iter().any(|new| covers(new, taint))).cloned());
+    taints.extend(
+        old.iter().filter(|taint| !added.iter().any(|new| matches_taint(new, taint))).cloned(),
+    );
     let operation = match (taints.len() != old.len(), !removed.is_empty()) {
         _ if overwrites => "modified",
         (true, true) => "modified",
@@ -40,15 +42,15 @@ pub fn update(
         (false, _) => "untainted",
     };
     let missing =
-        removed.iter().filter(|pattern| !taints.iter().any(|taint| covers(pattern, taint)));
-    let refusal = |taint: &Value| {
+        removed.iter().filter(|pattern| !taints.iter().any(|taint| matches_taint(pattern, taint)));
+    let not_found = |taint: &Value| {
         let name = format!("{}:{}", taint.text("key"), taint.text("effect"));
         format!("taint {} not found", quote(name.trim_end_matches(':')))
     };
-    let errors: Vec<String> = missing.map(refusal).collect();
+    let errors: Vec<String> = missing.map(not_found).collect();
     if !errors.is_empty() {
         return Err(errors);
     }
-    taints.retain(|taint| !removed.iter().any(|pattern| covers(pattern, taint)));
+    taints.retain(|taint| !removed.iter().any(|pattern| matches_taint(pattern, taint)));
     Ok((taints, operation))
 }

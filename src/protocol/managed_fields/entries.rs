@@ -10,14 +10,14 @@ use super::Manager;
 use super::set::Set;
 
 /// How many entries of updates an object keeps; older ones are merged.
-const UPDATERS_MAX: usize = 10;
+const MAX_UPDATE_MANAGERS: usize = 10;
 
-/// The longest name in an entry that is read; each conflict repeats it. Valid names are shorter.
-const NAME_MAX: usize = 512;
+/// Limits the names in a parsed entry, because each conflict repeats them. Valid names are shorter.
+const MAX_NAME_LEN: usize = 512;
 
-/// What tells entries apart.
+/// The identity of a `managedFields` entry.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Owner {
+pub(super) struct ManagerKey {
     name: String,
     is_update: bool,
     /// Empty for an apply, which has one entry for all versions.
@@ -26,18 +26,18 @@ pub(super) struct Owner {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Entry {
+pub(super) struct ManagerEntry {
     pub(super) api_version: String,
-    /// Empty if it has none.
+    /// Empty if the entry has no timestamp.
     pub(super) time: String,
     pub(super) fields: Set,
 }
 
-pub(super) type Entries = BTreeMap<Owner, Entry>;
+pub(super) type ManagerEntries = BTreeMap<ManagerKey, ManagerEntry>;
 
-impl Owner {
-    pub(super) fn of(manager: &Manager, is_update: bool) -> Owner {
-        Owner {
+impl ManagerKey {
+    pub(super) fn from_manager(manager: &Manager, is_update: bool) -> ManagerKey {
+        ManagerKey {
             name: if manager.name.is_empty() { "unknown" } else { &manager.name }.to_owned(),
             is_update,
             api_version: if is_update { manager.api_version.clone() } else { String::new() },
@@ -45,7 +45,7 @@ impl Owner {
         }
     }
 
-    /// As a conflict names it.
+    /// Formats the manager for a conflict message.
     pub(super) fn describe(&self) -> String {
         let mut text = Value::from(&*self.name).to_string();
         if !self.subresource.is_empty() {
@@ -58,18 +58,18 @@ impl Owner {
     }
 }
 
-/// The entries of an object; none if any is malformed.
-pub(super) fn read(object: &Value) -> Entries {
+/// Parses an object's entries. The result is empty if any entry is malformed.
+pub(super) fn read(object: &Value) -> ManagerEntries {
     let list = object["metadata"]["managedFields"].as_array().into_iter().flatten();
     list.map(read_entry).collect::<Option<_>>().unwrap_or_default()
 }
 
-fn read_entry(json: &Value) -> Option<(Owner, Entry)> {
+fn read_entry(json: &Value) -> Option<(ManagerKey, ManagerEntry)> {
     let text = |key: &str| json[key].as_str().unwrap_or_default().to_owned();
     let (is_update, api_version) = (json["operation"] == "Update", text("apiVersion"));
     let has_operation = is_update || json["operation"] == "Apply";
     let is_too_long =
-        ["manager", "subresource", "apiVersion"].iter().any(|key| text(key).len() > NAME_MAX);
+        ["manager", "subresource", "apiVersion"].iter().any(|key| text(key).len() > MAX_NAME_LEN);
     if !has_operation || is_too_long || api_version.is_empty() || json["fieldsType"] != "FieldsV1" {
         return None;
     }
@@ -79,18 +79,18 @@ fn read_entry(json: &Value) -> Option<(Owner, Entry)> {
         Set::from_json(&json["fieldsV1"])?
     };
     fields.is_member = false;
-    let owner = Owner {
+    let owner = ManagerKey {
         name: text("manager"),
         is_update,
         api_version: if is_update { api_version.clone() } else { String::new() },
         subresource: text("subresource"),
     };
-    Some((owner, Entry { api_version, time: text("time"), fields }))
+    Some((owner, ManagerEntry { api_version, time: text("time"), fields }))
 }
 
-/// Stores the entries that own anything: applies first, then by time.
-pub(super) fn write(object: &mut Value, entries: &Entries) {
-    let mut sorted: Vec<_> = entries.iter().filter(|(_, own)| !own.fields.is_empty()).collect();
+/// Writes the non-empty entries, sorted by operation (Apply first) and then by time.
+pub(super) fn write(object: &mut Value, entries: &ManagerEntries) {
+    let mut sorted: Vec<_> = entries.iter().filter(|(_, entry)| !entry.fields.is_empty()).collect();
     sorted.sort_by_key(|(owner, entry)| {
         (owner.is_update, &entry.time, &owner.name, &entry.api_version)
     });
@@ -103,7 +103,7 @@ pub(super) fn write(object: &mut Value, entries: &Entries) {
     }
 }
 
-fn entry_json(owner: &Owner, entry: &Entry) -> Value {
+fn entry_json(owner: &ManagerKey, entry: &ManagerEntry) -> Value {
     let mut json = json!({
         "operation": if owner.is_update { "Update" } else { "Apply" },
         "apiVersion": entry.api_version,
@@ -121,25 +121,25 @@ fn entry_json(owner: &Owner, entry: &Entry) -> Value {
 }
 
 /// Merges the oldest updates of each version into the manager `ancient-changes`.
-pub(super) fn limit(entries: &mut Entries) {
+pub(super) fn cap_update_managers(entries: &mut ManagerEntries) {
     entries.retain(|_, entry| !entry.fields.is_empty());
     let updaters = entries.iter().filter(|(owner, _)| owner.is_update);
     let mut updaters: Vec<_> =
-        updaters.map(|(owner, own)| (own.time.clone(), owner.clone())).collect();
+        updaters.map(|(owner, entry)| (entry.time.clone(), owner.clone())).collect();
     updaters.sort();
     let appliers = entries.len() - updaters.len();
     let mut oldest = BTreeMap::new();
     for (time, owner) in updaters {
         let api_version = owner.api_version.clone();
         let first = oldest.entry(api_version.clone()).or_insert(owner.clone());
-        if *first == owner || entries.len() - appliers <= UPDATERS_MAX {
+        if *first == owner || entries.len() - appliers <= MAX_UPDATE_MANAGERS {
             continue;
         }
         let name = "ancient-changes".to_owned();
-        let bucket = Owner { name, subresource: String::new(), ..owner.clone() };
-        let kept = entries.remove(&bucket).or_else(|| entries.remove(first));
+        let bucket = ManagerKey { name, subresource: String::new(), ..owner.clone() };
+        let existing = entries.remove(&bucket).or_else(|| entries.remove(first));
         let mut fields = entries.remove(&owner).unwrap_or_default().fields;
-        fields.add(&kept.unwrap_or_default().fields);
-        entries.insert(bucket, Entry { api_version, time, fields });
+        fields.add(&existing.unwrap_or_default().fields);
+        entries.insert(bucket, ManagerEntry { api_version, time, fields });
     }
 }

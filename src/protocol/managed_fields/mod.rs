@@ -12,31 +12,31 @@ mod validate_applied_config;
 use serde_json::{Value, json};
 
 use crate::go_formatting;
-use crate::schema::{Schema, Shape};
-use entries::{Entries, Entry, Owner};
+use crate::schema::{Schema, SchemaCursor};
+use entries::{ManagerEntries, ManagerEntry, ManagerKey};
 use set::Set;
-use typed_value_operations::{Comparison, field_set, without};
+use typed_value_operations::{Comparison, field_set, remove_fields};
 
 /// The annotation in which client-side apply keeps its configuration.
 pub const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
-/// The metadata that nobody owns.
-const UNOWNED: &str = "f:name f:namespace f:creationTimestamp f:selfLink f:uid f:clusterName \
+/// Metadata fields that never have a manager.
+const UNOWNED_METADATA: &str = "f:name f:namespace f:creationTimestamp f:selfLink f:uid f:clusterName \
     f:generation f:managedFields f:resourceVersion";
 
-/// After how many bytes of paths no more conflicts are reported.
+/// The limit on the total size of the reported conflict paths.
 ///
 /// Simplified: the real API server has no limit.
-const CONFLICT_BYTES_MAX: usize = 256 << 10;
+const MAX_CONFLICT_BYTES: usize = 256 << 10;
 
-/// Who writes, and through which endpoint.
+/// The field manager and endpoint of a write.
 #[derive(Clone, Debug, Default)]
 pub struct Manager {
     /// The parameter `fieldManager`, or the start of the user agent.
     pub name: String,
     /// The version of the object, also for a write to its scale.
     pub api_version: String,
-    /// Empty, `status` or `scale`. For `scale`, too, the objects passed are the scaled kind's.
+    /// Empty, `status` or `scale`. For `scale`, callers pass the parent object.
     pub subresource: String,
     /// The time of the write, in RFC 3339.
     pub time: String,
@@ -73,7 +73,7 @@ pub fn apply(
     manager: &Manager,
     force: bool,
 ) -> Result<Value, ApplyError> {
-    check(schema, live, applied, manager)?;
+    validate_apply(schema, live, applied, manager)?;
     let (shape, empty) = (schema.root(), json!({}));
     let mut entries = live.map(entries::read).unwrap_or_default();
     if entries.is_empty()
@@ -83,7 +83,7 @@ pub fn apply(
         let first = Manager { name, ..manager.clone() };
         record_update(&mut entries, &compare(schema, &empty, live, &first), &first);
     }
-    let (live, owner) = (live.unwrap_or(&empty), Owner::of(manager, false));
+    let (live, owner) = (live.unwrap_or(&empty), ManagerKey::from_manager(manager, false));
     let last = entries.remove(&owner).unwrap_or_default();
     let mut fields = field_set(shape, applied);
     strip_ignored(&mut fields, schema, applied, manager);
@@ -95,23 +95,28 @@ pub fn apply(
         if last.fields.is_empty() {
             return merged;
         }
-        without(shape, &merged, &abandoned(shape, &merged, &last.fields, &owned), drops_emptied)
+        remove_fields(
+            shape,
+            &merged,
+            &fields_to_prune(shape, &merged, &last.fields, &owned),
+            drops_emptied,
+        )
     };
-    // Owners are worked out on the object as a real API server holds it. The result builds on the live
-    // object as it is, so that no empty values appear in what the configuration does not touch.
-    let held = normalized(schema, live);
-    let (mut merged, held_merged) = (merge(live, true), merge(&held, false));
-    let comparison = compare_held(schema, &held, &held_merged, manager);
+    // Ownership is computed on the normalized object, as a real API server stores it. The result is based on
+    // the unmodified live object, so that untouched fields gain no empty values.
+    let stored = normalized(schema, live);
+    let (mut merged, stored_merged) = (merge(live, true), merge(&stored, false));
+    let comparison = compare_normalized(schema, &stored, &stored_merged, manager);
     if !force {
         let mut contested = comparison.changed.clone();
         if manager.name == "kubectl" {
-            contested.subtract(&applied_by_client(schema, live, manager));
+            contested.subtract(&client_side_applied_fields(schema, live, manager));
         }
         check_conflicts(&entries, &contested)?;
     }
-    release(&mut entries, &comparison);
-    let time = if held_merged == held { last.time } else { manager.time.clone() };
-    entries.insert(owner, Entry { api_version: manager.api_version.clone(), time, fields });
+    release_ownership(&mut entries, &comparison);
+    let time = if stored_merged == stored { last.time } else { manager.time.clone() };
+    entries.insert(owner, ManagerEntry { api_version: manager.api_version.clone(), time, fields });
     if manager.name == "kubectl" {
         refresh_last_applied(&mut merged, applied);
     }
@@ -128,7 +133,7 @@ pub fn update(schema: &Schema, live: Option<&Value>, new: &mut Value, manager: &
     let sent = &new["metadata"]["managedFields"];
     let may_replace = manager.subresource.is_empty();
     let is_reset = may_replace && (*sent == json!([]) || *sent == json!([{}]));
-    let mut entries = if may_replace { entries::read(new) } else { Entries::new() };
+    let mut entries = if may_replace { entries::read(new) } else { ManagerEntries::new() };
     if entries.is_empty() && !is_reset {
         entries = live.map(entries::read).unwrap_or_default();
     }
@@ -144,17 +149,17 @@ pub fn update(schema: &Schema, live: Option<&Value>, new: &mut Value, manager: &
 ///
 /// Source: kubernetes/apiserver:pkg/endpoints/handlers/fieldmanager/equality.go.
 pub fn keep_times_if_unchanged(schema: &Schema, live: &Value, new: &mut Value) {
-    let timeless = |object: &Value| {
+    let without_times = |object: &Value| {
         let mut entries = entries::read(object);
         entries.values_mut().for_each(|entry| entry.time.clear());
         (entries, normalized(schema, object))
     };
-    if timeless(live) == timeless(new) {
+    if without_times(live) == without_times(new) {
         entries::write(new, &entries::read(live));
     }
 }
 
-fn check(
+fn validate_apply(
     schema: &Schema,
     live: Option<&Value>,
     applied: &Value,
@@ -167,7 +172,7 @@ fn check(
     let slash = if api_version.contains('/') { "" } else { "/" };
     let kind = format!("{slash}{api_version}, Kind={}", text(&applied["kind"]));
     let is_other_kind =
-        live.and_then(|own| own.get("kind")).is_some_and(|own| *own != applied["kind"]);
+        live.and_then(|live| live.get("kind")).is_some_and(|kind| *kind != applied["kind"]);
     if api_version != manager.api_version || is_other_kind || text(&applied["kind"]).is_empty() {
         return Err(ApplyError::BadRequest(format!("invalid object type: {kind}")));
     }
@@ -184,16 +189,16 @@ fn check(
 /// An object as the API server would hold it, without its entries.
 fn normalized(schema: &Schema, object: &Value) -> Value {
     let mut object = object.clone();
-    entries::write(&mut object, &Entries::new());
+    entries::write(&mut object, &ManagerEntries::new());
     schema.normalize(&mut object);
     object
 }
 
 fn compare(schema: &Schema, old: &Value, new: &Value, manager: &Manager) -> Comparison {
-    compare_held(schema, &normalized(schema, old), &normalized(schema, new), manager)
+    compare_normalized(schema, &normalized(schema, old), &normalized(schema, new), manager)
 }
 
-fn compare_held(schema: &Schema, old: &Value, new: &Value, manager: &Manager) -> Comparison {
+fn compare_normalized(schema: &Schema, old: &Value, new: &Value, manager: &Manager) -> Comparison {
     let mut comparison = typed_value_operations::compare(schema.root(), Some(old), Some(new));
     for set in [&mut comparison.changed, &mut comparison.removed] {
         strip_ignored(set, schema, new, manager);
@@ -202,7 +207,7 @@ fn compare_held(schema: &Schema, old: &Value, new: &Value, manager: &Manager) ->
     comparison
 }
 
-/// Drops what the endpoint does not write.
+/// Removes the fields that the endpoint ignores.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry, the strategies' `GetResetFields`.
 fn strip_ignored(set: &mut Set, schema: &Schema, object: &Value, manager: &Manager) {
@@ -225,35 +230,35 @@ fn strip_unowned(set: &mut Set) {
     set.take("f:kind");
     let mut metadata = set.take("f:metadata");
     metadata.is_member = false;
-    UNOWNED.split(' ').for_each(|element| drop(metadata.take(element)));
+    UNOWNED_METADATA.split(' ').for_each(|element| drop(metadata.take(element)));
     set.put("f:metadata", metadata);
 }
 
-/// What has changed or gone is no longer its previous owners'.
-fn release(entries: &mut Entries, comparison: &Comparison) {
+/// Removes changed and deleted fields from their previous managers.
+fn release_ownership(entries: &mut ManagerEntries, comparison: &Comparison) {
     for entry in entries.values_mut() {
         entry.fields.subtract(&comparison.changed);
         entry.fields.subtract(&comparison.removed);
     }
 }
 
-fn record_update(entries: &mut Entries, comparison: &Comparison, manager: &Manager) {
-    release(entries, comparison);
+fn record_update(entries: &mut ManagerEntries, comparison: &Comparison, manager: &Manager) {
+    release_ownership(entries, comparison);
     if !comparison.changed.is_empty() {
-        let entry = entries.entry(Owner::of(manager, true)).or_default();
+        let entry = entries.entry(ManagerKey::from_manager(manager, true)).or_default();
         entry.fields.add(&comparison.changed);
         entry.api_version.clone_from(&manager.api_version);
         // The real scale endpoint records no time.
         entry.time =
             if manager.subresource == "scale" { String::new() } else { manager.time.clone() };
     }
-    entries::limit(entries);
+    entries::cap_update_managers(entries);
 }
 
-/// What the manager applied last time and nobody owns now.
-fn abandoned(shape: Shape<'_>, merged: &Value, last: &Set, owned: &Set) -> Set {
+/// The fields that the manager applied last time and that no manager owns now.
+fn fields_to_prune(shape: SchemaCursor<'_>, merged: &Value, last: &Set, owned: &Set) -> Set {
     let (last, mut owned) = (last.clone(), owned.clone());
-    // The name and its like keep `metadata` from going with its last owned field.
+    // Never prune `metadata` itself, because it holds unowned fields such as the name.
     let mut metadata = owned.take("f:metadata");
     metadata.is_member = true;
     owned.put("f:metadata", metadata);
@@ -261,7 +266,7 @@ fn abandoned(shape: Shape<'_>, merged: &Value, last: &Set, owned: &Set) -> Set {
     let (all, last) = (fields_of(merged), last.with_named_parents(shape));
     let lost_without = |set: &Set| {
         let mut lost = all.clone();
-        lost.subtract(&fields_of(&without(shape, merged, set, false)));
+        lost.subtract(&fields_of(&remove_fields(shape, merged, set, false)));
         lost
     };
     let mut unowned = lost_without(&last);
@@ -269,11 +274,11 @@ fn abandoned(shape: Shape<'_>, merged: &Value, last: &Set, owned: &Set) -> Set {
     lost_without(&unowned).intersection(&last)
 }
 
-fn check_conflicts(entries: &Entries, changed: &Set) -> Result<(), ApplyError> {
-    let (mut causes, mut lines, mut budget) = (Vec::new(), Vec::new(), CONFLICT_BYTES_MAX);
+fn check_conflicts(entries: &ManagerEntries, changed: &Set) -> Result<(), ApplyError> {
+    let (mut causes, mut lines, mut budget) = (Vec::new(), Vec::new(), MAX_CONFLICT_BYTES);
     for (owner, entry) in entries {
         let (owner, mut paths) = (owner.describe(), Vec::new());
-        entry.fields.intersection(changed).paths("", &mut paths, &mut budget);
+        entry.fields.intersection(changed).collect_paths("", &mut paths, &mut budget);
         if !paths.is_empty() {
             lines.push(format!("conflicts with {owner}:\n- {}", paths.join("\n- ")));
         }
@@ -289,7 +294,7 @@ fn check_conflicts(entries: &Entries, changed: &Set) -> Result<(), ApplyError> {
 
 /// The fields that still have the values of the last client-side apply. kubectl takes them over
 /// without a conflict when it moves to server-side apply.
-fn applied_by_client(schema: &Schema, live: &Value, manager: &Manager) -> Set {
+fn client_side_applied_fields(schema: &Schema, live: &Value, manager: &Manager) -> Set {
     let text = live["metadata"]["annotations"][LAST_APPLIED].as_str().unwrap_or_default();
     let last: Value = serde_json::from_str(text).unwrap_or_default();
     if last["apiVersion"] != *manager.api_version {
@@ -309,10 +314,10 @@ fn applied_by_client(schema: &Schema, live: &Value, manager: &Manager) -> Set {
 /// Keeps an existing annotation current, so that kubectl can go back to client-side apply.
 fn refresh_last_applied(merged: &mut Value, applied: &Value) {
     let annotations = merged.pointer_mut("/metadata/annotations");
-    let Some(annotation) = annotations.and_then(|own| own.get_mut(LAST_APPLIED)) else { return };
+    let Some(annotation) = annotations.and_then(|map| map.get_mut(LAST_APPLIED)) else { return };
     let mut applied = applied.clone();
-    if let Some(Value::Object(own)) = applied.pointer_mut("/metadata/annotations") {
-        own.remove(LAST_APPLIED);
+    if let Some(Value::Object(map)) = applied.pointer_mut("/metadata/annotations") {
+        map.remove(LAST_APPLIED);
     }
-    *annotation = format!("{}\n", go_formatting::json(&applied)).into();
+    *annotation = format!("{}\n", go_formatting::to_json(&applied)).into();
 }

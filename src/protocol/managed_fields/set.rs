@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use serde_json::{Map, Value};
 
 use crate::go_formatting;
-use crate::schema::Shape;
+use crate::schema::SchemaCursor;
 
 /// A tree of path elements as FieldsV1 spells them: `f:name`, `k:{"name":"a"}`, `v:"a"`, `i:0`.
 ///
@@ -36,7 +36,7 @@ impl Set {
         self.children.get(element)
     }
 
-    /// Replaces what is at and below an element.
+    /// Replaces the subtree at `element`.
     pub(super) fn put(&mut self, element: &str, child: Set) {
         if child.is_empty() {
             self.children.remove(element);
@@ -45,7 +45,7 @@ impl Set {
         }
     }
 
-    /// Removes and returns what is at and below an element.
+    /// Removes and returns the subtree at `element`.
     pub(super) fn take(&mut self, element: &str) -> Set {
         self.children.remove(element).unwrap_or_default()
     }
@@ -70,46 +70,50 @@ impl Set {
         for (element, child) in &self.children {
             both.put(
                 element,
-                other.child(element).map(|own| child.intersection(own)).unwrap_or_default(),
+                other.child(element).map(|other| child.intersection(other)).unwrap_or_default(),
             );
         }
         both
     }
 
-    /// Adds the declared fields on the way to each member, so that a struct goes with its last field.
-    pub(super) fn with_named_parents(mut self, shape: Shape<'_>) -> Set {
+    /// Adds each member's declared parent fields, so that a struct is pruned with its last field.
+    pub(super) fn with_named_parents(mut self, shape: SchemaCursor<'_>) -> Set {
         for (element, child) in &mut self.children {
             let name = element.strip_prefix("f:");
             *child = std::mem::take(child)
-                .with_named_parents(name.map_or(shape.item(), |own| shape.under(own)));
-            child.is_member |= name.is_some_and(|own| shape.field(own).is_some());
+                .with_named_parents(name.map_or(shape.item(), |name| shape.child_or_unknown(name)));
+            child.is_member |= name.is_some_and(|name| shape.field(name).is_some());
         }
         self
     }
 
-    /// The members as messages print them, such as `.spec.containers[name="a"].image`.
-    /// It stops when it has used up a budget of bytes.
-    pub(super) fn paths(&self, prefix: &str, paths: &mut Vec<String>, budget: &mut usize) {
-        let members = self.children.iter().filter(|(_, own)| own.is_member).map(|own| (own, true));
-        let parents =
-            self.children.iter().filter(|(_, own)| own.has_children()).map(|own| (own, false));
+    /// Formats the members as paths such as `.spec.containers[name="a"].image`, until the byte budget runs
+    /// out.
+    pub(super) fn collect_paths(&self, prefix: &str, paths: &mut Vec<String>, budget: &mut usize) {
+        let members =
+            self.children.iter().filter(|(_, child)| child.is_member).map(|entry| (entry, true));
+        let parents = self
+            .children
+            .iter()
+            .filter(|(_, child)| child.has_children())
+            .map(|child| (child, false));
         for ((element, child), is_member) in members.chain(parents) {
             if *budget == 0 {
                 return;
             }
-            let path = format!("{prefix}{}", describe(element));
+            let path = format!("{prefix}{}", format_path_element(element));
             if is_member {
                 *budget = budget.saturating_sub(path.len());
                 paths.push(path);
             } else {
-                child.paths(&path, paths, budget);
+                child.collect_paths(&path, paths, budget);
             }
         }
     }
 
     pub(super) fn to_json(&self) -> Value {
         let mut map: Map<_, _> =
-            self.children.iter().map(|(key, own)| (key.clone(), own.to_json())).collect();
+            self.children.iter().map(|(key, child)| (key.clone(), child.to_json())).collect();
         if self.is_member && self.has_children() {
             map.insert(".".to_owned(), Map::new().into());
         }
@@ -123,7 +127,7 @@ impl Set {
             let element = match element.split_once(':')? {
                 ("f", _) => element.clone(),
                 (kind @ ("k" | "v" | "i"), text) => {
-                    format!("{kind}:{}", go_formatting::json(&serde_json::from_str(text).ok()?))
+                    format!("{kind}:{}", go_formatting::to_json(&serde_json::from_str(text).ok()?))
                 }
                 _ => continue,
             };
@@ -133,8 +137,7 @@ impl Set {
     }
 }
 
-/// One path element as messages print it.
-pub(super) fn describe(element: &str) -> String {
+pub(super) fn format_path_element(element: &str) -> String {
     let (kind, text) = element.split_once(':').unwrap_or_default();
     match (kind, serde_json::from_str(text)) {
         ("f", _) => format!(".{text}"),

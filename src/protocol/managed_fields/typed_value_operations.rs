@@ -8,19 +8,23 @@ use serde_json::{Map, Value};
 
 use super::set::Set;
 use crate::go_formatting;
-use crate::schema::{ListType, Shape};
+use crate::schema::{ListType, SchemaCursor};
 
 /// The path element of an item of a list that is not atomic.
-pub(super) fn element_of(list: Shape<'_>, item: &Value) -> Result<String, String> {
+pub(super) fn list_item_path_element(
+    list: SchemaCursor<'_>,
+    item: &Value,
+) -> Result<String, String> {
     let ListType::Map(names) = list.list_type() else {
-        return Ok(format!("v:{}", go_formatting::json(item)));
+        return Ok(format!("v:{}", go_formatting::to_json(item)));
     };
     if !item.is_object() {
         let found = if item.is_null() { "a null element" } else { "non-map elements" };
         return Err(format!("associative list with keys may not have {found}"));
     }
     let key = |name: &&str| {
-        let value = item.get(name).cloned().or_else(|| list.item().under(name).default())?;
+        let value =
+            item.get(name).cloned().or_else(|| list.item().child_or_unknown(name).default())?;
         Some(((*name).to_owned(), value))
     };
     let keys: Map<_, _> = names.iter().filter_map(key).collect();
@@ -32,19 +36,22 @@ pub(super) fn element_of(list: Shape<'_>, item: &Value) -> Result<String, String
             names.join(" ")
         ));
     }
-    Ok(format!("k:{}", go_formatting::json(&keys.into())))
+    Ok(format!("k:{}", go_formatting::to_json(&keys.into())))
 }
 
-/// A part of a value that can have owners of its own.
-struct Part<'a> {
-    shape: Shape<'a>,
+/// A field or list item that can be owned separately.
+struct ChildValue<'a> {
+    shape: SchemaCursor<'a>,
     /// More than one if list items share a key; they are then owned together.
     values: Vec<&'a Value>,
     is_declared: bool,
 }
 
-/// The parts of a value by path element; none for a scalar or an atomic collection.
-fn parts<'a>(shape: Shape<'a>, value: Option<&'a Value>) -> BTreeMap<String, Part<'a>> {
+/// The children of a value by path element. Empty for a scalar or an atomic collection.
+fn child_values<'a>(
+    shape: SchemaCursor<'a>,
+    value: Option<&'a Value>,
+) -> BTreeMap<String, ChildValue<'a>> {
     let mut parts = BTreeMap::new();
     match value {
         Some(Value::Object(map)) if !shape.is_atomic_map() => {
@@ -52,14 +59,19 @@ fn parts<'a>(shape: Shape<'a>, value: Option<&'a Value>) -> BTreeMap<String, Par
                 let is_declared = shape.field(key).is_some();
                 parts.insert(
                     format!("f:{key}"),
-                    Part { shape: shape.under(key), values: vec![value], is_declared },
+                    ChildValue {
+                        shape: shape.child_or_unknown(key),
+                        values: vec![value],
+                        is_declared,
+                    },
                 );
             }
         }
         Some(Value::Array(items)) if is_associative(shape) => {
             for item in items {
-                let Ok(element) = element_of(shape, item) else { continue };
-                let new = Part { shape: shape.item(), values: Vec::new(), is_declared: false };
+                let Ok(element) = list_item_path_element(shape, item) else { continue };
+                let new =
+                    ChildValue { shape: shape.item(), values: Vec::new(), is_declared: false };
                 parts.entry(element).or_insert(new).values.push(item);
             }
         }
@@ -68,13 +80,13 @@ fn parts<'a>(shape: Shape<'a>, value: Option<&'a Value>) -> BTreeMap<String, Par
     parts
 }
 
-pub(super) fn is_associative(list: Shape<'_>) -> bool {
+pub(super) fn is_associative(list: SchemaCursor<'_>) -> bool {
     !matches!(list.list_type(), ListType::Atomic)
 }
 
 /// The fields that a manager owns by applying a value.
-pub(super) fn field_set(shape: Shape<'_>, value: &Value) -> Set {
-    let parts = parts(shape, Some(value));
+pub(super) fn field_set(shape: SchemaCursor<'_>, value: &Value) -> Set {
+    let parts = child_values(shape, Some(value));
     let mut set = Set::new(parts.is_empty() && !(value.is_array() && is_associative(shape)));
     for (element, part) in parts {
         let mut child =
@@ -92,22 +104,26 @@ pub(super) struct Comparison {
     pub(super) removed: Set,
 }
 
-pub(super) fn compare(shape: Shape<'_>, old: Option<&Value>, new: Option<&Value>) -> Comparison {
+pub(super) fn compare(
+    shape: SchemaCursor<'_>,
+    old: Option<&Value>,
+    new: Option<&Value>,
+) -> Comparison {
     let mut result = Comparison::default();
     if old == new {
         return result;
     }
-    let (old_parts, new_parts) = (parts(shape, old), parts(shape, new));
-    let is_collection = |own: &Value| own.is_null() || own.is_object() || own.is_array();
+    let (old_parts, new_parts) = (child_values(shape, old), child_values(shape, new));
+    let is_collection = |value: &Value| value.is_null() || value.is_object() || value.is_array();
     let is_leaf = (old_parts.is_empty() && new_parts.is_empty())
         || !old.into_iter().chain(new).all(is_collection);
     result.changed.is_member = new.is_some() && (old.is_none() || is_leaf);
     result.removed.is_member = new.is_none();
     for (element, part) in
-        old_parts.iter().chain(new_parts.iter().filter(|own| !old_parts.contains_key(own.0)))
+        old_parts.iter().chain(new_parts.iter().filter(|entry| !old_parts.contains_key(entry.0)))
     {
-        let [old, new] =
-            [&old_parts, &new_parts].map(|own| own.get(element).map_or(&[][..], |own| &own.values));
+        let [old, new] = [&old_parts, &new_parts]
+            .map(|parts| parts.get(element).map_or(&[][..], |part| &part.values));
         let mut inner = compare(part.shape, single(old), single(new));
         inner.changed.is_member |= new.len() > 1 && old != new;
         inner.removed.is_member |= old.len() > 1 && new.len() <= 1;
@@ -121,15 +137,19 @@ fn single<'a>(values: &[&'a Value]) -> Option<&'a Value> {
     if let [only] = values { Some(only) } else { None }
 }
 
-/// Lays an applied value over a live one.
-pub(super) fn merge(shape: Shape<'_>, live: &Value, applied: &Value) -> Value {
+/// Merges an applied value into a live value.
+pub(super) fn merge(shape: SchemaCursor<'_>, live: &Value, applied: &Value) -> Value {
     match (live, applied) {
         (Value::Object(live), Value::Object(applied)) if !shape.is_atomic_map() => {
             let mut merged = live.clone();
             for (key, value) in applied {
                 merged.insert(
                     key.clone(),
-                    merge(shape.under(key), live.get(key).unwrap_or(&Value::Null), value),
+                    merge(
+                        shape.child_or_unknown(key),
+                        live.get(key).unwrap_or(&Value::Null),
+                        value,
+                    ),
                 );
             }
             merged.into()
@@ -137,19 +157,19 @@ pub(super) fn merge(shape: Shape<'_>, live: &Value, applied: &Value) -> Value {
         (Value::Array(live), Value::Array(applied)) if is_associative(shape) => {
             merge_lists(shape, live, applied).into()
         }
-        (_, Value::Null) if !parts(shape, Some(live)).is_empty() => live.clone(),
+        (_, Value::Null) if !child_values(shape, Some(live)).is_empty() => live.clone(),
         _ => applied.clone(),
     }
 }
 
-/// The applied items get the applied order. The others keep their places among them where they can.
-fn merge_lists(shape: Shape<'_>, live: &[Value], applied: &[Value]) -> Vec<Value> {
-    let keyed = |item| (element_of(shape, item).unwrap_or_default(), item);
+/// Applied items follow the applied order. Other items keep their relative positions where possible.
+fn merge_lists(shape: SchemaCursor<'_>, live: &[Value], applied: &[Value]) -> Vec<Value> {
+    let keyed = |item| (list_item_path_element(shape, item).unwrap_or_default(), item);
     let (live, applied): (Vec<_>, Vec<_>) =
         (live.iter().map(keyed).collect(), applied.iter().map(keyed).collect());
     let mut live_by_key = BTreeMap::new();
     for (key, item) in &live {
-        live_by_key.entry(key).and_modify(|own| *own = &Value::Null).or_insert(*item);
+        live_by_key.entry(key).and_modify(|existing| *existing = &Value::Null).or_insert(*item);
     }
     let applied_keys: BTreeSet<_> = applied.iter().map(|(key, _)| key).collect();
     let mut shared =
@@ -158,38 +178,46 @@ fn merge_lists(shape: Shape<'_>, live: &[Value], applied: &[Value]) -> Vec<Value
     let is_other = |key: &String| !applied_keys.contains(key);
     for (key, item) in &applied {
         let next_shared = shared.peek().copied();
-        while let Some((own, other)) =
-            rest.next_if(|(own, _)| is_other(own) || next_shared.is_some_and(|next| next != own))
-        {
-            merged.extend(is_other(own).then(|| (*other).clone()));
+        while let Some((live_key, other)) = rest.next_if(|(live_key, _)| {
+            is_other(live_key) || next_shared.is_some_and(|next| next != live_key)
+        }) {
+            merged.extend(is_other(live_key).then(|| (*other).clone()));
         }
-        rest.next_if(|(own, _)| own == key || next_shared.is_none());
-        shared.next_if(|own| *own == key);
+        rest.next_if(|(live_key, _)| live_key == key || next_shared.is_none());
+        shared.next_if(|next| *next == key);
         merged.push(merge(shape.item(), live_by_key.get(key).unwrap_or(&&Value::Null), item));
     }
-    merged.extend(rest.filter(|(own, _)| is_other(own)).map(|(_, item)| (*item).clone()));
+    merged.extend(rest.filter(|(live_key, _)| is_other(live_key)).map(|(_, item)| (*item).clone()));
     merged
 }
 
-/// A value without the members of a set. A collection that loses its last part becomes null, which
-/// a custom kind keeps. With `drops_emptied`, a built-in type leaves it out, as its Go type would.
-pub(super) fn without(shape: Shape<'_>, value: &Value, set: &Set, drops_emptied: bool) -> Value {
+/// Removes the members of `set`. An emptied collection becomes null, which custom kinds keep. With
+/// `drops_emptied`, built-in types omit it, as their Go types would.
+pub(super) fn remove_fields(
+    shape: SchemaCursor<'_>,
+    value: &Value,
+    set: &Set,
+    drops_emptied: bool,
+) -> Value {
     let keep = |shape, element: &str, value: &Value| match set.child(element) {
         None => Some(value.clone()),
-        Some(own) if own.is_member => None,
-        Some(own) => Some(without(shape, value, own, drops_emptied))
-            .filter(|own| !(own.is_null() && drops_emptied && matches!(shape, Shape::BuiltIn(..)))),
+        Some(subset) if subset.is_member => None,
+        Some(subset) => Some(remove_fields(shape, value, subset, drops_emptied)).filter(|value| {
+            !(value.is_null() && drops_emptied && matches!(shape, SchemaCursor::BuiltIn(..)))
+        }),
     };
     match value {
         Value::Object(map) if !shape.is_atomic_map() => {
-            let entry = |(key, own): (&String, _)| {
-                Some((key.clone(), keep(shape.under(key), &format!("f:{key}"), own)?))
+            let entry = |(key, value): (&String, _)| {
+                Some((key.clone(), keep(shape.child_or_unknown(key), &format!("f:{key}"), value)?))
             };
             let map: Map<_, _> = map.iter().filter_map(entry).collect();
             if map.is_empty() { Value::Null } else { map.into() }
         }
         Value::Array(items) if is_associative(shape) => {
-            let item = |own| keep(shape.item(), &element_of(shape, own).unwrap_or_default(), own);
+            let item = |value| {
+                keep(shape.item(), &list_item_path_element(shape, value).unwrap_or_default(), value)
+            };
             let items: Vec<_> = items.iter().filter_map(item).collect();
             if items.is_empty() { Value::Null } else { items.into() }
         }

@@ -6,35 +6,35 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use super::set::describe;
-use super::typed_value_operations::{element_of, is_associative};
+use super::set::format_path_element;
+use super::typed_value_operations::{is_associative, list_item_path_element};
 use crate::go_formatting;
-use crate::schema::{Shape, has_room};
+use crate::schema::{SchemaCursor, is_below_error_limit};
 
-pub(super) fn validate(shape: Shape<'_>, value: &Value) -> Result<(), String> {
-    let mut walk = Walk { path: String::new(), errors: Vec::new() };
-    walk.visit(shape, "", value);
-    match &walk.errors[..] {
+pub(super) fn validate(shape: SchemaCursor<'_>, value: &Value) -> Result<(), String> {
+    let mut validator = AppliedConfigValidator { path: String::new(), errors: Vec::new() };
+    validator.visit(shape, "", value);
+    match &validator.errors[..] {
         [] => Ok(()),
         [only] => Err(only.clone()),
         all => Err(format!("errors:\n  {}", all.join("\n  "))),
     }
 }
 
-struct Walk {
+struct AppliedConfigValidator {
     path: String,
     errors: Vec<String>,
 }
 
-impl Walk {
+impl AppliedConfigValidator {
     fn fail(&mut self, step: &str, message: &str) {
-        if has_room(&self.errors) {
+        if is_below_error_limit(&self.errors) {
             self.errors.push(format!("{}{step}: {message}", self.path));
         }
     }
 
-    fn visit(&mut self, shape: Shape<'_>, step: &str, value: &Value) {
-        if let Some(message) = mismatch(shape.json_type(), value) {
+    fn visit(&mut self, shape: SchemaCursor<'_>, step: &str, value: &Value) {
+        if let Some(message) = type_mismatch(shape.json_type(), value) {
             return self.fail(step, &message);
         }
         let length = self.path.len();
@@ -48,17 +48,17 @@ impl Walk {
                 self.visit(child, &format!(".{key}"), value);
             }
         } else if let Value::Array(items) = value {
-            self.items(shape, items);
+            self.visit_items(shape, items);
         }
         self.path.truncate(length);
     }
 
-    fn items(&mut self, shape: Shape<'_>, items: &[Value]) {
+    fn visit_items(&mut self, shape: SchemaCursor<'_>, items: &[Value]) {
         let mut seen = BTreeSet::new();
         for (index, item) in items.iter().enumerate() {
-            let step = match is_associative(shape).then(|| element_of(shape, item)) {
+            let step = match is_associative(shape).then(|| list_item_path_element(shape, item)) {
                 None => format!("[{index}]"),
-                Some(Ok(element)) => describe(&element),
+                Some(Ok(element)) => format_path_element(&element),
                 Some(Err(message)) => return self.fail("", &format!("element {index}: {message}")),
             };
             if !seen.insert(step.clone()) {
@@ -69,7 +69,7 @@ impl Walk {
     }
 }
 
-fn mismatch(json_type: &str, value: &Value) -> Option<String> {
+fn type_mismatch(json_type: &str, value: &Value) -> Option<String> {
     let printed = || format!("&{{{}}}", go_formatting::print(value));
     Some(match json_type {
         _ if value.is_null() => return None,

@@ -9,14 +9,14 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use builtin_type_table::Type;
-pub(crate) use schema_cursor::{ListType, Shape};
+use builtin_type_table::BuiltinType;
+pub(crate) use schema_cursor::{ListType, SchemaCursor};
 
-static DELETE_OPTIONS: Type = Type::Struct("meta.v1.DeleteOptions");
+static DELETE_OPTIONS: BuiltinType = BuiltinType::Struct("meta.v1.DeleteOptions");
 
-/// How many errors of one object are reported, and after how many bytes of them no more are.
-const ERRORS_MAX: usize = 100;
-const ERROR_BYTES_MAX: usize = 64 << 10;
+/// Limits on the number and total size of the errors reported for one object.
+const MAX_ERRORS: usize = 100;
+const MAX_ERROR_BYTES: usize = 64 << 10;
 
 /// The schema of one version of a kind. It is cheap to clone.
 #[derive(Clone, Debug)]
@@ -24,7 +24,7 @@ pub struct Schema(Root);
 
 #[derive(Clone, Debug)]
 enum Root {
-    BuiltIn(&'static Type),
+    BuiltIn(&'static BuiltinType),
     Custom(Arc<Value>),
 }
 
@@ -32,18 +32,19 @@ impl Schema {
     /// The schema of a built-in kind, or of a request body such as Scale or DeleteOptions.
     #[must_use]
     pub fn built_in(api_version: &str, kind: &str) -> Option<Schema> {
-        built_in_type(api_version, kind).map(|own| Schema(Root::BuiltIn(own)))
+        built_in_type(api_version, kind).map(|ty| Schema(Root::BuiltIn(ty)))
     }
 
     /// The schema of one version of a CustomResourceDefinition; without one, any field is allowed.
     #[must_use]
     pub fn custom(open_api_v3_schema: Option<&Value>) -> Schema {
         let open = || json!({"type": "object", "x-kubernetes-preserve-unknown-fields": true});
-        let schema = open_api_v3_schema.filter(|own| own.is_object()).cloned().unwrap_or_else(open);
+        let schema =
+            open_api_v3_schema.filter(|schema| schema.is_object()).cloned().unwrap_or_else(open);
         Schema(Root::Custom(Arc::new(schema)))
     }
 
-    /// Whether it is that of a custom kind, which takes no strategic merge patch.
+    /// Whether this is a custom kind's schema. Custom kinds do not support strategic merge patches.
     #[must_use]
     pub fn is_custom(&self) -> bool {
         matches!(self.0, Root::Custom(_))
@@ -56,69 +57,69 @@ impl Schema {
         unknown
     }
 
-    /// Checks that Go could decode the object. Of a custom kind that concerns only the metadata;
-    /// the rest is a matter of validation.
+    /// Checks that Go could decode the object. For a custom kind, only the metadata is checked; the rest is
+    /// left to validation.
     ///
     /// # Errors
     /// The decoder's message for the first value that has the wrong type or format.
     pub fn check_types(&self, object: &Value) -> Result<(), String> {
         match self.0 {
-            Root::BuiltIn(own) => type_check::check(own, object),
-            Root::Custom(_) => match self.root().under("metadata") {
-                Shape::BuiltIn(own, _) => type_check::check(own, &object["metadata"]),
-                Shape::Custom(..) | Shape::Unknown => Ok(()),
+            Root::BuiltIn(ty) => type_check::check(ty, object),
+            Root::Custom(_) => match self.root().child_or_unknown("metadata") {
+                SchemaCursor::BuiltIn(ty, _) => type_check::check(ty, &object["metadata"]),
+                SchemaCursor::Custom(..) | SchemaCursor::Unknown => Ok(()),
             },
         }
     }
 
-    /// Calls `visit` for each timestamp, with whether it is a MicroTime. In a custom kind these are
-    /// the metadata's and the strings of format `date-time`.
+    /// Calls `visit` with each timestamp and whether it is a MicroTime. For a custom kind, visits metadata
+    /// timestamps and `date-time` strings.
     pub fn visit_times(&self, object: &mut Value, visit: &mut dyn FnMut(&mut String, bool)) {
         visit_times(self.root(), object, visit);
     }
 
-    /// Rewrites empty values as a round trip through the Go type does: `hostNetwork: false` and
-    /// `labels: {}` go, while `resources: {}` and `lastProbeTime: null` appear.
+    /// Rewrites empty values like a round trip through the Go type: removes `hostNetwork: false` and `labels:
+    /// {}`, and adds `resources: {}` and `lastProbeTime: null`.
     pub fn normalize(&self, object: &mut Value) {
-        match (self.root(), self.root().under("metadata")) {
-            (Shape::BuiltIn(own, _), _) => omitempty::normalize(own, object),
-            (_, Shape::BuiltIn(own, _)) => {
+        match (self.root(), self.root().child_or_unknown("metadata")) {
+            (SchemaCursor::BuiltIn(ty, _), _) => omitempty::normalize(ty, object),
+            (_, SchemaCursor::BuiltIn(ty, _)) => {
                 object
                     .get_mut("metadata")
                     .into_iter()
-                    .for_each(|meta| omitempty::normalize(own, meta));
+                    .for_each(|meta| omitempty::normalize(ty, meta));
             }
             _ => {}
         }
     }
 
-    pub(crate) fn root(&self) -> Shape<'_> {
+    pub(crate) fn root(&self) -> SchemaCursor<'_> {
         match &self.0 {
-            Root::BuiltIn(own) => Shape::BuiltIn(own, None),
-            Root::Custom(schema) => Shape::Custom(schema, true),
+            Root::BuiltIn(ty) => SchemaCursor::BuiltIn(ty, None),
+            Root::Custom(schema) => SchemaCursor::Custom(schema, true),
         }
     }
 }
 
-pub(crate) fn built_in_type(api_version: &str, kind: &str) -> Option<&'static Type> {
+pub(crate) fn built_in_type(api_version: &str, kind: &str) -> Option<&'static BuiltinType> {
     // Clients send DeleteOptions in the version of the resource that they delete.
     if kind == "DeleteOptions" {
         return Some(&DELETE_OPTIONS);
     }
     let row = builtin_type_table::kinds()
         .iter()
-        .find(|own| own.kind == kind && own.api_version == api_version);
-    row.map(|own| &own.shape)
+        .find(|row| row.kind == kind && row.api_version == api_version);
+    row.map(|row| &row.shape)
 }
 
 /// Whether another error may be reported. Each repeats its path, whose keys may be long.
-pub(crate) fn has_room(errors: &[String]) -> bool {
-    errors.len() < ERRORS_MAX && errors.iter().map(String::len).sum::<usize>() < ERROR_BYTES_MAX
+pub(crate) fn is_below_error_limit(errors: &[String]) -> bool {
+    errors.len() < MAX_ERRORS && errors.iter().map(String::len).sum::<usize>() < MAX_ERROR_BYTES
 }
 
-fn prune(shape: Shape<'_>, value: &mut Value, path: &mut String, unknown: &mut Vec<String>) {
+fn prune(shape: SchemaCursor<'_>, value: &mut Value, path: &mut String, unknown: &mut Vec<String>) {
     let length = path.len();
-    if matches!(shape, Shape::Unknown) {
+    if matches!(shape, SchemaCursor::Unknown) {
         return;
     }
     if let Value::Object(map) = value {
@@ -128,7 +129,7 @@ fn prune(shape: Shape<'_>, value: &mut Value, path: &mut String, unknown: &mut V
             let child = shape.child(key);
             match child {
                 Some(child) => prune(child, value, path, unknown),
-                None if has_room(unknown) => unknown.push(path.clone()),
+                None if is_below_error_limit(unknown) => unknown.push(path.clone()),
                 None => {}
             }
             path.truncate(length);
@@ -143,19 +144,28 @@ fn prune(shape: Shape<'_>, value: &mut Value, path: &mut String, unknown: &mut V
     }
 }
 
-fn visit_times(shape: Shape<'_>, value: &mut Value, visit: &mut dyn FnMut(&mut String, bool)) {
+fn visit_times(
+    shape: SchemaCursor<'_>,
+    value: &mut Value,
+    visit: &mut dyn FnMut(&mut String, bool),
+) {
     match (shape, value) {
-        (Shape::Unknown, _) => {}
-        (Shape::BuiltIn(Type::Time(name), _), Value::String(text)) => visit(text, *name != "Time"),
-        (Shape::Custom(schema, _), Value::String(text)) if schema["format"] == "date-time" => {
+        (SchemaCursor::Unknown, _) => {}
+        (SchemaCursor::BuiltIn(BuiltinType::Time(name), _), Value::String(text)) => {
+            visit(text, *name != "Time")
+        }
+        (SchemaCursor::Custom(schema, _), Value::String(text))
+            if schema["format"] == "date-time" =>
+        {
             let has_fraction = text.contains('.');
             visit(text, has_fraction);
         }
         (_, Value::Object(map)) => {
-            map.iter_mut().for_each(|(key, own)| visit_times(shape.under(key), own, visit));
+            map.iter_mut()
+                .for_each(|(key, child)| visit_times(shape.child_or_unknown(key), child, visit));
         }
         (_, Value::Array(items)) => {
-            items.iter_mut().for_each(|own| visit_times(shape.item(), own, visit));
+            items.iter_mut().for_each(|child| visit_times(shape.item(), child, visit));
         }
         _ => {}
     }

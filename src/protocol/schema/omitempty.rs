@@ -2,19 +2,21 @@
 
 use serde_json::{Map, Value};
 
-use super::builtin_type_table::{Field, Type};
+use super::builtin_type_table::{BuiltinType, StructField};
 
-pub(super) fn normalize(shape: &Type, value: &mut Value) {
+pub(super) fn normalize(shape: &BuiltinType, value: &mut Value) {
     match (shape, value) {
-        (Type::List(of), Value::Array(items)) => {
-            items.iter_mut().for_each(|own| normalize(of, own))
+        (BuiltinType::List(element), Value::Array(items)) => {
+            items.iter_mut().for_each(|child| normalize(element, child))
         }
-        (Type::Map(of), Value::Object(map)) => map.values_mut().for_each(|own| normalize(of, own)),
-        (Type::Either(one, other), value) => {
-            normalize(if value.is_object() { one } else { other }, value);
+        (BuiltinType::Map(element), Value::Object(map)) => {
+            map.values_mut().for_each(|child| normalize(element, child))
         }
-        (Type::Struct(_), Value::Object(map)) => {
-            for field in shape.as_struct().into_iter().flat_map(|own| &own.fields) {
+        (BuiltinType::Either(left, right), value) => {
+            normalize(if value.is_object() { left } else { right }, value);
+        }
+        (BuiltinType::Struct(_), Value::Object(map)) => {
+            for field in shape.as_struct().into_iter().flat_map(|def| &def.fields) {
                 normalize_field(field, map);
             }
         }
@@ -22,18 +24,26 @@ pub(super) fn normalize(shape: &Type, value: &mut Value) {
     }
 }
 
-fn normalize_field(field: &Field, map: &mut Map<String, Value>) {
+fn normalize_field(field: &StructField, map: &mut Map<String, Value>) {
     // Without a protobuf number, the Go declaration is unknown.
     let is_declared = !field.numbers.is_empty();
-    let is_value = is_declared && !field.is("pointer");
+    let is_value = is_declared && !field.has_mark("pointer");
     // `omitempty` has no effect on a Go struct.
     let is_go_struct = matches!(
         field.shape,
-        Type::Struct(_) | Type::Time(_) | Type::Quantity | Type::IntOrText | Type::Any
+        BuiltinType::Struct(_)
+            | BuiltinType::Time(_)
+            | BuiltinType::Quantity
+            | BuiltinType::IntOrText
+            | BuiltinType::Any
     );
-    let is_printed = field.is("always") || (is_value && is_go_struct && !field.is("omitzero"));
+    let is_printed =
+        field.has_mark("always") || (is_value && is_go_struct && !field.has_mark("omitzero"));
     if is_printed && map.get(field.name).is_none_or(Value::is_null) {
-        map.insert(field.name.to_owned(), if is_value { zero(&field.shape) } else { Value::Null });
+        map.insert(
+            field.name.to_owned(),
+            if is_value { zero_value(&field.shape) } else { Value::Null },
+        );
     }
     let Some(value) = map.get_mut(field.name) else { return };
     normalize(&field.shape, value);
@@ -42,29 +52,31 @@ fn normalize_field(field: &Field, map: &mut Map<String, Value>) {
     }
 }
 
-fn zero(shape: &Type) -> Value {
+fn zero_value(shape: &BuiltinType) -> Value {
     match shape {
-        Type::Text => "".into(),
-        Type::Quantity => "0".into(),
-        Type::Bool => false.into(),
-        Type::Int32 | Type::Int64 | Type::Number | Type::IntOrText => 0.into(),
-        Type::Struct(_) => Map::new().into(),
-        Type::Bytes
-        | Type::Time(_)
-        | Type::Any
-        | Type::List(_)
-        | Type::Map(_)
-        | Type::Either(..) => Value::Null,
+        BuiltinType::Text => "".into(),
+        BuiltinType::Quantity => "0".into(),
+        BuiltinType::Bool => false.into(),
+        BuiltinType::Int32 | BuiltinType::Int64 | BuiltinType::Number | BuiltinType::IntOrText => {
+            0.into()
+        }
+        BuiltinType::Struct(_) => Map::new().into(),
+        BuiltinType::Bytes
+        | BuiltinType::Time(_)
+        | BuiltinType::Any
+        | BuiltinType::List(_)
+        | BuiltinType::Map(_)
+        | BuiltinType::Either(..) => Value::Null,
     }
 }
 
 fn is_empty(value: &Value) -> bool {
     match value {
         Value::Null => true,
-        Value::Bool(own) => !own,
-        Value::Number(own) => own.as_i64() == Some(0),
-        Value::String(own) => own.is_empty(),
-        Value::Array(own) => own.is_empty(),
-        Value::Object(own) => own.is_empty(),
+        Value::Bool(flag) => !flag,
+        Value::Number(number) => number.as_i64() == Some(0),
+        Value::String(text) => text.is_empty(),
+        Value::Array(items) => items.is_empty(),
+        Value::Object(map) => map.is_empty(),
     }
 }

@@ -2,16 +2,16 @@
 
 use serde_json::Value;
 
-use super::builtin_type_table::{Field, Type};
+use super::builtin_type_table::{BuiltinType, StructField};
 
-static TEXT: Type = Type::Text;
-static OBJECT_META: Type = Type::Struct("meta.v1.ObjectMeta");
+static TEXT: BuiltinType = BuiltinType::Text;
+static OBJECT_META: BuiltinType = BuiltinType::Struct("meta.v1.ObjectMeta");
 
 #[derive(Clone, Copy)]
-pub(crate) enum Shape<'a> {
-    /// A type, and the field that has it.
-    BuiltIn(&'static Type, Option<&'static Field>),
-    /// An OpenAPI schema, and whether it is that of a whole object, with `metadata`.
+pub(crate) enum SchemaCursor<'a> {
+    /// A built-in type, and the field declared with it.
+    BuiltIn(&'static BuiltinType, Option<&'static StructField>),
+    /// An OpenAPI schema, and whether it describes a whole resource with `metadata`.
     Custom(&'a Value, bool),
     /// Anything: maps merge by key, and lists are atomic.
     Unknown,
@@ -24,65 +24,74 @@ pub(crate) enum ListType<'a> {
     Map(Vec<&'a str>),
 }
 
-impl<'a> Shape<'a> {
-    fn custom(schema: &'a Value) -> Shape<'a> {
-        Shape::Custom(schema, schema["x-kubernetes-embedded-resource"] == true)
+impl<'a> SchemaCursor<'a> {
+    fn custom(schema: &'a Value) -> SchemaCursor<'a> {
+        SchemaCursor::Custom(schema, schema["x-kubernetes-embedded-resource"] == true)
     }
 
     /// A field that the schema declares by name.
-    pub(crate) fn field(self, key: &str) -> Option<Shape<'a>> {
+    pub(crate) fn field(self, key: &str) -> Option<SchemaCursor<'a>> {
         match self {
-            Shape::BuiltIn(own, _) => {
-                let own = if let Type::Either(one, _) = own { one } else { own };
-                let field = own.as_struct()?.field(key)?;
-                Some(Shape::BuiltIn(&field.shape, Some(field)))
+            SchemaCursor::BuiltIn(ty, _) => {
+                let ty = if let BuiltinType::Either(left, _) = ty { left } else { ty };
+                let field = ty.as_struct()?.field(key)?;
+                Some(SchemaCursor::BuiltIn(&field.shape, Some(field)))
             }
-            Shape::Custom(_, true) if key == "metadata" => Some(Shape::BuiltIn(&OBJECT_META, None)),
-            Shape::Custom(_, true) if key == "apiVersion" || key == "kind" => {
-                Some(Shape::BuiltIn(&TEXT, None))
+            SchemaCursor::Custom(_, true) if key == "metadata" => {
+                Some(SchemaCursor::BuiltIn(&OBJECT_META, None))
             }
-            Shape::Custom(schema, _) => schema["properties"].get(key).map(Shape::custom),
-            Shape::Unknown => None,
+            SchemaCursor::Custom(_, true) if key == "apiVersion" || key == "kind" => {
+                Some(SchemaCursor::BuiltIn(&TEXT, None))
+            }
+            SchemaCursor::Custom(schema, _) => {
+                schema["properties"].get(key).map(SchemaCursor::custom)
+            }
+            SchemaCursor::Unknown => None,
         }
     }
 
     /// A field or an entry of a map; `None` if the schema does not allow it.
-    pub(crate) fn child(self, key: &str) -> Option<Shape<'a>> {
+    pub(crate) fn child(self, key: &str) -> Option<SchemaCursor<'a>> {
         self.field(key).or_else(|| match self {
-            Shape::BuiltIn(Type::Map(value), _) => Some(Shape::BuiltIn(value, None)),
-            Shape::BuiltIn(Type::Struct(_) | Type::Either(..), _) => None,
-            Shape::BuiltIn(..) | Shape::Unknown => Some(Shape::Unknown),
-            Shape::Custom(schema, _) => {
+            SchemaCursor::BuiltIn(BuiltinType::Map(value), _) => {
+                Some(SchemaCursor::BuiltIn(value, None))
+            }
+            SchemaCursor::BuiltIn(BuiltinType::Struct(_) | BuiltinType::Either(..), _) => None,
+            SchemaCursor::BuiltIn(..) | SchemaCursor::Unknown => Some(SchemaCursor::Unknown),
+            SchemaCursor::Custom(schema, _) => {
                 let others = &schema["additionalProperties"];
                 let is_open = schema["x-kubernetes-preserve-unknown-fields"] == true;
-                let typed = others.is_object().then(|| Shape::custom(others));
-                typed.or((is_open || *others == true).then_some(Shape::Unknown))
+                let typed = others.is_object().then(|| SchemaCursor::custom(others));
+                typed.or((is_open || *others == true).then_some(SchemaCursor::Unknown))
             }
         })
     }
 
-    /// The same, for values that have been checked or need not be.
-    pub(crate) fn under(self, key: &str) -> Shape<'a> {
-        self.child(key).unwrap_or(Shape::Unknown)
+    pub(crate) fn child_or_unknown(self, key: &str) -> SchemaCursor<'a> {
+        self.child(key).unwrap_or(SchemaCursor::Unknown)
     }
 
-    /// The items of a list.
-    pub(crate) fn item(self) -> Shape<'a> {
+    /// The schema of a list's items.
+    pub(crate) fn item(self) -> SchemaCursor<'a> {
         match self {
-            Shape::BuiltIn(Type::List(item), _) => Shape::BuiltIn(item, None),
-            Shape::BuiltIn(Type::Either(_, other), _) => Shape::BuiltIn(other, None).item(),
-            Shape::Custom(schema, _) => schema.get("items").map_or(Shape::Unknown, Shape::custom),
-            Shape::BuiltIn(..) | Shape::Unknown => Shape::Unknown,
+            SchemaCursor::BuiltIn(BuiltinType::List(item), _) => SchemaCursor::BuiltIn(item, None),
+            SchemaCursor::BuiltIn(BuiltinType::Either(_, other), _) => {
+                SchemaCursor::BuiltIn(other, None).item()
+            }
+            SchemaCursor::Custom(schema, _) => {
+                schema.get("items").map_or(SchemaCursor::Unknown, SchemaCursor::custom)
+            }
+            SchemaCursor::BuiltIn(..) | SchemaCursor::Unknown => SchemaCursor::Unknown,
         }
     }
 
     fn mark(self, name: &str) -> Option<&'static str> {
-        if let Shape::BuiltIn(_, field) = self { field?.mark(name) } else { None }
+        if let SchemaCursor::BuiltIn(_, field) = self { field?.mark(name) } else { None }
     }
 
     /// Whether strategic merge patches use a strategy here: `merge`, `replace` or `retainKeys`.
     pub(crate) fn has_strategy(self, strategy: &str) -> bool {
-        self.mark("patch").is_some_and(|all| all.split([',', '|']).any(|own| own == strategy))
+        self.mark("patch").is_some_and(|all| all.split([',', '|']).any(|name| name == strategy))
     }
 
     /// The field that identifies a list's items in strategic merge patches.
@@ -92,14 +101,14 @@ impl<'a> Shape<'a> {
 
     /// Source: kubernetes/kube-openapi:pkg/schemaconv/smd.go `getListElementRelationship`.
     pub(crate) fn list_type(self) -> ListType<'a> {
-        let (name, keys): (_, Vec<_>) = if let Shape::Custom(schema, _) = self {
+        let (name, keys): (_, Vec<_>) = if let SchemaCursor::Custom(schema, _) = self {
             let keys = schema["x-kubernetes-list-map-keys"].as_array().into_iter().flatten();
             (schema["x-kubernetes-list-type"].as_str(), keys.filter_map(Value::as_str).collect())
         } else {
             let keys = self.mark("keys").or(self.merge_key());
             let implied = if keys.is_some() { "map" } else { "set" };
             let name = self.mark("list").or(self.has_strategy("merge").then_some(implied));
-            (name, keys.into_iter().flat_map(|own| own.split(',')).collect())
+            (name, keys.into_iter().flat_map(|keys| keys.split(',')).collect())
         };
         match name {
             Some("map") => ListType::Map(keys),
@@ -108,21 +117,21 @@ impl<'a> Shape<'a> {
         }
     }
 
-    /// Whether a map or a struct has one owner as a whole.
+    /// Whether server-side apply treats this map or struct as a single value.
     pub(crate) fn is_atomic_map(self) -> bool {
         match self {
-            Shape::BuiltIn(own, _) => self.mark("map").map_or_else(
-                || own.as_struct().is_some_and(|own| own.is_atomic),
+            SchemaCursor::BuiltIn(ty, _) => self.mark("map").map_or_else(
+                || ty.as_struct().is_some_and(|def| def.is_atomic),
                 |name| name == "atomic",
             ),
-            Shape::Custom(schema, _) => schema["x-kubernetes-map-type"] == "atomic",
-            Shape::Unknown => false,
+            SchemaCursor::Custom(schema, _) => schema["x-kubernetes-map-type"] == "atomic",
+            SchemaCursor::Unknown => false,
         }
     }
 
     /// The default of a field that is a list's key.
     pub(crate) fn default(self) -> Option<Value> {
-        if let Shape::Custom(schema, _) = self {
+        if let SchemaCursor::Custom(schema, _) = self {
             return schema.get("default").cloned();
         }
         serde_json::from_str(self.mark("default")?).ok()
@@ -131,14 +140,14 @@ impl<'a> Shape<'a> {
     /// The OpenAPI type; empty where several are allowed.
     pub(crate) fn json_type(self) -> &'a str {
         match self {
-            Shape::Custom(schema, _) => schema["type"].as_str().unwrap_or_default(),
-            Shape::BuiltIn(Type::Text | Type::Bytes, _) => "string",
-            Shape::BuiltIn(Type::Bool, _) => "boolean",
-            Shape::BuiltIn(Type::Int32 | Type::Int64, _) => "integer",
-            Shape::BuiltIn(Type::Number, _) => "number",
-            Shape::BuiltIn(Type::List(_), _) => "array",
-            Shape::BuiltIn(Type::Map(_) | Type::Struct(_), _) => "object",
-            Shape::BuiltIn(..) | Shape::Unknown => "",
+            SchemaCursor::Custom(schema, _) => schema["type"].as_str().unwrap_or_default(),
+            SchemaCursor::BuiltIn(BuiltinType::Text | BuiltinType::Bytes, _) => "string",
+            SchemaCursor::BuiltIn(BuiltinType::Bool, _) => "boolean",
+            SchemaCursor::BuiltIn(BuiltinType::Int32 | BuiltinType::Int64, _) => "integer",
+            SchemaCursor::BuiltIn(BuiltinType::Number, _) => "number",
+            SchemaCursor::BuiltIn(BuiltinType::List(_), _) => "array",
+            SchemaCursor::BuiltIn(BuiltinType::Map(_) | BuiltinType::Struct(_), _) => "object",
+            SchemaCursor::BuiltIn(..) | SchemaCursor::Unknown => "",
         }
     }
 }

@@ -5,28 +5,29 @@ use std::mem::{discriminant, take};
 
 use serde_json::Value;
 
-use super::list_order::{Positions, arrange, identity, is_deletion, positions};
+use super::list_order::{Positions, identity, is_deletion, positions, reorder_items};
 use super::{DELETE_FROM_LIST, Object, PATCH, RETAIN_KEYS, SET_ORDER};
 use crate::go_formatting;
-use crate::schema::Shape;
+use crate::schema::SchemaCursor;
 
-/// How often a patch may name one item. Each time costs as much as the item is large.
+/// How many times a patch may refer to the same item. The cost of each merge is proportional to the item's
+/// size.
 ///
 /// Simplified: the real API server has no limit.
-const REPEATS_MAX: usize = 16;
+const MAX_MERGES_PER_ITEM: usize = 16;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Merge {
+pub(super) enum MergeMode {
     /// Directives and nulls take effect.
     IntoObject,
     /// Two patches are combined, so directives and nulls are kept.
     IntoPatch,
 }
 
-impl Merge {
-    pub(super) fn maps(
+impl MergeMode {
+    pub(super) fn merge_maps(
         self,
-        shape: Shape<'_>,
+        shape: SchemaCursor<'_>,
         target: &mut Object,
         patch: &Object,
     ) -> Result<(), String> {
@@ -39,20 +40,25 @@ impl Merge {
             target.remove(PATCH);
             return Ok(());
         }
-        if self == Merge::IntoObject {
+        if self == MergeMode::IntoObject {
             retain_keys(target, patch)?;
         }
         for (key, value) in patch {
-            if is_directive(key) && self == Merge::IntoPatch {
+            if is_directive(key) && self == MergeMode::IntoPatch {
                 target.insert(key.clone(), value.clone());
             }
             if let Some(name) = key.strip_prefix(SET_ORDER) {
-                self.ordered_list(shape.under(name), target, (name, patch.get(name)), value)?;
+                self.merge_ordered_list(
+                    shape.child_or_unknown(name),
+                    target,
+                    (name, patch.get(name)),
+                    value,
+                )?;
             } else if !is_directive(key) && !patch.contains_key(&format!("{SET_ORDER}{key}")) {
-                self.field(shape.under(key), target, key, value)?;
+                self.merge_field(shape.child_or_unknown(key), target, key, value)?;
             }
         }
-        for (key, value) in patch.iter().filter(|_| self == Merge::IntoObject) {
+        for (key, value) in patch.iter().filter(|_| self == MergeMode::IntoObject) {
             let list = key.strip_prefix(DELETE_FROM_LIST).and_then(|name| target.get_mut(name));
             if let (Some(Value::Array(items)), Value::Array(unwanted)) = (list, value) {
                 let unwanted = positions(unwanted, None)?;
@@ -62,24 +68,28 @@ impl Merge {
         Ok(())
     }
 
-    fn field(
+    fn merge_field(
         self,
-        shape: Shape<'_>,
+        shape: SchemaCursor<'_>,
         target: &mut Object,
         key: &str,
         patch: &Value,
     ) -> Result<(), String> {
         match (target.get_mut(key), patch) {
-            (Some(Value::Object(own)), Value::Object(patch)) if !shape.has_strategy("replace") => {
-                return self.maps(shape, own, patch);
+            (Some(Value::Object(current)), Value::Object(patch))
+                if !shape.has_strategy("replace") =>
+            {
+                return self.merge_maps(shape, current, patch);
             }
-            (Some(Value::Array(own)), Value::Array(patch)) if shape.has_strategy("merge") => {
-                return self.lists(shape, own, patch).map(drop);
+            (Some(Value::Array(current)), Value::Array(patch)) if shape.has_strategy("merge") => {
+                return self.merge_lists(shape, current, patch).map(drop);
             }
-            (Some(own), _) if !patch.is_null() && discriminant(own) == discriminant(patch) => {
-                own.clone_from(patch);
+            (Some(current), _)
+                if !patch.is_null() && discriminant(current) == discriminant(patch) =>
+            {
+                current.clone_from(patch);
             }
-            _ => match without_directives(patch, self == Merge::IntoObject) {
+            _ => match without_directives(patch, self == MergeMode::IntoObject) {
                 Some(value) => drop(target.insert(key.to_owned(), value)),
                 None => drop(target.remove(key)),
             },
@@ -88,9 +98,9 @@ impl Merge {
     }
 
     /// Merges a list that has a `$setElementOrder`.
-    fn ordered_list(
+    fn merge_ordered_list(
         self,
-        shape: Shape<'_>,
+        shape: SchemaCursor<'_>,
         target: &mut Object,
         (name, patch): (&str, Option<&Value>),
         order: &Value,
@@ -99,17 +109,18 @@ impl Merge {
             format!("expected a slice, but received a {}", go_formatting::type_name(value))
         };
         let order = order.as_array().ok_or_else(|| not_list(order))?;
-        let patch = patch.map(|own| own.as_array().ok_or_else(|| not_list(own))).transpose()?;
+        let patch =
+            patch.map(|value| value.as_array().ok_or_else(|| not_list(value))).transpose()?;
         let key = shape.merge_key();
         check_order(patch.map_or(&[], Vec::as_slice), order, key)?;
         let (items, before) = match (target.remove(name), patch) {
             (None | Some(Value::Null), None) => return Ok(()),
             (None | Some(Value::Null), Some(patch)) => (
-                patch.iter().filter_map(|own| without_directives(own, false)).collect(),
+                patch.iter().filter_map(|value| without_directives(value, false)).collect(),
                 Positions::new(),
             ),
             (Some(Value::Array(mut items)), Some(patch)) if shape.has_strategy("merge") => {
-                let before = self.lists(shape, &mut items, patch)?;
+                let before = self.merge_lists(shape, &mut items, patch)?;
                 (items, before)
             }
             (Some(Value::Array(items)), patch) => {
@@ -118,15 +129,17 @@ impl Merge {
             }
             (Some(other), _) => return Err(not_list(&other)),
         };
-        target
-            .insert(name.to_owned(), arrange(items, &positions(order, key)?, &before, key)?.into());
+        target.insert(
+            name.to_owned(),
+            reorder_items(items, &positions(order, key)?, &before, key)?.into(),
+        );
         Ok(())
     }
 
     /// Returns the order of the items before the merge.
-    fn lists(
+    fn merge_lists(
         self,
-        shape: Shape<'_>,
+        shape: SchemaCursor<'_>,
         items: &mut Vec<Value>,
         patch: &[Value],
     ) -> Result<Positions, String> {
@@ -136,11 +149,11 @@ impl Merge {
             match item.get(PATCH) {
                 None => changes.push(item.clone()),
                 Some(_) if is_deletion(item) => drop(deleted.insert(identity(item, key)?)),
-                Some(own) if own == "replace" => replaces = true,
-                Some(own) if own == "merge" => {
+                Some(directive) if directive == "replace" => replaces = true,
+                Some(directive) if directive == "merge" => {
                     return Err("merging lists cannot yet be specified in the patch".to_owned());
                 }
-                Some(own) => return Err(unknown_directive(own, item)),
+                Some(directive) => return Err(unknown_directive(directive, item)),
             }
         }
         if replaces {
@@ -149,50 +162,51 @@ impl Merge {
         let length = items.len();
         let mut seen = BTreeSet::new();
         items.retain(|item| {
-            let own = identity(item, key).unwrap_or_default();
-            !deleted.contains(&own) && (key.is_some() || seen.insert(own))
+            let id = identity(item, key).unwrap_or_default();
+            !deleted.contains(&id) && (key.is_some() || seen.insert(id))
         });
-        let mut known = positions(items, key)?;
+        let mut indexes = positions(items, key)?;
         let mut merges = BTreeMap::new();
         for change in &changes {
-            let position = *known.entry(identity(change, key)?).or_insert(items.len());
+            let position = *indexes.entry(identity(change, key)?).or_insert(items.len());
             if key.is_some()
-                && *merges.entry(position).and_modify(|own| *own += 1).or_insert(1) > REPEATS_MAX
+                && *merges.entry(position).and_modify(|count| *count += 1).or_insert(1)
+                    > MAX_MERGES_PER_ITEM
             {
                 return Err(format!(
-                    "more than {REPEATS_MAX} items of the patch have the same merge key"
+                    "more than {MAX_MERGES_PER_ITEM} items of the patch have the same merge key"
                 ));
             }
             match (items.get_mut(position), change) {
-                (Some(Value::Object(own)), Value::Object(change)) => {
-                    self.maps(shape.item(), own, change)?
+                (Some(Value::Object(current)), Value::Object(change)) => {
+                    self.merge_maps(shape.item(), current, change)?
                 }
                 (Some(_), _) => {}
                 (None, _) => items.push(change.clone()),
             }
         }
-        // Upstream deletes and appends in place, so a new item that takes the room of a deleted one
-        // counts as having been there.
-        known.retain(|_, position| *position < length);
-        *items = arrange(take(items), &positions(&changes, key)?, &known, key)?;
-        Ok(known)
+        // Upstream deletes and appends in place, so a new item that reuses a deleted item's slot counts as
+        // an existing item.
+        indexes.retain(|_, position| *position < length);
+        *items = reorder_items(take(items), &positions(&changes, key)?, &indexes, key)?;
+        Ok(indexes)
     }
 }
 
 /// The merge key of two lists of objects; `None` for scalars.
 pub(super) fn merge_key(
-    shape: Shape<'_>,
-    one: &[Value],
-    other: &[Value],
+    shape: SchemaCursor<'_>,
+    left: &[Value],
+    right: &[Value],
 ) -> Result<Option<&'static str>, String> {
-    let mut items = one.iter().chain(other);
+    let mut items = left.iter().chain(right);
     let Some(first) = items.next() else { return Ok(None) };
     if first.is_array() {
         return Err("lists of lists are not supported".to_owned());
     }
     if items.any(|item| discriminant(item) != discriminant(first)) {
-        let (one, other) = (go_formatting::print_list(one), go_formatting::print_list(other));
-        return Err(format!("list element types are not identical: [{one} {other}]"));
+        let (left, right) = (go_formatting::print_list(left), go_formatting::print_list(right));
+        return Err(format!("list element types are not identical: [{left} {right}]"));
     }
     if !first.is_object() {
         return Ok(None);
@@ -217,7 +231,9 @@ fn retain_keys(target: &mut Object, patch: &Object) -> Result<(), String> {
     let invalid = "invalid patch format of retainKeys";
     let keys: BTreeSet<_> =
         keys.as_array().ok_or(invalid)?.iter().filter_map(Value::as_str).collect();
-    if patch.iter().any(|(key, own)| !own.is_null() && !is_directive(key) && !keys.contains(&**key))
+    if patch
+        .iter()
+        .any(|(key, value)| !value.is_null() && !is_directive(key) && !keys.contains(&**key))
     {
         return Err(invalid.to_owned());
     }
@@ -225,12 +241,12 @@ fn retain_keys(target: &mut Object, patch: &Object) -> Result<(), String> {
     Ok(())
 }
 
-/// The patch's items must stand in `$setElementOrder`, in the same order.
+/// The patch's items must appear in `$setElementOrder`, in the same order.
 fn check_order(patch: &[Value], order: &[Value], key: Option<&str>) -> Result<(), String> {
     let mut rest = order.iter();
     for item in patch.iter().filter(|item| !order.is_empty() && item.get(PATCH).is_none()) {
-        let own = identity(item, key)?;
-        if !rest.any(|other| identity(other, key).is_ok_and(|other| other == own)) {
+        let id = identity(item, key)?;
+        if !rest.any(|other| identity(other, key).is_ok_and(|other| other == id)) {
             let (patch, order) =
                 (go_formatting::print_list(patch), go_formatting::print_list(order));
             return Err(format!(
@@ -241,19 +257,19 @@ fn check_order(patch: &[Value], order: &[Value], key: Option<&str>) -> Result<()
     Ok(())
 }
 
-/// A value that has nothing to merge with; an object with `$patch` is dropped.
+/// Prepares a patch value that has no merge target. Objects with `$patch` are dropped.
 fn without_directives(value: &Value, drops_nulls: bool) -> Option<Value> {
     match value {
         Value::Null if drops_nulls => None,
         Value::Object(map) if map.contains_key(PATCH) => None,
         Value::Object(map) => {
-            let entry = |(key, own): (&String, _)| {
-                Some((key.clone(), without_directives(own, drops_nulls)?))
+            let entry = |(key, value): (&String, _)| {
+                Some((key.clone(), without_directives(value, drops_nulls)?))
             };
             Some(Value::Object(map.iter().filter_map(entry).collect()))
         }
         Value::Array(items) => {
-            let item = |own: &Value| without_directives(own, drops_nulls && !own.is_null());
+            let item = |value: &Value| without_directives(value, drops_nulls && !value.is_null());
             Some(items.iter().filter_map(item).collect())
         }
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => Some(value.clone()),

@@ -8,7 +8,7 @@ use super::apply_patch::merge_key;
 use super::list_order::{identity, positions};
 use super::{DELETE_FROM_LIST, Object, PATCH, RETAIN_KEYS, SET_ORDER};
 use crate::go_formatting;
-use crate::schema::Shape;
+use crate::schema::SchemaCursor;
 
 /// Which differences go into the patch.
 #[derive(Clone, Copy)]
@@ -20,21 +20,22 @@ pub(super) struct Diff {
 
 impl Diff {
     /// With `retains_keys` the object is a union, so the patch names the fields that remain.
-    pub(super) fn maps(
+    pub(super) fn diff_maps(
         self,
-        shape: Shape<'_>,
+        shape: SchemaCursor<'_>,
         old: &Object,
         new: &Object,
         retains_keys: bool,
     ) -> Result<Object, String> {
         let mut patch = Object::new();
         for (key, value) in new {
-            let shape = shape.under(key);
+            let shape = shape.child_or_unknown(key);
             match (old.get(key), value) {
                 (Some(Value::Object(old)), Value::Object(new))
                     if !shape.has_strategy("replace") =>
                 {
-                    let inner = self.maps(shape, old, new, shape.has_strategy("retainKeys"))?;
+                    let inner =
+                        self.diff_maps(shape, old, new, shape.has_strategy("retainKeys"))?;
                     if !inner.is_empty() {
                         patch.insert(key.clone(), inner.into());
                     }
@@ -42,7 +43,7 @@ impl Diff {
                 (Some(Value::Array(old)), Value::Array(new)) if shape.has_strategy("merge") => {
                     let parts = ["", DELETE_FROM_LIST, SET_ORDER]
                         .into_iter()
-                        .zip(self.lists(shape, old, new)?);
+                        .zip(self.diff_lists(shape, old, new)?);
                     for (prefix, items) in parts.filter(|(_, items)| !items.is_empty()) {
                         patch.insert(format!("{prefix}{key}"), items.into());
                     }
@@ -59,19 +60,19 @@ impl Diff {
             patch.extend(removed.clone().map(|(key, _)| (key.clone(), Value::Null)));
         }
         if retains_keys && (!patch.is_empty() || removed.any(|(_, value)| !value.is_null())) {
-            let kept = new.iter().filter(|(_, value)| !value.is_null());
-            let kept: Vec<_> = kept.map(|(key, _)| key.as_str()).collect();
-            if !kept.is_empty() {
-                patch.insert(RETAIN_KEYS.to_owned(), kept.into());
+            let retained = new.iter().filter(|(_, value)| !value.is_null());
+            let retained: Vec<_> = retained.map(|(key, _)| key.as_str()).collect();
+            if !retained.is_empty() {
+                patch.insert(RETAIN_KEYS.to_owned(), retained.into());
             }
         }
         Ok(patch)
     }
 
     /// The patch's items, the scalars to delete, and the new order.
-    fn lists(
+    fn diff_lists(
         self,
-        shape: Shape<'_>,
+        shape: SchemaCursor<'_>,
         old: &[Value],
         new: &[Value],
     ) -> Result<[Vec<Value>; 3], String> {
@@ -90,13 +91,13 @@ impl Diff {
         }
         let (mut items, mut is_reordered) = (Vec::new(), old.len() != new.len());
         for (position, item) in new.iter().enumerate() {
-            let own = identity(item, key)?;
+            let id = identity(item, key)?;
             is_reordered |=
-                old.get(position).and_then(|old| identity(old, key).ok()).as_ref() != Some(&own);
-            match (unpaired.get_mut(&own).and_then(VecDeque::pop_front), item, key) {
+                old.get(position).and_then(|old| identity(old, key).ok()).as_ref() != Some(&id);
+            match (unpaired.get_mut(&id).and_then(VecDeque::pop_front), item, key) {
                 (Some(Value::Object(old)), Value::Object(new), Some(key)) => {
                     let mut inner =
-                        self.maps(shape.item(), old, new, shape.has_strategy("retainKeys"))?;
+                        self.diff_maps(shape.item(), old, new, shape.has_strategy("retainKeys"))?;
                     if !inner.is_empty() {
                         inner.insert(key.to_owned(), item[key].clone());
                         items.push(inner.into());
@@ -113,8 +114,8 @@ impl Diff {
             sorted.sort_by_cached_key(go_formatting::print);
             is_reordered = sorted != new || (is_reordered && self.has_deletions);
         }
-        let wanted = positions(new, key)?;
-        items.sort_by_cached_key(|item| wanted.get(&identity(item, key).unwrap_or_default()));
+        let order = positions(new, key)?;
+        items.sort_by_cached_key(|item| order.get(&identity(item, key).unwrap_or_default()));
         let name = |item: &Value| key.map_or(item.clone(), |key| json!({key: item[key]}));
         let removed = unpaired.into_values().flatten().filter(|_| self.has_deletions);
         let mut removed: Vec<_> = removed.map(name).collect();

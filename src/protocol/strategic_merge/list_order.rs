@@ -10,7 +10,7 @@ use crate::go_formatting;
 /// The first position of each identity in a list.
 pub(super) type Positions = BTreeMap<String, usize>;
 
-/// What identifies an item: the value of its merge key, or a scalar itself.
+/// The identity of a list item: its merge key value, or the item itself for scalars.
 pub(super) fn identity(item: &Value, key: Option<&str>) -> Result<String, String> {
     let Some(key) = key else { return Ok(item.to_string()) };
     let missing = || {
@@ -31,11 +31,11 @@ pub(super) fn is_deletion(item: &Value) -> bool {
     item[PATCH] == "delete"
 }
 
-/// Puts the items that `wanted` names into its order. Each of the others stays ahead of the named
-/// items that it was ahead of in `before`; a new item goes as early as it can.
-pub(super) fn arrange(
+/// Sorts the items listed in `order`. Unlisted items stay ahead of the listed items that they preceded in
+/// `before`. New items are placed as early as possible.
+pub(super) fn reorder_items(
     items: Vec<Value>,
-    wanted: &Positions,
+    order: &Positions,
     before: &Positions,
     key: Option<&str>,
 ) -> Result<Vec<Value>, String> {
@@ -43,7 +43,7 @@ pub(super) fn arrange(
     for item in items {
         let identity = identity(&item, key)?;
         let old = before.get(&identity).copied();
-        match wanted.get(&identity) {
+        match order.get(&identity) {
             Some(new) => named.push((Some(*new), old, item)),
             None => others.push((old, old, item)),
         }
@@ -53,7 +53,9 @@ pub(super) fn arrange(
     }
     let (mut others, mut arranged) = (others.into_iter().peekable(), Vec::new());
     for (_, old, item) in named {
-        while let Some((_, _, other)) = others.next_if(|(_, own, _)| own.is_some() && *own < old) {
+        while let Some((_, _, other)) =
+            others.next_if(|(_, position, _)| position.is_some() && *position < old)
+        {
             arranged.push(other);
         }
         arranged.push(item);

@@ -9,7 +9,7 @@ mod list_order;
 use serde_json::{Map, Value};
 
 use crate::schema::Schema;
-use apply_patch::Merge;
+use apply_patch::MergeMode;
 use create_patch::Diff;
 
 const PATCH: &str = "$patch";
@@ -24,8 +24,8 @@ type Object = Map<String, Value>;
 /// # Errors
 /// The API server's message for a malformed directive or a list item without its merge key.
 pub fn apply(schema: &Schema, current: &Value, patch: &Value) -> Result<Value, String> {
-    let mut merged = object(current)?;
-    Merge::IntoObject.maps(schema.root(), &mut merged, &object(patch)?)?;
+    let mut merged = to_object(current)?;
+    MergeMode::IntoObject.merge_maps(schema.root(), &mut merged, &to_object(patch)?)?;
     Ok(merged.into())
 }
 
@@ -35,11 +35,11 @@ pub fn apply(schema: &Schema, current: &Value, patch: &Value) -> Result<Value, S
 /// A list item lacks its merge key.
 pub fn two_way(schema: &Schema, original: &Value, modified: &Value) -> Result<Value, String> {
     let diff = Diff { has_changes: true, has_deletions: true };
-    Ok(diff.maps(schema.root(), &object(original)?, &object(modified)?, false)?.into())
+    Ok(diff.diff_maps(schema.root(), &to_object(original)?, &to_object(modified)?, false)?.into())
 }
 
-/// The patch of `kubectl apply`: it sets what differs from `current`, and deletes what `original`
-/// had and `modified` has not. `original` may be null.
+/// The `kubectl apply` patch: sets the fields that differ from `current`, and deletes those in `original` but
+/// not in `modified`. `original` may be null.
 ///
 /// # Errors
 /// A list item lacks its merge key.
@@ -49,17 +49,17 @@ pub fn three_way(
     modified: &Value,
     current: &Value,
 ) -> Result<Value, String> {
-    let modified = object(modified)?;
+    let modified = to_object(modified)?;
     let part = |from: &Value, has_deletions: bool| {
         let diff = Diff { has_changes: !has_deletions, has_deletions };
-        diff.maps(schema.root(), &object(from)?, &modified, false)
+        diff.diff_maps(schema.root(), &to_object(from)?, &modified, false)
     };
     let (changes, mut patch) = (part(current, false)?, part(original, true)?);
-    Merge::IntoPatch.maps(schema.root(), &mut patch, &changes)?;
+    MergeMode::IntoPatch.merge_maps(schema.root(), &mut patch, &changes)?;
     Ok(patch.into())
 }
 
-fn object(value: &Value) -> Result<Object, String> {
+fn to_object(value: &Value) -> Result<Object, String> {
     let object = value.as_object().cloned().or_else(|| value.is_null().then(Map::new));
     object.ok_or_else(|| "invalid JSON document".to_owned())
 }

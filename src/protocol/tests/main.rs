@@ -39,16 +39,17 @@ fn unhex(text: &str) -> Vec<u8> {
 struct Differences(Vec<String>);
 
 impl Differences {
-    fn compare(&mut self, place: &str, ours: &Value, real: &Value) {
-        match (ours, real) {
+    fn compare(&mut self, path: &str, actual: &Value, real: &Value) {
+        match (actual, real) {
             (Value::Object(a), Value::Object(b)) if a.keys().eq(b.keys()) => {
-                a.iter()
-                    .for_each(|(key, own)| self.compare(&format!("{place}.{key}"), own, &b[key]));
+                a.iter().for_each(|(key, value)| {
+                    self.compare(&format!("{path}.{key}"), value, &b[key])
+                });
             }
             (Value::Array(a), Value::Array(b)) if a.len() == 1 && b.len() == 1 => {
-                self.compare(place, &a[0], &b[0]);
+                self.compare(path, &a[0], &b[0]);
             }
-            _ if ours != real => self.0.push(format!("{place}\n  ours {ours}\n  real {real}")),
+            _ if actual != real => self.0.push(format!("{path}\n  ours {actual}\n  real {real}")),
             _ => {}
         }
     }

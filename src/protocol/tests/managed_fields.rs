@@ -1,4 +1,4 @@
-//! Server-side apply and field tracking against recorded dialogues.
+//! Tests server-side apply and field tracking against recorded API server responses.
 
 use prova_protocol::managed_fields::{self, ApplyError, Manager};
 use prova_protocol::schema::Schema;
@@ -13,9 +13,9 @@ const DEFAULTED: &str = "imagePullPolicy terminationMessagePath terminationMessa
 
 fn without_defaults(value: &mut Value) {
     if let Value::Object(map) = value {
-        map.retain(|key, _| !DEFAULTED.split(' ').any(|own| own == key));
+        map.retain(|key, _| !DEFAULTED.split(' ').any(|name| name == key));
         // A volume without a source becomes an emptyDir.
-        map.retain(|key, own| key != "emptyDir" || *own != json!({}));
+        map.retain(|key, value| key != "emptyDir" || *value != json!({}));
         map.values_mut().for_each(without_defaults);
     } else if let Value::Array(items) = value {
         items.iter_mut().for_each(without_defaults);
@@ -36,8 +36,8 @@ fn comparable(schema: &Schema, mut object: Value, subresource: &str) -> Value {
 
 fn manager(step: &Value, live: &Value) -> Manager {
     let entries = &step["after"]["metadata"]["managedFields"];
-    let latest = entries.as_array().into_iter().flatten().map(|own| text(&own["time"])).max();
-    // A time that stands out shows if a write that changes nothing takes it.
+    let latest = entries.as_array().into_iter().flatten().map(|entry| text(&entry["time"])).max();
+    // A distinctive time reveals whether a no-op write updates the timestamp.
     let time = latest.filter(|_| step["after"] != *live).unwrap_or("2099-01-01T00:00:00Z");
     let object = if live.is_null() { &step["body"] } else { live };
     Manager {
@@ -49,8 +49,8 @@ fn manager(step: &Value, live: &Value) -> Manager {
     }
 }
 
-fn play(schema: &Schema, step: &Value, live: &Value) -> Result<Value, ApplyError> {
-    let (manager, live) = (manager(step, live), Some(live).filter(|own| !own.is_null()));
+fn replay_step(schema: &Schema, step: &Value, live: &Value) -> Result<Value, ApplyError> {
+    let (manager, live) = (manager(step, live), Some(live).filter(|value| !value.is_null()));
     if step["verb"] == "apply" || step["verb"] == "force" {
         return managed_fields::apply(
             schema,
@@ -69,18 +69,18 @@ fn play(schema: &Schema, step: &Value, live: &Value) -> Result<Value, ApplyError
 /// The real order of several managers' causes is random.
 fn sorted(causes: &Value) -> Vec<Value> {
     let mut causes = causes.as_array().unwrap().clone();
-    causes.sort_by_key(|own| own["message"].to_string());
+    causes.sort_by_key(|cause| cause["message"].to_string());
     causes
 }
 
-/// So is that of several type errors.
+/// The real API server reports type errors in random order.
 fn sorted_lines(message: &str) -> Vec<&str> {
     let mut lines: Vec<_> = message.lines().collect();
     lines.sort_unstable();
     lines
 }
 
-fn failure(error: ApplyError) -> Value {
+fn error_to_json(error: ApplyError) -> Value {
     match error {
         ApplyError::Conflict { message, causes } => {
             let cause = |(message, field)| json!({"reason": "FieldManagerConflict", "message": message, "field": field});
@@ -92,7 +92,7 @@ fn failure(error: ApplyError) -> Value {
 }
 
 #[test]
-fn objects_owners_and_conflicts_are_those_of_a_real_api_server() {
+fn objects_owners_and_conflicts_match_a_real_api_server() {
     let mut differences = Differences::default();
     let (mut custom, mut live) = (Value::Null, Value::Null);
     for (index, step) in cases(include_str!("records/managed_fields.jsonl")).iter().enumerate() {
@@ -104,27 +104,27 @@ fn objects_owners_and_conflicts_are_those_of_a_real_api_server() {
         if step["code"] == 422 {
             // Validation comes after the merge.
             assert!(
-                step["verb"] == "update" || play(&schema, step, &live).is_ok(),
+                step["verb"] == "update" || replay_step(&schema, step, &live).is_ok(),
                 "line {}",
                 index + 1
             );
             continue;
         }
         let comparable = |object| comparable(&schema, object, text(&step["subresource"]));
-        let ours = play(&schema, step, &live).map_or_else(failure, comparable);
+        let actual = replay_step(&schema, step, &live).map_or_else(error_to_json, comparable);
         let real = match step.get("after") {
             Some(after) => comparable(after.clone()),
             None if step["code"] == 500 => json!([500, sorted_lines(text(&step["error"])), []]),
             None => json!([step["code"], step["error"], sorted(&step["causes"])]),
         };
-        differences.compare(&format!("line {}", index + 1), &ours, &real);
+        differences.compare(&format!("line {}", index + 1), &actual, &real);
         live = step.get("after").cloned().unwrap_or(live);
     }
     differences.assert_none();
 }
 
 #[test]
-fn the_report_of_conflicts_below_a_long_key_is_bounded() {
+fn conflict_report_size_is_bounded_for_long_keys() {
     let widget = |value: u8| {
         let fields: serde_json::Map<_, _> =
             (0..500).map(|key| (key.to_string(), value.into())).collect();

@@ -1,12 +1,12 @@
-//! What clients look for in the OpenAPI documents.
+//! Tests the parts of the OpenAPI documents that clients rely on.
 
-use prova_protocol::openapi::{self, Resource};
+use prova_protocol::openapi::{self, OpenApiResource};
 use prova_protocol::schema::builtin_type_table;
 use serde_json::{Value, json};
 
-fn resource(api_version: &str, kind: &str) -> Resource {
+fn resource(api_version: &str, kind: &str) -> OpenApiResource {
     let (group, version) = api_version.split_once('/').unwrap_or(("", api_version));
-    Resource {
+    OpenApiResource {
         group: group.to_owned(),
         version: version.to_owned(),
         kind: kind.to_owned(),
@@ -31,7 +31,7 @@ fn every_reference_of_every_kind_resolves() {
 }
 
 #[test]
-fn fields_carry_their_merge_marks() {
+fn fields_have_merge_key_extensions() {
     let document = openapi::document("apps", "v1", &[resource("apps/v1", "Deployment")]).unwrap();
     let container = &document["components"]["schemas"]["io.k8s.api.core.v1.Container"];
     assert_eq!(container["required"], json!(["name"]));
@@ -54,7 +54,7 @@ fn only_built_in_kinds_offer_strategic_merge_patches() {
                 .as_array()
                 .unwrap()
                 .iter()
-                .any(|own| own["name"] == "fieldValidation")
+                .any(|parameter| parameter["name"] == "fieldValidation")
         );
         patch["requestBody"]["content"]["application/strategic-merge-patch+json"].is_object()
     };
@@ -65,7 +65,7 @@ fn only_built_in_kinds_offer_strategic_merge_patches() {
 #[test]
 fn a_changed_schema_changes_only_its_own_hash() {
     let paths = |custom_schema: Option<Value>| {
-        let widget = Resource { custom_schema, ..resource("example.com/v1", "Widget") };
+        let widget = OpenApiResource { custom_schema, ..resource("example.com/v1", "Widget") };
         openapi::index(&[resource("v1", "Pod"), widget])["paths"].take()
     };
     let (old, new) = (paths(None), paths(Some(json!({"type": "object"}))));

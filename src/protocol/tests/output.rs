@@ -6,20 +6,20 @@ use serde_json::json;
 use super::{Differences, cases, text};
 
 #[test]
-fn yaml_is_what_kubectl_prints() {
+fn yaml_output_matches_kubectl() {
     let mut differences = Differences::default();
     for case in cases(include_str!("records/yaml.jsonl")) {
-        let (ours, real) = (yaml::to_string(&case["object"]), text(&case["output"]));
-        for (ours, real) in ours.split('\n').zip(real.split('\n')) {
-            differences.compare("a line", &ours.into(), &real.into());
+        let (actual, real) = (yaml::to_string(&case["object"]), text(&case["output"]));
+        for (actual, real) in actual.split('\n').zip(real.split('\n')) {
+            differences.compare("a line", &actual.into(), &real.into());
         }
-        differences.compare("the length", &ours.len().into(), &real.len().into());
+        differences.compare("the length", &actual.len().into(), &real.len().into());
     }
     differences.assert_none();
 }
 
 #[test]
-fn templates_print_and_fail_as_in_kubectl() {
+fn jsonpath_output_and_errors_match_kubectl() {
     let mut differences = Differences::default();
     let cases = cases(include_str!("records/jsonpath.jsonl"));
     for case in &cases[1..] {
@@ -43,7 +43,7 @@ fn a_path_finds_values_with_or_without_braces() {
 }
 
 #[test]
-fn a_template_whose_results_multiply_is_stopped() {
+fn exponential_jsonpath_template_hits_the_budget() {
     let template = format!("{{.a{}}}", "[0,0,0,0,0,0,0,0]".repeat(12));
     let object = json!({"a": [[[[[[[[[[[[1]]]]]]]]]]]]});
     let error = jsonpath::render(&template, &object, true).unwrap_err();

@@ -10,20 +10,20 @@ fn strategic_merge_patches_apply_as_on_a_real_api_server() {
     let mut differences = Differences::default();
     for (index, case) in cases(include_str!("records/strategic_merge.jsonl")).iter().enumerate() {
         let schema = schema_of(&case["before"], &Value::Null);
-        let place = format!("line {}", index + 1);
+        let label = format!("line {}", index + 1);
         match strategic_merge::apply(&schema, &case["before"], &case["patch"]) {
             Ok(mut after) => {
                 schema.normalize(&mut after);
-                differences.compare(&place, &after, &case["after"]);
+                differences.compare(&label, &after, &case["after"]);
             }
-            Err(error) => differences.compare(&place, &error.into(), &case["error"]),
+            Err(error) => differences.compare(&label, &error.into(), &case["error"]),
         }
     }
     differences.assert_none();
 }
 
 #[test]
-fn patches_are_those_that_kubectl_apply_and_edit_send() {
+fn created_patches_match_kubectl_apply_and_edit() {
     let mut differences = Differences::default();
     for (index, case) in cases(include_str!("records/created_patches.jsonl")).iter().enumerate() {
         let (original, modified, current) =
@@ -49,7 +49,7 @@ fn a_merge_patch_deletes_with_null_and_replaces_lists() {
 }
 
 #[test]
-fn a_patch_cannot_merge_into_one_item_without_limit() {
+fn repeated_merges_into_one_item_are_limited() {
     let pod = json!({"apiVersion": "v1", "kind": "Pod", "spec": {"containers": [{"name": "a"}]}});
     let apply = |count| {
         let patch = json!({"spec": {"containers": vec![json!({"name": "a"}); count]}});

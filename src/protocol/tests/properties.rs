@@ -26,25 +26,27 @@ impl Random {
 
     /// Replaces, adds or repeats one value somewhere.
     fn mutate(&mut self, value: &mut Value) {
-        let odd = json!([null, 1, -0.5, "", "delete", "replace", true, [], {}, [[]], [null], [{}], ["a", 1], [{"name": {}}]]);
-        let odd = self.pick(odd.as_array().unwrap()).clone();
+        let replacement = json!([null, 1, -0.5, "", "delete", "replace", true, [], {}, [[]], [null], [{}], ["a", 1], [{"name": {}}]]);
+        let replacement = self.pick(replacement.as_array().unwrap()).clone();
         let choice = self.below(10);
         if let (Value::Object(map), 1..) = (&mut *value, choice) {
             let index = self.below(map.len());
             match map.values_mut().nth(index).filter(|_| choice > 1) {
                 Some(child) => self.mutate(child),
-                None => drop(
-                    map.insert((*self.pick(&KEYS.split(' ').collect::<Vec<_>>())).to_owned(), odd),
-                ),
+                None => drop(map.insert(
+                    (*self.pick(&KEYS.split(' ').collect::<Vec<_>>())).to_owned(),
+                    replacement,
+                )),
             }
         } else if let (Value::Array(items), 1..) = (&mut *value, choice) {
             let index = self.below(items.len());
             match items.get_mut(index).filter(|_| choice > 2) {
                 Some(child) => self.mutate(child),
-                None => items.push(items.first().cloned().filter(|_| choice == 1).unwrap_or(odd)),
+                None => items
+                    .push(items.first().cloned().filter(|_| choice == 1).unwrap_or(replacement)),
             }
         } else {
-            *value = odd;
+            *value = replacement;
         }
     }
 
@@ -116,14 +118,15 @@ fn mutated_patches_are_applied_or_refused() {
 #[test]
 fn mutated_configurations_owners_and_schemas_are_applied_or_refused() {
     let steps = cases(include_str!("records/managed_fields.jsonl"));
-    let widget = steps.iter().map(|own| &own["schema"]).find(|own| own.is_object()).unwrap();
-    let steps: Vec<_> = steps.iter().filter(|own| own["after"].is_object()).collect();
+    let widget =
+        steps.iter().map(|step| &step["schema"]).find(|schema| schema.is_object()).unwrap();
+    let steps: Vec<_> = steps.iter().filter(|step| step["after"].is_object()).collect();
     let (mut random, mut applied) = (Random(4), 0);
     for _ in 0..1000 {
         let step = *random.pick(&steps);
         let mut values = [step["after"].clone(), step["body"].clone(), widget.clone()];
-        let which = random.below(3);
-        (0..2).for_each(|_| random.mutate(&mut values[which]));
+        let index = random.below(3);
+        (0..2).for_each(|_| random.mutate(&mut values[index]));
         let [live, mut body, custom] = values;
         let schema = schema_of(&step["after"], &custom);
         let api_version = text(&step["after"]["apiVersion"]).to_owned();
@@ -132,7 +135,8 @@ fn mutated_configurations_owners_and_schemas_are_applied_or_refused() {
         applied +=
             usize::from(managed_fields::apply(&schema, Some(&live), &body, &manager, true).is_ok());
         managed_fields::update(&schema, Some(&live), &mut body, &manager);
-        let resource = openapi::Resource { custom_schema: Some(custom), ..Default::default() };
+        let resource =
+            openapi::OpenApiResource { custom_schema: Some(custom), ..Default::default() };
         assert!(openapi::document("", "", &[resource]).is_some());
     }
     assert!((100..900).contains(&applied), "{applied}");

@@ -10,13 +10,13 @@ use super::{Differences, cases, schema_of, text, unhex};
 fn protobuf_decodes_to_the_json_that_go_prints() {
     let mut differences = Differences::default();
     for mut case in cases(include_str!("records/protobuf.jsonl")) {
-        let mut ours = protobuf::decode(&unhex(text(&case["body"]))).unwrap();
+        let mut actual = protobuf::decode(&unhex(text(&case["body"]))).unwrap();
         if case["ignores_managed_fields"] == true {
             // The two encodings come from two requests, whose times may differ.
-            ours["metadata"]["managedFields"] = Value::Null;
+            actual["metadata"]["managedFields"] = Value::Null;
             case["json"]["metadata"]["managedFields"] = Value::Null;
         }
-        differences.compare(text(&ours["kind"]), &ours, &case["json"]);
+        differences.compare(text(&actual["kind"]), &actual, &case["json"]);
     }
     differences.assert_none();
 }
@@ -36,7 +36,7 @@ fn unknown_fields_and_wrong_types_get_the_real_messages() {
         let error = schema.check_types(&case["body"]).err().or_else(|| {
             let unknown = schema.prune(&mut case["body"]);
             let unknown: Vec<_> =
-                unknown.iter().map(|own| format!("unknown field {own:?}")).collect();
+                unknown.iter().map(|path| format!("unknown field {path:?}")).collect();
             assert_eq!(schema.prune(&mut case["body"]).len(), 0);
             (!unknown.is_empty()).then(|| format!("strict decoding error: {}", unknown.join(", ")))
         });

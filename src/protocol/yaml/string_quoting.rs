@@ -9,56 +9,64 @@ const KEYWORDS: &str = "y Y yes Yes YES n N no No NO true True TRUE false False 
     off Off OFF ~ null Null NULL .nan .NaN .NAN .inf .Inf .INF +.inf +.Inf +.INF -.inf -.Inf -.INF";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Style {
+pub(super) enum QuoteStyle {
     Plain,
     SingleQuoted,
     DoubleQuoted,
     Literal,
 }
 
-impl Style {
-    pub(super) fn of(text: &str) -> Style {
+impl QuoteStyle {
+    pub(super) fn for_text(text: &str) -> QuoteStyle {
         let pairs = || text.chars().zip(text.chars().skip(1));
         if !text.chars().all(is_printable) || pairs().any(|(a, b)| a == ' ' && is_break(b)) {
-            return Style::DoubleQuoted;
+            return QuoteStyle::DoubleQuoted;
         }
         if text.contains('\n') {
-            return if text.ends_with(' ') { Style::DoubleQuoted } else { Style::Literal };
+            return if text.ends_with(' ') {
+                QuoteStyle::DoubleQuoted
+            } else {
+                QuoteStyle::Literal
+            };
         }
-        if is_other_type(text) || pairs().any(|(a, b)| is_break(a) && b == ' ') {
-            return Style::DoubleQuoted;
+        if resolves_to_non_string(text) || pairs().any(|(a, b)| is_break(a) && b == ' ') {
+            return QuoteStyle::DoubleQuoted;
         }
-        let has_indicator = text.starts_with(|own| " #,[]{}&*!|>'\"%@`".contains(own))
-            || ["---", "...", "- ", "? "].iter().any(|own| text.starts_with(own))
+        let has_indicator = text.starts_with(|ch| " #,[]{}&*!|>'\"%@`".contains(ch))
+            || ["---", "...", "- ", "? "].iter().any(|prefix| text.starts_with(prefix))
             || ["-", "?"].contains(&text)
             || text.ends_with([' ', ':'])
             || text.contains(": ")
             || text.contains(" #");
-        if has_indicator || text.contains(is_break) { Style::SingleQuoted } else { Style::Plain }
+        if has_indicator || text.contains(is_break) {
+            QuoteStyle::SingleQuoted
+        } else {
+            QuoteStyle::Plain
+        }
     }
 }
 
-pub(super) fn is_break(letter: char) -> bool {
-    matches!(letter, '\n' | '\r' | '\u{85}' | '\u{2028}' | '\u{2029}')
+pub(super) fn is_break(ch: char) -> bool {
+    matches!(ch, '\n' | '\r' | '\u{85}' | '\u{2028}' | '\u{2029}')
 }
 
-pub(super) fn is_printable(letter: char) -> bool {
-    matches!(letter, '\n' | ' '..='~' | '\u{a0}'..='\u{fffd}') && letter != '\u{feff}'
+pub(super) fn is_printable(ch: char) -> bool {
+    matches!(ch, '\n' | ' '..='~' | '\u{a0}'..='\u{fffd}') && ch != '\u{feff}'
 }
 
 /// Whether the text would not be read as a string without quotes.
-fn is_other_type(text: &str) -> bool {
-    if text.is_empty() || (text.len() <= 5 && KEYWORDS.split(' ').any(|own| own == text)) {
+fn resolves_to_non_string(text: &str) -> bool {
+    if text.is_empty() || (text.len() <= 5 && KEYWORDS.split(' ').any(|keyword| keyword == text)) {
         return true;
     }
-    if !text.starts_with(|own: char| own.is_ascii_digit() || "+-.".contains(own)) {
+    if !text.starts_with(|ch: char| ch.is_ascii_digit() || "+-.".contains(ch)) {
         return false;
     }
     let plain = text.replace('_', "");
     let unsigned = plain.strip_prefix(['+', '-']).unwrap_or(&plain).to_ascii_lowercase();
     let has_radix = |(prefix, radix)| {
-        let digits = unsigned.strip_prefix(prefix).filter(|own| !own.starts_with('+'));
-        digits.is_some_and(|own| u64::from_str_radix(own, radix).is_ok())
+        let digits = unsigned.strip_prefix(prefix).filter(|digits| !digits.starts_with('+'));
+        digits.is_some_and(|digits| u64::from_str_radix(digits, radix).is_ok())
     };
     plain.parse().is_ok_and(f64::is_finite)
         || [("0x", 16), ("0o", 8), ("0b", 2)].into_iter().any(has_radix)
@@ -71,12 +79,14 @@ fn is_sexagesimal(text: &str) -> bool {
     let text = text.strip_prefix(['+', '-']).unwrap_or(text);
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let Some((first, rest)) = whole.split_once(':') else { return false };
-    first.starts_with(|own: char| own.is_ascii_digit())
-        && first.chars().chain(fraction.chars()).all(|own| own.is_ascii_digit() || own == '_')
-        && rest.split(':').all(|own| small_number(own).is_some_and(|own| own < 60))
+    first.starts_with(|ch: char| ch.is_ascii_digit())
+        && first.chars().chain(fraction.chars()).all(|ch| ch.is_ascii_digit() || ch == '_')
+        && rest
+            .split(':')
+            .all(|part| parse_two_digit_number(part).is_some_and(|number| number < 60))
 }
 
-fn small_number(text: &str) -> Option<i64> {
+fn parse_two_digit_number(text: &str) -> Option<i64> {
     text.parse().ok().filter(|_| text.len() <= 2 && is_digits(text))
 }
 
@@ -86,7 +96,8 @@ fn is_timestamp(text: &str) -> bool {
     let (clock, rest) =
         clock.split_at(clock.find(['.', ',', 'Z', '+', '-']).unwrap_or(clock.len()));
     let Some((year, date)) = date.split_once('-') else { return false };
-    let parts: Option<Vec<_>> = date.split('-').chain(clock.split(':')).map(small_number).collect();
+    let parts: Option<Vec<_>> =
+        date.split('-').chain(clock.split(':')).map(parse_two_digit_number).collect();
     let Some([month, day, hour, minute, second]) = parts.as_deref() else { return false };
     let zone = if text.contains(' ') { "Z" } else { "" };
     let full = format!("{year}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{rest}{zone}");

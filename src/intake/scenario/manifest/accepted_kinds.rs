@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use prova_protocol::schema::builtin_type_table;
 
-use super::schema_check::{SchemaValidator, Type};
+use super::schema_check::{BuiltinType, SchemaValidator};
 use crate::api::Kind;
 use crate::scenario::diagnostic::{Arg, Diagnostic, Diagnostics};
 use crate::scenario::expect::field_path::FieldPath;
@@ -20,7 +20,7 @@ pub(super) struct KindRow {
     pub(super) kind: &'static str,
     /// The value of `apiVersion:`.
     pub(super) api_version: &'static str,
-    pub(super) schema: &'static Type,
+    pub(super) schema: &'static BuiltinType,
 }
 
 impl KindRow {

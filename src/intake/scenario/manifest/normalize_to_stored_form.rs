@@ -2,7 +2,7 @@
 //!
 //! Most fields of Kubernetes' own types cannot tell an empty value from one that is not there.
 
-use super::schema_check::Type;
+use super::schema_check::BuiltinType;
 use crate::scenario::syntax_tree::{Entry, Node, Value};
 
 /// Fields for which an empty string (or port 0) means unset, as (parent keys, field names).
@@ -97,32 +97,34 @@ pub(super) fn normalize_values(node: &mut Node, owner: &str) {
 ///
 /// Source: kubernetes-sigs/yaml:yaml.go `YAMLToJSON`; kubernetes/apimachinery:pkg/api/resource/quantity.go
 /// `UnmarshalJSON`.
-pub(super) fn coerce_to_schema(node: &mut Node, schema: &'static Type) {
-    let is_integer = matches!(schema, Type::Int32 | Type::Int64 | Type::IntOrText);
+pub(super) fn coerce_to_schema(node: &mut Node, schema: &'static BuiltinType) {
+    let is_integer =
+        matches!(schema, BuiltinType::Int32 | BuiltinType::Int64 | BuiltinType::IntOrText);
     if let (Value::Float(number), true) = (&node.value, is_integer)
         && let Ok(integer) = number.to_string().parse()
     {
         node.value = Value::Int(integer);
     }
-    if let (Value::Seq(items), Type::List(item)) = (&mut node.value, schema) {
+    if let (Value::Seq(items), BuiltinType::List(item)) = (&mut node.value, schema) {
         items.iter_mut().for_each(|element| coerce_list_item(element, item));
     }
     let Value::Map(entries) = &mut node.value else { return };
-    if matches!(schema, Type::Map(_)) {
+    if matches!(schema, BuiltinType::Map(_)) {
         entries.retain(|entry| !is_null(entry));
     }
     for entry in entries {
-        if let Some(inner) = schema.under(&entry.key) {
+        if let Some(inner) = schema.child_type(&entry.key) {
             coerce_to_schema(&mut entry.value, inner);
         }
     }
 }
 
-fn coerce_list_item(node: &mut Node, schema: &'static Type) {
+fn coerce_list_item(node: &mut Node, schema: &'static BuiltinType) {
     if node.value == Value::Null && node.id != Node::BROKEN {
-        if matches!(schema, Type::Text | Type::Bytes) {
+        if matches!(schema, BuiltinType::Text | BuiltinType::Bytes) {
             node.value = Value::Str(String::new());
-        } else if matches!(schema, Type::Int32 | Type::Int64 | Type::Quantity) {
+        } else if matches!(schema, BuiltinType::Int32 | BuiltinType::Int64 | BuiltinType::Quantity)
+        {
             node.value = Value::Int(0);
         }
     }

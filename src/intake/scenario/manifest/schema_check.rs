@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-pub(super) use prova_protocol::schema::builtin_type_table::Type;
+pub(super) use prova_protocol::schema::builtin_type_table::BuiltinType;
 use serde::Deserialize as _;
 use serde::de::{
     DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Unexpected, Visitor,
@@ -16,27 +16,27 @@ use crate::api::Time;
 
 /// Deserializes a value only to check that it matches a type.
 #[derive(Clone, Copy)]
-pub(super) struct SchemaValidator(pub(super) &'static Type);
+pub(super) struct SchemaValidator(pub(super) &'static BuiltinType);
 
 impl<'de> DeserializeSeed<'de> for SchemaValidator {
     type Value = ();
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
         match self.0 {
-            Type::Text => String::deserialize(deserializer).map(drop),
-            Type::Bool => bool::deserialize(deserializer).map(drop),
-            Type::Int32 => i32::deserialize(deserializer).map(drop),
-            Type::Int64 => i64::deserialize(deserializer).map(drop),
-            Type::Number => f64::deserialize(deserializer).map(drop),
-            Type::Bytes => deserializer.deserialize_str(self),
-            Type::Time(_) | Type::Quantity => {
+            BuiltinType::Text => String::deserialize(deserializer).map(drop),
+            BuiltinType::Bool => bool::deserialize(deserializer).map(drop),
+            BuiltinType::Int32 => i32::deserialize(deserializer).map(drop),
+            BuiltinType::Int64 => i64::deserialize(deserializer).map(drop),
+            BuiltinType::Number => f64::deserialize(deserializer).map(drop),
+            BuiltinType::Bytes => deserializer.deserialize_str(self),
+            BuiltinType::Time(_) | BuiltinType::Quantity => {
                 deserializer.deserialize_newtype_struct(self.0.name(), self)
             }
-            Type::IntOrText | Type::Either(..) => deserializer.deserialize_any(self),
-            Type::Any => IgnoredAny::deserialize(deserializer).map(drop),
-            Type::List(_) => deserializer.deserialize_seq(self),
-            Type::Map(_) => deserializer.deserialize_map(self),
-            Type::Struct(_) => {
+            BuiltinType::IntOrText | BuiltinType::Either(..) => deserializer.deserialize_any(self),
+            BuiltinType::Any => IgnoredAny::deserialize(deserializer).map(drop),
+            BuiltinType::List(_) => deserializer.deserialize_seq(self),
+            BuiltinType::Map(_) => deserializer.deserialize_map(self),
+            BuiltinType::Struct(_) => {
                 let fields = self.0.as_struct().map_or(&[][..], |schema| &schema.names);
                 deserializer.deserialize_struct(self.0.name(), fields, self)
             }
@@ -60,7 +60,7 @@ impl<'de> Visitor<'de> for SchemaValidator {
     }
 
     fn visit_newtype_struct<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
-        let is_time = matches!(self.0, Type::Time(_));
+        let is_time = matches!(self.0, BuiltinType::Time(_));
         if is_time {
             deserializer.deserialize_str(self)
         } else {
@@ -69,42 +69,43 @@ impl<'de> Visitor<'de> for SchemaValidator {
     }
 
     fn visit_bool<E: Error>(self, value: bool) -> Result<(), E> {
-        let accepts = matches!(self.0, Type::Either(_, other) if matches!(**other, Type::Bool));
+        let accepts =
+            matches!(self.0, BuiltinType::Either(_, other) if matches!(**other, BuiltinType::Bool));
         if accepts { Ok(()) } else { Err(E::invalid_type(Unexpected::Bool(value), &self)) }
     }
 
     fn visit_i64<E: Error>(self, value: i64) -> Result<(), E> {
-        let is_int = matches!(self.0, Type::IntOrText);
+        let is_int = matches!(self.0, BuiltinType::IntOrText);
         if is_int && i32::try_from(value).is_err() {
             return Err(E::invalid_value(Unexpected::Signed(value), &"a 32-bit integer"));
         }
-        let accepts = is_int || matches!(self.0, Type::Quantity);
+        let accepts = is_int || matches!(self.0, BuiltinType::Quantity);
         if accepts { Ok(()) } else { Err(E::invalid_type(Unexpected::Signed(value), &self)) }
     }
 
     fn visit_f64<E: Error>(self, value: f64) -> Result<(), E> {
-        let accepts = matches!(self.0, Type::Quantity);
+        let accepts = matches!(self.0, BuiltinType::Quantity);
         if accepts { Ok(()) } else { Err(E::invalid_type(Unexpected::Float(value), &self)) }
     }
 
     fn visit_str<E: Error>(self, value: &str) -> Result<(), E> {
-        if matches!(self.0, Type::Time(_)) && !is_time(value) {
+        if matches!(self.0, BuiltinType::Time(_)) && !is_time(value) {
             return Err(E::custom("no time"));
         }
-        if matches!(self.0, Type::Time("MicroTime")) && !has_microseconds(value) {
+        if matches!(self.0, BuiltinType::Time("MicroTime")) && !has_microseconds(value) {
             return Err(E::custom("no time with six decimals"));
         }
-        if matches!(self.0, Type::Bytes) && !is_base64(value) {
+        if matches!(self.0, BuiltinType::Bytes) && !is_base64(value) {
             return Err(E::custom("illegal base64 data"));
         }
-        let is_text = matches!(self.0, Type::Time(_) | Type::Bytes);
-        let accepts = is_text || matches!(self.0, Type::Quantity | Type::IntOrText);
+        let is_text = matches!(self.0, BuiltinType::Time(_) | BuiltinType::Bytes);
+        let accepts = is_text || matches!(self.0, BuiltinType::Quantity | BuiltinType::IntOrText);
         if accepts { Ok(()) } else { Err(E::invalid_type(Unexpected::Str(value), &self)) }
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<(), A::Error> {
-        let list = if let Type::Either(_, other) = self.0 { other } else { self.0 };
-        let Type::List(item) = list else {
+        let list = if let BuiltinType::Either(_, other) = self.0 { other } else { self.0 };
+        let BuiltinType::List(item) = list else {
             return Err(A::Error::invalid_type(Unexpected::Seq, &self));
         };
         while items.next_element_seed(SchemaValidator(item))?.is_some() {}
@@ -112,8 +113,8 @@ impl<'de> Visitor<'de> for SchemaValidator {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<(), A::Error> {
-        let schema = if let Type::Either(first, _) = self.0 { first } else { self.0 };
-        if let Type::Map(value) = schema {
+        let schema = if let BuiltinType::Either(first, _) = self.0 { first } else { self.0 };
+        if let BuiltinType::Map(value) = schema {
             while entries.next_key::<IgnoredAny>()?.is_some() {
                 entries.next_value_seed(SchemaValidator(value))?;
             }
@@ -133,7 +134,7 @@ impl<'de> Visitor<'de> for SchemaValidator {
 }
 
 /// A field of any type may be null.
-struct OrNull(&'static Type);
+struct OrNull(&'static BuiltinType);
 
 impl<'de> DeserializeSeed<'de> for OrNull {
     type Value = ();

@@ -102,7 +102,7 @@ fn create_job(cx: &mut Context<'_>) -> Result {
     if item.resource.kind != "CronJob" {
         return fail(format!("unknown object type {}", target_pod::go_type(&item.object)));
     }
-    job::fill_from(&mut object, &item.object);
+    job::fill_from_cron_job(&mut object, &item.object);
     create_and_print(cx, "jobs", "job:", object)
 }
 

@@ -157,7 +157,7 @@ fn format_env(container: &Value, pod: &Value) -> String {
 /// kubectl resolves only these two fields.
 fn resolve_field_ref(pod: &Value, path: &str) -> String {
     if ["metadata.name", "metadata.namespace"].contains(&path) {
-        pod.shown(path)
+        pod.display_at(path)
     } else {
         String::new()
     }

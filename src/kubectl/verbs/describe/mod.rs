@@ -143,7 +143,7 @@ fn describe_events(cx: &mut Context<'_>, object: &Value) -> Result<String> {
     if events.is_empty() {
         return Ok("Events:\t<none>\n".to_owned());
     }
-    events.sort_by_cached_key(|event| event.shown("lastTimestamp"));
+    events.sort_by_cached_key(|event| event.display_at("lastTimestamp"));
     let mut text = "Events:\n  Type\tReason\tAge\tFrom\tMessage\n  \
                     ----\t------\t----\t----\t-------\n"
         .to_owned();

@@ -42,7 +42,7 @@ pub(super) fn describe_quota(_: &mut Context<'_>, quota: &Value) -> Result<Strin
 }
 
 fn format_quota(quota: &Value, indent: &str, rule: &str) -> String {
-    let mut scopes = quota.texts("spec.scopes");
+    let mut scopes = quota.strings("spec.scopes");
     scopes.sort_unstable();
     let mut text = if scopes.is_empty() {
         String::new()

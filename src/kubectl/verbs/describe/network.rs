@@ -222,7 +222,7 @@ pub(super) fn describe_network_policy(_: &mut Context<'_>, policy: &Value) -> Re
         [("Ingress", "From", "source"), ("Egress", "To", "destination")]
     {
         let direction = policy_type.to_lowercase();
-        if !policy.texts("spec.policyTypes").contains(&policy_type) {
+        if !policy.strings("spec.policyTypes").contains(&policy_type) {
             text += &format!("  Not affecting {direction} traffic\n");
             continue;
         }

@@ -84,7 +84,7 @@ pub(super) fn format_column(values: impl IntoIterator<Item = impl AsRef<str>>) -
 pub(super) fn format_phase(object: &Value, now_nanos: i64) -> String {
     match object.text("metadata.deletionTimestamp") {
         since if since.is_empty() || target_pod::is_finished(object) => {
-            object.shown("status.phase")
+            object.display_at("status.phase")
         }
         since => format!("Terminating (lasts {})", format_age(since, now_nanos)),
     }
@@ -100,10 +100,10 @@ fn format_field(value: &Value, name: &str) -> String {
     match name {
         "if" => String::new(),
         "time" => format_rfc_1123(value.text("")),
-        "commas" => value.texts("").join(","),
-        "spaced" => value.texts("").join(", "),
+        "commas" => value.strings("").join(","),
+        "spaced" => value.strings("").join(", "),
         "bool" => if value == true { "True" } else { "False" }.to_owned(),
-        "lines" => value.texts("").join("\n").replace('\n', "\n      "),
+        "lines" => value.strings("").join("\n").replace('\n', "\n      "),
         "labels" => {
             format_column(value.pairs("").iter().map(|(key, value)| format!("{key}={value}")))
         }
@@ -128,7 +128,7 @@ fn format_field(value: &Value, name: &str) -> String {
             join(
                 modes
                     .iter()
-                    .filter(|(mode, _)| value.texts("").contains(mode))
+                    .filter(|(mode, _)| value.strings("").contains(mode))
                     .map(|(_, short)| short),
                 ",",
             )

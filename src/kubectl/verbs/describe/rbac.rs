@@ -54,12 +54,12 @@ pub(in crate::verbs) fn rule_rows(rules: &[Value]) -> Vec<String> {
     // The group, the resource, the name and the URL, with the verbs.
     let mut rows: Vec<([&str; 4], Vec<&str>)> = Vec::new();
     for rule in rules {
-        let (verbs, mut names) = (rule.texts("verbs"), rule.texts("resourceNames"));
+        let (verbs, mut names) = (rule.strings("verbs"), rule.strings("resourceNames"));
         names.extend(names.is_empty().then_some(""));
         for (group, resource) in rule
-            .texts("apiGroups")
+            .strings("apiGroups")
             .into_iter()
-            .flat_map(|g| rule.texts("resources").into_iter().map(move |r| (g, r)))
+            .flat_map(|g| rule.strings("resources").into_iter().map(move |r| (g, r)))
         {
             for key in names.iter().map(|name| [group, resource, name, ""]) {
                 match rows.iter_mut().find(|(row_key, _)| *row_key == key) {
@@ -70,7 +70,7 @@ pub(in crate::verbs) fn rule_rows(rules: &[Value]) -> Vec<String> {
                 }
             }
         }
-        for url in rule.texts("nonResourceURLs") {
+        for url in rule.strings("nonResourceURLs") {
             rows.extend(verbs.iter().map(|verb| (["", "", "", url], vec![*verb])));
         }
     }

@@ -67,7 +67,7 @@ pub(super) fn describe_deployment(cx: &mut Context<'_>, object: &Value) -> Resul
         list_owned(cx, object, "apps/v1", "replicasets").catch_failure()?.unwrap_or_default();
     if !old.is_empty() {
         old.sort_by_cached_key(|set| {
-            (set.shown("metadata.creationTimestamp"), set.name().to_owned())
+            (set.display_at("metadata.creationTimestamp"), set.name().to_owned())
         });
         let new = old.iter().position(|set| {
             rollout::same_template(set.at("spec.template"), object.at("spec.template"))
@@ -289,12 +289,12 @@ fn format_metric(spec: &Value, status: &Value) -> String {
             non_empty_or(&fill(target, "?{averageUtilization}%"), "<auto>").to_owned(),
         ),
         ("object" | "external", "value") => {
-            (" (target value)", current.shown(field), target.shown(field))
+            (" (target value)", current.display_at(field), target.display_at(field))
         }
         ("object" | "external", _) => {
-            (" (target average value)", current.shown(field), target.shown(field))
+            (" (target average value)", current.display_at(field), target.display_at(field))
         }
-        _ => ("", current.shown(field), target.shown(field)),
+        _ => ("", current.display_at(field), target.display_at(field)),
     };
     format!(
         "  {}{note}:\t{} / {target}\n",

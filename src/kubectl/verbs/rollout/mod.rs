@@ -7,7 +7,7 @@ mod undo;
 use std::sync::Arc;
 
 pub(super) use prova_protocol::kubectl_rules::rollout::same_template;
-use prova_protocol::kubectl_rules::rollout::{Change, REVISION, changed};
+use prova_protocol::kubectl_rules::rollout::{REVISION, RolloutChange, apply_change};
 use prova_protocol::time;
 
 use crate::context::Context;
@@ -30,20 +30,20 @@ pub(super) const RESTART: Verb = Verb {
     usage: USAGE,
     summary: "Restart the pods of a workload",
     flags: &[FILES, output_formats::FLAGS, "l/selector= field-manager="],
-    run: |cx| update_workloads(cx, "restarted", Change::Restart),
+    run: |cx| update_workloads(cx, "restarted", RolloutChange::Restart),
 };
 
 pub(super) const PAUSE: Verb = Verb {
     name: "rollout pause",
     summary: "Mark a deployment as paused",
-    run: |cx| update_workloads(cx, "paused", |_| Change::Pause),
+    run: |cx| update_workloads(cx, "paused", |_| RolloutChange::Pause),
     ..RESTART
 };
 
 pub(super) const RESUME: Verb = Verb {
     name: "rollout resume",
     summary: "Resume a paused deployment",
-    run: |cx| update_workloads(cx, "resumed", |_| Change::Resume),
+    run: |cx| update_workloads(cx, "resumed", |_| RolloutChange::Resume),
     ..RESTART
 };
 
@@ -70,13 +70,17 @@ fn group_kind(item: &ResourceInfo) -> String {
 }
 
 /// `change` receives the current time in RFC 3339 format.
-fn update_workloads(cx: &mut Context<'_>, operation: &str, change: fn(String) -> Change) -> Result {
+fn update_workloads(
+    cx: &mut Context<'_>,
+    operation: &str,
+    change: fn(String) -> RolloutChange,
+) -> Result {
     let printer = Printer::typed(cx)?;
     let selection = select_workloads(cx)?;
     let change = change(time::format(cx.now_nanos / SECOND_NANOS, None));
     cx.visit(&selection, |cx, item| {
         let resource = qualified_name(&item.resource.plural, &item.resource.group);
-        let changed = changed(&item.object, &resource, &change)?;
+        let changed = apply_change(&item.object, &resource, &change)?;
         let result = mutation_helpers::send_patch(cx, &printer, item, "kubectl-rollout", changed);
         printer.print(
             cx,

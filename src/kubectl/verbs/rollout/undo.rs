@@ -44,11 +44,12 @@ fn roll_back(cx: &mut Context<'_>, printer: &Printer, item: &ResourceInfo) -> Re
             if is_deployment { "" } else { "will roll back to " },
             template_text(&template_of(revision))
         ));
-    } else if let Some(report) = rollout::skipped_undo(&item.object, revision, requested)? {
+    } else if let Some(report) = rollout::skipped_undo_message(&item.object, revision, requested)? {
         return Ok(report);
     }
     let result = if is_deployment {
-        let (template, annotations) = rollout::rolled_back(&item.object, revision);
+        let (template, annotations) =
+            rollout::rollback_template_and_annotations(&item.object, revision);
         let patch = json!([
             {"op": "replace", "path": "/spec/template", "value": template},
             {"op": "replace", "path": "/metadata/annotations", "value": annotations},

@@ -9,7 +9,7 @@ use crate::json_field_access::Json;
 use crate::object_selection::SelectOptions;
 use crate::output_formats;
 use crate::verbs::mutation_helpers::split_objects_and_changes;
-use crate::verbs::set::{FLAGS, for_containers, update_pod_specs};
+use crate::verbs::set::{FLAGS, update_matching_containers, update_pod_specs};
 use crate::verbs::{FILES, Verb, WRITE};
 
 pub(in crate::verbs) const ENV: Verb = Verb {
@@ -53,33 +53,39 @@ fn run(cx: &mut Context<'_>) -> Result {
         ["env updated", "env update to pod template:"],
         &mut |cx, item, spec| {
             let (kind, name) = (&item.resource.kind, &item.name);
-            let is_found = for_containers::<crate::error::Error>(spec, pattern, |container| {
-                let mut variables = container.list("env").to_vec();
-                variables.retain(|variable| !removed.contains(&variable.text("name")));
-                for new in &added {
-                    match variables.iter_mut().find(|old| old["name"] == new["name"]) {
-                        Some(old) if args.is_off("overwrite") && old["value"] != new["value"] => {
-                            let (object, key, value) =
-                                (item.short_name(), old.text("name"), old.text("value"));
-                            return fail(format!(
-                                "error: {object} '{key}' already has a value ({value}), and \
+            let is_found =
+                update_matching_containers::<crate::error::Error>(spec, pattern, |container| {
+                    let mut variables = container.list("env").to_vec();
+                    variables.retain(|variable| !removed.contains(&variable.text("name")));
+                    for new in &added {
+                        match variables.iter_mut().find(|old| old["name"] == new["name"]) {
+                            Some(old)
+                                if args.is_off("overwrite") && old["value"] != new["value"] =>
+                            {
+                                let (object, key, value) =
+                                    (item.short_name(), old.text("name"), old.text("value"));
+                                return fail(format!(
+                                    "error: {object} '{key}' already has a value ({value}), and \
                              --overwrite is false"
-                            ));
+                                ));
+                            }
+                            Some(old) => old.clone_from(new),
+                            None => variables.push(new.clone()),
                         }
-                        Some(old) => old.clone_from(new),
-                        None => variables.push(new.clone()),
                     }
-                }
-                if args.is_on("list") {
-                    cx.println(format!("# {kind} {name}, container {}", container.text("name")))?;
-                    variables
-                        .iter()
-                        .try_for_each(|variable| cx.println(format_env_var(variable)))?;
-                }
-                container.remove("", "env");
-                container.set_unless_empty("env", variables);
-                Ok(())
-            })?;
+                    if args.is_on("list") {
+                        cx.println(format!(
+                            "# {kind} {name}, container {}",
+                            container.text("name")
+                        ))?;
+                        variables
+                            .iter()
+                            .try_for_each(|variable| cx.println(format_env_var(variable)))?;
+                    }
+                    container.remove("", "env");
+                    container.set_unless_empty("env", variables);
+                    Ok(())
+                })?;
             if !is_found {
                 cx.warn(&format!(
                     "{kind}/{name} does not have any containers matching {}",

@@ -2,7 +2,7 @@
 
 mod env;
 
-use prova_protocol::kubectl_rules::pod_template::{for_containers, set_image};
+use prova_protocol::kubectl_rules::pod_template::{set_image, update_matching_containers};
 use serde_json::Value;
 
 use crate::context::Context;
@@ -66,7 +66,7 @@ fn update_pod_specs(
             ));
         };
         let mut changed = item.object.clone();
-        let errors = change(cx, item, changed.slot(path))?;
+        let errors = change(cx, item, changed.at_mut(path))?;
         if changed != item.object && !cx.args.is_on("list") {
             let result = mutation_helpers::send_patch(cx, &printer, item, "kubectl-set", changed);
             let result = result
@@ -118,7 +118,7 @@ fn run_set_resources(cx: &mut Context<'_>) -> Result {
     let pattern = args.get("containers").unwrap_or("*");
     let messages = ["resource requirements updated", "resources update to pod template"];
     update_pod_specs(cx, &args.operands, messages, &mut |_, _, spec| {
-        let is_found = for_containers::<Error>(spec, pattern, |container| {
+        let is_found = update_matching_containers::<Error>(spec, pattern, |container| {
             for (path, list) in &lists {
                 list.pairs("")
                     .into_iter()
