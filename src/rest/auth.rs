@@ -13,7 +13,7 @@ use prova_intake::scenario::steps::Action;
 use prova_protocol::message::{Caller, Credential, Response};
 use serde_json::json;
 
-use crate::Env;
+use crate::RestContext;
 
 pub(crate) mod service_account_jwt;
 
@@ -24,11 +24,10 @@ const ADMIN: &str = "kubernetes-admin";
 pub(crate) const ANONYMOUS: &str = "system:anonymous";
 
 /// The request attributes that authorizers see.
-pub(crate) type Access<'a> = RequestAttributes<'a>;
+pub(crate) type AccessAttributes<'a> = RequestAttributes<'a>;
 
-/// An authenticated user.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct User {
+pub(crate) struct AuthenticatedUser {
     pub name: String,
     pub groups: Vec<String>,
 }
@@ -48,25 +47,27 @@ pub fn contexts(plan: &Plan) -> Vec<String> {
     users
 }
 
-/// The certificate subject and the other credentials that the API server gets to see.
+/// The certificate subject and other credentials presented to the API server.
 ///
 /// Errors: 401 for an unknown context or a malformed token.
 pub(crate) fn credentials(
-    env: Env<'_>,
+    env: RestContext<'_>,
     caller: &Caller,
 ) -> Result<(Str, Option<Arc<Login>>), Response> {
-    let showing = |credential| Some(Login { credential, acts_as: None });
+    let login_with = |credential| Some(Login { credential, acts_as: None });
     let (subject, mut login) = match &caller.credential {
         Credential::CurrentContext => {
             let (subject, login) = env.sim.world().current_context();
             (subject.clone(), login.cloned())
         }
-        Credential::Context(user) => context(env.plan, user).ok_or_else(unauthorized)?,
+        Credential::Context(user) => {
+            context_credentials(env.plan, user).ok_or_else(unauthorized)?
+        }
         Credential::Token(text) => {
             let claims = service_account_jwt::decode(text).ok_or_else(unauthorized)?;
-            (claims.subject.clone(), showing(credentials::Credential::Signed(claims)))
+            (claims.subject.clone(), login_with(credentials::Credential::Signed(claims)))
         }
-        Credential::Anonymous => (ANONYMOUS.into(), showing(credentials::Credential::Nothing)),
+        Credential::Anonymous => (ANONYMOUS.into(), login_with(credentials::Credential::Nothing)),
     };
     if !caller.impersonate_user.is_empty() {
         let groups = caller.impersonate_groups.iter().map(Str::from).collect();
@@ -81,14 +82,14 @@ pub(crate) fn credentials(
     Ok((subject, login.map(Arc::new)))
 }
 
-fn context(plan: &Plan, user: &str) -> Option<(Str, Option<Login>)> {
+fn context_credentials(plan: &Plan, user: &str) -> Option<(Str, Option<Login>)> {
     if user == ADMIN {
         return Some((ADMIN.into(), None));
     }
     plan.steps.iter().find_map(|step| {
         let Action::UseContext(context) = &step.action.value else { return None };
         (context.user == user).then(|| {
-            let groups: String = context.groups.iter().map(|it| format!("/O={it}")).collect();
+            let groups: String = context.groups.iter().map(|group| format!("/O={group}")).collect();
             (format!("{groups}/CN={user}").into(), Some(context.login(step.at)))
         })
     })
@@ -97,27 +98,38 @@ fn context(plan: &Plan, user: &str) -> Option<(Str, Option<Login>)> {
 /// The caller's user, after impersonation.
 ///
 /// Errors: 401, or 403 when the caller may not impersonate.
-pub(crate) fn authenticate(env: Env<'_>, caller: &Caller) -> Result<User, Response> {
+pub(crate) fn authenticate(
+    env: RestContext<'_>,
+    caller: &Caller,
+) -> Result<AuthenticatedUser, Response> {
     let (subject, login) = credentials(env, caller)?;
-    let found = server(env)?.review_credentials(env.sim.now(), (&subject, login.as_deref()));
-    let UserInfo { name, groups } = found.map_err(|status| refusal(&status, None))?;
-    Ok(User { name: name.to_string(), groups: groups.iter().map(Str::to_string).collect() })
+    let found =
+        running_server(env)?.review_credentials(env.sim.now(), (&subject, login.as_deref()));
+    let UserInfo { name, groups } = found.map_err(|status| auth_error_response(&status, None))?;
+    Ok(AuthenticatedUser {
+        name: name.to_string(),
+        groups: groups.iter().map(Str::to_string).collect(),
+    })
 }
 
-/// Asks the simulated authorizers.
+/// Runs the simulated authorizers.
 ///
 /// Errors: 403.
-pub(crate) fn authorize(env: Env<'_>, user: &User, access: &Access<'_>) -> Result<(), Response> {
+pub(crate) fn authorize(
+    env: RestContext<'_>,
+    user: &AuthenticatedUser,
+    access: &AccessAttributes<'_>,
+) -> Result<(), Response> {
     let groups = user.groups.iter().map(Str::from).collect();
     let user = UserInfo { name: user.name.as_str().into(), groups };
-    let decision = server(env)?.review_access(env.sim.now(), &user, access);
-    decision.map_err(|status| refusal(&status, Some(access)))
+    let decision = running_server(env)?.review_access(env.sim.now(), &user, access);
+    decision.map_err(|status| auth_error_response(&status, Some(access)))
 }
 
 /// The user of a token, if the token is valid now.
 ///
 /// The HTTP server keeps the tokens of its kubeconfig, and sends `context:USER` in place of one.
-pub(crate) fn review_token(env: Env<'_>, token: &str) -> Option<User> {
+pub(crate) fn review_token(env: RestContext<'_>, token: &str) -> Option<AuthenticatedUser> {
     let credential = match token.strip_prefix("context:") {
         Some(user) => Credential::Context(user.to_owned()),
         None => Credential::Token(token.to_owned()),
@@ -125,7 +137,7 @@ pub(crate) fn review_token(env: Env<'_>, token: &str) -> Option<User> {
     authenticate(env, &Caller { credential, ..Caller::default() }).ok()
 }
 
-fn server(env: Env<'_>) -> Result<&ApiServer, Response> {
+fn running_server(env: RestContext<'_>) -> Result<&ApiServer, Response> {
     let mut servers = env.sim.world().api_servers_by_health().into_iter();
     let running = servers.find(|(slot, _)| env.sim.state(*slot) == ActorState::Running);
     let unavailable = || Response::failure(503, "ServiceUnavailable", "no API server is running");
@@ -137,11 +149,12 @@ fn unauthorized() -> Response {
 }
 
 /// Source: kubernetes/apimachinery:pkg/api/errors/errors.go `NewForbidden`.
-fn refusal(status: &Status, access: Option<&Access<'_>>) -> Response {
+fn auth_error_response(status: &Status, access: Option<&AccessAttributes<'_>>) -> Response {
     if status.reason == StatusReason::Unauthorized {
         return unauthorized();
     }
-    let fields = access.map(|it| [("name", it.name), ("group", it.group), ("kind", it.resource)]);
+    let fields = access
+        .map(|attrs| [("name", attrs.name), ("group", attrs.group), ("kind", attrs.resource)]);
     let details = fields.into_iter().flatten().filter(|(_, value)| !value.is_empty());
     let details: serde_json::Map<_, _> =
         details.map(|(name, value)| (name.to_owned(), value.into())).collect();

@@ -1,4 +1,4 @@
-//! Chooses the representation of a response from the header `Accept`.
+//! Chooses the response format from the `Accept` header.
 //!
 //! Simplified: a client that asks for protobuf gets JSON; every client decodes by `Content-Type`.
 //! Source: kubernetes/apiserver:pkg/endpoints/handlers/negotiation/negotiate.go.
@@ -29,7 +29,7 @@ pub(crate) struct MediaRange<'a> {
     pub(crate) version: &'a str,
 }
 
-/// The range that the client prefers among those without a conversion and those that `converts`.
+/// The client's preferred media range that needs no conversion or is accepted by `converts`.
 ///
 /// Errors: 406.
 pub(crate) fn choose<'a>(
@@ -68,7 +68,7 @@ fn parse(text: &str) -> Option<(MediaRange<'_>, u32)> {
             _ => {}
         }
     }
-    // The bits of positive floats are ordered as the numbers are.
+    // The bit patterns of positive floats sort in numeric order.
     (quality > 0.0).then_some((range, quality.to_bits()))
 }
 

@@ -10,8 +10,10 @@ use prova_protocol::message::{JSON, Response};
 use prova_protocol::openapi;
 use serde_json::{Value, json};
 
-use crate::served_resources::{self, Resource};
-use crate::{Env, content_negotiation, resource_metrics, reviews, status_responses, version};
+use crate::served_resources::{self, ServedResource};
+use crate::{
+    RestContext, content_negotiation, resource_metrics, reviews, status_responses, version,
+};
 
 const AGGREGATED_GROUP: &str = "apidiscovery.k8s.io";
 const AGGREGATED_KIND: &str = "APIGroupDiscoveryList";
@@ -29,7 +31,7 @@ const GROUP_ORDER: &str = "apiregistration apps events authentication authorizat
 
 /// One resource in discovery, stored or not.
 #[derive(Default)]
-struct Entry {
+struct DiscoveryEntry {
     group: String,
     version: String,
     plural: String,
@@ -42,10 +44,10 @@ struct Entry {
     subresources: Vec<&'static str>,
 }
 
-impl Entry {
-    fn stored(resource: Resource) -> Entry {
+impl DiscoveryEntry {
+    fn from_resource(resource: ServedResource) -> DiscoveryEntry {
         let has = |verb: &&str| resource.kind != Kind::Namespace || *verb != "deletecollection";
-        Entry {
+        DiscoveryEntry {
             verbs: VERBS.into_iter().filter(has).collect(),
             group: resource.group,
             version: resource.version,
@@ -60,9 +62,9 @@ impl Entry {
     }
 
     /// A resource that is only created, and not stored.
-    fn created(group: &str, kind: &str, namespaced: bool) -> Entry {
+    fn create_only(group: &str, kind: &str, namespaced: bool) -> DiscoveryEntry {
         let singular = kind.to_ascii_lowercase();
-        Entry {
+        DiscoveryEntry {
             group: group.to_owned(),
             version: "v1".to_owned(),
             plural: format!("{singular}s"),
@@ -70,23 +72,23 @@ impl Entry {
             kind: kind.to_owned(),
             namespaced,
             verbs: vec!["create"],
-            ..Entry::default()
+            ..DiscoveryEntry::default()
         }
     }
 
-    fn metrics(plural: &str, kind: &str) -> Entry {
-        Entry {
+    fn metrics(plural: &str, kind: &str) -> DiscoveryEntry {
+        DiscoveryEntry {
             group: resource_metrics::GROUP.to_owned(),
             version: resource_metrics::VERSION.to_owned(),
             plural: plural.to_owned(),
             kind: kind.to_owned(),
             namespaced: plural == "pods",
             verbs: vec!["get", "list"],
-            ..Entry::default()
+            ..DiscoveryEntry::default()
         }
     }
 
-    /// The kind of a subresource's body, and its group where that is another one.
+    /// The kind of a subresource's body, and its group if it differs from the parent's.
     fn subresource_kind(&self, subresource: &str) -> (String, Option<&'static str>) {
         let (kind, group) = match subresource {
             "attach" => ("PodAttachOptions", None),
@@ -112,8 +114,8 @@ impl Entry {
         json
     }
 
-    /// Its `APIResource`, followed by those of its subresources.
-    fn plain(&self) -> Vec<Value> {
+    /// The `APIResource` entries of the resource and its subresources.
+    fn to_api_resources(&self) -> Vec<Value> {
         let mut all = vec![self.with_aliases(json!({
             "name": self.plural, "singularName": self.singular, "namespaced": self.namespaced,
             "kind": self.kind, "verbs": self.verbs,
@@ -133,8 +135,8 @@ impl Entry {
         all
     }
 
-    /// Its `APIResourceDiscovery`.
-    fn aggregated(&self) -> Value {
+    /// Converts the entry to an `APIResourceDiscovery`.
+    fn to_aggregated(&self) -> Value {
         let response_kind = |kind: &str, group: Option<&str>| {
             let version = if group.is_some() { "v1" } else { "" };
             json!({"group": group.unwrap_or_default(), "version": version, "kind": kind})
@@ -159,16 +161,22 @@ impl Entry {
 }
 
 /// Every resource, sorted by group, by version from the preferred one, and by name.
-fn entries(env: Env<'_>) -> Vec<Entry> {
-    let mut all: Vec<Entry> = served_resources::all(env).into_iter().map(Entry::stored).collect();
-    all.push(Entry::created("", "Binding", true));
-    let review = |(group, kind)| Entry::created(group, kind, kind == reviews::LOCAL);
+fn entries(env: RestContext<'_>) -> Vec<DiscoveryEntry> {
+    let mut all: Vec<DiscoveryEntry> =
+        served_resources::all(env).into_iter().map(DiscoveryEntry::from_resource).collect();
+    all.push(DiscoveryEntry::create_only("", "Binding", true));
+    let review = |(group, kind)| {
+        DiscoveryEntry::create_only(group, kind, kind == reviews::LOCAL_REVIEW_KIND)
+    };
     all.extend(reviews::KINDS.map(review));
     if env.sim.world().metrics_server().is_some() {
-        all.extend([Entry::metrics("nodes", "NodeMetrics"), Entry::metrics("pods", "PodMetrics")]);
+        all.extend([
+            DiscoveryEntry::metrics("nodes", "NodeMetrics"),
+            DiscoveryEntry::metrics("pods", "PodMetrics"),
+        ]);
     }
     all.sort_by_cached_key(|entry| {
-        let Entry { group, version, plural, .. } = entry;
+        let DiscoveryEntry { group, version, plural, .. } = entry;
         (group_rank(group), group.clone(), version_rank(version), version.clone(), plural.clone())
     });
     all
@@ -176,7 +184,7 @@ fn entries(env: Env<'_>) -> Vec<Entry> {
 
 fn group_rank(group: &str) -> usize {
     let short = group.strip_suffix(".k8s.io").unwrap_or(group);
-    let rank = GROUP_ORDER.split(' ').position(|own| own == short);
+    let rank = GROUP_ORDER.split(' ').position(|name| name == short);
     rank.unwrap_or(usize::MAX - usize::from(group != resource_metrics::GROUP))
 }
 
@@ -195,20 +203,24 @@ fn version_rank(version: &str) -> Reverse<Option<(u8, u32, u32)>> {
     Reverse(version.strip_prefix('v').and_then(rank))
 }
 
-fn by_group(entries: &[Entry]) -> impl Iterator<Item = &[Entry]> {
-    entries.chunk_by(|one, other| one.group == other.group)
+fn by_group(entries: &[DiscoveryEntry]) -> impl Iterator<Item = &[DiscoveryEntry]> {
+    entries.chunk_by(|left, right| left.group == right.group)
 }
 
-fn by_version(entries: &[Entry]) -> impl Iterator<Item = &[Entry]> {
-    entries.chunk_by(|one, other| one.group == other.group && one.version == other.version)
+fn by_version(entries: &[DiscoveryEntry]) -> impl Iterator<Item = &[DiscoveryEntry]> {
+    entries.chunk_by(|left, right| left.group == right.group && left.version == right.version)
 }
 
 /// `/api` and the path below it.
-pub(crate) fn core(env: Env<'_>, path: &[&str], accept: &str) -> Result<Response, Response> {
+pub(crate) fn serve_core_group(
+    env: RestContext<'_>,
+    path: &[&str],
+    accept: &str,
+) -> Result<Response, Response> {
     let mut entries = entries(env);
     entries.retain(|entry| entry.group.is_empty());
     match path {
-        [] => Ok(aggregated(&entries, accept)?.unwrap_or_else(|| {
+        [] => Ok(aggregated_response(&entries, accept)?.unwrap_or_else(|| {
             let versions = json!({
                 "kind": "APIVersions", "versions": ["v1"], "serverAddressByClientCIDRs": [],
             });
@@ -220,15 +232,20 @@ pub(crate) fn core(env: Env<'_>, path: &[&str], accept: &str) -> Result<Response
 }
 
 /// `/apis` and the paths below it.
-pub(crate) fn groups(env: Env<'_>, path: &[&str], accept: &str) -> Result<Response, Response> {
+pub(crate) fn serve_named_groups(
+    env: RestContext<'_>,
+    path: &[&str],
+    accept: &str,
+) -> Result<Response, Response> {
     let mut entries = entries(env);
-    let is_asked = |index: usize, own: &str| path.get(index).is_none_or(|asked| *asked == own);
-    entries.retain(|own| {
-        !own.group.is_empty() && is_asked(0, &own.group) && is_asked(1, &own.version)
+    let is_requested =
+        |index: usize, name: &str| path.get(index).is_none_or(|segment| *segment == name);
+    entries.retain(|entry| {
+        !entry.group.is_empty() && is_requested(0, &entry.group) && is_requested(1, &entry.version)
     });
     match path {
-        [] => Ok(aggregated(&entries, accept)?.unwrap_or_else(|| {
-            let groups: Value = by_group(&entries).map(group).collect();
+        [] => Ok(aggregated_response(&entries, accept)?.unwrap_or_else(|| {
+            let groups: Value = by_group(&entries).map(api_group).collect();
             Response::json(
                 200,
                 &json!({"kind": "APIGroupList", "apiVersion": "v1", "groups": groups}),
@@ -236,7 +253,7 @@ pub(crate) fn groups(env: Env<'_>, path: &[&str], accept: &str) -> Result<Respon
         })),
         [name, ..] if entries.is_empty() => Err(status_responses::no_such_path(name)),
         [_] => {
-            let mut json = group(&entries);
+            let mut json = api_group(&entries);
             (json["kind"], json["apiVersion"]) = ("APIGroup".into(), "v1".into());
             Ok(Response::json(200, &json))
         }
@@ -248,18 +265,19 @@ pub(crate) fn groups(env: Env<'_>, path: &[&str], accept: &str) -> Result<Respon
 }
 
 /// The `APIGroup` of the entries of one group.
-fn group(entries: &[Entry]) -> Value {
-    let version = |entry: &Entry| {
+fn api_group(entries: &[DiscoveryEntry]) -> Value {
+    let version = |entry: &DiscoveryEntry| {
         let group_version = served_resources::api_version(&entry.group, &entry.version);
         json!({"groupVersion": group_version, "version": entry.version})
     };
-    let versions: Value = by_version(entries).filter_map(<[Entry]>::first).map(version).collect();
+    let versions: Value =
+        by_version(entries).filter_map(<[DiscoveryEntry]>::first).map(version).collect();
     let name = entries.first().map(|entry| &entry.group);
     json!({"name": name, "preferredVersion": versions[0], "versions": versions})
 }
 
-fn resource_list(group_version: &str, entries: &[Entry]) -> Response {
-    let resources: Value = entries.iter().flat_map(Entry::plain).collect();
+fn resource_list(group_version: &str, entries: &[DiscoveryEntry]) -> Response {
+    let resources: Value = entries.iter().flat_map(DiscoveryEntry::to_api_resources).collect();
     let list = json!({
         "kind": "APIResourceList", "apiVersion": "v1", "groupVersion": group_version,
         "resources": resources,
@@ -268,19 +286,22 @@ fn resource_list(group_version: &str, entries: &[Entry]) -> Response {
 }
 
 /// The aggregated document, if the client prefers it.
-fn aggregated(entries: &[Entry], accept: &str) -> Result<Option<Response>, Response> {
+fn aggregated_response(
+    entries: &[DiscoveryEntry],
+    accept: &str,
+) -> Result<Option<Response>, Response> {
     let range = content_negotiation::choose(accept, |range| {
         (range.kind, range.group, range.version) == (AGGREGATED_KIND, AGGREGATED_GROUP, "v2")
     })?;
     if range.kind.is_empty() {
         return Ok(None);
     }
-    let version = |entries: &[Entry]| {
-        let resources: Value = entries.iter().map(Entry::aggregated).collect();
+    let version = |entries: &[DiscoveryEntry]| {
+        let resources: Value = entries.iter().map(DiscoveryEntry::to_aggregated).collect();
         let version = entries.first().map(|entry| &entry.version);
         json!({"version": version, "resources": resources, "freshness": "Current"})
     };
-    let item = |entries: &[Entry]| {
+    let item = |entries: &[DiscoveryEntry]| {
         let name = entries.first().map(|entry| &entry.group).filter(|name| !name.is_empty());
         let metadata = name.map_or_else(|| json!({}), |name| json!({"name": name}));
         json!({"metadata": metadata, "versions": by_version(entries).map(version).collect::<Value>()})
@@ -293,11 +314,13 @@ fn aggregated(entries: &[Entry], accept: &str) -> Result<Option<Response>, Respo
     Ok(Some(Response { content_type, ..Response::json(200, &list) }))
 }
 
-/// `/`: the paths that name no resource.
-pub(crate) fn root_paths(env: Env<'_>) -> Response {
+/// Serves `/`, which lists the non-resource paths.
+pub(crate) fn root_paths(env: RestContext<'_>) -> Response {
     let fixed = "/api /api/v1 /apis /healthz /livez /openapi/v2 /openapi/v3 /readyz /version";
     let mut paths: Vec<String> = fixed.split(' ').map(str::to_owned).collect();
-    for Entry { group, version, .. } in entries(env).iter().filter(|own| !own.group.is_empty()) {
+    for DiscoveryEntry { group, version, .. } in
+        entries(env).iter().filter(|entry| !entry.group.is_empty())
+    {
         paths.extend([format!("/apis/{group}"), format!("/apis/{group}/{version}")]);
     }
     paths.sort();
@@ -306,13 +329,13 @@ pub(crate) fn root_paths(env: Env<'_>) -> Response {
 }
 
 /// `/openapi/v3` and the documents below it.
-pub(crate) fn open_api_v3(env: Env<'_>, path: &[&str]) -> Result<Response, Response> {
-    let describe = |resource: Resource| openapi::OpenApiResource {
+pub(crate) fn open_api_v3(env: RestContext<'_>, path: &[&str]) -> Result<Response, Response> {
+    let describe = |resource: ServedResource| openapi::OpenApiResource {
         custom_schema: matches!(resource.kind, Kind::Custom(_)).then(|| {
-            let stated = resource.definition.as_ref();
-            let stated = stated.and_then(|own| own.pointer("/schema/openAPIV3Schema")).cloned();
+            let schema = resource.definition.as_ref();
+            let schema = schema.and_then(|crd| crd.pointer("/schema/openAPIV3Schema")).cloned();
             let open = || json!({"type": "object", "x-kubernetes-preserve-unknown-fields": true});
-            stated.unwrap_or_else(open)
+            schema.unwrap_or_else(open)
         }),
         subresources: resource.subresources.iter().map(|name| (*name).to_owned()).collect(),
         group: resource.group,
@@ -337,7 +360,7 @@ pub(crate) fn open_api_v3(env: Env<'_>, path: &[&str]) -> Result<Response, Respo
 ///
 /// kubectl asks for it when version 3 lacks a kind, and reports "no matches for kind" only if it
 /// gets one. An empty protobuf message has no bytes.
-pub(crate) fn open_api_v2(env: Env<'_>, accept: &str) -> Response {
+pub(crate) fn open_api_v2(env: RestContext<'_>, accept: &str) -> Response {
     if accept.contains("+protobuf") {
         let content_type = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf".to_owned();
         return Response { status: 200, content_type, ..Response::default() };

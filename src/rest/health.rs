@@ -2,18 +2,18 @@
 
 use prova_protocol::message::Response;
 
-use crate::resource_routing::Query;
-use crate::{Env, api_server_reachability, status_responses};
+use crate::resource_routing::QueryParams;
+use crate::{RestContext, api_server_reachability, status_responses};
 
-/// A health endpoint, or the one of its checks that `path` names.
+/// Serves a health endpoint, or the single check selected by `path`.
 ///
 /// Simplified: only the checks that can fail in a simulation, and `ping`.
 /// Source: kubernetes/apiserver:pkg/server/healthz/healthz.go `handleRootHealth`.
 pub(crate) fn health(
-    env: Env<'_>,
+    env: RestContext<'_>,
     endpoint: &str,
     path: &[&str],
-    query: &Query,
+    query: &QueryParams,
 ) -> Result<Response, Response> {
     let has_quorum = api_server_reachability::has_quorum(env);
     let mut checks = vec![("ping", true), ("etcd", has_quorum)];
@@ -32,7 +32,7 @@ pub(crate) fn health(
     }
     let (mut report, mut is_healthy) = (String::new(), true);
     for (name, passes) in checks {
-        let is_excluded = query.all("exclude").any(|own| own == name);
+        let is_excluded = query.all("exclude").any(|excluded| excluded == name);
         is_healthy &= passes || is_excluded;
         report += &match (is_excluded, passes) {
             (true, _) => format!("[+]{name} excluded: ok\n"),

@@ -1,8 +1,8 @@
 //! The REST layer: answers Kubernetes API requests from the state of a simulated cluster.
 //!
-//! [`handle`] is a function from a request to a response, without socket, thread or clock. A read
-//! looks at etcd's revisions at the current moment and changes nothing. A write is handed back, for
-//! the caller to journal and to send through the simulated API server.
+//! [`handle`] maps a request to a response without sockets, threads or clocks. Reads use etcd's current
+//! revisions and have no side effects. Writes are returned to the caller, which journals them and sends them
+//! through the simulated API server.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -56,16 +56,16 @@ use prova_protocol::message::{Request, Response};
 pub use api_server_reachability::is_listening;
 pub use auth::contexts;
 pub use request_pipeline::handle;
-pub use write::{Answered, InFlight, Prepared, documents, prepare};
+pub use write::{CompletedWrite, InFlight, PreparedWrite, documents, prepare};
 
 /// The cluster that requests are answered from.
 #[derive(Clone, Copy)]
-pub struct Env<'a> {
+pub struct RestContext<'a> {
     /// The simulation at the current moment.
     pub sim: &'a Sim<Cluster>,
-    /// The plan that it was built from.
+    /// The plan that the simulation was built from.
     pub plan: &'a Plan,
-    /// What is added to every timestamp on the way out. Unit: seconds.
+    /// The offset added to every timestamp in a response, in seconds.
     pub time_offset: i64,
 }
 
@@ -75,40 +75,40 @@ pub enum Handled {
     /// A complete response.
     Response(Response),
     /// The head of a response, with an empty body, and the stream that produces the body.
-    Stream(Response, Stream),
+    ResponseStream(Response, ResponseStream),
     /// A write, normalised for the journal.
     Write(Request),
     /// The connection is refused: no API server process is alive.
     Refused,
-    /// No response comes at this moment; ask again later.
+    /// No response is available yet. The caller should retry later.
     Hangs,
 }
 
 /// The body of a streamed response.
 #[derive(Clone, Debug)]
-pub struct Stream(Source);
+pub struct ResponseStream(StreamSource);
 
 #[derive(Clone, Debug)]
-enum Source {
-    Watch(Box<watch::Watch>),
-    Log(Box<pods::Follow>),
+enum StreamSource {
+    Watch(Box<watch::WatchStream>),
+    Log(Box<pods::LogFollower>),
 }
 
 /// The next part of a streamed response.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Chunk {
+pub struct StreamChunk {
     /// The bytes; empty when there is nothing new.
     pub bytes: Vec<u8>,
-    /// Whether the response ends with them.
+    /// Whether this chunk ends the response.
     pub is_last: bool,
 }
 
-impl Stream {
-    /// What has happened since the last call. Chunks are bounded: call again until one is empty.
-    pub fn poll(&mut self, env: Env<'_>) -> Chunk {
+impl ResponseStream {
+    /// Returns the data produced since the last call. Chunks are bounded, so call again until one is empty.
+    pub fn poll(&mut self, env: RestContext<'_>) -> StreamChunk {
         match &mut self.0 {
-            Source::Watch(watch) => watch.poll(env),
-            Source::Log(log) => log.poll(env),
+            StreamSource::Watch(watch) => watch.poll(env),
+            StreamSource::Log(log) => log.poll(env),
         }
     }
 
@@ -117,8 +117,8 @@ impl Stream {
     #[must_use]
     pub fn expire(&self) -> Vec<u8> {
         match &self.0 {
-            Source::Watch(watch) => watch.expire(),
-            Source::Log(_) => Vec::new(),
+            StreamSource::Watch(watch) => watch.expire(),
+            StreamSource::Log(_) => Vec::new(),
         }
     }
 }

@@ -6,33 +6,36 @@ use prova_engine::wire::etcd::Revision;
 use prova_protocol::message::Response;
 use serde_json::Value;
 
-use crate::resource_routing::Query;
+use crate::resource_routing::QueryParams;
 use crate::status_responses;
 
 const MATCH: &str = "resourceVersionMatch";
 
 /// Where the next page of a list begins.
 #[derive(Clone, Debug)]
-pub(crate) struct Continue {
+pub(crate) struct ContinueToken {
     /// The revision of the first page; 0 stands for the newest one.
     pub(crate) revision: Revision,
     /// The first key of the page, without the collection's prefix.
     pub(crate) start: String,
 }
 
-impl Continue {
-    /// The token: only digits, letters and a dash, so that clients need not escape it.
+impl ContinueToken {
+    /// Encodes the token with only digits, letters and a dash, so that clients need not escape it.
     pub(crate) fn encode(&self) -> String {
         let hex = self.start.bytes().flat_map(|byte| [byte >> 4, byte & 15]);
         let hex: String = hex.filter_map(|digit| char::from_digit(digit.into(), 16)).collect();
         format!("{}-{hex}", self.revision)
     }
 
-    fn decode(token: &str) -> Option<Continue> {
+    fn decode(token: &str) -> Option<ContinueToken> {
         let (revision, hex) = token.split_once('-')?;
         let byte = |at: usize| u8::from_str_radix(hex.get(at..at + 2)?, 16).ok();
         let start = (0..hex.len()).step_by(2).map(byte).collect::<Option<Vec<u8>>>()?;
-        Some(Continue { revision: revision.parse().ok()?, start: String::from_utf8(start).ok()? })
+        Some(ContinueToken {
+            revision: revision.parse().ok()?,
+            start: String::from_utf8(start).ok()?,
+        })
     }
 }
 
@@ -43,18 +46,18 @@ pub(crate) struct ListOptions {
     pub(crate) resource_version: Option<Revision>,
     /// Whether a list must be at exactly that version.
     pub(crate) is_exact: bool,
-    /// The most items of a page; `usize::MAX` without a limit.
+    /// The page size, or `usize::MAX` if there is no limit.
     pub(crate) limit: usize,
-    pub(crate) next_page: Option<Continue>,
+    pub(crate) next_page: Option<ContinueToken>,
     pub(crate) send_initial_events: Option<bool>,
     pub(crate) allows_bookmarks: bool,
 }
 
 impl ListOptions {
-    /// Errors: 400 for a value that does not parse, 422 for options that do not go together.
-    pub(crate) fn parse(query: &Query, is_watch: bool) -> Result<ListOptions, Response> {
-        let limit = usize::try_from(integer(query, "limit")?).ok().filter(|limit| *limit > 0);
-        integer(query, "timeoutSeconds")?;
+    /// Errors: 400 for a malformed value, 422 for conflicting options.
+    pub(crate) fn parse(query: &QueryParams, is_watch: bool) -> Result<ListOptions, Response> {
+        let limit = usize::try_from(integer_param(query, "limit")?).ok().filter(|limit| *limit > 0);
+        integer_param(query, "timeoutSeconds")?;
         let causes = if is_watch { check_watch(query) } else { check_list(query) };
         if !causes.is_empty() {
             return Err(status_responses::invalid("ListOptions.meta.k8s.io", &causes));
@@ -63,8 +66,8 @@ impl ListOptions {
         let is_versioned = resource_version.is_some_and(|version| version > 0);
         let invalid_token =
             || status_responses::bad_request("invalid continue token: continue key is not valid");
-        let token =
-            stated(query, "continue").map(|own| Continue::decode(own).ok_or_else(invalid_token));
+        let token = non_empty_param(query, "continue")
+            .map(|value| ContinueToken::decode(value).ok_or_else(invalid_token));
         let next_page = token.transpose()?;
         if next_page.is_some() && is_versioned {
             let message = "specifying resource version is not allowed when using continue";
@@ -72,7 +75,8 @@ impl ListOptions {
         }
         // The watch cache, which serves version 0, does not page.
         let limit = limit.filter(|_| resource_version != Some(0) || next_page.is_some());
-        let is_exact = stated(query, MATCH).map_or(limit.is_some(), |own| own == "Exact");
+        let is_exact =
+            non_empty_param(query, MATCH).map_or(limit.is_some(), |value| value == "Exact");
         Ok(ListOptions {
             resource_version,
             is_exact: is_exact && is_versioned,
@@ -84,9 +88,9 @@ impl ListOptions {
     }
 }
 
-/// The parameter `resourceVersion`.
-pub(crate) fn resource_version(query: &Query) -> Result<Option<Revision>, Response> {
-    let Some(text) = stated(query, "resourceVersion") else { return Ok(None) };
+/// Parses the `resourceVersion` parameter.
+pub(crate) fn resource_version(query: &QueryParams) -> Result<Option<Revision>, Response> {
+    let Some(text) = non_empty_param(query, "resourceVersion") else { return Ok(None) };
     let version: u64 = text.parse().map_err(|_| {
         status_responses::bad_request(&format!(
             "invalid resource version: resourceVersion: Invalid value: {text:?}: \
@@ -96,18 +100,18 @@ pub(crate) fn resource_version(query: &Query) -> Result<Option<Revision>, Respon
     Ok(Some(Revision::try_from(version).unwrap_or(Revision::MAX)))
 }
 
-fn stated<'a>(query: &'a Query, name: &str) -> Option<&'a str> {
+fn non_empty_param<'a>(query: &'a QueryParams, name: &str) -> Option<&'a str> {
     query.get(name).filter(|value| !value.is_empty())
 }
 
-fn integer(query: &Query, name: &str) -> Result<i64, Response> {
-    let Some(text) = stated(query, name) else { return Ok(0) };
+fn integer_param(query: &QueryParams, name: &str) -> Result<i64, Response> {
+    let Some(text) = non_empty_param(query, name) else { return Ok(0) };
     let message = || format!("strconv.ParseInt: parsing {text:?}: invalid syntax");
     text.parse().map_err(|_| status_responses::bad_request(&message()))
 }
 
-fn forbidden(field: &str, why: &str) -> Value {
-    status_responses::cause("FieldValueForbidden", field, &format!("Forbidden: {why}"))
+fn forbidden(field: &str, reason: &str) -> Value {
+    status_responses::cause("FieldValueForbidden", field, &format!("Forbidden: {reason}"))
 }
 
 fn unsupported(value: &str, supported: &str) -> Value {
@@ -115,15 +119,15 @@ fn unsupported(value: &str, supported: &str) -> Value {
     status_responses::cause("FieldValueNotSupported", MATCH, &message)
 }
 
-fn check_list(query: &Query) -> Vec<Value> {
+fn check_list(query: &QueryParams) -> Vec<Value> {
     let mut causes = Vec::new();
-    if let Some(matching) = stated(query, MATCH) {
-        let version = stated(query, "resourceVersion");
+    if let Some(matching) = non_empty_param(query, MATCH) {
+        let version = non_empty_param(query, "resourceVersion");
         if version.is_none() {
-            let why = "resourceVersionMatch is forbidden unless resourceVersion is provided";
-            causes.push(forbidden(MATCH, why));
+            let reason = "resourceVersionMatch is forbidden unless resourceVersion is provided";
+            causes.push(forbidden(MATCH, reason));
         }
-        if stated(query, "continue").is_some() {
+        if non_empty_param(query, "continue").is_some() {
             causes.push(forbidden(
                 MATCH,
                 "resourceVersionMatch is forbidden when continue is provided",
@@ -133,8 +137,8 @@ fn check_list(query: &Query) -> Vec<Value> {
             causes.push(unsupported(matching, r#""Exact", "NotOlderThan", """#));
         }
         if matching == "Exact" && version == Some("0") {
-            let why = r#"resourceVersionMatch "exact" is forbidden for resourceVersion "0""#;
-            causes.push(forbidden(MATCH, why));
+            let reason = r#"resourceVersionMatch "exact" is forbidden for resourceVersion "0""#;
+            causes.push(forbidden(MATCH, reason));
         }
     }
     if query.get("sendInitialEvents").is_some() {
@@ -143,19 +147,20 @@ fn check_list(query: &Query) -> Vec<Value> {
     causes
 }
 
-fn check_watch(query: &Query) -> Vec<Value> {
+fn check_watch(query: &QueryParams) -> Vec<Value> {
     let mut causes = Vec::new();
-    let (matching, has_initial) = (stated(query, MATCH), query.get("sendInitialEvents").is_some());
+    let (matching, has_initial) =
+        (non_empty_param(query, MATCH), query.get("sendInitialEvents").is_some());
     if has_initial && matching != Some("NotOlderThan") {
-        let why = "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan";
-        causes.push(forbidden(MATCH, why));
+        let reason = "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan";
+        causes.push(forbidden(MATCH, reason));
     }
     if matching.is_some() && !has_initial {
-        let why =
+        let reason =
             "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided";
-        causes.push(forbidden(MATCH, why));
+        causes.push(forbidden(MATCH, reason));
     }
-    if let Some(other) = matching.filter(|own| *own != "NotOlderThan") {
+    if let Some(other) = matching.filter(|value| *value != "NotOlderThan") {
         causes.push(unsupported(other, r#""NotOlderThan""#));
     }
     causes

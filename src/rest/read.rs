@@ -7,21 +7,25 @@ use prova_engine::wire::etcd::{KeyValue, Revision};
 use prova_protocol::message::{Request, Response};
 use serde_json::{Value, json};
 
-use crate::etcd_reads::{self, Storage};
-use crate::list_options::{self, Continue, ListOptions};
-use crate::render_response::Format;
-use crate::resource_routing::Route;
-use crate::selectors::Selectors;
-use crate::{Env, Handled, api_server_reachability, status_responses};
+use crate::etcd_reads::{self, EtcdReader};
+use crate::list_options::{self, ContinueToken, ListOptions};
+use crate::render_response::ResponseFormat;
+use crate::resource_routing::ResourceRoute;
+use crate::selectors::RequestSelectors;
+use crate::{Handled, RestContext, api_server_reachability, status_responses};
 
 /// Reads one object, or one of its subresources.
-pub(crate) fn get(env: Env<'_>, route: &Route, request: &Request) -> Result<Handled, Response> {
-    let format = Format::negotiate(request, &route.query, false)?;
-    let storage = Storage::of(env);
+pub(crate) fn get(
+    env: RestContext<'_>,
+    route: &ResourceRoute,
+    request: &Request,
+) -> Result<Handled, Response> {
+    let format = ResponseFormat::negotiate(request, &route.query, false)?;
+    let storage = EtcdReader::new(env);
     match list_options::resource_version(&route.query)? {
         None if !api_server_reachability::has_quorum(env) => return Ok(Handled::Hangs),
-        Some(wanted) if wanted > storage.revision => {
-            return Err(status_responses::too_large_version(wanted, storage.revision));
+        Some(requested) if requested > storage.revision => {
+            return Err(status_responses::too_large_version(requested, storage.revision));
         }
         None | Some(_) => {}
     }
@@ -30,76 +34,79 @@ pub(crate) fn get(env: Env<'_>, route: &Route, request: &Request) -> Result<Hand
         status_responses::not_found(&route.resource.qualified_name(), &route.name)
     })?;
     let body = match route.subresource.as_str() {
-        "scale" => format.scale(env, &route.resource, &object)?,
-        _ => format.object(env, &route.resource, &object),
+        "scale" => format.render_scale(env, &route.resource, &object)?,
+        _ => format.render_object(env, &route.resource, &object),
     };
     Ok(Handled::Response(Response::json(200, &body)))
 }
 
 /// Reads one page of a collection.
-pub(crate) fn list(env: Env<'_>, route: &Route, request: &Request) -> Result<Handled, Response> {
-    let format = Format::negotiate(request, &route.query, true)?;
+pub(crate) fn list(
+    env: RestContext<'_>,
+    route: &ResourceRoute,
+    request: &Request,
+) -> Result<Handled, Response> {
+    let format = ResponseFormat::negotiate(request, &route.query, true)?;
     let options = ListOptions::parse(&route.query, false)?;
-    let selectors = Selectors::parse(&route.resource, &route.query)?;
+    let selectors = RequestSelectors::parse(&route.resource, &route.query)?;
     let is_cached = options.resource_version.is_some() && !options.is_exact;
     if !is_cached && !api_server_reachability::has_quorum(env) {
         return Ok(Handled::Hangs);
     }
-    let storage = Storage::of(env);
-    let revision = revision(storage, &options)?;
+    let storage = EtcdReader::new(env);
+    let revision = list_revision(storage, &options)?;
     let prefix = etcd_reads::prefix(route);
     let start = options.next_page.as_ref().map_or("", |page| &page.start);
     let range = etcd_reads::range_from(&prefix, start);
     let mut selected = storage.range(&range, revision).filter(|pair| is_selected(pair, &selectors));
-    let page = selected.by_ref().take(options.limit).filter_map(etcd_reads::object_of);
+    let page = selected.by_ref().take(options.limit).filter_map(etcd_reads::decode_object);
     let objects: Vec<Object> = page.collect();
     let mut metadata = json!({"resourceVersion": revision.to_string()});
     if let Some(next) = selected.next() {
         let start = next.key.strip_prefix(&prefix).unwrap_or_default().to_owned();
-        metadata["continue"] = Continue { revision, start }.encode().into();
+        metadata["continue"] = ContinueToken { revision, start }.encode().into();
         if selectors.is_empty() {
             metadata["remainingItemCount"] = (1 + selected.count()).into();
         }
     }
-    Ok(Handled::Response(format.list(env, &route.resource, metadata, &objects)))
+    Ok(Handled::Response(format.render_list(env, &route.resource, metadata, &objects)))
 }
 
-/// The objects of a collection that the route's selectors select, now.
+/// Lists the current objects that match the route's selectors.
 ///
-/// Errors: 400 for a selector.
-pub(crate) fn select(env: Env<'_>, route: &Route) -> Result<Vec<Object>, Response> {
-    let selectors = Selectors::parse(&route.resource, &route.query)?;
+/// Errors: 400 for an invalid selector.
+pub(crate) fn select(env: RestContext<'_>, route: &ResourceRoute) -> Result<Vec<Object>, Response> {
+    let selectors = RequestSelectors::parse(&route.resource, &route.query)?;
     let (storage, range) =
-        (Storage::of(env), etcd_reads::range_from(&etcd_reads::prefix(route), ""));
+        (EtcdReader::new(env), etcd_reads::range_from(&etcd_reads::prefix(route), ""));
     let pairs = storage.range(&range, storage.revision);
     Ok(pairs
         .filter(|pair| is_selected(pair, &selectors))
-        .filter_map(etcd_reads::object_of)
+        .filter_map(etcd_reads::decode_object)
         .collect())
 }
 
-/// Whether a pair holds an object that the selectors select.
-pub(crate) fn is_selected(pair: &KeyValue, selectors: &Selectors) -> bool {
+pub(crate) fn is_selected(pair: &KeyValue, selectors: &RequestSelectors) -> bool {
     pair.value.as_object().is_some_and(|object| selectors.matches(object))
 }
 
 /// The revision that a list is read at.
-fn revision(storage: Storage<'_>, options: &ListOptions) -> Result<Revision, Response> {
+fn list_revision(storage: EtcdReader<'_>, options: &ListOptions) -> Result<Revision, Response> {
     match (&options.next_page, options.resource_version) {
-        (Some(Continue { revision: 0, .. }), _) => Ok(storage.revision),
-        // A token from the future is one from before a rewind.
+        (Some(ContinueToken { revision: 0, .. }), _) => Ok(storage.revision),
+        // A token with a future revision was issued before a rewind.
         (Some(page), _) if (storage.compacted..=storage.revision).contains(&page.revision) => {
             Ok(page.revision)
         }
         (Some(page), _) => Err(expired_token(page)),
-        (None, Some(wanted)) if wanted > storage.revision => {
-            Err(status_responses::too_large_version(wanted, storage.revision))
+        (None, Some(requested)) if requested > storage.revision => {
+            Err(status_responses::too_large_version(requested, storage.revision))
         }
-        (None, Some(wanted)) if options.is_exact && wanted < storage.compacted => {
+        (None, Some(requested)) if options.is_exact && requested < storage.compacted => {
             let message = "The resourceVersion for the provided list is too old.";
             Err(Response::failure(410, "Expired", message))
         }
-        (None, Some(wanted)) if options.is_exact => Ok(wanted),
+        (None, Some(requested)) if options.is_exact => Ok(requested),
         (None, Some(_) | None) => Ok(storage.revision),
     }
 }
@@ -107,11 +114,11 @@ fn revision(storage: Storage<'_>, options: &ListOptions) -> Result<Revision, Res
 /// 410, with a token that continues at the newest revision.
 ///
 /// Source: kubernetes/apiserver:pkg/storage/etcd3/errors.go `handleCompactedErrorForPaging`.
-fn expired_token(page: &Continue) -> Response {
+fn expired_token(page: &ContinueToken) -> Response {
     let message = "The provided continue parameter is too old to display a consistent list result. \
         You can start a new list without the continue parameter, or use the continue token in this \
         response to retrieve the remainder of the results.";
     let mut body = status_responses::body(410, "Expired", message, Value::Null);
-    body["metadata"]["continue"] = Continue { revision: 0, ..page.clone() }.encode().into();
+    body["metadata"]["continue"] = ContinueToken { revision: 0, ..page.clone() }.encode().into();
     Response::json(410, &body)
 }

@@ -6,16 +6,16 @@ use prova_engine::api::{Kind, Object};
 use prova_protocol::message::{Request, Response};
 use serde_json::{Value, json};
 
-use crate::resource_routing::Query;
-use crate::served_resources::Resource;
-use crate::{Env, content_negotiation, convert, status_responses, table_columns};
+use crate::resource_routing::QueryParams;
+use crate::served_resources::ServedResource;
+use crate::{RestContext, content_negotiation, convert, status_responses, table_columns};
 
 const TABLE: &str = "Table";
 const METADATA: &str = "PartialObjectMetadata";
 const METADATA_LIST: &str = "PartialObjectMetadataList";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Shape {
+enum ResponseShape {
     Object,
     Metadata,
     Table,
@@ -23,42 +23,43 @@ enum Shape {
 
 /// The representation of a response.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Format {
-    shape: Shape,
+pub(crate) struct ResponseFormat {
+    shape: ResponseShape,
     /// The `apiVersion` of Tables and metadata.
     meta_version: &'static str,
-    /// What the rows of a Table carry besides their cells.
-    row_object: Option<Shape>,
+    /// The form of the object included in each Table row.
+    row_object: Option<ResponseShape>,
     has_columns: bool,
 }
 
-impl Format {
+impl ResponseFormat {
     /// The format for a list, or for single objects as in a get or a watch.
     ///
     /// Errors: 406; 400 for `includeObject`.
     pub(crate) fn negotiate(
         request: &Request,
-        query: &Query,
+        query: &QueryParams,
         is_list: bool,
-    ) -> Result<Format, Response> {
+    ) -> Result<ResponseFormat, Response> {
         let range = content_negotiation::choose(&request.accept, |range| {
             range.group == "meta.k8s.io"
                 && matches!(range.version, "v1" | "v1beta1")
                 && matches!(range.kind, TABLE | METADATA | METADATA_LIST)
         })?;
         let shape = match range.kind {
-            "" => Shape::Object,
-            TABLE => Shape::Table,
-            kind if (kind == METADATA_LIST) == is_list => Shape::Metadata,
+            "" => ResponseShape::Object,
+            TABLE => ResponseShape::Table,
+            kind if (kind == METADATA_LIST) == is_list => ResponseShape::Metadata,
             kind => {
-                let what = if is_list { "a list" } else { "not a list" };
-                let message = format!("you requested {kind}, but the requested object is {what}");
+                let actual = if is_list { "a list" } else { "not a list" };
+                let message = format!("you requested {kind}, but the requested object is {actual}");
                 return Err(status_responses::not_acceptable(&message));
             }
         };
-        let row_object = match query.get("includeObject").filter(|_| shape == Shape::Table) {
-            None | Some("" | "Metadata") => Some(Shape::Metadata),
-            Some("Object") => Some(Shape::Object),
+        let row_object = match query.get("includeObject").filter(|_| shape == ResponseShape::Table)
+        {
+            None | Some("" | "Metadata") => Some(ResponseShape::Metadata),
+            Some("Object") => Some(ResponseShape::Object),
             Some("None") => None,
             Some(other) => {
                 return Err(status_responses::bad_request(&format!(
@@ -69,12 +70,11 @@ impl Format {
         };
         let meta_version =
             if range.version == "v1beta1" { "meta.k8s.io/v1beta1" } else { "meta.k8s.io/v1" };
-        Ok(Format { shape, meta_version, row_object, has_columns: true })
+        Ok(ResponseFormat { shape, meta_version, row_object, has_columns: true })
     }
 
-    /// Whether the client asks for a Table.
     pub(crate) fn is_table(self) -> bool {
-        self.shape == Shape::Table
+        self.shape == ResponseShape::Table
     }
 
     /// Leaves the column definitions out of further Tables, as after a watch's first event.
@@ -82,45 +82,48 @@ impl Format {
         self.has_columns = false;
     }
 
-    /// One object.
-    pub(crate) fn object(self, env: Env<'_>, resource: &Resource, object: &Object) -> Value {
-        let item = self.item(env, resource, object);
+    pub(crate) fn render_object(
+        self,
+        env: RestContext<'_>,
+        resource: &ServedResource,
+        object: &Object,
+    ) -> Value {
+        let item = self.render_item(env, resource, object);
         if !self.is_table() {
             return item;
         }
         let metadata = json!({"resourceVersion": object.meta().resource_version.to_string()});
-        self.table(&metadata, &table_columns::columns(resource), &[item])
+        self.render_table(&metadata, &table_columns::columns(resource), &[item])
     }
 
-    /// The subresource `scale` of an object.
-    pub(crate) fn scale(
+    pub(crate) fn render_scale(
         self,
-        env: Env<'_>,
-        resource: &Resource,
+        env: RestContext<'_>,
+        resource: &ServedResource,
         object: &Object,
     ) -> Result<Value, Response> {
-        let served = convert::present(resource, object, env.time_offset);
+        let served = convert::to_response_json(resource, object, env.time_offset);
         let scale = convert::scale_of(resource, &served).ok_or_else(|| {
-            let path = resource.definition.as_ref().map(|own| &own["subresources"]["scale"]);
+            let path = resource.definition.as_ref().map(|crd| &crd["subresources"]["scale"]);
             let path = path.map_or(&Value::Null, |scale| &scale["specReplicasPath"]);
             let message =
                 format!("Internal error occurred: the spec replicas field {path} does not exist");
             Response::failure(500, "InternalError", &message)
         })?;
         if !self.is_table() {
-            return Ok(self.reduce(self.shape, scale));
+            return Ok(self.apply_shape(self.shape, scale));
         }
         let metadata = json!({"resourceVersion": scale["metadata"]["resourceVersion"]});
         let (columns, cells) = table_columns::scale(env, object, &scale);
-        Ok(self.table(&metadata, &columns, &[self.row(cells, || scale)]))
+        Ok(self.render_table(&metadata, &columns, &[self.render_row(cells, || scale)]))
     }
 
-    /// A list. Its items are serialised one by one: the tree of a large one would take several
-    /// times the memory of its text.
-    pub(crate) fn list(
+    /// Items are serialized one at a time, because the JSON tree of a large list takes several times the
+    /// memory of its text.
+    pub(crate) fn render_list(
         self,
-        env: Env<'_>,
-        resource: &Resource,
+        env: RestContext<'_>,
+        resource: &ServedResource,
         metadata: Value,
         objects: &[Object],
     ) -> Response {
@@ -132,20 +135,21 @@ impl Format {
             ])
         };
         let (head, field) = match self.shape {
-            Shape::Object => (head(&resource.list_kind, &resource.api_version()), "items"),
-            Shape::Metadata => (head(METADATA_LIST, self.meta_version), "items"),
-            Shape::Table => {
+            ResponseShape::Object => (head(&resource.list_kind, &resource.api_version()), "items"),
+            ResponseShape::Metadata => (head(METADATA_LIST, self.meta_version), "items"),
+            ResponseShape::Table => {
                 let mut head = head(TABLE, self.meta_version);
                 head["columnDefinitions"] = table_columns::columns(resource);
                 (head, "rows")
             }
         };
-        let omits_types = self.shape == Shape::Object && !matches!(resource.kind, Kind::Custom(_));
+        let omits_types =
+            self.shape == ResponseShape::Object && !matches!(resource.kind, Kind::Custom(_));
         let mut text = head.to_string();
         text.pop();
         text += &format!(",\"{field}\":[");
         for (index, object) in objects.iter().enumerate() {
-            let mut item = self.item(env, resource, object);
+            let mut item = self.render_item(env, resource, object);
             if let Some(fields) = item.as_object_mut().filter(|_| omits_types) {
                 fields.remove("apiVersion");
                 fields.remove("kind");
@@ -158,21 +162,20 @@ impl Format {
     }
 
     /// The object of a BOOKMARK event.
-    pub(crate) fn bookmark(self, resource: &Resource, metadata: &Value) -> Value {
+    pub(crate) fn render_bookmark(self, resource: &ServedResource, metadata: &Value) -> Value {
         let object = json!({
             "kind": resource.kind_name, "apiVersion": resource.api_version(), "metadata": metadata,
         });
         if !self.is_table() {
-            return self.reduce(self.shape, object);
+            return self.apply_shape(self.shape, object);
         }
         // A Table has no annotations; its row carries the one that ends the initial events.
-        let row = metadata.get("annotations").map(|_| self.row(Vec::new(), || object));
+        let row = metadata.get("annotations").map(|_| self.render_row(Vec::new(), || object));
         let metadata = json!({"resourceVersion": metadata["resourceVersion"]});
-        self.table(&metadata, &Value::Null, row.as_slice())
+        self.render_table(&metadata, &Value::Null, row.as_slice())
     }
 
-    /// A Table.
-    pub(crate) fn table(self, metadata: &Value, columns: &Value, rows: &[Value]) -> Value {
+    pub(crate) fn render_table(self, metadata: &Value, columns: &Value, rows: &[Value]) -> Value {
         json!({
             "kind": TABLE, "apiVersion": self.meta_version, "metadata": metadata,
             "columnDefinitions": self.has_columns.then_some(columns), "rows": rows,
@@ -180,22 +183,31 @@ impl Format {
     }
 
     /// A row of a Table; `served` is only called if the row carries its object.
-    pub(crate) fn row(self, cells: Vec<Value>, served: impl FnOnce() -> Value) -> Value {
-        let object = self.row_object.map_or(Value::Null, |shape| self.reduce(shape, served()));
+    pub(crate) fn render_row(self, cells: Vec<Value>, served: impl FnOnce() -> Value) -> Value {
+        let object = self.row_object.map_or(Value::Null, |shape| self.apply_shape(shape, served()));
         Value::from_iter([("cells", Value::Array(cells)), ("object", object)])
     }
 
     /// An object as an item of a list or a row of a Table.
-    fn item(self, env: Env<'_>, resource: &Resource, object: &Object) -> Value {
-        let served = || convert::present(resource, object, env.time_offset);
+    fn render_item(
+        self,
+        env: RestContext<'_>,
+        resource: &ServedResource,
+        object: &Object,
+    ) -> Value {
+        let served = || convert::to_response_json(resource, object, env.time_offset);
         match self.shape {
-            Shape::Table => self.row(table_columns::cells(env, resource, object), served),
-            Shape::Object | Shape::Metadata => self.reduce(self.shape, served()),
+            ResponseShape::Table => {
+                self.render_row(table_columns::cells(env, resource, object), served)
+            }
+            ResponseShape::Object | ResponseShape::Metadata => {
+                self.apply_shape(self.shape, served())
+            }
         }
     }
 
-    fn reduce(self, shape: Shape, mut served: Value) -> Value {
-        if shape != Shape::Metadata {
+    fn apply_shape(self, shape: ResponseShape, mut served: Value) -> Value {
+        if shape != ResponseShape::Metadata {
             return served;
         }
         let mut partial = json!({"kind": METADATA, "apiVersion": self.meta_version});

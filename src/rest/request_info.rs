@@ -4,31 +4,31 @@
 
 use prova_protocol::message::Request;
 
-use crate::auth::Access;
+use crate::auth::AccessAttributes;
 use crate::selectors;
 
 /// The parameters of a query, decoded.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Query(Vec<(String, String)>);
+pub(crate) struct QueryParams(Vec<(String, String)>);
 
-impl Query {
-    fn parse(text: &str) -> Query {
+impl QueryParams {
+    fn parse(text: &str) -> QueryParams {
         let pairs = text.split('&').filter(|pair| !pair.is_empty()).map(|pair| {
             let pair = pair.replace('+', " ");
             let (name, value) = pair.split_once('=').unwrap_or((&pair, ""));
             (percent_decode(name), percent_decode(value))
         });
-        Query(pairs.collect())
+        QueryParams(pairs.collect())
     }
 
     /// The first value of a parameter.
     pub(crate) fn get(&self, name: &str) -> Option<&str> {
-        self.0.iter().find(|(own, _)| own == name).map(|(_, value)| value.as_str())
+        self.0.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str())
     }
 
     /// Every value of a parameter, in order.
     pub(crate) fn all<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
-        self.0.iter().filter(move |(own, _)| own == name).map(|(_, value)| value.as_str())
+        self.0.iter().filter(move |(key, _)| key == name).map(|(_, value)| value.as_str())
     }
 
     /// A boolean parameter: everything but `false` and `0` is true.
@@ -39,39 +39,39 @@ impl Query {
     }
 }
 
-/// What a request asks for.
+/// The parsed path, query and verb of a request.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Target {
+pub(crate) struct RequestInfo {
     /// The decoded path.
     pub(crate) path: String,
-    pub(crate) query: Query,
-    /// The API verb; for a path that names no resource, the method in lower case.
+    pub(crate) query: QueryParams,
+    /// The API verb, or the lowercase HTTP method for a non-resource path.
     pub(crate) verb: String,
     pub(crate) group: String,
     pub(crate) version: String,
     /// The namespace; for a Namespace, its own name.
     pub(crate) namespace: String,
-    /// The resource; empty for a path that names none.
+    /// The resource name. Empty for a non-resource path.
     pub(crate) plural: String,
     pub(crate) name: String,
     pub(crate) subresource: String,
-    /// Whether the path goes on after the subresource.
+    /// Whether the path continues after the subresource.
     pub(crate) has_suffix: bool,
-    /// Whether the resource stands below `namespaces/NAME`.
+    /// Whether the path is under `namespaces/NAME`.
     pub(crate) is_in_namespace: bool,
     /// The one name that the field selector of a list or watch allows.
     selected_name: String,
 }
 
-impl Target {
-    pub(crate) fn parse(request: &Request) -> Target {
+impl RequestInfo {
+    pub(crate) fn parse(request: &Request) -> RequestInfo {
         let (path, query) = request.target.split_once('?').unwrap_or((&request.target, ""));
         let path = percent_decode(path);
-        let mut target = Target {
+        let mut target = RequestInfo {
             path: path.clone(),
-            query: Query::parse(query),
+            query: QueryParams::parse(query),
             verb: request.method.to_ascii_lowercase(),
-            ..Target::default()
+            ..RequestInfo::default()
         };
         let segments: Vec<&str> = path.trim_matches('/').split('/').collect();
         let (group, version, rest) = match segments.as_slice() {
@@ -122,8 +122,8 @@ impl Target {
     }
 
     /// The attributes that the authorizers decide on.
-    pub(crate) fn access(&self) -> Access<'_> {
-        Access {
+    pub(crate) fn access(&self) -> AccessAttributes<'_> {
+        AccessAttributes {
             verb: &self.verb,
             group: &self.group,
             resource: &self.plural,
@@ -137,7 +137,7 @@ impl Target {
 
 /// Decodes `%XX`; a `%` without two hexadecimal digits stays as it is.
 pub(crate) fn percent_decode(text: &str) -> String {
-    let digit = |byte: u8| char::from(byte).to_digit(16).and_then(|own| u8::try_from(own).ok());
+    let digit = |byte: u8| char::from(byte).to_digit(16).and_then(|value| u8::try_from(value).ok());
     let mut decoded = Vec::with_capacity(text.len());
     let mut rest = text.as_bytes();
     while let Some((&first, tail)) = rest.split_first() {

@@ -1,23 +1,25 @@
-//! The way of a request: availability, authentication, authorization, then its handler.
+//! The request pipeline: availability, authentication, authorization, then the handler.
 //!
 //! Invariant: a caller learns whether a path or an object exists only after being authorized.
 
 use prova_protocol::message::{Request, Response};
 
-use crate::api_server_reachability::{self, Connection};
-use crate::auth::{self, User};
-use crate::request_info::Target;
-use crate::resource_routing::{self, Route};
-use crate::{Env, Handled, content_negotiation, discovery, pods, read, resource_metrics, reviews};
+use crate::api_server_reachability::{self, ApiConnectivity};
+use crate::auth::{self, AuthenticatedUser};
+use crate::request_info::RequestInfo;
+use crate::resource_routing::{self, ResourceRoute};
+use crate::{
+    Handled, RestContext, content_negotiation, discovery, pods, read, resource_metrics, reviews,
+};
 use crate::{health, status_responses, version, watch};
 
 /// Answers a request from the current state of the cluster, which it does not change.
 #[must_use]
-pub fn handle(env: Env<'_>, request: &Request) -> Handled {
+pub fn handle(env: RestContext<'_>, request: &Request) -> Handled {
     match api_server_reachability::connection(env) {
-        Connection::Refused => return Handled::Refused,
-        Connection::Hangs => return Handled::Hangs,
-        Connection::Open => {}
+        ApiConnectivity::Refused => return Handled::Refused,
+        ApiConnectivity::Hangs => return Handled::Hangs,
+        ApiConnectivity::Open => {}
     }
     match dispatch(env, request) {
         Ok(Handled::Response(response)) | Err(response) => {
@@ -27,11 +29,11 @@ pub fn handle(env: Env<'_>, request: &Request) -> Handled {
     }
 }
 
-fn dispatch(env: Env<'_>, request: &Request) -> Result<Handled, Response> {
+fn dispatch(env: RestContext<'_>, request: &Request) -> Result<Handled, Response> {
     let user = auth::authenticate(env, &request.caller)?;
-    let target = Target::parse(request);
+    let target = RequestInfo::parse(request);
     let route = resource_routing::resolve_target(env, &target);
-    let is_write = |route: &Route| request.method != "GET" && !is_connection(route);
+    let is_write = |route: &ResourceRoute| request.method != "GET" && !is_connection(route);
     match route {
         // The simulated API server authorizes a write when it arrives there.
         Ok(route) if is_write(&route) => write(env, route, request),
@@ -41,27 +43,31 @@ fn dispatch(env: Env<'_>, request: &Request) -> Result<Handled, Response> {
         }
         Err(refusal) => {
             auth::authorize(env, &user, &target.access())?;
-            unstored(env, &user, &target, request).unwrap_or(Err(refusal))
+            handle_unstored(env, &user, &target, request).unwrap_or(Err(refusal))
         }
     }
 }
 
 /// Whether a subresource connects to a container, a node or a Service.
-fn is_connection(route: &Route) -> bool {
+fn is_connection(route: &ResourceRoute) -> bool {
     matches!(route.subresource.as_str(), "attach" | "exec" | "log" | "portforward" | "proxy")
 }
 
-fn write(env: Env<'_>, route: Route, request: &Request) -> Result<Handled, Response> {
+fn write(
+    env: RestContext<'_>,
+    route: ResourceRoute,
+    request: &Request,
+) -> Result<Handled, Response> {
     crate::write::normalize(env, route, request).map(Handled::Write)
 }
 
 fn read(
-    env: Env<'_>,
-    route: Route,
-    target: &Target,
+    env: RestContext<'_>,
+    route: ResourceRoute,
+    target: &RequestInfo,
     request: &Request,
 ) -> Result<Handled, Response> {
-    let warning = route.resource.deprecation(env);
+    let warning = route.resource.deprecation_warning(env);
     let mut handled = match (target.verb.as_str(), route.subresource.as_str()) {
         (_, "log" | "exec") => pods::handle(env, &route)?,
         _ if is_connection(&route) => return Err(status_responses::not_simulated(&route)),
@@ -69,21 +75,21 @@ fn read(
         ("list", _) => read::list(env, &route, request)?,
         _ => read::get(env, &route, request)?,
     };
-    if let Handled::Response(response) | Handled::Stream(response, _) = &mut handled {
+    if let Handled::Response(response) | Handled::ResponseStream(response, _) = &mut handled {
         response.warnings.extend(warning);
     }
     Ok(handled)
 }
 
-/// Answers a path that names no stored resource; none if nothing serves it.
-fn unstored(
-    env: Env<'_>,
-    user: &User,
-    target: &Target,
+/// Handles a path that is not a stored resource. Returns `None` if no handler matches.
+fn handle_unstored(
+    env: RestContext<'_>,
+    user: &AuthenticatedUser,
+    target: &RequestInfo,
     request: &Request,
 ) -> Option<Result<Handled, Response>> {
     let response = match (target.group.as_str(), target.version.as_str()) {
-        _ if target.plural.is_empty() => non_resource(env, target, request),
+        _ if target.plural.is_empty() => handle_non_resource(env, target, request),
         ("", "v1") if target.plural == "bindings" && target.name.is_empty() => {
             return Some(bind(env, target, request));
         }
@@ -95,7 +101,11 @@ fn unstored(
     Some(response.map(Handled::Response))
 }
 
-fn non_resource(env: Env<'_>, target: &Target, request: &Request) -> Result<Response, Response> {
+fn handle_non_resource(
+    env: RestContext<'_>,
+    target: &RequestInfo,
+    request: &Request,
+) -> Result<Response, Response> {
     let segments: Vec<&str> = target.path.trim_matches('/').split('/').collect();
     let response = match segments.as_slice() {
         [""] => discovery::root_paths(env),
@@ -103,8 +113,8 @@ fn non_resource(env: Env<'_>, target: &Target, request: &Request) -> Result<Resp
         [endpoint @ ("healthz" | "livez" | "readyz"), check @ ..] => {
             return health::health(env, endpoint, check, &target.query);
         }
-        ["api", rest @ ..] => discovery::core(env, rest, &request.accept)?,
-        ["apis", rest @ ..] => discovery::groups(env, rest, &request.accept)?,
+        ["api", rest @ ..] => discovery::serve_core_group(env, rest, &request.accept)?,
+        ["apis", rest @ ..] => discovery::serve_named_groups(env, rest, &request.accept)?,
         ["openapi", "v2"] => discovery::open_api_v2(env, &request.accept),
         ["openapi", "v3", rest @ ..] => discovery::open_api_v3(env, rest)?,
         _ => return Err(status_responses::no_such_page()),
@@ -113,7 +123,11 @@ fn non_resource(env: Env<'_>, target: &Target, request: &Request) -> Result<Resp
 }
 
 /// The resource `bindings` is the older path of `pods/binding`; the pod's name is in the body.
-fn bind(env: Env<'_>, target: &Target, request: &Request) -> Result<Handled, Response> {
+fn bind(
+    env: RestContext<'_>,
+    target: &RequestInfo,
+    request: &Request,
+) -> Result<Handled, Response> {
     if target.verb != "create" || !target.is_in_namespace {
         return Err(status_responses::method_not_allowed());
     }

@@ -1,28 +1,28 @@
-//! Resolves a request to a served resource, and refuses methods that its path does not have.
+//! Resolves a request to a served resource and rejects unsupported methods.
 
 use prova_engine::api::{Kind, ObjectKey};
 use prova_protocol::message::{Request, Response};
 
-use crate::request_info::Target;
-use crate::served_resources::{self, Resource};
-use crate::{Env, status_responses};
+use crate::request_info::RequestInfo;
+use crate::served_resources::{self, ServedResource};
+use crate::{RestContext, status_responses};
 
-pub(crate) use crate::request_info::Query;
+pub(crate) use crate::request_info::QueryParams;
 
 /// A request for a stored resource.
 #[derive(Clone, Debug)]
-pub(crate) struct Route {
-    pub(crate) resource: Resource,
+pub(crate) struct ResourceRoute {
+    pub(crate) resource: ServedResource,
     /// Empty for all namespaces, and for a cluster-scoped resource.
     pub(crate) namespace: String,
     /// Empty for the collection.
     pub(crate) name: String,
     pub(crate) subresource: String,
-    pub(crate) query: Query,
+    pub(crate) query: QueryParams,
 }
 
-impl Route {
-    /// The key of the object that it names.
+impl ResourceRoute {
+    /// The key of the requested object.
     pub(crate) fn key(&self) -> ObjectKey {
         ObjectKey::new(self.namespace.as_str(), self.name.as_str())
     }
@@ -30,13 +30,16 @@ impl Route {
 
 /// The route of a request.
 ///
-/// Errors: 404 for a path that is not served, 405 for a method that the path does not have.
-pub(crate) fn resolve(env: Env<'_>, request: &Request) -> Result<Route, Response> {
-    resolve_target(env, &Target::parse(request))
+/// Errors: 404 for an unknown path, 405 for an unsupported method.
+pub(crate) fn resolve(env: RestContext<'_>, request: &Request) -> Result<ResourceRoute, Response> {
+    resolve_target(env, &RequestInfo::parse(request))
 }
 
-/// The same for a request that is parsed already.
-pub(crate) fn resolve_target(env: Env<'_>, target: &Target) -> Result<Route, Response> {
+/// Like `resolve`, for an already parsed request.
+pub(crate) fn resolve_target(
+    env: RestContext<'_>,
+    target: &RequestInfo,
+) -> Result<ResourceRoute, Response> {
     let resource = served_resources::find(env, (&target.group, &target.version, &target.plural));
     let Some(resource) = resource else {
         return Err(status_responses::no_such_path(&target.group));
@@ -65,7 +68,7 @@ pub(crate) fn resolve_target(env: Env<'_>, target: &Target) -> Result<Route, Res
     if !verbs.contains(&target.verb.as_str()) {
         return Err(status_responses::method_not_allowed());
     }
-    Ok(Route {
+    Ok(ResourceRoute {
         resource,
         namespace: if target.is_in_namespace { target.namespace.clone() } else { String::new() },
         name: target.name.clone(),

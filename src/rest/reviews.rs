@@ -1,4 +1,4 @@
-//! Answers the reviews of access, rules, tokens and the caller's identity, which store nothing.
+//! Handles the access, rules, token and self-subject review APIs, which persist nothing.
 //!
 //! Source: kubernetes/kubernetes:pkg/registry/authorization/*/rest.go,
 //! pkg/registry/authentication/*/{rest,storage}.go.
@@ -10,57 +10,57 @@ use prova_protocol::protobuf;
 use prova_protocol::schema::Schema;
 use serde_json::{Value, json};
 
-use crate::auth::{self, Access, User};
+use crate::auth::{self, AccessAttributes, AuthenticatedUser};
 use crate::content_negotiation::{self, PROTOBUF};
-use crate::request_info::Target;
-use crate::{Env, status_responses};
+use crate::request_info::RequestInfo;
+use crate::{RestContext, status_responses};
 
 const AUTHENTICATION: &str = "authentication.k8s.io";
 const AUTHORIZATION: &str = "authorization.k8s.io";
 
 /// The only review that is namespaced.
-pub(crate) const LOCAL: &str = "LocalSubjectAccessReview";
+pub(crate) const LOCAL_REVIEW_KIND: &str = "LocalSubjectAccessReview";
 
 /// The group and the kind of every review.
 pub(crate) const KINDS: [(&str, &str); 6] = [
     (AUTHENTICATION, "SelfSubjectReview"),
     (AUTHENTICATION, "TokenReview"),
-    (AUTHORIZATION, LOCAL),
+    (AUTHORIZATION, LOCAL_REVIEW_KIND),
     (AUTHORIZATION, "SelfSubjectAccessReview"),
     (AUTHORIZATION, "SelfSubjectRulesReview"),
     (AUTHORIZATION, "SubjectAccessReview"),
 ];
 
-/// Answers an authorized request for a review; none if the path names no review.
+/// Handles an authorized review request. Returns `None` if the path is not a review resource.
 pub(crate) fn handle(
-    env: Env<'_>,
-    user: &User,
-    target: &Target,
+    env: RestContext<'_>,
+    user: &AuthenticatedUser,
+    target: &RequestInfo,
     request: &Request,
 ) -> Option<Result<Response, Response>> {
     let (_, kind) = KINDS.into_iter().find(|(group, kind)| {
         (*group, "v1") == (&target.group, &target.version)
             && target.plural.strip_suffix('s') == Some(&kind.to_ascii_lowercase())
             && target.name.is_empty()
-            && target.is_in_namespace == (*kind == LOCAL)
+            && target.is_in_namespace == (*kind == LOCAL_REVIEW_KIND)
     })?;
-    Some(read(kind, target, request).and_then(|mut review| {
+    Some(parse_review(kind, target, request).and_then(|mut review| {
         let spec = &review["spec"];
         review["status"] = match kind {
             "SelfSubjectReview" => json!({"userInfo": user_info(user)}),
-            "TokenReview" => token(env, spec)?,
-            "SelfSubjectRulesReview" => rules(env, user, spec)?,
-            "SelfSubjectAccessReview" => access(env, user, spec)?,
+            "TokenReview" => token_review_status(env, spec)?,
+            "SelfSubjectRulesReview" => rules_review_status(env, user, spec)?,
+            "SelfSubjectAccessReview" => access_review_status(env, user, spec)?,
             _ => {
                 check_namespace(target, spec)?;
-                access(env, &subject(spec)?, spec)?
+                access_review_status(env, &subject_user(spec)?, spec)?
             }
         };
         Ok(Response::json(201, &review))
     }))
 }
 
-/// The object in a body of JSON or protobuf.
+/// Decodes a JSON or protobuf request body.
 pub(crate) fn decode(request: &Request) -> Result<Value, Response> {
     let decoded = match request.content_type.split(';').next().unwrap_or_default().trim() {
         PROTOBUF => protobuf::decode(&request.body),
@@ -73,8 +73,8 @@ pub(crate) fn decode(request: &Request) -> Result<Value, Response> {
             return Err(Response::failure(415, "UnsupportedMediaType", &message));
         }
     };
-    let decoded = decoded.map_err(|why| {
-        status_responses::bad_request(&format!("the body cannot be decoded: {why}"))
+    let decoded = decoded.map_err(|reason| {
+        status_responses::bad_request(&format!("the body cannot be decoded: {reason}"))
     })?;
     if decoded.is_object() {
         Ok(decoded)
@@ -83,24 +83,25 @@ pub(crate) fn decode(request: &Request) -> Result<Value, Response> {
     }
 }
 
-fn read(kind: &str, target: &Target, request: &Request) -> Result<Value, Response> {
+fn parse_review(kind: &str, target: &RequestInfo, request: &Request) -> Result<Value, Response> {
     if target.verb != "create" {
         return Err(status_responses::method_not_allowed());
     }
     content_negotiation::choose(&request.accept, |_| false)?;
     let mut review = decode(request)?;
-    let stated = review["kind"].as_str().filter(|own| !own.is_empty()).unwrap_or(kind).to_owned();
-    let refuse = |why: &str| {
+    let body_kind =
+        review["kind"].as_str().filter(|kind| !kind.is_empty()).unwrap_or(kind).to_owned();
+    let refuse = |reason: &str| {
         status_responses::bad_request(&format!(
-            "{stated} in version \"v1\" cannot be handled as a {kind}: {why}"
+            "{body_kind} in version \"v1\" cannot be handled as a {kind}: {reason}"
         ))
     };
-    if stated != kind {
+    if body_kind != kind {
         return Err(refuse("unknown conversion"));
     }
     let api_version = format!("{}/v1", target.group);
     if let Some(schema) = Schema::built_in(&api_version, kind) {
-        schema.check_types(&review).map_err(|why| refuse(&why))?;
+        schema.check_types(&review).map_err(|reason| refuse(&reason))?;
         schema.prune(&mut review);
     }
     (review["kind"], review["apiVersion"]) = (kind.into(), api_version.into());
@@ -114,20 +115,20 @@ fn text<'a>(json: &'a Value, field: &str) -> &'a str {
     json[field].as_str().unwrap_or_default()
 }
 
-fn user_info(user: &User) -> Value {
+fn user_info(user: &AuthenticatedUser) -> Value {
     json!({"username": user.name, "groups": user.groups})
 }
 
-fn invalid(field: &str, value: &Value, why: &str) -> Response {
+fn invalid_field_response(field: &str, value: &Value, reason: &str) -> Response {
     let cause = status_responses::cause(
         "FieldValueInvalid",
         field,
-        &format!("Invalid value: {value}: {why}"),
+        &format!("Invalid value: {value}: {reason}"),
     );
     status_responses::invalid(&format!(".{AUTHORIZATION}"), &[cause])
 }
 
-fn token(env: Env<'_>, spec: &Value) -> Result<Value, Response> {
+fn token_review_status(env: RestContext<'_>, spec: &Value) -> Result<Value, Response> {
     if text(spec, "token").is_empty() {
         return Err(status_responses::bad_request(
             "token is required for TokenReview in authentication",
@@ -140,12 +141,14 @@ fn token(env: Env<'_>, spec: &Value) -> Result<Value, Response> {
 }
 
 /// The user that a SubjectAccessReview asks about.
-fn subject(spec: &Value) -> Result<User, Response> {
+fn subject_user(spec: &Value) -> Result<AuthenticatedUser, Response> {
     let groups = spec["groups"].as_array().into_iter().flatten().filter_map(Value::as_str);
-    let user =
-        User { name: text(spec, "user").to_owned(), groups: groups.map(str::to_owned).collect() };
+    let user = AuthenticatedUser {
+        name: text(spec, "user").to_owned(),
+        groups: groups.map(str::to_owned).collect(),
+    };
     if user.name.is_empty() && user.groups.is_empty() {
-        return Err(invalid(
+        return Err(invalid_field_response(
             "spec.user",
             &"".into(),
             "at least one of user or group must be specified",
@@ -155,26 +158,34 @@ fn subject(spec: &Value) -> Result<User, Response> {
 }
 
 /// A LocalSubjectAccessReview reveals nothing beyond its own namespace.
-fn check_namespace(target: &Target, spec: &Value) -> Result<(), Response> {
+fn check_namespace(target: &RequestInfo, spec: &Value) -> Result<(), Response> {
     let (resource, other) = (&spec["resourceAttributes"], &spec["nonResourceAttributes"]);
     let namespace = text(resource, "namespace");
     if target.is_in_namespace && other.is_object() {
-        Err(invalid("spec.nonResourceAttributes", other, "disallowed on this kind of request"))
+        Err(invalid_field_response(
+            "spec.nonResourceAttributes",
+            other,
+            "disallowed on this kind of request",
+        ))
     } else if target.is_in_namespace && resource.is_object() && namespace != target.namespace {
         let field = "spec.resourceAttributes.namespace";
-        Err(invalid(field, &namespace.into(), "must match metadata.namespace"))
+        Err(invalid_field_response(field, &namespace.into(), "must match metadata.namespace"))
     } else {
         Ok(())
     }
 }
 
-fn access(env: Env<'_>, user: &User, spec: &Value) -> Result<Value, Response> {
+fn access_review_status(
+    env: RestContext<'_>,
+    user: &AuthenticatedUser,
+    spec: &Value,
+) -> Result<Value, Response> {
     let (resource, other) = (&spec["resourceAttributes"], &spec["nonResourceAttributes"]);
     if resource.is_object() == other.is_object() {
-        let why = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
-        return Err(invalid("spec.resourceAttributes", resource, why));
+        let reason = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
+        return Err(invalid_field_response("spec.resourceAttributes", resource, reason));
     }
-    let access = Access {
+    let access = AccessAttributes {
         verb: text(if resource.is_object() { resource } else { other }, "verb"),
         group: text(resource, "group"),
         resource: text(resource, "resource"),
@@ -187,7 +198,11 @@ fn access(env: Env<'_>, user: &User, spec: &Value) -> Result<Value, Response> {
 }
 
 /// Simplified: only the rules of RBAC are listed, whichever authorizers the cluster has.
-fn rules(env: Env<'_>, user: &User, spec: &Value) -> Result<Value, Response> {
+fn rules_review_status(
+    env: RestContext<'_>,
+    user: &AuthenticatedUser,
+    spec: &Value,
+) -> Result<Value, Response> {
     let namespace = text(spec, "namespace");
     if namespace.is_empty() {
         return Err(status_responses::bad_request("no namespace on request"));
@@ -195,7 +210,7 @@ fn rules(env: Env<'_>, user: &User, spec: &Value) -> Result<Value, Response> {
     let cluster = env.sim.world();
     let kinds = [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
     let objects: Vec<Object> = kinds.into_iter().flat_map(|kind| cluster.stored(kind)).collect();
-    // A cluster may leave the bootstrap roles out of etcd; they hold all the same.
+    // The bootstrap roles apply even if the cluster does not store them in etcd.
     let stores_roles =
         cluster.find(Kind::ClusterRole, &ObjectKey::new("", "cluster-admin")).is_some();
     let policy = if stores_roles { RbacPolicy::stored(&objects) } else { RbacPolicy::of(&objects) };

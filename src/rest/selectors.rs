@@ -10,15 +10,15 @@ use prova_engine::api::{Event, Kind, Object, Pod};
 use prova_protocol::message::Response;
 use serde_json::Value;
 
-use crate::resource_routing::Query;
-use crate::served_resources::Resource;
+use crate::resource_routing::QueryParams;
+use crate::served_resources::ServedResource;
 use crate::status_responses;
 
-/// The most terms of a selector. Each one is evaluated for every object.
-const TERMS_MAX: usize = 1_000;
+/// Limits the size of a selector, because each term is evaluated for every object.
+const MAX_TERMS: usize = 1_000;
 
 /// The selectable fields of built-in resources, besides the name and the namespace.
-const FIELDS: [(&str, &str); 13] = [
+const SELECTABLE_FIELDS: [(&str, &str); 13] = [
     (
         "pods",
         "spec.nodeName spec.host spec.restartPolicy spec.schedulerName spec.serviceAccountName \
@@ -47,62 +47,64 @@ const FIELDS: [(&str, &str); 13] = [
     ("resourceslices.resource.k8s.io", "spec.nodeName spec.driver"),
 ];
 
-/// One term of a field selector.
 #[derive(Clone, Debug)]
-struct Term {
+struct FieldSelectorTerm {
     field: String,
     value: String,
     is_negated: bool,
 }
 
-/// The selectors of a request.
 #[derive(Clone, Debug)]
-pub(crate) struct Selectors {
+pub(crate) struct RequestSelectors {
     labels: Selector,
-    fields: Vec<Term>,
+    fields: Vec<FieldSelectorTerm>,
 }
 
-impl Selectors {
+impl RequestSelectors {
     /// The selectors of a query for a stored resource.
     ///
-    /// Errors: 400 for a selector that does not parse, or a field that cannot select.
-    pub(crate) fn parse(resource: &Resource, query: &Query) -> Result<Selectors, Response> {
-        let selectors = Selectors::parse_unchecked(query)?;
+    /// Errors: 400 for a malformed selector or an unsupported field.
+    pub(crate) fn parse(
+        resource: &ServedResource,
+        query: &QueryParams,
+    ) -> Result<RequestSelectors, Response> {
+        let selectors = RequestSelectors::parse_unchecked(query)?;
         selectors.fields.iter().try_for_each(|term| check_field(resource, &term.field))?;
         Ok(selectors)
     }
 
     /// The selectors of a query that can select by metadata only.
-    pub(crate) fn parse_for_metadata(query: &Query) -> Result<Selectors, Response> {
-        let selectors = Selectors::parse_unchecked(query)?;
+    pub(crate) fn parse_for_metadata(query: &QueryParams) -> Result<RequestSelectors, Response> {
+        let selectors = RequestSelectors::parse_unchecked(query)?;
         let unknown = selectors.fields.iter().find(|term| !is_metadata(&term.field));
         unknown.map(|term| unknown_field(&term.field)).map_or(Ok(selectors), Err)
     }
 
-    fn parse_unchecked(query: &Query) -> Result<Selectors, Response> {
+    fn parse_unchecked(query: &QueryParams) -> Result<RequestSelectors, Response> {
         let [labels, fields] =
             ["labelSelector", "fieldSelector"].map(|name| query.get(name).unwrap_or(""));
-        if [labels, fields].iter().any(|text| text.matches(',').count() >= TERMS_MAX) {
+        if [labels, fields].iter().any(|text| text.matches(',').count() >= MAX_TERMS) {
             return Err(status_responses::bad_request(&format!(
-                "a selector may have at most {TERMS_MAX} terms"
+                "a selector may have at most {MAX_TERMS} terms"
             )));
         }
         let labels = labels.parse().map_err(|error| {
             status_responses::bad_request(&format!("unable to parse requirement: {error}"))
         })?;
-        Ok(Selectors {
+        Ok(RequestSelectors {
             labels,
-            fields: terms(fields).map_err(|why| status_responses::bad_request(&why))?,
+            fields: parse_field_selector(fields)
+                .map_err(|reason| status_responses::bad_request(&reason))?,
         })
     }
 
-    /// Also requires this name.
+    /// Adds a `metadata.name` requirement.
     pub(crate) fn require_name(&mut self, name: &str) {
         let (field, value) = ("metadata.name".to_owned(), name.to_owned());
-        self.fields.push(Term { field, value, is_negated: false });
+        self.fields.push(FieldSelectorTerm { field, value, is_negated: false });
     }
 
-    /// Whether they select everything.
+    /// Whether the selectors match every object.
     pub(crate) fn is_empty(&self) -> bool {
         self.fields.is_empty() && self.labels.requirements().is_empty()
     }
@@ -118,15 +120,15 @@ impl Selectors {
 
 /// The name that a field selector requires.
 pub(crate) fn exact_name(selector: &str) -> Option<String> {
-    let is_name = |term: &Term| term.field == "metadata.name" && !term.is_negated;
-    terms(selector).ok()?.into_iter().find(is_name).map(|term| term.value)
+    let is_name = |term: &FieldSelectorTerm| term.field == "metadata.name" && !term.is_negated;
+    parse_field_selector(selector).ok()?.into_iter().find(is_name).map(|term| term.value)
 }
 
-fn terms(selector: &str) -> Result<Vec<Term>, String> {
+fn parse_field_selector(selector: &str) -> Result<Vec<FieldSelectorTerm>, String> {
     let mut is_escaped = false;
-    let parts = selector.split(|letter: char| {
-        let separates = letter == ',' && !is_escaped;
-        is_escaped = letter == '\\' && !is_escaped;
+    let parts = selector.split(|ch: char| {
+        let separates = ch == ',' && !is_escaped;
+        is_escaped = ch == '\\' && !is_escaped;
         separates
     });
     let term = |part: &str| {
@@ -137,16 +139,16 @@ fn terms(selector: &str) -> Result<Vec<Term>, String> {
             Some(field) => (field, value, true),
             None => (field, value.strip_prefix('=').unwrap_or(value), false),
         };
-        Ok(Term { field: field.to_owned(), value: unescape(value)?, is_negated })
+        Ok(FieldSelectorTerm { field: field.to_owned(), value: unescape(value)?, is_negated })
     };
     parts.filter(|part| !part.is_empty()).map(term).collect()
 }
 
 fn unescape(value: &str) -> Result<String, String> {
-    let (mut plain, mut letters) = (String::new(), value.chars());
-    while let Some(letter) = letters.next() {
-        plain.push(match letter {
-            '\\' => match letters.next() {
+    let (mut plain, mut chars) = (String::new(), value.chars());
+    while let Some(ch) = chars.next() {
+        plain.push(match ch {
+            '\\' => match chars.next() {
                 Some(escaped @ ('\\' | ',' | '=')) => escaped,
                 other => {
                     let other = other.map(String::from).unwrap_or_default();
@@ -174,21 +176,22 @@ fn unknown_field(field: &str) -> Response {
     ))
 }
 
-fn check_field(resource: &Resource, field: &str) -> Result<(), Response> {
+fn check_field(resource: &ServedResource, field: &str) -> Result<(), Response> {
     let name = resource.qualified_name();
-    let own = FIELDS.iter().find(|(own, _)| *own == name).map(|(_, fields)| *fields);
+    let builtin =
+        SELECTABLE_FIELDS.iter().find(|(plural, _)| *plural == name).map(|(_, fields)| *fields);
     let is_custom = matches!(resource.kind, Kind::Custom(_));
-    if own.is_none() && !is_custom {
+    if builtin.is_none() && !is_custom {
         return if is_metadata(field) { Ok(()) } else { Err(unknown_field(field)) };
     }
     let selectable =
-        resource.definition.as_ref().and_then(|own| own["selectableFields"].as_array());
-    let paths = selectable.into_iter().flatten().filter_map(|own| own["jsonPath"].as_str());
+        resource.definition.as_ref().and_then(|crd| crd["selectableFields"].as_array());
+    let paths = selectable.into_iter().flatten().filter_map(|entry| entry["jsonPath"].as_str());
     let mut fields = paths.map(|path| path.trim_start_matches('.'));
     let is_known = field == "metadata.name"
         || field == "metadata.namespace" && resource.namespaced
-        || own.is_some_and(|fields| fields.split(' ').any(|own| own == field))
-        || fields.any(|own| own == field);
+        || builtin.is_some_and(|fields| fields.split(' ').any(|path| path == field))
+        || fields.any(|path| path == field);
     match is_known {
         true => Ok(()),
         false if resource.kind == Kind::Job => Err(status_responses::bad_request(&format!(
@@ -242,20 +245,22 @@ fn pod_field<'a>(pod: &'a Pod, field: &str) -> Cow<'a, str> {
 }
 
 fn event_field<'a>(event: &'a Event, field: &str) -> Cow<'a, str> {
-    let about = &event.involved_object;
-    let stated = |pointer: &str| event.metadata.rest.at(pointer).and_then(Value::as_str);
-    let (source, reporter) = (event.source.component.as_str(), stated("/reportingComponent"));
+    let involved = &event.involved_object;
+    let raw_field = |pointer: &str| event.metadata.rest.at(pointer).and_then(Value::as_str);
+    let (source, reporter) = (event.source.component.as_str(), raw_field("/reportingComponent"));
     let short = field.strip_prefix("involvedObject.").or_else(|| field.strip_prefix("regarding."));
     match short.unwrap_or(field) {
-        "kind" => about.kind.name().into(),
-        "namespace" => about.namespace.as_str().into(),
-        "name" => about.name.as_str().into(),
-        "uid" if !about.uid.is_unset() => about.uid.to_string().into(),
-        // As the served form has it; see `convert::derived_fields`.
-        "uid" if about.kind == Kind::Node => about.name.as_str().into(),
-        "apiVersion" => about.kind.api_version().into(),
-        "resourceVersion" => stated("/involvedObject/resourceVersion").unwrap_or_default().into(),
-        "fieldPath" => stated("/involvedObject/fieldPath").unwrap_or_default().into(),
+        "kind" => involved.kind.name().into(),
+        "namespace" => involved.namespace.as_str().into(),
+        "name" => involved.name.as_str().into(),
+        "uid" if !involved.uid.is_unset() => involved.uid.to_string().into(),
+        // Matches the served form; see `convert::derived_fields`.
+        "uid" if involved.kind == Kind::Node => involved.name.as_str().into(),
+        "apiVersion" => involved.kind.api_version().into(),
+        "resourceVersion" => {
+            raw_field("/involvedObject/resourceVersion").unwrap_or_default().into()
+        }
+        "fieldPath" => raw_field("/involvedObject/fieldPath").unwrap_or_default().into(),
         "reason" => event.reason.as_str().into(),
         "source" if !source.is_empty() => source.into(),
         "source" | "reportingComponent" | "reportingController" => {

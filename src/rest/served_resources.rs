@@ -6,13 +6,13 @@ use prova_engine::api::{CustomKind, Kind, Object, ObjectKey, Unstructured, gatew
 use prova_protocol::schema::Schema;
 use serde_json::Value;
 
-use crate::Env;
-use crate::etcd_reads::Storage;
+use crate::RestContext;
+use crate::etcd_reads::EtcdReader;
 
 /// One kind in one served version.
 #[derive(Clone, Debug)]
-pub(crate) struct Resource {
-    /// The kind that its objects are stored as; a custom one is in the served version.
+pub(crate) struct ServedResource {
+    /// The storage kind. A custom kind uses the served version.
     pub(crate) kind: Kind,
     pub(crate) group: String,
     pub(crate) version: String,
@@ -74,40 +74,40 @@ const CATEGORIES: [(&str, &str); 2] = [
     ),
 ];
 
-impl Resource {
+impl ServedResource {
     /// The value of `apiVersion`.
     pub(crate) fn api_version(&self) -> String {
         api_version(&self.group, &self.version)
     }
 
-    /// The name in messages, and of its CustomResourceDefinition: `pods`, `deployments.apps`.
+    /// The group-qualified name used in messages and CRD names: `pods`, `deployments.apps`.
     pub(crate) fn qualified_name(&self) -> String {
         let dot = if self.group.is_empty() { "" } else { "." };
         format!("{}{dot}{}", self.plural, self.group)
     }
 
     /// The warning that requests for a deprecated version get.
-    pub(crate) fn deprecation(&self, env: Env<'_>) -> Option<String> {
+    pub(crate) fn deprecation_warning(&self, env: RestContext<'_>) -> Option<String> {
         if self.kind == Kind::Endpoints && minor_version(env) >= 33 {
             let text =
                 "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice";
             return Some(text.to_owned());
         }
-        let version = self.definition.as_ref().filter(|own| own["deprecated"] == true)?;
-        let usual = || format!("{} {} is deprecated", self.api_version(), self.kind_name);
-        Some(version["deprecationWarning"].as_str().map_or_else(usual, str::to_owned))
+        let version = self.definition.as_ref().filter(|version| version["deprecated"] == true)?;
+        let default = || format!("{} {} is deprecated", self.api_version(), self.kind_name);
+        Some(version["deprecationWarning"].as_str().map_or_else(default, str::to_owned))
     }
 
     /// A kind that needs no CustomResourceDefinition, in one of its versions.
-    pub(crate) fn known(kind: Kind, api_version: &str) -> Resource {
+    pub(crate) fn from_kind(kind: Kind, api_version: &str) -> ServedResource {
         let (group, version) = split_api_version(api_version);
         let listed_in = |table: &'static [(&'static str, &'static str)]| {
             let is_listed =
-                move |resources: &str| resources.split(' ').any(|own| own == kind.plural());
+                move |resources: &str| resources.split(' ').any(|name| name == kind.plural());
             table.iter().filter(move |(_, resources)| is_listed(resources)).map(|(name, _)| *name)
         };
         let has_status = matches!(kind, Kind::Custom(_)) && kind != gateway::REFERENCE_GRANT;
-        Resource {
+        ServedResource {
             kind,
             group: group.to_owned(),
             version: version.to_owned(),
@@ -126,8 +126,8 @@ impl Resource {
     }
 
     /// The kind of a CustomResourceDefinition in one entry of its `spec.versions`.
-    fn defined(crd: &Unstructured, definition: &Value) -> Option<Resource> {
-        let text = |pointer: &str| crd.at(pointer)?.as_str().filter(|own| !own.is_empty());
+    fn from_crd(crd: &Unstructured, definition: &Value) -> Option<ServedResource> {
+        let text = |pointer: &str| crd.at(pointer)?.as_str().filter(|text| !text.is_empty());
         let texts = |pointer: &str| {
             let items = crd.at(pointer).and_then(Value::as_array).into_iter().flatten();
             items.filter_map(Value::as_str).map(str::to_owned).collect()
@@ -137,7 +137,7 @@ impl Resource {
         let namespaced = text("/spec/scope") == Some("Namespaced");
         let has = |name: &&str| definition["subresources"][*name].is_object();
         let api_version = api_version(group, version);
-        Some(Resource {
+        Some(ServedResource {
             kind: Kind::Custom(CustomKind::defined(&api_version, kind, plural, namespaced)),
             group: group.to_owned(),
             version: version.to_owned(),
@@ -155,7 +155,7 @@ impl Resource {
     }
 }
 
-/// `v1`, `apps/v1`.
+/// Formats an `apiVersion`, such as `v1` or `apps/v1`.
 pub(crate) fn api_version(group: &str, version: &str) -> String {
     if group.is_empty() { version.to_owned() } else { format!("{group}/{version}") }
 }
@@ -166,7 +166,7 @@ pub(crate) fn split_api_version(api_version: &str) -> (&str, &str) {
 }
 
 /// The minor version of the cluster: 37 for 1.37.
-pub(crate) fn minor_version(env: Env<'_>) -> u32 {
+pub(crate) fn minor_version(env: RestContext<'_>) -> u32 {
     let version = env.plan.cluster.kubernetes.to_string();
     version.rsplit('.').next().and_then(|minor| minor.parse().ok()).unwrap_or_default()
 }
@@ -184,35 +184,45 @@ pub(crate) fn subresource_verbs(subresource: &str) -> &'static [&'static str] {
 }
 
 /// The resource with this group, version and plural name.
-pub(crate) fn find(env: Env<'_>, (group, version, plural): (&str, &str, &str)) -> Option<Resource> {
-    let wanted = api_version(group, version);
-    let is_wanted = |(kind, own): &(Kind, &str)| kind.plural() == plural && *own == wanted;
-    if let Some((kind, own)) = built_in(env).find(is_wanted) {
-        return Some(Resource::known(kind, own));
+pub(crate) fn find(
+    env: RestContext<'_>,
+    (group, version, plural): (&str, &str, &str),
+) -> Option<ServedResource> {
+    let requested = api_version(group, version);
+    let is_requested =
+        |(kind, served): &(Kind, &str)| kind.plural() == plural && *served == requested;
+    if let Some((kind, served)) = built_in(env).find(is_requested) {
+        return Some(ServedResource::from_kind(kind, served));
     }
-    let storage = Storage::of(env);
+    let storage = EtcdReader::new(env);
     let key = ObjectKey::new("", format!("{plural}.{group}"));
     let Some(Object::Stored(crd)) = storage.get(Kind::CustomResourceDefinition, &key) else {
-        return undefined(storage).find(is_wanted).map(|(kind, own)| Resource::known(kind, own));
+        return gateway_kinds_without_crd(storage)
+            .find(is_requested)
+            .map(|(kind, served)| ServedResource::from_kind(kind, served));
     };
-    let definition = served_versions(&crd).find(|own| own["name"] == version)?;
-    Resource::defined(&crd, definition).filter(|own| own.group == group && own.plural == plural)
+    let definition = served_versions(&crd).find(|entry| entry["name"] == version)?;
+    ServedResource::from_crd(&crd, definition)
+        .filter(|resource| resource.group == group && resource.plural == plural)
 }
 
 /// Every served resource: the built-in ones, then the custom ones.
-pub(crate) fn all(env: Env<'_>) -> Vec<Resource> {
-    let known = built_in(env).chain(undefined(Storage::of(env)));
-    let mut all: Vec<Resource> = known.map(|(kind, own)| Resource::known(kind, own)).collect();
+pub(crate) fn all(env: RestContext<'_>) -> Vec<ServedResource> {
+    let known = built_in(env).chain(gateway_kinds_without_crd(EtcdReader::new(env)));
+    let mut all: Vec<ServedResource> =
+        known.map(|(kind, served)| ServedResource::from_kind(kind, served)).collect();
     for object in env.sim.world().stored(Kind::CustomResourceDefinition) {
         if let Object::Stored(crd) = object {
-            all.extend(served_versions(&crd).filter_map(|own| Resource::defined(&crd, own)));
+            all.extend(
+                served_versions(&crd).filter_map(|version| ServedResource::from_crd(&crd, version)),
+            );
         }
     }
     all
 }
 
 /// The built-in kinds that the cluster's feature gates allow, each with every served `apiVersion`.
-fn built_in(env: Env<'_>) -> impl Iterator<Item = (Kind, &'static str)> {
+fn built_in(env: RestContext<'_>) -> impl Iterator<Item = (Kind, &'static str)> {
     let server = env.sim.world().api_server_at(0);
     let stored = Kind::ALL.into_iter().map(|kind| (kind, kind.api_version()));
     let is_served = move |kind: Kind| server.is_none_or(|server| server.serves_kind(kind));
@@ -220,7 +230,9 @@ fn built_in(env: Env<'_>) -> impl Iterator<Item = (Kind, &'static str)> {
 }
 
 /// The kinds of the Gateway API that a scenario uses without installing their definitions.
-fn undefined(storage: Storage<'_>) -> impl Iterator<Item = (Kind, &'static str)> {
+fn gateway_kinds_without_crd(
+    storage: EtcdReader<'_>,
+) -> impl Iterator<Item = (Kind, &'static str)> {
     let is_defined = move |kind: Kind| {
         let key = ObjectKey::new("", format!("{}.{}", kind.plural(), kind.group()));
         storage.get(Kind::CustomResourceDefinition, &key).is_some()
@@ -233,7 +245,8 @@ fn undefined(storage: Storage<'_>) -> impl Iterator<Item = (Kind, &'static str)>
 /// The served entries of `spec.versions`; none unless the definition is established.
 fn served_versions(crd: &Unstructured) -> impl Iterator<Item = &Value> {
     let items = |pointer: &str| crd.at(pointer).and_then(Value::as_array).into_iter().flatten();
-    let is_refused = |own: &Value| own["type"] == "Established" && own["status"] != "True";
+    let is_refused =
+        |condition: &Value| condition["type"] == "Established" && condition["status"] != "True";
     let is_established = !items("/status/conditions").any(is_refused);
-    items("/spec/versions").filter(move |own| is_established && own["served"] == true)
+    items("/spec/versions").filter(move |version| is_established && version["served"] == true)
 }

@@ -7,7 +7,7 @@ use prova_engine::wire::api::{Status, StatusReason};
 use prova_protocol::message::Response;
 use serde_json::{Value, json};
 
-use crate::resource_routing::Route;
+use crate::resource_routing::ResourceRoute;
 
 /// The body of a failure; `details` may be null.
 pub(crate) fn body(code: u16, reason: &str, message: &str, details: Value) -> Value {
@@ -70,8 +70,8 @@ pub(crate) fn not_acceptable(message: &str) -> Response {
 /// 400 for a subresource that needs a real process or a real network.
 ///
 /// kubectl prints the message of a 400, also when it has asked to upgrade the connection.
-pub(crate) fn not_simulated(route: &Route) -> Response {
-    let Route { resource, subresource, .. } = route;
+pub(crate) fn not_simulated(route: &ResourceRoute) -> Response {
+    let ResourceRoute { resource, subresource, .. } = route;
     bad_request(&format!(
         "{}/{subresource} is not simulated: Prova runs no real containers to connect to",
         resource.plural
@@ -87,64 +87,64 @@ pub(crate) fn cause(reason: &str, field: &str, message: &str) -> Value {
 pub(crate) fn invalid(kind: &str, causes: &[Value]) -> Response {
     let mut details = details(kind, "");
     details["causes"] = causes.into();
-    failure(422, "Invalid", &format!("{kind} \"\" is invalid: {}", listed(causes)), details)
+    failure(422, "Invalid", &format!("{kind} \"\" is invalid: {}", format_causes(causes)), details)
 }
 
-/// The refusal of an invalid object, in the form of the simulated API server.
+/// Builds the simulated API server's `Invalid` status for an object.
 pub(crate) fn invalid_status(kind: &str, name: &str, causes: &[Value]) -> Status {
-    let message = format!("{kind} {name:?} is invalid: {}", listed(causes));
+    let message = format!("{kind} {name:?} is invalid: {}", format_causes(causes));
     let cause = Value::from(causes).to_string().into();
     Status { cause, ..Status::new(StatusReason::Invalid, message) }
 }
 
-/// The causes as the message of a 422 lists them.
-fn listed(causes: &[Value]) -> String {
+/// Formats causes for a 422 message.
+fn format_causes(causes: &[Value]) -> String {
     let text = |cause: &Value, field: &str| cause[field].as_str().unwrap_or_default().to_owned();
     let line = |cause: &Value| format!("{}: {}", text(cause, "field"), text(cause, "message"));
     let lines = causes.iter().map(line).collect::<Vec<_>>().join(", ");
     if causes.len() > 1 { format!("[{lines}]") } else { lines }
 }
 
-/// A 422 of the simulated API server, with the causes that the real one gives; none without causes.
+/// Rewrites the causes of a simulated 422 to match the real API server. Returns `None` if it has no causes.
 fn with_upstream_causes(status: &Status) -> Option<Status> {
     let mut causes: Vec<Value> = serde_json::from_str(&status.cause).ok()?;
-    let says = |cause: &Value, text: &str| {
+    let mentions = |cause: &Value, text: &str| {
         cause["message"].as_str().is_some_and(|message| message.contains(text))
     };
     // Source: kubernetes/apiextensions-apiserver:pkg/apiserver/validation/validation.go.
     for cause in &mut causes {
-        if cause["reason"] == "FieldValueInvalid" && says(cause, " in body must be of type ") {
+        if cause["reason"] == "FieldValueInvalid" && mentions(cause, " in body must be of type ") {
             cause["reason"] = "FieldValueTypeInvalid".into();
         }
     }
     // Where a Service's name must be a DNS-1035 label, that rule replaces the newer one.
-    let of_name =
-        |cause: &Value, rule: &str| cause["field"] == "metadata.name" && says(cause, rule);
-    if causes.iter().any(|cause| of_name(cause, "a DNS-1035 label"))
-        && let Some((kind @ "Service", name)) = subject(&status.message)
+    let is_name_error =
+        |cause: &Value, rule: &str| cause["field"] == "metadata.name" && mentions(cause, rule);
+    if causes.iter().any(|cause| is_name_error(cause, "a DNS-1035 label"))
+        && let Some((kind @ "Service", name)) = parse_subject(&status.message)
     {
-        causes.retain(|cause| !of_name(cause, "a lowercase RFC 1123 label"));
+        causes.retain(|cause| !is_name_error(cause, "a lowercase RFC 1123 label"));
         return Some(invalid_status(kind, name, &causes));
     }
     Some(Status { cause: Value::from(causes).to_string().into(), ..status.clone() })
 }
 
-/// 504 for a `resourceVersion` that etcd has not reached. Its cause makes client-go list anew.
-pub(crate) fn too_large_version(wanted: i64, current: i64) -> Response {
-    let message = format!("Timeout: Too large resource version: {wanted}, current: {current}");
+/// 504 for a `resourceVersion` that etcd has not reached. The cause makes client-go relist.
+pub(crate) fn too_large_version(requested: i64, current: i64) -> Response {
+    let message = format!("Timeout: Too large resource version: {requested}, current: {current}");
     let cause =
         json!({"reason": "ResourceVersionTooLarge", "message": "Too large resource version"});
     failure(504, "Timeout", &message, json!({"causes": [cause], "retryAfterSeconds": 1}))
 }
 
-/// The response for a refusal of the simulated API server.
-pub(crate) fn response(status: &Status, route: &Route) -> Response {
+/// Converts an error of the simulated API server to an HTTP response.
+pub(crate) fn response(status: &Status, route: &ResourceRoute) -> Response {
     let is_invalid = status.reason == StatusReason::Invalid;
     let reworded = is_invalid.then(|| with_upstream_causes(status)).flatten();
     let status = reworded.as_ref().unwrap_or(status);
     let (code, message) = (status.reason.code(), status.message.as_str());
     let subject = || {
-        let named = subject(message).map(|(resource, name)| details(resource, name));
+        let named = parse_subject(message).map(|(resource, name)| details(resource, name));
         named.unwrap_or_else(|| details(&route.resource.qualified_name(), &route.name))
     };
     let with_causes = |mut details: Value, causes: Option<Value>| {
@@ -199,9 +199,9 @@ pub(crate) fn response(status: &Status, route: &Route) -> Response {
     failure(code, &format!("{:?}", status.reason), message, details)
 }
 
-/// The qualified resource or kind, and the name, that a message begins with. They are not always
-/// the route's: a write into a missing namespace is about that namespace.
-fn subject(message: &str) -> Option<(&str, &str)> {
+/// Extracts the qualified resource or kind and the name from a message. They can differ from the route's: a
+/// write to a missing namespace reports the namespace.
+fn parse_subject(message: &str) -> Option<(&str, &str)> {
     let message = message.strip_prefix("Operation cannot be fulfilled on ").unwrap_or(message);
     let (resource, rest) = message.split_once(' ')?;
     if rest.starts_with("is forbidden") {
@@ -221,6 +221,6 @@ fn single_cause(message: &str) -> Option<Value> {
 fn details(qualified: &str, name: &str) -> Value {
     let (kind, group) = qualified.split_once('.').unwrap_or((qualified, ""));
     let fields = [("name", name), ("group", group), ("kind", kind)];
-    let stated = fields.into_iter().filter(|(_, value)| !value.is_empty());
-    Value::Object(stated.map(|(field, value)| (field.to_owned(), value.into())).collect())
+    let present = fields.into_iter().filter(|(_, value)| !value.is_empty());
+    Value::Object(present.map(|(field, value)| (field.to_owned(), value.into())).collect())
 }

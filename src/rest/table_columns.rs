@@ -11,8 +11,8 @@ use prova_engine::api::{Kind, Object};
 use prova_protocol::{jsonpath, time};
 use serde_json::{Value, json};
 
-use crate::served_resources::Resource;
-use crate::{Env, convert};
+use crate::served_resources::ServedResource;
+use crate::{RestContext, convert};
 
 /// The columns of built-in kinds that hold numbers.
 const INTEGERS: [&str; 12] = [
@@ -30,7 +30,7 @@ const INTEGERS: [&str; 12] = [
     "Webhooks",
 ];
 
-/// The columns that are declared as strings, and hold numbers all the same.
+/// Columns that are declared as strings but hold numbers.
 const UNDECLARED_INTEGERS: [&str; 8] = [
     "Available",
     "Count",
@@ -63,29 +63,34 @@ pub(crate) fn column(name: &str, kind: &str, priority: i64) -> Value {
 }
 
 /// The column definitions of a resource.
-pub(crate) fn columns(resource: &Resource) -> Value {
+pub(crate) fn columns(resource: &ServedResource) -> Value {
     let Some(printer_columns) = printer_columns(resource) else {
         let headings = resource.kind.columns().into_iter();
         let define =
             |name, is_wide| column(name, column_type(resource.kind, name), i64::from(is_wide));
         return headings.map(|heading| define(heading.name, heading.wide)).collect();
     };
-    let defined = printer_columns.iter().map(|own| {
-        let text = |field: &str| own[field].as_str().unwrap_or_default();
+    let defined = printer_columns.iter().map(|column| {
+        let text = |field: &str| column[field].as_str().unwrap_or_default();
         json!({
             "name": text("name"), "type": text("type"), "format": text("format"),
-            "description": text("description"), "priority": own["priority"].as_i64().unwrap_or(0),
+            "description": text("description"), "priority": column["priority"].as_i64().unwrap_or(0),
         })
     });
     std::iter::once(column("Name", "string", 0)).chain(defined).collect()
 }
 
 /// The cells of an object's row.
-pub(crate) fn cells(env: Env<'_>, resource: &Resource, object: &Object) -> Vec<Value> {
+pub(crate) fn cells(
+    env: RestContext<'_>,
+    resource: &ServedResource,
+    object: &Object,
+) -> Vec<Value> {
     if let Some(printer_columns) = printer_columns(resource) {
-        let served = convert::present(resource, object, env.time_offset);
-        let cells =
-            printer_columns.iter().map(|own| custom_cell(env, own, &served).unwrap_or_default());
+        let served = convert::to_response_json(resource, object, env.time_offset);
+        let cells = printer_columns
+            .iter()
+            .map(|column| custom_cell(env, column, &served).unwrap_or_default());
         return std::iter::once(object.meta().name.as_str().into()).chain(cells).collect();
     }
     // The wide columns of a node show fields that only its served form has.
@@ -110,7 +115,7 @@ pub(crate) fn cells(env: Env<'_>, resource: &Resource, object: &Object) -> Vec<V
 }
 
 /// The columns and the cells of a Scale.
-pub(crate) fn scale(env: Env<'_>, object: &Object, scale: &Value) -> (Value, Vec<Value>) {
+pub(crate) fn scale(env: RestContext<'_>, object: &Object, scale: &Value) -> (Value, Vec<Value>) {
     let columns =
         [("Name", "string"), ("Desired", "integer"), ("Available", "integer"), ("Age", "string")];
     let replicas = |part: &str| scale[part]["replicas"].as_i64().unwrap_or(0).into();
@@ -131,14 +136,14 @@ fn column_type(kind: Kind, name: &str) -> &'static str {
 }
 
 /// The `additionalPrinterColumns` of a custom resource, if it has any.
-fn printer_columns(resource: &Resource) -> Option<&Vec<Value>> {
+fn printer_columns(resource: &ServedResource) -> Option<&Vec<Value>> {
     resource.definition.as_ref()?["additionalPrinterColumns"]
         .as_array()
-        .filter(|own| !own.is_empty())
+        .filter(|columns| !columns.is_empty())
 }
 
 /// The first value at a column's path, if it has the column's type.
-fn custom_cell(env: Env<'_>, column: &Value, served: &Value) -> Option<Value> {
+fn custom_cell(env: RestContext<'_>, column: &Value, served: &Value) -> Option<Value> {
     let path = column["jsonPath"].as_str()?;
     let value = *jsonpath::find(&format!("{{{path}}}"), served).ok()?.first()?;
     match column["type"].as_str()? {
@@ -153,7 +158,7 @@ fn custom_cell(env: Env<'_>, column: &Value, served: &Value) -> Option<Value> {
 }
 
 /// The age of a timestamp in a served object.
-fn age(env: Env<'_>, timestamp: &str) -> String {
+fn age(env: RestContext<'_>, timestamp: &str) -> String {
     let now = (EPOCH_UNIX_SECS + env.sim.now().as_secs()).cast_signed() + env.time_offset;
     match time::parse(timestamp) {
         Some((at, _)) => time::human_duration(now - at),

@@ -3,17 +3,17 @@
 use prova_protocol::message::Response;
 use serde_json::json;
 
-use crate::{Env, served_resources};
+use crate::{RestContext, served_resources};
 
 /// The value of `gitVersion`, which is also the kubelets' version.
-pub(crate) fn git_version(env: Env<'_>) -> String {
+pub(crate) fn git_version(env: RestContext<'_>) -> String {
     format!("v{}.0", env.plan.cluster.kubernetes)
 }
 
 /// Typed clients require every field, also those that describe the build of a Go program.
 ///
 /// Source: kubernetes/apimachinery:pkg/version/types.go `Info`.
-pub(crate) fn version(env: Env<'_>) -> Response {
+pub(crate) fn version(env: RestContext<'_>) -> Response {
     let info = json!({
         "major": "1",
         "minor": served_resources::minor_version(env).to_string(),

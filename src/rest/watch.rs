@@ -9,15 +9,15 @@ use prova_engine::wire::etcd::{Key, KeyValue, Revision};
 use prova_protocol::message::{JSON, Request, Response};
 use serde_json::{Value, json};
 
-use crate::api_server_reachability::{self, Connection};
-use crate::etcd_reads::{self, Storage};
+use crate::api_server_reachability::{self, ApiConnectivity};
+use crate::etcd_reads::{self, EtcdReader};
 use crate::list_options::ListOptions;
 use crate::read::is_selected;
-use crate::render_response::Format;
-use crate::resource_routing::Route;
-use crate::selectors::Selectors;
-use crate::served_resources::Resource;
-use crate::{Chunk, Env, Handled, Source, Stream, status_responses};
+use crate::render_response::ResponseFormat;
+use crate::resource_routing::ResourceRoute;
+use crate::selectors::RequestSelectors;
+use crate::served_resources::ServedResource;
+use crate::{Handled, ResponseStream, RestContext, StreamChunk, StreamSource, status_responses};
 
 /// A chunk ends with the first revision that takes it beyond this size. Unit: bytes.
 const CHUNK_SIZE: usize = 256 * 1024;
@@ -27,43 +27,47 @@ const BOOKMARK_PERIOD: Span = Span::secs(60);
 
 /// An open watch.
 #[derive(Clone, Debug)]
-pub(crate) struct Watch {
-    resource: Resource,
+pub(crate) struct WatchStream {
+    resource: ServedResource,
     /// The prefix of the collection's keys.
     prefix: String,
     /// The key of a custom resource's definition.
     definition: Option<Key>,
-    selectors: Selectors,
-    format: Format,
+    selectors: RequestSelectors,
+    format: ResponseFormat,
     /// Every change up to this revision has been sent.
     revision: Revision,
-    /// The key below the prefix from which existing objects remain to be sent.
+    /// The key, relative to `prefix`, at which the initial events resume.
     initial_from: Option<String>,
     /// Whether a bookmark marks the end of the existing objects.
     marks_initial_end: bool,
-    /// When the next periodic bookmark is due; none if the client takes none.
+    /// When the next periodic bookmark is due, or `None` if bookmarks are disabled.
     bookmark_at: Option<SimTime>,
-    is_over: bool,
+    is_closed: bool,
 }
 
 /// Opens a watch on a collection, or on the one object that the route names.
-pub(crate) fn open(env: Env<'_>, route: Route, request: &Request) -> Result<Handled, Response> {
-    let format = Format::negotiate(request, &route.query, false)?;
+pub(crate) fn open(
+    env: RestContext<'_>,
+    route: ResourceRoute,
+    request: &Request,
+) -> Result<Handled, Response> {
+    let format = ResponseFormat::negotiate(request, &route.query, false)?;
     let options = ListOptions::parse(&route.query, true)?;
-    let mut selectors = Selectors::parse(&route.resource, &route.query)?;
+    let mut selectors = RequestSelectors::parse(&route.resource, &route.query)?;
     if !route.name.is_empty() {
         selectors.require_name(&route.name);
     }
     if options.resource_version.is_none() && !api_server_reachability::has_quorum(env) {
         return Ok(Handled::Hangs);
     }
-    let newest = Storage::of(env).revision;
-    let wanted = options.resource_version.filter(|version| *version > 0);
-    let sends_initial = options.send_initial_events.unwrap_or(wanted.is_none());
-    let revision = wanted.unwrap_or(newest);
+    let newest = EtcdReader::new(env).revision;
+    let requested = options.resource_version.filter(|version| *version > 0);
+    let sends_initial = options.send_initial_events.unwrap_or(requested.is_none());
+    let revision = requested.unwrap_or(newest);
     let name = ObjectKey::new("", route.resource.qualified_name());
     let definition = route.resource.definition.as_ref();
-    let watch = Watch {
+    let watch = WatchStream {
         prefix: etcd_reads::prefix(&route),
         definition: definition.map(|_| etcd_keys::key(Kind::CustomResourceDefinition, &name)),
         resource: route.resource,
@@ -73,21 +77,21 @@ pub(crate) fn open(env: Env<'_>, route: Route, request: &Request) -> Result<Hand
         initial_from: sends_initial.then(String::new),
         marks_initial_end: options.send_initial_events == Some(true) && options.allows_bookmarks,
         bookmark_at: options.allows_bookmarks.then(|| env.sim.now() + BOOKMARK_PERIOD),
-        is_over: false,
+        is_closed: false,
     };
     let head = Response { status: 200, content_type: JSON.to_owned(), ..Response::default() };
-    Ok(Handled::Stream(head, Stream(Source::Watch(Box::new(watch)))))
+    Ok(Handled::ResponseStream(head, ResponseStream(StreamSource::Watch(Box::new(watch)))))
 }
 
-impl Watch {
-    pub(crate) fn poll(&mut self, env: Env<'_>) -> Chunk {
+impl WatchStream {
+    pub(crate) fn poll(&mut self, env: RestContext<'_>) -> StreamChunk {
         let mut bytes = Vec::new();
         match api_server_reachability::connection(env) {
-            Connection::Open if !self.is_over => self.advance(env, &mut bytes),
-            Connection::Refused => self.is_over = true,
-            Connection::Open | Connection::Hangs => {}
+            ApiConnectivity::Open if !self.is_closed => self.advance(env, &mut bytes),
+            ApiConnectivity::Refused => self.is_closed = true,
+            ApiConnectivity::Open | ApiConnectivity::Hangs => {}
         }
-        Chunk { bytes, is_last: self.is_over }
+        StreamChunk { bytes, is_last: self.is_closed }
     }
 
     pub(crate) fn expire(&self) -> Vec<u8> {
@@ -97,16 +101,16 @@ impl Watch {
         ))
     }
 
-    fn advance(&mut self, env: Env<'_>, bytes: &mut Vec<u8>) {
-        let storage = Storage::of(env);
+    fn advance(&mut self, env: RestContext<'_>, bytes: &mut Vec<u8>) {
+        let storage = EtcdReader::new(env);
         if self.revision > storage.revision {
-            (*bytes, self.is_over) = (self.expire(), true);
+            (*bytes, self.is_closed) = (self.expire(), true);
             return;
         }
         if self.revision < storage.compacted {
             let message =
                 format!("too old resource version: {} ({})", self.revision, storage.compacted);
-            (*bytes, self.is_over) = (expired(&message), true);
+            (*bytes, self.is_closed) = (expired(&message), true);
             return;
         }
         if let Some(start) = self.initial_from.take() {
@@ -119,21 +123,21 @@ impl Watch {
             self.send_changes(env, bytes);
         }
         let now = env.sim.now();
-        if !self.is_over && self.bookmark_at.is_some_and(|due| due <= now) {
+        if !self.is_closed && self.bookmark_at.is_some_and(|due| due <= now) {
             self.bookmark_at = Some(now + BOOKMARK_PERIOD);
             self.send_bookmark(false, bytes);
         }
     }
 
-    fn send_existing(&mut self, env: Env<'_>, start: &str, bytes: &mut Vec<u8>) {
+    fn send_existing(&mut self, env: RestContext<'_>, start: &str, bytes: &mut Vec<u8>) {
         let range = etcd_reads::range_from(&self.prefix, start);
-        for pair in Storage::of(env).range(&range, self.revision) {
+        for pair in EtcdReader::new(env).range(&range, self.revision) {
             if bytes.len() >= CHUNK_SIZE {
                 self.initial_from = pair.key.strip_prefix(&self.prefix).map(str::to_owned);
                 return;
             }
             if is_selected(pair, &self.selectors) {
-                self.send(env, "ADDED", etcd_reads::object_of(pair), bytes);
+                self.send(env, "ADDED", etcd_reads::decode_object(pair), bytes);
             }
         }
         if self.marks_initial_end {
@@ -141,21 +145,23 @@ impl Watch {
         }
     }
 
-    fn send_changes(&mut self, env: Env<'_>, bytes: &mut Vec<u8>) {
-        let storage = Storage::of(env);
+    fn send_changes(&mut self, env: RestContext<'_>, bytes: &mut Vec<u8>) {
+        let storage = EtcdReader::new(env);
         for change in storage.changes_after(self.revision) {
             if bytes.len() >= CHUNK_SIZE && change.mod_revision > self.revision {
                 return;
             }
             self.revision = change.mod_revision;
-            if self.definition.as_ref() == Some(&change.key) && redefines(storage, change) {
-                self.is_over = true;
+            if self.definition.as_ref() == Some(&change.key) && is_crd_spec_change(storage, change)
+            {
+                self.is_closed = true;
                 return;
             }
             if !change.key.starts_with(&self.prefix) {
                 continue;
             }
-            let before = storage.before(change).filter(|pair| is_selected(pair, &self.selectors));
+            let before =
+                storage.previous_version(change).filter(|pair| is_selected(pair, &self.selectors));
             let (event, pair) = match (before, is_selected(change, &self.selectors)) {
                 (None, false) => continue,
                 (None, true) => ("ADDED", change),
@@ -167,9 +173,15 @@ impl Watch {
         self.revision = storage.revision;
     }
 
-    fn send(&mut self, env: Env<'_>, event: &str, object: Option<Object>, bytes: &mut Vec<u8>) {
+    fn send(
+        &mut self,
+        env: RestContext<'_>,
+        event: &str,
+        object: Option<Object>,
+        bytes: &mut Vec<u8>,
+    ) {
         if let Some(object) = object {
-            write_event(event, &self.format.object(env, &self.resource, &object), bytes);
+            write_event(event, &self.format.render_object(env, &self.resource, &object), bytes);
             self.format.omit_columns();
         }
     }
@@ -179,15 +191,15 @@ impl Watch {
         if ends_initial {
             metadata["annotations"] = json!({"k8s.io/initial-events-end": "true"});
         }
-        write_event("BOOKMARK", &self.format.bookmark(&self.resource, &metadata), bytes);
+        write_event("BOOKMARK", &self.format.render_bookmark(&self.resource, &metadata), bytes);
     }
 }
 
 /// Whether a change deletes a CustomResourceDefinition or changes its spec. Either ends the watches
 /// of its resources, whose clients then see the new schema and columns.
-fn redefines(storage: Storage<'_>, change: &KeyValue) -> bool {
-    let generation = |pair: &KeyValue| pair.value.as_object().map(|own| own.meta().generation);
-    storage.before(change).is_some_and(|before| generation(before) != generation(change))
+fn is_crd_spec_change(storage: EtcdReader<'_>, change: &KeyValue) -> bool {
+    let generation = |pair: &KeyValue| pair.value.as_object().map(|crd| crd.meta().generation);
+    storage.previous_version(change).is_some_and(|before| generation(before) != generation(change))
 }
 
 fn expired(message: &str) -> Vec<u8> {

@@ -19,7 +19,7 @@ pub(crate) fn unix_seconds(at: SimTime, time_offset: i64) -> i64 {
     i64::try_from(EPOCH_UNIX_SECS + at.as_secs()).unwrap_or(i64::MAX).saturating_add(time_offset)
 }
 
-/// `header.claims.`, with an empty signature.
+/// Encodes a token as `header.claims.`, with an empty signature.
 pub(crate) fn encode(claims: &TokenClaims, issued: SimTime, time_offset: i64) -> String {
     let mut private = json!({});
     if let Some((account, uid)) = &claims.account {
@@ -44,19 +44,19 @@ pub(crate) fn decode(token: &str) -> Option<TokenClaims> {
     let payload = URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok()?;
     let payload: Value = serde_json::from_slice(&payload).ok()?;
     let text = |value: &Value| value.as_str().map(Str::from);
-    let named = |value: &Value| {
+    let name_and_uid = |value: &Value| {
         let uid: Uid = serde_json::from_value(value["uid"].clone()).ok()?;
         Some((text(&value["name"])?, uid))
     };
     let private = &payload["kubernetes.io"];
-    let (name, uid) = named(&private["serviceaccount"])?;
+    let (name, uid) = name_and_uid(&private["serviceaccount"])?;
     Some(TokenClaims {
         issuer: text(&payload["iss"])?,
         subject: text(&payload["sub"])?,
         audiences: payload["aud"].as_array()?.iter().filter_map(text).collect(),
         expires: SimTime::from_nanos(payload[VIRTUAL_EXPIRY].as_u64()?),
         account: Some((ObjectKey::new(text(&private["namespace"])?, name), uid)),
-        pod: named(&private["pod"]),
+        pod: name_and_uid(&private["pod"]),
         others: Vec::new(),
     })
 }

@@ -3,7 +3,7 @@
 use prova_engine::api::Kind;
 use serde_json::{Map, Value, json};
 
-use crate::served_resources::Resource;
+use crate::served_resources::ServedResource;
 
 /// The fields of an Event in `v1`, and in `events.k8s.io/v1`.
 ///
@@ -18,11 +18,11 @@ const EVENT_FIELDS: [(&str, &str); 7] = [
     ("count", "deprecatedCount"),
 ];
 
-/// The fields that `autoscaling/v1` lacks, and the annotations that carry them through a client.
+/// Fields missing from `autoscaling/v1`, and the annotations that preserve them in a round trip.
 ///
 /// Simplified: the annotations hold the fields in the form of `autoscaling/v2`.
 /// Source: kubernetes/kubernetes:pkg/apis/autoscaling/v1/conversion.go.
-const CARRIED: [(&str, &str, &str); 4] = [
+const ROUND_TRIP_ANNOTATIONS: [(&str, &str, &str); 4] = [
     ("spec", "metrics", "autoscaling.alpha.kubernetes.io/metrics"),
     ("spec", "behavior", "autoscaling.alpha.kubernetes.io/behavior"),
     ("status", "conditions", "autoscaling.alpha.kubernetes.io/conditions"),
@@ -32,28 +32,28 @@ const CARRIED: [(&str, &str, &str); 4] = [
 const TARGET_CPU: &str = "targetCPUUtilizationPercentage";
 const CURRENT_CPU: &str = "currentCPUUtilizationPercentage";
 
-fn is_autoscaler_v1(resource: &Resource) -> bool {
+fn is_autoscaler_v1(resource: &ServedResource) -> bool {
     resource.kind == Kind::HorizontalPodAutoscaler && resource.version == "v1"
 }
 
-fn is_new_event(resource: &Resource) -> bool {
+fn is_events_v1(resource: &ServedResource) -> bool {
     resource.kind == Kind::Event && !resource.group.is_empty()
 }
 
 /// Converts the JSON of a stored object to the resource's version.
-pub(super) fn to_served(resource: &Resource, json: &mut Value) {
+pub(super) fn to_served(resource: &ServedResource, json: &mut Value) {
     if is_autoscaler_v1(resource) {
         autoscaler_to_v1(json);
-    } else if is_new_event(resource) {
+    } else if is_events_v1(resource) {
         rename(json, EVENT_FIELDS);
     }
 }
 
 /// Converts a client's JSON to the stored version.
-pub(super) fn from_served(resource: &Resource, json: &mut Value) -> Result<(), String> {
+pub(super) fn from_served(resource: &ServedResource, json: &mut Value) -> Result<(), String> {
     if is_autoscaler_v1(resource) {
         autoscaler_from_v1(json)?;
-    } else if is_new_event(resource) {
+    } else if is_events_v1(resource) {
         rename(json, EVENT_FIELDS.map(|(stored, served)| (served, stored)));
     }
     Ok(())
@@ -76,7 +76,7 @@ fn take(json: &mut Value, part: &str, field: &str) -> Option<Value> {
     json.get_mut(part)?.as_object_mut()?.remove(field)
 }
 
-/// The utilization in a metric of CPU; `side` is `target` or `current`.
+/// The utilization of a CPU metric. `side` is `target` or `current`.
 fn cpu_utilization<'a>(metric: &'a Value, side: &str) -> Option<&'a Value> {
     let resource = metric.get("resource").filter(|resource| resource["name"] == "cpu")?;
     resource[side].get("averageUtilization")
@@ -100,7 +100,7 @@ fn autoscaler_to_v1(json: &mut Value) {
         }
         json["spec"][TARGET_CPU] = percent;
     }
-    for (part, field, annotation) in CARRIED {
+    for (part, field, annotation) in ROUND_TRIP_ANNOTATIONS {
         if let Some(value) = take(json, part, field).filter(|value| *value != json!([])) {
             json["metadata"]["annotations"][annotation] = value.to_string().into();
         }
@@ -108,9 +108,9 @@ fn autoscaler_to_v1(json: &mut Value) {
 }
 
 fn autoscaler_from_v1(json: &mut Value) -> Result<(), String> {
-    for (part, field, annotation) in CARRIED {
+    for (part, field, annotation) in ROUND_TRIP_ANNOTATIONS {
         let carried =
-            object_at(json, "/metadata/annotations").and_then(|own| own.remove(annotation));
+            object_at(json, "/metadata/annotations").and_then(|map| map.remove(annotation));
         let Some(Value::String(text)) = carried else { continue };
         let value = serde_json::from_str(&text)
             .map_err(|error| format!("annotation {annotation}: {error}"))?;
@@ -119,13 +119,13 @@ fn autoscaler_from_v1(json: &mut Value) -> Result<(), String> {
         }
     }
     take(json, "status", CURRENT_CPU);
-    let wanted = take(json, "spec", TARGET_CPU).map(|percent| cpu_metric(&percent));
+    let cpu_target = take(json, "spec", TARGET_CPU).map(|percent| cpu_metric(&percent));
     let Some(spec) = object_at(json, "/spec") else { return Ok(()) };
     let Value::Array(metrics) = spec.entry("metrics").or_insert_with(|| json!([])) else {
         return Ok(());
     };
     let position = metrics.iter().position(|metric| cpu_utilization(metric, "target").is_some());
     let replaced = position.map_or(metrics.len()..metrics.len(), |index| index..index + 1);
-    metrics.splice(replaced, wanted);
+    metrics.splice(replaced, cpu_target);
     Ok(())
 }

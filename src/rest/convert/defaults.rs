@@ -1,7 +1,7 @@
 //! Defaults that the real API server stores and the simulation does not.
 //!
-//! They are filled in towards the client. When the client writes an object back, [`align`] makes it
-//! state them as the stored object does: to the controllers any difference in a template is a change.
+//! Defaults are added to responses. On a write, [`align`] restores the stored object's form, because
+//! controllers treat any template difference as a change.
 //!
 //! Invariant: the simulation treats an absent field as its default, so neither direction changes
 //! what an object means.
@@ -10,10 +10,10 @@
 use prova_engine::api::{Kind, Object};
 use serde_json::{Map, Value, json};
 
-/// The path to some objects, in which `*` is every item of a list; a field of them; its default.
-type Rule = (&'static str, &'static str, fn() -> Value);
+/// An object path (`*` matches every list item), a field name, and the field's default.
+type DefaultRule = (&'static str, &'static str, fn() -> Value);
 
-const POD_SPEC: [Rule; 9] = [
+const POD_SPEC: [DefaultRule; 9] = [
     ("", "dnsPolicy", || "ClusterFirst".into()),
     ("", "securityContext", || json!({})),
     ("volumes/*/configMap", "defaultMode", file_mode),
@@ -25,7 +25,7 @@ const POD_SPEC: [Rule; 9] = [
     ("volumes/*/hostPath", "type", || "".into()),
 ];
 
-const CONTAINER: [Rule; 4] = [
+const CONTAINER: [DefaultRule; 4] = [
     ("", "resources", || json!({})),
     ("", "terminationMessagePath", || "/dev/termination-log".into()),
     ("", "terminationMessagePolicy", || "File".into()),
@@ -36,14 +36,14 @@ const CONTAINER: [Rule; 4] = [
 const HANDLERS: [&str; 5] =
     ["livenessProbe", "readinessProbe", "startupProbe", "lifecycle/postStart", "lifecycle/preStop"];
 
-const HTTP_GET: [Rule; 2] =
+const HTTP_GET: [DefaultRule; 2] =
     [("httpGet", "path", || "/".into()), ("httpGet", "scheme", || "HTTP".into())];
 
 fn file_mode() -> Value {
     0o644.into()
 }
 
-/// What is done to each object at the end of a path, beside its counterpart in the stored object.
+/// A callback that receives each object at a path and its counterpart in the stored object.
 type Visit<'a> = &'a mut dyn FnMut(&mut Map<String, Value>, &Value);
 
 /// The JSON pointer to the pod spec of a kind.
@@ -63,7 +63,7 @@ fn pod_spec_pointer(kind: Kind) -> Option<&'static str> {
 
 /// Adds each default that is missing.
 pub(super) fn fill(kind: Kind, json: &mut Value) {
-    each_default(kind, json, &Value::Null, |fields, _, name, default| {
+    for_each_default(kind, json, &Value::Null, |fields, _, name, default| {
         fields.entry(name).or_insert(default);
     });
     if let Some(Value::Object(spec)) = pod_spec_pointer(kind).and_then(|at| json.pointer_mut(at))
@@ -73,25 +73,25 @@ pub(super) fn fill(kind: Kind, json: &mut Value) {
     }
 }
 
-/// Makes `json` state a default where `stored` states it, and omit it where `stored` does.
+/// Includes or omits each default value in `json` to match `stored`.
 ///
-/// A pod spec that means the same as that of one of `revisions` follows that one instead, so that a
-/// rollback finds its ReplicaSet or ControllerRevision again.
+/// A pod spec that is equivalent to one in `revisions` is aligned with that revision instead, so that a
+/// rollback finds its ReplicaSet or ControllerRevision.
 pub(crate) fn align(json: &mut Value, stored: &Object, revisions: &[Object]) {
     let (kind, mut model) = (stored.kind(), stored.to_json());
     let pointer = pod_spec_pointer(kind);
     if let Some(at) = pointer.filter(|_| !revisions.is_empty())
-        && let (Some(wanted), Some(spec)) = (json.pointer(at), model.pointer_mut(at))
-        && let Some(wanted) = meaning(wanted)
-        && meaning(spec).as_ref() != Some(&wanted)
+        && let (Some(desired), Some(spec)) = (json.pointer(at), model.pointer_mut(at))
+        && let Some(desired) = normalize_pod_spec(desired)
+        && normalize_pod_spec(spec).as_ref() != Some(&desired)
         && let Some(earlier) = revisions
             .iter()
             .filter_map(pod_spec_of)
-            .find(|own| meaning(own).as_ref() == Some(&wanted))
+            .find(|candidate| normalize_pod_spec(candidate).as_ref() == Some(&desired))
     {
         *spec = earlier;
     }
-    each_default(kind, json, &model, |fields, stored, name, default| {
+    for_each_default(kind, json, &model, |fields, stored, name, default| {
         if fields.get(name).is_some_and(|value| !value.is_null() && *value != default) {
             return;
         }
@@ -106,11 +106,11 @@ pub(crate) fn align(json: &mut Value, stored: &Object, revisions: &[Object]) {
     }
 }
 
-/// `serviceAccount` is the older name of `serviceAccountName`, and counts only without it.
+/// `serviceAccount` is a deprecated alias, used only if `serviceAccountName` is unset.
 ///
 /// Source: kubernetes/kubernetes:pkg/apis/core/v1/conversion.go `Convert_v1_PodSpec_To_core_PodSpec`.
 fn align_service_account(spec: &mut Map<String, Value>, stored: &Value) {
-    let Some(name) = spec.get("serviceAccountName").filter(|own| own.is_string() && *own != "")
+    let Some(name) = spec.get("serviceAccountName").filter(|name| name.is_string() && *name != "")
     else {
         return;
     };
@@ -125,7 +125,7 @@ fn pod_spec_of(object: &Object) -> Option<Value> {
 }
 
 /// A pod spec with all its defaults; none if it is malformed.
-fn meaning(spec: &Value) -> Option<Value> {
+fn normalize_pod_spec(spec: &Value) -> Option<Value> {
     let mut json = json!({"spec": spec});
     prova_engine::api::json_deserializer::remove_nulls(&mut json);
     let mut pod = Object::from_json(Kind::Pod, json).ok()?;
@@ -135,18 +135,20 @@ fn meaning(spec: &Value) -> Option<Value> {
     Some(json)
 }
 
-/// Calls `act` with the fields of each object that has a default, the same object in `stored`, the
+/// Calls `callback` with the fields of each object that has a default, the same object in `stored`, the
 /// name of the field, and the default.
-fn each_default(
+fn for_each_default(
     kind: Kind,
     json: &mut Value,
     stored: &Value,
-    act: fn(&mut Map<String, Value>, &Value, &str, Value),
+    callback: fn(&mut Map<String, Value>, &Value, &str, Value),
 ) {
-    let mut apply = |base: &str, rules: &[Rule]| {
+    let mut apply = |base: &str, rules: &[DefaultRule]| {
         for (path, name, default) in rules {
             let path = format!("{base}/{path}");
-            visit(json, stored, &path, &mut |fields, stored| act(fields, stored, name, default()));
+            visit(json, stored, &path, &mut |fields, stored| {
+                callback(fields, stored, name, default())
+            });
         }
     };
     if kind == Kind::Job {
@@ -165,23 +167,24 @@ fn each_default(
 }
 
 /// Follows a path in both values. Items of lists correspond by name, or without one by position.
-fn visit(json: &mut Value, stored: &Value, path: &str, act: Visit<'_>) {
+fn visit(json: &mut Value, stored: &Value, path: &str, callback: Visit<'_>) {
     let path = path.trim_start_matches('/');
     let (step, rest) = path.split_once('/').unwrap_or((path, ""));
     if step.is_empty() {
         if let Some(fields) = json.as_object_mut() {
-            act(fields, stored);
+            callback(fields, stored);
         }
     } else if step == "*" {
-        let known = stored.as_array().map_or(&[][..], Vec::as_slice);
+        let stored_items = stored.as_array().map_or(&[][..], Vec::as_slice);
         let mut by_name = std::collections::BTreeMap::new();
-        by_name.extend(known.iter().filter_map(|own| Some((own["name"].as_str()?, own))));
+        by_name
+            .extend(stored_items.iter().filter_map(|entry| Some((entry["name"].as_str()?, entry))));
         for (index, item) in json.as_array_mut().into_iter().flatten().enumerate() {
-            let in_place = known.get(index).filter(|own| own["name"] == item["name"]);
+            let in_place = stored_items.get(index).filter(|entry| entry["name"] == item["name"]);
             let named = item["name"].as_str().and_then(|name| by_name.get(name).copied());
-            visit(item, in_place.or(named).unwrap_or(&Value::Null), rest, act);
+            visit(item, in_place.or(named).unwrap_or(&Value::Null), rest, callback);
         }
     } else if let Some(inner) = json.get_mut(step) {
-        visit(inner, &stored[step], rest, act);
+        visit(inner, &stored[step], rest, callback);
     }
 }

@@ -22,18 +22,22 @@ use prova_protocol::schema::Schema;
 use prova_protocol::time;
 use serde_json::{Value, json};
 
-use self::derived_fields::Direction;
-use crate::served_resources::Resource;
+use self::derived_fields::ConversionDirection;
+use crate::served_resources::ServedResource;
 
 pub(crate) use self::defaults::align as align_defaults;
 
 /// The times that are shifted, from 1971 to the year 9000. Others stand for "never" or "always".
 /// Unit: Unix seconds.
-const SHIFTED: Range<i64> = 31_536_000..221_845_392_000;
+const SHIFTABLE_TIMES: Range<i64> = 31_536_000..221_845_392_000;
 
-/// An object as a response shows it: [`to_served`], with every `Time` in whole seconds and the empty
-/// values of a real status.
-pub(crate) fn present(resource: &Resource, object: &Object, time_offset: i64) -> Value {
+/// Like [`to_served`], but with every `Time` in whole seconds and the status's empty values as a real server
+/// returns them.
+pub(crate) fn to_response_json(
+    resource: &ServedResource,
+    object: &Object,
+    time_offset: i64,
+) -> Value {
     let mut json = to_served(resource, object, time_offset);
     if matches!(resource.kind, Kind::Custom(_)) {
         for field in ["/metadata/creationTimestamp", "/metadata/deletionTimestamp"] {
@@ -60,16 +64,16 @@ fn canonical_time(text: &mut String, is_micro_time: bool) {
 /// must not change it, because a change of a pod template starts a rollout.
 fn normalize_status(schema: &Schema, json: &mut Value) {
     let Some(fields) = json.as_object_mut() else { return };
-    let mut alone = Value::Object(fields.remove_entry("status").into_iter().collect());
-    schema.normalize(&mut alone);
-    fields.extend(alone.as_object_mut().and_then(|own| own.remove_entry("status")));
+    let mut wrapper = Value::Object(fields.remove_entry("status").into_iter().collect());
+    schema.normalize(&mut wrapper);
+    fields.extend(wrapper.as_object_mut().and_then(|map| map.remove_entry("status")));
 }
 
 /// An object in the served version, with the fields that clients require. Timestamps keep their
 /// microseconds, so that [`from_served`] restores them.
-pub(crate) fn to_served(resource: &Resource, object: &Object, time_offset: i64) -> Value {
+pub(crate) fn to_served(resource: &ServedResource, object: &Object, time_offset: i64) -> Value {
     let mut json = object.to_json();
-    derived_fields::apply(resource.kind, Direction::Fill, &mut json);
+    derived_fields::apply(resource.kind, ConversionDirection::Fill, &mut json);
     defaults::fill(resource.kind, &mut json);
     api_versions::to_served(resource, &mut json);
     json["apiVersion"] = resource.api_version().into();
@@ -79,11 +83,11 @@ pub(crate) fn to_served(resource: &Resource, object: &Object, time_offset: i64) 
 
 /// The inverse of [`to_served`] without a time offset, after [`align_defaults`].
 ///
-/// Invariant: serving the result gives what was served. A field that the stored object stated with
-/// the value that would be filled in is not stored again.
+/// Invariant: serving the result again gives the same JSON. A field that equals its derived value is not
+/// stored, even if it was before.
 ///
 /// Errors: the JSON does not have the shape of the kind.
-pub(crate) fn from_served(resource: &Resource, mut json: Value) -> Result<Object, String> {
+pub(crate) fn from_served(resource: &ServedResource, mut json: Value) -> Result<Object, String> {
     if !json.is_object() {
         return Err(format!("a {} must be a JSON object", resource.kind_name));
     }
@@ -94,13 +98,12 @@ pub(crate) fn from_served(resource: &Resource, mut json: Value) -> Result<Object
         json_deserializer::remove_nulls(metadata);
     }
     api_versions::from_served(resource, &mut json)?;
-    derived_fields::apply(resource.kind, Direction::Strip, &mut json);
+    derived_fields::apply(resource.kind, ConversionDirection::Strip, &mut json);
     check_referenced_kinds(resource.kind, &json)?;
     Object::from_json(resource.kind, json).map_err(|error| error.to_string())
 }
 
-/// Refuses references to so many foreign kinds that memory would grow without bound: each distinct
-/// kind is allocated once and never freed.
+/// Limits the number of distinct unknown kinds in references, because each one is interned and never freed.
 fn check_referenced_kinds(kind: Kind, json: &Value) -> Result<(), String> {
     fn items(list: &Value) -> impl Iterator<Item = &Value> {
         list.as_array().into_iter().flatten()
@@ -115,7 +118,8 @@ fn check_referenced_kinds(kind: Kind, json: &Value) -> Result<(), String> {
     for reference in references {
         let text = |field: &str| reference[field].as_str().unwrap_or_default();
         let (api_version, name) = (text("apiVersion"), text("kind"));
-        let is_built_in = |own: &Kind| own.name() == name && own.api_version() == api_version;
+        let is_built_in =
+            |builtin: &Kind| builtin.name() == name && builtin.api_version() == api_version;
         let is_known = reference.is_null() || Kind::ALL.iter().any(is_built_in);
         if !is_known && CustomKind::try_named(api_version, name).is_none() {
             return Err(
@@ -129,8 +133,8 @@ fn check_referenced_kinds(kind: Kind, json: &Value) -> Result<(), String> {
 
 /// Adds `seconds` to every timestamp, and gives a `MicroTime` on a whole second its six decimals.
 ///
-/// Invariant: other decimals and the time zone stay as they were written, so the fields of a custom
-/// resource come back unchanged from a shift there and back.
+/// Invariant: other fractions and the time zone are preserved, so the fields of a custom resource survive a
+/// round trip unchanged.
 pub(crate) fn shift_times(schema: &Schema, json: &mut Value, seconds: i64) {
     schema.visit_times(json, &mut |text, is_micro_time| {
         let Some((clock, suffix)) = text.split_at_checked("2026-01-01T00:00:00".len()) else {
@@ -138,7 +142,7 @@ pub(crate) fn shift_times(schema: &Schema, json: &mut Value, seconds: i64) {
         };
         let suffix = if is_micro_time && suffix == "Z" { ".000000Z" } else { suffix };
         let parsed = time::parse(&format!("{clock}Z"));
-        if let Some((at, _)) = parsed.filter(|(at, _)| SHIFTED.contains(at)) {
+        if let Some((at, _)) = parsed.filter(|(at, _)| SHIFTABLE_TIMES.contains(at)) {
             let shifted = time::format(at.saturating_add(seconds), None);
             *text = format!("{}{suffix}", shifted.trim_end_matches('Z'));
         }
@@ -150,21 +154,21 @@ pub(crate) fn shift_times(schema: &Schema, json: &mut Value, seconds: i64) {
 ///
 /// Source: kubernetes/apiextensions-apiserver:pkg/registry/customresource/etcd.go
 /// `scaleFromCustomResource`.
-pub(crate) fn scale_of(resource: &Resource, served: &Value) -> Option<Value> {
+pub(crate) fn scale_of(resource: &ServedResource, served: &Value) -> Option<Value> {
     if !resource.subresources.contains(&"scale") {
         return None;
     }
-    let paths = resource.definition.as_ref().map(|own| &own["subresources"]["scale"]);
-    let at = |field: &str, usual: &str| {
-        let path = paths.map_or(Some(usual), |paths| paths[field].as_str());
+    let paths = resource.definition.as_ref().map(|crd| &crd["subresources"]["scale"]);
+    let at = |field: &str, default: &str| {
+        let path = paths.map_or(Some(default), |paths| paths[field].as_str());
         let names = |path: &str| path.split('.').skip(1).fold(served, |parent, name| &parent[name]);
         path.map_or(&Value::Null, names)
     };
-    let wanted = at("specReplicasPath", ".spec.replicas").as_i64()?;
+    let desired = at("specReplicasPath", ".spec.replicas").as_i64()?;
     let current = at("statusReplicasPath", ".status.replicas").as_i64().unwrap_or(0);
     let mut scale = json!({
         "kind": "Scale", "apiVersion": "autoscaling/v1", "metadata": {},
-        "spec": if wanted == 0 { json!({}) } else { json!({"replicas": wanted}) },
+        "spec": if desired == 0 { json!({}) } else { json!({"replicas": desired}) },
         "status": {"replicas": current},
     });
     for field in ["name", "namespace", "uid", "resourceVersion", "creationTimestamp"] {

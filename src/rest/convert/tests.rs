@@ -46,31 +46,31 @@ fn a_served_object_converts_back_to_the_stored_one() {
     ];
     for (kind, api_version, mut json) in cases {
         json["metadata"] = metadata.clone();
-        let (resource, object) = (Resource::known(kind, api_version), stored(kind, json));
+        let (resource, object) = (ServedResource::from_kind(kind, api_version), stored(kind, json));
         let mut served = to_served(&resource, &object, 0);
         align_defaults(&mut served, &object, &[]);
-        let mut written = from_served(&resource, served.clone()).expect("a served object");
-        // As the API server does before it compares the two.
-        written.complete();
-        assert_eq!(written, object, "{served}");
+        let mut restored = from_served(&resource, served.clone()).expect("a served object");
+        // The API server also applies defaults before comparing.
+        restored.complete();
+        assert_eq!(restored, object, "{served}");
     }
 }
 
 #[test]
-fn a_shift_there_and_back_leaves_the_times_of_a_custom_resource_as_written() {
+fn time_shift_round_trip_preserves_custom_resource_times() {
     let list = json!({"type": "array", "items": {"type": "string", "format": "date-time"}});
     let schema = Schema::custom(Some(&json!({"type": "object", "properties": {"at": list}})));
-    let written = json!({"at": ["2027-03-01T10:00:00.5+02:00", "0001-01-01T00:00:00Z", "soon"]});
-    let mut json = written.clone();
+    let original = json!({"at": ["2027-03-01T10:00:00.5+02:00", "0001-01-01T00:00:00Z", "soon"]});
+    let mut json = original.clone();
     shift_times(&schema, &mut json, -86_400);
     assert_eq!(json["at"][0], "2027-02-28T10:00:00.5+02:00");
     shift_times(&schema, &mut json, 86_400);
-    assert_eq!(json, written);
+    assert_eq!(json, original);
 }
 
 #[test]
 fn an_owner_of_an_excessively_long_kind_is_refused() {
-    let resource = Resource::known(Kind::ConfigMap, "v1");
+    let resource = ServedResource::from_kind(Kind::ConfigMap, "v1");
     let owned_by = |kind: &str| {
         let owner = json!({"apiVersion": "example.com/v1", "kind": kind, "name": "a", "uid": ""});
         from_served(&resource, json!({"metadata": {"ownerReferences": [owner]}}))

@@ -8,20 +8,20 @@ use prova_engine::wire::cri::ContainerIndex;
 use prova_protocol::message::Response;
 use serde_json::Value;
 
-use crate::etcd_reads::Storage;
-use crate::resource_routing::Query;
-use crate::{Env, api_server_reachability, status_responses};
+use crate::etcd_reads::EtcdReader;
+use crate::resource_routing::QueryParams;
+use crate::{RestContext, api_server_reachability, status_responses};
 
-/// The container of the parameter `container`, or the only one.
+/// The container selected by the `container` parameter, or the pod's only container.
 ///
 /// Source: kubernetes/kubernetes:pkg/registry/core/pod/strategy.go `validateContainer`.
-pub(super) fn named<'p>(
+pub(super) fn select_container<'p>(
     pod: &'p Pod,
-    query: &Query,
+    query: &QueryParams,
 ) -> Result<(ContainerIndex, &'p str), Response> {
     let all = pod.spec.init_containers.iter().chain(pod.spec.containers.iter());
-    let names: Vec<&str> = all.map(|own| own.name.as_str()).collect();
-    let wanted = match (query.get("container").unwrap_or_default(), &*pod.spec.containers) {
+    let names: Vec<&str> = all.map(|container| container.name.as_str()).collect();
+    let requested = match (query.get("container").unwrap_or_default(), &*pod.spec.containers) {
         ("", [only]) => only.name.as_str(),
         ("", _) => {
             return Err(status_responses::bad_request(&format!(
@@ -32,30 +32,31 @@ pub(super) fn named<'p>(
         }
         (name, _) => name,
     };
-    let found = (0..=u16::MAX).map(ContainerIndex).zip(names).find(|(_, name)| *name == wanted);
+    let found = (0..=u16::MAX).map(ContainerIndex).zip(names).find(|(_, name)| *name == requested);
     found.ok_or_else(|| {
         let pod = &pod.metadata.name;
-        status_responses::bad_request(&format!("container {wanted} is not valid for pod {pod}"))
+        status_responses::bad_request(&format!("container {requested} is not valid for pod {pod}"))
     })
 }
 
 /// Why the API server cannot connect to a kubelet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Unreachable {
-    /// The machine is off, or gone.
+    /// The machine is powered off or removed.
     MachineDown,
-    /// The machine runs without its kubelet.
+    /// The machine is up but its kubelet is not running.
     KubeletDown,
     /// A partition, or a kubelet that hangs.
     ///
-    /// Simplified: the error comes at once, and not after the dial timeout.
+    /// Simplified: the error is returned immediately, not after the dial timeout.
     TimedOut,
 }
 
 /// The runtime of a pod's node, if the API server reaches its kubelet.
-pub(super) fn connect<'a>(env: Env<'a>, pod: &Pod) -> Result<&'a Runtime, Unreachable> {
+pub(super) fn connect<'a>(env: RestContext<'a>, pod: &Pod) -> Result<&'a Runtime, Unreachable> {
     let (cluster, node) = (env.sim.world(), pod.spec.node_name.as_str());
-    let machine = cluster.runtime_of(node).filter(|own| env.sim.state(*own) != ActorState::Crashed);
+    let machine =
+        cluster.runtime_of(node).filter(|slot| env.sim.state(*slot) != ActorState::Crashed);
     let role = machine.and_then(|slot| cluster.directory().role(slot));
     let (Some(ActorRole::Runtime(number)), Some(runtime)) = (role, cluster.runtime(node)) else {
         return Err(Unreachable::MachineDown);
@@ -73,25 +74,25 @@ pub(super) fn connect<'a>(env: Env<'a>, pod: &Pod) -> Result<&'a Runtime, Unreac
 impl Unreachable {
     /// Go's error for the connection to the kubelet at `endpoint`.
     pub(super) fn dial_error(self, endpoint: &str) -> String {
-        let why = match self {
+        let reason = match self {
             Unreachable::MachineDown => "connect: no route to host",
             Unreachable::KubeletDown => "connect: connection refused",
             Unreachable::TimedOut => "i/o timeout",
         };
-        format!("dial tcp {endpoint}: {why}")
+        format!("dial tcp {endpoint}: {reason}")
     }
 }
 
 /// The address and the port of the kubelet of a pod's node.
 ///
 /// Errors: 404 when the Node is deleted.
-pub(super) fn kubelet_endpoint(env: Env<'_>, pod: &Pod) -> Result<String, Response> {
+pub(super) fn kubelet_endpoint(env: RestContext<'_>, pod: &Pod) -> Result<String, Response> {
     let name = pod.spec.node_name.as_str();
-    let node = Storage::of(env).get(Kind::Node, &ObjectKey::new("", name));
+    let node = EtcdReader::new(env).get(Kind::Node, &ObjectKey::new("", name));
     let node = node.ok_or_else(|| status_responses::not_found("nodes", name))?.to_json();
     let mut addresses = node["status"]["addresses"].as_array().into_iter().flatten();
-    let internal = addresses.find(|own| own["type"] == "InternalIP");
-    Ok(format!("{}:10250", internal.and_then(|own| own["address"].as_str()).unwrap_or(name)))
+    let internal = addresses.find(|entry| entry["type"] == "InternalIP");
+    Ok(format!("{}:10250", internal.and_then(|entry| entry["address"].as_str()).unwrap_or(name)))
 }
 
 /// The 500 for an error between the API server and a container.

@@ -9,18 +9,17 @@ use prova_engine::programs::shell::ExecOutput;
 use prova_engine::wire::dns::{self, DnsRecord};
 use prova_engine::wire::node_machine_messages::ProxyRules;
 
-use super::exec::Context;
+use super::exec::ExecContext;
 use super::network;
-use crate::etcd_reads::Storage;
+use crate::etcd_reads::EtcdReader;
 
-/// The address of DNS where no Service has one.
+/// The nameserver address used if the DNS Service does not exist.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/apis/kubeadm/v1beta4/defaults.go `DefaultClusterDNSIP`.
 const DEFAULT_SERVER: &str = "10.96.0.10";
 const ZONE: &str = ".svc.cluster.local";
-/// The most CNAME records that are followed.
-const ALIASES_MAX: usize = 8;
+const MAX_CNAME_CHAIN: usize = 8;
 
-/// What comes of a query.
+/// The result of a DNS query.
 pub(super) enum Resolution {
     /// CNAME records, then A records unless the last alias leads out of the cluster.
     Records(Vec<DnsRecord>),
@@ -31,30 +30,30 @@ pub(super) enum Resolution {
 }
 
 /// Whether the pod has the resolver settings of `dnsPolicy: ClusterFirst`, and no others.
-fn uses_cluster_dns(context: &Context<'_>) -> bool {
+fn uses_cluster_dns(context: &ExecContext<'_>) -> bool {
     let spec = &context.pod.spec;
-    let is_cluster_first = match spec.rest.get("dnsPolicy").and_then(|own| own.as_str()) {
+    let is_cluster_first = match spec.rest.get("dnsPolicy").and_then(|value| value.as_str()) {
         None | Some("ClusterFirst") => !spec.host_network,
         Some(policy) => policy == "ClusterFirstWithHostNet",
     };
     is_cluster_first && spec.rest.get("dnsConfig").is_none()
 }
 
-fn server(context: &Context<'_>) -> String {
-    let stored = Storage::of(context.env).get(Kind::Service, &dns_service());
-    let service = stored.as_ref().and_then(|own| own.as_kind::<Service>());
-    service.map_or(DEFAULT_SERVER, |own| own.spec.cluster_ip.as_str()).to_owned()
+fn nameserver_address(context: &ExecContext<'_>) -> String {
+    let stored = EtcdReader::new(context.env).get(Kind::Service, &dns_service());
+    let service = stored.as_ref().and_then(|object| object.as_kind::<Service>());
+    service.map_or(DEFAULT_SERVER, |service| service.spec.cluster_ip.as_str()).to_owned()
 }
 
 /// Source: kubernetes.io/docs/concepts/services-networking/dns-pod-service.
-pub(super) fn resolv_conf(context: &Context<'_>) -> Option<String> {
-    let (namespace, server) = (&context.pod.metadata.namespace, server(context));
+pub(super) fn resolv_conf(context: &ExecContext<'_>) -> Option<String> {
+    let (namespace, server) = (&context.pod.metadata.namespace, nameserver_address(context));
     let search = format!("search {namespace}{ZONE} svc.cluster.local cluster.local");
     uses_cluster_dns(context).then(|| format!("{search}\nnameserver {server}\noptions ndots:5\n"))
 }
 
-/// The Services that the DNS pod knows which answers this container.
-fn view<'a>(context: &Context<'a>) -> Option<&'a ProxyRules> {
+/// The Services known to the DNS pod that serves this container.
+fn dns_server_rules<'a>(context: &ExecContext<'a>) -> Option<&'a ProxyRules> {
     let (runtime, env) = (context.runtime, context.env);
     let rules = runtime.packet_rules();
     if rules.policies().is_some_and(|policies| policies.bars_names(context.pod).is_some()) {
@@ -62,10 +61,10 @@ fn view<'a>(context: &Context<'a>) -> Option<&'a ProxyRules> {
     }
     let Some(servers) = runtime.dns_pods() else { return Some(rules) };
     servers.iter().find_map(|(server, node)| match env.sim.world().runtime(node) {
-        // It stands outside the simulated machines, where nothing fails.
+        // A DNS pod outside the simulated machines never fails.
         None => Some(rules),
         Some(host) => {
-            host.dns_view(env.sim.now(), server).filter(|_| network::reaches(context, node))
+            host.dns_view(env.sim.now(), server).filter(|_| network::can_reach_node(context, node))
         }
     })
 }
@@ -74,18 +73,18 @@ fn view<'a>(context: &Context<'a>) -> Option<&'a ProxyRules> {
 fn records(rules: &ProxyRules, name: &str) -> Option<Vec<DnsRecord>> {
     let mut labels = name.strip_suffix(ZONE)?.rsplit('.');
     let (namespace, service) = (labels.next()?, labels.next()?);
-    let own = rules.get(&ObjectKey::new(namespace, service))?;
-    let mut records = dns::records(&own.service, &own.slices);
+    let entry = rules.get(&ObjectKey::new(namespace, service))?;
+    let mut records = dns::records(&entry.service, &entry.slices);
     records.retain(|record| record.name == name && record.kind != "SRV");
     (!records.is_empty()).then_some(records)
 }
 
-/// Errors: what is not simulated.
-pub(super) fn resolve(context: &Context<'_>, name: &str) -> Result<Resolution, String> {
+/// Errors: a description of the unsupported feature.
+pub(super) fn resolve(context: &ExecContext<'_>, name: &str) -> Result<Resolution, String> {
     if !uses_cluster_dns(context) || context.pod.spec.rest.get("hostAliases").is_some() {
         return Err("name resolution with this dnsPolicy, dnsConfig or hostAliases".to_owned());
     }
-    let Some(rules) = view(context) else { return Ok(Resolution::NoServer) };
+    let Some(rules) = dns_server_rules(context) else { return Ok(Resolution::NoServer) };
     let (name, namespace) = (name.to_ascii_lowercase(), &context.pod.metadata.namespace);
     let candidates = match name.strip_suffix('.') {
         Some(absolute) => vec![absolute.to_owned()],
@@ -96,15 +95,15 @@ pub(super) fn resolve(context: &Context<'_>, name: &str) -> Result<Resolution, S
             name.clone(),
         ],
     };
-    let Some(mut found) = candidates.iter().find_map(|own| records(rules, own)) else {
+    let Some(mut found) = candidates.iter().find_map(|fqdn| records(rules, fqdn)) else {
         return if is_internal(context, rules, name.trim_end_matches('.')) {
             Ok(Resolution::NoName)
         } else {
             Err(format!("the name {name}, which is not that of a Service,"))
         };
     };
-    for _ in 0..ALIASES_MAX {
-        let Some(alias) = found.last().filter(|own| own.kind == "CNAME") else { break };
+    for _ in 0..MAX_CNAME_CHAIN {
+        let Some(alias) = found.last().filter(|record| record.kind == "CNAME") else { break };
         let Some(more) = records(rules, alias.data.trim_end_matches('.')) else { break };
         found.extend(more);
     }
@@ -112,22 +111,25 @@ pub(super) fn resolve(context: &Context<'_>, name: &str) -> Result<Resolution, S
 }
 
 /// Whether a name could only be that of a Service or of one of its pods.
-fn is_internal(context: &Context<'_>, rules: &ProxyRules, name: &str) -> bool {
+fn is_internal(context: &ExecContext<'_>, rules: &ProxyRules, name: &str) -> bool {
     let Some((_, last)) = name.rsplit_once('.') else { return name != "localhost" };
     let namespace = context.pod.metadata.namespace.as_str();
     name.ends_with(ZONE)
         || last == "svc"
         || rules.get(&ObjectKey::new(namespace, last)).is_some()
-        || Storage::of(context.env).get(Kind::Namespace, &ObjectKey::new("", last)).is_some()
+        || EtcdReader::new(context.env).get(Kind::Namespace, &ObjectKey::new("", last)).is_some()
 }
 
 /// Simplified: BusyBox also reports each search domain that lacks the name.
-pub(super) fn nslookup(context: &Context<'_>, arguments: &[&str]) -> Result<ExecOutput, String> {
+pub(super) fn nslookup(
+    context: &ExecContext<'_>,
+    arguments: &[&str],
+) -> Result<ExecOutput, String> {
     let name = match arguments {
         [name] if !name.starts_with('-') => *name,
         _ => return Err("nslookup with anything but one name".to_owned()),
     };
-    let server = server(context);
+    let server = nameserver_address(context);
     let head = format!("Server:\t\t{server}\nAddress:\t{server}:53\n\n");
     let entry = |record: &DnsRecord| match record.kind {
         "CNAME" => format!("{}\tcanonical name = {}\n", record.name, record.data),

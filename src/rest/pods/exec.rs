@@ -9,26 +9,30 @@ use prova_engine::wire::cri::RunState;
 use prova_protocol::message::{EXEC_RESULT, Response};
 use serde_json::json;
 
-use super::command_inputs::{Inputs, date, unix_seconds};
+use super::command_inputs::{ContainerInputs, format_date, unix_seconds};
 use super::files::FileSystem;
 use super::{container, dns, http_clients};
-use crate::resource_routing::Query;
-use crate::{Env, status_responses};
+use crate::resource_routing::QueryParams;
+use crate::{RestContext, status_responses};
 
 /// The container that a command runs in.
-pub(super) struct Context<'a> {
-    pub(super) env: Env<'a>,
-    /// Its pod in etcd.
+pub(super) struct ExecContext<'a> {
+    pub(super) env: RestContext<'a>,
+    /// The pod as stored in etcd.
     pub(super) pod: &'a Pod,
     pub(super) runtime: &'a Runtime,
-    pub(super) inputs: Inputs<'a>,
+    pub(super) inputs: ContainerInputs<'a>,
     /// How many connections the command has opened.
     pub(super) connections: Cell<u64>,
     files: OnceCell<FileSystem>,
 }
 
-pub(super) fn handle(env: Env<'_>, pod: &Pod, query: &Query) -> Result<Response, Response> {
-    let (index, name) = container::named(pod, query)?;
+pub(super) fn handle(
+    env: RestContext<'_>,
+    pod: &Pod,
+    query: &QueryParams,
+) -> Result<Response, Response> {
+    let (index, name) = container::select_container(pod, query)?;
     if pod.spec.node_name.is_empty() {
         let name = &pod.metadata.name;
         return Err(status_responses::bad_request(&format!(
@@ -46,20 +50,24 @@ pub(super) fn handle(env: Env<'_>, pod: &Pod, query: &Query) -> Result<Response,
         return Err(not_simulated("a session with a terminal (-t)"));
     }
     let endpoint = container::kubelet_endpoint(env, pod)?;
-    let runtime = container::connect(env, pod).map_err(|why| {
-        container::backend_error(&format!("error dialing backend: {}", why.dial_error(&endpoint)))
+    let runtime = container::connect(env, pod).map_err(|reason| {
+        container::backend_error(&format!(
+            "error dialing backend: {}",
+            reason.dial_error(&endpoint)
+        ))
     })?;
     let mut runs = container::runs(runtime, pod, index).into_iter();
     let run = runs.find(|run| matches!(run.state, RunState::Running { .. }) && runtime.daemon_up());
     let inputs = run
-        .and_then(|run| Inputs::of(env, pod, run))
+        .and_then(|run| ContainerInputs::new(env, pod, run))
         .ok_or_else(|| container::backend_error(&format!("container not found ({name:?})")))?;
     let age = env.sim.now().since(inputs.started);
-    let made = inputs.run.behavior.map_or_else(FileChanges::default, |own| own.files.after(age));
+    let changes =
+        inputs.run.behavior.map_or_else(FileChanges::default, |behavior| behavior.files.after(age));
     let (connections, files) = (Cell::new(0), OnceCell::new());
-    let context = Context { env, pod, runtime, inputs, connections, files };
+    let context = ExecContext { env, pod, runtime, inputs, connections, files };
     let host = |name: &str, arguments: &[&str]| context.run(name, arguments);
-    let result = shell::execute(context.inputs.subject(), made, &command, &host);
+    let result = shell::execute(context.inputs.subject(), changes, &command, &host);
     let ExecOutput { stdout, stderr, code } = result.map_err(|part| not_simulated(&part))?;
     let response =
         Response::json(200, &json!({"stdout": stdout, "stderr": stderr, "exitCode": code}));
@@ -74,10 +82,10 @@ fn not_simulated(part: &str) -> Response {
     ))
 }
 
-impl Context<'_> {
+impl ExecContext<'_> {
     /// Errors: the part of the command that is not simulated.
     fn run(&self, name: &str, arguments: &[&str]) -> Result<ExecOutput, String> {
-        let files = || self.files.get_or_init(|| FileSystem::of(self));
+        let files = || self.files.get_or_init(|| FileSystem::for_container(self));
         match name {
             "cat" => files().cat(arguments),
             "ls" => files().list(arguments),
@@ -89,11 +97,11 @@ impl Context<'_> {
         }
     }
 
-    /// Simplified: the time zone is UTC, whatever `TZ` says.
+    /// Simplified: always uses UTC and ignores `TZ`.
     fn date(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
         let now = unix_seconds(self.env, self.env.sim.now());
         match arguments {
-            [] | ["-u"] => Ok(ExecOutput::success(format!("{}\n", date(now)))),
+            [] | ["-u"] => Ok(ExecOutput::success(format!("{}\n", format_date(now)))),
             ["+%s"] | ["-u", "+%s"] => Ok(ExecOutput::success(format!("{now}\n"))),
             // An operand that is not a format is the time to set, in digits.
             [word] if word.bytes().all(|byte| byte.is_ascii_alphabetic()) => {

@@ -5,40 +5,39 @@ use std::collections::{BTreeMap, BTreeSet};
 use prova_engine::api::pod_volumes::VolumeMount;
 use prova_engine::programs::shell::ExecOutput;
 
-use super::exec::Context;
+use super::exec::ExecContext;
 use super::{dns, volumes, written_files};
 
-/// Files by their paths; none for contents that are not known.
-pub(super) type Contents = BTreeMap<String, Option<String>>;
+/// File contents by path. Unknown contents are `None`.
+pub(super) type FileContents = BTreeMap<String, Option<String>>;
 
-/// The most files that one command names.
-const OPERANDS_MAX: usize = 16;
+const MAX_OPERANDS: usize = 16;
 const INCOMPLETE: &str =
     "[prova] only files that the pod's scripts wrote with > or >> are listed\n";
 
 pub(super) struct FileSystem {
-    files: Contents,
+    files: FileContents,
     /// The mount points, each with whether all of its files are known.
     mounts: BTreeMap<String, bool>,
 }
 
 /// The rest of a path below a directory; empty for the directory itself.
-pub(super) fn below<'p>(path: &'p str, directory: &str) -> Option<&'p str> {
+pub(super) fn relative_to<'p>(path: &'p str, directory: &str) -> Option<&'p str> {
     match path.strip_prefix(directory.trim_end_matches('/'))? {
         "" => Some(""),
         rest => rest.strip_prefix('/'),
     }
 }
 
-/// The mount that a path lies in.
+/// The innermost mount that contains `path`.
 pub(super) fn mount_of<'m>(mounts: &'m [VolumeMount], path: &str) -> Option<&'m VolumeMount> {
-    let around = mounts.iter().filter(|own| below(path, &own.mount_path).is_some());
-    around.max_by_key(|own| own.mount_path.len())
+    let enclosing = mounts.iter().filter(|mount| relative_to(path, &mount.mount_path).is_some());
+    enclosing.max_by_key(|mount| mount.mount_path.len())
 }
 
-/// Where a mount shows a path of its volume; none when that is outside its `subPath`.
-pub(super) fn mounted_at(mount: &VolumeMount, inner: &str) -> Option<String> {
-    let rest = if mount.sub_path.is_empty() { inner } else { below(inner, &mount.sub_path)? };
+/// Maps a volume path to a container path. Returns `None` if it is outside the `subPath`.
+pub(super) fn path_in_container(mount: &VolumeMount, inner: &str) -> Option<String> {
+    let rest = if mount.sub_path.is_empty() { inner } else { relative_to(inner, &mount.sub_path)? };
     Some(normalize(&format!("{}/{rest}", mount.mount_path)))
 }
 
@@ -56,8 +55,9 @@ pub(super) fn normalize(path: &str) -> String {
 }
 
 impl FileSystem {
-    pub(super) fn of(context: &Context<'_>) -> FileSystem {
-        let mut system = FileSystem { files: written_files::of(context), mounts: BTreeMap::new() };
+    pub(super) fn for_container(context: &ExecContext<'_>) -> FileSystem {
+        let mut system =
+            FileSystem { files: written_files::collect(context), mounts: BTreeMap::new() };
         system.files.insert("/etc/resolv.conf".to_owned(), dns::resolv_conf(context));
         if let Some(files) = volumes::service_account(context) {
             let (name, mount_path) = ("".into(), volumes::SERVICE_ACCOUNT.into());
@@ -65,7 +65,7 @@ impl FileSystem {
         }
         let Some(container) = context.inputs.run.index.of(&context.pod.spec) else { return system };
         let mut mounts: Vec<&VolumeMount> = container.volume_mounts.iter().collect();
-        mounts.sort_by_key(|own| own.mount_path.len());
+        mounts.sort_by_key(|mount| mount.mount_path.len());
         for mount in mounts {
             system.mount(mount, volumes::files(context, container, mount));
         }
@@ -73,34 +73,34 @@ impl FileSystem {
     }
 
     /// `files`: all files of the volume, if they are known.
-    fn mount(&mut self, mount: &VolumeMount, files: Option<Contents>) {
+    fn mount(&mut self, mount: &VolumeMount, files: Option<FileContents>) {
         let path = normalize(&mount.mount_path);
         self.mounts.insert(path.clone(), files.is_some());
         let Some(files) = files else { return };
-        self.files.retain(|own, _| below(own, &path).is_none());
+        self.files.retain(|file, _| relative_to(file, &path).is_none());
         for (inner, text) in files {
-            self.files.extend(mounted_at(mount, &inner).map(|path| (path, text)));
+            self.files.extend(path_in_container(mount, &inner).map(|path| (path, text)));
         }
     }
 
     /// Whether all files at and below a path are known; none outside the mounts.
     fn is_complete(&self, path: &str) -> Option<bool> {
-        let around = self.mounts.iter().filter(|(own, _)| below(path, own).is_some());
-        around.max_by_key(|(own, _)| own.len()).map(|(_, is_complete)| *is_complete)
+        let enclosing = self.mounts.iter().filter(|(dir, _)| relative_to(path, dir).is_some());
+        enclosing.max_by_key(|(dir, _)| dir.len()).map(|(_, is_complete)| *is_complete)
     }
 
     /// The known entries of a directory; none when it is not known to be one.
     fn entries(&self, directory: &str) -> Option<BTreeSet<&str>> {
         let all = self.files.keys().chain(self.mounts.keys());
-        let inside: Vec<&str> = all.filter_map(|own| below(own, directory)).collect();
-        let names = inside.iter().copied().filter_map(|rest| rest.split('/').next());
+        let children: Vec<&str> = all.filter_map(|file| relative_to(file, directory)).collect();
+        let names = children.iter().copied().filter_map(|rest| rest.split('/').next());
         let names = names.filter(|name| !name.is_empty() && !name.starts_with('.'));
-        (!inside.is_empty()).then(|| names.collect())
+        (!children.is_empty()).then(|| names.collect())
     }
 
     pub(super) fn cat(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
         let mut result = ExecOutput::default();
-        for (written, path) in operands("cat", arguments)? {
+        for (arg, path) in operands("cat", arguments)? {
             let error = match (self.files.get(&path), self.is_complete(&path)) {
                 (Some(Some(text)), _) => {
                     result.stdout.push_str(text);
@@ -110,10 +110,10 @@ impl FileSystem {
                     "cat: read error: Is a directory\n".to_owned()
                 }
                 (None, Some(true)) => {
-                    format!("cat: can't open '{written}': No such file or directory\n")
+                    format!("cat: can't open '{arg}': No such file or directory\n")
                 }
                 (Some(None), _) | (None, Some(false) | None) => {
-                    return Err(format!("the content of {written}"));
+                    return Err(format!("the content of {arg}"));
                 }
             };
             result.stderr.push_str(&error);
@@ -123,13 +123,13 @@ impl FileSystem {
     }
 
     pub(super) fn list(&self, arguments: &[&str]) -> Result<ExecOutput, String> {
-        let arguments: Vec<&str> = arguments.iter().copied().filter(|own| *own != "-1").collect();
+        let arguments: Vec<&str> = arguments.iter().copied().filter(|arg| *arg != "-1").collect();
         let operands = operands("ls", &arguments)?;
-        let [(written, path)] = operands.as_slice() else {
+        let [(arg, path)] = operands.as_slice() else {
             return Err("ls of several paths".to_owned());
         };
         if self.files.contains_key(path) {
-            return Ok(ExecOutput::success(format!("{written}\n")));
+            return Ok(ExecOutput::success(format!("{arg}\n")));
         }
         match (self.entries(path), self.is_complete(path)) {
             (Some(names), Some(is_complete)) => Ok(ExecOutput {
@@ -138,20 +138,20 @@ impl FileSystem {
                 code: 0,
             }),
             (None, Some(true)) => {
-                Ok(ExecOutput::failure(1, format!("ls: {written}: No such file or directory\n")))
+                Ok(ExecOutput::failure(1, format!("ls: {arg}: No such file or directory\n")))
             }
-            (_, None) | (None, Some(false)) => Err(format!("the directory {written}")),
+            (_, None) | (None, Some(false)) => Err(format!("the directory {arg}")),
         }
     }
 }
 
-/// The paths that a command names, each as it is written and normalized.
+/// Returns each path argument in its original and normalized form.
 fn operands<'w>(program: &str, arguments: &[&'w str]) -> Result<Vec<(&'w str, String)>, String> {
-    if arguments.is_empty() || arguments.len() > OPERANDS_MAX {
+    if arguments.is_empty() || arguments.len() > MAX_OPERANDS {
         return Err(format!("{program} with {} paths", arguments.len()));
     }
-    match arguments.iter().find(|own| !own.starts_with('/') || own.contains(['*', '?', '['])) {
+    match arguments.iter().find(|arg| !arg.starts_with('/') || arg.contains(['*', '?', '['])) {
         Some(other) => Err(format!("{program} {other} (an option, a pattern or a relative path)")),
-        None => Ok(arguments.iter().map(|own| (*own, normalize(own))).collect()),
+        None => Ok(arguments.iter().map(|arg| (*arg, normalize(arg))).collect()),
     }
 }

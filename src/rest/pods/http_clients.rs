@@ -6,23 +6,32 @@
 use prova_engine::programs::shell::ExecOutput;
 use prova_engine::wire::node_machine_messages::TargetEndpoint;
 
-use super::exec::Context;
-use super::network::{self, Outcome};
+use super::exec::ExecContext;
+use super::network::{self, ConnectOutcome};
 
-/// The options of a program that change nothing about its connection.
-struct Options {
+/// The supported options of a client, none of which affect the connection.
+struct HttpClientFlags {
     program: &'static str,
-    /// Without a value.
+    /// Options that take no value.
     switches: &'static [&'static str],
-    valued: &'static [&'static str],
+    value_options: &'static [&'static str],
 }
 
-const WGET: Options = Options {
+const WGET: HttpClientFlags = HttpClientFlags {
     program: "wget",
     switches: &["-q", "-S", "--quiet", "--spider", "--server-response", "--no-check-certificate"],
-    valued: &["-O", "-T", "-t", "-U", "--output-document", "--timeout", "--tries", "--header"],
+    value_options: &[
+        "-O",
+        "-T",
+        "-t",
+        "-U",
+        "--output-document",
+        "--timeout",
+        "--tries",
+        "--header",
+    ],
 };
-const CURL: Options = Options {
+const CURL: HttpClientFlags = HttpClientFlags {
     program: "curl",
     switches: &[
         "-f",
@@ -40,18 +49,27 @@ const CURL: Options = Options {
         "--show-error",
         "--silent",
     ],
-    valued: &["-H", "-m", "-o", "-X", "--connect-timeout", "--header", "--max-time", "--output"],
+    value_options: &[
+        "-H",
+        "-m",
+        "-o",
+        "-X",
+        "--connect-timeout",
+        "--header",
+        "--max-time",
+        "--output",
+    ],
 };
 
 /// A parsed command line.
-struct Call<'w> {
+struct HttpClientArgs<'w> {
     host: &'w str,
     port: i32,
     switches: Vec<String>,
 }
 
-impl Options {
-    fn parse<'w>(&self, arguments: &[&'w str]) -> Result<Call<'w>, String> {
+impl HttpClientFlags {
+    fn parse<'w>(&self, arguments: &[&'w str]) -> Result<HttpClientArgs<'w>, String> {
         let (mut switches, mut urls) = (Vec::new(), Vec::new());
         let mut words = arguments.iter().copied();
         while let Some(word) = words.next() {
@@ -60,15 +78,15 @@ impl Options {
                 let (name, value) = word.split_once('=').unwrap_or((word, ""));
                 vec![(name.to_owned(), value)]
             } else if word.starts_with('-') {
-                let rest = |place: usize, letter: char| word.split_at(place + letter.len_utf8()).1;
-                let letters = word.char_indices().skip(1);
-                letters.map(|(place, letter)| (format!("-{letter}"), rest(place, letter))).collect()
+                let rest = |index: usize, ch: char| word.split_at(index + ch.len_utf8()).1;
+                let chars = word.char_indices().skip(1);
+                chars.map(|(index, ch)| (format!("-{ch}"), rest(index, ch))).collect()
             } else {
                 urls.push(word);
                 continue;
             };
             for (name, attached) in options {
-                if self.valued.contains(&name.as_str()) {
+                if self.value_options.contains(&name.as_str()) {
                     if attached.is_empty() {
                         words.next();
                     }
@@ -84,7 +102,7 @@ impl Options {
             return Err(format!("{} without exactly one URL", self.program));
         };
         let (host, port) = authority(url).ok_or_else(|| format!("the URL {url}"))?;
-        Ok(Call { host, port, switches })
+        Ok(HttpClientArgs { host, port, switches })
     }
 }
 
@@ -102,37 +120,38 @@ fn authority(url: &str) -> Option<(&str, i32)> {
     (!host.is_empty() && !host.contains('@')).then_some((host, i32::from(port)))
 }
 
-fn answered(by: &TargetEndpoint) -> ExecOutput {
-    let (namespace, name, address, port) = (&by.pod.namespace, &by.pod.name, &by.address, by.port);
+fn success_output(target: &TargetEndpoint) -> ExecOutput {
+    let (namespace, name, address, port) =
+        (&target.pod.namespace, &target.pod.name, &target.address, target.port);
     let stderr = format!(
         "[prova] answered by pod {namespace}/{name} at {address}:{port}; the response is not simulated\n"
     );
     ExecOutput { stderr, ..ExecOutput::default() }
 }
 
-pub(super) fn wget(context: &Context<'_>, arguments: &[&str]) -> Result<ExecOutput, String> {
-    let Call { host, port, .. } = WGET.parse(arguments)?;
+pub(super) fn wget(context: &ExecContext<'_>, arguments: &[&str]) -> Result<ExecOutput, String> {
+    let HttpClientArgs { host, port, .. } = WGET.parse(arguments)?;
     let error = match network::connect(context, host, port)? {
-        Outcome::Answered(by) => return Ok(answered(&by)),
-        Outcome::NoAddress => format!("bad address '{host}'"),
-        Outcome::Refused(address) => {
+        ConnectOutcome::Answered(target) => return Ok(success_output(&target)),
+        ConnectOutcome::NoAddress => format!("bad address '{host}'"),
+        ConnectOutcome::Refused(address) => {
             format!("can't connect to remote host ({address}): Connection refused")
         }
-        Outcome::TimedOut => "download timed out".to_owned(),
+        ConnectOutcome::TimedOut => "download timed out".to_owned(),
     };
     Ok(ExecOutput::failure(1, format!("wget: {error}\n")))
 }
 
-pub(super) fn curl(context: &Context<'_>, arguments: &[&str]) -> Result<ExecOutput, String> {
-    let Call { host, port, switches } = CURL.parse(arguments)?;
+pub(super) fn curl(context: &ExecContext<'_>, arguments: &[&str]) -> Result<ExecOutput, String> {
+    let HttpClientArgs { host, port, switches } = CURL.parse(arguments)?;
     let failed = format!("Failed to connect to {host} port {port}");
     let (code, error) = match network::connect(context, host, port)? {
-        Outcome::Answered(by) => return Ok(answered(&by)),
-        Outcome::NoAddress => (6, format!("Could not resolve host: {host}")),
-        Outcome::Refused(_) => (7, format!("{failed}: Connection refused")),
-        Outcome::TimedOut => (28, format!("{failed}: Timeout was reached")),
+        ConnectOutcome::Answered(target) => return Ok(success_output(&target)),
+        ConnectOutcome::NoAddress => (6, format!("Could not resolve host: {host}")),
+        ConnectOutcome::Refused(_) => (7, format!("{failed}: Connection refused")),
+        ConnectOutcome::TimedOut => (28, format!("{failed}: Timeout was reached")),
     };
-    let has = |short: &str, long: &str| switches.iter().any(|own| own == short || own == long);
+    let has = |short: &str, long: &str| switches.iter().any(|flag| flag == short || flag == long);
     let is_silent = has("-s", "--silent") && !has("-S", "--show-error");
     let stderr = if is_silent { String::new() } else { format!("curl: ({code}) {error}\n") };
     Ok(ExecOutput::failure(code, stderr))

@@ -4,8 +4,8 @@ use prova_engine::kernel::SimTime;
 use prova_engine::programs::shell::CommandEffect;
 use prova_engine::wire::cri::RunState;
 
-use super::command_inputs::Inputs;
-use crate::Env;
+use super::command_inputs::ContainerInputs;
+use crate::RestContext;
 
 const STARTED: &str = "[prova] container started\n";
 const UNKNOWN: &str = "[prova] output that is not simulated\n";
@@ -14,26 +14,26 @@ const OMITTED: &str = "[prova] output omitted: the log is at its size limit\n";
 const KILLED: i32 = 137;
 
 /// A line with its line feed, and the moment at which it was complete.
-pub(super) type Line = (SimTime, String);
+pub(super) type TimedLogLine = (SimTime, String);
 
 #[derive(Default)]
-pub(super) struct Log {
-    pub(super) lines: Vec<Line>,
+pub(super) struct ContainerLog {
+    pub(super) lines: Vec<TimedLogLine>,
     /// The last lines of a container that has ended; empty while it runs.
-    pub(super) closing: Vec<Line>,
-    /// The earliest moment at which it can print more.
+    pub(super) closing: Vec<TimedLogLine>,
+    /// The earliest time of further output.
     pub(super) next: Option<SimTime>,
-    /// The beginning of a line, which the runtime holds back.
+    /// An incomplete line, which the runtime buffers.
     partial: String,
 }
 
-impl Log {
-    pub(super) fn of(env: Env<'_>, inputs: &Inputs<'_>) -> Log {
-        let mut log = Log::default();
-        let starts = inputs.run.behavior.is_none_or(|own| own.starts);
+impl ContainerLog {
+    pub(super) fn from_inputs(env: RestContext<'_>, inputs: &ContainerInputs<'_>) -> ContainerLog {
+        let mut log = ContainerLog::default();
+        let starts = inputs.run.behavior.is_none_or(|behavior| behavior.starts);
         if starts {
-            log.note(inputs.started, STARTED);
-            log.transcribe(env, inputs);
+            log.push_notice(inputs.started, STARTED);
+            log.append_transcript(env, inputs);
         }
         if let RunState::Exited { at, code, oom, .. } = inputs.run.state {
             if !log.partial.is_empty() {
@@ -50,7 +50,7 @@ impl Log {
         log
     }
 
-    fn transcribe(&mut self, env: Env<'_>, inputs: &Inputs<'_>) {
+    fn append_transcript(&mut self, env: RestContext<'_>, inputs: &ContainerInputs<'_>) {
         let transcript = inputs.transcript(env);
         self.next = transcript.next.map(|age| inputs.started + age);
         for (age, effect) in transcript.effects {
@@ -58,8 +58,8 @@ impl Log {
             match effect {
                 CommandEffect::Prints(text) => self.print(at, &text),
                 CommandEffect::PrintsUnknown if !self.partial.is_empty() => self.print(at, "…\n"),
-                CommandEffect::PrintsUnknown => self.note(at, UNKNOWN),
-                CommandEffect::Truncated => self.note(at, OMITTED),
+                CommandEffect::PrintsUnknown => self.push_notice(at, UNKNOWN),
+                CommandEffect::Truncated => self.push_notice(at, OMITTED),
                 CommandEffect::Writes { .. } | CommandEffect::Alters(_) => {}
             }
         }
@@ -74,7 +74,7 @@ impl Log {
         }
     }
 
-    fn note(&mut self, at: SimTime, line: &str) {
+    fn push_notice(&mut self, at: SimTime, line: &str) {
         if self.lines.last().is_none_or(|(_, last)| last != line) {
             self.lines.push((at, line.to_owned()));
         }

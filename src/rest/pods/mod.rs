@@ -26,15 +26,15 @@ mod written_files;
 use prova_engine::api::{Kind, Pod};
 use prova_protocol::message::Response;
 
-use crate::etcd_reads::Storage;
-use crate::resource_routing::Route;
-use crate::{Env, Handled, status_responses};
+use crate::etcd_reads::EtcdReader;
+use crate::resource_routing::ResourceRoute;
+use crate::{Handled, RestContext, status_responses};
 
-pub(crate) use log::Follow;
+pub(crate) use log::LogFollower;
 
 /// Answers an authorized request for `pods/log` or `pods/exec`.
-pub(crate) fn handle(env: Env<'_>, route: &Route) -> Result<Handled, Response> {
-    let object = Storage::of(env).get(Kind::Pod, &route.key());
+pub(crate) fn handle(env: RestContext<'_>, route: &ResourceRoute) -> Result<Handled, Response> {
+    let object = EtcdReader::new(env).get(Kind::Pod, &route.key());
     let pod = object.as_ref().and_then(|object| object.as_kind::<Pod>());
     let pod = pod.ok_or_else(|| status_responses::not_found("pods", &route.name))?;
     if route.subresource == "log" {

@@ -7,22 +7,22 @@ use prova_engine::api::{Container, Kind, Labels, Object, ObjectKey};
 use serde_json::Value;
 
 use super::command_inputs;
-use super::exec::Context;
-use super::files::Contents;
-use crate::etcd_reads::{self, Storage};
+use super::exec::ExecContext;
+use super::files::FileContents;
+use crate::etcd_reads::{self, EtcdReader};
 
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go.
 pub(super) const SERVICE_ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-/// The files that admission mounts at [`SERVICE_ACCOUNT`], unless the pod or its account declines.
-pub(super) fn service_account(context: &Context<'_>) -> Option<Contents> {
+/// The files that admission mounts at [`SERVICE_ACCOUNT`], unless automounting is disabled.
+pub(super) fn service_account(context: &ExecContext<'_>) -> Option<FileContents> {
     const FIELD: &str = "automountServiceAccountToken";
     let (spec, namespace) = (&context.pod.spec, context.pod.metadata.namespace.as_str());
-    let of_account = || {
+    let from_account = || {
         let key = ObjectKey::new(namespace, spec.service_account_name.as_str());
-        Storage::of(context.env).get(Kind::ServiceAccount, &key)?.to_json()[FIELD].as_bool()
+        EtcdReader::new(context.env).get(Kind::ServiceAccount, &key)?.to_json()[FIELD].as_bool()
     };
-    let is_mounted = spec.rest.get(FIELD).and_then(Value::as_bool).or_else(of_account);
+    let is_mounted = spec.rest.get(FIELD).and_then(Value::as_bool).or_else(from_account);
     let files = [("ca.crt", None), ("namespace", Some(namespace.to_owned())), ("token", None)];
     let files = files.into_iter().map(|(name, text)| (name.to_owned(), text));
     (is_mounted != Some(false)).then(|| files.collect())
@@ -30,23 +30,26 @@ pub(super) fn service_account(context: &Context<'_>) -> Option<Contents> {
 
 /// All files of a mount's volume, by their paths in it; none when they are not known.
 pub(super) fn files(
-    context: &Context<'_>,
+    context: &ExecContext<'_>,
     container: &Container,
     mount: &VolumeMount,
-) -> Option<Contents> {
-    let pod = Storage::of(context.env).get(Kind::Pod, &context.pod.metadata.key())?.to_json();
+) -> Option<FileContents> {
+    let pod = EtcdReader::new(context.env).get(Kind::Pod, &context.pod.metadata.key())?.to_json();
     let volumes = pod["spec"]["volumes"].as_array()?;
-    let volume = volumes.iter().find(|own| own["name"] == mount.name.as_str())?;
+    let volume = volumes.iter().find(|volume| volume["name"] == mount.name.as_str())?;
     let projected = volume["projected"]["sources"].as_array();
-    let mut files = Contents::new();
+    let mut files = FileContents::new();
     for source in projected.map_or(std::slice::from_ref(volume), Vec::as_slice) {
         if let Some(from) = source.get("configMap") {
-            files.extend(of_object(context, mount, Kind::ConfigMap, from)?);
+            files.extend(files_from_object(context, mount, Kind::ConfigMap, from)?);
         } else if let Some(from) = source.get("secret") {
-            files.extend(of_object(context, mount, Kind::Secret, from)?);
+            files.extend(files_from_object(context, mount, Kind::Secret, from)?);
         } else if let Some(from) = source.get("downwardAPI") {
             for item in from["items"].as_array().into_iter().flatten() {
-                files.insert(item["path"].as_str()?.to_owned(), downward(context, container, item));
+                files.insert(
+                    item["path"].as_str()?.to_owned(),
+                    downward_api_value(context, container, item),
+                );
             }
         } else {
             files.insert(source["serviceAccountToken"]["path"].as_str()?.to_owned(), None);
@@ -55,14 +58,16 @@ pub(super) fn files(
     Some(files)
 }
 
-fn of_object(
-    context: &Context<'_>,
+fn files_from_object(
+    context: &ExecContext<'_>,
     mount: &VolumeMount,
     kind: Kind,
     source: &Value,
-) -> Option<Contents> {
+) -> Option<FileContents> {
     let name = source["name"].as_str().or(source["secretName"].as_str())?;
-    let Some(object) = shown(context, mount, kind, name)? else { return Some(Contents::new()) };
+    let Some(object) = mounted_object(context, mount, kind, name)? else {
+        return Some(FileContents::new());
+    };
     let json = object.to_json();
     let maps = ["data", "binaryData", "stringData"].map(|field| json[field].as_object());
     let keys: Vec<&str> =
@@ -75,15 +80,15 @@ fn of_object(
     Some(items.filter(|(key, _)| keys.contains(key)).map(|(key, path)| file(key, path)).collect())
 }
 
-/// The version of an object that a mount shows: none when that is not known, and an inner none for
-/// an optional object that is missing.
-fn shown(
-    context: &Context<'_>,
+/// The version of an object that is visible in a mount. `None` if unknown, `Some(None)` for a missing
+/// optional object.
+fn mounted_object(
+    context: &ExecContext<'_>,
     mount: &VolumeMount,
     kind: Kind,
     name: &str,
 ) -> Option<Option<Object>> {
-    let (store, pod) = (Storage::of(context.env), context.pod);
+    let (store, pod) = (EtcdReader::new(context.env), context.pod);
     let key = ObjectKey::new(pod.metadata.namespace.as_str(), name);
     let version = context.env.sim.world().mounted_version(pod, &mount.name, (kind, name));
     let revision = match version {
@@ -91,32 +96,36 @@ fn shown(
         Some(version) => i64::try_from(version).ok()?,
         None => store.revision,
     };
-    let mut pair = store.pair_at(kind, &key, revision)?;
+    let mut pair = store.key_value_at(kind, &key, revision)?;
     if !mount.sub_path.is_empty() && pair.version > 1 {
         // A `subPath` mount keeps the file that was there when its container started.
         // Simplified: for a first run, that is taken to be when the pod was created.
         let created =
-            store.pair_at(Kind::Pod, &pod.metadata.key(), store.revision)?.create_revision;
+            store.key_value_at(Kind::Pod, &pod.metadata.key(), store.revision)?.create_revision;
         let is_known = context.inputs.run.attempt == 0 || pair.mod_revision < created;
-        pair = store.pair_at(kind, &key, created).filter(|_| is_known)?;
+        pair = store.key_value_at(kind, &key, created).filter(|_| is_known)?;
     }
-    etcd_reads::object_of(pair).map(Some)
+    etcd_reads::decode_object(pair).map(Some)
 }
 
 /// Source: kubernetes/kubernetes:pkg/fieldpath/fieldpath.go `ExtractFieldPathAsString`.
-fn downward(context: &Context<'_>, container: &Container, item: &Value) -> Option<String> {
+fn downward_api_value(
+    context: &ExecContext<'_>,
+    container: &Container,
+    item: &Value,
+) -> Option<String> {
     let meta = &context.pod.metadata;
     let Some(path) = item["fieldRef"]["fieldPath"].as_str() else {
         let field = serde_json::from_value(item["resourceFieldRef"].clone()).ok()?;
-        return command_inputs::resource(&context.pod.spec, container, &field);
+        return command_inputs::resource_field_value(&context.pod.spec, container, &field);
     };
     let lines = |map: &Labels| {
         let lines = map.iter().map(|(key, value)| format!("{key}={:?}", value.as_str()));
         lines.collect::<Vec<String>>().join("\n")
     };
     let value =
-        |map: &Labels, key: &str| map.get(key).map(|own| own.to_string()).unwrap_or_default();
-    match path.strip_suffix("']").and_then(|own| own.split_once("['")).unwrap_or((path, "")) {
+        |map: &Labels, key: &str| map.get(key).map(|value| value.to_string()).unwrap_or_default();
+    match path.strip_suffix("']").and_then(|rest| rest.split_once("['")).unwrap_or((path, "")) {
         ("metadata.name", _) => Some(meta.name.to_string()),
         ("metadata.namespace", _) => Some(meta.namespace.to_string()),
         ("metadata.uid", _) => Some(meta.uid.to_string()),

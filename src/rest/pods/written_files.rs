@@ -1,6 +1,6 @@
 //! The files that the scripts of a pod's containers have written, as one container sees them.
 //!
-//! Simplified: what other pods write into a shared volume is not known.
+//! Simplified: writes by other pods to a shared volume are not tracked.
 
 use std::collections::BTreeSet;
 
@@ -9,26 +9,27 @@ use prova_engine::kernel::SimTime;
 use prova_engine::programs::shell::CommandEffect;
 use prova_engine::runtime::ContainerRun;
 
-use super::command_inputs::Inputs;
-use super::exec::Context;
-use super::files::{Contents, below, mount_of, mounted_at, normalize};
+use super::command_inputs::ContainerInputs;
+use super::exec::ExecContext;
+use super::files::{FileContents, mount_of, normalize, path_in_container, relative_to};
 
-/// With more files, or more changed paths, all are forgotten.
-const PATHS_MAX: usize = 256;
-/// The most runs whose transcripts are read.
-const RUNS_MAX: usize = 16;
+/// Beyond this many files or changed paths, all files become unknown.
+const MAX_PATHS: usize = 256;
+/// The maximum number of container runs whose transcripts are read.
+const MAX_RUNS: usize = 16;
 
-/// The files whose contents are known, or whose existence is.
-pub(super) fn of(context: &Context<'_>) -> Contents {
+/// The files that are known to exist, with their contents if known.
+pub(super) fn collect(context: &ExecContext<'_>) -> FileContents {
     let runs = context.runtime.runs_of(context.pod);
-    if runs.len() > RUNS_MAX {
-        return Contents::new();
+    if runs.len() > MAX_RUNS {
+        return FileContents::new();
     }
     let mut effects: Vec<(SimTime, CommandEffect)> = Vec::new();
-    for inputs in runs.iter().filter_map(|run| Inputs::of(context.env, context.pod, *run)) {
+    for inputs in runs.iter().filter_map(|run| ContainerInputs::new(context.env, context.pod, *run))
+    {
         for (age, effect) in inputs.transcript(context.env).effects {
-            let seen = seen_from(&context.inputs.run, &inputs.run, effect);
-            effects.extend(seen.into_iter().map(|effect| (inputs.started + age, effect)));
+            let translated = translate_effect(&context.inputs.run, &inputs.run, effect);
+            effects.extend(translated.into_iter().map(|effect| (inputs.started + age, effect)));
         }
     }
     effects.sort_by_key(|(at, _)| *at);
@@ -38,17 +39,18 @@ pub(super) fn of(context: &Context<'_>) -> Contents {
         None => path.starts_with("/tmp/"),
         Some(mount) => {
             let mut volumes = context.pod.spec.volumes.iter();
-            has_every_run && volumes.any(|own| own.name == mount.name && own.empty_dir.is_some())
+            has_every_run
+                && volumes.any(|volume| volume.name == mount.name && volume.empty_dir.is_some())
         }
     };
-    let (mut files, mut altered) = (Contents::new(), BTreeSet::<String>::new());
+    let (mut files, mut altered) = (FileContents::new(), BTreeSet::<String>::new());
     for (_, effect) in effects {
-        if files.len() > PATHS_MAX || altered.len() > PATHS_MAX {
-            (files, altered) = (Contents::new(), BTreeSet::from([String::new()]));
+        if files.len() > MAX_PATHS || altered.len() > MAX_PATHS {
+            (files, altered) = (FileContents::new(), BTreeSet::from([String::new()]));
         }
         if let CommandEffect::Writes { path, text, appends } = effect {
-            let is_new =
-                starts_empty(&path) && !altered.iter().any(|own| path.starts_with(own.as_str()));
+            let is_new = starts_empty(&path)
+                && !altered.iter().any(|prefix| path.starts_with(prefix.as_str()));
             let before = files.remove(&path).unwrap_or_else(|| is_new.then(String::new));
             let before = if appends { before } else { Some(String::new()) };
             files.insert(path, before.zip(text).map(|(before, text)| before + text.as_str()));
@@ -62,11 +64,11 @@ pub(super) fn of(context: &Context<'_>) -> Contents {
 
 fn mounts<'r>(run: &ContainerRun<'r>) -> &'r [VolumeMount] {
     let pod = run.pod;
-    run.index.of(&pod.spec).map(|own| own.volume_mounts.as_slice()).unwrap_or_default()
+    run.index.of(&pod.spec).map(|mount| mount.volume_mounts.as_slice()).unwrap_or_default()
 }
 
-/// What an effect of `writer` does to files, with the paths that they have for `reader`.
-fn seen_from(
+/// Translates a file effect of `writer` to the paths that `reader` sees.
+fn translate_effect(
     reader: &ContainerRun<'_>,
     writer: &ContainerRun<'_>,
     effect: CommandEffect,
@@ -77,20 +79,21 @@ fn seen_from(
             return Some(path);
         }
         let mount = mount_of(mounts(writer), &path)?;
-        let inner = format!("{}/{}", mount.sub_path, below(&path, &mount.mount_path)?);
-        let mut same = mounts(reader).iter().filter(|own| own.name == mount.name);
-        same.find_map(|own| mounted_at(own, inner.trim_matches('/')))
+        let inner = format!("{}/{}", mount.sub_path, relative_to(&path, &mount.mount_path)?);
+        let mut same = mounts(reader).iter().filter(|target| target.name == mount.name);
+        same.find_map(|target| path_in_container(target, inner.trim_matches('/')))
     };
     let prefix = match effect {
         CommandEffect::Prints(_) | CommandEffect::PrintsUnknown => return Vec::new(),
         CommandEffect::Writes { path, text, appends } => {
-            let seen = translate(&path).map(|path| CommandEffect::Writes { path, text, appends });
-            return seen.into_iter().collect();
+            let translated =
+                translate(&path).map(|path| CommandEffect::Writes { path, text, appends });
+            return translated.into_iter().collect();
         }
         CommandEffect::Truncated => "/".to_owned(),
         CommandEffect::Alters(prefix) => prefix,
     };
-    let inside = mounts(writer).iter().map(|own| own.mount_path.as_str());
-    let inside = inside.filter(|path| path.starts_with(prefix.as_str()));
-    inside.chain([prefix.as_str()]).filter_map(translate).map(CommandEffect::Alters).collect()
+    let mount_paths = mounts(writer).iter().map(|mount| mount.mount_path.as_str());
+    let mount_paths = mount_paths.filter(|path| path.starts_with(prefix.as_str()));
+    mount_paths.chain([prefix.as_str()]).filter_map(translate).map(CommandEffect::Alters).collect()
 }

@@ -8,17 +8,24 @@ use prova_protocol::message::Response;
 use prova_protocol::time;
 use serde_json::{Map, Value};
 
-use super::{Call, Write, request_body, response};
+use super::{WriteCall, WriteRequest, request_body, response};
 use crate::auth::service_account_jwt::unix_seconds;
-use crate::resource_routing::Route;
-use crate::{Env, convert};
+use crate::resource_routing::ResourceRoute;
+use crate::{RestContext, convert};
 
 /// `POST`, or `PUT` of a kind that allows creation on update.
-pub(super) fn create(env: Env<'_>, route: &Route, mut json: Value) -> Result<Write, Response> {
+pub(super) fn create(
+    env: RestContext<'_>,
+    route: &ResourceRoute,
+    mut json: Value,
+) -> Result<WriteRequest, Response> {
     let refuse = |status: Status| response::failure(&status, route);
     request_body::match_url(route, &mut json).map_err(refuse)?;
-    let warnings = request_body::validate_fields(route, &mut json).map_err(|why| {
-        refuse(Status::new(StatusReason::BadRequest, request_body::cannot_handle(route, &why)))
+    let warnings = request_body::validate_fields(route, &mut json).map_err(|reason| {
+        refuse(Status::new(
+            StatusReason::BadRequest,
+            request_body::decode_error_message(route, &reason),
+        ))
     })?;
     let mut object = request_body::to_object(route, json).map_err(refuse)?;
     let mut defaulted = with_defaults(route, &object);
@@ -28,23 +35,26 @@ pub(super) fn create(env: Env<'_>, route: &Route, mut json: Value) -> Result<Wri
         &mut defaulted,
         &manager(route, env.sim.now()),
     );
-    take_managed_fields(&mut object, &defaulted);
-    Ok(Write { warnings, ..creating(object) })
+    copy_managed_fields(&mut object, &defaulted);
+    Ok(WriteRequest { warnings, ..write_for_create(object) })
 }
 
-pub(super) fn creating(object: Object) -> Write {
-    Write { calls: vec![Call::plain(ApiCall::Create { object })], ..Write::default() }
+pub(super) fn write_for_create(object: Object) -> WriteRequest {
+    WriteRequest {
+        calls: vec![WriteCall::new(ApiCall::Create { object })],
+        ..WriteRequest::default()
+    }
 }
 
 /// The object as the field manager sees it: defaulted, with canonical quantities.
-pub(super) fn with_defaults(route: &Route, object: &Object) -> Value {
+pub(super) fn with_defaults(route: &ResourceRoute, object: &Object) -> Value {
     let mut defaulted = object.clone();
     defaulted.complete();
     convert::to_served(&route.resource, &defaulted, 0)
 }
 
 /// The field manager of a request at `now`.
-pub(super) fn manager(route: &Route, now: SimTime) -> Manager {
+pub(super) fn manager(route: &ResourceRoute, now: SimTime) -> Manager {
     Manager {
         name: route.query.get("fieldManager").unwrap_or("unknown").to_owned(),
         api_version: route.resource.api_version(),
@@ -55,7 +65,7 @@ pub(super) fn manager(route: &Route, now: SimTime) -> Manager {
 }
 
 /// Sets the object's `managedFields` to those of `json`.
-pub(super) fn take_managed_fields(object: &mut Object, json: &Value) {
+pub(super) fn copy_managed_fields(object: &mut Object, json: &Value) {
     let rest = &mut object.meta_mut().rest;
     let mut metadata: Map<String, Value> =
         rest.get("metadata").and_then(Value::as_object).cloned().unwrap_or_default();

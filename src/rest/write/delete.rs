@@ -11,15 +11,15 @@ use prova_engine::wire::external_writes::UpdatedObject;
 use prova_protocol::message::{Request, Response};
 use serde_json::Value;
 
-use super::{Call, Write, bad_request};
-use crate::resource_routing::Route;
-use crate::{Env, auth, read};
+use super::{WriteCall, WriteRequest, bad_request};
+use crate::resource_routing::ResourceRoute;
+use crate::{RestContext, auth, read};
 
-/// A longer grace period, a century, is cut to this so that the deadline fits the virtual clock.
-const GRACE_SECONDS_MAX: i64 = 100 * 365 * 86_400;
+/// Grace periods are capped at a century so that the deadline fits the virtual clock.
+const MAX_GRACE_SECONDS: i64 = 100 * 365 * 86_400;
 
 /// The `DeleteOptions` of a request.
-pub(super) struct Options {
+pub(super) struct ParsedDeleteOptions {
     pub(super) options: DeleteOptions,
     pub(super) precondition: Option<Arc<dyn UpdatedObject>>,
     pub(super) dry_run: bool,
@@ -31,29 +31,30 @@ struct ResourceVersion(String);
 
 impl UpdatedObject for ResourceVersion {
     fn updated(&self, current: &Object, _: SimTime) -> Result<Object, Status> {
-        let (wanted, stored) = (&self.0, current.meta().resource_version);
-        if *wanted == stored.to_string() {
+        let (expected, stored) = (&self.0, current.meta().resource_version);
+        if *expected == stored.to_string() {
             return Ok(current.clone());
         }
         let (kind, name) = (current.kind().name(), &current.meta().name);
         let message = format!(
-            "Operation cannot be fulfilled on {kind} \"{name}\": the ResourceVersion in the precondition ({wanted}) does not match the ResourceVersion in record ({stored}). The object might have been modified"
+            "Operation cannot be fulfilled on {kind} \"{name}\": the ResourceVersion in the precondition ({expected}) does not match the ResourceVersion in record ({stored}). The object might have been modified"
         );
         Err(Status::new(StatusReason::Conflict, message))
     }
 }
 
 pub(super) fn delete(
-    env: Env<'_>,
-    route: &Route,
+    env: RestContext<'_>,
+    route: &ResourceRoute,
     request: &Request,
     json: Option<&Value>,
-) -> Result<Write, Response> {
-    let Options { options, precondition, dry_run } = options(route, json.unwrap_or(&Value::Null))?;
+) -> Result<WriteRequest, Response> {
+    let ParsedDeleteOptions { options, precondition, dry_run } =
+        parse_delete_options(route, json.unwrap_or(&Value::Null))?;
     let kind = route.resource.kind;
-    let call = |key, spelled| Call {
+    let call = |key, verb_override| WriteCall {
         call: ApiCall::Delete { kind, key, options: options.clone() },
-        spelled,
+        verb_override,
         updated: precondition.clone(),
     };
     let calls = if !route.name.is_empty() {
@@ -66,11 +67,14 @@ pub(super) fn delete(
         let objects = read::select(env, route)?;
         objects.iter().map(|object| call(object.key(), Some(("deletecollection", "")))).collect()
     };
-    Ok(Write { calls, dry_run, warnings: Vec::new() })
+    Ok(WriteRequest { calls, dry_run, warnings: Vec::new() })
 }
 
 /// Reads the options from the body, or else from the query.
-pub(super) fn options(route: &Route, body: &Value) -> Result<Options, Response> {
+pub(super) fn parse_delete_options(
+    route: &ResourceRoute,
+    body: &Value,
+) -> Result<ParsedDeleteOptions, Response> {
     let text = |name: &str| match body.get(name).filter(|value| !value.is_null()) {
         Some(value) => Some(value.as_str().map_or_else(|| value.to_string(), str::to_owned)),
         None => route.query.get(name).map(str::to_owned),
@@ -93,17 +97,18 @@ pub(super) fn options(route: &Route, body: &Value) -> Result<Options, Response> 
     let uid = serde_json::from_value(preconditions["uid"].clone());
     let uid = uid.map_err(|error| bad_request(&format!("preconditions.uid: {error}")))?;
     let version = preconditions["resourceVersion"].as_str().map(str::to_owned);
-    let grace_period_seconds = grace.map(|seconds| seconds.min(GRACE_SECONDS_MAX));
-    Ok(Options {
+    let grace_period_seconds = grace.map(|seconds| seconds.min(MAX_GRACE_SECONDS));
+    Ok(ParsedDeleteOptions {
         options: DeleteOptions { grace_period_seconds, uid, propagation },
-        precondition: version.map(|it| Arc::new(ResourceVersion(it)) as Arc<dyn UpdatedObject>),
+        precondition: version
+            .map(|version| Arc::new(ResourceVersion(version)) as Arc<dyn UpdatedObject>),
         dry_run: body["dryRun"][0].as_str().map_or(Ok(false), super::is_dry_run)?,
     })
 }
 
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/validation/validation.go `ValidateDeleteOptions`.
 fn invalid_policy(policy: &str, also_orphans: bool) -> Response {
-    let why = if also_orphans {
+    let reason = if also_orphans {
         format!(
             "Invalid value: {policy:?}: orphanDependents and deletionPropagation cannot be both set"
         )
@@ -112,6 +117,6 @@ fn invalid_policy(policy: &str, also_orphans: bool) -> Response {
             "Unsupported value: {policy:?}: supported values: \"Foreground\", \"Background\", \"Orphan\", \"nil\""
         )
     };
-    let message = format!("DeleteOptions.meta.k8s.io \"\" is invalid: propagationPolicy: {why}");
+    let message = format!("DeleteOptions.meta.k8s.io \"\" is invalid: propagationPolicy: {reason}");
     Response::failure(422, "Invalid", &message)
 }

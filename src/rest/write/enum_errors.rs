@@ -9,7 +9,7 @@
 use prova_engine::wire::api::Status;
 use serde_json::Value;
 
-use crate::served_resources::Resource;
+use crate::served_resources::ServedResource;
 use crate::status_responses::{cause, invalid_status};
 
 /// The fields that may be enums, and whether their supported values are listed alphabetically.
@@ -27,11 +27,16 @@ const FIELDS: [(&str, bool); 11] = [
     ("whenScaled", false),
 ];
 
-/// The refusal for the decoder's error `why`; none unless that is about an enum in `spec`.
-pub(super) fn refusal(resource: &Resource, name: &str, spec: &Value, why: &str) -> Option<Status> {
-    let (value, expected) = why.strip_prefix("unknown variant `")?.rsplit_once("`, expected ")?;
+/// Converts a decoder error to a 422 status if it concerns an enum in `spec`.
+pub(super) fn unsupported_value_status(
+    resource: &ServedResource,
+    name: &str,
+    spec: &Value,
+    error: &str,
+) -> Option<Status> {
+    let (value, expected) = error.strip_prefix("unknown variant `")?.rsplit_once("`, expected ")?;
     let mut supported: Vec<&str> = expected.split('`').skip(1).step_by(2).collect();
-    let (path, is_sorted) = find(spec, value)?;
+    let (path, is_sorted) = find_enum_field(spec, value)?;
     if is_sorted {
         supported.sort_unstable();
     }
@@ -51,16 +56,17 @@ pub(super) fn refusal(resource: &Resource, name: &str, spec: &Value, why: &str) 
 /// The path of the first of [`FIELDS`] with this value, in the order in which the decoder reads.
 ///
 /// Invariant: the depth of a request's JSON is limited when it is parsed or patched.
-fn find(json: &Value, value: &str) -> Option<(String, bool)> {
+fn find_enum_field(json: &Value, value: &str) -> Option<(String, bool)> {
     if let Some(items) = json.as_array() {
         return items.iter().enumerate().find_map(|(index, item)| {
-            find(item, value).map(|(path, is_sorted)| (format!("[{index}]{path}"), is_sorted))
+            find_enum_field(item, value)
+                .map(|(path, is_sorted)| (format!("[{index}]{path}"), is_sorted))
         });
     }
     json.as_object()?.iter().find_map(|(name, inner)| {
-        let field = FIELDS.iter().find(|(own, _)| *own == name.as_str() && *inner == *value);
+        let field = FIELDS.iter().find(|(field, _)| *field == name.as_str() && *inner == *value);
         let found = field.map(|(_, is_sorted)| (String::new(), *is_sorted));
-        let (path, is_sorted) = found.or_else(|| find(inner, value))?;
+        let (path, is_sorted) = found.or_else(|| find_enum_field(inner, value))?;
         Some((format!(".{name}{path}"), is_sorted))
     })
 }

@@ -12,19 +12,19 @@ use prova_engine::wire::credentials::Login;
 use prova_engine::wire::external_writes::{ExternalResult, ExternalWrite};
 use prova_protocol::message::{Request, Response};
 
-use super::response::{Answered, Outcome};
-use super::{Call, Write};
-use crate::resource_routing::{self, Route};
-use crate::{Env, auth};
+use super::response::{CompletedWrite, RestWriteOutcome};
+use super::{WriteCall, WriteRequest};
+use crate::resource_routing::{self, ResourceRoute};
+use crate::{RestContext, auth};
 
 /// How long a client waits for one call: a little longer than the API server's `request-timeout`.
 const TIMEOUT: Span = Span::secs(65);
 
 /// A write that is ready to be sent.
 #[derive(Clone, Debug)]
-pub struct Prepared {
-    route: Arc<Route>,
-    write: Write,
+pub struct PreparedWrite {
+    route: Arc<ResourceRoute>,
+    write: WriteRequest,
     caller: (Str, Option<Arc<Login>>),
     fingerprint: Digest,
 }
@@ -32,12 +32,12 @@ pub struct Prepared {
 /// A write that waits for the API server.
 #[derive(Clone, Debug)]
 pub struct InFlight {
-    prepared: Prepared,
-    /// The calls without a result; the first one is sent.
-    calls: VecDeque<Call>,
-    /// The intervention that its messages follow from.
+    prepared: PreparedWrite,
+    /// The pending calls. Only the first has been sent.
+    calls: VecDeque<WriteCall>,
+    /// The intervention event that caused this write.
     cause: EventId,
-    /// The server that has the first call, and the call's number; none when no server is running.
+    /// The server and request ID of the first call, or `None` if no server is running.
     sent: Option<(Slot, u64)>,
     deadline: SimTime,
     /// The deleted members of a collection.
@@ -47,29 +47,29 @@ pub struct InFlight {
 /// Translates a journaled request into API calls.
 ///
 /// Errors: the answer to a request that is malformed, or whose resource is not served now.
-pub fn prepare(env: Env<'_>, request: &Request) -> Result<Prepared, Answered> {
-    let env = Env { time_offset: 0, ..env };
-    if !env.sim.world().api_servers_by_health().iter().any(|(it, _)| is_alive(env.sim, *it)) {
-        return Err(Answered::connection_refused());
+pub fn prepare(env: RestContext<'_>, request: &Request) -> Result<PreparedWrite, CompletedWrite> {
+    let env = RestContext { time_offset: 0, ..env };
+    if !env.sim.world().api_servers_by_health().iter().any(|(slot, _)| is_alive(env.sim, *slot)) {
+        return Err(CompletedWrite::connection_refused());
     }
-    let prepared = || -> Result<Prepared, Response> {
+    let prepared = || -> Result<PreparedWrite, Response> {
         let route = resource_routing::resolve(env, request)?;
         let caller = auth::credentials(env, &request.caller)?;
         let write = super::translate(env, &route, request)?;
         let mut fingerprint = Digest::default();
         fingerprint.fold_content(&(&request.method, &request.target, &caller.0));
         fingerprint.fold_str(&String::from_utf8_lossy(&request.body));
-        Ok(Prepared { route: Arc::new(route), write, caller, fingerprint })
+        Ok(PreparedWrite { route: Arc::new(route), write, caller, fingerprint })
     };
-    prepared().map_err(Answered::from)
+    prepared().map_err(CompletedWrite::from)
 }
 
 fn is_alive(sim: &Sim<Cluster>, slot: Slot) -> bool {
     sim.state(slot) != ActorState::Crashed
 }
 
-impl Prepared {
-    /// The object that is created or changed, or one with its kind and name.
+impl PreparedWrite {
+    /// The object to create or update. For an update, only its kind and name are set.
     #[must_use]
     pub fn object(&self) -> Option<&Object> {
         self.write.calls.iter().find_map(|call| {
@@ -94,7 +94,9 @@ impl Prepared {
 
 impl InFlight {
     fn send(&mut self, sim: &mut Sim<Cluster>) {
-        let Some(Call { call, spelled, updated }) = self.calls.front().cloned() else { return };
+        let Some(WriteCall { call, verb_override, updated }) = self.calls.front().cloned() else {
+            return;
+        };
         let client = sim.world().directory().slot(ActorRole::Kubectl);
         let servers = sim.world().api_servers_by_health().into_iter().map(|(slot, _)| slot);
         let alive: Vec<Slot> = servers.filter(|slot| is_alive(sim, *slot)).collect();
@@ -104,8 +106,14 @@ impl InFlight {
         self.deadline = sim.now() + TIMEOUT;
         self.sent = reachable.or(alive.first().copied()).map(|server| (server, id));
         let Some(server) = reachable else { return };
-        let Prepared { route, write, caller: (user, login), fingerprint } = &self.prepared;
-        let request = ApiRequest { id, user: user.clone(), login: login.clone(), call, spelled };
+        let PreparedWrite { route, write, caller: (user, login), fingerprint } = &self.prepared;
+        let request = ApiRequest {
+            id,
+            user: user.clone(),
+            login: login.clone(),
+            call,
+            spelled: verb_override,
+        };
         let includes_status = matches!(route.resource.kind, Kind::Custom(_))
             && !route.resource.subresources.contains(&"status");
         let (dry_run, fingerprint) = (write.dry_run, *fingerprint);
@@ -113,41 +121,44 @@ impl InFlight {
         sim.inject_because(self.cause, server, ApiServerIn::External(Arc::new(write)));
     }
 
-    /// The answer, once there is one. Call it after every event, so that a replay sends the next
-    /// call of a collection at the same moment.
-    pub fn poll(&mut self, sim: &mut Sim<Cluster>) -> Option<Answered> {
+    /// Returns the result when it is ready. Call this after every event, so that a replay sends a
+    /// collection's next call at the same time.
+    pub fn poll(&mut self, sim: &mut Sim<Cluster>) -> Option<CompletedWrite> {
         if self.calls.is_empty() {
             let deleted = std::mem::take(&mut self.deleted);
-            return Some(self.answer(sim, Outcome::Collection(deleted)));
+            return Some(self.answer(sim, RestWriteOutcome::Collection(deleted)));
         }
         let Some((server, id)) = self.sent.filter(|(server, _)| is_alive(sim, *server)) else {
-            return Some(Answered::connection_refused());
+            return Some(CompletedWrite::connection_refused());
         };
         let Some(ExternalResult { result, warnings }) =
             sim.world_mut().take_external_result(server, id)
         else {
             let message = "Timeout: request did not complete within the allotted timeout";
-            let timeout = || Outcome::Failure(Status::new(StatusReason::Timeout, message));
+            let timeout = || RestWriteOutcome::Failure(Status::new(StatusReason::Timeout, message));
             return (sim.now() >= self.deadline).then(|| self.answer(sim, timeout()));
         };
         self.prepared.write.warnings.extend(warnings.iter().map(Str::to_string));
-        let Call { call, spelled, .. } = self.calls.pop_front()?;
-        let is_of_collection = spelled.is_some_and(|(verb, _)| verb == "deletecollection");
+        let WriteCall { call, verb_override, .. } = self.calls.pop_front()?;
+        let is_collection = verb_override.is_some_and(|(verb, _)| verb == "deletecollection");
         match result {
-            Ok(ApiOk::Object(object)) if is_of_collection => self.deleted.push(object),
-            Err(status) if is_of_collection && status.reason == StatusReason::NotFound => {}
+            Ok(ApiOk::Object(object)) if is_collection => self.deleted.push(object),
+            Err(status) if is_collection && status.reason == StatusReason::NotFound => {}
             Ok(ok) => {
                 let is_dry_run = self.prepared.write.dry_run;
-                return Some(self.answer(sim, Outcome::of(sim.world(), &call, ok, is_dry_run)));
+                return Some(self.answer(
+                    sim,
+                    RestWriteOutcome::from_result(sim.world(), &call, ok, is_dry_run),
+                ));
             }
-            Err(status) => return Some(self.answer(sim, Outcome::Failure(status))),
+            Err(status) => return Some(self.answer(sim, RestWriteOutcome::Failure(status))),
         }
         self.send(sim);
         self.poll(sim)
     }
 
-    fn answer(&self, sim: &Sim<Cluster>, outcome: Outcome) -> Answered {
-        let Prepared { route, write, .. } = &self.prepared;
-        Answered::new(route.clone(), outcome, write.warnings.clone(), sim.now())
+    fn answer(&self, sim: &Sim<Cluster>, outcome: RestWriteOutcome) -> CompletedWrite {
+        let PreparedWrite { route, write, .. } = &self.prepared;
+        CompletedWrite::new(route.clone(), outcome, write.warnings.clone(), sim.now())
     }
 }

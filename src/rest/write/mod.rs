@@ -1,8 +1,8 @@
-//! Write requests: from HTTP to the simulated API server, and its answer back.
+//! Translates HTTP write requests into calls to the simulated API server, and the results into responses.
 //!
-//! A write is handled in two stages. [`normalize`] only reads: it refuses what is malformed, and turns
-//! the rest into the form that is journaled. [`prepare`] and [`Prepared::submit`] send that form into the simulation, in the live
-//! session and in every replay.
+//! A write has two stages. [`normalize`] is read-only: it rejects malformed requests and converts the rest to
+//! the journaled form. [`prepare`] and [`PreparedWrite::submit`] send that form into the simulation, both
+//! live and in replays.
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -29,46 +29,46 @@ use prova_engine::wire::external_writes::UpdatedObject;
 use prova_protocol::message::{Request, Response};
 use serde_json::Value;
 
-use crate::auth::{self, ANONYMOUS, Access};
-use crate::resource_routing::Route;
+use crate::auth::{self, ANONYMOUS, AccessAttributes};
+use crate::resource_routing::ResourceRoute;
 use crate::status_responses::{bad_request, method_not_allowed};
-use crate::{Env, convert};
+use crate::{RestContext, convert};
 
-pub use in_flight::{InFlight, Prepared, prepare};
+pub use in_flight::{InFlight, PreparedWrite, prepare};
 pub use request_body::documents;
-pub use response::Answered;
+pub use response::CompletedWrite;
 
 /// One API call of a write request.
 #[derive(Clone, Debug)]
-struct Call {
+struct WriteCall {
     call: ApiCall,
-    /// The verb and subresource for authorization and audit, where the call's own differ.
-    spelled: Option<Spelling>,
+    /// Overrides the verb and subresource for authorization and audit.
+    verb_override: Option<Spelling>,
     updated: Option<Arc<dyn UpdatedObject>>,
 }
 
-/// What a write request asks of the API server.
+/// The API calls and options of a write request.
 #[derive(Clone, Debug, Default)]
-struct Write {
+struct WriteRequest {
     /// One call, or one for each object of a collection.
-    calls: Vec<Call>,
+    calls: Vec<WriteCall>,
     dry_run: bool,
     warnings: Vec<String>,
 }
 
-impl Call {
-    fn plain(call: ApiCall) -> Call {
-        Call { call, spelled: None, updated: None }
+impl WriteCall {
+    fn new(call: ApiCall) -> WriteCall {
+        WriteCall { call, verb_override: None, updated: None }
     }
 }
 
 /// The request as it is journaled: with a JSON body, virtual timestamps and an explicit field manager.
 ///
-/// Errors: the response to a request that need not enter the simulation, because it is malformed or
-/// its caller is unknown. A known user's forbidden request does enter it, and is audited there.
+/// Errors: the response to a malformed or unauthenticated request. An authenticated but forbidden request
+/// still enters the simulation, where it is audited.
 pub(crate) fn normalize(
-    env: Env<'_>,
-    route: Route,
+    env: RestContext<'_>,
+    route: ResourceRoute,
     request: &Request,
 ) -> Result<Request, Response> {
     let user = auth::authenticate(env, &request.caller)?;
@@ -83,18 +83,23 @@ pub(crate) fn normalize(
     normalized.map_err(|malformed| allowed.err().unwrap_or(malformed))
 }
 
-fn with_json_body(env: Env<'_>, route: &Route, request: &Request) -> Result<Request, Response> {
+fn with_json_body(
+    env: RestContext<'_>,
+    route: &ResourceRoute,
+    request: &Request,
+) -> Result<Request, Response> {
     let (content_type, mut json) = request_body::decode(request)?;
-    let is_the_object = request.method != "DELETE" && subresources::named(route).is_none();
-    if let Some(json) = json.as_mut().filter(|json| is_the_object && json.is_object()) {
+    let is_object_body =
+        request.method != "DELETE" && subresources::subresource_handler(route).is_none();
+    if let Some(json) = json.as_mut().filter(|json| is_object_body && json.is_object()) {
         convert::shift_times(&route.resource.schema, json, env.time_offset.saturating_neg());
     }
     let mut target = request.target.clone();
     let names_manager = route.query.get("fieldManager").is_some_and(|name| !name.is_empty());
-    if is_the_object && !names_manager && content_type != request_body::APPLY_PATCH {
+    if is_object_body && !names_manager && content_type != request_body::APPLY_PATCH {
         target.push(if target.contains('?') { '&' } else { '?' });
         target.push_str("fieldManager=");
-        target.push_str(&manager_of(&request.user_agent));
+        target.push_str(&default_field_manager(&request.user_agent));
     }
     Ok(Request {
         content_type: content_type.to_owned(),
@@ -108,15 +113,15 @@ fn with_json_body(env: Env<'_>, route: &Route, request: &Request) -> Result<Requ
 ///
 /// Simplified: characters that a query would have to escape are dropped.
 /// Source: kubernetes/apiserver:pkg/endpoints/handlers/create.go `prefixFromUserAgent`.
-fn manager_of(user_agent: &str) -> String {
+fn default_field_manager(user_agent: &str) -> String {
     let product = user_agent.split('/').next().unwrap_or_default().chars();
-    let plain = product.filter(|letter| letter.is_ascii_alphanumeric() || "-._".contains(*letter));
+    let plain = product.filter(|ch| ch.is_ascii_alphanumeric() || "-._".contains(*ch));
     let name: String = plain.take(128).collect();
     if name.is_empty() { "unknown".to_owned() } else { name }
 }
 
 /// Source: kubernetes/apiserver:pkg/endpoints/request/requestinfo.go.
-fn access<'a>(route: &'a Route, method: &str) -> Access<'a> {
+fn access<'a>(route: &'a ResourceRoute, method: &str) -> AccessAttributes<'a> {
     let verb = match method {
         "POST" => "create",
         "PUT" => "update",
@@ -124,7 +129,7 @@ fn access<'a>(route: &'a Route, method: &str) -> Access<'a> {
         _ if route.name.is_empty() => "deletecollection",
         _ => "delete",
     };
-    Access {
+    AccessAttributes {
         verb,
         group: &route.resource.group,
         resource: &route.resource.plural,
@@ -136,16 +141,20 @@ fn access<'a>(route: &'a Route, method: &str) -> Access<'a> {
 }
 
 /// The API calls for a request with a JSON body.
-fn translate(env: Env<'_>, route: &Route, request: &Request) -> Result<Write, Response> {
+fn translate(
+    env: RestContext<'_>,
+    route: &ResourceRoute,
+    request: &Request,
+) -> Result<WriteRequest, Response> {
     let (content_type, json) = request_body::decode(request)?;
     let lacks_namespace = route.resource.namespaced && route.namespace.is_empty();
     let (is_named, is_main) = (!route.name.is_empty(), route.subresource.is_empty());
-    let mut write = match (request.method.as_str(), subresources::named(route)) {
+    let mut write = match (request.method.as_str(), subresources::subresource_handler(route)) {
         _ if lacks_namespace => return Err(method_not_allowed()),
         ("POST", Some(subresource)) => subresource(route, &json.unwrap_or_default())?,
-        ("POST", None) if !is_named => create::create(env, route, required(json)?)?,
+        ("POST", None) if !is_named => create::create(env, route, require_body(json)?)?,
         ("PUT" | "PATCH", None) if is_named => {
-            update::update(env, route, request, (content_type, required(json)?))?
+            update::update(env, route, request, (content_type, require_body(json)?))?
         }
         ("DELETE", None) if is_main => delete::delete(env, route, request, json.as_ref())?,
         _ => return Err(method_not_allowed()),
@@ -153,7 +162,7 @@ fn translate(env: Env<'_>, route: &Route, request: &Request) -> Result<Write, Re
     if let Some(value) = route.query.get("dryRun") {
         write.dry_run |= is_dry_run(value)?;
     }
-    write.warnings.splice(..0, route.resource.deprecation(env));
+    write.warnings.splice(..0, route.resource.deprecation_warning(env));
     Ok(write)
 }
 
@@ -166,6 +175,6 @@ fn is_dry_run(value: &str) -> Result<bool, Response> {
     Err(Response::failure(422, "Invalid", &message))
 }
 
-fn required(json: Option<Value>) -> Result<Value, Response> {
+fn require_body(json: Option<Value>) -> Result<Value, Response> {
     json.ok_or_else(|| bad_request("the request has no body"))
 }

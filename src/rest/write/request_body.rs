@@ -17,7 +17,7 @@ use serde_json::Value;
 
 use super::{bad_request, enum_errors};
 use crate::convert;
-use crate::resource_routing::Route;
+use crate::resource_routing::ResourceRoute;
 
 pub(super) const JSON_PATCH: &str = "application/json-patch+json";
 pub(super) const MERGE_PATCH: &str = "application/merge-patch+json";
@@ -27,14 +27,14 @@ const YAML: &str = "application/yaml";
 const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";
 
 /// Source: kubernetes/apiserver:pkg/server/config.go `MaxRequestBodyBytes`.
-const BODY_BYTES_MAX: usize = 3 << 20;
+const MAX_BODY_BYTES: usize = 3 << 20;
 
-/// The media type that the body has as JSON, and the body; none when it is empty.
+/// Returns the normalized media type and the body as JSON, or `None` for an empty body.
 ///
 /// Errors: 413, 415, or 400 for a syntax error.
 pub(super) fn decode(request: &Request) -> Result<(&'static str, Option<Value>), Response> {
-    if request.body.len() > BODY_BYTES_MAX {
-        let message = format!("Request entity too large: limit is {BODY_BYTES_MAX}");
+    if request.body.len() > MAX_BODY_BYTES {
+        let message = format!("Request entity too large: limit is {MAX_BODY_BYTES}");
         return Err(Response::failure(413, "RequestEntityTooLarge", &message));
     }
     let is_patch = request.method == "PATCH";
@@ -48,8 +48,10 @@ pub(super) fn decode(request: &Request) -> Result<(&'static str, Option<Value>),
         &[JSON, YAML, PROTOBUF]
     };
     let sent = if sent.is_empty() { JSON } else { sent };
-    let media_type =
-        *accepted.iter().find(|it| **it == sent).ok_or_else(|| unsupported(accepted))?;
+    let media_type = *accepted
+        .iter()
+        .find(|name| **name == sent)
+        .ok_or_else(|| unsupported_media_type(accepted))?;
     let as_json = || serde_json::from_slice(&request.body).map_err(|error| error.to_string());
     let json = match media_type {
         PROTOBUF => protobuf::decode(&request.body),
@@ -60,11 +62,11 @@ pub(super) fn decode(request: &Request) -> Result<(&'static str, Option<Value>),
         _ => as_json(),
     };
     let json =
-        json.map_err(|why| bad_request(&format!("error decoding the request body: {why}")))?;
+        json.map_err(|reason| bad_request(&format!("error decoding the request body: {reason}")))?;
     Ok((if is_patch { media_type } else { JSON }, Some(json)))
 }
 
-pub(super) fn unsupported(accepted: &[&str]) -> Response {
+pub(super) fn unsupported_media_type(accepted: &[&str]) -> Response {
     let message = format!(
         "the body of the request was in an unknown format - accepted media types include: {}",
         accepted.join(", ")
@@ -74,37 +76,46 @@ pub(super) fn unsupported(accepted: &[&str]) -> Response {
 
 /// The documents of a YAML or JSON file, without the empty ones.
 ///
-/// Errors: the first syntax error, with its place.
+/// Errors: the first syntax error, with its location.
 pub fn documents(name: &str, bytes: Vec<u8>) -> Result<Vec<Value>, String> {
     let mut files = Files::new();
     let id = files.add(name, text_encoding::decode(bytes).text);
     let Some(file) = files.get(id) else { return Ok(Vec::new()) };
-    let mut found = Diagnostics::new();
-    let documents = yaml::read(file, (id, file.whole()), &mut found);
-    if let Some(error) = found.iter().find(|it| it.severity == Severity::Error) {
+    let mut diagnostics = Diagnostics::new();
+    let documents = yaml::read(file, (id, file.whole()), &mut diagnostics);
+    if let Some(error) =
+        diagnostics.iter().find(|diagnostic| diagnostic.severity == Severity::Error)
+    {
         return Err(in_one_line(error, &files, Lang::En));
     }
-    Ok(documents.iter().map(|it| with_nulls(&it.root)).filter(|it| !it.is_null()).collect())
+    Ok(documents
+        .iter()
+        .map(|doc| to_json_with_nulls(&doc.root))
+        .filter(|doc| !doc.is_null())
+        .collect())
 }
 
 /// In a patch, `null` removes a field.
-fn with_nulls(node: &Node) -> Value {
+fn to_json_with_nulls(node: &Node) -> Value {
     if let syntax_tree::Value::Map(entries) = &node.value {
-        return entries.iter().map(|entry| (entry.key.clone(), with_nulls(&entry.value))).collect();
+        return entries
+            .iter()
+            .map(|entry| (entry.key.clone(), to_json_with_nulls(&entry.value)))
+            .collect();
     }
     if let syntax_tree::Value::Seq(items) = &node.value {
-        return items.iter().map(with_nulls).collect();
+        return items.iter().map(to_json_with_nulls).collect();
     }
     node.json()
 }
 
 /// Makes the body agree with the URL: its version, kind, namespace and name.
 ///
-/// Errors: it is no object, or it names another one.
-pub(super) fn match_url(route: &Route, json: &mut Value) -> Result<(), Status> {
+/// Errors: the body is not a JSON object or conflicts with the URL.
+pub(super) fn match_url(route: &ResourceRoute, json: &mut Value) -> Result<(), Status> {
     let refuse = |message: String| Err(Status::new(StatusReason::BadRequest, message));
     if !json.is_object() || !(json["metadata"].is_object() || json["metadata"].is_null()) {
-        return refuse(cannot_handle(route, "the body and its metadata must be objects"));
+        return refuse(decode_error_message(route, "the body and its metadata must be objects"));
     }
     let differs = |pointer: &str, expected: &str| {
         let found = json.pointer(pointer).and_then(Value::as_str);
@@ -147,12 +158,16 @@ pub(super) fn match_url(route: &Route, json: &mut Value) -> Result<(), Status> {
 /// Removes unknown fields as the query's `fieldValidation` says, and returns the warnings.
 ///
 /// Errors: the decoder's message for a field of the wrong type, or an unknown one under `Strict`.
-pub(super) fn validate_fields(route: &Route, json: &mut Value) -> Result<Vec<String>, String> {
+pub(super) fn validate_fields(
+    route: &ResourceRoute,
+    json: &mut Value,
+) -> Result<Vec<String>, String> {
     let unknown = route.resource.schema.prune(json);
     if !matches!(route.resource.kind, Kind::Custom(_)) {
         route.resource.schema.check_types(json)?;
     }
-    let messages: Vec<String> = unknown.iter().map(|it| format!("unknown field {it:?}")).collect();
+    let messages: Vec<String> =
+        unknown.iter().map(|path| format!("unknown field {path:?}")).collect();
     match route.query.get("fieldValidation") {
         Some("Strict") if !messages.is_empty() => {
             Err(format!("strict decoding error: {}", messages.join(", ")))
@@ -162,15 +177,15 @@ pub(super) fn validate_fields(route: &Route, json: &mut Value) -> Result<Vec<Str
     }
 }
 
-pub(super) fn cannot_handle(route: &Route, why: &str) -> String {
+pub(super) fn decode_error_message(route: &ResourceRoute, reason: &str) -> String {
     let (kind, version) = (&route.resource.kind_name, &route.resource.version);
-    format!("{kind} in version {version:?} cannot be handled as a {kind}: {why}")
+    format!("{kind} in version {version:?} cannot be handled as a {kind}: {reason}")
 }
 
 /// The object in its stored form.
 ///
 /// Errors: a value that the kind's type cannot hold.
-pub(super) fn to_object(route: &Route, mut json: Value) -> Result<Object, Status> {
+pub(super) fn to_object(route: &ResourceRoute, mut json: Value) -> Result<Object, Status> {
     if !matches!(route.resource.kind, Kind::Custom(_) | Kind::CustomResourceDefinition) {
         remove_nulls(&mut json);
     } else if let Some(metadata) = json.get_mut("metadata") {
@@ -178,8 +193,10 @@ pub(super) fn to_object(route: &Route, mut json: Value) -> Result<Object, Status
     }
     let name = json["metadata"]["name"].as_str().unwrap_or_default().to_owned();
     let spec = json["spec"].clone();
-    convert::from_served(&route.resource, json).map_err(|why| {
-        enum_errors::refusal(&route.resource, &name, &spec, &why)
-            .unwrap_or_else(|| Status::new(StatusReason::BadRequest, cannot_handle(route, &why)))
+    convert::from_served(&route.resource, json).map_err(|reason| {
+        enum_errors::unsupported_value_status(&route.resource, &name, &spec, &reason)
+            .unwrap_or_else(|| {
+                Status::new(StatusReason::BadRequest, decode_error_message(route, &reason))
+            })
     })
 }

@@ -1,4 +1,4 @@
-//! The HTTP response to an answered write. It is rendered only when a client waits for it, not in a replay.
+//! Renders the HTTP response to a completed write. Replays skip this, because no client is waiting.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use prova_protocol::time;
 use serde_json::{Value, json};
 
 use crate::auth::service_account_jwt;
-use crate::resource_routing::Route;
+use crate::resource_routing::ResourceRoute;
 use crate::{convert, status_responses};
 
 /// Resources whose deletion returns the object; the others return a `Status`.
@@ -38,9 +38,8 @@ const RETURN_DELETED: [&str; 18] = [
     "customresourcedefinitions",
 ];
 
-/// What the API server did with a write.
 #[derive(Clone, Debug)]
-pub(super) enum Outcome {
+pub(super) enum RestWriteOutcome {
     Created(Object),
     Updated(Object),
     Deleted(Object),
@@ -51,30 +50,34 @@ pub(super) enum Outcome {
     Failure(Status),
 }
 
-/// An answered write.
 #[derive(Clone, Debug)]
-pub struct Answered(Answer);
+pub struct CompletedWrite(WriteCompletion);
 
 #[derive(Clone, Debug)]
-enum Answer {
+enum WriteCompletion {
     /// No API server was running, or it died before it answered.
     ConnectionRefused,
     /// The request never reached an API server.
     Malformed(Response),
     Served {
-        route: Arc<Route>,
-        outcome: Outcome,
+        route: Arc<ResourceRoute>,
+        outcome: RestWriteOutcome,
         warnings: Vec<String>,
         at: SimTime,
     },
 }
 
-impl Outcome {
-    pub(super) fn of(cluster: &Cluster, call: &ApiCall, ok: ApiOk, is_dry_run: bool) -> Outcome {
+impl RestWriteOutcome {
+    pub(super) fn from_result(
+        cluster: &Cluster,
+        call: &ApiCall,
+        ok: ApiOk,
+        is_dry_run: bool,
+    ) -> RestWriteOutcome {
         let mut object = match ok {
             ApiOk::Object(object) => object,
-            ApiOk::Token(claims) => return Outcome::Token(claims),
-            ApiOk::List { .. } | ApiOk::Done => return Outcome::Accepted,
+            ApiOk::Token(claims) => return RestWriteOutcome::Token(claims),
+            ApiOk::List { .. } | ApiOk::Done => return RestWriteOutcome::Accepted,
         };
         // A dry run ends before the transaction that would find the stored object.
         let stored = is_dry_run.then(|| cluster.find(object.kind(), &object.key())).flatten();
@@ -82,10 +85,12 @@ impl Outcome {
             object.meta_mut().resource_version = stored.meta().resource_version;
         }
         match (call.verb(), stored) {
-            ("create", Some(stored)) => Outcome::Failure(already_exists(stored.kind(), &stored)),
-            ("create", None) => Outcome::Created(object),
-            ("delete", _) => Outcome::Deleted(object),
-            _ => Outcome::Updated(object),
+            ("create", Some(stored)) => {
+                RestWriteOutcome::Failure(already_exists(stored.kind(), &stored))
+            }
+            ("create", None) => RestWriteOutcome::Created(object),
+            ("delete", _) => RestWriteOutcome::Deleted(object),
+            _ => RestWriteOutcome::Updated(object),
         }
     }
 }
@@ -97,37 +102,39 @@ fn already_exists(kind: Kind, stored: &Object) -> Status {
     Status::new(StatusReason::AlreadyExists, message)
 }
 
-impl From<Response> for Answered {
-    fn from(response: Response) -> Answered {
-        Answered(Answer::Malformed(response))
+impl From<Response> for CompletedWrite {
+    fn from(response: Response) -> CompletedWrite {
+        CompletedWrite(WriteCompletion::Malformed(response))
     }
 }
 
-impl Answered {
+impl CompletedWrite {
     pub(super) fn new(
-        route: Arc<Route>,
-        outcome: Outcome,
+        route: Arc<ResourceRoute>,
+        outcome: RestWriteOutcome,
         warnings: Vec<String>,
         at: SimTime,
-    ) -> Answered {
-        Answered(Answer::Served { route, outcome, warnings, at })
+    ) -> CompletedWrite {
+        CompletedWrite(WriteCompletion::Served { route, outcome, warnings, at })
     }
 
-    pub(super) fn connection_refused() -> Answered {
-        Answered(Answer::ConnectionRefused)
+    pub(super) fn connection_refused() -> CompletedWrite {
+        CompletedWrite(WriteCompletion::ConnectionRefused)
     }
 
     /// The error message, if the write failed.
     #[must_use]
     pub fn error(&self) -> Option<String> {
         match &self.0 {
-            Answer::ConnectionRefused => Some("connection refused".to_owned()),
-            Answer::Malformed(response) => {
+            WriteCompletion::ConnectionRefused => Some("connection refused".to_owned()),
+            WriteCompletion::Malformed(response) => {
                 let status: Value = serde_json::from_slice(&response.body).unwrap_or_default();
                 Some(status["message"].as_str().unwrap_or_default().to_owned())
             }
-            Answer::Served { outcome: Outcome::Failure(it), .. } => Some(it.message.to_string()),
-            Answer::Served { .. } => None,
+            WriteCompletion::Served { outcome: RestWriteOutcome::Failure(status), .. } => {
+                Some(status.message.to_string())
+            }
+            WriteCompletion::Served { .. } => None,
         }
     }
 
@@ -135,15 +142,16 @@ impl Answered {
     #[must_use]
     pub fn response(&self, time_offset: i64) -> Option<Response> {
         match &self.0 {
-            Answer::ConnectionRefused => None,
-            Answer::Malformed(response) => Some(response.clone()),
-            Answer::Served { route, outcome, warnings, at } => {
+            WriteCompletion::ConnectionRefused => None,
+            WriteCompletion::Malformed(response) => Some(response.clone()),
+            WriteCompletion::Served { route, outcome, warnings, at } => {
                 let response = render(route, outcome, *at, time_offset);
                 let mut warnings = warnings.clone();
-                if let Outcome::Created(object) | Outcome::Updated(object) = outcome
+                if let RestWriteOutcome::Created(object) | RestWriteOutcome::Updated(object) =
+                    outcome
                     && route.subresource.is_empty()
                 {
-                    warnings.extend(ignored_fields(object));
+                    warnings.extend(ignored_field_warnings(object));
                 }
                 Some(Response { warnings, ..response })
             }
@@ -155,32 +163,37 @@ impl Answered {
 ///
 /// Simplified: they are sent in every version.
 /// Source: kubernetes/kubernetes:pkg/api/service/warnings.go `GetWarningsForService`.
-fn ignored_fields(object: &Object) -> Vec<String> {
+fn ignored_field_warnings(object: &Object) -> Vec<String> {
     if !matches!(object, Object::Service(service) if service.spec.is_headless()) {
         return Vec::new();
     }
     let json = object.to_json();
     let spec = &json["spec"];
     let fields = [
-        ("loadBalancerIP", spec["loadBalancerIP"].as_str().is_some_and(|own| !own.is_empty())),
+        ("loadBalancerIP", spec["loadBalancerIP"].as_str().is_some_and(|ip| !ip.is_empty())),
         ("externalIPs", !spec["externalIPs"][0].is_null()),
         ("SessionAffinity", spec["sessionAffinity"] == "ClientIP"),
     ];
-    let stated = fields.into_iter().filter(|(_, is_stated)| *is_stated);
-    stated.map(|(field, _)| format!("spec.{field} is ignored for headless services")).collect()
+    let present = fields.into_iter().filter(|(_, is_set)| *is_set);
+    present.map(|(field, _)| format!("spec.{field} is ignored for headless services")).collect()
 }
 
-fn render(route: &Route, outcome: &Outcome, at: SimTime, time_offset: i64) -> Response {
+fn render(
+    route: &ResourceRoute,
+    outcome: &RestWriteOutcome,
+    at: SimTime,
+    time_offset: i64,
+) -> Response {
     let resource = &route.resource;
-    let served = |object: &Object| convert::present(resource, object, time_offset);
+    let served = |object: &Object| convert::to_response_json(resource, object, time_offset);
     let success =
         json!({"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Success"});
     match outcome {
-        Outcome::Created(object) => Response::json(201, &served(object)),
-        Outcome::Updated(object) if route.subresource == "scale" => {
+        RestWriteOutcome::Created(object) => Response::json(201, &served(object)),
+        RestWriteOutcome::Updated(object) if route.subresource == "scale" => {
             Response::json(200, &convert::scale_of(resource, &served(object)).unwrap_or_default())
         }
-        Outcome::Deleted(object)
+        RestWriteOutcome::Deleted(object)
             if !object.meta().is_terminating()
                 && !RETURN_DELETED.contains(&resource.plural.as_str()) =>
         {
@@ -192,26 +205,33 @@ fn render(route: &Route, outcome: &Outcome, at: SimTime, time_offset: i64) -> Re
             }
             Response::json(200, &status)
         }
-        Outcome::Updated(object) | Outcome::Deleted(object) => Response::json(200, &served(object)),
-        Outcome::Collection(objects) => {
+        RestWriteOutcome::Updated(object) | RestWriteOutcome::Deleted(object) => {
+            Response::json(200, &served(object))
+        }
+        RestWriteOutcome::Collection(objects) => {
             let items: Vec<Value> = objects.iter().map(served).collect();
             let (kind, version) = (format!("{}List", resource.kind_name), resource.api_version());
             let list = json!({"kind": kind, "apiVersion": version, "metadata": {}, "items": items});
             Response::json(200, &list)
         }
-        Outcome::Token(claims) => {
+        RestWriteOutcome::Token(claims) => {
             Response::json(201, &token_request(route, claims, at, time_offset))
         }
-        Outcome::Accepted => {
+        RestWriteOutcome::Accepted => {
             let mut status = success;
             status["code"] = 201.into();
             Response::json(201, &status)
         }
-        Outcome::Failure(status) => failure(status, route),
+        RestWriteOutcome::Failure(status) => failure(status, route),
     }
 }
 
-fn token_request(route: &Route, claims: &TokenClaims, at: SimTime, time_offset: i64) -> Value {
+fn token_request(
+    route: &ResourceRoute,
+    claims: &TokenClaims,
+    at: SimTime,
+    time_offset: i64,
+) -> Value {
     let timestamp = |at| time::format(service_account_jwt::unix_seconds(at, time_offset), None);
     let seconds = claims.expires.as_secs().saturating_sub(at.as_secs());
     json!({
@@ -226,7 +246,7 @@ fn token_request(route: &Route, claims: &TokenClaims, at: SimTime, time_offset: 
 }
 
 /// The `Status` of a failed write. A conflict between field managers lists its causes.
-pub(super) fn failure(failure: &Status, route: &Route) -> Response {
+pub(super) fn failure(failure: &Status, route: &ResourceRoute) -> Response {
     let response = status_responses::response(failure, route);
     let causes = serde_json::from_str::<Value>(&failure.cause).ok();
     let Some(causes) = causes.filter(|_| failure.reason == StatusReason::Conflict) else {

@@ -1,4 +1,4 @@
-//! The subresources that are only created: `eviction`, `binding` and `token`.
+//! The create-only subresources: `eviction`, `binding` and `token`.
 //!
 //! Source: kubernetes/kubernetes:pkg/registry/core/{pod,serviceaccount}/storage.
 
@@ -9,36 +9,37 @@ use prova_engine::wire::credentials::TokenRequest;
 use prova_protocol::message::Response;
 use serde_json::Value;
 
-use super::delete::{Options, options};
-use super::{Call, Write, bad_request};
-use crate::resource_routing::Route;
+use super::delete::{ParsedDeleteOptions, parse_delete_options};
+use super::{WriteCall, WriteRequest, bad_request};
+use crate::resource_routing::ResourceRoute;
 
 /// Source: kubernetes/kubernetes:pkg/apis/authentication/validation/validation.go.
-const TOKEN_SECONDS_MAX: u64 = 1 << 32;
+const MAX_TOKEN_SECONDS: u64 = 1 << 32;
 
-type Create = fn(&Route, &Value) -> Result<Write, Response>;
+type Create = fn(&ResourceRoute, &Value) -> Result<WriteRequest, Response>;
 
 /// The handler of the route's subresource, if it is one of these.
-pub(super) fn named(route: &Route) -> Option<Create> {
+pub(super) fn subresource_handler(route: &ResourceRoute) -> Option<Create> {
     match route.subresource.as_str() {
-        "eviction" => Some(eviction),
-        "binding" => Some(binding),
-        "token" => Some(token),
+        "eviction" => Some(create_eviction),
+        "binding" => Some(create_binding),
+        "token" => Some(create_token),
         _ => None,
     }
 }
 
-fn eviction(route: &Route, body: &Value) -> Result<Write, Response> {
+fn create_eviction(route: &ResourceRoute, body: &Value) -> Result<WriteRequest, Response> {
     if body["metadata"]["name"] != route.name.as_str() {
         return Err(bad_request("name in URL does not match name in Eviction object"));
     }
-    let Options { options, precondition, dry_run } = options(route, &body["deleteOptions"])?;
+    let ParsedDeleteOptions { options, precondition, dry_run } =
+        parse_delete_options(route, &body["deleteOptions"])?;
     let call = ApiCall::Evict { pod: route.key(), options };
-    let calls = vec![Call { call, spelled: None, updated: precondition }];
-    Ok(Write { calls, dry_run, warnings: Vec::new() })
+    let calls = vec![WriteCall { call, verb_override: None, updated: precondition }];
+    Ok(WriteRequest { calls, dry_run, warnings: Vec::new() })
 }
 
-fn binding(route: &Route, body: &Value) -> Result<Write, Response> {
+fn create_binding(route: &ResourceRoute, body: &Value) -> Result<WriteRequest, Response> {
     if body["metadata"]["name"] != route.name.as_str() {
         return Err(bad_request("name in URL does not match name in Binding object"));
     }
@@ -48,13 +49,13 @@ fn binding(route: &Route, body: &Value) -> Result<Write, Response> {
     let uid = serde_json::from_value::<Option<_>>(body["metadata"]["uid"].clone());
     let uid = uid.map_err(|error| bad_request(&format!("metadata.uid: {error}")))?;
     let call = ApiCall::Bind { pod: route.key(), uid: uid.unwrap_or_default(), node: node.into() };
-    Ok(Write { calls: vec![Call::plain(call)], ..Write::default() })
+    Ok(WriteRequest { calls: vec![WriteCall::new(call)], ..WriteRequest::default() })
 }
 
-fn token(route: &Route, body: &Value) -> Result<Write, Response> {
+fn create_token(route: &ResourceRoute, body: &Value) -> Result<WriteRequest, Response> {
     let spec = &body["spec"];
-    let seconds = spec["expirationSeconds"].as_i64().map(|it| u64::try_from(it).unwrap_or(0));
-    if seconds.is_some_and(|seconds| seconds > TOKEN_SECONDS_MAX) {
+    let seconds = spec["expirationSeconds"].as_i64().map(|secs| u64::try_from(secs).unwrap_or(0));
+    if seconds.is_some_and(|seconds| seconds > MAX_TOKEN_SECONDS) {
         let message = "spec.expirationSeconds: may not specify a duration larger than 2^32 seconds";
         return Err(Response::failure(422, "Invalid", message));
     }
@@ -70,5 +71,5 @@ fn token(route: &Route, body: &Value) -> Result<Write, Response> {
         pod: bound["name"].as_str().map(Str::from),
     };
     let call = ApiCall::Token { account: route.key(), request: Box::new(request) };
-    Ok(Write { calls: vec![Call::plain(call)], ..Write::default() })
+    Ok(WriteRequest { calls: vec![WriteCall::new(call)], ..WriteRequest::default() })
 }

@@ -14,12 +14,12 @@ use prova_protocol::schema::Schema;
 use prova_protocol::{merge_patch, strategic_merge};
 use serde_json::{Value, json};
 
-use super::create::{self, manager, take_managed_fields, with_defaults};
+use super::create::{self, copy_managed_fields, manager, with_defaults};
 use super::request_body::{self, APPLY_PATCH, JSON_PATCH, MERGE_PATCH, STRATEGIC_MERGE_PATCH};
-use super::{Call, Write, bad_request, response};
-use crate::resource_routing::Route;
+use super::{WriteCall, WriteRequest, bad_request, response};
+use crate::resource_routing::ResourceRoute;
 use crate::status_responses::{self, cause, invalid_status};
-use crate::{Env, auth, convert};
+use crate::{RestContext, auth, convert};
 
 /// Kinds that `PUT` creates when they are missing.
 /// Source: kubernetes/kubernetes:pkg/registry/*/*/strategy.go `AllowCreateOnUpdate`.
@@ -37,14 +37,14 @@ const CREATED_ON_UPDATE: [&str; 10] = [
 ];
 
 /// Source: kubernetes/apiserver:pkg/endpoints/handlers/patch.go `maxJSONPatchOperations`.
-const OPERATIONS_MAX: usize = 10_000;
+const MAX_PATCH_OPERATIONS: usize = 10_000;
 
 /// The largest object that a JSON patch may build by copying.
 /// Source: kubernetes/apiserver:pkg/server/config.go `JSONPatchMaxCopyBytes`.
-const COPY_BYTES_MAX: usize = 3 << 20;
+const MAX_COPY_BYTES: usize = 3 << 20;
 
 #[derive(Debug)]
-enum Change {
+enum UpdateBody {
     Replace(Value),
     Json(Vec<json_patch::PatchOperation>),
     Merge(Value),
@@ -55,21 +55,21 @@ enum Change {
 /// A change of one object or subresource.
 #[derive(Debug)]
 struct Update {
-    route: Route,
-    change: Change,
+    route: ResourceRoute,
+    change: UpdateBody,
     /// The ReplicaSets or ControllerRevisions of a workload.
     revisions: Vec<Object>,
 }
 
 pub(super) fn update(
-    env: Env<'_>,
-    route: &Route,
+    env: RestContext<'_>,
+    route: &ResourceRoute,
     request: &Request,
     (content_type, json): (&str, Value),
-) -> Result<Write, Response> {
-    let (subresource, part) = part(route)?;
+) -> Result<WriteRequest, Response> {
+    let (subresource, part) = target_part(route)?;
     let refuse = |status: Status| response::failure(&status, route);
-    let change = change(route, content_type, json)?;
+    let change = parse_update_body(route, content_type, json)?;
     let current = env.sim.world().find(route.resource.kind, &route.key());
     let workload = current.as_ref().filter(|_| subresource.is_empty());
     let revisions = workload.map(|workload| revisions(env, workload)).unwrap_or_default();
@@ -81,32 +81,34 @@ pub(super) fn update(
         user.is_ok_and(|user| auth::authorize(env, &user, &access).is_ok())
     };
     if current.is_none() && subresource.is_empty() && may_create() {
-        if let Change::Apply(applied) = &update.change {
+        if let UpdateBody::Apply(applied) = &update.change {
             let json = update.apply(None, applied, env.sim.now()).map_err(refuse)?;
-            return request_body::to_object(route, json).map(create::creating).map_err(refuse);
+            return request_body::to_object(route, json)
+                .map(create::write_for_create)
+                .map_err(refuse);
         }
-        if let Change::Replace(json) = &update.change
+        if let UpdateBody::Replace(json) = &update.change
             && CREATED_ON_UPDATE.contains(&route.resource.plural.as_str())
         {
             return create::create(env, route, json.clone());
         }
     }
     let live = current.map(|current| convert::to_served(&route.resource, &current, 0));
-    let desired = live.and_then(|live| update.desired(&live, env.sim.now()).ok());
+    let desired = live.and_then(|live| update.desired_object(&live, env.sim.now()).ok());
     let name = json!({"metadata": {"name": route.name, "namespace": route.namespace}});
     let object = Object::from_json(route.resource.kind, name)
         .map_err(|error| bad_request(&error.to_string()))?;
     let verb = if request.method == "PUT" { "update" } else { "patch" };
-    let call = Call {
+    let call = WriteCall {
         call: ApiCall::Update { object, part },
-        spelled: Some((verb, subresource)),
+        verb_override: Some((verb, subresource)),
         updated: Some(Arc::new(update)),
     };
     let warnings = desired.map(|(_, warnings)| warnings).unwrap_or_default();
-    Ok(Write { calls: vec![call], dry_run: false, warnings })
+    Ok(WriteRequest { calls: vec![call], dry_run: false, warnings })
 }
 
-fn revisions(env: Env<'_>, workload: &Object) -> Vec<Object> {
+fn revisions(env: RestContext<'_>, workload: &Object) -> Vec<Object> {
     let kind = if workload.kind() == Kind::Deployment {
         Kind::ReplicaSet
     } else if matches!(workload.kind(), Kind::DaemonSet | Kind::StatefulSet) {
@@ -121,7 +123,7 @@ fn revisions(env: Env<'_>, workload: &Object) -> Vec<Object> {
 }
 
 /// The subresource's name, and the part of the object that it writes.
-fn part(route: &Route) -> Result<(&'static str, ObjectPart), Response> {
+fn target_part(route: &ResourceRoute) -> Result<(&'static str, ObjectPart), Response> {
     Ok(match route.subresource.as_str() {
         "" => ("", ObjectPart::Main),
         "status" => ("status", ObjectPart::Status),
@@ -138,48 +140,56 @@ fn part(route: &Route) -> Result<(&'static str, ObjectPart), Response> {
     })
 }
 
-fn change(route: &Route, content_type: &str, mut json: Value) -> Result<Change, Response> {
+fn parse_update_body(
+    route: &ResourceRoute,
+    content_type: &str,
+    mut json: Value,
+) -> Result<UpdateBody, Response> {
     let invalid = |reason: &str, field: &str, message: &str| {
         Err(status_responses::invalid("PatchOptions.meta.k8s.io", &[cause(reason, field, message)]))
     };
     if content_type == APPLY_PATCH {
         if route.query.get("fieldManager").is_none_or(str::is_empty) {
-            let why = "Required value: is required for apply patch";
-            return invalid("FieldValueRequired", "fieldManager", why);
+            let detail = "Required value: is required for apply patch";
+            return invalid("FieldValueRequired", "fieldManager", detail);
         }
         if json["apiVersion"].is_null() || json["kind"].is_null() {
             return Err(bad_request("invalid object type: /, Kind="));
         }
     } else if route.query.get("force").is_some() && content_type != JSON {
-        let why = "Forbidden: may not be specified for non-apply patch";
-        return invalid("FieldValueForbidden", "force", why);
+        let detail = "Forbidden: may not be specified for non-apply patch";
+        return invalid("FieldValueForbidden", "force", detail);
     }
     if content_type == JSON_PATCH {
         let operations: Vec<_> =
             serde_json::from_value(json).map_err(|error| bad_request(&error.to_string()))?;
-        if operations.len() > OPERATIONS_MAX {
+        if operations.len() > MAX_PATCH_OPERATIONS {
             let message =
-                format!("The allowed maximum operations in a JSON patch is {OPERATIONS_MAX}");
+                format!("The allowed maximum operations in a JSON patch is {MAX_PATCH_OPERATIONS}");
             return Err(Response::failure(413, "RequestEntityTooLarge", &message));
         }
-        return Ok(Change::Json(operations));
+        return Ok(UpdateBody::Json(operations));
     }
     if !json.is_object() {
         return Err(bad_request("the body must be a JSON object"));
     }
-    let is_whole = content_type == APPLY_PATCH || content_type == JSON;
-    if is_whole && route.subresource != "scale" {
+    let is_full_object = content_type == APPLY_PATCH || content_type == JSON;
+    if is_full_object && route.subresource != "scale" {
         request_body::match_url(route, &mut json)
             .map_err(|status| response::failure(&status, route))?;
     }
     Ok(match content_type {
-        APPLY_PATCH => Change::Apply(json),
-        MERGE_PATCH => Change::Merge(json),
+        APPLY_PATCH => UpdateBody::Apply(json),
+        MERGE_PATCH => UpdateBody::Merge(json),
         STRATEGIC_MERGE_PATCH if matches!(route.resource.kind, Kind::Custom(_)) => {
-            return Err(request_body::unsupported(&[JSON_PATCH, MERGE_PATCH, APPLY_PATCH]));
+            return Err(request_body::unsupported_media_type(&[
+                JSON_PATCH,
+                MERGE_PATCH,
+                APPLY_PATCH,
+            ]));
         }
-        STRATEGIC_MERGE_PATCH => Change::StrategicMerge(json),
-        _ => Change::Replace(json),
+        STRATEGIC_MERGE_PATCH => UpdateBody::StrategicMerge(json),
+        _ => UpdateBody::Replace(json),
     })
 }
 
@@ -187,19 +197,19 @@ impl UpdatedObject for Update {
     fn updated(&self, current: &Object, now: SimTime) -> Result<Object, Status> {
         let route = &self.route;
         let live = convert::to_served(&route.resource, current, 0);
-        let (mut desired, _) = self.desired(&live, now)?;
+        let (mut desired, _) = self.desired_object(&live, now)?;
         convert::align_defaults(&mut desired, current, &self.revisions);
         let mut object = request_body::to_object(route, desired)?;
         if object.meta().resource_version == 0 && matches!(route.resource.kind, Kind::Custom(_)) {
-            let why = "Invalid value: 0: must be specified for an update";
-            let cause = cause("FieldValueInvalid", "metadata.resourceVersion", why);
+            let detail = "Invalid value: 0: must be specified for an update";
+            let cause = cause("FieldValueInvalid", "metadata.resourceVersion", detail);
             return Err(invalid_status(&route.resource.qualified_name(), &route.name, &[cause]));
         }
         let mut defaulted = with_defaults(route, &object);
-        if !matches!(self.change, Change::Apply(_)) && self.is_tracked(&live) {
+        if !matches!(self.change, UpdateBody::Apply(_)) && self.is_tracked(&live) {
             let schema = &route.resource.schema;
             managed_fields::update(schema, Some(&live), &mut defaulted, &manager(route, now));
-            take_managed_fields(&mut object, &defaulted);
+            copy_managed_fields(&mut object, &defaulted);
         }
         let is_unchanged = without_manager_times(defaulted) == without_manager_times(live);
         Ok(if is_unchanged { current.clone() } else { object })
@@ -221,26 +231,31 @@ impl Update {
     }
 
     fn replicas_path(&self) -> &str {
-        let scale = self.route.resource.definition.as_ref().map(|it| &it["subresources"]["scale"]);
-        scale.and_then(|it| it["specReplicasPath"].as_str()).unwrap_or(".spec.replicas")
+        let scale =
+            self.route.resource.definition.as_ref().map(|crd| &crd["subresources"]["scale"]);
+        scale.and_then(|scale| scale["specReplicasPath"].as_str()).unwrap_or(".spec.replicas")
     }
 
     /// The whole object after the change, and the warnings of field validation.
-    fn desired(&self, live: &Value, now: SimTime) -> Result<(Value, Vec<String>), Status> {
+    fn desired_object(&self, live: &Value, now: SimTime) -> Result<(Value, Vec<String>), Status> {
         let route = &self.route;
         let mut desired = match &self.change {
-            _ if route.subresource == "scale" => self.scaled(live, now)?,
-            Change::Apply(applied) => self.apply(Some(live), applied, now)?,
-            Change::Replace(_) | Change::Json(_) | Change::Merge(_) | Change::StrategicMerge(_) => {
-                self.patched(&route.resource.schema, live)?
-            }
+            _ if route.subresource == "scale" => self.apply_scale(live, now)?,
+            UpdateBody::Apply(applied) => self.apply(Some(live), applied, now)?,
+            UpdateBody::Replace(_)
+            | UpdateBody::Json(_)
+            | UpdateBody::Merge(_)
+            | UpdateBody::StrategicMerge(_) => self.apply_patch(&route.resource.schema, live)?,
         };
         request_body::match_url(route, &mut desired)?;
-        let warnings = request_body::validate_fields(route, &mut desired).map_err(|why| {
-            if matches!(self.change, Change::Replace(_)) {
-                Status::new(StatusReason::BadRequest, request_body::cannot_handle(route, &why))
+        let warnings = request_body::validate_fields(route, &mut desired).map_err(|detail| {
+            if matches!(self.change, UpdateBody::Replace(_)) {
+                Status::new(
+                    StatusReason::BadRequest,
+                    request_body::decode_error_message(route, &detail),
+                )
             } else {
-                self.invalid("patch", &format!("Invalid value: \"\": {why}"))
+                self.invalid("patch", &format!("Invalid value: \"\": {detail}"))
             }
         })?;
         Ok((self.reset_fields(live, desired), warnings))
@@ -249,12 +264,12 @@ impl Update {
     /// A write to the status changes only the status, and any other write leaves it alone.
     fn reset_fields(&self, live: &Value, mut desired: Value) -> Value {
         if matches!(self.route.subresource.as_str(), "status" | "approval") {
-            let mut kept = live.clone();
-            copy_field(&mut kept, &desired, "status");
+            let mut result = live.clone();
+            copy_field(&mut result, &desired, "status");
             for field in ["resourceVersion", "uid", "managedFields"] {
-                copy_field(&mut kept["metadata"], &desired["metadata"], field);
+                copy_field(&mut result["metadata"], &desired["metadata"], field);
             }
-            return kept;
+            return result;
         }
         if self.route.resource.subresources.contains(&"status") {
             copy_field(&mut desired, live, "status");
@@ -262,27 +277,30 @@ impl Update {
         desired
     }
 
-    fn patched(&self, schema: &Schema, live: &Value) -> Result<Value, Status> {
+    fn apply_patch(&self, schema: &Schema, live: &Value) -> Result<Value, Status> {
         let mut patched = live.clone();
         match &self.change {
-            Change::Replace(json) => patched.clone_from(json),
-            Change::Merge(patch) | Change::Apply(patch) => merge_patch::apply(&mut patched, patch),
-            Change::Json(operations) => {
-                json_patched(&mut patched, operations).ok_or_else(|| {
+            UpdateBody::Replace(json) => patched.clone_from(json),
+            UpdateBody::Merge(patch) | UpdateBody::Apply(patch) => {
+                merge_patch::apply(&mut patched, patch)
+            }
+            UpdateBody::Json(operations) => {
+                apply_json_patch(&mut patched, operations).ok_or_else(|| {
                     let message = "the server rejected our request due to an error in our request";
                     Status::new(StatusReason::Invalid, message)
                 })?
             }
-            Change::StrategicMerge(patch) => {
+            UpdateBody::StrategicMerge(patch) => {
                 patched = strategic_merge::apply(schema, live, patch)
-                    .map_err(|why| Status::new(StatusReason::BadRequest, why))?;
+                    .map_err(|detail| Status::new(StatusReason::BadRequest, detail))?;
             }
         }
         Ok(patched)
     }
 
     fn apply(&self, live: Option<&Value>, applied: &Value, now: SimTime) -> Result<Value, Status> {
-        let force = self.route.query.get("force").is_some_and(|it| it.eq_ignore_ascii_case("true"));
+        let force =
+            self.route.query.get("force").is_some_and(|value| value.eq_ignore_ascii_case("true"));
         let (schema, manager) = (&self.route.resource.schema, manager(&self.route, now));
         managed_fields::apply(schema, live, applied, &manager, force).map_err(|error| match error {
             ApplyError::Conflict { message, causes } => {
@@ -290,53 +308,55 @@ impl Update {
                 let cause = causes.iter().map(cause).collect::<Value>().to_string().into();
                 Status { cause, ..Status::new(StatusReason::Conflict, message) }
             }
-            ApplyError::BadRequest(why) => Status::new(StatusReason::BadRequest, why),
-            ApplyError::Undeclared(why) => Status::new(StatusReason::InternalError, why),
+            ApplyError::BadRequest(detail) => Status::new(StatusReason::BadRequest, detail),
+            ApplyError::Undeclared(detail) => Status::new(StatusReason::InternalError, detail),
         })
     }
 
-    /// The object with the replicas of its changed `Scale`.
-    fn scaled(&self, live: &Value, now: SimTime) -> Result<Value, Status> {
+    /// Applies the change to the `Scale` subresource and copies the replica count into the object.
+    fn apply_scale(&self, live: &Value, now: SimTime) -> Result<Value, Status> {
         let resource = &self.route.resource;
         let missing = || Status::new(StatusReason::NotFound, "the object has no scale subresource");
         let scale = convert::scale_of(resource, live).ok_or_else(missing)?;
         let schema = Schema::built_in("autoscaling/v1", "Scale").ok_or_else(missing)?;
-        let scale = self.patched(&schema, &scale)?;
-        schema.check_types(&scale).map_err(|why| Status::new(StatusReason::BadRequest, why))?;
+        let scale = self.apply_patch(&schema, &scale)?;
+        schema
+            .check_types(&scale)
+            .map_err(|detail| Status::new(StatusReason::BadRequest, detail))?;
         let replicas = scale["spec"]["replicas"].as_i64().unwrap_or(0);
         if replicas < 0 {
-            let why = format!("Invalid value: {replicas}: must be greater than or equal to 0");
-            return Err(self.invalid("spec.replicas", &why));
+            let detail = format!("Invalid value: {replicas}: must be greater than or equal to 0");
+            return Err(self.invalid("spec.replicas", &detail));
         }
         let path = self.replicas_path();
-        let steps = path.rsplit('.').filter(|step| !step.is_empty()).take(DEPTH_MAX);
+        let steps = path.rsplit('.').filter(|step| !step.is_empty()).take(MAX_DEPTH);
         let mut partial = steps.fold(Value::from(replicas), |inner, step| json!({step: inner}));
         let mut scaled = live.clone();
-        if matches!(self.change, Change::Apply(_)) {
+        if matches!(self.change, UpdateBody::Apply(_)) {
             request_body::match_url(&self.route, &mut partial)?;
             scaled = self.apply(Some(live), &partial, now)?;
         } else {
             merge_patch::apply(&mut scaled, &partial);
         }
         for field in ["resourceVersion", "uid"] {
-            if let Some(precondition) = scale["metadata"].get(field).filter(|it| *it != "") {
+            if let Some(precondition) = scale["metadata"].get(field).filter(|value| *value != "") {
                 merge_patch::apply(&mut scaled, &json!({"metadata": {field: precondition}}));
             }
         }
         Ok(scaled)
     }
 
-    fn invalid(&self, field: &str, why: &str) -> Status {
+    fn invalid(&self, field: &str, detail: &str) -> Status {
         let (kind, name) = (&self.route.resource.kind_name, &self.route.name);
-        invalid_status(kind, name, &[cause("FieldValueInvalid", field, why)])
+        invalid_status(kind, name, &[cause("FieldValueInvalid", field, detail)])
     }
 }
 
 /// The deepest nesting that a patch may build. serde_json reads no deeper JSON either.
-const DEPTH_MAX: usize = 100;
+const MAX_DEPTH: usize = 100;
 
 /// Applies a JSON patch; none when an operation fails, or when the object would grow without bound.
-fn json_patched(object: &mut Value, operations: &[json_patch::PatchOperation]) -> Option<()> {
+fn apply_json_patch(object: &mut Value, operations: &[json_patch::PatchOperation]) -> Option<()> {
     use json_patch::PatchOperation as Operation;
     let mut copied = 0;
     for operation in operations {
@@ -348,7 +368,7 @@ fn json_patched(object: &mut Value, operations: &[json_patch::PatchOperation]) -
             Operation::Remove(_) | Operation::Test(_) => ("", &Value::Null),
         };
         copied += value.to_string().len();
-        if copied > COPY_BYTES_MAX || path.matches('/').count() + depth(value) > DEPTH_MAX {
+        if copied > MAX_COPY_BYTES || path.matches('/').count() + depth(value) > MAX_DEPTH {
             return None;
         }
         json_patch::patch(object, std::slice::from_ref(operation)).ok()?;

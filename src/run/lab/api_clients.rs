@@ -1,7 +1,7 @@
 //! The API clients of a timeline: their requests, watches and journaled writes, without a socket.
 
 use prova_protocol::message::{Request, Response};
-use prova_rest::{Handled, Stream};
+use prova_rest::{Handled, ResponseStream};
 
 use crate::kernel::{OrderedMap, Span};
 use crate::scenario::steps::Action;
@@ -37,7 +37,7 @@ pub struct Clients {
     queued: Vec<(u64, Request)>,
     /// Writes in flight, with the number of their user action.
     writes: OrderedMap<u64, usize>,
-    streams: OrderedMap<u64, Stream>,
+    streams: OrderedMap<u64, ResponseStream>,
     /// The step at which the cursor stood after the last poll.
     step: u64,
     is_rewound: bool,
@@ -83,7 +83,7 @@ impl Clients {
                 Handled::Response(response) => outputs.push((id, Output::Response(response))),
                 Handled::Refused => outputs.push((id, Output::Refused)),
                 Handled::Hangs => self.queued.push((id, request)),
-                Handled::Stream(head, stream) => {
+                Handled::ResponseStream(head, stream) => {
                     outputs.push((id, Output::Head(head)));
                     self.streams.insert(id, stream);
                 }

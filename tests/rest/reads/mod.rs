@@ -14,7 +14,7 @@ use prova::lab::{Options, Run};
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, load};
 use prova_protocol::message::{Request, Response};
-use prova_rest::{Env, Handled, Stream, handle};
+use prova_rest::{Handled, ResponseStream, RestContext, handle};
 use serde_json::Value;
 
 const CORE: &str = "/api/v1/namespaces/default";
@@ -56,8 +56,8 @@ impl Cluster {
         self.run.play_until(SimTime::from_secs(seconds));
     }
 
-    fn env(&self) -> Env<'_> {
-        Env { sim: self.run.sim(), plan: self.run.plan(), time_offset: self.time_offset }
+    fn env(&self) -> RestContext<'_> {
+        RestContext { sim: self.run.sim(), plan: self.run.plan(), time_offset: self.time_offset }
     }
 
     fn handle(&self, target: &str) -> Handled {
@@ -85,18 +85,18 @@ impl Cluster {
         self.get_as(target, "application/json")
     }
 
-    fn watch_as(&self, target: &str, accept: &str) -> Stream {
+    fn watch_as(&self, target: &str, accept: &str) -> ResponseStream {
         let handled = handle(self.env(), &accepting(target, accept));
-        let Handled::Stream(_, stream) = handled else { panic!("{target}: {handled:?}") };
+        let Handled::ResponseStream(_, stream) = handled else { panic!("{target}: {handled:?}") };
         stream
     }
 
-    fn watch(&self, target: &str) -> Stream {
+    fn watch(&self, target: &str) -> ResponseStream {
         self.watch_as(target, "application/json")
     }
 
     /// The events that are ready, and whether the watch ends with them.
-    fn events(&self, stream: &mut Stream) -> (Vec<Value>, bool) {
+    fn events(&self, stream: &mut ResponseStream) -> (Vec<Value>, bool) {
         let mut events = Vec::new();
         loop {
             let chunk = stream.poll(self.env());

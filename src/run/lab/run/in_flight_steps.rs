@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use prova_protocol::message::Request;
-use prova_rest::{Answered, Env, InFlight};
+use prova_rest::{CompletedWrite, InFlight, RestContext};
 
 use crate::api::{Object, Str};
 use crate::kernel::{EventId, Slot};
@@ -28,7 +28,7 @@ pub(super) struct Requests {
     writes: Vec<Write>,
     commands: Vec<KubectlStep>,
     /// By the number of the user action, oldest first.
-    answers: VecDeque<(usize, Arc<Answered>)>,
+    answers: VecDeque<(usize, Arc<CompletedWrite>)>,
 }
 
 /// A `request` step.
@@ -51,12 +51,12 @@ impl Run {
     /// What the REST layer reads, with `time_offset` seconds added to every timestamp.
     #[doc(hidden)]
     #[must_use]
-    pub fn rest_env(&self, time_offset: i64) -> Env<'_> {
-        Env { sim: &self.sim, plan: &self.plan, time_offset }
+    pub fn rest_env(&self, time_offset: i64) -> RestContext<'_> {
+        RestContext { sim: &self.sim, plan: &self.plan, time_offset }
     }
 
     /// The answer to the `request` that is the user action of this number.
-    pub(in crate::lab) fn answer(&self, action: usize) -> Option<&Answered> {
+    pub(in crate::lab) fn answer(&self, action: usize) -> Option<&CompletedWrite> {
         let mut answers = self.requests.answers.iter().rev();
         answers.find(|(number, _)| *number == action).map(|(_, answer)| answer.as_ref())
     }
@@ -85,7 +85,7 @@ impl Run {
         &mut self,
         request: &Request,
         cause: EventId,
-    ) -> Result<InFlight, Answered> {
+    ) -> Result<InFlight, CompletedWrite> {
         let prepared = prova_rest::prepare(self.rest_env(0), request)?;
         self.start_watchers_of(prepared.object().map(std::slice::from_ref).unwrap_or_default());
         Ok(prepared.submit(&mut self.sim, cause))
@@ -111,7 +111,7 @@ impl Run {
         }
     }
 
-    fn finish_request(&mut self, text: &Str, action: Option<usize>, answer: Answered) {
+    fn finish_request(&mut self, text: &Str, action: Option<usize>, answer: CompletedWrite) {
         let outcome = answer.error().map_or(Ok("ok".into()), |message| Err(message.into()));
         self.note_command(text, Some(outcome));
         let answers = &mut self.requests.answers;

@@ -2,7 +2,7 @@
 
 use prova_kubectl::{Invocation, IoReply, IoRequest};
 use prova_protocol::message::Request;
-use prova_rest::{Answered, Handled, InFlight, Stream};
+use prova_rest::{CompletedWrite, Handled, InFlight, ResponseStream};
 use serde_json::Value;
 
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
@@ -29,7 +29,7 @@ pub(super) struct KubectlStep {
     /// The documents of its manifest.
     documents: Vec<Value>,
     waits_for: Wait,
-    stream: Option<Stream>,
+    stream: Option<ResponseStream>,
     /// The pod that the write in flight evicts.
     evicts: Option<ObjectKey>,
     /// The pods whose eviction was refused; each is noted once.
@@ -158,7 +158,7 @@ impl KubectlStep {
             Handled::Response(response) => Wait::Nothing(IoReply::Response(response)),
             Handled::Refused => Wait::Nothing(IoReply::Refused),
             Handled::Hangs => Wait::Retry { request, next: wake(run, RETRY_PERIOD), deadline },
-            Handled::Stream(head, stream) => {
+            Handled::ResponseStream(head, stream) => {
                 self.stream = Some(stream);
                 Wait::Nothing(IoReply::Response(head))
             }
@@ -181,14 +181,14 @@ fn evicted_by(request: &Request) -> Option<ObjectKey> {
 }
 
 /// Why a disruption budget refused an eviction.
-fn budget_refusal(answer: &Answered) -> Option<Str> {
+fn budget_refusal(answer: &CompletedWrite) -> Option<Str> {
     let response = answer.response(0).filter(|response| response.status == 429)?;
     let status: Value = serde_json::from_slice(&response.body).ok()?;
     let cause = status["details"]["causes"][0]["message"].as_str();
     cause.or(status["message"].as_str()).map(Str::from)
 }
 
-fn response(answer: &Answered) -> IoReply {
+fn response(answer: &CompletedWrite) -> IoReply {
     answer.response(0).map_or(IoReply::Refused, IoReply::Response)
 }
 
