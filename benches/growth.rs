@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use prova::kernel::{SimTime, Span};
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, load};
 use serde_json::{Value, json};
@@ -214,7 +214,7 @@ fn play(text: &str, stop: SimTime) -> (f64, u64) {
     let loaded = load(&["case.ron"], &Overrides::default(), &Texts::new().with("case.ron", text));
     let plan = Arc::new(loaded.value.expect("a generated scenario is valid"));
     let end = plan.until.min(stop);
-    let mut run = Run::new(plan, Options::default()).expect("a checked plan is built");
+    let mut run = Run::new(plan, RunOptions::default()).expect("a checked plan is built");
     while run.now() < end {
         run.play_until(end.min(run.now() + Span::secs(10)));
         run.forget_facts();

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use prova::kernel::{SimTime, Span};
-use prova::lab::{Options, Timeline};
+use prova::lab::{RunOptions, Timeline};
 use prova::scenario::source::{ReadError, Sources};
 use prova::scenario::{Overrides, Plan, load};
 
@@ -65,7 +65,7 @@ fn millis(start: Instant) -> f64 {
 fn main() {
     let tiny = !std::env::args().any(|arg| arg == "--bench");
     let plan = if tiny { plan(3, 2, 3, 1) } else { plan(100, 30, 100, 30) };
-    let mut timeline = Timeline::new(plan.clone(), Options::default()).expect("a checked plan");
+    let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).expect("a checked plan");
     let start = Instant::now();
     timeline.explore_all();
     let played = millis(start);

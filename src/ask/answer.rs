@@ -1,6 +1,6 @@
 //! Runs an experiment with all its seeds, and searches for a small change that makes it pass.
 
-use crate::lab::{Status, each};
+use crate::lab::{VerdictStatus, each};
 use crate::texts::Lang;
 use crate::texts::ask::{Assuming, Changing, Noting};
 
@@ -177,7 +177,7 @@ pub(super) fn run_experiments<E: Experiment>(
     let mut results = results.into_iter().collect::<Result<Vec<_>, _>>()?.into_iter();
     let answer = |experiment: &E| {
         let outcomes: Vec<ExperimentOutcome> = (0..seeds).filter_map(|_| results.next()).collect();
-        let failing = outcomes.iter().filter(|outcome| outcome.status != Status::Passed);
+        let failing = outcomes.iter().filter(|outcome| outcome.status != VerdictStatus::Passed);
         let failing_seeds = failing.map(|outcome| outcome.script.seed).collect();
         let measures: Vec<(OutcomeMetric, u64)> =
             outcomes.iter().filter_map(|outcome| outcome.measure).collect();
@@ -191,7 +191,7 @@ pub(super) fn run_experiments<E: Experiment>(
         assumptions.extend(study.assumptions());
         assumptions.push(AnswerAssumption::seeds(seeds, seeds, study.lang));
         assumptions.extend(outcome.assumptions.iter().cloned().map(AnswerAssumption::fixed));
-        let remedy = if outcome.status == Status::Failed {
+        let remedy = if outcome.status == VerdictStatus::Failed {
             RemedyResult::NotTried
         } else {
             RemedyResult::NotNeeded
@@ -218,7 +218,7 @@ pub(super) fn find_remedies<E: Experiment>(
     experiments: Vec<(&E, &mut QuestionAnswer)>,
 ) -> Result<(), AskError> {
     let search = |(experiment, answer): (&E, &mut QuestionAnswer)| -> Result<(), AskError> {
-        if answer.outcome.status == Status::Failed {
+        if answer.outcome.status == VerdictStatus::Failed {
             let seed = answer.outcome.script.seed;
             let mut search =
                 RemedySearch { study, experiment, seeds: answer.seeds, seed, trials: 0 };
@@ -260,7 +260,7 @@ impl RemedySearch<'_> {
                 break;
             }
             let outcome = self.try_changes(&changes)?;
-            if outcome.status == Status::Passed {
+            if outcome.status == VerdictStatus::Passed {
                 return self.minimize_node_count(changes, outcome);
             }
             candidates = outcome.remedies;
@@ -274,14 +274,14 @@ impl RemedySearch<'_> {
         let RemedySearch { study, experiment, seed, .. } = *self;
         (study.progress)(AskProgress::Planned(1));
         let first = run_experiment(study, experiment, changes, seed)?;
-        if first.status != Status::Passed {
+        if first.status != VerdictStatus::Passed {
             return Ok(first);
         }
         let others: Vec<u64> = (1..=self.seeds).filter(|other| *other != seed).collect();
         (study.progress)(AskProgress::Planned(others.len() as u64));
         let others = each(others, |seed| run_experiment(study, experiment, changes, seed));
         let mut others = others.into_iter().collect::<Result<Vec<_>, _>>()?;
-        others.retain(|outcome| outcome.status != Status::Passed);
+        others.retain(|outcome| outcome.status != VerdictStatus::Passed);
         Ok(worst_outcome(others).unwrap_or(first))
     }
 
@@ -303,7 +303,7 @@ impl RemedySearch<'_> {
             *count = if self.trials == 1 { *count - 1 } else { (*count + too_few).div_ceil(2) };
             let count = *count;
             let result = self.try_changes(&fewer)?;
-            if result.status == Status::Passed {
+            if result.status == VerdictStatus::Passed {
                 (changes, outcome) = (fewer, result);
             } else {
                 too_few = count;

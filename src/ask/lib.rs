@@ -45,7 +45,7 @@ pub use script::{FIRST_FAILURE, SIGNATURE, ScenarioScript};
 pub use study::{AskError, AskInputs, AskOptions, AskProgress, Study};
 
 use crate::kernel::Span;
-use crate::narration::number_format::rough;
+use crate::narration::number_format::approximate_duration;
 use crate::texts::Lang;
 use crate::texts::verdict::VerdictStatusText;
 
@@ -75,7 +75,7 @@ pub(crate) fn format_names<T: ToString>(names: impl IntoIterator<Item = T>, lang
 /// Formats a duration as `12 s`, `6 min 2 s` or `1 h 14 min`.
 pub fn format_duration(span: Span, lang: Lang) -> String {
     let secs = span.as_millis().div_ceil(1_000);
-    let text = rough(lang, Span::secs(secs));
+    let text = approximate_duration(lang, Span::secs(secs));
     match secs % 60 {
         rest @ 1.. if (60..3_600).contains(&secs) => format!("{text} {rest} s"),
         _ => text,

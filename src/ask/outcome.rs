@@ -2,7 +2,7 @@
 
 use crate::api::{Pod, PodPhase};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Assumption, Report, Status, halt, holds};
+use crate::lab::{Assumption, RunReport, VerdictStatus, control_plane_outage, holds};
 use crate::narration::verdict as words;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::load::predicate;
@@ -91,7 +91,7 @@ impl OutcomeMetric {
 #[derive(Clone, Debug)]
 pub struct ExperimentOutcome {
     /// The status of the `lab` verdict.
-    pub status: Status,
+    pub status: VerdictStatus,
     pub found_a_bug: bool,
     /// The text that follows "Yes" or "No".
     pub summary: String,
@@ -112,9 +112,9 @@ pub struct ExperimentOutcome {
 impl ExperimentOutcome {
     /// Builds the outcome from a finished trial's verdict.
     pub(super) fn from_trial(trial: &AskTrial, lang: Lang) -> ExperimentOutcome {
-        let report: Report = trial.run.report();
+        let report: RunReport = trial.run.report();
         let verdict = &report.verdict;
-        let caveats = words::findings(&trial.run, &report, lang, false);
+        let caveats = words::reason_lines(&trial.run, &report, lang, false);
         let results = trial.subjects.iter().zip(&report.outcomes);
         ExperimentOutcome {
             status: verdict.status,
@@ -223,7 +223,7 @@ impl ExperimentOutcome {
     }
 
     /// A sort key: a greater value is a worse outcome.
-    pub(super) fn severity(&self) -> (Status, [usize; 4], i128) {
+    pub(super) fn severity(&self) -> (VerdictStatus, [usize; 4], i128) {
         let count = |state| self.objects_in_states(&[state]).len();
         let halts = usize::from(self.is_violated(&CheckSubject::ControlPlane));
         let measure = self.measure.map_or(0, |(metric, value)| {
@@ -247,7 +247,7 @@ fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
     if matches!(assumption, Assumption::ImagesCanBePulled { .. }) {
         return localize!(lang, Assuming::Images);
     }
-    words::assumption(assumption, lang)
+    words::describe_assumption(assumption, lang)
 }
 
 fn desired_replicas(trial: &AskTrial, workload: &SurveyedWorkload) -> usize {
@@ -295,7 +295,9 @@ fn assess_impact(
     if ready == 0 {
         let since = record.down_since.unwrap_or(trial.start);
         let is_transient = shortage.as_ref().is_none_or(|shortage| shortage.is_transient);
-        let text = if is_transient && (until_back.is_none() || halt(&trial.run).is_none()) {
+        let text = if is_transient
+            && (until_back.is_none() || control_plane_outage(&trial.run).is_none())
+        {
             localize!(
                 lang,
                 Finding::StillDown,

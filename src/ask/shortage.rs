@@ -6,7 +6,7 @@ use crate::api::well_known_constants::POD_SCHEDULED;
 use crate::api::{Event, Kind, ObjectKey, Pod, PodSpec, Resource as _, Str};
 use crate::kernel::SimTime;
 use crate::narration::object_state::why_not_ready;
-use crate::narration::shorten_messages::bounded;
+use crate::narration::shorten_messages::truncate_lines;
 use crate::observe::CommittedState;
 use crate::texts::Lang;
 use crate::texts::ask::Finding;
@@ -86,7 +86,7 @@ pub(super) fn diagnose(
     }
     if let Some((at, message)) = rejection {
         // Drop the prefix, which names just one of many pods that were never created.
-        let reason = bounded(
+        let reason = truncate_lines(
             message.split_once("is forbidden: ").map_or(message.as_str(), |(_, reason)| reason),
         );
         let text = localize!(lang, Finding::Refused, why = reason);
@@ -121,7 +121,7 @@ pub(super) fn diagnose(
     let starting =
         |pod: &&&Arc<Pod>| !pod.is_ready() && !is_lost(pod) && !pod.metadata.is_terminating();
     if let Some(pod) = pods.iter().find(starting) {
-        let reason = bounded(&why_not_ready(pod, model));
+        let reason = truncate_lines(&why_not_ready(pod, model));
         return plain(
             localize!(lang, Finding::NotReady, pod = pod.metadata.name, why = reason),
             true,
@@ -142,7 +142,8 @@ pub(super) fn from_past_events(trial: &AskTrial, workload: &SurveyedWorkload) ->
     let prefix = format!("{}-", key.name);
     let mut failures = events.filter(|event| event.reason == "FailedScheduling");
     let found = failures.find(|event| event.involved_object.name.starts_with(&prefix));
-    let text = found.and_then(|event| event.message.split(" preemption:").next()).map(bounded);
+    let text =
+        found.and_then(|event| event.message.split(" preemption:").next()).map(truncate_lines);
     PodShortage { text: text.unwrap_or_default(), ..PodShortage::default() }
 }
 
@@ -155,7 +156,7 @@ fn explain_scheduling_failure(
 ) -> String {
     let short = message.split(" preemption:").next().unwrap_or(message);
     let short = short.split(" no new claims to deallocate").next().unwrap_or(short);
-    let mut parts = vec![bounded(short.trim_end_matches(['.', ',']))];
+    let mut parts = vec![truncate_lines(short.trim_end_matches(['.', ',']))];
     let required = node_requirements(spec);
     if short.contains("node affinity/selector") && !required.is_empty() {
         parts.push(localize!(lang, Finding::NeedsLabels, labels = required.join(", ")));

@@ -236,7 +236,7 @@ impl Study {
         script: ScenarioScript,
         baseline: Option<&AskTrial>,
     ) -> Result<AskTrial, AskError> {
-        let run = Run::new(plan, lab::Options { seed: Some(script.seed), observe: true });
+        let run = Run::new(plan, lab::RunOptions { seed: Some(script.seed), observe: true });
         let mut run = run.map_err(|error| {
             AskError::CannotSimulate(localize!(self.lang, Talk::CannotBuild, reason = error))
         })?;

@@ -118,7 +118,7 @@ impl AskTrial {
 
     pub(super) fn wait(&mut self, span: Span) {
         let AskTrial { run, watch, .. } = self;
-        run.play_watching(run.now() + span, &mut |now, change, model| {
+        run.run_with_callback(run.now() + span, &mut |now, change, model| {
             watch.on_change(now, change, model)
         });
     }
@@ -190,7 +190,7 @@ impl AskTrial {
         expectations: Vec<TrialExpectation>,
     ) -> Result<(), AskError> {
         (self.subjects, self.script.expect) = expectations.into_iter().unzip();
-        self.run.judge_by(study.plan(&self.script)?);
+        self.run.replace_expectations(study.plan(&self.script)?);
         Ok(())
     }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::lab::{Options, Outcome, Run};
+use crate::lab::{ExpectationOutcome, Run, RunOptions};
 use crate::narration::{number_format, observed_values, verdict};
 use crate::scenario::Overrides;
 use crate::scenario::insert_source_entry::with_entries;
@@ -79,18 +79,18 @@ pub fn verify_claims(
             lang,
         ));
     };
-    let mut run = match Run::new(Arc::new(plan), Options::default()) {
+    let mut run = match Run::new(Arc::new(plan), RunOptions::default()) {
         Ok(run) => run,
         Err(reason) => return all_invalid(reason.to_string()),
     };
     let report = run.finish();
-    let to_result = |(number, outcome): (usize, &Outcome)| {
-        if let Some(reason) = verdict::why_open(number, &run, &report, lang) {
+    let to_result = |(number, outcome): (usize, &ExpectationOutcome)| {
+        if let Some(reason) = verdict::inconclusive_reason(number, &run, &report, lang) {
             return ClaimResult::Fails(reason);
         }
-        let Outcome::Broken(finding) = outcome else { return ClaimResult::Holds };
-        let observed = observed_values::sentence(&finding.seen, lang);
-        ClaimResult::Fails(format!("{}: {observed}", number_format::moment(lang, finding.at)))
+        let ExpectationOutcome::Broken(finding) = outcome else { return ClaimResult::Holds };
+        let observed = observed_values::describe_observed(&finding.seen, lang);
+        ClaimResult::Fails(format!("{}: {observed}", number_format::timestamp(lang, finding.at)))
     };
     let first_claim = report.outcomes.len().saturating_sub(claims.len());
     report.outcomes.iter().enumerate().skip(first_claim).map(to_result).collect()

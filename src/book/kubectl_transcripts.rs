@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::{KubectlProgress, KubectlSession, Options, Timeline};
+use crate::lab::{KubectlProgress, KubectlSession, RunOptions, Timeline};
 use crate::scenario::plan::Plan;
 use crate::texts::book_listings::Listing;
 use crate::texts::{Key as _, Lang};
@@ -88,7 +88,7 @@ impl BookSources {
 /// Creates a timeline that continues past the end of its plan.
 pub(super) fn extended_timeline(mut plan: Plan, observe: bool) -> Result<Timeline, String> {
     plan.until += OVERTIME;
-    Timeline::new(Arc::new(plan), Options { seed: None, observe })
+    Timeline::new(Arc::new(plan), RunOptions { seed: None, observe })
         .map_err(|error| error.to_string())
 }
 

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Options, Outcome, Run, event_fits};
+use crate::lab::{ExpectationOutcome, Run, RunOptions, event_matches};
 use crate::observe::{Fact, FactKind, Observation};
 use crate::scenario::Overrides;
 use crate::scenario::expect::Expectation;
@@ -52,7 +52,7 @@ pub fn load_plan(
 /// Starts a run with `expect` in place of the plan's expectations.
 pub(super) fn start_run(mut plan: Plan, expect: Vec<Expectation>) -> Result<Run, String> {
     plan.expect = expect.into_iter().map(Spanned::bare).collect();
-    Run::new(Arc::new(plan), Options::default()).map_err(|error| error.to_string())
+    Run::new(Arc::new(plan), RunOptions::default()).map_err(|error| error.to_string())
 }
 
 pub(super) fn to_sim_time(after: Duration) -> SimTime {
@@ -92,8 +92,8 @@ pub fn measure(plan: Plan, numbers: &[&MeasuredNumber]) -> Result<Vec<Option<u64
     }
     let outcomes = run.outcomes();
     let mut times = outcomes.iter().map(|outcome| match outcome {
-        Outcome::Held(at) => *at,
-        Outcome::Broken(_) => None,
+        ExpectationOutcome::Held(at) => *at,
+        ExpectationOutcome::Broken(_) => None,
     });
     let values = numbers.iter().zip(instant).map(|(number, instant)| {
         let [from, until] = time_window(number, end);
@@ -131,7 +131,7 @@ pub fn measure(plan: Plan, numbers: &[&MeasuredNumber]) -> Result<Vec<Option<u64
                 (lost * 100 * SCALE).checked_div(served + lost)
             }
             MeasuredQuantity::Event(filter) => {
-                let is_match = |event: &crate::api::Event| event_fits(filter, event);
+                let is_match = |event: &crate::api::Event| event_matches(filter, event);
                 let observation: &Observation = run.seen()?;
                 Some(observation.metrics.events_between(from, until, is_match) * SCALE)
             }
@@ -220,7 +220,7 @@ pub(super) fn eventually(predicate: &Predicate, from: Duration) -> Expectation {
     })
 }
 
-fn met_expectations(run: &Run) -> Vec<Outcome> {
+fn met_expectations(run: &Run) -> Vec<ExpectationOutcome> {
     run.outcomes().into_iter().filter(|outcome| !outcome.is_broken()).collect()
 }
 

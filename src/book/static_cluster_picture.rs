@@ -10,7 +10,7 @@ use crate::api::{Kind, Object, ObjectKey, Pod, Time};
 use crate::cluster::{ActorRole, ClusterMachine};
 use crate::course::scenario_translations::bookmark_names;
 use crate::kernel::{ActorState, SimTime, Slot, Span};
-use crate::lab::{Run, aboard};
+use crate::lab::{Run, host_containers};
 use crate::observe::is_system_pod;
 use crate::scenario::plan::Plan;
 use crate::scenario::scalar_types::Duration;
@@ -234,7 +234,7 @@ fn render_pods(run: &Run, node: &str, lang: Lang) -> String {
         format!("<li class=\"{tone}\">{} <i>{state}</i></li>", escape(name))
     };
     if let Some(manual) = &run.plan().by_hand {
-        let down = aboard(run, node).down;
+        let down = host_containers(run, node).down;
         let containers = manual.containers.iter().filter(|container| container.machine == node);
         let state = |name| if down.contains(name) { stopped } else { runs };
         return containers.map(|container| item(&container.name, state(&container.name))).collect();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use crate::course::scenario_translations::ScenarioTranslations;
-use crate::lab::{Options, Run};
+use crate::lab::{Run, RunOptions};
 use crate::narration::client_names::client_name;
 use crate::scenario::Overrides;
 use crate::scenario::Plan;
@@ -147,7 +147,7 @@ pub(super) fn show_errors(
 /// Errors: the exit code, after the reason was shown.
 pub(super) fn start_run(prepared: &PreparedPlan, screen: &mut CliScreen) -> Result<Run, CliExit> {
     let progress = ProgressIndicator::start(Talk::Starting, screen);
-    let run = Run::new(prepared.plan.clone(), Options::default());
+    let run = Run::new(prepared.plan.clone(), RunOptions::default());
     drop(progress);
     run.map_err(|error| {
         let reason = Talk::CannotBuild.fill(screen.lang, &[("reason", error.to_string())]);

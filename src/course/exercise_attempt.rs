@@ -131,7 +131,7 @@ pub fn grade_with_seed(
 mod tests {
     use super::*;
     use crate::course::{exercise, grading::load_embedded};
-    use crate::lab::{Options, Timeline};
+    use crate::lab::{RunOptions, Timeline};
     use crate::narration::failure_cause;
 
     fn grade_file(id: &str, file: &str) -> ExerciseAttempt {
@@ -150,7 +150,7 @@ mod tests {
         let graded_run = graded.runs.iter().find(|run| run.case == line.case).expect("its run");
         assert_eq!(graded_run.case.as_deref(), Some("dalgalanma"));
         let mut timeline =
-            Timeline::new(graded_run.plan.clone(), Options::default()).expect("it is built");
+            Timeline::new(graded_run.plan.clone(), RunOptions::default()).expect("it is built");
         timeline.seek(at);
         let observation = timeline.run().seen().expect("observed");
         let evicted =
@@ -161,7 +161,7 @@ mod tests {
             });
         assert!(evicted, "the violation is seen at its moment");
         assert_eq!(
-            failure_cause::sentence(fact, observation, Lang::Tr),
+            failure_cause::describe_cause(fact, observation, Lang::Tr),
             line.cause,
             "the cause is the same there"
         );

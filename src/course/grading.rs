@@ -4,8 +4,8 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use crate::kernel::SimTime;
-use crate::lab::narrowed;
-use crate::lab::{Finding, Options, Outcome, Run, each};
+use crate::lab::narrow_to_deciding_part;
+use crate::lab::{ExpectationFailure, ExpectationOutcome, Run, RunOptions, each};
 use crate::narration::{
     expectations, fact_sentence, failure_cause, number_format, observed_values,
 };
@@ -339,18 +339,21 @@ pub(super) fn run_checks(
 }
 
 pub(super) fn start_run(plan: Arc<Plan>, seed: Option<u64>) -> Result<Run, String> {
-    Run::new(plan, Options { seed, observe: true }).map_err(|error| error.to_string())
+    Run::new(plan, RunOptions { seed, observe: true }).map_err(|error| error.to_string())
 }
 
 pub(super) fn to_check_result(
     name: String,
     expectation: &Expectation,
-    (outcome, run): (&Outcome, &Run),
+    (outcome, run): (&ExpectationOutcome, &Run),
     lang: Lang,
 ) -> CheckResult {
     let note = expectation.note();
-    let requirement =
-        if note.is_empty() { expectations::sentence(expectation, lang) } else { note.to_owned() };
+    let requirement = if note.is_empty() {
+        expectations::describe_expectation(expectation, lang)
+    } else {
+        note.to_owned()
+    };
     let object = expectations::object_of(expectation).map(ToString::to_string);
     let empty = CheckResult {
         name,
@@ -365,18 +368,19 @@ pub(super) fn to_check_result(
         sides: None,
     };
     match outcome {
-        Outcome::Held(at) => CheckResult { at: *at, ..empty },
-        Outcome::Broken(finding) => {
-            let Finding { at, seen: observed, about } = finding;
-            let expectation = &narrowed(expectation, observed);
+        ExpectationOutcome::Held(at) => CheckResult { at: *at, ..empty },
+        ExpectationOutcome::Broken(finding) => {
+            let ExpectationFailure { at, seen: observed, about } = finding;
+            let expectation = &narrow_to_deciding_part(expectation, observed);
             let fact = run.seen().and_then(|observation| {
                 failure_cause::nearest_cause(expectation, (*at, about.as_ref()), observation)
             });
-            let about = about.as_ref().map(|(kind, key)| fact_sentence::object(*kind, key));
+            let about = about.as_ref().map(|(kind, key)| fact_sentence::object_name(*kind, key));
             let origin = run.seen().zip(fact);
-            let cause = origin
-                .and_then(|(observation, fact)| failure_cause::sentence(fact, observation, lang));
-            let observed = observed_values::sentence(observed, lang);
+            let cause = origin.and_then(|(observation, fact)| {
+                failure_cause::describe_cause(fact, observation, lang)
+            });
+            let observed = observed_values::describe_observed(observed, lang);
             let object =
                 about.or_else(|| expectations::object_of(expectation).map(ToString::to_string));
             CheckResult { held: false, at: Some(*at), seen: observed, object, cause, fact, ..empty }
@@ -387,5 +391,5 @@ pub(super) fn to_check_result(
 /// Formats a simulation time for `lang`.
 #[must_use]
 pub fn format_time(at: SimTime, lang: Lang) -> String {
-    number_format::moment(lang, at)
+    number_format::timestamp(lang, at)
 }

@@ -57,7 +57,7 @@ pub(super) fn run_checks_and_rules(
                 run.plan().expect.get(index).map_or(&check.that, |spanned| &spanned.value);
             let mut line =
                 to_check_result(exercise.check_name(number), expectation, (outcome, &run), lang);
-            if let Some(reason) = verdict::why_open(index, &run, &report, lang) {
+            if let Some(reason) = verdict::inconclusive_reason(index, &run, &report, lang) {
                 (line.held, line.seen) = (false, reason);
             }
             if lines.get(&number).is_none_or(|earlier| earlier.held && !line.held) {

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use crate::api::name_syntax::is_dns1123_label;
 use crate::api::{Node, Pod, Resource as _, ResourceList, Str};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Options, Timeline, UserAction};
+use crate::lab::{RunOptions, Timeline, UserAction};
 use crate::observe::Observation;
 use crate::scenario::action_with_objects;
 use crate::scenario::expect::field_path::FieldPath;
@@ -95,7 +95,7 @@ pub fn run_with_program(
     let Some(Submission::Scenario(parsed)) = loaded.value else { return Err(exercise.id.clone()) };
     let plan = Arc::new(parsed.0);
     let mut timeline =
-        Timeline::new(plan, Options::default()).map_err(|error| error.to_string())?;
+        Timeline::new(plan, RunOptions::default()).map_err(|error| error.to_string())?;
     match part {
         ProgramRole::Controller(role) => run_controller(role, &mut timeline, ask, lang)?,
         ProgramRole::Scorer(role) => run_scorer(role, &mut timeline, ask, lang)?,

@@ -86,7 +86,7 @@ impl ObjectFields {
 
     /// `deployment/web`, `role/shop/reader`.
     pub(super) fn name(&self) -> String {
-        crate::narration::fact_sentence::object(self.kind, &self.key)
+        crate::narration::fact_sentence::object_name(self.kind, &self.key)
     }
 
     /// Whether a pattern selects it: `*`, `deployment/web`, `role/shop/*`, or `role/*` in any namespace.

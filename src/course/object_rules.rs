@@ -122,7 +122,8 @@ impl ObjectRule {
             ObjectRule::MayOnly(rule) => rule.find_violation(&run.seen()?.model, lang),
             ObjectRule::Holds(predicate) => {
                 let (held, observed) = holds(predicate, run.seen()?);
-                (!held).then(|| crate::narration::observed_values::sentence(&observed, lang))
+                (!held)
+                    .then(|| crate::narration::observed_values::describe_observed(&observed, lang))
             }
             ObjectRule::All(rules) => rules.iter().find_map(|rule| rule.violation(evidence, lang)),
             ObjectRule::Any(rules) => {

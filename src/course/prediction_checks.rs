@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::kernel::SimTime;
-use crate::lab::{Outcome, Run, event_fits, measure};
+use crate::lab::{ExpectationOutcome, Run, event_matches, measure};
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::count::Events;
 use crate::scenario::expect::requests::Requests;
@@ -176,8 +176,10 @@ fn correct_answers(exercise: &Exercise) -> Result<Vec<CorrectAnswer>, String> {
     };
     let mut found = Vec::new();
     for (number, question) in exercise.questions.iter().enumerate() {
-        let outcomes: Vec<&Outcome> = outcomes_of(number).collect();
-        if let Some(Outcome::Broken(broken)) = outcomes.iter().find(|outcome| outcome.is_broken()) {
+        let outcomes: Vec<&ExpectationOutcome> = outcomes_of(number).collect();
+        if let Some(ExpectationOutcome::Broken(broken)) =
+            outcomes.iter().find(|outcome| outcome.is_broken())
+        {
             let name = &question.name;
             return Err(format!("{}: {name}: {} ({})", exercise.id, broken.seen, broken.at));
         }
@@ -222,13 +224,13 @@ fn expect_responses(client: &str) -> Requests {
 
 fn correct_answer(
     truth: &ExpectedAnswer,
-    outcome: Option<&Outcome>,
+    outcome: Option<&ExpectationOutcome>,
     run: &Run,
 ) -> Option<CorrectAnswer> {
     let untimed = |value: LearnerAnswer| Some(CorrectAnswer { value, at: None });
     match truth {
         ExpectedAnswer::First(first) => {
-            let Some(Outcome::Held(Some(at))) = outcome else { return None };
+            let Some(ExpectationOutcome::Held(Some(at))) = outcome else { return None };
             let since = SimTime::ZERO + first.since.map_or(first.from.value.0, |since| since.0);
             let value = LearnerAnswer::Number(at.since(since).as_secs_f64());
             Some(CorrectAnswer { value, at: Some(*at) })
@@ -261,5 +263,5 @@ fn count_events(counted: &EventCountQuery, run: &Run) -> Option<u64> {
     let until = counted.until.as_ref().map(|until| SimTime::ZERO + until.value.0);
     let (from, until) = (SimTime::ZERO + counted.from.value.0, until.unwrap_or(SimTime::MAX));
     let observation = run.seen()?;
-    Some(observation.metrics.events_between(from, until, |event| event_fits(filter, event)))
+    Some(observation.metrics.events_between(from, until, |event| event_matches(filter, event)))
 }

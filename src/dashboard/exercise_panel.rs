@@ -271,7 +271,7 @@ impl TaskPanel<'_> {
             at: String::new(),
             text,
         };
-        let at = line.at.map(|at| number_format::moment(lang, at));
+        let at = line.at.map(|at| number_format::timestamp(lang, at));
         let expectation = match &at {
             Some(at) if line.held && line.sides.is_none() => {
                 let args = [("demand", line.demand.as_str()), ("at", at.as_str())];
@@ -312,7 +312,7 @@ impl TaskPanel<'_> {
             under(Say::About.fill(lang, &[("object", object.as_str())]));
         }
         if let Some((at, cause)) = &line.cause {
-            let args = [("at", number_format::moment(lang, *at)), ("cause", cause.clone())];
+            let args = [("at", number_format::timestamp(lang, *at)), ("cause", cause.clone())];
             under(Say::Cause.fill(lang, &args));
         }
         links

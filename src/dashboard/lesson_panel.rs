@@ -3,7 +3,7 @@
 use crate::course::Chapter;
 use crate::course::chapter::{ChapterPassage as Told, FrontMatter, ProseBlock, source};
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::lab::Mark;
+use crate::lab::TimeMarker;
 use crate::narration::number_format;
 use crate::scenario::schema::Bookmark;
 use crate::texts::Key as _;
@@ -32,9 +32,9 @@ pub struct LessonPanel<'r> {
     /// The bookmarks in the scenario's plan.
     pub bookmarks: &'r [Bookmark],
     /// The marks of the current run.
-    pub marks: &'r [Mark],
+    pub marks: &'r [TimeMarker],
     /// On a branch, the marks of the run that the chapter was written for.
-    pub original: Option<&'r [Mark]>,
+    pub original: Option<&'r [TimeMarker]>,
     /// The time of the cursor.
     pub now: SimTime,
     /// The latest time that the user has seen.
@@ -232,7 +232,7 @@ impl<'r> LessonPanel<'r> {
     fn passage_on_branch(
         &self,
         name: &str,
-        original: &[Mark],
+        original: &[TimeMarker],
         mut blocks: Vec<ProseBlock>,
     ) -> Vec<Text> {
         let lang = self.words.lang;
@@ -240,8 +240,8 @@ impl<'r> LessonPanel<'r> {
         let mut lines = Vec::new();
         if let Some((then, at)) = then.zip(at) {
             let args = [
-                ("then", number_format::moment(lang, then)),
-                ("at", number_format::moment(lang, at)),
+                ("then", number_format::timestamp(lang, then)),
+                ("at", number_format::timestamp(lang, at)),
             ];
             lines.push(Text::new(Role::Strong, Say::BranchMoment.fill(lang, &args)));
             let before =
@@ -287,7 +287,10 @@ impl<'r> LessonPanel<'r> {
         let elapsed = number_format::span(lang, span);
         Some(match self.bets.get(name) {
             Some(prediction) => {
-                let args = [("bet", number_format::short(lang, *prediction)), ("came", elapsed)];
+                let args = [
+                    ("bet", number_format::compact_duration(lang, *prediction)),
+                    ("came", elapsed),
+                ];
                 Say::BetCame.fill(lang, &args)
             }
             None => {
@@ -307,7 +310,7 @@ impl<'r> LessonPanel<'r> {
     }
 }
 
-fn mark_time(marks: &[Mark], name: &str) -> Option<SimTime> {
+fn mark_time(marks: &[TimeMarker], name: &str) -> Option<SimTime> {
     marks.iter().find(|mark| mark.name == name).map(|mark| mark.at)
 }
 
@@ -369,7 +372,7 @@ fn passage_target_and_label(
     };
     match at {
         Some(at) => {
-            let label = format!("{} · {bookmark}", number_format::moment(lang, at));
+            let label = format!("{} · {bookmark}", number_format::timestamp(lang, at));
             (Some(Target::Moment(at)), label)
         }
         None => (None, Say::NotReached.fill(lang, &[("name", bookmark)])),

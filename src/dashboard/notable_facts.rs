@@ -1,8 +1,8 @@
 //! Selects the facts that are important enough to show.
 
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::narration::Tone;
-use crate::narration::fact_sentence::one_sentence;
+use crate::narration::LineSeverity;
+use crate::narration::fact_sentence::format_fact;
 use crate::observe::{FactFields, FactId, Observation, describe_fact};
 use crate::texts::Lang;
 
@@ -46,11 +46,17 @@ pub fn is_unchanged(fields: &FactFields) -> bool {
 #[must_use]
 pub fn is_notable(entries: &[FactFields]) -> bool {
     entries.iter().any(|entry| {
-        let (tone, _) = one_sentence(entry, Lang::En);
+        let (tone, _) = format_fact(entry, Lang::En);
         match tone {
-            Tone::Warning | Tone::Bad | Tone::Act | Tone::Mark | Tone::Lead => true,
-            Tone::Good => entry.what.starts_with("node.") || entry.what.starts_with("process."),
-            Tone::Neutral | Tone::Faint => false,
+            LineSeverity::Warning
+            | LineSeverity::Bad
+            | LineSeverity::Act
+            | LineSeverity::Mark
+            | LineSeverity::Lead => true,
+            LineSeverity::Good => {
+                entry.what.starts_with("node.") || entry.what.starts_with("process.")
+            }
+            LineSeverity::Neutral | LineSeverity::Faint => false,
         }
     })
 }

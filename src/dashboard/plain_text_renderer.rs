@@ -144,10 +144,11 @@ fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
     }
     if let Some(strip) = &screen.strip {
         let args =
-            [("now", number_format::moment(lang, strip.now)), ("end", strip.end_words(lang))];
+            [("now", number_format::timestamp(lang, strip.now)), ("end", strip.end_words(lang))];
         lines.push(plain(Say::SpokenStrip.fill(lang, &args)));
         for mark in &strip.marks {
-            let args = [("at", number_format::moment(lang, mark.at)), ("name", mark.name.clone())];
+            let args =
+                [("at", number_format::timestamp(lang, mark.at)), ("name", mark.name.clone())];
             let key = if mark.at > strip.known { Say::SpokenAhead } else { Say::SpokenMark };
             lines.push(plain(key.fill(lang, &args)));
         }

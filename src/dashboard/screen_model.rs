@@ -202,7 +202,7 @@ impl TimelineStrip {
             secs if secs >= 120 && secs.is_multiple_of(60) => {
                 Label::Minutes.fill(lang, &[("count", (secs / 60).to_string())])
             }
-            _ => number_format::short(lang, self.end.since(SimTime::ZERO)),
+            _ => number_format::compact_duration(lang, self.end.since(SimTime::ZERO)),
         }
     }
 }

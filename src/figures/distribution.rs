@@ -9,7 +9,7 @@ mod terminal;
 pub use svg::{SVG_SIGNATURE, render_svg};
 pub use terminal::render_terminal;
 
-use crate::lab::{Distribution, quantiles};
+use crate::lab::{DistributionSummary, quantiles};
 use crate::texts::sweep_plots::Plots;
 use crate::texts::verdict::SweepText;
 use crate::texts::{Key as _, Lang, decimal};
@@ -50,7 +50,7 @@ pub struct ReferenceCurve {
 struct SortedCurve<'a> {
     label: &'a str,
     values: Vec<u64>,
-    stats: Option<Distribution>,
+    stats: Option<DistributionSummary>,
 }
 
 impl SortedCurve<'_> {

@@ -120,7 +120,7 @@ pub(super) fn delete_pod_toggle(
 ) -> Option<FaultToggle> {
     let Target::Object(kind @ crate::api::Kind::Pod, key) = target else { return None };
     cx.seen.model.get(*kind, key).filter(|pod| !pod.meta().is_terminating())?;
-    let step = format!("delete({:?})", fact_sentence::object(*kind, key));
+    let step = format!("delete({:?})", fact_sentence::object_name(*kind, key));
     let any = W::DeleteAnyPod.text(canvas.lang).to_owned();
     canvas.add_toggle(FaultToggle::new("pod", any, step.clone(), false));
     let label = W::DeletePod.fill(canvas.lang, &[("name", key.name.as_str())]);

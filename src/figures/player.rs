@@ -6,7 +6,7 @@ use crate::dashboard::hosting::link_version;
 use crate::dashboard::page_model::SizeTier;
 use crate::dashboard::view_context::{TextFilter, ViewContext};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Goal, Options, Timeline, UserAction, UserActions};
+use crate::lab::{RunOptions, SeekTarget, Timeline, UserAction, UserActions};
 use crate::narration::number_format;
 use crate::scenario::check::LiveState;
 use crate::scenario::parse_live_action;
@@ -79,7 +79,7 @@ impl Player {
         }
         // Figures show no verdict, so skip the cost of checking expectations.
         plan.expect.clear();
-        let timeline = Timeline::new(Arc::new(plan), Options::default());
+        let timeline = Timeline::new(Arc::new(plan), RunOptions::default());
         let timeline = timeline.map_err(|error| error.to_string())?;
         Ok(Player { timeline, actions: Vec::new(), version: link_version() })
     }
@@ -121,11 +121,12 @@ impl Player {
     }
 
     fn time_error(&self, lang: Lang) -> String {
-        FigureError::Time.fill(lang, &[("end", number_format::moment(lang, self.timeline.end()))])
+        FigureError::Time
+            .fill(lang, &[("end", number_format::timestamp(lang, self.timeline.end()))])
     }
 
     fn seek(&mut self, at: SimTime, lang: Lang) -> Result<(), String> {
-        let has_arrived = self.timeline.go_on(Goal::Time(at), STEPS_MAX);
+        let has_arrived = self.timeline.go_on(SeekTarget::Time(at), STEPS_MAX);
         has_arrived.then_some(()).ok_or_else(|| FigureError::TooLong.text(lang).to_owned())
     }
 

@@ -3,6 +3,7 @@
 //! Each parent re-exports its list, hidden from the documentation, so that old paths keep compiling.
 
 pub(crate) mod narration {
+    pub use crate::narration::LineSeverity as Tone;
     pub use crate::narration::etcd_key_tree as keys;
     pub use crate::narration::expectations as demands;
     pub use crate::narration::fact_sentence as sentence;
@@ -18,4 +19,60 @@ pub(crate) mod lab {
     pub use crate::lab::HostContainers as Aboard;
     pub use crate::lab::HostFailure as Fallen;
     pub use crate::lab::OperatingCost as Kept;
+    pub use crate::lab::{
+        CommandFailure as Failure, ControlPlaneOutage as Halt, DigestDivergence as Difference,
+        DigestRecording as Recording, DistributionSummary as Distribution,
+        ExpectationEvaluator as Judge, ExpectationFailure as Finding,
+        ExpectationOutcome as Outcome, ForkChange as Change, MissingReference as Missing,
+        PredicateSearch as Search, RunOptions as Options, RunReport as Report,
+        SearchStatus as Found, SeekTarget as Goal, SweepMeasure as Measure, SweepResult as Sweep,
+        TimeMarker as Mark, TimelinePosition as Moment, TimelinePreview as Scout,
+        UnhealthyReason as Why, VerdictCause as Cause, VerdictReason as Reason,
+        VerdictStatus as Status, build_cluster_spec as stage, control_plane_outage as halt,
+        event_matches as event_fits, failed_commands as failed, failing_clients as unanswered,
+        host_containers as aboard, host_failures as fallen, unhealthy_objects as down,
+    };
+}
+
+pub(crate) mod narration_etcd_key_tree {
+    pub use crate::narration::etcd_key_tree::{
+        KeyTreeLine as Line, KeyTreeNode as Leaf, build_tree as tree, filter_by_folder as inside,
+    };
+}
+
+pub(crate) mod narration_expectations {
+    pub use crate::narration::expectations::describe_expectation as sentence;
+}
+
+pub(crate) mod narration_fact_sentence {
+    pub use crate::narration::fact_sentence::{
+        describe_blocking_policy as barred_words, describe_lost_request as why_lost,
+        describe_target as target_words, format_fact as one_sentence,
+        loss_reason_text as lost_words, object_name as object,
+    };
+}
+
+pub(crate) mod narration_failure_cause {
+    pub use crate::narration::failure_cause::describe_cause as sentence;
+}
+
+pub(crate) mod narration_number_format {
+    pub use crate::narration::number_format::{
+        approximate_duration as rough, compact_duration as short, log_prefix as stamp,
+        timestamp as moment,
+    };
+}
+
+pub(crate) mod narration_observed_values {
+    pub use crate::narration::observed_values::describe_observed as sentence;
+}
+
+pub(crate) mod narration_request_network_path {
+    pub use crate::narration::request_network_path::PathSection as Section;
+}
+
+pub(crate) mod narration_unfinished_drains {
+    pub use crate::narration::unfinished_drains::{
+        DrainStatus as Why, UnfinishedDrain as Drain, unfinished_drains as drains,
+    };
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Options, Outcome, Run};
+use crate::lab::{ExpectationOutcome, Run, RunOptions};
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::render_diagnostics::in_one_line;
 use crate::scenario::source::Texts;
@@ -93,9 +93,9 @@ pub(super) fn trial(plan: Plan) -> Result<Trial, String> {
 /// Plays a plan with the patience that it has.
 pub(super) fn once(plan: Plan) -> Result<Trial, String> {
     let loaded = Arc::new(load(&plan)?);
-    let mut run = Run::new(loaded, Options::default()).map_err(|why| why.to_string())?;
+    let mut run = Run::new(loaded, RunOptions::default()).map_err(|why| why.to_string())?;
     run.skip_inspection();
-    while !run.is_over() && !run.has_broken() {
+    while !run.is_over() && !run.has_violation() {
         run.play_until(run.now() + SLICE);
     }
     let report = run.report();
@@ -107,7 +107,7 @@ pub(super) fn once(plan: Plan) -> Result<Trial, String> {
     };
     let checks = plan.ending().checks;
     let expected = checks.iter().zip(&report.outcomes).filter_map(|(check, outcome)| {
-        let Outcome::Broken(found) = outcome else { return None };
+        let ExpectationOutcome::Broken(found) = outcome else { return None };
         // What has not come true yet in a run that was stopped early may still have.
         let is_decided = found.at < report.end || !check.is_liveness || run.is_over();
         is_decided.then(|| violation(check.property.to_owned(), found.at, &found.seen))

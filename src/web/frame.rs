@@ -91,7 +91,7 @@ fn run(app: &App, screen: &Screen) -> Option<Value> {
     Some(json!({
         "playing": app.is_playing(),
         "share": u64::try_from(share).ok(),
-        "time": number_format::moment(screen.lang, now),
+        "time": number_format::timestamp(screen.lang, now),
         "pace": app.speed_label(),
         "digest": app.digest().map(|digest| digest.to_string()),
     }))

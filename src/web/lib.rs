@@ -29,7 +29,7 @@ mod texts;
 
 use prova_course::embedded_assets::EmbeddedSources;
 use prova_figures::Figures;
-use prova_run::lab::{Options, Run};
+use prova_run::lab::{Run, RunOptions};
 use prova_run::scenario::{Overrides, load};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
@@ -90,7 +90,7 @@ impl Engine {
 fn digest(name: &str) -> Result<Value, String> {
     let loaded = load(&[&format!("scenarios/{name}.ron")], &Overrides::default(), &EmbeddedSources);
     let plan = loaded.value.ok_or_else(|| format!("no scenario is called {name}"))?;
-    let mut run = Run::new(plan.into(), Options::default()).map_err(|why| why.to_string())?;
+    let mut run = Run::new(plan.into(), RunOptions::default()).map_err(|why| why.to_string())?;
     Ok(json!({ "digest": run.finish().digest.to_string() }))
 }
 

@@ -9,7 +9,7 @@ use std::path::Path;
 
 use prova::cluster::{Configs, KubernetesVersion};
 use prova::course::learner_progress::{ExerciseState, parse};
-use prova::lab::stage;
+use prova::lab::build_cluster_spec;
 use prova::scenario::diagnostic::Severity;
 use prova::scenario::expect::EXPECTATIONS;
 use prova::scenario::settings::{self, SettingLookupError};
@@ -60,7 +60,7 @@ fn a_scenario_may_ask_for_an_older_kubernetes() {
     assert_eq!(value("kubernetes: \"1.33\"").as_deref(), Some("false"));
     let changed = "kubernetes: \"1.33\", settings: {\"MaxUnavailableStatefulSet\": true}";
     assert_eq!(value(changed).as_deref(), Some("true"));
-    let cluster = stage(&load("kubernetes: \"1.33\"").unwrap());
+    let cluster = build_cluster_spec(&load("kubernetes: \"1.33\"").unwrap());
     let configs = Configs::of(&cluster).unwrap();
     assert!(!configs.controllers.max_unavailable_stateful_set);
     assert_eq!(cluster.kubernetes.to_string(), "1.33");

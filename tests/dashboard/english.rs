@@ -100,8 +100,10 @@ fn clients_have_their_english_names_wherever_they_are_described() {
         assert!(!text.contains("müşteriler") && !text.contains("siparişler"), "{text}");
     }
     let plan = crate::common::plan("node-failure");
-    let demands =
-        plan.expect.iter().map(|it| prova::narration::expectations::sentence(&it.value, Lang::En));
+    let demands = plan
+        .expect
+        .iter()
+        .map(|it| prova::narration::expectations::describe_expectation(&it.value, Lang::En));
     let demands = demands.collect::<Vec<_>>().join("\n");
     assert!(demands.contains("orders") && !demands.contains("siparişler"), "{demands}");
 }

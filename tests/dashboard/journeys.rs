@@ -8,7 +8,7 @@ use prova::course::LearnerProgress;
 use prova::dashboard::app::{App, DisplayOptions, LoadedScenario};
 use prova::dashboard::key_press::{Key, KeyPress, parse_key_sequence};
 use prova::kernel::{Digest, SimTime, Span};
-use prova::lab::{Options, Run, Timeline};
+use prova::lab::{Run, RunOptions, Timeline};
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, Plan, load};
 
@@ -47,7 +47,7 @@ fn notice(app: &mut App) -> String {
 }
 
 fn digest_at(plan: &Arc<Plan>, step: u64) -> Digest {
-    let mut timeline = Timeline::new(plan.clone(), Options::default()).expect("a run");
+    let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).expect("a run");
     timeline.seek_step(step);
     timeline.run().sim().digest()
 }
@@ -66,7 +66,7 @@ fn every_long_way_in_a_large_cluster_can_be_left_and_ends_where_it_should() {
     let half = step(&mut app);
     assert!(half > 0 && app.digest() == Some(digest_at(&plan, half)), "{half}");
     keys(&mut app, "end");
-    let end = Run::new(plan.clone(), Options::default()).expect("a run").finish().digest;
+    let end = Run::new(plan.clone(), RunOptions::default()).expect("a run").finish().digest;
     assert_eq!(app.digest(), Some(end));
     let last = step(&mut app);
     assert!(last > 30_000, "{last} steps are no long way");
@@ -87,7 +87,7 @@ fn every_long_way_in_a_large_cluster_can_be_left_and_ends_where_it_should() {
 #[test]
 fn a_search_in_a_large_cluster_is_gone_in_bites() {
     let (plan, mut app) = large();
-    let mut timeline = Timeline::new(plan, Options::default()).expect("a run");
+    let mut timeline = Timeline::new(plan, RunOptions::default()).expect("a run");
     timeline.seek(SimTime::ZERO + Span::secs(5));
     let words = "condition(of: \"node/n400\", kind: \"Ready\", is: True)";
     let ready = prova::scenario::load::predicate(words, prova::texts::Lang::Tr).expect("a word");
@@ -111,7 +111,7 @@ fn a_branch_of_a_large_cluster_is_played_to_the_present_and_compared_on_its_way(
     only_keys(&mut app, ": tohum space 7 enter");
     assert!(app.is_chasing() && notice(&mut app).contains("2. dal"), "{}", notice(&mut app));
     settle(&mut app);
-    let options = Options { seed: Some(7), ..Options::default() };
+    let options = RunOptions { seed: Some(7), ..RunOptions::default() };
     let other = Run::new(plan, options).expect("a run").finish().digest;
     assert_eq!(app.digest(), Some(other));
     // Both go to the middle; the first branch follows in bites.
@@ -159,7 +159,7 @@ const CROWD: &str = r#"(
 #[test]
 fn what_is_counted_of_a_crowd_is_what_is_there() {
     let plan = Arc::new(planned(CROWD));
-    let mut timeline = Timeline::new(plan, Options::default()).expect("a run");
+    let mut timeline = Timeline::new(plan, RunOptions::default()).expect("a run");
     timeline.seek(SimTime::ZERO + Span::secs(30));
     let run = timeline.run();
     let folders = run.seen().and_then(|seen| seen.folders.as_ref()).expect("keys are counted");

@@ -36,7 +36,7 @@ use prova::dashboard::screen_export::{ansi, cells, svg, text};
 use prova::dashboard::theme::{THEMES, Theme};
 use prova::dashboard::views::VIEWS;
 use prova::kernel::Span;
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::texts::Lang;
 use ratatui::style::Modifier;
 
@@ -209,7 +209,7 @@ fn the_plain_transcript_says_what_the_screen_shows() {
 #[test]
 fn looking_changes_no_run() {
     let plan = common::plan("leader-election");
-    let wanted = Run::new(plan, Options::default()).expect("a run").finish().digest;
+    let wanted = Run::new(plan, RunOptions::default()).expect("a run").finish().digest;
     let mut app = open("leader-election", DisplayOptions::default());
     keys(&mut app, "1 2 enter 3 4 5 6 7 8 9 w esc tab tab shift+right shift+right left b x enter");
     keys(&mut app, "g 70s enter pgup f enter end");

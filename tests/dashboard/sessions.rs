@@ -6,7 +6,7 @@ use std::sync::Arc;
 use prova::course::LearnerProgress;
 use prova::dashboard::app::{App, DisplayOptions, Effect, LoadedScenario};
 use prova::kernel::Digest;
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::scenario::source::{Sources as _, Texts};
 use prova::scenario::source_from_arguments::{ScenarioSource, scenario_source};
 use prova::scenario::{Overrides, Plan, load};
@@ -17,7 +17,7 @@ use crate::stage::{digest_of, keys, open};
 const SHOP: &str = "scenarios/manifests/shop/frontend.yaml";
 
 fn digest(plan: Plan) -> Digest {
-    Run::new(Arc::new(plan), Options::default()).expect("a run").finish().digest
+    Run::new(Arc::new(plan), RunOptions::default()).expect("a run").finish().digest
 }
 
 /// What the command line named, as the program opens it.

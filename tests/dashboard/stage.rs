@@ -11,7 +11,7 @@ use prova::dashboard::page_model::{Block, Page, Target};
 use prova::dashboard::screen_export::{cells, text};
 use prova::dashboard::selectable_lines::LineSelection;
 use prova::kernel::{Digest, Span};
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::scenario::source::{ReadError, Sources};
 use prova::scenario::{Overrides, Plan, load};
 use prova::texts::Lang;
@@ -96,7 +96,7 @@ pub(crate) fn newest_pod(app: &mut App) -> LineSelection {
 /// The digest of a scenario's text, played from its own place.
 pub(crate) fn digest_of(scenario: &str) -> Digest {
     let plan = std::sync::Arc::new(planned(scenario));
-    Run::new(plan, Options::default()).expect("a run").finish().digest
+    Run::new(plan, RunOptions::default()).expect("a run").finish().digest
 }
 
 /// A scenario's text as a plan.

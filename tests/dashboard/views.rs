@@ -7,12 +7,12 @@ use prova::dashboard::page_model::{Block, Cell, MachineBox, Page, Role, SizeTier
 use prova::dashboard::view_context::{TextFilter, ViewContext};
 use prova::dashboard::views::{VIEWS, causes_page, compare_page};
 use prova::kernel::SimTime;
-use prova::lab::{Options, Run, compare};
+use prova::lab::{Run, RunOptions, compare};
 use prova::texts::Lang;
 
 fn run_at(name: &str, secs: u64) -> Run {
     let plan = common::plan(name);
-    let mut run = Run::new(plan, Options::default()).expect("a checked plan is built");
+    let mut run = Run::new(plan, RunOptions::default()).expect("a checked plan is built");
     run.play_until(SimTime::from_secs(secs));
     run
 }
@@ -326,7 +326,7 @@ fn differences_are_told_by_object_and_field() {
 fn every_view_of_every_scenario_has_even_tables_and_no_open_hole() {
     for name in common::scenario_names() {
         let plan = common::plan(&name);
-        let mut run = Run::new(plan, Options::default()).expect("a checked plan is built");
+        let mut run = Run::new(plan, RunOptions::default()).expect("a checked plan is built");
         for at in [0, 20, 100] {
             run.play_until(SimTime::from_secs(at));
             for (view, choice) in

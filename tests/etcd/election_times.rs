@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use prova::lab::{Options, Run, Status, measure, quantiles, sweep};
+use prova::lab::{Run, RunOptions, VerdictStatus, measure, quantiles, sweep};
 use prova::scenario::load::Loaded;
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, Plan, load};
@@ -26,7 +26,7 @@ fn times(text: &str, settings: &[&str], seeds: u64) -> Vec<u64> {
     let leaderless = measure("leaderless-time").expect("a measure");
     let swept = sweep(&plan(text, settings), 1..=seeds, &[leaderless], &|_| {});
     let swept = swept.expect("a checked plan is built");
-    assert_eq!(swept.status(), Status::Passed);
+    assert_eq!(swept.status(), VerdictStatus::Passed);
     assert!(swept.samples.iter().all(|sample| sample.values[0].len() == 1));
     swept.values(0)
 }
@@ -59,7 +59,7 @@ fn with_etcds_timer_a_candidate_with_a_short_log_delays_the_others() {
 #[test]
 fn a_trial_leaves_four_different_logs_and_one_of_the_two_longest_wins() {
     for seed in 1..=10 {
-        let options = Options { seed: Some(seed), observe: true };
+        let options = RunOptions { seed: Some(seed), observe: true };
         let mut run = Run::new(plan(LAN, &[]), options).expect("a checked plan is built");
         let is_leaderless =
             |run: &Run| run.seen().is_some_and(|seen| seen.metrics.leaderless_since.is_some());

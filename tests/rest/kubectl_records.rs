@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use prova::kernel::{SimTime, Span};
-use prova::lab::{KubectlProgress, KubectlSession, Options, Timeline, UserAction};
+use prova::lab::{KubectlProgress, KubectlSession, RunOptions, Timeline, UserAction};
 use prova::scenario::Plan;
 use regex_lite::Regex;
 
@@ -88,8 +88,8 @@ fn the_built_in_kubectl_prints_what_the_real_one_printed() {
     let mut empty = Plan::clone(&plan(&text("session.ron")));
     let mut writes = std::mem::take(&mut empty.steps).into_iter().peekable();
     empty.until += Span::mins(10);
-    let mut timeline =
-        Timeline::new(Arc::new(empty), Options { seed: None, observe: false }).expect("a cluster");
+    let mut timeline = Timeline::new(Arc::new(empty), RunOptions { seed: None, observe: false })
+        .expect("a cluster");
     let (masks, expected, mut compared, mut differences) =
         (Masks::new(), text("expected.txt"), Vec::new(), Vec::new());
     for record in format!("\n{expected}").split("\n=== ").skip(1) {

@@ -5,7 +5,7 @@
 #![expect(clippy::disallowed_methods, reason = "the environment sets the size of the test")]
 
 use prova::kernel::{Purpose, Slot, Stream};
-use prova::lab::Output;
+use prova::lab::ClientOutput;
 use prova_protocol::message::{Credential, JSON, Request};
 use serde_json::{Value, json};
 
@@ -220,7 +220,7 @@ fn request(random: &mut Stream, session: &mut Session, corpus: &[(&str, Value)])
     let named = format!("{collection}/{}", valid["metadata"]["name"].as_str().unwrap_or_default());
     let mut json = valid.clone();
     if method == "PUT"
-        && let Some(Output::Response(stored)) = session.output(Request::new("GET", &named))
+        && let Some(ClientOutput::Response(stored)) = session.output(Request::new("GET", &named))
         && stored.status == 200
     {
         json = body(&stored);
@@ -278,7 +278,7 @@ fn mutated_requests_never_panic() {
         }
         for sent in 0..BATCH {
             let request = request(&mut random, &mut session, &corpus);
-            if let Some(Output::Response(response)) = session.output(request.clone()) {
+            if let Some(ClientOutput::Response(response)) = session.output(request.clone()) {
                 let is_error = response.status >= 400;
                 // A path outside every API group gets a line of text, as from a real server.
                 let is_status = || response.status == 404 || body(&response)["kind"] == "Status";

@@ -1,6 +1,6 @@
 //! The subresources `log` and `exec`.
 
-use prova::lab::Output;
+use prova::lab::ClientOutput;
 use prova_protocol::message::Request;
 use serde_json::{Value, json};
 
@@ -128,15 +128,15 @@ fn a_followed_log_grows_with_the_clock_and_ends_with_its_container() {
     run(&mut session, "p", "echo one; sleep 60; echo two; sleep 60");
     session.play(40);
     let head = session.output(Request::new("GET", format!("{PODS}/p/log?follow=true")));
-    assert!(matches!(head, Some(Output::Head(_))), "{head:?}");
+    assert!(matches!(head, Some(ClientOutput::Head(_))), "{head:?}");
     let mut after = |seconds: u64| {
         session.play(seconds);
         let mut outputs = std::mem::take(&mut session.others);
         outputs.extend(session.clients.poll(&mut session.timeline, true));
-        let text = |(_, output): (u64, Output)| match output {
-            Output::Data(bytes) => String::from_utf8(bytes).expect("text"),
-            Output::End => "END".to_owned(),
-            other @ (Output::Response(_) | Output::Head(_) | Output::Refused) => {
+        let text = |(_, output): (u64, ClientOutput)| match output {
+            ClientOutput::Data(bytes) => String::from_utf8(bytes).expect("text"),
+            ClientOutput::End => "END".to_owned(),
+            other @ (ClientOutput::Response(_) | ClientOutput::Head(_) | ClientOutput::Refused) => {
                 panic!("{other:?}")
             }
         };
@@ -221,7 +221,9 @@ fn a_run_whose_end_the_kubelet_did_not_see_has_no_log() {
         let own = json!({"name": "main", "image": "busybox", "state": state, "lastState": last});
         let patch = json!({"status": {"containerStatuses": [own]}});
         let request = Request::new("PATCH", format!("{PODS}/p/status")).with_body(MERGE, &patch);
-        assert!(matches!(session.output(request), Some(Output::Response(it)) if it.status == 200));
+        assert!(
+            matches!(session.output(request), Some(ClientOutput::Response(it)) if it.status == 200)
+        );
         for (query, message) in [
             ("", r#"container "main" in pod "p" is terminated"#),
             ("previous=true", r#"previous terminated container "main" in pod "p" not found"#),

@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use prova::kernel::{SimTime, Span};
-use prova::lab::{Clients, KubectlProgress, KubectlSession, Options, Output, Run, Timeline};
+use prova::lab::{
+    ClientOutput, Clients, KubectlProgress, KubectlSession, Run, RunOptions, Timeline,
+};
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, Plan, load};
 use prova_protocol::message::{JSON, Request, Response};
@@ -21,7 +23,7 @@ pub(crate) struct Session {
     pub(crate) clients: Clients,
     scenario: String,
     /// What has arrived for other requests than the last.
-    pub(crate) others: Vec<(u64, Output)>,
+    pub(crate) others: Vec<(u64, ClientOutput)>,
     last: u64,
 }
 
@@ -48,14 +50,14 @@ pub(crate) fn body(response: &Response) -> Value {
 impl Session {
     /// The scenario, paused at 30 s.
     pub(crate) fn of(scenario: &str) -> Session {
-        let mut timeline = Timeline::new(plan(scenario), Options::default()).expect("a cluster");
+        let mut timeline = Timeline::new(plan(scenario), RunOptions::default()).expect("a cluster");
         timeline.seek(SimTime::from_secs(30));
         let (clients, scenario) = (Clients::default(), scenario.to_owned());
         Session { timeline, clients, scenario, others: Vec::new(), last: 0 }
     }
 
     /// The first output for a request; none when it hangs.
-    pub(crate) fn output(&mut self, request: Request) -> Option<Output> {
+    pub(crate) fn output(&mut self, request: Request) -> Option<ClientOutput> {
         self.last += 1;
         self.clients.accept(self.last, request);
         self.others.extend(self.clients.poll(&mut self.timeline, true));
@@ -71,7 +73,7 @@ impl Session {
 
     pub(crate) fn response(&mut self, request: Request) -> Response {
         match self.output(request) {
-            Some(Output::Response(response)) => response,
+            Some(ClientOutput::Response(response)) => response,
             other => panic!("no response: {other:?}"),
         }
     }
@@ -123,7 +125,7 @@ impl Session {
     pub(crate) fn assert_replays(&self) {
         let saved = self.timeline.actions().written_into(&self.scenario).expect("a scenario");
         let mut replay =
-            Run::new(plan(&saved), Options { seed: None, observe: false }).expect("a run");
+            Run::new(plan(&saved), RunOptions { seed: None, observe: false }).expect("a run");
         let until = self.timeline.run().now() + Span::secs(1);
         let mut live = self.timeline.run().clone();
         live.play_until(until);

@@ -1,7 +1,7 @@
 //! The `kubectl` step beside the other steps: the same effects, and the same verdicts.
 
 use prova::api::{Kind, ObjectKey};
-use prova::lab::{Cause, Options, Run, Status, Verdict};
+use prova::lab::{Run, RunOptions, Verdict, VerdictCause, VerdictStatus};
 use serde_json::Value;
 
 use crate::session::plan;
@@ -31,7 +31,7 @@ fn play(steps: &[String], expect: &str) -> (Run, Verdict) {
         "(title: \"t\", until: \"60s\", cluster: (nodes: [(name: \"n\", count: 2)]),
           apply: [inline(r#\"{MANIFESTS}\"#)], steps: [{steps}], expect: [{expect}])"
     );
-    let mut run = Run::new(plan(&text), Options::default()).expect("a cluster");
+    let mut run = Run::new(plan(&text), RunOptions::default()).expect("a cluster");
     let verdict = run.finish().verdict;
     (run, Verdict::clone(&verdict))
 }
@@ -75,8 +75,9 @@ fn a_drain_that_a_budget_blocks_fails_the_run_however_it_is_written() {
     let cordon = r#"cordon("n2")"#.to_owned();
     for drain in [r#"drain("n1")"#.to_owned(), kubectl("drain --ignore-daemonsets node/n1")] {
         let (_, verdict) = play(&[cordon.clone(), drain.clone()], "");
-        let is_drain = |cause: &Cause| matches!(cause, Cause::Drain(it) if it.node == "n1");
-        assert_eq!(verdict.status, Status::Failed, "{drain}");
+        let is_drain =
+            |cause: &VerdictCause| matches!(cause, VerdictCause::Drain(it) if it.node == "n1");
+        assert_eq!(verdict.status, VerdictStatus::Failed, "{drain}");
         assert!(verdict.reasons.iter().any(|it| is_drain(&it.cause)), "{drain}: {verdict:?}");
     }
 }
@@ -85,16 +86,16 @@ fn a_drain_that_a_budget_blocks_fails_the_run_however_it_is_written() {
 fn an_expectation_about_an_object_that_a_step_only_mentions_is_inconclusive() {
     let steps = [kubectl("create deployment api --image=nginx"), kubectl("delete deployment api")];
     let (_, verdict) = play(&steps, r#"never(that: ready("deployment/nginx", 1))"#);
-    let missing = Cause::NeverExisted(Kind::Deployment, ObjectKey::new("default", "nginx"));
-    assert_eq!(verdict.status, Status::Inconclusive);
+    let missing = VerdictCause::NeverExisted(Kind::Deployment, ObjectKey::new("default", "nginx"));
+    assert_eq!(verdict.status, VerdictStatus::Inconclusive);
     assert!(verdict.reasons.iter().any(|it| it.cause == missing), "{verdict:?}");
     let (_, verdict) = play(&steps, r#"never(that: ready("deployment/api", 2))"#);
-    assert_eq!(verdict.status, Status::Passed, "it existed for a while: {verdict:?}");
+    assert_eq!(verdict.status, VerdictStatus::Passed, "it existed for a while: {verdict:?}");
 }
 
 #[test]
 fn an_object_whose_creation_was_refused_may_be_expected_not_to_exist() {
     let steps = [kubectl("create configmap settings --as=nobody")];
     let (_, verdict) = play(&steps, r#"never(that: exists("configmap/settings"))"#);
-    assert_eq!(verdict.status, Status::Passed, "{verdict:?}");
+    assert_eq!(verdict.status, VerdictStatus::Passed, "{verdict:?}");
 }

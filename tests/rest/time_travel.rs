@@ -1,7 +1,7 @@
 //! Clients and the clock: pauses, rewinds, branches, a dead control plane, and the `kubectl` step.
 
 use prova::kernel::{SimTime, Span};
-use prova::lab::{Options, Output, Run, Status};
+use prova::lab::{ClientOutput, Run, RunOptions, VerdictStatus};
 use prova_protocol::message::{JSON, Request};
 use serde_json::json;
 
@@ -48,11 +48,13 @@ fn a_write_in_the_past_starts_a_branch_and_loses_nothing() {
 fn after_a_rewind_a_watch_ends_with_410() {
     let mut session = Session::of(EMPTY);
     let head = session.output(Request::new("GET", format!("{CONFIG_MAPS}?watch=true")));
-    assert!(matches!(head, Some(Output::Head(_))), "{head:?}");
+    assert!(matches!(head, Some(ClientOutput::Head(_))), "{head:?}");
     session.others.clear();
     session.timeline.seek(SimTime::from_secs(20));
     let outputs = session.clients.poll(&mut session.timeline, true);
-    let [(_, Output::Data(event)), (_, Output::End)] = &outputs[..] else { panic!("{outputs:?}") };
+    let [(_, ClientOutput::Data(event)), (_, ClientOutput::End)] = &outputs[..] else {
+        panic!("{outputs:?}")
+    };
     let event: serde_json::Value = serde_json::from_slice(event).expect("an event");
     assert_eq!((&event["type"], &event["object"]["code"]), (&json!("ERROR"), &json!(410)));
 }
@@ -62,17 +64,17 @@ fn a_refused_request_does_not_fail_a_saved_session_but_a_refused_command_does() 
     let status = |step: &str| {
         let scenario =
             with_steps(&format!(r#"steps: [(at: "20s", do: {step})]"#)).replace("30m", "1m");
-        Run::new(plan(&scenario), Options::default()).expect("a run").finish().verdict.status
+        Run::new(plan(&scenario), RunOptions::default()).expect("a run").finish().verdict.status
     };
-    assert_eq!(status(r#"request("DELETE", "/api/v1/nodes/none")"#), Status::Passed);
-    assert_eq!(status(r#"kubectl("delete node none")"#), Status::Failed);
+    assert_eq!(status(r#"request("DELETE", "/api/v1/nodes/none")"#), VerdictStatus::Passed);
+    assert_eq!(status(r#"kubectl("delete node none")"#), VerdictStatus::Failed);
 }
 
 #[test]
 fn a_dead_api_server_refuses_a_write() {
     let mut session = Session::of(&with_steps(r#"steps: [(at: "20s", do: crash(apiserver(1)))]"#));
     let create = Request::new("POST", CONFIG_MAPS).with_body(JSON, &config_map("a", &json!({})));
-    assert_eq!(session.output(create), Some(Output::Refused));
+    assert_eq!(session.output(create), Some(ClientOutput::Refused));
 }
 
 #[test]
@@ -124,12 +126,12 @@ fn kubectl_steps_act_on_the_cluster_and_their_output_can_be_expected() {
         .replace("30m", "2m")
     };
     let finish = |replicas, observe| {
-        Run::new(plan(&scenario(replicas)), Options { seed: None, observe })
+        Run::new(plan(&scenario(replicas)), RunOptions { seed: None, observe })
             .expect("a run")
             .finish()
     };
     let report = finish(3, true);
-    assert_eq!(report.verdict.status, Status::Passed, "{:?}", report.verdict);
+    assert_eq!(report.verdict.status, VerdictStatus::Passed, "{:?}", report.verdict);
     assert_eq!(report.digest, finish(3, false).digest);
-    assert_eq!(finish(4, true).verdict.status, Status::Failed);
+    assert_eq!(finish(4, true).verdict.status, VerdictStatus::Failed);
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use prova::api::{Kind, ObjectKey, Pod, Resource as _};
 use prova::kernel::SimTime;
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::observe::{Fact, FactId, Observation, chain, describe_fact, explain_with_blocker};
 use prova::scenario::source::{ReadError, Sources};
 use prova::scenario::{Overrides, load};
@@ -79,7 +79,7 @@ fn played(mut run: Run, secs: u64) -> Run {
 }
 
 fn run_at(name: &str, secs: u64) -> Run {
-    let run = Run::new(common::plan(name), Options::default()).expect("a checked plan is built");
+    let run = Run::new(common::plan(name), RunOptions::default()).expect("a checked plan is built");
     played(run, secs)
 }
 
@@ -156,7 +156,7 @@ fn explained(run: &Run, kind: Kind, object: &str) -> Vec<String> {
 fn a_machine_comes_for_a_pod_without_a_place() {
     let loaded = load(&["scenarios/no-place.ron"], &Overrides::default(), &OneMore);
     let plan = loaded.value.unwrap_or_else(|| panic!("{:#?}", loaded.diagnostics));
-    let run = Run::new(Arc::new(plan), Options::default()).expect("a checked plan is built");
+    let run = Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan is built");
     let run = played(run, 80);
     let node = explained(&run, Kind::Node, "ek1");
     for part in ["machine.booted", "machine.ordered", "pod.unschedulable", "kubectl apply"] {
@@ -276,7 +276,7 @@ fn what_a_kubelet_tells_of_a_pod_goes_on_from_that_pod() {
 fn a_lost_request_names_the_fault_of_whom_it_went_to() {
     let loaded = load(&["scenarios/two.ron"], &Overrides::default(), &OneMore);
     let plan = loaded.value.unwrap_or_else(|| panic!("{:#?}", loaded.diagnostics));
-    let run = Run::new(Arc::new(plan), Options::default()).expect("a checked plan is built");
+    let run = Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan is built");
     let run = played(run, 100);
     let seen = run.seen().expect("the run is observed");
     // No rule was reached: the node that was asked is named, and its own fault.
@@ -311,7 +311,7 @@ fn a_request_to_a_program_that_hangs_is_lost_to_the_hang() {
 fn two_programs_that_end_at_once_have_each_its_own_cause() {
     let loaded = load(&["scenarios/crashes.ron"], &Overrides::default(), &OneMore);
     let plan = loaded.value.unwrap_or_else(|| panic!("{:#?}", loaded.diagnostics));
-    let run = Run::new(Arc::new(plan), Options::default()).expect("a checked plan is built");
+    let run = Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan is built");
     let run = played(run, 40);
     let seen = run.seen().expect("the run is observed");
     for pod in ["ayva", "nar"] {

@@ -15,14 +15,14 @@ use std::path::Path;
 use std::sync::Arc;
 
 use prova::kernel::SimTime;
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::scenario::Plan;
 
-fn begin(plan: &Arc<Plan>, options: Options) -> Run {
+fn begin(plan: &Arc<Plan>, options: RunOptions) -> Run {
     Run::new(plan.clone(), options).expect("a checked plan is built")
 }
 
-fn digest(plan: &Arc<Plan>, options: Options) -> String {
+fn digest(plan: &Arc<Plan>, options: RunOptions) -> String {
     begin(plan, options).finish().digest.to_string()
 }
 
@@ -31,14 +31,14 @@ const EARLY: SimTime = SimTime::from_secs(10);
 
 /// The digests of a run and of a clone that was taken half-way, and finished after it.
 fn with_a_clone(plan: &Arc<Plan>) -> [String; 2] {
-    let mut run = begin(plan, Options::default());
+    let mut run = begin(plan, RunOptions::default());
     run.play_until(SimTime::from_nanos(plan.until.as_nanos() / 2));
     let clone = run.clone();
     [run, clone].map(|mut run| run.finish().digest.to_string())
 }
 
 fn early_digest(plan: &Arc<Plan>, seed: u64) -> String {
-    let mut run = begin(plan, Options { seed: Some(seed), observe: false });
+    let mut run = begin(plan, RunOptions { seed: Some(seed), observe: false });
     run.play_until(EARLY);
     run.sim().digest().to_string()
 }
@@ -59,9 +59,9 @@ const RAFT: [&str; 4] = [
 fn digest_of_all(name: &str) -> String {
     let plan = common::plan(name);
     if LATER.iter().any(|ending| name.ends_with(ending)) {
-        return digest(&plan, Options::default());
+        return digest(&plan, RunOptions::default());
     }
-    let (shared, unseen) = (plan.clone(), Options { observe: false, ..Options::default() });
+    let (shared, unseen) = (plan.clone(), RunOptions { observe: false, ..RunOptions::default() });
     let thread = std::thread::spawn(move || digest(&shared, unseen));
     let [first, cloned] = with_a_clone(&plan);
     assert_eq!(cloned, first, "{name}: from a clone half-way");
@@ -103,7 +103,7 @@ fn compare_with_file(path: &str, text: &str) {
 #[test]
 fn an_intervention_is_part_of_the_digest() {
     let plan = common::plan("first-pod");
-    let mut run = begin(&plan, Options::default());
+    let mut run = begin(&plan, RunOptions::default());
     let mut other = run.clone();
     other.disturb();
     assert_ne!(run.finish().digest, other.finish().digest);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use prova::api::{Kind, Pod, Resource as _};
-use prova::lab::{Cause, Options, Run, Status, Verdict};
+use prova::lab::{Run, RunOptions, Verdict, VerdictCause, VerdictStatus};
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, Plan, load};
 use serde_json::{Value, json};
@@ -107,7 +107,7 @@ fn plan(dump: &str, scenario: Option<&str>) -> Plan {
 /// Plays a plan in which every expectation must hold.
 fn played(what: &str, plan: Plan) -> Run {
     assert!(!plan.expect.is_empty() && plan.doubts.is_empty(), "{what}: {:?}", plan.doubts);
-    let mut run = Run::new(Arc::new(plan), Options::default()).expect("a checked plan is built");
+    let mut run = Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan is built");
     let report = run.finish();
     assert!(report.outcomes.iter().all(|own| !own.is_broken()), "{what}: {:?}", report.outcomes);
     assert!(report.violations.is_empty(), "{what}: {:?}", report.violations);
@@ -131,7 +131,7 @@ fn assert_stays(what: &str, dump: &str) {
     let names = ["relay-one", "web-7c9-p0", "web-7c9-p1", "web-7c9-p2", "web-7c9-p3"];
     assert_eq!(found, BTreeMap::from(names.map(|name| (name.to_owned(), (true, 0)))), "{what}");
     assert_eq!(run.seen().expect("it is observed").metrics.created.get(&Kind::Pod), None, "{what}");
-    assert_eq!(prova::lab::down(&run).len(), 0, "{what}");
+    assert_eq!(prova::lab::unhealthy_objects(&run).len(), 0, "{what}");
 }
 
 fn strip(value: &mut Value, field: &str) {
@@ -283,7 +283,7 @@ fn verdict_after(dump: &[Value], steps: &str) -> Arc<Verdict> {
     let scenario =
         format!(r#"(title: "t", until: "3m", cluster: (from: "dump.json"), steps: [{steps}])"#);
     let plan = Arc::new(plan(&text(dump), Some(&scenario)));
-    Run::new(plan, Options::default()).expect("a checked plan is built").finish().verdict
+    Run::new(plan, RunOptions::default()).expect("a checked plan is built").finish().verdict
 }
 
 #[test]
@@ -295,20 +295,20 @@ fn what_was_unhealthy_in_a_dump_must_not_get_worse() {
         workload["spec"]["template"]["spec"]["nodeSelector"] = json!({"disk": "none"});
     }
     let alone = verdict_after(&degraded, "");
-    assert_eq!(alone.status, Status::Passed, "{alone:?}");
-    assert!(matches!(alone.remarks[..], [Cause::DownInDump(_)]), "{alone:?}");
+    assert_eq!(alone.status, VerdictStatus::Passed, "{alone:?}");
+    assert!(matches!(alone.remarks[..], [VerdictCause::DownInDump(_)]), "{alone:?}");
     let delete = r#"(at: "30s", do: delete("pod/web-7c9-p0"))"#;
-    assert_eq!(verdict_after(&degraded, delete).status, Status::Failed);
+    assert_eq!(verdict_after(&degraded, delete).status, VerdictStatus::Failed);
 
     let mut without_owners = cluster();
     without_owners.drain(1..4);
-    assert_eq!(verdict_after(&without_owners, "").status, Status::Passed);
+    assert_eq!(verdict_after(&without_owners, "").status, VerdictStatus::Passed);
     let cordoned = format!(r#"(at: "20s", do: cordon("one")), {delete}"#);
     let tolerating = |object: &mut Value| {
         drop(object["spec"].as_object_mut().map(|spec| spec.remove("tolerations")))
     };
     without_owners.iter_mut().for_each(tolerating);
-    assert_eq!(verdict_after(&without_owners, &cordoned).status, Status::Failed);
+    assert_eq!(verdict_after(&without_owners, &cordoned).status, VerdictStatus::Failed);
 }
 
 #[test]
@@ -321,5 +321,5 @@ fn a_pod_that_ran_in_the_dump_runs_again_when_it_is_replaced() {
         .replace(r#""initContainers":"#, r#""runtimeClassName":"fast","initContainers":"#);
     let dump: Vec<Value> = serde_json::from_str(&dump).expect("JSON");
     let verdict = verdict_after(&dump, r#"(at: "30s", do: delete("pod/web-7c9-p0"))"#);
-    assert_eq!(verdict.status, Status::Passed, "{verdict:?}");
+    assert_eq!(verdict.status, VerdictStatus::Passed, "{verdict:?}");
 }

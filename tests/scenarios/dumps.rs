@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use prova::api::{Kind, Node, Pod, Resource as _};
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::scenario::{Loaded, Overrides, Plan, load};
 
 const SHOP: &str = "scenarios/dumps/shop.yaml";
@@ -17,7 +17,7 @@ fn loaded(name: &str, until: &str) -> Loaded<Plan> {
 }
 
 fn begun(plan: Plan) -> Run {
-    Run::new(Arc::new(plan), Options::default()).expect("a checked plan is built")
+    Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan is built")
 }
 
 /// Identity, place, phase and restarts of every pod.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use prova::api::Kind;
 use prova::kernel::{SimTime, Span};
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::observe::trace_lines;
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, load};
@@ -34,7 +34,7 @@ fn churn(volumes: &str, expect: &str) -> Run {
     let text = CHURN.replace("@volumes", volumes).replace("@expect", expect);
     let loaded = load(&["s.ron"], &Overrides::default(), &Texts::new().with("s.ron", &*text));
     let plan = Arc::new(loaded.value.expect("a valid scenario"));
-    Run::new(plan, Options::default()).expect("a checked plan is built")
+    Run::new(plan, RunOptions::default()).expect("a checked plan is built")
 }
 
 /// Plays as `prova run` does. Returns how many pods were deleted, and how many facts are kept.

@@ -6,7 +6,7 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
 use prova::kernel::{SimTime, Span};
-use prova::lab::{Options, Outcome, Run, holds};
+use prova::lab::{ExpectationOutcome, Run, RunOptions, holds};
 use prova::scenario::expect::Expectation;
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, Plan, load};
@@ -94,7 +94,7 @@ fn plan(steps: &str, traffic: &str, expectations: &[String]) -> Arc<Plan> {
 }
 
 fn begin(plan: Arc<Plan>, seed: u64) -> Run {
-    Run::new(plan, Options { seed: Some(seed), observe: true }).expect("a checked plan is built")
+    Run::new(plan, RunOptions { seed: Some(seed), observe: true }).expect("a checked plan is built")
 }
 
 #[derive(Clone, Debug)]
@@ -232,8 +232,8 @@ fn the_judge_agrees_with_one_that_evaluates_after_every_event() {
         assert_eq!(outcomes.len(), cases.len());
         for (case, outcome) in cases.iter().zip(outcomes) {
             let found = match outcome {
-                Outcome::Held(at) => Ok(at),
-                Outcome::Broken(finding) => {
+                ExpectationOutcome::Held(at) => Ok(at),
+                ExpectationOutcome::Broken(finding) => {
                     Err(["always", "never"].contains(&case.word).then_some(finding.at))
                 }
             };
@@ -268,6 +268,6 @@ fn a_latency_bound_is_about_the_requests_of_its_window() {
     let traffic = r#"(name: "c", service: "web", rate: constant(20), start: "15s")"#;
     let steps = r#"(at: "28s", do: slow_app(of: "deployment/web", by: "500ms", for: "10s"))"#;
     let report = begin(plan(steps, traffic, &expectations), 1).finish();
-    let broken: Vec<bool> = report.outcomes.iter().map(Outcome::is_broken).collect();
+    let broken: Vec<bool> = report.outcomes.iter().map(ExpectationOutcome::is_broken).collect();
     assert_eq!(broken, [false, true, false]);
 }

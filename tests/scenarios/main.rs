@@ -14,7 +14,7 @@ mod side_by_side;
 mod skip_inspection;
 mod timeline;
 
-use prova::lab::{Options, Outcome, Run};
+use prova::lab::{ExpectationOutcome, Run, RunOptions};
 use prova::scenario::expect::ExpectationSpec as _;
 use prova::scenario::{Overrides, load};
 
@@ -24,12 +24,13 @@ fn every_scenario_meets_its_expectations() {
     let mut played = rows::Played::new();
     for name in common::scenario_names() {
         let plan = common::plan(&name);
-        let mut run = Run::new(plan.clone(), Options::default()).expect("a checked plan is built");
+        let mut run =
+            Run::new(plan.clone(), RunOptions::default()).expect("a checked plan is built");
         let report = run.finish();
         for (expectation, outcome) in plan.expect.iter().zip(&report.outcomes) {
             let (word, note) = (expectation.value.word(), expectation.value.note());
             played.insert((name.clone(), note.to_owned()), (word, !outcome.is_broken()));
-            if let Outcome::Broken(finding) = outcome {
+            if let ExpectationOutcome::Broken(finding) = outcome {
                 wrong.push(format!("{name}: {word} at {}: {}", finding.at, finding.seen));
             }
         }

@@ -1,6 +1,6 @@
 //! A run that keeps nothing for inspection tells the same story as one that does.
 
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::observe::trace_lines;
 
 use crate::common;
@@ -18,7 +18,7 @@ fn skipping_inspection_changes_no_fact_and_no_verdict() {
     let plain = ["first-pod", "admission-webhook", "refused-pods", "preemption", "who-deleted"];
     let with_traffic = ["graceful-shutdown", "network-policy"];
     for name in plain.into_iter().chain(with_traffic) {
-        let mut full = Run::new(common::plan(name), Options::default()).expect("a checked plan");
+        let mut full = Run::new(common::plan(name), RunOptions::default()).expect("a checked plan");
         let mut short = full.clone();
         short.skip_inspection();
         assert_eq!(story(&mut short), story(&mut full), "{name}");

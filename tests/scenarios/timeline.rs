@@ -5,7 +5,9 @@ use std::sync::Arc;
 use proptest::prelude::*;
 
 use prova::kernel::{SimTime, Span};
-use prova::lab::{Change, Found, Goal, MarkKind, Options, Run, Timeline, UserAction, compare};
+use prova::lab::{
+    ForkChange, MarkKind, Run, RunOptions, SearchStatus, SeekTarget, Timeline, UserAction, compare,
+};
 use prova::observe::FactId;
 use prova::scenario::load::predicate;
 use prova::scenario::source::{ReadError, Sources};
@@ -50,9 +52,9 @@ proptest! {
     ) {
         let plan = plan("leader-election");
         let at = SimTime::ZERO + Span::secs(seconds);
-        let mut played = Run::new(plan.clone(), Options::default()).unwrap();
+        let mut played = Run::new(plan.clone(), RunOptions::default()).unwrap();
         played.play_until(at);
-        let mut timeline = Timeline::new(plan, Options::default()).unwrap();
+        let mut timeline = Timeline::new(plan, RunOptions::default()).unwrap();
         if explored {
             timeline.explore_all();
         }
@@ -74,30 +76,30 @@ proptest! {
         seconds in 1u64..150, detour in 0u64..170_000, explored in any::<bool>(), bite in 1u64..3_000,
     ) {
         let plan = plan("leader-election");
-        let mut direct = Timeline::new(plan.clone(), Options::default()).unwrap();
+        let mut direct = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
         direct.seek(at(seconds));
         let there = direct.cursor();
-        let mut timeline = Timeline::new(plan, Options::default()).unwrap();
+        let mut timeline = Timeline::new(plan, RunOptions::default()).unwrap();
         if explored {
             timeline.explore_all();
         }
         // A moment at which nothing happens: the cursor has waited for it.
         timeline.seek(SimTime::ZERO + Span::nanos(detour * 1_000_003));
         let home = (timeline.cursor(), state(timeline.run()));
-        journey(&mut timeline, Goal::Time(at(seconds)), bite);
+        journey(&mut timeline, SeekTarget::Time(at(seconds)), bite);
         prop_assert_eq!((timeline.cursor(), state(timeline.run())), (there, state(direct.run())));
-        journey(&mut timeline, Goal::Step(there.step / 2), bite);
+        journey(&mut timeline, SeekTarget::Step(there.step / 2), bite);
         direct.seek_step(there.step / 2);
         prop_assert_eq!(timeline.cursor(), direct.cursor());
         prop_assert_eq!(state(timeline.run()), state(direct.run()));
         // Back to the detour, whose time may lie beyond its last step.
-        journey(&mut timeline, Goal::Back(home.0), bite);
+        journey(&mut timeline, SeekTarget::Back(home.0), bite);
         prop_assert_eq!((timeline.cursor(), state(timeline.run())), home);
     }
 }
 
 /// A whole journey in bites of so many steps; every bite but the last may do only so much.
-fn journey(timeline: &mut Timeline, goal: Goal, bite: u64) {
+fn journey(timeline: &mut Timeline, goal: SeekTarget, bite: u64) {
     let mut before = timeline.cursor();
     for round in 0.. {
         let there = timeline.go_on(goal, bite);
@@ -115,20 +117,20 @@ fn journey(timeline: &mut Timeline, goal: Goal, bite: u64) {
 fn a_journey_that_is_left_half_way_stands_in_a_state_of_the_run() {
     let plan = plan("leader-election");
     let end = plan.until;
-    let mut whole = Timeline::new(plan.clone(), Options::default()).unwrap();
+    let mut whole = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     whole.seek(end);
-    let mut timeline = Timeline::new(plan.clone(), Options::default()).unwrap();
+    let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     timeline.seek(at(100));
     timeline.seek(at(10));
-    assert!(!timeline.go_on(Goal::Time(at(90)), 500), "one bite is not enough");
+    assert!(!timeline.go_on(SeekTarget::Time(at(90)), 500), "one bite is not enough");
     let from = timeline.cursor().step;
     for _ in 0..3 {
-        assert!(!timeline.go_on(Goal::Time(at(90)), 500), "three bites are not enough");
+        assert!(!timeline.go_on(SeekTarget::Time(at(90)), 500), "three bites are not enough");
     }
     let half = timeline.cursor();
     assert_eq!(half.step, from + 1_500);
     assert!(timeline.frontier().at >= at(100), "what was known stays known");
-    let mut played = Timeline::new(plan, Options::default()).unwrap();
+    let mut played = Timeline::new(plan, RunOptions::default()).unwrap();
     played.seek_step(half.step);
     assert_eq!(state(timeline.run()), state(played.run()));
     // From there every key works as ever.
@@ -140,20 +142,20 @@ fn a_journey_that_is_left_half_way_stands_in_a_state_of_the_run() {
 
 #[test]
 fn a_fact_is_gone_to_from_before_and_from_behind() {
-    let mut timeline = Timeline::new(plan("node-failure"), Options::default()).unwrap();
+    let mut timeline = Timeline::new(plan("node-failure"), RunOptions::default()).unwrap();
     timeline.seek(at(60));
     let id = timeline.next_fact(|_, _| true).unwrap();
     let wanted = (timeline.cursor(), state(timeline.run()));
     for from in [at(5), at(60), at(120)] {
         timeline.seek(from);
-        journey(&mut timeline, Goal::Fact(FactId(id.0)), 700);
+        journey(&mut timeline, SeekTarget::Fact(FactId(id.0)), 700);
         assert_eq!((timeline.cursor(), state(timeline.run())), wanted);
     }
 }
 
 #[test]
 fn a_search_in_bites_finds_what_the_direct_one_finds_or_goes_home() {
-    let mut timeline = Timeline::new(plan("node-failure"), Options::default()).unwrap();
+    let mut timeline = Timeline::new(plan("node-failure"), RunOptions::default()).unwrap();
     let lost = predicate("event(reason: \"NodeNotReady\")", Lang::Tr).expect("a condition");
     let never = predicate("event(reason: \"Nonsense\")", Lang::Tr).expect("a condition");
     for first in [true, false] {
@@ -166,9 +168,9 @@ fn a_search_in_bites_finds_what_the_direct_one_finds_or_goes_home() {
         let found = loop {
             bites += 1;
             match timeline.search_on(&mut search, 2_000) {
-                Found::NotYet => {}
-                Found::At(moment) => break Some(moment),
-                Found::Nothing => break None,
+                SearchStatus::NotYet => {}
+                SearchStatus::At(moment) => break Some(moment),
+                SearchStatus::Nothing => break None,
             }
         };
         assert!(found.is_some() && found == direct && bites > 3, "{found:?} {direct:?} {bites}");
@@ -182,7 +184,7 @@ fn a_search_in_bites_finds_what_the_direct_one_finds_or_goes_home() {
 
 #[test]
 fn a_scout_sees_another_moment_and_the_cursor_stays() {
-    let mut timeline = Timeline::new(plan("leader-election"), Options::default()).unwrap();
+    let mut timeline = Timeline::new(plan("leader-election"), RunOptions::default()).unwrap();
     timeline.seek(at(80));
     timeline.seek(at(40));
     let home = (timeline.cursor(), state(timeline.run()));
@@ -200,8 +202,8 @@ fn a_scout_sees_another_moment_and_the_cursor_stays() {
 #[test]
 fn the_end_of_a_timeline_is_the_end_of_a_run() {
     let plan = plan("node-failure");
-    let report = Run::new(plan.clone(), Options::default()).unwrap().finish();
-    let mut timeline = Timeline::new(plan.clone(), Options::default()).unwrap();
+    let report = Run::new(plan.clone(), RunOptions::default()).unwrap().finish();
+    let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     timeline.explore_all();
     timeline.seek(SimTime::ZERO + Span::secs(70));
     timeline.seek(plan.until);
@@ -215,12 +217,12 @@ fn the_end_of_a_timeline_is_the_end_of_a_run() {
 #[test]
 fn a_fork_with_no_change_is_the_original_and_another_toleration_is_not() {
     let plan = plan("node-failure");
-    let mut timeline = Timeline::new(plan, Options::default()).unwrap();
+    let mut timeline = Timeline::new(plan, RunOptions::default()).unwrap();
     let late = SimTime::ZERO + Span::secs(200);
     timeline.seek(late);
-    let mut same = timeline.fork(Change::Nothing).unwrap();
+    let mut same = timeline.fork(ForkChange::Nothing).unwrap();
     let mut other = timeline
-        .fork(Change::Setting(
+        .fork(ForkChange::Setting(
             "kube-apiserver.default-unreachable-toleration-seconds".to_owned(),
             "30".to_owned(),
         ))
@@ -237,7 +239,7 @@ fn a_fork_with_no_change_is_the_original_and_another_toleration_is_not() {
 fn a_session_saved_as_a_scenario_is_the_same_run() {
     let file = "scenarios/first-pod.ron";
     let plan = plan_of(file, Vec::new());
-    let mut timeline = Timeline::new(plan.clone(), Options::default()).unwrap();
+    let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     timeline.seek(SimTime::ZERO + Span::secs(15));
     act(&mut timeline, "crash(kubelet(\"n1\"))");
     timeline.seek(plan.until);
@@ -245,10 +247,10 @@ fn a_session_saved_as_a_scenario_is_the_same_run() {
     let text = std::fs::read_to_string(file).unwrap();
     let saved = timeline.actions().written_into(&text).unwrap();
     let again = plan_of(file, vec![(file.to_owned(), saved)]);
-    let mut run = Run::new(again, Options::default()).unwrap();
+    let mut run = Run::new(again, RunOptions::default()).unwrap();
     run.play_until(plan.until);
     assert_eq!(state(&run), done);
-    let mut untouched = Run::new(plan.clone(), Options::default()).unwrap();
+    let mut untouched = Run::new(plan.clone(), RunOptions::default()).unwrap();
     untouched.play_until(plan.until);
     assert_ne!(state(&untouched).1, done.1);
 }
@@ -264,7 +266,7 @@ fn at(seconds: u64) -> SimTime {
 
 #[test]
 fn a_user_action_is_met_again_from_every_earlier_moment() {
-    let mut timeline = Timeline::new(plan("first-pod"), Options::default()).unwrap();
+    let mut timeline = Timeline::new(plan("first-pod"), RunOptions::default()).unwrap();
     timeline.explore_all();
     timeline.seek(at(15));
     act(&mut timeline, "crash(kubelet(\"n1\"))");
@@ -279,9 +281,9 @@ fn a_user_action_is_met_again_from_every_earlier_moment() {
     timeline.seek(at(12));
     act(&mut timeline, "crash(runtime(\"n2\"))");
     assert_eq!(timeline.actions().len(), 2, "a later action stays planned");
-    let fork = timeline.fork(Change::Seed(7)).unwrap();
+    let fork = timeline.fork(ForkChange::Seed(7)).unwrap();
     assert!(fork.actions().iter().eq(timeline.actions().iter()));
-    let mut without = timeline.fork(Change::WithoutAction(1)).unwrap();
+    let mut without = timeline.fork(ForkChange::WithoutAction(1)).unwrap();
     without.seek(at(20));
     assert_eq!(state(without.run()), played, "the first action alone");
 }
@@ -290,7 +292,7 @@ fn a_user_action_is_met_again_from_every_earlier_moment() {
 fn actions_of_one_instant_keep_their_order_in_the_saved_scenario() {
     let file = "scenarios/first-pod.ron";
     let plan = plan_of(file, Vec::new());
-    let mut timeline = Timeline::new(plan.clone(), Options::default()).unwrap();
+    let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     timeline.seek(at(15));
     // Its end falls on the very nanosecond of the next action.
     act(&mut timeline, "crash(target: kubelet(\"n1\"), for: \"5s\")");
@@ -300,7 +302,7 @@ fn actions_of_one_instant_keep_their_order_in_the_saved_scenario() {
     let text = std::fs::read_to_string(file).unwrap();
     let saved = timeline.actions().written_into(&text).unwrap();
     let again = plan_of(file, vec![(file.to_owned(), saved)]);
-    let mut run = Run::new(again, Options::default()).unwrap();
+    let mut run = Run::new(again, RunOptions::default()).unwrap();
     run.play_until(plan.until);
     assert_eq!(state(&run), state(timeline.run()));
 }
@@ -309,7 +311,7 @@ fn actions_of_one_instant_keep_their_order_in_the_saved_scenario() {
 fn what_is_applied_by_hand_is_saved_as_a_step_that_applies_it() {
     let file = "scenarios/first-pod.ron";
     let plan = plan_of(file, Vec::new());
-    let mut timeline = Timeline::new(plan.clone(), Options::default()).unwrap();
+    let mut timeline = Timeline::new(plan.clone(), RunOptions::default()).unwrap();
     timeline.seek(at(15));
     let words = "apply(\"manifests/shop/frontend.yaml\")";
     let (action, objects) =
@@ -320,7 +322,7 @@ fn what_is_applied_by_hand_is_saved_as_a_step_that_applies_it() {
     let text = std::fs::read_to_string(file).unwrap();
     let saved = timeline.actions().written_into(&text).unwrap();
     let mut run =
-        Run::new(plan_of(file, vec![(file.to_owned(), saved)]), Options::default()).unwrap();
+        Run::new(plan_of(file, vec![(file.to_owned(), saved)]), RunOptions::default()).unwrap();
     run.play_until(plan.until);
     assert_eq!(state(&run), state(timeline.run()));
     let missing = action_with_objects("apply(\"none.yaml\")", file, &Disk(Vec::new()), Lang::En);
@@ -330,7 +332,7 @@ fn what_is_applied_by_hand_is_saved_as_a_step_that_applies_it() {
 #[test]
 fn many_user_actions_are_marked_and_saved_in_the_order_of_time() {
     let file = "scenarios/first-pod.ron";
-    let mut timeline = Timeline::new(plan_of(file, Vec::new()), Options::default()).unwrap();
+    let mut timeline = Timeline::new(plan_of(file, Vec::new()), RunOptions::default()).unwrap();
     for number in (0..150).rev() {
         timeline.seek(at(10) + Span::millis(number));
         act(&mut timeline, "cordon(\"n1\")");
@@ -347,7 +349,7 @@ fn many_user_actions_are_marked_and_saved_in_the_order_of_time() {
 
 #[test]
 fn facts_are_stops_forward_and_back() {
-    let mut timeline = Timeline::new(plan("node-failure"), Options::default()).unwrap();
+    let mut timeline = Timeline::new(plan("node-failure"), RunOptions::default()).unwrap();
     timeline.seek(SimTime::ZERO + Span::secs(100));
     let first = timeline.next_fact(|_, _| true).unwrap();
     let here = timeline.cursor();

@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use prova::api::{Event, Kind};
 use prova::kernel::SimTime;
-use prova::lab::{Options, Report, Run};
+use prova::lab::{Run, RunOptions, RunReport};
 use prova::observe::ObjectChange;
 use prova::observe::invalidation_journal::JournalEntry;
 use prova::scenario::source::{ReadError, Texts};
@@ -27,11 +27,11 @@ fn number(name: &str) -> Option<u64> {
 struct Played {
     run: Run,
     writes: Vec<(SimTime, ObjectChange)>,
-    report: Report,
+    report: RunReport,
 }
 
 fn play(plan: &Arc<Plan>, is_awake: bool) -> Played {
-    let mut run = Run::new(plan.clone(), Options::default()).expect("a checked plan is built");
+    let mut run = Run::new(plan.clone(), RunOptions::default()).expect("a checked plan is built");
     if is_awake {
         run.keep_probes_awake();
     }
@@ -148,7 +148,8 @@ fn a_run_from_a_dump_writes_the_same_objects() {
 fn probes_that_succeed_cost_no_events() {
     let plan = plan_of(&random_scenario::steady());
     let [asleep, awake] = [false, true].map(|is_awake| {
-        let mut run = Run::new(plan.clone(), Options::default()).expect("a checked plan is built");
+        let mut run =
+            Run::new(plan.clone(), RunOptions::default()).expect("a checked plan is built");
         if is_awake {
             run.keep_probes_awake();
         }

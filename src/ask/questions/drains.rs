@@ -15,7 +15,7 @@ use crate::ask::survey::{SurveyedWorkload, WorkloadClass, owner_of};
 use crate::ask::trial::{AskTrial, CheckSubject, MAX_WAIT, QUIET_PERIOD, TICK};
 use crate::ask::{format_names, localize, shortage};
 use crate::kernel::SimTime;
-use crate::narration::shorten_messages::bounded;
+use crate::narration::shorten_messages::truncate_lines;
 use crate::observe::CommittedState;
 use crate::texts::Lang;
 use crate::texts::ask::{Assuming, Finding, Noting, Summing};
@@ -187,7 +187,7 @@ fn explain_stuck_drain(
         let reason =
             error.split_once("due to error: ").map_or(error.as_str(), |(_, reason)| reason);
         let reason = reason.replacen("cannot delete cannot delete", "cannot delete", 1);
-        return (localize!(lang, Finding::DrainFails), bounded(&reason));
+        return (localize!(lang, Finding::DrainFails), truncate_lines(&reason));
     }
     let mut explanation = None;
     for (budget, workload) in blocking_budgets(trial, &stuck.node) {

@@ -17,8 +17,8 @@ use crate::ask::survey::{self, SCALABLE, SurveyedWorkload, WorkloadClass};
 use crate::ask::trial::{AskTrial, CheckSubject, MAX_WAIT, QUIET_PERIOD, TICK, TrialExpectation};
 use crate::ask::{capacity, format_names, localize, shortage};
 use crate::kernel::{OrderedSet, Span};
-use crate::lab::{Status, each};
-use crate::narration::shorten_messages::bounded;
+use crate::lab::{VerdictStatus, each};
+use crate::narration::shorten_messages::truncate_lines;
 use crate::scenario::plan::APPLY_AT;
 use crate::texts::Lang;
 use crate::texts::ask::{Asking, Assuming, Finding, Noting, Summing};
@@ -247,7 +247,7 @@ impl FitExperiment {
                 trial,
                 (trial.start, self.name.clone()),
                 localize!(lang, Finding::ApplyRefused),
-                bounded(line),
+                truncate_lines(line),
             );
             let named = self.objects.iter().find(|object| {
                 let suffix = if object.kind() == Kind::CronJob { "-manual" } else { "" };
@@ -462,7 +462,7 @@ impl Experiment for FitExperiment {
             );
         }
         outcome.summary = summary;
-        if outcome.status != Status::Failed && failed.is_empty() && trial.script.seed == 1 {
+        if outcome.status != VerdictStatus::Failed && failed.is_empty() && trial.script.seed == 1 {
             let is_scalable = |workload: &&SurveyedWorkload| SCALABLE.contains(&workload.owner.0);
             let measured: Vec<&SurveyedWorkload> =
                 workloads.iter().filter(is_scalable).take(HEADROOM_LIMITS.0).collect();

@@ -15,7 +15,7 @@ use crate::ask::survey::{
 };
 use crate::ask::{format_names, localize};
 use crate::kernel::OrderedMap;
-use crate::lab::Status;
+use crate::lab::VerdictStatus;
 use crate::texts::ask::{Asking, Assuming, Command, Noting};
 
 use super::QuestionSpec;
@@ -99,7 +99,8 @@ fn ask_for_all_nodes(study: &Study) -> Result<Vec<QuestionAnswer>, AskError> {
         assumption = format!("{assumption} {}", localize!(lang, Assuming::OtherClasses));
     }
     for (index, answer) in answers.iter_mut().enumerate() {
-        answer.is_brief = index >= DETAILED_ANSWERS || answer.outcome.status == Status::Passed;
+        answer.is_brief =
+            index >= DETAILED_ANSWERS || answer.outcome.status == VerdictStatus::Passed;
         answer.assumptions.insert(0, AnswerAssumption::new(assumption.clone(), "--classes"));
     }
     let critical = skipped

@@ -12,7 +12,7 @@ use crate::ask::survey::{SurveyedWorkload, WorkloadId, is_control_plane, is_read
 use crate::ask::trial::{AskTrial, CheckSubject, QUIET_PERIOD, TICK, TrialExpectation};
 use crate::ask::{format_duration, format_names, localize, shortage};
 use crate::kernel::{OrderedSet, Span};
-use crate::lab::{Status, halt};
+use crate::lab::{VerdictStatus, control_plane_outage};
 use crate::texts::Lang;
 use crate::texts::ask::{Asking, Assuming, Finding, Noting, Summing};
 
@@ -140,7 +140,8 @@ impl NodeLoss {
         };
         trial.settle((OBSERVATION_TIMEOUT, OBSERVATION_TIMEOUT), &mut |trial| {
             is_detected(trial)
-                || trial.elapsed_at(trial.now()) > FAILOVER_TIMEOUT && halt(&trial.run).is_some()
+                || trial.elapsed_at(trial.now()) > FAILOVER_TIMEOUT
+                    && control_plane_outage(&trial.run).is_some()
         });
         trial.watch.last_change = trial.now();
         is_detected(trial).then(|| trial.elapsed_at(trial.now()))
@@ -304,7 +305,7 @@ impl Experiment for NodeLoss {
         // A replacement may be ready before the loss is detected, or depend on something that is not
         // simulated. The workload is still down until then.
         let outcome = self.crash_nodes(study, trial.clone(), None)?;
-        if outcome.status == Status::Failed {
+        if outcome.status == VerdictStatus::Failed {
             return Ok(outcome);
         }
         self.crash_nodes(study, trial, Some(&victim.owner))

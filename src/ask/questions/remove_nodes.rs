@@ -228,7 +228,7 @@ impl NodeRemoval {
         trial.run_until_settled();
         let drained: Vec<Str> = stuck.is_none().then(|| node.clone()).into_iter().collect();
         let mut outcome = drains::evaluate_drains(study, &mut trial, &drained, stuck.as_ref())?;
-        if outcome.status == crate::lab::Status::Passed {
+        if outcome.status == crate::lab::VerdictStatus::Passed {
             // The blocker is not an evaluated workload: it is a Job, or a pod that returns to the node.
             return Err(AskError::NotApplicable(localize!(
                 lang,

@@ -11,7 +11,7 @@ use crate::ask::trial::{AskTrial, CheckSubject, MAX_WAIT, QUIET_PERIOD, TICK, Tr
 use crate::ask::{format_duration, localize, shortage};
 use crate::kernel::{SimTime, Span};
 use crate::lab::holds;
-use crate::narration::shorten_messages::bounded;
+use crate::narration::shorten_messages::truncate_lines;
 use crate::scenario::load::predicate;
 use crate::texts::Lang;
 use crate::texts::ask::{Asking, Assuming, Finding, Noting, Summing};
@@ -151,7 +151,7 @@ impl RolloutExperiment {
         observed.error = trial
             .command_results(skip, COMMAND)
             .find_map(|result| result.as_ref().err())
-            .map(|error| bounded(error));
+            .map(|error| truncate_lines(error));
         observed
     }
 

@@ -376,7 +376,9 @@ impl Experiment for Spike {
                 load = load_per_pod(before)
             )
         };
-        if outcome.status != crate::lab::Status::Passed && !outcome.has_failed_workload(workload) {
+        if outcome.status != crate::lab::VerdictStatus::Passed
+            && !outcome.has_failed_workload(workload)
+        {
             outcome.summary =
                 format!("{} {}", outcome.summary, localize!(lang, Summing::OthersSuffer));
         }

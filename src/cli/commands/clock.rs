@@ -139,7 +139,7 @@ fn send(request: &Request, matches: &ArgMatches, lang: Lang) -> Result<Value, (S
 
 fn format_status(reply: &Value, lang: Lang) -> String {
     let [now, furthest] = ["now_ns", "furthest_ns"].map(|name| reply[name].as_u64().unwrap_or(0));
-    let moment = |nanos: u64| number_format::moment(lang, SimTime::from_nanos(nanos));
+    let moment = |nanos: u64| number_format::timestamp(lang, SimTime::from_nanos(nanos));
     let speed = reply["speed"].as_str().unwrap_or_default().to_owned();
     let state = if reply["paused"] == true { Serve::IsPaused } else { Serve::Plays };
     let line = state.fill(lang, &[("now", moment(now)), ("speed", speed)]);

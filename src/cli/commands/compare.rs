@@ -146,7 +146,8 @@ fn print_table((left, right): (&ComparedRun, &ComparedRun), screen: &mut CliScre
         rows.retain(|(key, _)| !matches!(key, ComparisonText::Databases | ComparisonText::Missing));
     }
     let titles = [left, right].map(|side| side.prepared.plan.title.clone());
-    let statuses = [left, right].map(|side| words::status(side.verdict.status, lang).to_owned());
+    let statuses =
+        [left, right].map(|side| words::status_label(side.verdict.status, lang).to_owned());
     let width = |text: &str| text.chars().count();
     let first = rows.iter().map(|(key, _)| width(key.text(lang))).max().unwrap_or_default();
     let widths = [0, 1].map(|side| {

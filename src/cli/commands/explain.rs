@@ -95,8 +95,10 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
     let at = query.at.unwrap_or(prepared.plan.until);
     if at > prepared.plan.until {
         let (lang, end) = (screen.lang, prepared.plan.until);
-        let params =
-            [("end", number_format::moment(lang, end)), ("at", number_format::moment(lang, at))];
+        let params = [
+            ("end", number_format::timestamp(lang, end)),
+            ("at", number_format::timestamp(lang, at)),
+        ];
         return usage_error(&Talk::AfterEnd.fill(lang, &params), screen);
     }
     let mut run = match start_run(&prepared, screen) {
@@ -192,7 +194,7 @@ fn explain_object(
     let Some(observation) = run.seen() else { return CliExit::Success };
     let keys = find_matching_objects(&query.object, observation);
     let Some(key) = keys.first().cloned() else {
-        let args = [("at", number_format::moment(lang, run.now())), ("word", query.arg.clone())];
+        let args = [("at", number_format::timestamp(lang, run.now())), ("word", query.arg.clone())];
         let mut text = Talk::UnknownObject.fill(lang, &args);
         let similar = similar_objects(&query.object, observation);
         if !similar.is_empty() {
@@ -279,7 +281,8 @@ fn print_explanation(
     screen: &mut CliScreen,
 ) {
     let lang = screen.lang;
-    let args = [("object", object_state::name(kind, key)), ("at", number_format::moment(lang, at))];
+    let args =
+        [("object", object_state::name(kind, key)), ("at", number_format::timestamp(lang, at))];
     let title = ExplainText::State.fill(lang, &args);
     screen.line(&screen.styled(&title, Paint::Bold));
     match observation.model.get(kind, key) {
@@ -310,9 +313,9 @@ fn print_explanation(
             Some(_) => ExplainText::Because.text(lang),
         };
         depth = Some(reason.depth);
-        let stamp = screen.styled(&number_format::stamp(lang, time), Paint::Dim);
+        let stamp = screen.styled(&number_format::log_prefix(lang, time), Paint::Dim);
         let head = format!("  {stamp} {connector:<8} ");
-        let indent = 2 + number_format::stamp(lang, time).chars().count() + 10;
+        let indent = 2 + number_format::log_prefix(lang, time).chars().count() + 10;
         screen.write_wrapped(&head, &text, Paint::Plain, indent);
     }
 }
@@ -325,7 +328,7 @@ fn describe_cause(
     cause
         .description
         .clone()
-        .or_else(|| run_summary::sentence(cause.reason.fact, observation, lang))
+        .or_else(|| run_summary::describe_cause(cause.reason.fact, observation, lang))
 }
 
 /// Drops generic changes and leader elections from the causal chain.

@@ -82,7 +82,7 @@ impl AuditLogQuery {
         }
         let lang = screen.lang;
         let args = [
-            ("at", number_format::moment(lang, run.now())),
+            ("at", number_format::timestamp(lang, run.now())),
             ("count", number_format::count(lang, entries.len() as u64)),
         ];
         screen.line(&screen.styled(&Trail::Title.fill(lang, &args), Paint::Bold));
@@ -109,7 +109,7 @@ fn print_entry((at, event): (SimTime, &AuditEvent), width: usize, screen: &mut C
         if event.part.is_empty() { String::new() } else { format!("/{}", event.part) };
     let namespace = &event.key.namespace;
     let prefix = if namespace.is_empty() { String::new() } else { format!("{namespace}/") };
-    let stamp = screen.styled(&number_format::stamp(screen.lang, at), Paint::Dim);
+    let stamp = screen.styled(&number_format::log_prefix(screen.lang, at), Paint::Dim);
     let code = if event.code == 0 { String::new() } else { event.code.to_string() };
     let head = format!(
         "  {stamp} {:width$}  {:6} {}{subresource} {prefix}{}  {code}",

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::json;
 
 use crate::lab::Run;
-use crate::narration::etcd_key_tree::{self, Leaf};
+use crate::narration::etcd_key_tree::{self, KeyTreeNode};
 use crate::texts::Key as _;
 use crate::texts::cli::Keys;
 use crate::wire::etcd::{KeyValue, NO_LEASE, stored_bytes};
@@ -25,13 +25,13 @@ pub(in crate::cli) fn show(
     screen: &mut CliScreen,
 ) -> CliExit {
     let folder = prefix.trim_end_matches('/');
-    let pairs = etcd_key_tree::inside(run.sim().world().stored_pairs(folder), folder);
+    let pairs = etcd_key_tree::filter_by_folder(run.sim().world().stored_pairs(folder), folder);
     if as_json {
         screen.line(&to_json(&pairs, run).to_string());
         return CliExit::Success;
     }
     let lang = screen.lang;
-    let at = ("at", number_format::moment(lang, run.now()));
+    let at = ("at", number_format::timestamp(lang, run.now()));
     if pairs.is_empty() {
         let text = Keys::Nothing.fill(lang, &[at, ("key", prefix.to_owned())]);
         screen.line(&text);
@@ -43,7 +43,7 @@ pub(in crate::cli) fn show(
     if let [pair] = pairs.as_slice() {
         print_value(pair, screen);
     } else {
-        etcd_key_tree::tree(&pairs, folder, MAX_EXPANDED_KEYS)
+        etcd_key_tree::build_tree(&pairs, folder, MAX_EXPANDED_KEYS)
             .iter()
             .for_each(|line| print_tree_line(line, screen));
     }
@@ -51,17 +51,19 @@ pub(in crate::cli) fn show(
 }
 
 /// Prints a directory, or a key with its revision.
-fn print_tree_line(line: &etcd_key_tree::Line<'_>, screen: &mut CliScreen) {
+fn print_tree_line(line: &etcd_key_tree::KeyTreeLine<'_>, screen: &mut CliScreen) {
     let lang = screen.lang;
     let (indent, name) = ("  ".repeat(line.depth + 1), line.name);
     let detail = match line.what {
-        Leaf::Folder { is_open: true, .. } => return screen.line(&format!("{indent}{name}/")),
-        Leaf::Folder { pairs, .. } => {
+        KeyTreeNode::Folder { is_open: true, .. } => {
+            return screen.line(&format!("{indent}{name}/"));
+        }
+        KeyTreeNode::Folder { pairs, .. } => {
             Keys::Count.fill(lang, &[("count", number_format::count(lang, pairs.len() as u64))])
         }
-        Leaf::Key(pair) => Keys::Revision.fill(lang, &revision_args(pair)),
+        KeyTreeNode::Key(pair) => Keys::Revision.fill(lang, &revision_args(pair)),
     };
-    let slash = if matches!(line.what, Leaf::Folder { .. }) { "/" } else { "" };
+    let slash = if matches!(line.what, KeyTreeNode::Folder { .. }) { "/" } else { "" };
     screen.line(&format!("{indent}{name}{slash}  {}", screen.styled(&detail, Paint::Dim)));
 }
 

@@ -5,7 +5,7 @@ use serde_json::json;
 
 use crate::api::ObjectKey;
 use crate::lab::Run;
-use crate::narration::request_network_path::{self, Section};
+use crate::narration::request_network_path::{self, PathSection};
 use crate::observe::Observation;
 use crate::texts::network::RequestPathText as W;
 use crate::texts::{Key as _, Lang};
@@ -83,7 +83,7 @@ fn dns_section(
     run: &Run,
     (observation, service): (&Observation, &ObjectKey),
     lang: Lang,
-) -> Section {
+) -> PathSection {
     let (name, ttl) = (dns::name_of(service), run.sim().world().dns_ttl());
     let records = observation.model.records(service);
     let title = if records.is_empty() { W::NoRecords } else { W::Records };

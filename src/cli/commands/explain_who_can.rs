@@ -90,7 +90,7 @@ impl PermissionQuery {
                 "namespace",
                 if self.namespace.is_empty() { "*".into() } else { self.namespace.clone() },
             ),
-            ("at", number_format::moment(screen.lang, run.now())),
+            ("at", number_format::timestamp(screen.lang, run.now())),
         ];
         let title = ExplainText::WhoCan.fill(screen.lang, &args);
         screen.line(&screen.styled(&title, Paint::Bold));

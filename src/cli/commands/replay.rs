@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::kernel::SimTime;
 use crate::kernel::Span;
-use crate::lab::{Checkpoint, Difference, Run, first_difference};
+use crate::lab::{Checkpoint, DigestDivergence, Run, first_difference};
 use crate::observe::{FactId, Observation, TRACE_SCHEMA, trace_lines};
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -186,21 +186,25 @@ fn print_match(run: &Run, comparer: &ReplayComparer, screen: &mut CliScreen) {
     let lang = screen.lang;
     let args = [
         ("count", comparer.checkpoints.len().to_string()),
-        ("end", number_format::moment(lang, run.now())),
+        ("end", number_format::timestamp(lang, run.now())),
         ("digest", run.sim().digest().to_string()),
     ];
     let sign = screen.status_mark(true);
     screen.write_wrapped(&format!("{sign} "), &ReplayText::Same.fill(lang, &args), Paint::Plain, 2);
 }
 
-fn print_mismatch(diff: Option<&Difference>, comparer: &ReplayComparer, screen: &mut CliScreen) {
+fn print_mismatch(
+    diff: Option<&DigestDivergence>,
+    comparer: &ReplayComparer,
+    screen: &mut CliScreen,
+) {
     let lang = screen.lang;
     let sign = screen.status_mark(false);
     screen.write_wrapped(&format!("{sign} "), ReplayText::Differs.text(lang), Paint::Bad, 2);
     if let Some(diff) = diff {
         let args = [
-            ("after", number_format::moment(lang, time_from_nanos(diff.after_ns))),
-            ("at", number_format::moment(lang, time_from_nanos(diff.at_ns))),
+            ("after", number_format::timestamp(lang, time_from_nanos(diff.after_ns))),
+            ("at", number_format::timestamp(lang, time_from_nanos(diff.at_ns))),
         ];
         screen.write_wrapped("  ", &ReplayText::Between.fill(lang, &args), Paint::Plain, 4);
         for (label, checkpoint) in
@@ -226,7 +230,7 @@ fn print_mismatch(diff: Option<&Difference>, comparer: &ReplayComparer, screen: 
 
 fn to_json(
     recording: &ParsedRecording,
-    difference: Option<&Difference>,
+    difference: Option<&DigestDivergence>,
     comparer: &ReplayComparer,
 ) -> Value {
     let first = difference.map(|diff| {

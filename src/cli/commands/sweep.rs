@@ -14,7 +14,7 @@ use clap::ArgMatches;
 use clap::parser::ValueSource;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use crate::lab::{MEASURES, Measure, Sample, Sweep, measure, shrink};
+use crate::lab::{MEASURES, Sample, SweepMeasure, SweepResult, measure, shrink};
 use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::nearest;
 use crate::texts::Key as _;
@@ -162,7 +162,7 @@ const DEFAULT_MEASURES: &[&str] =
 const JOB_OPTIONS: &[&str] =
     &["seeds", "measure", "vary", "seed", "nodes", "until", "set", "bug", "create-namespace"];
 
-type Measures = Vec<&'static Measure>;
+type Measures = Vec<&'static SweepMeasure>;
 
 /// Runs every seed and prints the distributions.
 fn run_unsharded(args: &SweepArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
@@ -251,7 +251,7 @@ fn build_job(
 fn run_series(
     prepared: &PreparedPlan,
     seeds: RangeInclusive<u64>,
-    measures: &[&'static Measure],
+    measures: &[&'static SweepMeasure],
     args: &SweepArgs,
     screen: &mut CliScreen,
 ) -> Result<Vec<SeedResult>, CliExit> {
@@ -284,7 +284,7 @@ fn open_plot_file(
 
 fn report(
     mut all_series: Vec<SweepSeries>,
-    measures: &[&Measure],
+    measures: &[&SweepMeasure],
     args: &SweepArgs,
     file: Option<Destination>,
     screen: &mut CliScreen,
@@ -353,7 +353,7 @@ fn parse_seeds(text: &str, lang: Lang) -> Result<RangeInclusive<u64>, String> {
     Ok(first..=last)
 }
 
-fn resolve_measures(names: &[String], lang: Lang) -> Result<Vec<&'static Measure>, String> {
+fn resolve_measures(names: &[String], lang: Lang) -> Result<Vec<&'static SweepMeasure>, String> {
     if names.is_empty() {
         return Ok(DEFAULT_MEASURES.iter().filter_map(|name| measure(name)).collect());
     }
@@ -375,10 +375,10 @@ fn resolve_measures(names: &[String], lang: Lang) -> Result<Vec<&'static Measure
 fn run_seeds(
     prepared: &PreparedPlan,
     seeds: RangeInclusive<u64>,
-    measures: &[&'static Measure],
+    measures: &[&'static SweepMeasure],
     threads: Option<usize>,
     screen: &CliScreen,
-) -> Result<Sweep, String> {
+) -> Result<SweepResult, String> {
     let count = seeds.end() - seeds.start() + 1;
     let is_visible = std::io::stderr().is_terminal() && !screen.options.quiet;
     let target =
@@ -413,7 +413,7 @@ fn pool_size(requested: Option<usize>, seeds: u64) -> usize {
     requested.unwrap_or(0).min(seeds).min(cores * MAX_THREADS_PER_CORE)
 }
 
-fn describe_measure(measure: &Measure, lang: Lang) -> String {
+fn describe_measure(measure: &SweepMeasure, lang: Lang) -> String {
     let key = match measure.name {
         "leaderless-time" => SweepText::MeasureLeaderless,
         "write-gap" => SweepText::MeasureWriteGap,

@@ -13,7 +13,7 @@ use crate::course::grading_texts::GradingMessage;
 use crate::course::incident_journal::{self, COMMAND_DURATION, MAX_TIME, without_clock};
 use crate::course::{Exercise, Submission, load_submission, ron_loader};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{KubectlSession, Options, Timeline};
+use crate::lab::{KubectlSession, RunOptions, Timeline};
 use crate::texts::Key as _;
 use crate::texts::dashboard::kubectl::Kubectl;
 use crate::texts::incidents::Incidents;
@@ -70,7 +70,7 @@ impl<'e> ExerciseCluster<'e> {
             }
         };
         let (clock, live) = (plan.until, Arc::new(incident_journal::live_plan(plan, MAX_TIME)));
-        let mut timeline = Timeline::new(live, Options { seed: None, observe: false })
+        let mut timeline = Timeline::new(live, RunOptions { seed: None, observe: false })
             .map_err(|error| report_invalid_exercise(&error.to_string(), screen))?;
         timeline.seek(clock);
         Ok(ExerciseCluster { exercise, timeline, journal, clock, recorded: 0 })

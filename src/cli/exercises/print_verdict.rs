@@ -94,7 +94,7 @@ fn print_check(line: &CheckResult, screen: &mut CliScreen) {
     let sign = screen.status_mark(line.held);
     let paint = if line.held { Paint::Plain } else { Paint::Bad };
     let at = line.at.filter(|_| line.held && line.sides.is_none());
-    let at = at.map(|at| format!(" ({})", number_format::moment(lang, at))).unwrap_or_default();
+    let at = at.map(|at| format!(" ({})", number_format::timestamp(lang, at))).unwrap_or_default();
     screen.write_wrapped(&format!("  {sign} "), &format!("{}{at}", line.demand), paint, 4);
     let mut detail = |text: String| screen.write_wrapped("      ", &text, Paint::Plain, 16);
     if line.sides.is_some() {
@@ -109,7 +109,7 @@ fn print_check(line: &CheckResult, screen: &mut CliScreen) {
     }
     match line.at {
         Some(at) => {
-            let args = [("at", number_format::moment(lang, at)), ("seen", line.seen.clone())];
+            let args = [("at", number_format::timestamp(lang, at)), ("seen", line.seen.clone())];
             detail(CourseMessage::Seen.fill(lang, &args));
         }
         None if line.seen.is_empty() => {}
@@ -119,7 +119,7 @@ fn print_check(line: &CheckResult, screen: &mut CliScreen) {
         detail(CourseMessage::About.fill(lang, &[("object", object.as_str())]));
     }
     if let Some((at, cause)) = &line.cause {
-        let args = [("at", number_format::moment(lang, *at)), ("cause", cause.clone())];
+        let args = [("at", number_format::timestamp(lang, *at)), ("cause", cause.clone())];
         detail(CourseMessage::Cause.fill(lang, &args));
     }
 }

@@ -1,7 +1,7 @@
 //! Formats load diagnostics compactly, collapsing repeats of the same code.
 
 use crate::kernel::OrderedMap;
-use crate::narration::shorten_messages::bounded;
+use crate::narration::shorten_messages::truncate_lines;
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::render_diagnostics;
 use crate::scenario::source::Files;
@@ -49,7 +49,7 @@ pub(in crate::cli) fn format_lines(
     let max = |severity: Severity| if severity == Severity::Note { 1 } else { MAX_LINES_PER_CODE };
     let line = |VisibleDiagnostic { diagnostic, hidden }: VisibleDiagnostic<'_>| {
         let text = render_diagnostics::to_text(diagnostic, files, lang);
-        let mut line = bounded(text.lines().next().unwrap_or_default());
+        let mut line = truncate_lines(text.lines().next().unwrap_or_default());
         let Some(hidden) = hidden else { return line };
         let count = ("count", hidden.to_string());
         if diagnostic.severity == Severity::Note {
@@ -62,7 +62,7 @@ pub(in crate::cli) fn format_lines(
         // The renderer has already escaped the help's arguments.
         let prefix = format!("= {}: ", DiagnosticHeading::Help.text(lang));
         let help = text.lines().last().and_then(|last| last.trim_start().strip_prefix(&prefix));
-        line.extend(help.map(|help| format!("; {}", bounded(help))));
+        line.extend(help.map(|help| format!("; {}", truncate_lines(help))));
         line
     };
     limit_per_code(diagnostics, max).into_iter().map(line).collect()

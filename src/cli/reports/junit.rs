@@ -3,7 +3,7 @@
 //! Invariant: a test case has no child element only if it passed. The report has no wall-clock time, so the
 //! same run produces the same bytes.
 
-use crate::lab::{Cause, Report, Run, Status};
+use crate::lab::{Run, RunReport, VerdictCause, VerdictStatus};
 use crate::narration::{expectations, verdict as words};
 use crate::texts::Lang;
 
@@ -29,16 +29,16 @@ struct TestCase {
 pub(in crate::cli) fn run_report(
     prepared: &PreparedPlan,
     run: &Run,
-    report: &Report,
+    report: &RunReport,
     lang: Lang,
 ) -> String {
     let verdict = &report.verdict;
-    let describe = |cause: &Cause| words::sentence(cause, run, report, lang);
+    let describe = |cause: &VerdictCause| words::describe_cause(cause, run, report, lang);
     let mut cases = Vec::new();
     for (number, expectation) in run.plan().expect.iter().enumerate() {
         let explain = || {
-            let open = words::why_open(number, run, report, lang);
-            open.unwrap_or_else(|| describe(&Cause::Expectation(number)))
+            let open = words::inconclusive_reason(number, run, report, lang);
+            open.unwrap_or_else(|| describe(&VerdictCause::Expectation(number)))
         };
         // CI systems merge test cases of the same name, and titles may repeat.
         let name = format!("{}. {}", number + 1, expectations::title(&expectation.value, lang));
@@ -46,10 +46,12 @@ pub(in crate::cli) fn run_report(
             status_element(verdict.expectation(number)).map(|element| (element, explain()));
         cases.push(TestCase { name, problem });
     }
-    for reason in
-        verdict.reasons.iter().filter(|reason| !matches!(reason.cause, Cause::Expectation(_)))
+    for reason in verdict
+        .reasons
+        .iter()
+        .filter(|reason| !matches!(reason.cause, VerdictCause::Expectation(_)))
     {
-        let is_bug = matches!(reason.cause, Cause::Invariant(_));
+        let is_bug = matches!(reason.cause, VerdictCause::Invariant(_));
         let element = if is_bug { Some(ERROR) } else { status_element(reason.status) };
         let text = describe(&reason.cause);
         let name = format!("{}. {}", cases.len() + 1, first_line(&text));
@@ -66,8 +68,10 @@ pub(in crate::cli) fn run_report(
         ("command".to_owned(), prepared.rerun_command(report.seed)),
     ];
     for (number, assumption) in verdict.assumptions.iter().enumerate() {
-        properties
-            .push((format!("assumption.{}", number + 1), words::assumption(assumption, lang)));
+        properties.push((
+            format!("assumption.{}", number + 1),
+            words::describe_assumption(assumption, lang),
+        ));
     }
     render_document(&run.plan().title, &properties, &cases)
 }
@@ -96,7 +100,7 @@ pub(in crate::cli) fn error_report(
 pub(in crate::cli) fn cases_report(
     suite: &str,
     properties: &[(String, String)],
-    cases: Vec<(String, Status, String)>,
+    cases: Vec<(String, VerdictStatus, String)>,
 ) -> String {
     let case = |(name, status, text)| TestCase {
         name,
@@ -105,8 +109,8 @@ pub(in crate::cli) fn cases_report(
     render_document(suite, properties, &cases.into_iter().map(case).collect::<Vec<_>>())
 }
 
-fn status_element(status: Status) -> Option<&'static str> {
-    (status != Status::Passed).then_some(if status == Status::Inconclusive {
+fn status_element(status: VerdictStatus) -> Option<&'static str> {
+    (status != VerdictStatus::Passed).then_some(if status == VerdictStatus::Inconclusive {
         SKIPPED
     } else {
         FAILURE

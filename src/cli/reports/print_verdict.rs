@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr as _;
 use crate::api::well_known_constants::READY;
 use crate::api::{ConditionStatus, Kind, Node, ObjectKey, OwnerReference, Pod, Resource as _};
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::lab::{Finding, Outcome, Report, Run, Status};
+use crate::lab::{ExpectationFailure, ExpectationOutcome, Run, RunReport, VerdictStatus};
 use crate::narration::client_names::client_name;
 use crate::narration::verdict as words;
 use crate::observe::{Observation, is_system_pod};
@@ -59,7 +59,7 @@ pub(in crate::cli) fn print_header(prepared: &PreparedPlan, seed: u64, screen: &
 pub(in crate::cli) fn print_report(
     prepared: &PreparedPlan,
     run: &Run,
-    report: &Report,
+    report: &RunReport,
     screen: &mut CliScreen,
 ) {
     let plan = run.plan();
@@ -85,10 +85,10 @@ pub(in crate::cli) fn print_report(
     }
 }
 
-fn print_headline(run: &Run, report: &Report, screen: &mut CliScreen) {
-    let paint = if report.verdict.status == Status::Failed {
+fn print_headline(run: &Run, report: &RunReport, screen: &mut CliScreen) {
+    let paint = if report.verdict.status == VerdictStatus::Failed {
         Paint::Bad
-    } else if report.verdict.status == Status::Passed && !report.outcomes.is_empty() {
+    } else if report.verdict.status == VerdictStatus::Passed && !report.outcomes.is_empty() {
         Paint::Good
     } else {
         Paint::Bold
@@ -103,7 +103,7 @@ fn print_headline(run: &Run, report: &Report, screen: &mut CliScreen) {
 /// Limits the number of lines printed for each status.
 struct LineLimiter {
     max: usize,
-    counts: OrderedMap<Status, usize>,
+    counts: OrderedMap<VerdictStatus, usize>,
 }
 
 impl LineLimiter {
@@ -114,7 +114,7 @@ impl LineLimiter {
         }
     }
 
-    fn admit(&mut self, status: Status) -> bool {
+    fn admit(&mut self, status: VerdictStatus) -> bool {
         let count = self.counts.entry(status).or_default();
         *count += 1;
         *count <= self.max
@@ -134,17 +134,17 @@ impl LineLimiter {
 }
 
 /// Prints a line prefixed with its status symbol.
-fn print_status_line(status: Status, text: &str, screen: &mut CliScreen) {
-    if status == Status::Inconclusive {
+fn print_status_line(status: VerdictStatus, text: &str, screen: &mut CliScreen) {
+    if status == VerdictStatus::Inconclusive {
         return screen.write_wrapped("  ? ", text, Paint::Plain, 4);
     }
-    let has_passed = status == Status::Passed;
+    let has_passed = status == VerdictStatus::Passed;
     let paint = if has_passed { Paint::Plain } else { Paint::Bad };
     screen.write_wrapped(&format!("  {} ", screen.status_mark(has_passed)), text, paint, 4);
 }
 
 /// Prints every explicit expectation, or the first few implicit ones.
-fn print_expectations(run: &Run, report: &Report, screen: &mut CliScreen) {
+fn print_expectations(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     let lang = screen.lang;
     let mut limiter = LineLimiter::new(run.plan().is_bare && !screen.options.verbose);
     for (number, (expectation, outcome)) in
@@ -155,11 +155,11 @@ fn print_expectations(run: &Run, report: &Report, screen: &mut CliScreen) {
             continue;
         }
         let mut title = expectations::title(&expectation.value, lang);
-        if let (Status::Passed, Outcome::Held(Some(at))) = (status, outcome) {
-            title = format!("{title} ({})", number_format::moment(lang, *at));
+        if let (VerdictStatus::Passed, ExpectationOutcome::Held(Some(at))) = (status, outcome) {
+            title = format!("{title} ({})", number_format::timestamp(lang, *at));
         }
         print_status_line(status, &title, screen);
-        if let (Status::Failed, Outcome::Broken(violation)) = (status, outcome) {
+        if let (VerdictStatus::Failed, ExpectationOutcome::Broken(violation)) = (status, outcome) {
             print_violation(&expectation.value, violation, run, screen);
         }
     }
@@ -167,10 +167,10 @@ fn print_expectations(run: &Run, report: &Report, screen: &mut CliScreen) {
 }
 
 /// Prints the verdict's other reasons, then its remarks and assumptions.
-fn print_other_reasons(run: &Run, report: &Report, screen: &mut CliScreen) {
+fn print_other_reasons(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     let (lang, verbose) = (screen.lang, screen.options.verbose);
     let mut limiter = LineLimiter::new(!verbose);
-    for (status, text) in words::findings(run, report, lang, verbose) {
+    for (status, text) in words::reason_lines(run, report, lang, verbose) {
         if limiter.admit(status) {
             print_status_line(status, &text, screen);
         }
@@ -181,7 +181,7 @@ fn print_other_reasons(run: &Run, report: &Report, screen: &mut CliScreen) {
     for remark in &remarks[..visible] {
         screen.write_wrapped(
             "  · ",
-            &words::sentence(remark, run, report, lang),
+            &words::describe_cause(remark, run, report, lang),
             Paint::Warning,
             4,
         );
@@ -196,14 +196,14 @@ fn print_other_reasons(run: &Run, report: &Report, screen: &mut CliScreen) {
         );
     }
     for assumption in &report.verdict.assumptions {
-        screen.write_wrapped("  · ", &words::assumption(assumption, lang), Paint::Dim, 4);
+        screen.write_wrapped("  · ", &words::describe_assumption(assumption, lang), Paint::Dim, 4);
     }
 }
 
 /// Prints the expected state, the observed state and the cause.
 fn print_violation(
     expectation: &Expectation,
-    violation: &Finding,
+    violation: &ExpectationFailure,
     run: &Run,
     screen: &mut CliScreen,
 ) {
@@ -212,11 +212,11 @@ fn print_violation(
         print_detail(
             screen,
             VerdictText::Expected.text(lang),
-            &expectations::sentence(expectation, lang),
+            &expectations::describe_expectation(expectation, lang),
         );
     }
-    let observed = observed_values::sentence(&violation.seen, lang);
-    let args = [("seen", observed), ("at", number_format::moment(lang, violation.at))];
+    let observed = observed_values::describe_observed(&violation.seen, lang);
+    let args = [("seen", observed), ("at", number_format::timestamp(lang, violation.at))];
     print_detail(screen, VerdictText::Seen.text(lang), &VerdictText::SeenAt.fill(lang, &args));
     let Some(observation) = run.seen() else { return };
     let cause = run_summary::nearest_cause(
@@ -224,8 +224,10 @@ fn print_violation(
         (violation.at, violation.about.as_ref()),
         observation,
     );
-    if let Some((at, text)) = cause.and_then(|id| run_summary::sentence(id, observation, lang)) {
-        let args = [("at", number_format::moment(lang, at)), ("cause", text)];
+    if let Some((at, text)) =
+        cause.and_then(|id| run_summary::describe_cause(id, observation, lang))
+    {
+        let args = [("at", number_format::timestamp(lang, at)), ("cause", text)];
         print_detail(
             screen,
             VerdictText::Cause.text(lang),
@@ -293,14 +295,19 @@ fn is_system_pod_on_lost_node(pod: &Pod, observation: &Observation) -> bool {
         })
 }
 
-fn print_counts(plan: &Plan, observation: &Observation, report: &Report, screen: &mut CliScreen) {
+fn print_counts(
+    plan: &Plan,
+    observation: &Observation,
+    report: &RunReport,
+    screen: &mut CliScreen,
+) {
     let lang = screen.lang;
     let number = |number: u64| number_format::count(lang, number);
     print_heading(screen, VerdictText::Counts.text(lang));
     print_row(
         screen,
         VerdictText::VirtualTime.text(lang),
-        &number_format::moment(lang, report.end),
+        &number_format::timestamp(lang, report.end),
     );
     print_row(screen, VerdictText::Delivered.text(lang), &number(report.delivered));
     if plan.by_hand.is_some() {
@@ -384,14 +391,14 @@ fn print_etcd_counts(observation: &Observation, now: SimTime, screen: &mut CliSc
     }
 }
 
-fn print_bookmarks(plan: &Plan, report: &Report, screen: &mut CliScreen) {
+fn print_bookmarks(plan: &Plan, report: &RunReport, screen: &mut CliScreen) {
     let lang = screen.lang;
     if plan.bookmarks.is_empty() {
         return;
     }
     print_heading(screen, VerdictText::Bookmarks.text(lang));
     for (number, mark) in plan.bookmarks.iter().enumerate() {
-        let at = report.bookmarks.get(&number).map(|at| number_format::moment(lang, *at));
+        let at = report.bookmarks.get(&number).map(|at| number_format::timestamp(lang, *at));
         let at = at.unwrap_or_else(|| VerdictText::NotReached.text(lang).to_owned());
         print_row(screen, &mark.name.value, &format!("{at:>11}  {}", mark.note));
     }

@@ -4,7 +4,9 @@ use serde_json::{Value, json};
 
 use crate::api::{Kind, Pod};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Assumption, Cause, Outcome, Reason, Report, Run, Status};
+use crate::lab::{
+    Assumption, ExpectationOutcome, Run, RunReport, VerdictCause, VerdictReason, VerdictStatus,
+};
 use crate::observe::Observation;
 use crate::observe::is_system_pod;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
@@ -14,7 +16,7 @@ use crate::texts::verdict::VerdictText;
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::expectations;
-pub(in crate::cli) use crate::narration::failure_cause::{nearest_cause, sentence};
+pub(in crate::cli) use crate::narration::failure_cause::{describe_cause, nearest_cause};
 use crate::narration::{unfinished_drains, verdict as words};
 
 use crate::cli::prepared_run::PreparedPlan;
@@ -25,9 +27,9 @@ const SCHEMA: &str = "prova.report/1";
 pub(in crate::cli) fn exit_code(verdict: &crate::lab::Verdict) -> CliExit {
     if verdict.found_a_bug() {
         CliExit::Bug
-    } else if verdict.status == Status::Passed {
+    } else if verdict.status == VerdictStatus::Passed {
         CliExit::Success
-    } else if verdict.status == Status::Inconclusive {
+    } else if verdict.status == VerdictStatus::Inconclusive {
         CliExit::Inconclusive
     } else {
         CliExit::Failed
@@ -36,7 +38,11 @@ pub(in crate::cli) fn exit_code(verdict: &crate::lab::Verdict) -> CliExit {
 
 /// The assumptions of a verdict as localized strings.
 pub(in crate::cli) fn assumptions(verdict: &crate::lab::Verdict, lang: Lang) -> Vec<String> {
-    verdict.assumptions.iter().map(|assumption| words::assumption(assumption, lang)).collect()
+    verdict
+        .assumptions
+        .iter()
+        .map(|assumption| words::describe_assumption(assumption, lang))
+        .collect()
 }
 
 /// The total and ready counts of either the system pods or all other pods.
@@ -59,7 +65,7 @@ fn broken_properties(run: &Run, lang: Lang) -> Vec<Value> {
                 "property": violation.property.name(),
                 "at_ns": violation.at.as_nanos(),
                 "excuse": violation.excuse,
-                "text": words::broken_property(violation, lang),
+                "text": words::describe_broken_property(violation, lang),
             })
         })
         .collect()
@@ -69,7 +75,7 @@ fn broken_properties(run: &Run, lang: Lang) -> Vec<Value> {
 pub(in crate::cli) fn to_json(
     prepared: &PreparedPlan,
     run: &Run,
-    report: &Report,
+    report: &RunReport,
     lang: Lang,
 ) -> Value {
     let plan = run.plan();
@@ -115,7 +121,7 @@ pub(in crate::cli) fn to_json(
         "violations": violations,
         "properties": broken_properties(run, lang),
         "doubts": report.verdict.caveats().map(|caveat| json!({
-            "object": caveat.object, "field": caveat.field, "could": words::caveat(caveat, lang),
+            "object": caveat.object, "field": caveat.field, "could": words::describe_caveat(caveat, lang),
         })).collect::<Vec<_>>(),
         "bookmarks": bookmarks,
         "drains": drains_json(report),
@@ -124,8 +130,10 @@ pub(in crate::cli) fn to_json(
     });
     if let Some(observation) = run.seen() {
         let remarks = report.verdict.remarks.iter();
-        let idle = remarks.filter(|cause| matches!(cause, Cause::Object(..) | Cause::Host(_)));
-        value["idle"] = idle.map(|cause| words::sentence(cause, run, report, Lang::En)).collect();
+        let idle = remarks
+            .filter(|cause| matches!(cause, VerdictCause::Object(..) | VerdictCause::Host(_)));
+        value["idle"] =
+            idle.map(|cause| words::describe_cause(cause, run, report, Lang::En)).collect();
         value["counts"] = counts_json(observation, run.now());
         value["requests"] = requests_json(observation);
         value["not_ready"] = unready_pods_json(observation);
@@ -133,57 +141,61 @@ pub(in crate::cli) fn to_json(
     value
 }
 
-fn drains_json(report: &Report) -> Value {
+fn drains_json(report: &RunReport) -> Value {
     let causes = report.verdict.reasons.iter().map(|reason| &reason.cause);
-    let drain = |cause: &Cause| {
-        let Cause::Drain(drain) = cause else { return None };
-        let ended = matches!(drain.why, unfinished_drains::Why::Failed(_));
+    let drain = |cause: &VerdictCause| {
+        let VerdictCause::Drain(drain) = cause else { return None };
+        let ended = matches!(drain.why, unfinished_drains::DrainStatus::Failed(_));
         Some(json!({"node": drain.node.as_str(), "ended": ended, "seen": drain.text(Lang::En)}))
     };
     causes.chain(&report.verdict.remarks).filter_map(drain).collect()
 }
 
-fn remarks_json(prepared: &PreparedPlan, run: &Run, report: &Report, lang: Lang) -> Value {
-    let halted =
-        report.verdict.remarks.iter().filter(|cause| matches!(cause, Cause::ControlPlane(_)));
+fn remarks_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, lang: Lang) -> Value {
+    let halted = report
+        .verdict
+        .remarks
+        .iter()
+        .filter(|cause| matches!(cause, VerdictCause::ControlPlane(_)));
     let dns = report
         .verdict
         .assumptions
         .iter()
         .filter(|assumption| **assumption == Assumption::DnsResolves);
     let texts = prepared.remarks.iter().cloned();
-    let texts = texts.chain(halted.map(|cause| words::sentence(cause, run, report, lang)));
-    texts.chain(dns.map(|assumption| words::assumption(assumption, lang))).collect()
+    let texts = texts.chain(halted.map(|cause| words::describe_cause(cause, run, report, lang)));
+    texts.chain(dns.map(|assumption| words::describe_assumption(assumption, lang))).collect()
 }
 
-fn expectations_json(run: &Run, report: &Report, lang: Lang) -> Value {
-    let to_entry = |(number, (expectation, outcome)): (usize, (&Expectation, &Outcome))| {
-        let mut value = json!({
-            "kind": expectation.word(),
-            "note": expectation.note(),
-            "expected": expectations::sentence(expectation, lang),
-            "held": !outcome.is_broken(),
-            "open": report.verdict.expectation(number) == Status::Inconclusive,
-        });
-        match outcome {
-            Outcome::Held(at) => value["at_ns"] = json!(at.map(|at| at.as_nanos())),
-            Outcome::Broken(violation) => {
-                value["at_ns"] = json!(violation.at.as_nanos());
-                value["seen"] = json!(violation.seen);
-                let cause = run.seen().and_then(|observation| {
-                    let id = nearest_cause(
-                        expectation,
-                        (violation.at, violation.about.as_ref()),
-                        observation,
-                    )?;
-                    let (at, text) = sentence(id, observation, lang)?;
-                    Some(json!({"fact": id.0, "at_ns": at.as_nanos(), "text": text}))
-                });
-                value["cause"] = json!(cause);
+fn expectations_json(run: &Run, report: &RunReport, lang: Lang) -> Value {
+    let to_entry =
+        |(number, (expectation, outcome)): (usize, (&Expectation, &ExpectationOutcome))| {
+            let mut value = json!({
+                "kind": expectation.word(),
+                "note": expectation.note(),
+                "expected": expectations::describe_expectation(expectation, lang),
+                "held": !outcome.is_broken(),
+                "open": report.verdict.expectation(number) == VerdictStatus::Inconclusive,
+            });
+            match outcome {
+                ExpectationOutcome::Held(at) => value["at_ns"] = json!(at.map(|at| at.as_nanos())),
+                ExpectationOutcome::Broken(violation) => {
+                    value["at_ns"] = json!(violation.at.as_nanos());
+                    value["seen"] = json!(violation.seen);
+                    let cause = run.seen().and_then(|observation| {
+                        let id = nearest_cause(
+                            expectation,
+                            (violation.at, violation.about.as_ref()),
+                            observation,
+                        )?;
+                        let (at, text) = describe_cause(id, observation, lang)?;
+                        Some(json!({"fact": id.0, "at_ns": at.as_nanos(), "text": text}))
+                    });
+                    value["cause"] = json!(cause);
+                }
             }
-        }
-        value
-    };
+            value
+        };
     let explicit = run.plan().expect.iter().map(|check| &check.value).zip(&report.outcomes);
     let implicit = report
         .verdict
@@ -195,22 +207,22 @@ fn expectations_json(run: &Run, report: &Report, lang: Lang) -> Value {
 
 /// Formats a verdict's reason as a violated implicit expectation.
 fn implicit_expectation_json(
-    reason: &Reason,
+    reason: &VerdictReason,
     run: &Run,
-    report: &Report,
+    report: &RunReport,
     lang: Lang,
 ) -> Option<Value> {
-    let observed = || words::sentence(&reason.cause, run, report, Lang::En);
-    let (kind, expected, observed) = if let Cause::Command(failure) = &reason.cause {
-        ("accepted", VerdictText::Accepted, words::failure(failure, run, Lang::En))
-    } else if matches!(reason.cause, Cause::Drain(_)) {
+    let observed = || words::describe_cause(&reason.cause, run, report, Lang::En);
+    let (kind, expected, observed) = if let VerdictCause::Command(failure) = &reason.cause {
+        ("accepted", VerdictText::Accepted, words::describe_failure(failure, run, Lang::En))
+    } else if matches!(reason.cause, VerdictCause::Drain(_)) {
         ("drained", VerdictText::Drained, observed())
-    } else if matches!(reason.cause, Cause::Object(..) | Cause::Host(_)) {
+    } else if matches!(reason.cause, VerdictCause::Object(..) | VerdictCause::Host(_)) {
         ("up", VerdictText::Up, observed())
     } else {
         return None;
     };
-    let (expected, open) = (expected.text(lang), reason.status == Status::Inconclusive);
+    let (expected, open) = (expected.text(lang), reason.status == VerdictStatus::Inconclusive);
     Some(
         json!({"kind": kind, "note": "", "expected": expected, "held": false, "open": open, "seen": observed}),
     )

@@ -6,7 +6,7 @@ use clap::{Arg, ArgMatches};
 
 use crate::api::Kind;
 use crate::kernel::{OrderedMap, SimTime, Span};
-use crate::lab::{Options, Run, Timeline};
+use crate::lab::{Run, RunOptions, Timeline};
 use crate::scenario::Plan;
 use crate::texts::cli::Talk;
 use crate::texts::{Key as _, Lang};
@@ -53,7 +53,7 @@ pub(in crate::cli) fn open(
     let mut plan = Plan::clone(&prepared.plan);
     plan.until = plan.until.max(END);
     // This run has no verdict, and an observer would keep every revision for as long as the server runs.
-    match Timeline::new(Arc::new(plan), Options { seed: None, observe: false }) {
+    match Timeline::new(Arc::new(plan), RunOptions { seed: None, observe: false }) {
         Ok(timeline) => Ok((prepared, timeline)),
         Err(error) => {
             let reason = Talk::CannotBuild.fill(screen.lang, &[("reason", error.to_string())]);

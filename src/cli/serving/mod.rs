@@ -30,7 +30,7 @@ use prova_protocol::message::{Request, Response};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::SimTime;
-use crate::lab::{Clients, Output, Timeline};
+use crate::lab::{ClientOutput, Clients, Timeline};
 
 use real_time_pacing::PacingClock;
 use save_as_scenario::ServedSession;
@@ -134,7 +134,7 @@ impl TimelineServer {
 
     /// Must be called after the cursor has gone back or to another branch.
     pub(super) fn on_rewind(&mut self, timeline: &Timeline) {
-        self.clients.rewound();
+        self.clients.mark_rewound();
         self.update_time_offset(timeline);
     }
 
@@ -162,18 +162,18 @@ impl TimelineServer {
     fn send_responses(&mut self, timeline: &mut Timeline) {
         let is_paused = self.clock.is_paused && self.jump.is_none();
         for (id, output) in self.clients.poll(timeline, is_paused) {
-            if !matches!(output, Output::Head(_) | Output::Data(_)) {
+            if !matches!(output, ClientOutput::Head(_) | ClientOutput::Data(_)) {
                 self.open.remove(&id);
             }
             match output {
-                Output::Response(response) => self.server.respond(id, response),
-                Output::Head(head) => {
+                ClientOutput::Response(response) => self.server.respond(id, response),
+                ClientOutput::Head(head) => {
                     self.open.entry(id).and_modify(|open| open.is_stream = true);
                     self.server.begin_stream(id, head);
                 }
-                Output::Data(bytes) => self.server.stream(id, bytes),
-                Output::End => self.server.end_stream(id),
-                Output::Refused => self.server.refuse(id),
+                ClientOutput::Data(bytes) => self.server.stream(id, bytes),
+                ClientOutput::End => self.server.end_stream(id),
+                ClientOutput::Refused => self.server.refuse(id),
             }
         }
         for branch in self.clients.take_branches() {

@@ -5,7 +5,7 @@ use std::str::FromStr;
 use std::time::{Duration, Instant};
 
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Goal, Timeline};
+use crate::lab::{SeekTarget, Timeline};
 
 /// The longest time that the simulation runs before requests are polled again.
 const TIME_SLICE: Duration = Duration::from_millis(2);
@@ -104,7 +104,7 @@ pub(in crate::cli) fn time_after(timeline: &Timeline, span: Span) -> SimTime {
 pub(super) fn advance(timeline: &mut Timeline, goal: SimTime) -> bool {
     let started = Instant::now();
     // A write may have moved the clock beyond the goal, and seeking would then go back.
-    while timeline.run().now() <= goal && !timeline.go_on(Goal::Time(goal), STEPS_PER_CHECK) {
+    while timeline.run().now() <= goal && !timeline.go_on(SeekTarget::Time(goal), STEPS_PER_CHECK) {
         if started.elapsed() >= TIME_SLICE {
             return false;
         }

@@ -68,7 +68,7 @@ fn action_command_line(session: &OpenScenario, step: &str) -> Option<String> {
 
 fn target_name(session: &OpenScenario, target: &Target) -> String {
     match target {
-        Target::Object(kind, key) => fact_sentence::object(*kind, key),
+        Target::Object(kind, key) => fact_sentence::object_name(*kind, key),
         Target::Process(slot) => session.observation().directory.name(*slot).to_string(),
         Target::Fact(_)
         | Target::Message(_)
@@ -108,7 +108,7 @@ fn node_selection(session: &OpenScenario, key: &ObjectKey) -> Option<SelectedTar
 }
 
 fn object_selection(session: &OpenScenario, kind: Kind, key: &ObjectKey) -> SelectedTarget {
-    let object = fact_sentence::object(kind, key);
+    let object = fact_sentence::object_name(kind, key);
     let stored = session.observation().model.get(kind, key);
     if let Some(pod) = stored.and_then(Pod::of) {
         let node = Some(pod.spec.node_name.to_string()).filter(|name| !name.is_empty());

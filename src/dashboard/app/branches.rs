@@ -3,7 +3,7 @@
 use crate::dashboard::page_model::{Page, Role, Text};
 use crate::dashboard::views::branch_comparison_page;
 use crate::kernel::SimTime;
-use crate::lab::{Change, MarkKind};
+use crate::lab::{ForkChange, MarkKind};
 use crate::narration::number_format;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::insert_source_entry::{with_field, with_setting};
@@ -36,14 +36,16 @@ fn format_diagnostic_line(diagnostic: &Diagnostic, lang: Lang) -> String {
 }
 
 /// Returns `None` if the change cannot be expressed in the scenario source.
-fn apply_change_to_source(text: Option<&str>, change: &Change) -> Option<String> {
+fn apply_change_to_source(text: Option<&str>, change: &ForkChange) -> Option<String> {
     let text = text?;
     match change {
         // User actions are added to the source on save.
-        Change::Nothing | Change::Act(_) | Change::WithoutAction(_) => Some(text.to_owned()),
-        Change::Seed(seed) => with_field(text, &["seed"], &seed.to_string()),
-        Change::Setting(name, value) => with_setting(text, name, value),
-        Change::WithoutStep(number) => without_step(text, *number),
+        ForkChange::Nothing | ForkChange::Act(_) | ForkChange::WithoutAction(_) => {
+            Some(text.to_owned())
+        }
+        ForkChange::Seed(seed) => with_field(text, &["seed"], &seed.to_string()),
+        ForkChange::Setting(name, value) => with_setting(text, name, value),
+        ForkChange::WithoutStep(number) => without_step(text, *number),
     }
 }
 
@@ -53,8 +55,8 @@ impl UiState {
         let Some(session) = &self.session else { return };
         let now = session.now();
         let text = |key: Say| Text::plain(key.text(lang));
-        let label = Say::ForkHere.fill(lang, &[("at", number_format::moment(lang, now))]);
-        let same = MenuAction::Fork(label.clone(), Box::new(Change::Nothing));
+        let label = Say::ForkHere.fill(lang, &[("at", number_format::timestamp(lang, now))]);
+        let same = MenuAction::Fork(label.clone(), Box::new(ForkChange::Nothing));
         let mut items = vec![
             MenuItem::new(
                 text(Say::ForkSetting),
@@ -67,8 +69,8 @@ impl UiState {
                 MenuAction::OpenPrompt(PromptKind::Action, String::new()),
             ),
         ];
-        let mut add_removal = |at: SimTime, word: &str, description: &str, change: Change| {
-            let args = [("at", number_format::moment(lang, at)), ("step", word.to_owned())];
+        let mut add_removal = |at: SimTime, word: &str, description: &str, change: ForkChange| {
+            let args = [("at", number_format::timestamp(lang, at)), ("step", word.to_owned())];
             let name = Say::ForkWithout.fill(lang, &args);
             let on_select = MenuAction::Fork(name.clone(), Box::new(change));
             items.push(MenuItem::new(
@@ -83,14 +85,14 @@ impl UiState {
             run.plan().steps.iter().enumerate().filter(|(_, step)| is_revealed(step.at))
         {
             let word = action_label(step.action.value.word(), lang);
-            add_removal(step.at, word, &step.note, Change::WithoutStep(number));
+            add_removal(step.at, word, &step.note, ForkChange::WithoutStep(number));
         }
         for (number, (at, action)) in run.actions().iter().enumerate() {
             add_removal(
                 at,
                 action_label(action.action.word(), lang),
                 "",
-                Change::WithoutAction(number),
+                ForkChange::WithoutAction(number),
             );
         }
         items.push(MenuItem::new(
@@ -141,13 +143,13 @@ impl UiState {
         let setting = settings::find(name).ok();
         let branch = format!("{}={value}", setting.as_ref().map_or(name, |setting| setting.flag));
         let name = setting.map_or_else(|| name.to_owned(), |setting| setting.full_name());
-        self.fork(branch, Change::Setting(name, value.to_owned()))
+        self.fork(branch, ForkChange::Setting(name, value.to_owned()))
     }
 
     /// Adds a branch and switches to it at the current time.
     ///
     /// Errors: the changed cluster cannot be built.
-    pub(super) fn fork(&mut self, name: String, change: Change) -> Result<(), String> {
+    pub(super) fn fork(&mut self, name: String, change: ForkChange) -> Result<(), String> {
         let Some(session) = &mut self.session else { return Ok(()) };
         session.stop();
         let text =
@@ -211,7 +213,7 @@ impl UiState {
             let is_current = number == session.current;
             let role = if is_current { Role::Strong } else { Role::Plain };
             let description = if is_current { Say::BranchHere.text(lang) } else { "" };
-            let description = format!("{}  {description}", number_format::moment(lang, at));
+            let description = format!("{}  {description}", number_format::timestamp(lang, at));
             MenuItem::new(
                 Text::new(role, self.branch_name(number)),
                 Text::plain(description),
@@ -253,7 +255,7 @@ impl UiState {
                 MarkKind::Bookmark | MarkKind::Own => Role::Mark,
                 MarkKind::Step | MarkKind::Action => Role::Act,
             };
-            let at = number_format::moment(lang, mark.at);
+            let at = number_format::timestamp(lang, mark.at);
             let description = Text::new(role, format!("{at}  {}", mark.note));
             let name = mark_name(&mark, lang).to_owned();
             let item = Text::plain(name.as_str());
@@ -275,7 +277,7 @@ impl UiState {
     }
 
     pub(super) fn compare_with_moment(&mut self, name: &str, at: SimTime) {
-        let name = format!("{name} ({})", number_format::moment(self.look.lang, at));
+        let name = format!("{name} ({})", number_format::timestamp(self.look.lang, at));
         let Some(session) = &mut self.session else { return };
         session.stop();
         let probe = Box::new(session.timeline().scout(at));

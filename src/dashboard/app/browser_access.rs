@@ -2,7 +2,7 @@
 
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::views::VIEWS;
-use crate::lab::{Goal, Moment, Timeline};
+use crate::lab::{SeekTarget, Timeline, TimelinePosition};
 use crate::texts::Key as _;
 use crate::texts::dashboard::general::Say;
 
@@ -105,7 +105,11 @@ impl App {
         let Some(session) = &mut self.ui.session else { return };
         let at = at.min(session.timeline().end());
         session.stop();
-        session.seek_to(step.map_or(Goal::Time(at), |step| Goal::Back(Moment { step, at })));
+        session.seek_to(
+            step.map_or(SeekTarget::Time(at), |step| {
+                SeekTarget::Back(TimelinePosition { step, at })
+            }),
+        );
     }
 
     /// Starts seeking to a target in `--at` syntax. Unlike [`App::go`], any search continues in later ticks.

@@ -460,7 +460,7 @@ impl App {
         other: &ComparisonBase,
         cx: &ViewContext<'_>,
     ) -> Page {
-        let now = number_format::moment(self.ui.look.lang, session.now());
+        let now = number_format::timestamp(self.ui.look.lang, session.now());
         if let Some(other) = session.outcome_comparison_branch() {
             return self.ui.outcome_comparison_page(session, other);
         }

@@ -3,7 +3,7 @@
 
 use crate::cluster::ActorRole as Seat;
 use crate::kernel::{ActorState, SimTime, Slot, Span};
-use crate::lab::Goal;
+use crate::lab::SeekTarget;
 use crate::observe::{FactId, FactKind};
 use crate::wire::Note;
 use crate::wire::observer_notes::{RaftNote, RaftRole as Role};
@@ -101,7 +101,7 @@ impl OpenScenario {
         if already_shown || !self.can_reach_quorum(candidate) {
             return;
         }
-        self.seek_to(Goal::Fact(first));
+        self.seek_to(SeekTarget::Fact(first));
         (self.playing, self.fast_forward, self.pending_time) = (true, None, Span::ZERO);
         self.last_election = Some(first);
         self.election =
@@ -142,9 +142,9 @@ impl OpenScenario {
         let (before, steps) =
             (saturating_u32(self.observation().facts.len()), self.first_batch_size());
         let end = self.timeline().end();
-        self.timeline_mut().go_on(Goal::Time(to.min(end)), steps);
+        self.timeline_mut().go_on(SeekTarget::Time(to.min(end)), steps);
         if let Some(leader) = self.find_election_event(before, ElectionEvent::LeaderElected) {
-            self.seek_to(Goal::Fact(leader));
+            self.seek_to(SeekTarget::Fact(leader));
             election.since_elected = Some(Span::ZERO);
         }
         let continues =

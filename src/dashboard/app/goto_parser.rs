@@ -3,7 +3,7 @@
 
 use crate::dashboard::page_model::Target;
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Mark, MarkKind};
+use crate::lab::{MarkKind, TimeMarker};
 use crate::narration::fact_sentence;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::load::predicate as read_predicate;
@@ -31,15 +31,16 @@ pub(super) enum GotoTarget {
 /// Errors: a message that describes the accepted syntax.
 pub(super) fn parse_goto_target(
     input: &str,
-    marks: &[Mark],
+    marks: &[TimeMarker],
     selected: Option<&Target>,
     lang: Lang,
 ) -> Result<GotoTarget, String> {
     let input = input.trim();
     // Match bookmarks first, since a name can start with a keyword: `ilk büyüme`.
     let query = fold(input);
-    let names = |mark: &Mark| [mark.name.as_str(), &mark.alias, mark_name(mark, lang)].map(fold);
-    let has_name = |mark: &&Mark| !query.is_empty() && names(mark).contains(&query);
+    let names =
+        |mark: &TimeMarker| [mark.name.as_str(), &mark.alias, mark_name(mark, lang)].map(fold);
+    let has_name = |mark: &&TimeMarker| !query.is_empty() && names(mark).contains(&query);
     let named = marks.iter().find(has_name);
     if let Some(mark) = named {
         return Ok(GotoTarget::Time(mark.at));
@@ -72,7 +73,7 @@ pub(super) fn parse_goto_target(
 }
 
 /// Returns the name of a bookmark, or the localized action name of a step.
-pub(super) fn mark_name(mark: &Mark, lang: Lang) -> &str {
+pub(super) fn mark_name(mark: &TimeMarker, lang: Lang) -> &str {
     match mark.kind {
         MarkKind::Step | MarkKind::Action => action_label(&mark.name, lang),
         MarkKind::Bookmark | MarkKind::Own => &mark.name,
@@ -157,7 +158,7 @@ pub(super) fn parse_predicate(
     } else if let Some((kind, rest)) = input.split_once('=') {
         let (value, object) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
         let object = match (object.trim(), selected.and_then(OpenScenario::object_of)) {
-            ("", Some((kind, key))) => fact_sentence::object(kind, key),
+            ("", Some((kind, key))) => fact_sentence::object_name(kind, key),
             ("", None) => return Err(Say::NoObjectForCondition.text(lang).to_owned()),
             (object, _) => object.to_owned(),
         };
@@ -181,8 +182,8 @@ mod tests {
     use super::*;
     use crate::api::{Kind, ObjectKey};
 
-    fn marks() -> Vec<Mark> {
-        let mark = |secs, name: &str| Mark {
+    fn marks() -> Vec<TimeMarker> {
+        let mark = |secs, name: &str| TimeMarker {
             at: SimTime::from_secs(secs),
             kind: MarkKind::Bookmark,
             alias: String::new(),
@@ -190,7 +191,7 @@ mod tests {
             whom: String::new(),
             note: String::new(),
         };
-        let step = Mark { kind: MarkKind::Step, ..mark(90, "drain") };
+        let step = TimeMarker { kind: MarkKind::Step, ..mark(90, "drain") };
         vec![mark(60, "çökme"), step, mark(108, "fark edildi"), mark(130, "ilk büyüme")]
     }
 

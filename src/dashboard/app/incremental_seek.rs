@@ -5,7 +5,10 @@
 
 use crate::dashboard::page_model::{Role, Target};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Found, Goal, Mark, Moment, RunsBySeed, Scout, Search, SeedLine};
+use crate::lab::{
+    PredicateSearch, RunsBySeed, SearchStatus, SeedLine, SeekTarget, TimeMarker, TimelinePosition,
+    TimelinePreview,
+};
 use crate::observe::Observation;
 use crate::texts::dashboard::general::Say;
 use crate::texts::{Lang, fold};
@@ -27,7 +30,7 @@ const SMALL_CLUSTER_MAX_NODES: usize = 20;
 #[derive(Debug)]
 pub(super) enum Seek {
     /// A timeline position, and the message to show on arrival.
-    To(Goal, Option<SeekMessage>),
+    To(SeekTarget, Option<SeekMessage>),
     /// The next notable fact in the part of the run that is not simulated yet.
     Fact,
     /// The next fact that matches the filter.
@@ -35,11 +38,11 @@ pub(super) enum Seek {
     /// A fact before the cursor.
     Before(Box<BackwardSearch>),
     /// A time at which a predicate becomes true.
-    Condition(Box<Search>),
+    Condition(Box<PredicateSearch>),
     /// A conditional bookmark.
     Bookmark(Box<BookmarkSeek>),
     /// Another time to compare with. The cursor does not move.
-    Moment(Box<Scout>, String),
+    Moment(Box<TimelinePreview>, String),
     /// A query across many seeds. The cursor does not move.
     Seeds(Box<RunsBySeed>, String),
 }
@@ -86,7 +89,7 @@ pub(super) struct BookmarkSeek {
     query: String,
     selected: Option<Target>,
     lang: Lang,
-    origin: Moment,
+    origin: TimelinePosition,
 }
 
 impl OpenScenario {
@@ -103,7 +106,7 @@ impl OpenScenario {
         self.continue_seek(self.first_batch_size())
     }
 
-    pub(super) fn seek_to(&mut self, goal: Goal) {
+    pub(super) fn seek_to(&mut self, goal: SeekTarget) {
         self.start_seek(Seek::To(goal, None));
     }
 
@@ -138,9 +141,11 @@ impl OpenScenario {
             Seek::Match(search) => self.advance_forward_search(search, steps),
             Seek::Before(search) => self.advance_backward_search(search, steps),
             Seek::Condition(search) => match self.timeline_mut().search_on(search, steps) {
-                Found::NotYet => SeekProgress::Pending,
-                Found::At(_) => SeekProgress::done_with_message(Role::Mark, Say::NowAt),
-                Found::Nothing => SeekProgress::done_with_message(Role::Bad, Say::NeverHolds),
+                SearchStatus::NotYet => SeekProgress::Pending,
+                SearchStatus::At(_) => SeekProgress::done_with_message(Role::Mark, Say::NowAt),
+                SearchStatus::Nothing => {
+                    SeekProgress::done_with_message(Role::Bad, Say::NeverHolds)
+                }
             },
             Seek::Bookmark(search) => self.advance_to_bookmark(search, steps),
             Seek::Moment(probe, name) => {
@@ -212,7 +217,7 @@ impl OpenScenario {
             }
             Err(error) if ended => {
                 let message = Some(SeekMessage::Text(Role::Bad, error));
-                Some(SeekProgress::Then(Seek::To(Goal::Back(search.origin), message)))
+                Some(SeekProgress::Then(Seek::To(SeekTarget::Back(search.origin), message)))
             }
             Ok(_) | Err(_) => None,
         }
@@ -220,7 +225,12 @@ impl OpenScenario {
 
     /// Whether `query` names a bookmark that was not reached yet. `allow_prefix` is set if the query has no
     /// other meaning.
-    fn may_match_pending_bookmark(&self, query: &str, marks: &[Mark], allow_prefix: bool) -> bool {
+    fn may_match_pending_bookmark(
+        &self,
+        query: &str,
+        marks: &[TimeMarker],
+        allow_prefix: bool,
+    ) -> bool {
         let folded = fold(query.trim());
         let timeline = self.timeline();
         let is_reached =
@@ -242,9 +252,9 @@ impl OpenScenario {
         let timeline = self.timeline();
         match target {
             GotoTarget::Time(at) => {
-                Seek::To(Goal::Time(at), message.filter(|_| self.is_simulated(at)))
+                Seek::To(SeekTarget::Time(at), message.filter(|_| self.is_simulated(at)))
             }
-            GotoTarget::Step(step) => Seek::To(Goal::Step(step), message),
+            GotoTarget::Step(step) => Seek::To(SeekTarget::Step(step), message),
             GotoTarget::First(predicate) => {
                 Seek::Condition(Box::new(timeline.begin_search(&predicate, true)))
             }
@@ -266,7 +276,7 @@ impl OpenScenario {
             return true;
         };
         self.following = Some((number, now));
-        let arrived = self.branches[number].timeline.go_on(Goal::Time(now), steps);
+        let arrived = self.branches[number].timeline.go_on(SeekTarget::Time(now), steps);
         if arrived {
             self.following = None;
         }

@@ -1,7 +1,7 @@
 //! Gives API clients access to the current timeline, and preserves as a branch any history that their writes
 //! would overwrite.
 
-use crate::lab::{Moment, Timeline};
+use crate::lab::{Timeline, TimelinePosition};
 
 use super::open_scenario_state::{Branch, OpenScenario};
 use super::ui_state::UiState;
@@ -12,7 +12,7 @@ pub(super) struct ClientPosition {
     /// The count of opened scenarios.
     opened: usize,
     branch: usize,
-    moment: Moment,
+    moment: TimelinePosition,
 }
 
 /// The effects of a client's requests on the timeline.

@@ -11,7 +11,7 @@ use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Text};
 use crate::dashboard::picture::{ClusterPicture, Headline, Picture};
 use crate::dashboard::screen_model::{Focus, Panel, tier};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Mark, MarkKind};
+use crate::lab::{MarkKind, TimeMarker};
 use crate::scenario::scalar_types::Duration;
 use crate::texts::Key as _;
 use crate::texts::dashboard::general::Say;
@@ -94,12 +94,13 @@ impl OpenScenario {
 
     /// Future marks are hidden during a prediction. While an exercise has open questions, only the user's
     /// marks are visible.
-    pub(super) fn visible_marks(&self) -> Vec<Mark> {
+    pub(super) fn visible_marks(&self) -> Vec<TimeMarker> {
         let mut marks = self.marks();
-        let is_user_mark = |mark: &Mark| matches!(mark.kind, MarkKind::Own | MarkKind::Action);
-        let is_revealed = |mark: &Mark| !self.has_open_questions && mark.at <= self.reached;
+        let is_user_mark =
+            |mark: &TimeMarker| matches!(mark.kind, MarkKind::Own | MarkKind::Action);
+        let is_revealed = |mark: &TimeMarker| !self.has_open_questions && mark.at <= self.reached;
         // Lessons ask the user to predict conditional bookmarks, however the scenario was opened.
-        let is_asked = |mark: &Mark| {
+        let is_asked = |mark: &TimeMarker| {
             let mut bookmarks = self.timeline().run().plan().bookmarks.iter();
             self.lesson.is_some()
                 && bookmarks

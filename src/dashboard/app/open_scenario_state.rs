@@ -15,7 +15,7 @@ use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::views::{VIEWS, find_view, is_autoscaling_scenario};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
-use crate::lab::{Options, Timeline};
+use crate::lab::{RunOptions, Timeline};
 use crate::observe::{FactId, Observation};
 use crate::scenario::check::LiveState;
 use crate::scenario::diagnostic::Severity;
@@ -186,7 +186,7 @@ impl OpenScenario {
             find_view("metrics").filter(|_| is_autoscaling_scenario(&plan)).or(raft).unwrap_or(0);
         let lesson_source = (lesson, Lang::Tr);
         let lesson = find_lesson(lesson_source.0.as_deref(), Lang::Tr, short_name(&name), &plan);
-        let timeline = Timeline::new(plan, Options::default())?;
+        let timeline = Timeline::new(plan, RunOptions::default())?;
         let pace = if lesson.is_some() { PlaybackSpeed::Facts } else { PlaybackSpeed::default() };
         Ok(OpenScenario {
             name,

@@ -6,7 +6,7 @@
 use crate::dashboard::notable_facts::notable_facts;
 use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Goal, Mark, MarkKind};
+use crate::lab::{MarkKind, SeekTarget, TimeMarker};
 use crate::observe::FactId;
 use crate::texts::dashboard::general::Say;
 
@@ -153,11 +153,11 @@ impl OpenScenario {
             self.playing = false;
         }
         let steps = if self.is_large() { LARGE_CLUSTER_BATCH_STEPS } else { 4 * BATCH_STEPS };
-        let arrived = self.timeline_mut().go_on(Goal::Time(to), steps);
+        let arrived = self.timeline_mut().go_on(SeekTarget::Time(to), steps);
         self.behind = !arrived;
         if !arrived && !self.playing {
             // Stop exactly at the bookmark.
-            self.seek = Some(Seek::To(Goal::Time(to), None));
+            self.seek = Some(Seek::To(SeekTarget::Time(to), None));
         }
         let mut update =
             PlaybackUpdate { needs_redraw: moved || !self.playing, ..PlaybackUpdate::default() };
@@ -179,11 +179,13 @@ impl OpenScenario {
                     distance * u128::from(part) / u128::from(FAST_FORWARD_DURATION.as_nanos());
                 let to = fast_forward.from + Span::nanos(u64::try_from(distance).unwrap_or(0));
                 let steps = self.first_batch_size();
-                self.timeline_mut().go_on(Goal::Time(to), steps);
+                self.timeline_mut().go_on(SeekTarget::Time(to), steps);
                 return true;
             }
             (self.fast_forward, self.pending_time) = (None, Span::ZERO);
-            self.seek_to(fast_forward.fact.map_or(Goal::Time(fast_forward.to), Goal::Fact));
+            self.seek_to(
+                fast_forward.fact.map_or(SeekTarget::Time(fast_forward.to), SeekTarget::Fact),
+            );
             self.pause_if_bookmark_passed(fast_forward.from);
             return true;
         }
@@ -240,8 +242,9 @@ impl OpenScenario {
             return;
         }
         let now = self.now();
-        let was_passed =
-            |mark: &Mark| mark.kind == MarkKind::Bookmark && mark.at > before && mark.at <= now;
+        let was_passed = |mark: &TimeMarker| {
+            mark.kind == MarkKind::Bookmark && mark.at > before && mark.at <= now
+        };
         if self.lesson.is_some() && self.timeline().marks().iter().any(was_passed) {
             self.playing = false;
         }
@@ -278,7 +281,7 @@ impl OpenScenario {
         self.stop();
         self.animation.stepped = true;
         if let Some(step) = self.timeline().cursor().step.checked_sub(1) {
-            self.seek_to(Goal::Step(step));
+            self.seek_to(SeekTarget::Step(step));
         }
     }
 
@@ -291,7 +294,7 @@ impl OpenScenario {
     /// Seeks to the next notable fact, simulating further if none is known yet.
     fn seek_fact(&mut self) {
         match self.next_known_fact() {
-            Some(fact) => self.seek_to(Goal::Fact(fact)),
+            Some(fact) => self.seek_to(SeekTarget::Fact(fact)),
             None if self.timeline().is_explored() => self.go_to_end(),
             None => {
                 self.seek_start = self.now();
@@ -323,14 +326,14 @@ impl OpenScenario {
 
     pub(super) fn go_to_time(&mut self, at: SimTime) {
         self.stop();
-        self.seek_to(Goal::Time(at));
+        self.seek_to(SeekTarget::Time(at));
     }
 
     /// Seeks to just after a fact.
     pub(super) fn go_to_fact(&mut self, fact: FactId) {
         if self.frontier_observation().facts.get(fact).is_some() {
             self.stop();
-            self.seek_to(Goal::Fact(fact));
+            self.seek_to(SeekTarget::Fact(fact));
         }
     }
 
@@ -348,7 +351,7 @@ impl OpenScenario {
 
     pub(super) fn go_to_start(&mut self) {
         self.stop();
-        self.seek_to(Goal::Step(0));
+        self.seek_to(SeekTarget::Step(0));
     }
 
     pub(super) fn go_to_end(&mut self) {
@@ -377,7 +380,7 @@ impl OpenScenario {
     }
 
     /// Every mark of the current branch.
-    pub(super) fn marks(&self) -> Vec<Mark> {
+    pub(super) fn marks(&self) -> Vec<TimeMarker> {
         self.timeline().marks()
     }
 }

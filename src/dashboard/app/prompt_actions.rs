@@ -4,7 +4,7 @@ use crate::api::Kind;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Change, RunsBySeed, SeedLine, UserAction};
+use crate::lab::{ForkChange, RunsBySeed, SeedLine, UserAction};
 use crate::narration::number_format;
 use crate::scenario::insert_source_entry::has_comment;
 use crate::scenario::normalize_windows_paths::portable;
@@ -31,7 +31,7 @@ pub(super) enum MenuAction {
     /// Opens another prompt with its input prefilled.
     OpenPrompt(PromptKind, String),
     /// Creates a branch with this name and change.
-    Fork(String, Box<Change>),
+    Fork(String, Box<ForkChange>),
     SwitchBranch(usize),
     /// Compares with another time on this branch.
     CompareWithTime(String, SimTime),
@@ -73,7 +73,7 @@ impl UiState {
             let description = Text::new(Role::Accent, bar)
                 .and(Role::Plain, format!(" {}", Say::SeedHeld.fill(lang, &args)));
             let name = Say::BranchSeed.fill(lang, &[("seed", line.seed.to_string())]);
-            let action = MenuAction::Fork(name.clone(), Box::new(Change::Seed(line.seed)));
+            let action = MenuAction::Fork(name.clone(), Box::new(ForkChange::Seed(line.seed)));
             MenuItem::new(Text::plain(name), description, action)
         });
         let items = rows.collect();
@@ -192,7 +192,7 @@ impl App {
             PromptKind::Seed => {
                 let seed: u64 = input.parse().map_err(|_| Say::NoSeed.text(lang).to_owned())?;
                 let name = Say::BranchSeed.fill(lang, &[("seed", input)]);
-                self.ui.fork(name, Change::Seed(seed))
+                self.ui.fork(name, ForkChange::Seed(seed))
             }
             PromptKind::Setting(name) => self.ui.fork_with_setting(name, input),
             PromptKind::Seeds => self.query_across_seeds(input),
@@ -389,7 +389,7 @@ impl App {
         self.exercises.offer_to_save_action(&mut self.ui, at, &action);
         let Some(session) = &mut self.ui.session else { return Ok(()) };
         if session.branches[session.current].origin.is_some() {
-            return self.ui.fork(source, Change::Act(Box::new(action)));
+            return self.ui.fork(source, ForkChange::Act(Box::new(action)));
         }
         session.saved = false;
         session.timeline_mut().act(action);

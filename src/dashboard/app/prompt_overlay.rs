@@ -10,7 +10,7 @@ use crate::dashboard::page_model::{
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::kernel::SimTime;
 use crate::lab::MarkKind;
-use crate::narration::fact_sentence::target_words;
+use crate::narration::fact_sentence::describe_target;
 use crate::narration::number_format;
 use crate::texts::dashboard::general::Say;
 use crate::texts::{Key as _, fold};
@@ -322,7 +322,7 @@ impl UiState {
         let (lang, ascii) = (self.look.lang, self.look.ascii);
         let Some(session) = &self.session else { return Vec::new() };
         let marks = session.visible_marks();
-        let item = |mark: &crate::lab::Mark| {
+        let item = |mark: &crate::lab::TimeMarker| {
             let role = match mark.kind {
                 MarkKind::Step => Role::Warning,
                 MarkKind::Bookmark | MarkKind::Own => Role::Mark,
@@ -330,14 +330,14 @@ impl UiState {
             };
             // For a step without a note, show its target.
             let detail = match mark.note.as_str() {
-                "" => target_words(&mark.whom, lang),
+                "" => describe_target(&mark.whom, lang),
                 note => note.to_owned(),
             };
             let description = Text::state(role, mark_name(mark, lang), ascii)
                 .and(Role::Faint, if detail.is_empty() { "" } else { "  " })
                 .and(Role::Plain, detail);
             MenuItem::new(
-                Text::plain(number_format::moment(lang, mark.at)),
+                Text::plain(number_format::timestamp(lang, mark.at)),
                 description,
                 MenuAction::GoTo(mark.at),
             )
@@ -372,7 +372,7 @@ impl UiState {
 
     pub(super) fn format_current_time(&self) -> String {
         let now = self.session.as_ref().map_or(SimTime::ZERO, |session| session.now());
-        number_format::moment(self.look.lang, now)
+        number_format::timestamp(self.look.lang, now)
     }
 
     /// A hint must not cover the explanation of a solved exercise or an error in the file.

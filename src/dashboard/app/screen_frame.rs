@@ -37,10 +37,10 @@ impl App {
             Some(hundredths) => format_speed(hundredths, lang),
         };
         let args = [
-            ("at", number_format::moment(lang, session.now())),
+            ("at", number_format::timestamp(lang, session.now())),
             (
                 "end",
-                number_format::short(
+                number_format::compact_duration(
                     lang,
                     session.timeline().end().since(crate::kernel::SimTime::ZERO),
                 ),

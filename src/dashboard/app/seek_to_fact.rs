@@ -4,8 +4,8 @@ use crate::dashboard::notable_facts::{is_notable, notable_facts};
 use crate::dashboard::page_model::{Role, Target};
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::view_context::TextFilter;
-use crate::lab::{Goal, Moment};
-use crate::narration::fact_sentence::one_sentence;
+use crate::lab::{SeekTarget, TimelinePosition};
+use crate::narration::fact_sentence::format_fact;
 use crate::observe::{FactId, Observation, describe_fact};
 use crate::texts::Lang;
 use crate::texts::dashboard::general::Say;
@@ -27,7 +27,7 @@ pub(super) struct ForwardSearch {
     lang: Lang,
     /// The index of the next fact to check.
     next: u32,
-    origin: Moment,
+    origin: TimelinePosition,
     found: Option<FactId>,
 }
 
@@ -44,7 +44,7 @@ pub(super) struct BackwardSearch {
     criteria: FactCriteria,
     /// The exclusive upper bound of the facts left to check.
     below: u32,
-    origin: Moment,
+    origin: TimelinePosition,
     target: Option<FactId>,
 }
 
@@ -56,7 +56,7 @@ fn fact_matches_filter(
 ) -> bool {
     let Some(fact) = observation.facts.get(id) else { return false };
     let statements = describe_fact(fact, &observation.directory);
-    statements.iter().any(|statement| filter.lets_through(&one_sentence(statement, lang).1))
+    statements.iter().any(|statement| filter.lets_through(&format_fact(statement, lang).1))
 }
 
 impl OpenScenario {
@@ -115,7 +115,7 @@ impl OpenScenario {
         let mut budget = steps;
         loop {
             if let Some(id) = search.found {
-                if !self.timeline_mut().go_on(Goal::Fact(id), budget) {
+                if !self.timeline_mut().go_on(SeekTarget::Fact(id), budget) {
                     return SeekProgress::Pending;
                 }
                 self.select_fact(id);
@@ -139,7 +139,10 @@ impl OpenScenario {
             self.timeline_mut().go_to_frontier();
             if !self.timeline_mut().forward() {
                 let message = SeekMessage::Key(Role::Unknown, Say::NoMatch);
-                return SeekProgress::Then(Seek::To(Goal::Back(search.origin), Some(message)));
+                return SeekProgress::Then(Seek::To(
+                    SeekTarget::Back(search.origin),
+                    Some(message),
+                ));
             }
             budget -= 1;
         }
@@ -153,7 +156,7 @@ impl OpenScenario {
         let mut budget = steps;
         loop {
             if let Some(id) = search.target {
-                if !self.timeline_mut().go_on(Goal::Fact(id), budget) {
+                if !self.timeline_mut().go_on(SeekTarget::Fact(id), budget) {
                     return SeekProgress::Pending;
                 }
                 if self.timeline().cursor().step < search.origin.step {
@@ -169,10 +172,10 @@ impl OpenScenario {
             search.target = self.previous_candidate(search, &mut budget);
             if search.target.is_none() && search.below == 0 {
                 return SeekProgress::Then(match search.criteria {
-                    FactCriteria::Notable(..) => Seek::To(Goal::Step(0), None),
+                    FactCriteria::Notable(..) => Seek::To(SeekTarget::Step(0), None),
                     FactCriteria::Matching(..) => {
                         let message = SeekMessage::Key(Role::Unknown, Say::NoMatch);
-                        Seek::To(Goal::Back(search.origin), Some(message))
+                        Seek::To(SeekTarget::Back(search.origin), Some(message))
                     }
                 });
             }

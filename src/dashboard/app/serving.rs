@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span};
-use crate::lab::{Goal, Options, Timeline};
+use crate::lab::{RunOptions, SeekTarget, Timeline};
 use crate::scenario::Plan;
 use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::steps::action_label;
@@ -186,14 +186,14 @@ impl OpenScenario {
 fn replay_with_end(timeline: &Timeline, until: SimTime) -> Option<Timeline> {
     let mut plan = Plan::clone(timeline.run().plan());
     plan.until = until;
-    let options = Options { seed: Some(timeline.run().sim().seed()), observe: true };
+    let options = RunOptions { seed: Some(timeline.run().sim().seed()), observe: true };
     let mut extended = Timeline::new(Arc::new(plan), options).ok()?;
     // Preserve the order, because an in-flight write is identified by its action's index.
     for (at, action) in timeline.actions().iter() {
         extended.seek(at.saturating_sub(Span::nanos(1)));
         extended.act(action.clone());
     }
-    while !extended.go_on(Goal::Back(timeline.cursor()), u64::MAX) {}
+    while !extended.go_on(SeekTarget::Back(timeline.cursor()), u64::MAX) {}
     extended.take_bookmarks_of(timeline);
     Some(extended)
 }

@@ -98,7 +98,7 @@ fn describe_decision(
     decision: &ScalingDecision,
     lang: Lang,
 ) -> (Vec<String>, Option<FactId>) {
-    let name = fact_sentence::object(Kind::HorizontalPodAutoscaler, &scaler.key());
+    let name = fact_sentence::object_name(Kind::HorizontalPodAutoscaler, &scaler.key());
     let mut lines = vec![format!("{name}: {}", decision.formula(lang).to_sentence())];
     let Some(reading) = decision.deciding_metric() else { return (lines, None) };
     let is_above = reading.value > Some(reading.target);
@@ -125,7 +125,7 @@ fn describe_decision(
     let args = [
         ("rate", rate(load.total_rate(decision.at))),
         ("before", rate(before)),
-        ("since", number_format::short(lang, since.since(SimTime::ZERO))),
+        ("since", number_format::compact_duration(lang, since.since(SimTime::ZERO))),
     ];
     let key = match (trend, is_above) {
         (None, _) => Because::Load,

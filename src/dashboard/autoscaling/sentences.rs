@@ -38,8 +38,8 @@ impl ScalingDecision {
     /// Describes whether the formula's result was applied or limited.
     fn describe_outcome(&self, lang: Lang) -> String {
         let window = |span: Span| match span.as_secs() % 60 {
-            0 => number_format::rough(lang, span),
-            _ => number_format::short(lang, span),
+            0 => number_format::approximate_duration(lang, span),
+            _ => number_format::compact_duration(lang, span),
         };
         let (key, detail) = match &self.limit {
             None if self.rescaled => (Limits::Applied, String::new()),

@@ -27,7 +27,7 @@ pub(super) fn timeline_lines(
     ascii: bool,
     available_width: usize,
 ) -> ([StyledLine; 2], AxisRange) {
-    let end = number_format::short(lang, strip.end.since(SimTime::ZERO));
+    let end = number_format::compact_duration(lang, strip.end.since(SimTime::ZERO));
     let tail = format!(" {end}");
     let width_of_track = available_width.saturating_sub(width(&tail) + 1).max(8);
     let track = AxisRange { from: 1, width: width_of_track };

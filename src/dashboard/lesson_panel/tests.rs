@@ -5,9 +5,9 @@ use crate::course::chapter;
 use crate::dashboard::effective_keymap::Keymap;
 use crate::lab::MarkKind;
 
-fn mark(secs: u64, name: &str) -> Mark {
+fn mark(secs: u64, name: &str) -> TimeMarker {
     let (at, name) = (SimTime::from_secs(secs), name.to_owned());
-    Mark {
+    TimeMarker {
         at,
         kind: MarkKind::Bookmark,
         name,

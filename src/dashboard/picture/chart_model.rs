@@ -226,7 +226,7 @@ impl MetricsChart {
         let mut steps = steps.chain((0..20).map(|doubled| HOUR << doubled));
         let step = steps.find(|step| end / step <= max).unwrap_or(end).max(1);
         let label = |at: SimTime| {
-            let rough = || number_format::rough(lang, Span::secs(at.as_secs()));
+            let rough = || number_format::approximate_duration(lang, Span::secs(at.as_secs()));
             (at, if end > HOUR { rough() } else { format_seconds(at) })
         };
         (0..=end / step).map(|index| SimTime::from_secs(index * step)).map(label).collect()

@@ -250,7 +250,7 @@ fn describe_comparison<'a>(
     }
     out.extend(comparison.gain.iter().map(|gain| (None, gain.text.clone())));
     for (at, name) in &comparison.marks {
-        let args = [("at", number_format::moment(lang, *at)), ("name", name.clone())];
+        let args = [("at", number_format::timestamp(lang, *at)), ("name", name.clone())];
         out.push((None, Fate::Both.fill(lang, &args)));
     }
     out.extend(comparison.why.iter().map(|text| (None, text.clone())));
@@ -268,13 +268,13 @@ fn describe_branch(side: &BranchOutcome, lang: Lang, out: &mut Vec<PictureSenten
             let mut args = vec![
                 side,
                 name,
-                ("from", number_format::moment(lang, gap.from)),
+                ("from", number_format::timestamp(lang, gap.from)),
                 ("works", gap.works.to_string()),
                 ("wanted", gap.wanted.to_string()),
             ];
             let key = match gap.until {
                 Some(until) => {
-                    args.push(("until", number_format::moment(lang, until)));
+                    args.push(("until", number_format::timestamp(lang, until)));
                     args.push(("span", number_format::span(lang, until.since(gap.from))));
                     Fate::Missing
                 }
@@ -288,7 +288,7 @@ fn describe_branch(side: &BranchOutcome, lang: Lang, out: &mut Vec<PictureSenten
     for (at, name) in &side.marks {
         let args = [
             ("side", side.name.clone()),
-            ("at", number_format::moment(lang, *at)),
+            ("at", number_format::timestamp(lang, *at)),
             ("name", name.clone()),
         ];
         out.push((None, Fate::At.fill(lang, &args)));

@@ -110,7 +110,7 @@ fn call_row(cx: &ViewContext<'_>, call: &LoggedCall) -> PageRow {
         _ => object_name(cx, note),
     };
     let cells = vec![
-        Text::new(Role::Faint, number_format::moment(cx.lang, call.at)),
+        Text::new(Role::Faint, number_format::timestamp(cx.lang, call.at)),
         Text::plain(api_call_diagram::short_user_name(&note.user)),
         Text::plain(note.verb),
         Text::plain(kind_with_subresource(note)),
@@ -208,7 +208,7 @@ fn rejection_details(note: &CallNote) -> Vec<(W, Text)> {
 
 fn call_properties(cx: &ViewContext<'_>, call: &LoggedCall) -> Vec<(String, Text)> {
     let note = &call.note;
-    let moment = |at| Text::plain(number_format::moment(cx.lang, at));
+    let moment = |at| Text::plain(number_format::timestamp(cx.lang, at));
     let mut pairs = vec![
         (W::Outcome, outcome_text(cx, note)),
         (W::User, Text::plain(note.user.as_str())),
@@ -258,13 +258,13 @@ fn related_links(cx: &ViewContext<'_>, call: &LoggedCall) -> Vec<ChainLink> {
     let link = |target: Target, at, text: String| ChainLink {
         target: Some(target),
         depth: 0,
-        at: number_format::moment(cx.lang, at),
+        at: number_format::timestamp(cx.lang, at),
         text: Text::plain(text),
     };
     let message = W::ItsMessage.text(cx.lang).to_owned();
     let mut links = vec![link(Target::Message(note.request), arrived, message)];
     if !note.key.name.is_empty() {
-        let name = fact_sentence::object(note.kind, &note.key);
+        let name = fact_sentence::object_name(note.kind, &note.key);
         links.push(link(Target::Object(note.kind, note.key.clone()), call.at, name));
     }
     let server = cx.seen.directory.name(call.server).to_string();

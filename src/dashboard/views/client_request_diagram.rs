@@ -7,7 +7,7 @@ use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Span;
 use crate::narration::client_names::client_name;
-use crate::narration::fact_sentence::lost_words;
+use crate::narration::fact_sentence::loss_reason_text;
 use crate::narration::number_format;
 use crate::observe::{ClientRequestPaths, RequestPath, loss_reason_name};
 use crate::texts::Key as _;
@@ -86,7 +86,7 @@ pub(super) fn request_diagram(cx: &ViewContext<'_>, trace: &RequestPath) -> Diag
     let (lang, end) = (cx.lang, &trace.end);
     let client =
         FlowStage::new(W::Client.text(lang), StageOutcome::Plain, client_name(lang, &end.client));
-    let mut stations = vec![client.and(&number_format::moment(lang, trace.at))];
+    let mut stations = vec![client.and(&number_format::timestamp(lang, trace.at))];
     // A DNS or policy failure belongs to no Service, so show the individual stages.
     let is_of_service = matches!(
         failed_stage(trace),
@@ -305,7 +305,7 @@ pub(super) fn summarize_request(cx: &ViewContext<'_>, trace: &RequestPath) -> Te
         Some(ClientRequestStage::Policy) => (Role::Bad, W::SaysPolicy),
         Some(ClientRequestStage::Pod) => (Role::Bad, W::SaysPod),
     };
-    let reason = end.lost.map_or("", |reason| lost_words(loss_reason_name(reason), lang));
+    let reason = end.lost.map_or("", |reason| loss_reason_text(loss_reason_name(reason), lang));
     let took = number_format::span(lang, end.took);
     let args = [
         ("why", reason),

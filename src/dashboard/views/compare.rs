@@ -4,7 +4,7 @@
 use crate::api::Time;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
-use crate::lab::{FieldDifference as Difference, ObjectDifference};
+use crate::lab::{FieldDifference as ObjectDiffKind, ObjectDifference};
 use crate::narration::fact_sentence;
 use crate::narration::number_format;
 use crate::texts::Key as _;
@@ -29,13 +29,13 @@ pub fn compare_page(
         ("count", number_format::count(cx.lang, visible.len() as u64)),
     ];
     let title = Text::plain(W::Between.fill(cx.lang, &args));
-    let select = |predicate: fn(&Difference) -> bool| -> Vec<&ObjectDifference> {
+    let select = |predicate: fn(&ObjectDiffKind) -> bool| -> Vec<&ObjectDifference> {
         visible.iter().copied().filter(|diff| predicate(&diff.difference)).collect()
     };
     let mut blocks = Vec::new();
-    let added = select(|change| matches!(change, Difference::Added));
-    let removed = select(|change| matches!(change, Difference::Removed));
-    let changed = select(|change| matches!(change, Difference::Changed(_)));
+    let added = select(|change| matches!(change, ObjectDiffKind::Added));
+    let removed = select(|change| matches!(change, ObjectDiffKind::Removed));
+    let changed = select(|change| matches!(change, ObjectDiffKind::Changed(_)));
     blocks.extend(added_or_removed_section(cx, W::Added, Role::Added, &added));
     blocks.extend(added_or_removed_section(cx, W::Removed, Role::Removed, &removed));
     blocks.extend(changed_section(cx, &changed));
@@ -47,8 +47,8 @@ pub fn compare_page(
 
 /// Matches the object's name and its changed fields.
 fn matches_filter(cx: &ViewContext<'_>, diff: &ObjectDifference) -> bool {
-    let mut text = fact_sentence::object(diff.kind, &diff.key);
-    if let Difference::Changed(fields) = &diff.difference {
+    let mut text = fact_sentence::object_name(diff.kind, &diff.key);
+    if let ObjectDiffKind::Changed(fields) = &diff.difference {
         for (path, old, new) in fields {
             text.push_str(&format!(" {path} {old} {new}"));
         }
@@ -77,7 +77,7 @@ fn added_or_removed_section(
     let rows = diffs.iter().map(|diff| PageRow {
         target: Some(Target::Object(diff.kind, diff.key.clone())),
         cells: vec![
-            Text::state(role, fact_sentence::object(diff.kind, &diff.key), cx.ascii),
+            Text::state(role, fact_sentence::object_name(diff.kind, &diff.key), cx.ascii),
             describe_cause(cx, diff),
         ],
         now: false,
@@ -93,7 +93,7 @@ fn changed_section(cx: &ViewContext<'_>, diffs: &[&ObjectDifference]) -> Vec<Blo
     }
     let mut blocks = vec![heading(cx, W::Changed)];
     for diff in diffs {
-        let Difference::Changed(fields) = &diff.difference else { continue };
+        let ObjectDiffKind::Changed(fields) = &diff.difference else { continue };
         blocks.push(changed_object_row(cx, diff));
         let columns = vec![
             column(&format!("  {}", W::Field.text(cx.lang)), SizeTier::Small, 20, 0),
@@ -116,7 +116,7 @@ fn changed_section(cx: &ViewContext<'_>, diffs: &[&ObjectDifference]) -> Vec<Blo
 
 /// A one-row table without a header.
 fn changed_object_row(cx: &ViewContext<'_>, diff: &ObjectDifference) -> Block {
-    let name = fact_sentence::object(diff.kind, &diff.key);
+    let name = fact_sentence::object_name(diff.kind, &diff.key);
     let row = PageRow {
         target: Some(Target::Object(diff.kind, diff.key.clone())),
         cells: vec![Text::state(Role::Changed, name, cx.ascii), describe_cause(cx, diff)],
@@ -128,7 +128,8 @@ fn changed_object_row(cx: &ViewContext<'_>, diff: &ObjectDifference) -> Block {
 
 /// Shows timestamps as simulated time, like the rest of the dashboard.
 fn format_value(cx: &ViewContext<'_>, text: &str) -> String {
-    Time::parse(text).map_or_else(|| text.to_owned(), |time| number_format::moment(cx.lang, time.0))
+    Time::parse(text)
+        .map_or_else(|| text.to_owned(), |time| number_format::timestamp(cx.lang, time.0))
 }
 
 /// The time and description of the latest fact about the object.
@@ -137,7 +138,7 @@ fn describe_cause(cx: &ViewContext<'_>, diff: &ObjectDifference) -> Text {
     let fact =
         diff.why.and_then(|id| facts.get(id)).filter(|fact| fact.is_about(diff.kind, &diff.key));
     let Some(fact) = fact else { return Text::default() };
-    let at = format!("{} ", number_format::moment(cx.lang, fact.at));
+    let at = format!("{} ", number_format::timestamp(cx.lang, fact.at));
     let mut text = Text::new(Role::Faint, at);
     text.0.extend(fact_summary(fact, cx).0);
     text

@@ -146,7 +146,7 @@ fn controller_detail_page(cx: &ViewContext<'_>, opened: &Target) -> Option<Page>
     let working = controller.queue.working.iter().map(|key| line(key, label(W::IsWorking)));
     let waiting = controller.queue.waiting.iter().map(|key| line(key, label(W::IsWaiting)));
     let later = controller.queue.delayed.iter().map(|(at, key)| {
-        line(key, W::Later.fill(cx.lang, &[("at", number_format::moment(cx.lang, *at))]))
+        line(key, W::Later.fill(cx.lang, &[("at", number_format::timestamp(cx.lang, *at))]))
     });
     let columns =
         [W::Key, W::State].map(|head| column(&label(head), SizeTier::Small, 24, 1)).into();

@@ -6,7 +6,7 @@ use crate::api::{Kind, Object};
 use crate::dashboard::flow_diagram_model::{Diagram, FlowStage, StageOutcome};
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
-use crate::narration::etcd_key_tree::{self, Leaf, Line};
+use crate::narration::etcd_key_tree::{self, KeyTreeLine, KeyTreeNode};
 use crate::narration::number_format;
 use crate::observe::{PrefixCounts, PrefixStats};
 use crate::texts::Key as _;
@@ -68,7 +68,7 @@ fn folder_page(cx: &ViewContext<'_>, path: &str) -> Page {
         }
         return page;
     }
-    let pairs = etcd_key_tree::inside(cx.run.sim().world().stored_pairs(path), path);
+    let pairs = etcd_key_tree::filter_by_folder(cx.run.sim().world().stored_pairs(path), path);
     if let [only] = pairs.as_slice()
         && only.key == path
     {
@@ -77,8 +77,9 @@ fn folder_page(cx: &ViewContext<'_>, path: &str) -> Page {
     // Expand subfolders, except at the root.
     let max = if path == REGISTRY_PREFIX { 0 } else { MAX_EXPANDED_LINES };
     let max = if cx.filter.is_empty() { max } else { usize::MAX };
-    let lines = etcd_key_tree::tree(&pairs, path, max);
-    let lines: Vec<Line<'_>> = lines.into_iter().filter(|line| is_visible(cx, line)).collect();
+    let lines = etcd_key_tree::build_tree(&pairs, path, max);
+    let lines: Vec<KeyTreeLine<'_>> =
+        lines.into_iter().filter(|line| is_visible(cx, line)).collect();
     let rows = lines.iter().zip(tree_prefixes(&lines)).take(MAX_LINES);
     let rows = rows.map(|(entry, branch)| tree_row(cx, entry, &branch)).collect();
     let is_readable = |key: &str, encrypted: bool| key.starts_with(SECRETS_PREFIX) && !encrypted;
@@ -92,10 +93,10 @@ fn may_contain_secrets(path: &str) -> bool {
 }
 
 /// The tree-drawing prefix of each line.
-fn tree_prefixes(lines: &[Line<'_>]) -> Vec<String> {
+fn tree_prefixes(lines: &[KeyTreeLine<'_>]) -> Vec<String> {
     // Scanning upward, tracks the depths that have a later sibling.
     let mut follows: Vec<bool> = Vec::new();
-    let branch = |line: &Line<'_>| {
+    let branch = |line: &KeyTreeLine<'_>| {
         follows.resize(line.depth + 1, false);
         let above = follows[..line.depth]
             .iter()
@@ -120,10 +121,10 @@ fn large_folder_rows(cx: &ViewContext<'_>, folders: &PrefixCounts, path: &str) -
     let keys =
         folders.keys_in(path).take(MAX_KEYS_READ).filter(|key| matches(key)).filter_map(|key| {
             let pairs = cx.run.sim().world().stored_pairs(key);
-            let leaf = Leaf::Key(pairs.first().filter(|pair| pair.key == *key)?);
+            let leaf = KeyTreeNode::Key(pairs.first().filter(|pair| pair.key == *key)?);
             Some(tree_row(
                 cx,
-                &Line { depth: 0, name: &key[path.len() + 1..], path: key, what: leaf },
+                &KeyTreeLine { depth: 0, name: &key[path.len() + 1..], path: key, what: leaf },
                 "",
             ))
         });
@@ -162,12 +163,12 @@ fn folder_table_page(
 }
 
 /// With a filter, only keys are shown, since their paths include the folders.
-fn is_visible(cx: &ViewContext<'_>, line: &Line<'_>) -> bool {
-    let is_key = matches!(line.what, Leaf::Key(_));
+fn is_visible(cx: &ViewContext<'_>, line: &KeyTreeLine<'_>) -> bool {
+    let is_key = matches!(line.what, KeyTreeNode::Key(_));
     cx.filter.is_empty() || is_key && cx.filter.lets_through(line.path)
 }
 
-fn tree_row(cx: &ViewContext<'_>, line: &Line<'_>, branch: &str) -> PageRow {
+fn tree_row(cx: &ViewContext<'_>, line: &KeyTreeLine<'_>, branch: &str) -> PageRow {
     let target = Target::Named(format!("{TARGET_PREFIX}{}", line.path));
     let (branch, name) = match cx.filter.is_empty() {
         true => (branch, line.name),
@@ -175,7 +176,7 @@ fn tree_row(cx: &ViewContext<'_>, line: &Line<'_>, branch: &str) -> PageRow {
     };
     let branch = Text::new(Role::Faint, branch);
     let cells = match line.what {
-        Leaf::Folder { pairs, is_open } => {
+        KeyTreeNode::Folder { pairs, is_open } => {
             let name = branch.and(Role::Strong, format!("{name}/"));
             if is_open {
                 vec![name, Text::default(), Text::default(), Text::default()]
@@ -189,7 +190,7 @@ fn tree_row(cx: &ViewContext<'_>, line: &Line<'_>, branch: &str) -> PageRow {
                 )
             }
         }
-        Leaf::Key(pair) => vec![
+        KeyTreeNode::Key(pair) => vec![
             branch.and(Role::Plain, name),
             number_text(pair.mod_revision),
             number_text(pair.version),
@@ -303,7 +304,7 @@ pub(super) fn explain_key(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
         let note = Block::Prose(vec![Text::plain(Store::WhyMany.text(lang))]);
         return Some(Page { title, blocks: vec![note] });
     }
-    let pairs = etcd_key_tree::inside(cx.run.sim().world().stored_pairs(path), path);
+    let pairs = etcd_key_tree::filter_by_folder(cx.run.sim().world().stored_pairs(path), path);
     let pair = pairs.iter().max_by_key(|pair| pair.mod_revision)?;
     let object = pair.value.as_object();
     let chain =

@@ -133,7 +133,7 @@ fn drain_loss_rows(cx: &ViewContext<'_>, streak: &mut Vec<LossGroup<'_>>) -> Vec
         if let Some(text) = row.cells.pop_if(|_| count > 1) {
             let args = [
                 ("count", number_format::count(cx.lang, count)),
-                ("last", number_format::moment(cx.lang, last)),
+                ("last", number_format::timestamp(cx.lang, last)),
             ];
             row.cells.push(
                 text.and(Role::Strong, format!("  {}", LogWords::Times.fill(cx.lang, &args))),
@@ -152,12 +152,12 @@ fn fact_rows(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> Vec<PageRow> {
         let object = entry
             .object
             .as_ref()
-            .map(|(kind, key)| fact_sentence::object(*kind, key))
+            .map(|(kind, key)| fact_sentence::object_name(*kind, key))
             .unwrap_or_default();
         let line = format!("{} {object} {}", text.letters(), entry.what);
         cx.filter.lets_through(&line).then(|| PageRow {
             target: Some(Target::Fact(id)),
-            cells: vec![Text::new(Role::Faint, number_format::moment(cx.lang, fact.at)), text],
+            cells: vec![Text::new(Role::Faint, number_format::timestamp(cx.lang, fact.at)), text],
             now: false,
         })
     });
@@ -176,12 +176,12 @@ pub(super) fn fact_detail_page(cx: &ViewContext<'_>, id: FactId) -> Page {
     let name = process_name(cx, fact.actor);
     let actor = if fact.actor == Slot::OUTSIDE { label(LogWords::Outside) } else { name.as_str() };
     let mut pairs = vec![
-        (label(LogWords::At).to_owned(), Text::plain(number_format::moment(cx.lang, fact.at))),
+        (label(LogWords::At).to_owned(), Text::plain(number_format::timestamp(cx.lang, fact.at))),
         (label(LogWords::Actor).to_owned(), Text::plain(actor)),
         (label(LogWords::Event).to_owned(), Text::plain(fact.event.0.to_string())),
     ];
     for (kind, key) in entries.iter().filter_map(|entry| entry.object.as_ref()).take(1) {
-        let name = fact_sentence::object(*kind, key);
+        let name = fact_sentence::object_name(*kind, key);
         pairs.push((label(LogWords::About).to_owned(), Text::plain(name)));
     }
     for entry in &entries {
@@ -200,7 +200,7 @@ pub(super) fn fact_detail_page(cx: &ViewContext<'_>, id: FactId) -> Page {
         .map(|(next, fact)| ChainLink {
             target: Some(Target::Fact(next)),
             depth: 0,
-            at: number_format::moment(cx.lang, fact.at),
+            at: number_format::timestamp(cx.lang, fact.at),
             text: fact_summary(fact, cx),
         })
         .collect();
@@ -209,5 +209,5 @@ pub(super) fn fact_detail_page(cx: &ViewContext<'_>, id: FactId) -> Page {
     } else {
         Block::Chain(links)
     });
-    Page { title: Text::plain(number_format::moment(cx.lang, fact.at)), blocks }
+    Page { title: Text::plain(number_format::timestamp(cx.lang, fact.at)), blocks }
 }

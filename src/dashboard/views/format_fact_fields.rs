@@ -77,10 +77,10 @@ fn field_label(name: &str, lang: Lang) -> String {
 
 fn format_field_value(fact: &FactFields, name: &str, value: &str, lang: Lang) -> String {
     if fact.what == "request.lost" && name == "reason" {
-        return fact_sentence::lost_words(value, lang).to_owned();
+        return fact_sentence::loss_reason_text(value, lang).to_owned();
     }
     if fact.what == "fault" && name == "target" {
-        return fact_sentence::target_words(value, lang);
+        return fact_sentence::describe_target(value, lang);
     }
     let entry = VALUE_LABELS.iter().find(|(field, entry, _)| *field == name && *entry == value);
     entry.map_or_else(|| value.to_owned(), |(.., label)| label.text(lang).to_owned())

@@ -8,8 +8,8 @@ use crate::dashboard::page_model::{Block, Page, Role, Target, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, EventId, Span};
-use crate::lab::Outcome;
-use crate::narration::verdict::broken_property;
+use crate::lab::ExpectationOutcome;
+use crate::narration::verdict::describe_broken_property;
 use crate::narration::{fact_sentence, number_format, observed_values};
 use crate::scenario::expect::Expectation;
 use crate::texts::Key as _;
@@ -62,7 +62,7 @@ fn recent_violation_text(cx: &ViewContext<'_>) -> Option<String> {
     }
     let etcd_violation = super::raft_election::recent_violation(cx);
     etcd_violation
-        .map(|broken| broken_property(broken, cx.lang))
+        .map(|broken| describe_broken_property(broken, cx.lang))
         .or_else(|| violated_guarantee_text(cx))
 }
 
@@ -73,15 +73,15 @@ fn violated_guarantee_text(cx: &ViewContext<'_>) -> Option<String> {
         return None;
     }
     run.outcomes().into_iter().find_map(|outcome| {
-        let (Some(Expectation::Guarantee(guarantee)), Outcome::Broken(found)) =
+        let (Some(Expectation::Guarantee(guarantee)), ExpectationOutcome::Broken(found)) =
             (expectations.next(), outcome)
         else {
             return None;
         };
         let args = [
             ("property", guarantee.name.value.clone()),
-            ("at", number_format::moment(lang, found.at)),
-            ("seen", observed_values::sentence(&found.seen, lang)),
+            ("at", number_format::timestamp(lang, found.at)),
+            ("seen", observed_values::describe_observed(&found.seen, lang)),
         ];
         (run.now() < found.at + Span::secs(1)).then(|| EtcdRunMessage::Violated.fill(lang, &args))
     })
@@ -159,7 +159,7 @@ fn for_message(cx: &ViewContext<'_>, id: EventId) -> Option<Headline> {
 
 fn for_object(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Headline {
     let (lang, model) = (cx.lang, &cx.seen.model);
-    let name = fact_sentence::object(kind, key);
+    let name = fact_sentence::object_name(kind, key);
     let Some(object) = model.get(kind, key) else {
         return new(W::ObjectGone.fill(lang, &[("name", name)]), "");
     };

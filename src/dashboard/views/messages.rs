@@ -53,7 +53,7 @@ fn headline(cx: &ViewContext<'_>) -> Headline {
     }
     let summary = match object_story::focused_object(cx) {
         Some((kind, key)) => {
-            Story::Says.fill(lang, &[("object", fact_sentence::object(kind, &key))])
+            Story::Says.fill(lang, &[("object", fact_sentence::object_name(kind, &key))])
         }
         None => tr(Story::SaysNothing),
     };
@@ -180,7 +180,11 @@ fn delivery_label(cx: &ViewContext<'_>, delivery: &Delivery) -> String {
 fn object_name(delivery: &Delivery) -> Option<String> {
     let (kind, key) = delivery.object.as_ref()?;
     let is_collection = key.name.is_empty();
-    Some(if is_collection { kind.name().to_owned() } else { fact_sentence::object(*kind, key) })
+    Some(if is_collection {
+        kind.name().to_owned()
+    } else {
+        fact_sentence::object_name(*kind, key)
+    })
 }
 
 /// Builds the arrows in time order. Consecutive timers on a lane are merged into one arrow.
@@ -219,7 +223,7 @@ fn build_arrows(cx: &ViewContext<'_>, lanes: &[Slot], window: &[&Delivery]) -> V
         }
         arrows.push(LaneArrow {
             target: Some(Target::Message(delivery.id)),
-            at: number_format::moment(cx.lang, delivery.at),
+            at: number_format::timestamp(cx.lang, delivery.at),
             from,
             to,
             label: delivery_label(cx, delivery),
@@ -287,7 +291,7 @@ pub(super) fn message_page(cx: &ViewContext<'_>, id: EventId) -> Page {
     let mut blocks = vec![Block::Pairs(detail_fields(cx, &by_id, delivery))];
     if cx.seen.tape.call(id).is_some() {
         let text = Text::plain(W::ItsCall.text(cx.lang));
-        let at = number_format::moment(cx.lang, delivery.at);
+        let at = number_format::timestamp(cx.lang, delivery.at);
         blocks.push(Block::Chain(vec![ChainLink {
             target: Some(Target::Call(id)),
             depth: 0,
@@ -316,7 +320,7 @@ fn detail_fields(
     delivery: &Delivery,
 ) -> Vec<(String, Text)> {
     let name = |slot: Slot| Text::plain(process_name(cx, slot));
-    let moment = |at: SimTime| Text::plain(number_format::moment(cx.lang, at));
+    let moment = |at: SimTime| Text::plain(number_format::timestamp(cx.lang, at));
     let mut pairs = vec![
         (W::State, delivery_status(cx, delivery)),
         (W::From, name(delivery.from)),
@@ -361,7 +365,7 @@ fn cause_link(cx: &ViewContext<'_>, depth: u32, delivery: &Delivery) -> ChainLin
     ChainLink {
         target: Some(Target::Message(delivery.id)),
         depth,
-        at: number_format::moment(cx.lang, delivery.at),
+        at: number_format::timestamp(cx.lang, delivery.at),
         text: text.and(Role::Plain, format!("  {}", delivery_label(cx, delivery))),
     }
 }
@@ -385,7 +389,7 @@ fn consequences_table(cx: &ViewContext<'_>, by_id: &DeliveryIndex<'_>, id: Event
             None => Text::plain(delivery_label(cx, delivery)),
         };
         let cells = vec![
-            Text::new(Role::Faint, number_format::moment(cx.lang, delivery.at)),
+            Text::new(Role::Faint, number_format::timestamp(cx.lang, delivery.at)),
             Text::plain(format_route(cx, delivery)),
             text,
             Text::plain(format_latency(cx, by_id, delivery)),

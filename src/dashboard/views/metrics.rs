@@ -89,7 +89,7 @@ fn workload_table(cx: &ViewContext<'_>) -> Block {
         let name = if kind == Kind::Deployment {
             display_key(&key)
         } else {
-            fact_sentence::object(kind, &key)
+            fact_sentence::object_name(kind, &key)
         };
         let cells = vec![
             Text::state(role, name, cx.ascii),
@@ -247,7 +247,7 @@ fn format_leaderless_time(cx: &ViewContext<'_>) -> Text {
     match metrics.leaderless_since {
         Some(since) => {
             let message =
-                W::NoLeaderSince.fill(lang, &[("at", number_format::moment(lang, since))]);
+                W::NoLeaderSince.fill(lang, &[("at", number_format::timestamp(lang, since))]);
             let state = Text::state(Role::Bad, message, cx.ascii).letters();
             text.and(Role::Plain, "; ").and(Role::Bad, state)
         }

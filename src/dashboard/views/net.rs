@@ -14,7 +14,7 @@ use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, 
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, OrderedSet};
 use crate::narration::client_names::client_name;
-use crate::narration::fact_sentence::lost_words;
+use crate::narration::fact_sentence::loss_reason_text;
 use crate::narration::number_format;
 use crate::observe::{RequestCounts, loss_reason_name};
 use crate::texts::Key as _;
@@ -263,7 +263,7 @@ fn format_loss_reasons(cx: &ViewContext<'_>, counts: &RequestCounts) -> String {
     let parts = counts.lost.iter().map(|(reason, count)| {
         format!(
             "{}: {}",
-            lost_words(loss_reason_name(*reason), cx.lang),
+            loss_reason_text(loss_reason_name(*reason), cx.lang),
             number_format::count(cx.lang, *count)
         )
     });

@@ -21,7 +21,7 @@ use super::objects::ROWS_MAX;
 use super::shared_helpers::{column, format_age, pod_state, row};
 
 pub(super) fn page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Page {
-    let title = Text::new(Role::Strong, fact_sentence::object(kind, key));
+    let title = Text::new(Role::Strong, fact_sentence::object_name(kind, key));
     let mut blocks = Vec::new();
     match cx.seen.model.get(kind, key) {
         Some(object) => {
@@ -44,7 +44,7 @@ pub(super) fn page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Page {
 /// A page that shows only the object's YAML.
 pub(super) fn yaml_page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Page {
     let Some(object) = cx.seen.model.get(kind, key) else { return page(cx, kind, key) };
-    let title = Text::new(Role::Strong, fact_sentence::object(kind, key));
+    let title = Text::new(Role::Strong, fact_sentence::object_name(kind, key));
     let title = title.and(Role::Faint, format!("  {}", W::Raw.text(cx.lang)));
     let raw = yaml_blocks(cx, object).into_iter().filter(|block| matches!(block, Block::Prose(_)));
     Page { title, blocks: raw.collect() }
@@ -71,7 +71,7 @@ fn summary_fields(cx: &ViewContext<'_>, object: &Object) -> Vec<(String, Text)> 
     push(W::Uid, meta.uid.to_string());
     if let Some((at, revision)) = cx.seen.model.changed(object.kind(), &meta.key()) {
         push(W::Revision, revision.to_string());
-        push(W::LastChange, number_format::moment(lang, at));
+        push(W::LastChange, number_format::timestamp(lang, at));
     }
     pairs
 }
@@ -81,7 +81,7 @@ fn owner_block(cx: &ViewContext<'_>, object: &Object) -> Option<Block> {
     let meta = object.meta();
     let owner = meta.controller()?;
     let key = ObjectKey::new(meta.namespace.clone(), owner.name.clone());
-    let name = Text::plain(fact_sentence::object(owner.kind, &key));
+    let name = Text::plain(fact_sentence::object_name(owner.kind, &key));
     let columns = vec![column(W::Owner.text(cx.lang), SizeTier::Small, 20, 1)];
     let rows = vec![row(Target::Object(owner.kind, key), vec![name])];
     Some(Block::Table(Table { columns, rows, empty: String::new() }))
@@ -207,7 +207,8 @@ pub(super) fn recent_events(cx: &ViewContext<'_>, max: usize) -> Vec<Text> {
     }
     let line = |(event, count): &(&Event, usize)| {
         let involved = &event.involved_object;
-        let text = event_line(cx, event, &fact_sentence::object(involved.kind, &involved.key()));
+        let text =
+            event_line(cx, event, &fact_sentence::object_name(involved.kind, &involved.key()));
         if *count == 1 {
             return text;
         }

@@ -8,7 +8,7 @@
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::dashboard::page_model::{Block, ChainLink, LaneArrow, Lanes, Page, Role, Target, Text};
 use crate::dashboard::view_context::ViewContext;
-use crate::narration::fact_sentence::{field, object};
+use crate::narration::fact_sentence::{field, object_name};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, ObjectChange};
 use crate::texts::Key as _;
@@ -96,7 +96,7 @@ pub(super) fn page(cx: &ViewContext<'_>) -> Page {
         let at = step.fact.and_then(|id| cx.seen.facts.get(id)).map(|fact| fact.at);
         LaneArrow {
             target: step.fact.map(Target::Fact),
-            at: at.map(|at| number_format::moment(lang, at)).unwrap_or_default(),
+            at: at.map(|at| number_format::timestamp(lang, at)).unwrap_or_default(),
             from: lane(&step.from),
             to: lane(&step.to),
             label: step.label.clone(),
@@ -286,7 +286,7 @@ fn step_from_fact(
             _ => status_step(fields, change, kubelet())?,
         };
         let mut args: Vec<(&str, String)> = fields.fields.clone();
-        args.push(("object", object(change.kind, &change.key)));
+        args.push(("object", object_name(change.kind, &change.key)));
         Some((from, to, key.fill(cx.lang, &args)))
     })
 }

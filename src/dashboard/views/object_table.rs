@@ -102,7 +102,7 @@ pub(super) fn columns(cx: &ViewContext<'_>, kind: Kind) -> Vec<Column> {
 pub(super) fn object_row(cx: &ViewContext<'_>, object: &Object) -> PageRow {
     let meta = object.meta();
     let name = if let Object::Event(event) = object {
-        fact_sentence::object(event.involved_object.kind, &event.involved_object.key())
+        fact_sentence::object_name(event.involved_object.kind, &event.involved_object.key())
     } else {
         display_key(&meta.key())
     };

@@ -108,7 +108,7 @@ pub(super) fn page(cx: &ViewContext<'_>, slot: Slot) -> Page {
         .map(|(id, fact)| ChainLink {
             target: Some(Target::Fact(id)),
             depth: 0,
-            at: number_format::moment(cx.lang, fact.at),
+            at: number_format::timestamp(cx.lang, fact.at),
             text: fact_summary(fact, cx),
         })
         .collect();

@@ -387,7 +387,7 @@ fn quorum_summary(cx: &ViewContext<'_>, members: &[MemberSnapshot]) -> Vec<(Stri
     let mut pairs = vec![(W::Majority, quorum)];
     if let Some(since) = metrics.leaderless_since {
         let span = number_format::span(lang, cx.run.now().since(since));
-        let args = [("at", number_format::moment(lang, since)), ("span", span)];
+        let args = [("at", number_format::timestamp(lang, since)), ("span", span)];
         let text = W::LeaderlessFor.fill(lang, &args);
         pairs.push((W::NoLeader, Text::state(Role::Bad, text, cx.ascii)));
     }

@@ -7,7 +7,7 @@ use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, 
 use crate::dashboard::view_context::ViewContext;
 use crate::lab::differing_fields;
 use crate::narration::client_names::client_name;
-use crate::narration::request_network_path::{self, Section};
+use crate::narration::request_network_path::{self, PathSection};
 use crate::observe::{FactId, FactKind, RequestPath};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::api_requests::RequestWords;
@@ -118,7 +118,7 @@ pub(super) fn changed_field_blocks(cx: &ViewContext<'_>, note: &CallNote) -> Vec
     vec![Block::Heading(Text::new(Role::Title, tr(RequestWords::Change))), Block::Table(table)]
 }
 
-fn section_blocks((title, lines): Section) -> [Block; 2] {
+fn section_blocks((title, lines): PathSection) -> [Block; 2] {
     let pairs = lines.into_iter().map(|(label, text)| (label, Text::plain(text))).collect();
     [Block::Heading(Text::new(Role::Title, title)), Block::Pairs(pairs)]
 }

@@ -168,7 +168,7 @@ fn decision_table(cx: &ViewContext<'_>, decisions: &[(FactId, &Fact, &DecisionNo
     ];
     let rows = decisions.iter().enumerate().map(|(index, (id, fact, note))| {
         let cells = vec![
-            Text::new(Role::Faint, number_format::moment(cx.lang, fact.at)),
+            Text::new(Role::Faint, number_format::timestamp(cx.lang, fact.at)),
             Text::plain(display_key(&note.pod)),
             match &note.node {
                 Some(node) => Text::state(Role::Good, node, cx.ascii),
@@ -191,7 +191,7 @@ fn decision_page(cx: &ViewContext<'_>, fact: &Fact, note: &DecisionNote) -> Page
     let pod = ChainLink {
         target: Some(Target::Object(Kind::Pod, note.pod.clone())),
         depth: 0,
-        at: number_format::moment(cx.lang, fact.at),
+        at: number_format::timestamp(cx.lang, fact.at),
         text: fact_summary(fact, cx),
     };
     let mut blocks = vec![Block::Chain(vec![pod])];

@@ -16,9 +16,9 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::SimTime;
 use crate::kernel::Slot;
 use crate::kernel::{ActorState, OrderedMap};
-use crate::narration::Tone;
+use crate::narration::LineSeverity;
 use crate::narration::client_names::{self, client_name};
-use crate::narration::fact_sentence::one_sentence;
+use crate::narration::fact_sentence::format_fact;
 use crate::narration::number_format;
 use crate::observe::{
     CommittedState, Fact, FactFields, PodHealth, PodState, PodStateGroup, describe_fact,
@@ -56,16 +56,16 @@ pub(super) fn display_key(key: &ObjectKey) -> String {
     if key.namespace == "default" { key.name.to_string() } else { key.to_string() }
 }
 
-pub(super) const fn role_for_tone(tone: Tone) -> Role {
+pub(super) const fn role_for_tone(tone: LineSeverity) -> Role {
     match tone {
-        Tone::Good => Role::Good,
-        Tone::Neutral => Role::Plain,
-        Tone::Faint => Role::Faint,
-        Tone::Warning => Role::Warning,
-        Tone::Bad => Role::Bad,
-        Tone::Act => Role::Act,
-        Tone::Mark => Role::Mark,
-        Tone::Lead => Role::Leader,
+        LineSeverity::Good => Role::Good,
+        LineSeverity::Neutral => Role::Plain,
+        LineSeverity::Faint => Role::Faint,
+        LineSeverity::Warning => Role::Warning,
+        LineSeverity::Bad => Role::Bad,
+        LineSeverity::Act => Role::Act,
+        LineSeverity::Mark => Role::Mark,
+        LineSeverity::Lead => Role::Leader,
     }
 }
 
@@ -74,7 +74,7 @@ pub(super) fn fact_text(fields: &FactFields, cx: &ViewContext<'_>) -> Text {
     if fields.what == "endpoints.ready" && is_unchanged(fields) {
         return Text::new(Role::Faint, Folded::SameEndpoints.fill(cx.lang, &fields.fields));
     }
-    let (tone, sentence) = one_sentence(fields, cx.lang);
+    let (tone, sentence) = format_fact(fields, cx.lang);
     let role = role_for_tone(tone);
     match role.sign(cx.ascii) {
         Some(_) => Text::state(role, sentence, cx.ascii),

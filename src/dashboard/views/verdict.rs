@@ -3,7 +3,7 @@
 use crate::dashboard::page_model::{Block, Page, Role, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
-use crate::lab::{Assumption, Cause, Report, Status, standing_caveat};
+use crate::lab::{Assumption, RunReport, VerdictCause, VerdictStatus, unconditional_caveat};
 use crate::narration::{expectations, verdict};
 use crate::texts::Key as _;
 use crate::texts::dashboard::views::cluster_picture::Headline as Situation;
@@ -19,7 +19,7 @@ fn headline(cx: &ViewContext<'_>) -> Headline {
     let lang = cx.lang;
     let summary = match final_report(cx) {
         Some(report) => {
-            W::Short.fill(lang, &[("status", verdict::status(report.verdict.status, lang))])
+            W::Short.fill(lang, &[("status", verdict::status_label(report.verdict.status, lang))])
         }
         None if cx.asks => Frame::Asks.text(lang).to_owned(),
         None => Frame::Running.text(lang).to_owned(),
@@ -28,14 +28,14 @@ fn headline(cx: &ViewContext<'_>) -> Headline {
 }
 
 /// The report of a finished run. It is hidden while it would reveal the answer to an exercise.
-fn final_report(cx: &ViewContext<'_>) -> Option<Report> {
+fn final_report(cx: &ViewContext<'_>) -> Option<RunReport> {
     (cx.run.is_over() && !cx.asks).then(|| cx.run.report())
 }
 
-fn status_role(status: Status) -> Role {
-    if status == Status::Passed {
+fn status_role(status: VerdictStatus) -> Role {
+    if status == VerdictStatus::Passed {
         Role::Good
-    } else if status == Status::Failed {
+    } else if status == VerdictStatus::Failed {
         Role::Bad
     } else {
         Role::Warning
@@ -48,28 +48,38 @@ fn page(cx: &ViewContext<'_>) -> Page {
         let blocks = vec![Block::Prose(vec![Text::plain(W::NotYet.text(lang))])];
         return Page { title: Text::default(), blocks };
     };
-    let line = |(status, text): (Status, String)| Text::state(status_role(status), text, cx.ascii);
+    let line =
+        |(status, text): (VerdictStatus, String)| Text::state(status_role(status), text, cx.ascii);
     let expectation = |(number, expected): (usize, &_)| {
         let status = report.verdict.expectation(number);
-        if status == Status::Failed {
-            return (status, verdict::sentence(&Cause::Expectation(number), run, &report, lang));
+        if status == VerdictStatus::Failed {
+            return (
+                status,
+                verdict::describe_cause(&VerdictCause::Expectation(number), run, &report, lang),
+            );
         }
         (status, expectations::title(expected, lang))
     };
     let expectations =
         run.plan().expect.iter().map(|check| &check.value).enumerate().map(expectation);
     let mut lines: Vec<_> =
-        expectations.chain(verdict::findings(run, &report, lang, false)).collect();
+        expectations.chain(verdict::reason_lines(run, &report, lang, false)).collect();
     lines.sort_by_key(|(status, _)| std::cmp::Reverse(*status));
-    let remarks =
-        report.verdict.remarks.iter().map(|remark| verdict::sentence(remark, run, &report, lang));
-    let assumptions =
-        report.verdict.assumptions.iter().map(|assumption| verdict::assumption(assumption, lang));
+    let remarks = report
+        .verdict
+        .remarks
+        .iter()
+        .map(|remark| verdict::describe_cause(remark, run, &report, lang));
+    let assumptions = report
+        .verdict
+        .assumptions
+        .iter()
+        .map(|assumption| verdict::describe_assumption(assumption, lang));
     let notes = remarks.chain(assumptions).map(|text| Text::new(Role::Faint, text));
     let status = report.verdict.status;
     let headline = Text::new(status_role(status), verdict::headline(run, &report, lang));
     let prose = std::iter::once(headline).chain(lines.into_iter().map(line)).chain(notes);
-    let title = Text::new(status_role(status), verdict::status(status, lang));
+    let title = Text::new(status_role(status), verdict::status_label(status, lang));
     Page { title, blocks: vec![Block::Prose(prose.collect())] }
 }
 
@@ -79,13 +89,14 @@ pub(super) fn add_to_headline(head: &mut Headline, cx: &ViewContext<'_>) {
     let (run, lang) = (cx.run, cx.lang);
     let is_healthy = head.says == Situation::Calm.text(lang);
     let Some(report) = final_report(cx) else {
-        if let Some(caveat) = is_healthy.then(|| standing_caveat(run.plan())).flatten() {
+        if let Some(caveat) = is_healthy.then(|| unconditional_caveat(run.plan())).flatten() {
             W::NoFaultSeen.text(lang).clone_into(&mut head.says);
-            head.more = verdict::caveat(caveat, lang);
+            head.more = verdict::describe_caveat(caveat, lang);
         }
         return;
     };
-    let short = W::Short.fill(lang, &[("status", verdict::status(report.verdict.status, lang))]);
+    let short =
+        W::Short.fill(lang, &[("status", verdict::status_label(report.verdict.status, lang))]);
     if let Some(reason) = verdict::main_reason(run, &report, lang) {
         head.says = if is_healthy { short } else { format!("{short} {}", head.says) };
         head.more = reason;

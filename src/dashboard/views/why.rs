@@ -26,7 +26,7 @@ pub fn causes_page(cx: &ViewContext<'_>, target: &Target) -> Page {
     let facts = &cx.seen.facts;
     let (title, reasons) = match target {
         Target::Object(kind, key) => {
-            (fact_sentence::object(*kind, key), object_causes(cx, *kind, key))
+            (fact_sentence::object_name(*kind, key), object_causes(cx, *kind, key))
         }
         Target::Fact(id) => (String::new(), fact_causes(cx, Some(*id))),
         Target::Process(slot) => {
@@ -95,7 +95,7 @@ pub fn side_panel_blocks(cx: &ViewContext<'_>, target: Option<&Target>) -> Vec<B
         let rows = object_state::rows(object, &cx.seen.model, cx.lang).into_iter();
         let rows = rows.filter(|(_, value)| value.chars().count() <= VALUE_LEN_MAX);
         let rows = rows.map(|(label, value)| (label.to_owned(), Text::plain(value)));
-        blocks.push(Block::Heading(Text::new(Role::Title, fact_sentence::object(*kind, key))));
+        blocks.push(Block::Heading(Text::new(Role::Title, fact_sentence::object_name(*kind, key))));
         blocks.push(Block::Pairs(rows.collect()));
     }
     let events = super::object_detail::recent_events(cx, EVENTS_MAX);
@@ -191,14 +191,14 @@ fn cause_links(cx: &ViewContext<'_>, reasons: &[CausalChainEntry]) -> Vec<ChainL
         Some(ChainLink {
             target: Some(Target::Fact(reason.fact)),
             depth: reason.depth,
-            at: number_format::moment(cx.lang, fact.at),
+            at: number_format::timestamp(cx.lang, fact.at),
             text: fact_summary(fact, cx),
         })
     };
     let to_links = |CausalLink { reason, description }: CausalLink| match description {
         None => [to_link(&reason), missed_heartbeats_link(cx, &reason)],
         Some((at, text)) => {
-            let at = number_format::moment(cx.lang, at);
+            let at = number_format::timestamp(cx.lang, at);
             [
                 Some(ChainLink { target: None, depth: reason.depth, at, text: Text::plain(text) }),
                 None,
@@ -229,12 +229,12 @@ fn missed_heartbeats_link(cx: &ViewContext<'_>, reason: &CausalChainEntry) -> Op
     let grace = cx.run.sim().world().silence_allowed()?;
     let args = [
         ("span", number_format::span(cx.lang, fact.at.since(last))),
-        ("grace", number_format::short(cx.lang, grace)),
+        ("grace", number_format::compact_duration(cx.lang, grace)),
     ];
     Some(ChainLink {
         target: None,
         depth: reason.depth + 1,
-        at: number_format::moment(cx.lang, last),
+        at: number_format::timestamp(cx.lang, last),
         text: Text::new(Role::Warning, WhyWords::Silence.fill(cx.lang, &args)),
     })
 }

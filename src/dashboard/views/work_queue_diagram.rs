@@ -101,7 +101,7 @@ pub(super) fn build_diagram(cx: &ViewContext<'_>, controller: &ControllerSnapsho
     let later = queue
         .delayed
         .first()
-        .map(|(at, _)| W::Later.fill(lang, &[("at", number_format::moment(lang, *at))]));
+        .map(|(at, _)| W::Later.fill(lang, &[("at", number_format::timestamp(lang, *at))]));
     let last = W::Last.text(lang);
     let last = match &queue.last {
         None => FlowStage::new(last, StageOutcome::Skipped, ControllerWords::Never.text(lang)),

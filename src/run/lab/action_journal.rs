@@ -1,8 +1,7 @@
 //! User actions during a run, stored separately from the plan.
 //!
-//! The list only grows, so that the checkpoints of a timeline and its branches share it. A
-//! checkpoint knows the actions that were there when it was taken; the later ones join its agenda
-//! when somebody stands there.
+//! The list is append-only, so checkpoints and branches can share it. Actions added after a checkpoint was
+//! taken are scheduled when it is restored.
 
 use std::sync::Arc;
 
@@ -12,19 +11,19 @@ use crate::kernel::SimTime;
 use crate::scenario::insert_source_entry::with_entries;
 use crate::scenario::steps::Action;
 
-/// Something that a person does at the cursor.
+/// An action that the user performs at the cursor.
 #[derive(Clone, Debug, PartialEq)]
 pub struct UserAction {
-    /// In the scenario's words: `crash(node("n2"))`.
+    /// The action in scenario syntax: `crash(node("n2"))`.
     pub words: String,
-    /// The same as a value.
+    /// The parsed action.
     pub action: Action,
     /// The objects of an `apply`; empty for all others.
     pub objects: Vec<Object>,
 }
 
 impl UserAction {
-    /// An action that brings no objects.
+    /// Creates an action without objects.
     #[must_use]
     pub fn new(action: Action, words: impl Into<String>) -> Self {
         UserAction { words: words.into(), action, objects: Vec::new() }
@@ -32,35 +31,35 @@ impl UserAction {
 }
 
 /// An action and the moment at which it takes effect.
-type Entry = (SimTime, Arc<UserAction>);
+type TimedAction = (SimTime, Arc<UserAction>);
 
 /// All actions of a run, in the order in which they were done.
 ///
-/// That need not be the order of time: who goes back acts before what was done already.
+/// This can differ from time order, because the user can rewind and then act.
 #[derive(Clone, Debug, Default)]
 pub struct UserActions {
-    list: Chunks<Entry, 64>,
+    list: Chunks<TimedAction, 64>,
 }
 
 impl UserActions {
-    /// How many there are.
+    /// The number of actions.
     #[must_use]
     pub fn len(&self) -> usize {
         self.list.len()
     }
 
-    /// Whether nothing was done by hand.
+    /// Whether there are no actions.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.list.is_empty()
     }
 
-    /// Each with its moment, in the order in which they were done.
+    /// Iterates over the actions and their times, in insertion order.
     pub fn iter(&self) -> impl Iterator<Item = (SimTime, &UserAction)> {
         self.since(0).map(|(_, at, action)| (at, action))
     }
 
-    /// Those from a number on, with their numbers and moments.
+    /// The actions from index `number` on, with their indices and times.
     pub(super) fn since(
         &self,
         number: usize,
@@ -80,35 +79,35 @@ impl UserActions {
     /// The actions that take effect at `at` or before.
     pub(super) fn until(&self, at: SimTime) -> UserActions {
         let mut earlier = UserActions::default();
-        let all = self.list.iter().filter(|(own, _)| *own <= at);
+        let all = self.list.iter().filter(|(time, _)| *time <= at);
         all.for_each(|entry| earlier.list.push(entry.clone()));
         earlier
     }
 
-    /// The same list without the action of this number.
+    /// A copy without the action at index `number`.
     pub(super) fn without(&self, number: usize) -> UserActions {
         let mut rest = UserActions::default();
-        let all = self.list.iter().enumerate().filter(|(place, _)| *place != number);
+        let all = self.list.iter().enumerate().filter(|(index, _)| *index != number);
         all.for_each(|(_, entry)| rest.list.push(entry.clone()));
         rest
     }
 
-    /// A scenario's text with the actions at the end of its steps, in the order of time; none when
-    /// it is no scenario.
+    /// Appends the actions to a scenario's steps, in time order. Returns `None` if the text is not a
+    /// scenario.
     #[must_use]
     pub fn written_into(&self, scenario: &str) -> Option<String> {
         let mut all: Vec<(SimTime, &UserAction)> = self.iter().collect();
         all.sort_by_key(|(at, _)| *at);
         let step = |(at, action): (SimTime, &UserAction)| {
-            format!("(at: \"{}\", do: {})", seconds(at), action.words)
+            format!("(at: \"{}\", do: {})", format_seconds(at), action.words)
         };
         with_entries(scenario, "steps", all.into_iter().map(step))
     }
 }
 
-/// A moment to the last nanosecond, as a person would write it: `62.5s`.
-fn seconds(at: SimTime) -> String {
-    let (whole, rest) = (at.as_nanos() / 1_000_000_000, at.as_nanos() % 1_000_000_000);
-    let text = format!("{whole}.{rest:09}");
+/// Formats a time with nanosecond precision and no trailing zeros: `62.5s`.
+fn format_seconds(at: SimTime) -> String {
+    let (secs, rest) = (at.as_nanos() / 1_000_000_000, at.as_nanos() % 1_000_000_000);
+    let text = format!("{secs}.{rest:09}");
     format!("{}s", text.trim_end_matches('0').trim_end_matches('.'))
 }

@@ -10,13 +10,13 @@ use crate::scenario::steps::request::SendRequest;
 use super::action_journal::UserAction;
 use super::timeline::Timeline;
 
-/// A playing clock jumps ahead by at most this much to answer a write at once. A slower write is
-/// answered as the clock plays.
+/// During playback, the clock skips ahead by at most this much to answer a write immediately. Slower writes
+/// complete in playback time.
 const WRITE_LEAD: Span = Span::millis(100);
 
-/// What goes back to a client.
+/// Data that is ready to be sent to an API client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Output {
+pub enum ClientOutput {
     /// A whole response.
     Response(Response),
     /// The head of a streamed response.
@@ -38,7 +38,7 @@ pub struct Clients {
     /// Writes in flight, with the number of their user action.
     writes: OrderedMap<u64, usize>,
     streams: OrderedMap<u64, ResponseStream>,
-    /// The step at which the cursor stood after the last poll.
+    /// The cursor's step after the last poll.
     step: u64,
     is_rewound: bool,
     branches: Vec<Timeline>,
@@ -62,35 +62,35 @@ impl Clients {
         self.streams.remove(&id);
     }
 
-    /// Announces that the timeline went back, or is another one now.
-    pub const fn rewound(&mut self) {
+    /// Records that the timeline was rewound or replaced.
+    pub const fn mark_rewound(&mut self) {
         self.is_rewound = true;
     }
 
-    /// The futures that writes in the past have left, since the last call.
+    /// Takes the branches that writes in the past have abandoned since the last call.
     pub fn take_branches(&mut self) -> Vec<Timeline> {
         std::mem::take(&mut self.branches)
     }
 
-    /// Answers what can be answered. A write advances the clock; a paused one until it is answered.
-    pub fn poll(&mut self, timeline: &mut Timeline, is_paused: bool) -> Vec<(u64, Output)> {
+    /// Processes pending requests. A write advances the clock; while paused, until the write completes.
+    pub fn poll(&mut self, timeline: &mut Timeline, is_paused: bool) -> Vec<(u64, ClientOutput)> {
         let mut outputs = Vec::new();
         if std::mem::take(&mut self.is_rewound) || timeline.cursor().step < self.step {
             self.end_all(&mut outputs);
         }
         for (id, request) in std::mem::take(&mut self.queued) {
             match prova_rest::handle(timeline.run().rest_env(self.time_offset), &request) {
-                Handled::Response(response) => outputs.push((id, Output::Response(response))),
-                Handled::Refused => outputs.push((id, Output::Refused)),
+                Handled::Response(response) => outputs.push((id, ClientOutput::Response(response))),
+                Handled::Refused => outputs.push((id, ClientOutput::Refused)),
                 Handled::Hangs => self.queued.push((id, request)),
                 Handled::ResponseStream(head, stream) => {
-                    outputs.push((id, Output::Head(head)));
+                    outputs.push((id, ClientOutput::Head(head)));
                     self.streams.insert(id, stream);
                 }
                 Handled::Write(_) if timeline.run().is_over() => {
                     let message = "the run has ended; go back in time, or give it a later end";
                     let ended = Response::failure(503, "ServiceUnavailable", message);
-                    outputs.push((id, Output::Response(ended)));
+                    outputs.push((id, ClientOutput::Response(ended)));
                 }
                 Handled::Write(write) => {
                     let action = self.write(timeline, &write, is_paused);
@@ -107,7 +107,7 @@ impl Clients {
 
     /// Journals a write and plays until it is answered; returns the number of its user action.
     fn write(&mut self, timeline: &mut Timeline, request: &Request, is_paused: bool) -> usize {
-        self.branches.extend(timeline.leave_later_actions());
+        self.branches.extend(timeline.drop_later_actions());
         let step = SendRequest::of(request);
         let (action, words) = (timeline.actions().len(), step.written());
         timeline.act(UserAction::new(Action::Request(step), words));
@@ -117,38 +117,42 @@ impl Clients {
         action
     }
 
-    fn answer_writes(&mut self, timeline: &Timeline, outputs: &mut Vec<(u64, Output)>) {
+    fn answer_writes(&mut self, timeline: &Timeline, outputs: &mut Vec<(u64, ClientOutput)>) {
         let run = timeline.run();
         self.writes.retain(|id, action| {
             let answer = run.answer(*action).map(|answer| answer.response(self.time_offset));
             let is_answered = answer.is_some() || run.is_over();
             if is_answered {
-                outputs.push((*id, answer.flatten().map_or(Output::Refused, Output::Response)));
+                outputs.push((
+                    *id,
+                    answer.flatten().map_or(ClientOutput::Refused, ClientOutput::Response),
+                ));
             }
             !is_answered
         });
     }
 
-    fn feed_streams(&mut self, timeline: &Timeline, outputs: &mut Vec<(u64, Output)>) {
+    fn feed_streams(&mut self, timeline: &Timeline, outputs: &mut Vec<(u64, ClientOutput)>) {
         let env = timeline.run().rest_env(self.time_offset);
         self.streams.retain(|id, stream| {
             let chunk = stream.poll(env);
             if !chunk.bytes.is_empty() {
-                outputs.push((*id, Output::Data(chunk.bytes)));
+                outputs.push((*id, ClientOutput::Data(chunk.bytes)));
             }
             if chunk.is_last {
-                outputs.push((*id, Output::End));
+                outputs.push((*id, ClientOutput::End));
             }
             !chunk.is_last
         });
     }
 
-    /// After a rewind, watches end with 410 so that clients list again. Writes in flight belong to a
-    /// future that is not the present one: their connections break.
-    fn end_all(&mut self, outputs: &mut Vec<(u64, Output)>) {
+    /// After a rewind, ends watches with 410 so that clients relist, and drops the connections of in-flight
+    /// writes, which belong to the abandoned branch.
+    fn end_all(&mut self, outputs: &mut Vec<(u64, ClientOutput)>) {
         for (id, stream) in std::mem::take(&mut self.streams).iter() {
-            outputs.extend([(*id, Output::Data(stream.expire())), (*id, Output::End)]);
+            outputs.extend([(*id, ClientOutput::Data(stream.expire())), (*id, ClientOutput::End)]);
         }
-        outputs.extend(std::mem::take(&mut self.writes).keys().map(|id| (*id, Output::Refused)));
+        outputs
+            .extend(std::mem::take(&mut self.writes).keys().map(|id| (*id, ClientOutput::Refused)));
     }
 }

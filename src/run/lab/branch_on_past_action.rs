@@ -4,11 +4,11 @@ use super::action_journal::UserAction;
 use super::timeline::Timeline;
 
 impl Timeline {
-    /// Does something now, without the user actions that lie after the cursor. Returns the timeline
-    /// as it was, if there were any.
+    /// Performs an action and drops the user actions after the cursor. Returns the previous timeline if any
+    /// were dropped.
     #[doc(hidden)]
     pub fn act_on_new_branch(&mut self, action: UserAction) -> Option<Timeline> {
-        let left = self.leave_later_actions();
+        let left = self.drop_later_actions();
         self.act(action);
         left
     }

@@ -27,11 +27,12 @@ use crate::wire::admission_webhook_messages::WebhookResponseSpec;
 use crate::wire::ingress_routing_table::Url;
 use crate::wire::node_machine_messages::AppModelOverrides;
 
-/// The cluster that a plan wants.
+/// Builds the cluster specification for a plan.
 #[must_use]
-pub fn stage(plan: &Plan) -> ClusterSpec {
+pub fn build_cluster_spec(plan: &Plan) -> ClusterSpec {
     let cluster = &plan.cluster;
-    let images = cluster.images.iter().map(|(name, said)| (name.as_str().into(), image(said)));
+    let images =
+        cluster.images.iter().map(|(name, config)| (name.as_str().into(), image_spec(config)));
     ClusterSpec {
         kubernetes: cluster.kubernetes,
         control_planes: cluster.control_planes,
@@ -43,20 +44,27 @@ pub fn stage(plan: &Plan) -> ClusterSpec {
         nodes: cluster
             .nodes
             .iter()
-            .map(|own| NodeSpec { joins_later: joins_later(plan, &own.name), ..node(own) })
-            .chain(cluster.groups.iter().flat_map(|group| group.spares.iter().map(spare)))
+            .map(|machine| NodeSpec {
+                joins_later: joins_later(plan, &machine.name),
+                ..node_spec(machine)
+            })
+            .chain(cluster.groups.iter().flat_map(|group| group.spares.iter().map(spare_node_spec)))
             .collect(),
-        node_groups: cluster.groups.iter().map(group).collect(),
-        links: cluster.links.iter().map(link).collect(),
+        node_groups: cluster.groups.iter().map(group_spec).collect(),
+        links: cluster.links.iter().map(zone_link).collect(),
         images: images.collect(),
         catalog: cluster.catalog.clone(),
-        webhooks: cluster.webhooks.iter().map(|(name, own)| (name.into(), webhook(own))).collect(),
-        registrations: has(plan, is_registration),
-        flow_control: has(plan, is_flow_control),
-        network_policies: has(plan, is_network_policy),
-        ingresses: has(plan, is_ingress),
-        gateways: has(plan, is_gateway),
-        traffic: plan.traffic.iter().map(|client| traffic(plan, client)).collect(),
+        webhooks: cluster
+            .webhooks
+            .iter()
+            .map(|(name, config)| (name.into(), webhook_spec(config)))
+            .collect(),
+        registrations: has_object(plan, is_admission_registration),
+        flow_control: has_object(plan, is_flow_control),
+        network_policies: has_object(plan, is_network_policy),
+        ingresses: has_object(plan, is_ingress),
+        gateways: has_object(plan, is_gateway),
+        traffic: plan.traffic.iter().map(|client| traffic_spec(plan, client)).collect(),
         settings: cluster
             .settings
             .iter()
@@ -64,20 +72,20 @@ pub fn stage(plan: &Plan) -> ClusterSpec {
             .collect(),
         by_hand: plan.by_hand.clone(),
         metrics_server: cluster.addons.contains(&Addon::MetricsServer),
-        // Who brings a class of that name means a cluster without it.
-        default_storage_class: !plan.objects.iter().any(|own| {
-            own.kind() == Kind::StorageClass && own.meta().name == DEFAULT_STORAGE_CLASS
+        // A user-defined class of that name replaces the built-in one.
+        default_storage_class: !plan.objects.iter().any(|object| {
+            object.kind() == Kind::StorageClass && object.meta().name == DEFAULT_STORAGE_CLASS
         }),
     }
 }
 
-/// A machine of a cloud that nobody has ordered yet.
-fn spare(plan: &NodePlan) -> NodeSpec {
-    NodeSpec { joins_later: true, is_spare: true, ..node(plan) }
+/// A cloud machine that has not been provisioned yet.
+fn spare_node_spec(plan: &NodePlan) -> NodeSpec {
+    NodeSpec { joins_later: true, is_spare: true, ..node_spec(plan) }
 }
 
-fn group(plan: &GroupPlan) -> GroupSpec {
-    let spares = plan.spares.iter().map(|own| &own.name);
+fn group_spec(plan: &GroupPlan) -> GroupSpec {
+    let spares = plan.spares.iter().map(|machine| &machine.name);
     GroupSpec {
         name: plan.name.as_str().into(),
         min: plan.sizes.min,
@@ -93,26 +101,23 @@ fn joins_later(plan: &Plan, name: &str) -> bool {
     let mut first = plan.steps.iter().take_while(|step| step.at == SimTime::ZERO);
     first.any(|step| {
         let Action::Crash(crash) = &step.action.value else { return false };
-        matches!(&crash.target.value, FaultTarget::Node(own) if own.value == name)
+        matches!(&crash.target.value, FaultTarget::Node(target) if target.value == name)
     })
 }
 
 /// Whether an object registers a webhook or a policy.
-pub(super) fn is_registration(object: &Object) -> bool {
+pub(super) fn is_admission_registration(object: &Object) -> bool {
     object.kind().group() == Kind::ValidatingAdmissionPolicy.group()
 }
 
-/// Whether an object says whose turn it is at the API servers.
 pub(super) fn is_flow_control(object: &Object) -> bool {
     object.kind().group() == Kind::FlowSchema.group()
 }
 
-/// Whether an object says whose packets arrive.
 pub(super) fn is_network_policy(object: &Object) -> bool {
     object.kind() == Kind::NetworkPolicy
 }
 
-/// Whether an object leads clients from outside to Services.
 pub(super) fn is_ingress(object: &Object) -> bool {
     object.kind() == Kind::Ingress
 }
@@ -122,37 +127,37 @@ pub(super) fn is_gateway(object: &Object) -> bool {
     object.kind().group() == crate::api::gateway::GROUP
 }
 
-/// Whether such an object plays a role in a plan, now or later.
-pub(super) fn has(plan: &Plan, is_it: fn(&Object) -> bool) -> bool {
-    let stands = plan.cluster.snapshot.iter().flat_map(|it| &it.objects);
-    let comes = plan.steps.iter().flat_map(|step| &step.objects);
-    plan.objects.iter().chain(comes).chain(stands).any(is_it)
+/// Whether any object in the plan's manifests, steps or snapshot matches.
+pub(super) fn has_object(plan: &Plan, predicate: fn(&Object) -> bool) -> bool {
+    let existing = plan.cluster.snapshot.iter().flat_map(|snapshot| &snapshot.objects);
+    let later = plan.steps.iter().flat_map(|step| &step.objects);
+    plan.objects.iter().chain(later).chain(existing).any(predicate)
 }
 
-fn webhook(said: &Webhook) -> WebhookResponseSpec {
-    // The checks have refused what is no JSON.
-    let patch = said.patch.as_ref().and_then(|own| serde_json::from_str(&own.value).ok());
+fn webhook_spec(config: &Webhook) -> WebhookResponseSpec {
+    // Validation has already rejected invalid JSON.
+    let patch = config.patch.as_ref().and_then(|patch| serde_json::from_str(&patch.value).ok());
     WebhookResponseSpec {
-        latency: said.latency.map(|span| span.0),
-        when: said.when.as_ref().map(|own| own.value.as_str().into()),
-        deny: said.deny.as_deref().map(Str::from),
+        latency: config.latency.map(|span| span.0),
+        when: config.when.as_ref().map(|condition| condition.value.as_str().into()),
+        deny: config.deny.as_deref().map(Str::from),
         patch: patch.map(Arc::new),
     }
 }
 
-fn signed(value: u64) -> i64 {
+fn saturating_i64(value: u64) -> i64 {
     i64::try_from(value).unwrap_or(i64::MAX)
 }
 
-fn node(plan: &NodePlan) -> NodeSpec {
-    if let Some(known) = &plan.known {
-        return NodeSpec::clone(known);
+fn node_spec(plan: &NodePlan) -> NodeSpec {
+    if let Some(spec) = &plan.known {
+        return NodeSpec::clone(spec);
     }
     NodeSpec {
-        cpu_milli: signed(plan.cpu_milli),
-        memory: signed(plan.memory),
+        cpu_milli: saturating_i64(plan.cpu_milli),
+        memory: saturating_i64(plan.memory),
         pods: i64::from(plan.pods),
-        ephemeral_storage: signed(plan.storage),
+        ephemeral_storage: saturating_i64(plan.storage),
         zone: plan.zone.as_deref().map_or(DEFAULT_ZONE, Str::from),
         tells_zone: plan.zone.is_some(),
         labels: plan.labels.iter().map(|(key, value)| (key.as_str(), value.as_str())).collect(),
@@ -166,81 +171,84 @@ fn node(plan: &NodePlan) -> NodeSpec {
     }
 }
 
-fn link(said: &Link) -> ZoneLink {
-    let (a, b) = (&said.between.0.value, &said.between.1.value);
+fn zone_link(config: &Link) -> ZoneLink {
+    let (a, b) = (&config.between.0.value, &config.between.1.value);
     let outside = [a, b].iter().any(|name| name.as_str() == OUTSIDE_ZONE);
     let mut link = if outside { OUTSIDE_LINK } else { ZONE_LINK };
-    if let Some(latency) = said.latency {
+    if let Some(latency) = config.latency {
         link.latency = latency.0;
     }
-    if let Some(jitter) = said.jitter {
+    if let Some(jitter) = config.jitter {
         link.jitter = jitter.0;
     }
-    link.loss_ppm = said.loss.map_or(link.loss_ppm, |ratio| ratio.0);
-    link.duplicate_ppm = said.duplicate.map_or(link.duplicate_ppm, |ratio| ratio.0);
-    link.reorder_ppm = said.reorder.map_or(link.reorder_ppm, |ratio| ratio.0);
+    link.loss_ppm = config.loss.map_or(link.loss_ppm, |ratio| ratio.0);
+    link.duplicate_ppm = config.duplicate.map_or(link.duplicate_ppm, |ratio| ratio.0);
+    link.reorder_ppm = config.reorder.map_or(link.reorder_ppm, |ratio| ratio.0);
     ZoneLink { a: a.as_str().into(), b: b.as_str().into(), link }
 }
 
-fn image(said: &Image) -> ImageSpec {
+fn image_spec(config: &Image) -> ImageSpec {
     ImageSpec {
-        size: said.size.map(|size| signed(size.0)),
-        pull: said.pull.map(|span| span.0),
+        size: config.size.map(|size| saturating_i64(size.0)),
+        pull: config.pull.map(|span| span.0),
         app: AppModelOverrides {
-            listens_after: said.start.map(|span| span.0),
-            ready_after: said.ready.map(|span| span.0),
-            stops_after: said.stop.map(|span| span.0),
-            cpu_per_request: said.request_cpu.map(|span| span.0),
-            wait_per_request: said.request_wait.map(|span| span.0),
-            memory: said.memory.map(|size| size.0),
-            ports: said.ports.as_ref().map(|ports| ports.iter().copied().map(i32::from).collect()),
-            runs_for: said.runs_for.map(|span| span.0),
-            exit_code: said.exit_code.map(i32::from),
-            ignores_sigterm: said.ignores_sigterm,
+            listens_after: config.start.map(|span| span.0),
+            ready_after: config.ready.map(|span| span.0),
+            stops_after: config.stop.map(|span| span.0),
+            cpu_per_request: config.request_cpu.map(|span| span.0),
+            wait_per_request: config.request_wait.map(|span| span.0),
+            memory: config.memory.map(|size| size.0),
+            ports: config
+                .ports
+                .as_ref()
+                .map(|ports| ports.iter().copied().map(i32::from).collect()),
+            runs_for: config.runs_for.map(|span| span.0),
+            exit_code: config.exit_code.map(i32::from),
+            ignores_sigterm: config.ignores_sigterm,
             idle_cpu_milli: None,
         },
     }
 }
 
-fn traffic(plan: &Plan, said: &Traffic) -> TrafficSpec {
-    // Who is let in by an Ingress calls its controller.
-    let entry = plan.entry(said);
+fn traffic_spec(plan: &Plan, config: &Traffic) -> TrafficSpec {
+    // Traffic through an Ingress goes to the ingress controller.
+    let entry = plan.entry(config);
     let (service, url) = match &entry {
         Some(entry) => (entry.service.clone(), Some(entry.url.clone())),
         None => {
-            let url = said.url.as_ref().and_then(|url| Url::read(&url.value));
-            (service_key(&said.service.value), url)
+            let url = config.url.as_ref().and_then(|url| Url::read(&url.value));
+            (service_key(&config.service.value), url)
         }
     };
-    let url = url.map(|url| Url { headers: headers(said), ..url });
-    let from = match (&said.via, said.from.as_ref().map(|from| &from.value)) {
+    let url = url.map(|url| Url { headers: headers(config), ..url });
+    let from = match (&config.via, config.from.as_ref().map(|from| &from.value)) {
         (Some(node), _) => ClientLocation::OutsideAt(node.value.as_str().into()),
         (None, Some(FaultTarget::Node(name))) => ClientLocation::Node(name.value.as_str().into()),
         (None, Some(_)) => ClientLocation::Outside,
         (None, None) => ClientLocation::Anywhere,
     };
     TrafficSpec {
-        name: said.name.value.as_str().into(),
+        name: config.name.value.as_str().into(),
         service,
         url: url.map(Arc::new),
-        port: said
+        port: config
             .port
             .as_ref()
             .filter(|_| entry.is_none())
             .map_or(0, |port| i32::from(port.value)),
         from,
-        sources: said.sources.as_ref().map_or(1, |count| count.value),
-        through: said.through.iter().map(|service| service_key(&service.value)).collect(),
-        curve: said.rate.value.curve(said.even),
-        timeout: said.timeout.0,
-        start: said.start.value.0,
-        until: said.until.as_ref().map(|until| until.value.0),
+        sources: config.sources.as_ref().map_or(1, |count| count.value),
+        through: config.through.iter().map(|service| service_key(&service.value)).collect(),
+        curve: config.rate.value.curve(config.even),
+        timeout: config.timeout.0,
+        start: config.start.value.0,
+        until: config.until.as_ref().map(|until| until.value.0),
     }
 }
 
-/// What clients say of themselves; names count whatever their case.
-fn headers(said: &Traffic) -> Vec<(Str, Str)> {
-    let all = said.headers.iter();
+/// The request headers, with names in lowercase.
+fn headers(config: &Traffic) -> Vec<(Str, Str)> {
+    let all = config.headers.iter();
     all.map(|(name, value)| (name.to_ascii_lowercase().into(), value.into())).collect()
 }
 

@@ -1,7 +1,7 @@
 //! The recording of a run, and the first divergence between two runs.
 //!
-//! A run needs no recording of its events: scenario and seed are enough to play it again. A
-//! recording holds the digest at regular moments, so that a difference is found near its place.
+//! The scenario and seed are enough to replay a run, so no events are stored. A recording holds periodic
+//! digests, which locate a divergence.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,13 +10,13 @@ use crate::kernel::Span;
 
 use super::run::Run;
 
-/// Between two checkpoints of a recording, in virtual time.
+/// The virtual time between two checkpoints of a recording.
 pub const CHECKPOINT_EVERY: Span = Span::secs(10);
 
 /// The digest at one moment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Checkpoint {
-    /// When \[ns\].
+    /// The time in nanoseconds.
     pub t_ns: u64,
     /// Deliveries so far.
     pub delivered: u64,
@@ -26,33 +26,34 @@ pub struct Checkpoint {
 
 /// A recorded run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Recording {
-    /// The version of this form.
+#[serde(rename = "Recording")]
+pub struct DigestRecording {
+    /// The format version.
     pub v: u32,
     /// The files that were run: names as given.
     pub files: Vec<String>,
     /// The seed.
     pub seed: u64,
-    /// Changes from the command line, to be made again.
+    /// Command-line overrides to apply on replay.
     pub overrides: Vec<(String, String)>,
-    /// Digests on the way.
+    /// The periodic digests.
     pub checkpoints: Vec<Checkpoint>,
 }
 
-/// Where two runs part.
+/// The point at which two runs diverge.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Difference {
-    /// They were still equal here \[ns\].
+pub struct DigestDivergence {
+    /// The last time at which the runs matched, in nanoseconds.
     pub after_ns: u64,
-    /// They differ here \[ns\].
+    /// The first time at which they differ, in nanoseconds.
     pub at_ns: u64,
-    /// What was recorded.
+    /// The recorded checkpoint.
     pub recorded: Checkpoint,
-    /// What was found now.
+    /// The checkpoint from the replay.
     pub found: Checkpoint,
 }
 
-/// Plays a run to its end and takes a checkpoint at every mark.
+/// Runs to the end, taking checkpoints at regular intervals.
 pub fn record(run: &mut Run) -> Vec<Checkpoint> {
     let mut checkpoints = Vec::new();
     let end = run.plan().until;
@@ -68,7 +69,7 @@ pub fn record(run: &mut Run) -> Vec<Checkpoint> {
     }
 }
 
-/// The digest now.
+/// Takes a checkpoint at the current time.
 #[must_use]
 pub fn checkpoint(run: &Run) -> Checkpoint {
     Checkpoint {
@@ -78,14 +79,14 @@ pub fn checkpoint(run: &Run) -> Checkpoint {
     }
 }
 
-/// The first difference between a recording and a run played again.
+/// The first difference between a recording and its replay.
 #[must_use]
-pub fn first_difference(recorded: &[Checkpoint], found: &[Checkpoint]) -> Option<Difference> {
+pub fn first_difference(recorded: &[Checkpoint], found: &[Checkpoint]) -> Option<DigestDivergence> {
     let mut after_ns = 0;
     for (old, new) in recorded.iter().zip(found) {
         if old != new {
             let (recorded, found) = (old.clone(), new.clone());
-            return Some(Difference { after_ns, at_ns: old.t_ns, recorded, found });
+            return Some(DigestDivergence { after_ns, at_ns: old.t_ns, recorded, found });
         }
         after_ns = old.t_ns;
     }
@@ -96,7 +97,7 @@ pub fn first_difference(recorded: &[Checkpoint], found: &[Checkpoint]) -> Option
             let recorded_end = old.cloned().or_else(|| last(recorded))?;
             let found_end = new.cloned().or_else(|| last(found))?;
             let at_ns = recorded_end.t_ns.max(found_end.t_ns);
-            Some(Difference { after_ns, at_ns, recorded: recorded_end, found: found_end })
+            Some(DigestDivergence { after_ns, at_ns, recorded: recorded_end, found: found_end })
         }
     }
 }
@@ -111,12 +112,12 @@ mod tests {
 
     #[test]
     fn the_first_difference_is_found() {
-        let one = [mark(1, "a"), mark(2, "b"), mark(3, "c")];
-        let two = [mark(1, "a"), mark(2, "x"), mark(3, "y")];
-        let found = first_difference(&one, &two).map(|found| (found.after_ns, found.at_ns));
+        let left = [mark(1, "a"), mark(2, "b"), mark(3, "c")];
+        let right = [mark(1, "a"), mark(2, "x"), mark(3, "y")];
+        let found = first_difference(&left, &right).map(|found| (found.after_ns, found.at_ns));
         assert_eq!(found, Some((1, 2)));
-        assert_eq!(first_difference(&one, &one), None);
-        let shorter = first_difference(&one, &one[..2]).map(|found| found.after_ns);
+        assert_eq!(first_difference(&left, &left), None);
+        let shorter = first_difference(&left, &left[..2]).map(|found| found.after_ns);
         assert_eq!(shorter, Some(2));
     }
 }

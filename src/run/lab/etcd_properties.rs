@@ -14,7 +14,7 @@ use crate::wire::etcd_properties::Property;
 
 use super::predicate_evaluation::{Evaluation, event_seen};
 use super::run::Run;
-use super::verdict::{Cause, Status};
+use super::verdict::{VerdictCause, VerdictStatus};
 
 /// How steady etcd's leadership was during a part of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,20 +49,20 @@ impl Run {
     #[must_use]
     pub fn leader_stability(&self, from: SimTime) -> Option<LeaderStability> {
         let (campaigns, elections) = self.etcd_checks()?.elections_since(from);
-        let stretches = self.seen()?.metrics.leaderless_until(self.now());
-        let leaderless = stretches.map(|(since, span)| (since + span).since(since.max(from))).sum();
+        let periods = self.seen()?.metrics.leaderless_until(self.now());
+        let leaderless = periods.map(|(since, span)| (since + span).since(since.max(from))).sum();
         Some(LeaderStability { campaigns, elections, leaderless })
     }
 }
 
 /// Whether a plan needs the checks from its beginning. A load that a user starts later starts them, too.
-pub(super) fn are_wanted(plan: &Plan) -> bool {
-    let asks =
+pub(super) fn plan_needs_checks(plan: &Plan) -> bool {
+    let is_about_etcd =
         |(leaf, _): (&Predicate, bool)| matches!(leaf, Predicate::Holds(_) | Predicate::Etcd(_));
     plan.is_etcd_alone()
         || has_bug(plan)
         || plan.steps.iter().any(|step| needs_checks(&step.action.value))
-        || leaves(plan).into_iter().any(asks)
+        || leaf_predicates(plan).into_iter().any(is_about_etcd)
 }
 
 /// The setting that lets leaders answer reads without a quorum, if the plan has it without a bug.
@@ -77,35 +77,35 @@ fn has_bug(plan: &Plan) -> bool {
 }
 
 pub(super) fn needs_checks(action: &Action) -> bool {
-    matches!(action, Action::EtcdLoad(_)) || is_harsh(action)
+    matches!(action, Action::EtcdLoad(_)) || exceeds_fault_model(action)
 }
 
-fn is_harsh(action: &Action) -> bool {
+fn exceeds_fault_model(action: &Action) -> bool {
     EtcdChecks::is_outside_fault_model(action.word())
 }
 
 /// Whether the scenario itself has given etcd a reason to break a property. If not, Prova has a bug.
-fn is_provoked(run: &Run) -> bool {
+fn is_scenario_induced(run: &Run) -> bool {
     let planned = run.plan().steps.iter().map(|step| &step.action.value);
-    let typed = run.actions().iter().map(|(_, done)| &done.action);
-    has_bug(run.plan()) || planned.chain(typed).any(is_harsh)
+    let typed = run.actions().iter().map(|(_, entry)| &entry.action);
+    has_bug(run.plan()) || planned.chain(typed).any(exceeds_fault_model)
 }
 
 /// The predicates of a plan other than `all`, `any` and `not`, each with whether it is expected to hold.
-fn leaves(plan: &Plan) -> Vec<(&Predicate, bool)> {
+fn leaf_predicates(plan: &Plan) -> Vec<(&Predicate, bool)> {
     let marks = plan.bookmarks.iter().filter_map(|mark| mark.first.as_ref());
     let mut leaves = Vec::new();
     // A bookmark expects nothing.
-    let mut open: Vec<_> = marks.map(|first| (&first.value, None)).collect();
+    let mut stack: Vec<_> = marks.map(|first| (&first.value, None)).collect();
     for expectation in &plan.expect {
         match &expectation.value {
-            Expectation::Always(it) => open.push((&it.that, Some(true))),
-            Expectation::Never(it) => open.push((&it.that, Some(false))),
-            Expectation::Eventually(it) | Expectation::Settles(it) => {
-                open.push((&it.that, Some(true)));
+            Expectation::Always(expected) => stack.push((&expected.that, Some(true))),
+            Expectation::Never(expected) => stack.push((&expected.that, Some(false))),
+            Expectation::Eventually(expected) | Expectation::Settles(expected) => {
+                stack.push((&expected.that, Some(true)));
             }
-            Expectation::Before(it) => {
-                open.extend([(&it.first, Some(true)), (&it.then, Some(true))])
+            Expectation::Before(expected) => {
+                stack.extend([(&expected.first, Some(true)), (&expected.then, Some(true))])
             }
             Expectation::Count(_)
             | Expectation::Requests(_)
@@ -113,11 +113,11 @@ fn leaves(plan: &Plan) -> Vec<(&Predicate, bool)> {
             | Expectation::Guarantee(_) => {}
         }
     }
-    while let Some((predicate, holds)) = open.pop() {
+    while let Some((predicate, holds)) = stack.pop() {
         if let Predicate::All(parts) | Predicate::Any(parts) = predicate {
-            open.extend(parts.iter().map(|part| (part, holds)));
+            stack.extend(parts.iter().map(|part| (part, holds)));
         } else if let Predicate::Not(part) = predicate {
-            open.push((part, holds.map(|holds| !holds)));
+            stack.push((part, holds.map(|holds| !holds)));
         } else {
             leaves.push((predicate, holds != Some(false)));
         }
@@ -127,50 +127,60 @@ fn leaves(plan: &Plan) -> Vec<(&Predicate, bool)> {
 
 /// The broken properties that nothing in the scenario accounts for: bugs in Prova.
 pub(super) fn violations(run: &Run) -> impl Iterator<Item = InvariantViolation> {
-    let is_ours = !run.broken_properties().is_empty() && !is_provoked(run);
-    let all = run.broken_properties().iter().filter(move |own| is_ours && own.excuse.is_none());
-    all.map(|own| InvariantViolation {
-        law: own.property.name(),
-        at: own.at,
-        event: own.event,
-        seen: evidence(own, Lang::En),
+    let is_prova_bug = !run.broken_properties().is_empty() && !is_scenario_induced(run);
+    let all = run
+        .broken_properties()
+        .iter()
+        .filter(move |broken| is_prova_bug && broken.excuse.is_none());
+    all.map(|broken| InvariantViolation {
+        law: broken.property.name(),
+        at: broken.at,
+        event: broken.event,
+        seen: describe_violation(broken, Lang::En),
     })
 }
 
-/// The other broken properties. One with an excuse decides nothing, nor any in a scenario that
-/// expects a property to break.
-pub(super) fn causes(run: &Run) -> Vec<(Status, Cause)> {
+/// The remaining violations. They do not fail the run if they are excused or if the scenario expects a
+/// violation.
+pub(super) fn causes(run: &Run) -> Vec<(VerdictStatus, VerdictCause)> {
     if run.broken_properties().is_empty() {
         return Vec::new();
     }
     let expects = |(leaf, holds): (&Predicate, bool)| matches!(leaf, Predicate::Holds(_)) && !holds;
-    let (is_provoked, is_expected) =
-        (is_provoked(run), leaves(run.plan()).into_iter().any(expects));
-    let all = run.broken_properties().iter().filter(|own| is_provoked || own.excuse.is_some());
-    let status = |own: &BrokenProperty| {
-        if is_expected || own.excuse.is_some() { Status::Passed } else { Status::Failed }
+    let (is_scenario_induced, is_expected) =
+        (is_scenario_induced(run), leaf_predicates(run.plan()).into_iter().any(expects));
+    let all = run
+        .broken_properties()
+        .iter()
+        .filter(|broken| is_scenario_induced || broken.excuse.is_some());
+    let status = |broken: &BrokenProperty| {
+        if is_expected || broken.excuse.is_some() {
+            VerdictStatus::Passed
+        } else {
+            VerdictStatus::Failed
+        }
     };
-    all.map(|own| (status(own), Cause::Property(own.clone()))).collect()
+    all.map(|broken| (status(broken), VerdictCause::Property(broken.clone()))).collect()
 }
 
-pub(super) fn holds(what: &Holds, seen: &Observation) -> Evaluation {
-    let property = what.property.as_ref().and_then(|name| Property::named(&name.value));
-    match seen.etcd_checks().and_then(|checks| checks.first_violation(property)) {
+pub(super) fn evaluate_property(predicate: &Holds, observation: &Observation) -> Evaluation {
+    let property = predicate.property.as_ref().and_then(|name| Property::named(&name.value));
+    match observation.etcd_checks().and_then(|checks| checks.first_violation(property)) {
         Some(broken) => (false, format!("broken {}", broken.property.name())),
         None => (true, "not seen".to_owned()),
     }
 }
 
-pub(super) fn is_in(state: EtcdState, seen: &Observation) -> Evaluation {
-    event_seen(seen.etcd_checks().is_some_and(|checks| match state {
+pub(super) fn evaluate_state(state: EtcdState, observation: &Observation) -> Evaluation {
+    event_seen(observation.etcd_checks().is_some_and(|checks| match state {
         EtcdState::Converged => checks.is_converged(),
         EtcdState::Serving => checks.is_serving(),
     }))
 }
 
-/// What was seen when a property broke, as a sentence.
+/// Describes the evidence for a violated property.
 #[must_use]
-pub fn evidence(broken: &BrokenProperty, lang: Lang) -> String {
+pub fn describe_violation(broken: &BrokenProperty, lang: Lang) -> String {
     macro_rules! by_name {
         ($($name:ident)+) => { match broken.evidence { $(Evidence::$name => ViolationDetail::$name,)+ } };
     }

@@ -1,8 +1,8 @@
 //! Finds what is down at the end of a run, which decides the verdict when there are no
 //! expectations.
 //!
-//! Whatever is there must be up and stay up. So a program that ends again and again is down in the
-//! second in which it runs, too; and what lasts too long to be over by the end is no fault.
+//! Every object must be healthy and stable. A crash-looping container is unhealthy even while it briefly
+//! runs; work that is still in progress at the end is not a failure.
 
 mod broken_routes;
 mod dump_baseline;
@@ -31,418 +31,479 @@ use crate::scenario::steps::Action;
 use crate::wire::cri::ContainerIndex;
 
 use super::Run;
-pub use failed_commands::{Failure, failed};
-use object_index::Index;
-pub use stale_status::{Halt, halt};
+pub use failed_commands::{CommandFailure, failed_commands};
+use object_index::FinalStateIndex;
+pub use stale_status::{ControlPlaneOutage, control_plane_outage};
 
 /// The kind and the key of an object.
-type Place = (Kind, ObjectKey);
+type ObjectId = (Kind, ObjectKey);
 
-/// So long after it should have been gone an object is stuck.
-const DELETED_WITHIN: Span = Span::secs(30);
+/// An object counts as stuck this long after its deletion timestamp.
+const DELETION_TIMEOUT: Span = Span::secs(30);
 
-/// After this time a Job's pod should run: its image is pulled, and the controller's first waits are
-/// over.
-const POD_WITHIN: Span = Span::secs(60);
+/// The time by which a Job's pod should run, allowing for the image pull and initial backoff.
+const JOB_START_TIMEOUT: Span = Span::secs(60);
 
-/// Why something is down.
+/// The reason an object is unhealthy.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Why {
-    /// This pod is not well, and its status says why.
+pub enum UnhealthyReason {
+    /// This pod is unhealthy; its status has the reason.
     Pod(ObjectKey),
-    /// A program of this pod ended and has not run longer since than it did before.
+    /// A container of this pod restarted and has not yet outlasted its previous run.
     Again(ObjectKey),
-    /// This pod counts as ready and answers nobody: its machine is down, or its program.
+    /// This pod is reported ready, but its node or process is down.
     Unnoticed(ObjectKey),
     /// No controller has acted on its last change.
     Unheeded,
-    /// It has fewer pods that are ready (and new) than it wants.
+    /// The workload has fewer ready, updated pods than desired.
     TooFew {
         /// Pods that are ready.
         ready: i32,
-        /// Pods that it wants.
+        /// The desired number of pods.
         wanted: i32,
     },
-    /// A Job gave up, for this reason.
+    /// A Job failed for this reason.
     GaveUp(Str),
-    /// No address behind a Service takes requests.
+    /// A Service has no ready endpoints.
     Nobody,
-    /// The pods behind a Service are ready, but nobody in them listens on this port.
+    /// A Service's pods are ready, but none listens on this port.
     Closed(i32),
-    /// No node suits its pods, so that it has none.
+    /// A DaemonSet has no eligible node.
     NoNode,
-    /// It scales an object that is not there.
-    NoTarget(Missing),
-    /// It scales nothing, and its status says why.
+    /// The scale target does not exist.
+    NoTarget(MissingReference),
+    /// The autoscaler is inactive, with this status message.
     NotScaling(Str),
-    /// The same, and no measurement could change that.
+    /// The autoscaler cannot scale, regardless of metrics.
     NeverScaling(Str),
-    /// It sends requests to a Service that is not there.
+    /// The backend Service does not exist.
     NoBackend {
-        /// Which.
+        /// The missing Service.
         service: ObjectKey,
-        /// Nobody has brought any Service or pod to that namespace: they may come from elsewhere.
+        /// The namespace has no user Services or pods, so they may be deployed separately.
         alone: bool,
     },
-    /// It sends requests to a port that this Service does not have.
+    /// The backend Service does not have this port.
     NoPort(ObjectKey, Str),
-    /// Its controller refuses to serve it, or answers with errors: its status says why.
+    /// The controller rejects the route or returns errors, with this status message.
     NotServed(Str),
     /// A claim that no pod uses gets no volume.
     Unbound {
-        /// What was last said about it.
+        /// The latest event message for the claim.
         why: Str,
-        /// Nobody has brought any class or volume: they may come from elsewhere.
+        /// No storage class or volume was supplied, so they may be deployed separately.
         alone: bool,
     },
-    /// It should be gone; these finalizers may hold it.
+    /// Deletion is overdue, possibly blocked by these finalizers.
     Stuck(Vec<Str>),
 }
 
-/// An object that another one names and that is not there.
+/// A referenced object that does not exist.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Missing {
-    /// Its kind.
+pub struct MissingReference {
+    /// The referenced kind.
     pub kind: Kind,
-    /// Its name.
+    /// The referenced name.
     pub name: Str,
-    /// Nobody has brought any object of that kind: it may come from elsewhere. Beside others a name is
-    /// written wrongly, most probably.
+    /// No object of this kind exists, so it may be deployed separately. Otherwise the name is probably
+    /// misspelled.
     pub alone: bool,
 }
 
-impl Missing {
-    /// What `object` names, if it is not there.
-    fn of(object: &Object, kind: Kind, name: &Str, model: &CommittedState) -> Option<Missing> {
+impl MissingReference {
+    /// Returns the reference if its target is missing from the namespace of `object`.
+    fn find(
+        object: &Object,
+        kind: Kind,
+        name: &Str,
+        model: &CommittedState,
+    ) -> Option<MissingReference> {
         let namespace = &object.meta().namespace;
         let key = ObjectKey::new(namespace.clone(), name.clone());
         if model.get(kind, &key).is_some() {
             return None;
         }
         let alone = model.in_namespace(kind, namespace).next().is_none();
-        Some(Missing { kind, name: name.clone(), alone })
+        Some(MissingReference { kind, name: name.clone(), alone })
     }
 }
 
-impl Why {
-    /// Whether it is a fault; else it is worth a word, since it may be meant so.
+impl UnhealthyReason {
+    /// Whether this is a failure, rather than a warning about something that may be intentional.
     #[must_use]
     pub fn is_fault(&self) -> bool {
         match self {
-            Why::NoNode | Why::NotScaling(_) => false,
-            Why::NoTarget(missing) => !missing.alone,
-            Why::Unbound { alone, .. } | Why::NoBackend { alone, .. } => !alone,
-            Why::Pod(_)
-            | Why::Again(_)
-            | Why::Unnoticed(_)
-            | Why::Unheeded
-            | Why::TooFew { .. }
-            | Why::GaveUp(_)
-            | Why::Nobody
-            | Why::Closed(_)
-            | Why::NoPort(..)
-            | Why::NotServed(_)
-            | Why::NeverScaling(_)
-            | Why::Stuck(_) => true,
+            UnhealthyReason::NoNode | UnhealthyReason::NotScaling(_) => false,
+            UnhealthyReason::NoTarget(missing) => !missing.alone,
+            UnhealthyReason::Unbound { alone, .. } | UnhealthyReason::NoBackend { alone, .. } => {
+                !alone
+            }
+            UnhealthyReason::Pod(_)
+            | UnhealthyReason::Again(_)
+            | UnhealthyReason::Unnoticed(_)
+            | UnhealthyReason::Unheeded
+            | UnhealthyReason::TooFew { .. }
+            | UnhealthyReason::GaveUp(_)
+            | UnhealthyReason::Nobody
+            | UnhealthyReason::Closed(_)
+            | UnhealthyReason::NoPort(..)
+            | UnhealthyReason::NotServed(_)
+            | UnhealthyReason::NeverScaling(_)
+            | UnhealthyReason::Stuck(_) => true,
         }
     }
 }
 
-/// Everything that is down at the end of a run, by the object that somebody applied.
+/// The unhealthy objects at the end of a run, keyed by top-level owner.
 ///
-/// In a plan with steps a program may have been ended once from outside: only the second end counts.
+/// In a plan with steps, a container may have been killed once on purpose, so only a second restart counts.
 #[must_use]
-pub fn down(run: &Run) -> OrderedMap<(Kind, ObjectKey), Why> {
-    down_and_exempt(run).0
+pub fn unhealthy_objects(run: &Run) -> OrderedMap<(Kind, ObjectKey), UnhealthyReason> {
+    unhealthy_and_exempt(run).0
 }
 
-/// What is [`down`], and what is left out of that because it was no better in the dump.
-pub(super) fn down_and_exempt(run: &Run) -> (OrderedMap<Place, Why>, Vec<Place>) {
-    let Some(seen) = run.seen() else { return Default::default() };
-    let (plan, model, now) = (run.plan(), &seen.model, run.now());
+/// The unhealthy objects, and those exempt because they were already unhealthy in the dump.
+pub(super) fn unhealthy_and_exempt(
+    run: &Run,
+) -> (OrderedMap<ObjectId, UnhealthyReason>, Vec<ObjectId>) {
+    let Some(observation) = run.seen() else { return Default::default() };
+    let (plan, model, now) = (run.plan(), &observation.model, run.now());
     let is_harmless = |step: &Action| matches!(step, Action::CreateJob(_) | Action::Apply(_));
-    let by_hand = run.actions().iter().map(|(_, done)| &done.action);
-    let mut steps = plan.steps.iter().map(|step| &step.action.value).chain(by_hand);
-    let harms = steps.any(|step| !is_harmless(step));
-    let index = Index::of(model);
-    let ends = if harms { 2 } else { 1 };
+    let manual = run.actions().iter().map(|(_, entry)| &entry.action);
+    let mut steps = plan.steps.iter().map(|step| &step.action.value).chain(manual);
+    let has_faults = steps.any(|step| !is_harmless(step));
+    let index = FinalStateIndex::new(model);
+    let min_restarts = if has_faults { 2 } else { 1 };
     let mut found = OrderedMap::new();
     for pod in model.of::<Pod>() {
-        let root = root(pod, model);
-        if let Some(why) = trouble(pod, &root, (now, ends)) {
-            found.entry(root).or_insert(why);
+        let root = root_owner(pod, model);
+        if let Some(reason) = check_pod(pod, &root, (now, min_restarts)) {
+            found.entry(root).or_insert(reason);
         }
     }
-    let is_unattended = halt(run).is_some_and(|own| own != Halt::Scheduler);
+    let is_unattended =
+        control_plane_outage(run).is_some_and(|outage| outage != ControlPlaneOutage::Scheduler);
     for object in model.everything() {
-        let place = (object.kind(), object.key());
-        let counted = || is_unattended.then(|| stale_status::unattended(object, model)).flatten();
-        if let Some(why) = stuck(object, now)
-            .or_else(|| whole(&plan.cluster.catalog, object, &index, now))
+        let id = (object.kind(), object.key());
+        let counted = || {
+            is_unattended
+                .then(|| stale_status::check_unreconciled_workload(object, model))
+                .flatten()
+        };
+        if let Some(reason) = check_stuck_deletion(object, now)
+            .or_else(|| check_object(&plan.cluster.catalog, object, &index, now))
             .or_else(counted)
         {
-            found.entry(place).or_insert(why);
+            found.entry(id).or_insert(reason);
         }
     }
-    let silent = stale_status::pods(run, model);
-    for pod in &silent {
-        found.entry(root(pod, model)).or_insert(Why::Unnoticed(pod.metadata.key()));
+    let unresponsive = stale_status::unresponsive_pods(run, model);
+    for pod in &unresponsive {
+        found
+            .entry(root_owner(pod, model))
+            .or_insert(UnhealthyReason::Unnoticed(pod.metadata.key()));
     }
-    let exempt = dump_baseline::compare(&mut found, plan, (model, &silent));
+    let exempt = dump_baseline::exempt_preexisting(&mut found, plan, (model, &unresponsive));
     (found, exempt)
 }
 
-/// Whom a pod belongs to, up to the object that nobody controls.
-fn root(pod: &Pod, model: &CommittedState) -> (Kind, ObjectKey) {
-    let mut place = (Kind::Pod, pod.metadata.key());
+/// Follows controller references to the pod's top-level owner.
+fn root_owner(pod: &Pod, model: &CommittedState) -> (Kind, ObjectKey) {
+    let mut id = (Kind::Pod, pod.metadata.key());
     let mut owner = pod.metadata.controller();
     while let Some(next) = owner {
         let key = ObjectKey::new(pod.metadata.namespace.clone(), next.name.clone());
         let Some(object) = model.get(next.kind, &key) else { break };
-        place = (next.kind, key);
+        id = (next.kind, key);
         owner = object.meta().controller();
     }
-    place
+    id
 }
 
-/// What is wrong with one pod, beyond what its workload tells. A Job judges its pods itself.
-fn trouble(pod: &Pod, root: &(Kind, ObjectKey), (now, ends): (SimTime, i32)) -> Option<Why> {
+/// Finds pod problems that the workload's status does not show. Job pods are checked with their Job.
+fn check_pod(
+    pod: &Pod,
+    root: &(Kind, ObjectKey),
+    (now, min_restarts): (SimTime, i32),
+) -> Option<UnhealthyReason> {
     let key = pod.metadata.key();
     if matches!(root.0, Kind::Job | Kind::CronJob) {
         return None;
     }
     let alone = root.0 == Kind::Pod;
     let ended = pod.status.phase == PodPhase::Failed;
-    if alone && (ended || !pod.is_well()) || !ended && is_held_back(pod) {
-        // A pod that is on its way out is no loss; one that cannot go is found by its deletion.
-        return (!pod.metadata.is_terminating()).then_some(Why::Pod(key));
+    if alone && (ended || !pod.is_well()) || !ended && is_blocked(pod) {
+        // Ignore terminating pods; stuck deletions are checked separately.
+        return (!pod.metadata.is_terminating()).then_some(UnhealthyReason::Pod(key));
     }
     let all = &pod.status.container_statuses;
-    let again = all.iter().any(|own| own.restart_count >= ends && is_on_trial(own, now));
-    (again || ended && is_replaced_early(pod, now)).then_some(Why::Again(key))
+    let restarted = all.iter().any(|container| {
+        container.restart_count >= min_restarts && restarted_recently(container, now)
+    });
+    (restarted || ended && is_replaced_early(pod, now)).then_some(UnhealthyReason::Again(key))
 }
 
-/// Whether something holds a pod back that does not pass by itself.
-fn is_held_back(pod: &Pod) -> bool {
-    let passing = ["", "ContainerCreating", "PodInitializing"];
-    let held = |own: &ContainerStatus| {
-        let waits = own.state.waiting.as_ref();
-        let ended = own.state.terminated.as_ref();
-        waits.is_some_and(|waits| !passing.contains(&waits.reason.as_str()))
+/// Whether a pod is blocked by a non-transient problem.
+fn is_blocked(pod: &Pod) -> bool {
+    let transient = ["", "ContainerCreating", "PodInitializing"];
+    let is_failing = |container: &ContainerStatus| {
+        let waits = container.state.waiting.as_ref();
+        let ended = container.state.terminated.as_ref();
+        waits.is_some_and(|waits| !transient.contains(&waits.reason.as_str()))
             || ended.is_some_and(|end| end.exit_code != 0)
     };
     let scheduled = pod.status.conditions.get(&well_known_constants::POD_SCHEDULED);
     let status = &pod.status;
-    status.init_container_statuses.iter().chain(&status.container_statuses).any(held)
-        || scheduled.is_some_and(|it| it.reason == "Unschedulable")
+    status.init_container_statuses.iter().chain(&status.container_statuses).any(is_failing)
+        || scheduled.is_some_and(|condition| condition.reason == "Unschedulable")
 }
 
-/// Whether a program that was started again has yet to run longer than the time before.
-fn is_on_trial(own: &ContainerStatus, now: SimTime) -> bool {
-    let ContainerState { running: Some(runs), .. } = &own.state else { return false };
-    let Some(end) = &own.last_state.terminated else { return false };
+/// Whether a restarted container has not yet outlasted its previous run.
+fn restarted_recently(container: &ContainerStatus, now: SimTime) -> bool {
+    let ContainerState { running: Some(runs), .. } = &container.state else { return false };
+    let Some(end) = &container.last_state.terminated else { return false };
     let before = end.finished_at.0.since(end.started_at.0);
     now.since(runs.started_at.0) <= with_margin(before)
 }
 
-/// Whether a pod ended whose successor has yet to live longer than it did.
+/// Whether the replacement of a terminated pod has not yet outlived it.
 fn is_replaced_early(pod: &Pod, now: SimTime) -> bool {
-    let ends = pod.status.container_statuses.iter().filter_map(|own| own.state.terminated.as_ref());
+    let ends = pod
+        .status
+        .container_statuses
+        .iter()
+        .filter_map(|container| container.state.terminated.as_ref());
     let Some(end) = ends.map(|end| end.finished_at.0).max() else { return false };
     let lived = pod.status.start_time.map_or(Span::ZERO, |start| end.since(start.0));
     now.since(end) <= with_margin(lived)
 }
 
-/// Two runs of one program never last equally long.
+/// Adds a margin, since run times vary.
 fn with_margin(before: Span) -> Span {
     before + before / 8 + Span::secs(1)
 }
 
-/// Whether an object should be gone and is not.
-fn stuck(object: &Object, now: SimTime) -> Option<Why> {
+fn check_stuck_deletion(object: &Object, now: SimTime) -> Option<UnhealthyReason> {
     let meta = object.meta();
-    // What a workload loses with a machine it replaces, or lacks.
+    // A pod lost with its node is either replaced or reported as a missing replica.
     let lost = object.kind() == Kind::Pod && meta.controller().is_some();
-    let late = now.since(meta.deletion_timestamp?.0) > DELETED_WITHIN;
-    (late && !(lost && meta.finalizers.is_empty())).then(|| Why::Stuck(meta.finalizers.to_vec()))
+    let late = now.since(meta.deletion_timestamp?.0) > DELETION_TIMEOUT;
+    (late && !(lost && meta.finalizers.is_empty()))
+        .then(|| UnhealthyReason::Stuck(meta.finalizers.to_vec()))
 }
 
-/// What is wrong with a workload or a Service as a whole.
-fn whole<'m>(
+/// Checks the overall health of a workload, Service or similar object.
+fn check_object<'m>(
     catalog: &Catalog,
     object: &'m Object,
-    index: &Index<'m>,
+    index: &FinalStateIndex<'m>,
     now: SimTime,
-) -> Option<Why> {
+) -> Option<UnhealthyReason> {
     let model = index.model;
-    // Nobody here can say how a custom resource stands, so what an operator has made speaks for it.
+    // The health of a custom resource is unknown, so check the objects that its operator created.
     let is_part =
-        object.meta().controller().is_some_and(|own| !matches!(own.kind, Kind::Custom(_)));
+        object.meta().controller().is_some_and(|owner| !matches!(owner.kind, Kind::Custom(_)));
     if object.meta().is_terminating() || is_part {
         return None;
     }
     if let Object::Service(service) = object {
-        let nobody = nobody(service, index).then_some(Why::Nobody);
-        return nobody.or_else(|| closed(catalog, service, index).map(Why::Closed));
+        let no_endpoints = has_no_endpoints(service, index).then_some(UnhealthyReason::Nobody);
+        return no_endpoints
+            .or_else(|| find_closed_port(catalog, service, index).map(UnhealthyReason::Closed));
     }
     if let Object::Job(job) = object {
-        return judged(job, model, now)?.err();
+        return check_job(job, model, now)?.err();
     }
     if let Object::PersistentVolumeClaim(claim) = object {
-        return unbound_claims::unbound(claim, index, now);
+        return unbound_claims::check_claim(claim, index, now);
     }
     if object.kind() == Kind::CronJob {
-        return last_job(object, index, now);
+        return check_cron_job(object, index, now);
     }
     if let Object::HorizontalPodAutoscaler(scaler) = object {
-        return not_scaling(scaler, object, model);
+        return check_autoscaler(scaler, object, model);
     }
     if prometheus_operator::KINDS.contains(&object.kind()) {
-        return unmade(object, index);
+        return check_operator_workload(object, index);
     }
     if object.kind() == Kind::Ingress {
-        return broken_routes::no_backend(object, model);
+        return broken_routes::check_ingress(object, model);
     }
     if object.kind() == HTTP_ROUTE {
-        return broken_routes::no_way(object, model);
+        return broken_routes::check_http_route(object, model);
     }
-    // Whoever makes a DaemonSet wants its pods somewhere.
-    if object.kind() == Kind::DaemonSet && object.progress().is_some_and(|own| own.wanted == 0) {
-        return Some(Why::NoNode);
+    // A DaemonSet is presumably meant to run on at least one node.
+    if object.kind() == Kind::DaemonSet
+        && object.progress().is_some_and(|progress| progress.wanted == 0)
+    {
+        return Some(UnhealthyReason::NoNode);
     }
-    let (ready, wanted) = if let Object::Deployment(it) = object {
-        let updated = if it.spec.paused { it.spec.replicas } else { it.status.updated_replicas };
-        (it.status.ready_replicas.min(updated), it.spec.replicas)
-    } else if let Object::ReplicaSet(it) = object {
-        (it.status.ready_replicas, it.spec.replicas)
+    let (ready, wanted) = if let Object::Deployment(deployment) = object {
+        let updated = if deployment.spec.paused {
+            deployment.spec.replicas
+        } else {
+            deployment.status.updated_replicas
+        };
+        (deployment.status.ready_replicas.min(updated), deployment.spec.replicas)
+    } else if let Object::ReplicaSet(set) = object {
+        (set.status.ready_replicas, set.spec.replicas)
     } else {
-        object.progress().map(|it| (it.ready, it.wanted))?
+        object.progress().map(|progress| (progress.ready, progress.wanted))?
     };
     if ready >= wanted {
         return None;
     }
     let pods = model.pods_of(object.kind(), &object.key());
-    let unwell = pods.into_iter().find(|pod| !pod.is_well() && !pod.is_terminal());
-    Some(unwell.map_or(Why::TooFew { ready, wanted }, |pod| Why::Pod(pod.metadata.key())))
+    let unhealthy = pods.into_iter().find(|pod| !pod.is_well() && !pod.is_terminal());
+    Some(unhealthy.map_or(UnhealthyReason::TooFew { ready, wanted }, |pod| {
+        UnhealthyReason::Pod(pod.metadata.key())
+    }))
 }
 
-/// A Prometheus or an Alertmanager whose operator is installed, and has not made a StatefulSet of that size.
-fn unmade(object: &Object, index: &Index<'_>) -> Option<Why> {
+/// Reports a Prometheus or Alertmanager whose installed operator has not created a StatefulSet of the desired
+/// size.
+fn check_operator_workload(
+    object: &Object,
+    index: &FinalStateIndex<'_>,
+) -> Option<UnhealthyReason> {
     let (model, operator) = (index.model, operator_container(index.operator?)?);
     let wanted = stateful_set(object, operator)?.spec.replicas;
     let set = model.get(Kind::StatefulSet, &set_of(object));
-    let made = set.and_then(Object::replicas).unwrap_or(0);
-    let ready = set.and_then(Object::progress).map_or(0, |own| own.ready);
-    (made < wanted).then_some(Why::TooFew { ready, wanted })
+    let replicas = set.and_then(Object::replicas).unwrap_or(0);
+    let ready = set.and_then(Object::progress).map_or(0, |progress| progress.ready);
+    (replicas < wanted).then_some(UnhealthyReason::TooFew { ready, wanted })
 }
 
-/// Why an autoscaler does not scale. Metrics and requests may come later; where its target has no scale,
-/// or is another one's, too, nothing will help.
-fn not_scaling(
+/// Finds why an autoscaler does not scale. Missing metrics or requests may be temporary; an unscalable or
+/// shared target is permanent.
+fn check_autoscaler(
     scaler: &HorizontalPodAutoscaler,
     object: &Object,
     model: &CommittedState,
-) -> Option<Why> {
-    let of = &scaler.spec.scale_target_ref;
-    let missing = || Missing::of(object, of.kind, &of.name, model);
-    if let Some(mut missing) = (!of.is_of_no_kind()).then(missing).flatten() {
-        // Something else that runs pods has that name: the kind is wrong, and the target not elsewhere.
-        let key = ObjectKey::new(object.meta().namespace.clone(), of.name.clone());
+) -> Option<UnhealthyReason> {
+    let target = &scaler.spec.scale_target_ref;
+    let missing = || MissingReference::find(object, target.kind, &target.name, model);
+    if let Some(mut missing) = (!target.is_of_no_kind()).then(missing).flatten() {
+        // If a workload of another kind has that name, the reference has the wrong kind.
+        let key = ObjectKey::new(object.meta().namespace.clone(), target.name.clone());
         let workloads =
             [Kind::DaemonSet, Kind::Deployment, Kind::ReplicationController, Kind::StatefulSet];
-        missing.alone &= !workloads.contains(&of.kind)
+        missing.alone &= !workloads.contains(&target.kind)
             || workloads.into_iter().all(|kind| model.get(kind, &key).is_none());
-        return Some(Why::NoTarget(missing));
+        return Some(UnhealthyReason::NoTarget(missing));
     }
     let conditions = &scaler.status.conditions;
-    let fails =
-        |kind: &Str| conditions.get(kind).filter(|own| own.status == ConditionStatus::False);
+    let fails = |kind: &Str| {
+        conditions.get(kind).filter(|condition| condition.status == ConditionStatus::False)
+    };
     if let Some(able) = fails(&ABLE_TO_SCALE) {
-        return Some(Why::NeverScaling(able.message.clone()));
+        return Some(UnhealthyReason::NeverScaling(able.message.clone()));
     }
-    let active = fails(&SCALING_ACTIVE).filter(|own| own.reason != "ScalingDisabled")?;
-    let why = active.message.clone();
+    let active =
+        fails(&SCALING_ACTIVE).filter(|condition| condition.reason != "ScalingDisabled")?;
+    let reason = active.message.clone();
     let is_shared = active.reason == AMBIGUOUS_SELECTOR;
-    Some(if is_shared { Why::NeverScaling(why) } else { Why::NotScaling(why) })
+    Some(if is_shared {
+        UnhealthyReason::NeverScaling(reason)
+    } else {
+        UnhealthyReason::NotScaling(reason)
+    })
 }
 
-/// Whether nobody answers for a Service that has or should have pods. One whose pods are all switched
-/// off is no fault.
-fn nobody<'m>(service: &'m Service, index: &Index<'m>) -> bool {
+/// Whether a Service that should have pods has no ready endpoints. Scaling to zero is not a failure.
+fn has_no_endpoints<'m>(service: &'m Service, index: &FinalStateIndex<'m>) -> bool {
     let model = index.model;
     if service.spec.selector.is_empty() || model.ready_endpoints(&service.metadata.key()) > 0 {
         return false;
     }
-    let mut behind = index.behind(service).peekable();
-    behind.peek().is_none() || behind.any(should_have_pods)
+    let mut backends = index.selected_by(service).peekable();
+    backends.peek().is_none() || backends.any(should_have_pods)
 }
 
-/// A port of a Service's pods that none of them opens, as far as image and command tell.
-fn closed<'m>(catalog: &Catalog, service: &'m Service, index: &Index<'m>) -> Option<i32> {
-    let pods = index.behind(service).filter_map(Pod::of).map(AsRef::as_ref);
+/// Finds a target port on which no pod listens, judging by image and command.
+fn find_closed_port<'m>(
+    catalog: &Catalog,
+    service: &'m Service,
+    index: &FinalStateIndex<'m>,
+) -> Option<i32> {
+    let pods = index.selected_by(service).filter_map(Pod::of).map(AsRef::as_ref);
     let mut pods = pods.filter(|pod: &&Pod| pod.is_ready());
     let first = pods.next()?;
     let pods: Vec<&Pod> = std::iter::once(first).chain(pods).collect();
-    let targets = service.spec.ports.iter().filter(|own| own.protocol != "UDP");
-    // A name that no pod has leaves the Service without addresses.
-    let numbers = targets.map(|own| match &own.target_port {
-        Some(target) => first.spec.resolve_port(target, &own.protocol),
-        None => Some(own.port),
+    let targets = service.spec.ports.iter().filter(|port| port.protocol != "UDP");
+    // An unresolved port name is already reported as missing endpoints.
+    let numbers = targets.map(|port| match &port.target_port {
+        Some(target) => first.spec.resolve_port(target, &port.protocol),
+        None => Some(port.port),
     });
-    let opens =
-        |port| pods.iter().any(|pod| listens(catalog, pod).is_none_or(|own| own.contains(&port)));
+    let opens = |port| {
+        pods.iter()
+            .any(|pod| listening_ports(catalog, pod).is_none_or(|ports| ports.contains(&port)))
+    };
     numbers.flatten().find(|port| !opens(*port))
 }
 
-/// Every port on which the programs of a pod listen; none when one of them does not tell.
-fn listens(catalog: &Catalog, pod: &Pod) -> Option<Vec<i32>> {
+/// The ports that a pod listens on, or `None` if unknown for any container.
+fn listening_ports(catalog: &Catalog, pod: &Pod) -> Option<Vec<i32>> {
     let spec = &pod.spec;
     let first = spec.init_containers.len();
-    let own = |(container, place): (&Container, usize)| {
-        let index = ContainerIndex(u16::try_from(place).ok()?);
-        let course =
+    let ports_of = |(container, position): (&Container, usize)| {
+        let index = ContainerIndex(u16::try_from(position).ok()?);
+        let behavior =
             shell::predict_behavior(catalog, (spec, index), &pod.metadata, &|_| Some(true));
-        course.and_then(|course| course.ports).or_else(|| shell::known_ports(catalog, container))
+        behavior
+            .and_then(|behavior| behavior.ports)
+            .or_else(|| shell::known_ports(catalog, container))
     };
-    let has_sidecars = spec.init_containers.iter().any(|own| own.restart_policy.is_some());
-    let ports: Option<Vec<Vec<i32>>> = spec.containers.iter().zip(first..).map(own).collect();
+    let has_sidecars =
+        spec.init_containers.iter().any(|container| container.restart_policy.is_some());
+    let ports: Option<Vec<Vec<i32>>> = spec.containers.iter().zip(first..).map(ports_of).collect();
     ports.filter(|_| !has_sidecars).map(|ports| ports.concat())
 }
 
-/// How a Job stands: done or at work, or why not; none when it is too early to tell.
-fn judged(job: &Job, model: &CommittedState, now: SimTime) -> Option<Result<(), Why>> {
+/// `Ok` if the Job is complete or running, `Err` if it is failing, `None` if it is too early to tell.
+fn check_job(
+    job: &Job,
+    model: &CommittedState,
+    now: SimTime,
+) -> Option<Result<(), UnhealthyReason>> {
     let conditions = &job.status.conditions;
     if conditions.is_true(&COMPLETE) || job.spec.suspend || job.spec.parallelism == Some(0) {
         return Some(Ok(()));
     }
     if let Some(failed) = conditions.get(&FAILED).filter(|_| conditions.is_true(&FAILED)) {
-        return Some(Err(Why::GaveUp(failed.reason.clone())));
+        return Some(Err(UnhealthyReason::GaveUp(failed.reason.clone())));
     }
     let pods = model.pods_of(Kind::Job, &job.metadata.key());
-    let failed = pods.iter().find(|pod| pod.status.phase == PodPhase::Failed || is_held_back(pod));
-    let again = pods.iter().find(|pod| {
+    let failed = pods.iter().find(|pod| pod.status.phase == PodPhase::Failed || is_blocked(pod));
+    let restarted = pods.iter().find(|pod| {
         pod.status
             .container_statuses
             .iter()
-            .any(|own| own.restart_count > 0 && is_on_trial(own, now))
+            .any(|container| container.restart_count > 0 && restarted_recently(container, now))
     });
     if let Some(pod) = failed {
-        return Some(Err(Why::Pod(pod.metadata.key())));
+        return Some(Err(UnhealthyReason::Pod(pod.metadata.key())));
     }
-    if let Some(pod) = again {
-        return Some(Err(Why::Again(pod.metadata.key())));
+    if let Some(pod) = restarted {
+        return Some(Err(UnhealthyReason::Again(pod.metadata.key())));
     }
     if pods.iter().any(|pod| pod.is_ready()) {
         return Some(Ok(()));
     }
-    let young = job.metadata.creation_timestamp.is_none_or(|at| now.since(at.0) <= POD_WITHIN);
-    let waits = pods.first().map(|pod| Why::Pod(pod.metadata.key()));
-    (!young).then(|| Err(waits.unwrap_or(Why::TooFew { ready: 0, wanted: 1 })))
+    let young =
+        job.metadata.creation_timestamp.is_none_or(|at| now.since(at.0) <= JOB_START_TIMEOUT);
+    let waits = pods.first().map(|pod| UnhealthyReason::Pod(pod.metadata.key()));
+    (!young).then(|| Err(waits.unwrap_or(UnhealthyReason::TooFew { ready: 0, wanted: 1 })))
 }
 
-/// A CronJob stands as the newest of its Jobs of which something can be told.
-fn last_job(object: &Object, index: &Index<'_>, now: SimTime) -> Option<Why> {
+/// A CronJob has the health of its newest Job with a known result.
+fn check_cron_job(
+    object: &Object,
+    index: &FinalStateIndex<'_>,
+    now: SimTime,
+) -> Option<UnhealthyReason> {
     let (model, mut jobs) = (index.model, index.jobs.get(&object.meta().uid)?.clone());
     jobs.sort_by_key(|job| std::cmp::Reverse(job.metadata.creation_timestamp));
-    jobs.into_iter().find_map(|job| judged(job, model, now))?.err()
+    jobs.into_iter().find_map(|job| check_job(job, model, now))?.err()
 }

@@ -1,7 +1,7 @@
 //! Finds what is down at the end of a run without Kubernetes that has no expectations.
 //!
-//! There are no objects to ask. So the machines themselves are looked at, whoever knows of it, and the
-//! customers' last orders: containers can run and still find nobody behind an old address.
+//! There are no API objects, so this inspects the machines and the clients' latest requests: containers can
+//! be running while requests still go to a stale address.
 
 use crate::api::Str;
 use crate::kernel::{ActorState, OrderedSet, SimTime};
@@ -9,7 +9,7 @@ use crate::runtime::PodActivity;
 
 use super::run::Run;
 
-/// What a person started and does not run, or whom it does not serve.
+/// A manually started container that is down, or a client whose requests fail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum HostFailure {
     /// These containers of a machine do not run.
@@ -18,69 +18,70 @@ pub enum HostFailure {
         machine: Str,
         /// Whether the machine itself is off or frozen.
         is_off: bool,
-        /// Those that should run by now and do not, in the order of the plan.
+        /// The containers that should be running but are not, in plan order.
         down: Vec<Str>,
     },
-    /// A client gets no answer, or none to at least a fifth of its last requests.
+    /// A client that lost at least a fifth of its recent requests.
     Client {
-        /// Its name.
+        /// The client name.
         name: Str,
-        /// So many of its last requests were lost.
+        /// The number of recent requests that were lost.
         lost: u32,
-        /// So many were looked at.
+        /// The total number of recent requests.
         of: u32,
     },
 }
 
-/// Everything of that kind; nothing in a run with Kubernetes.
+/// All host and client failures. Empty in a run with Kubernetes.
 #[must_use]
-pub fn fallen(run: &Run) -> Vec<HostFailure> {
+pub fn host_failures(run: &Run) -> Vec<HostFailure> {
     if run.plan().by_hand.is_none() {
         return Vec::new();
     }
     let machines = run.plan().cluster.nodes.iter();
     let containers = machines.filter_map(|machine| {
-        let HostContainers { is_off, down, .. } = aboard(run, &machine.name);
+        let HostContainers { is_off, down, .. } = host_containers(run, &machine.name);
         let machine = Str::from(machine.name.as_str());
         (!down.is_empty()).then_some(HostFailure::Containers { machine, is_off, down })
     });
-    containers.chain(unanswered(run)).collect()
+    containers.chain(failing_clients(run)).collect()
 }
 
 /// The clients that lose requests at the end, with Kubernetes or without.
-pub fn unanswered(run: &Run) -> impl Iterator<Item = HostFailure> {
-    let clients = run.seen().into_iter().flat_map(|seen| &seen.metrics.clients);
+pub fn failing_clients(run: &Run) -> impl Iterator<Item = HostFailure> {
+    let clients = run.seen().into_iter().flat_map(|observation| &observation.metrics.clients);
     clients.filter_map(|(name, counts)| {
         let (lost, of) = counts.lately();
         (lost > 0 && lost * 5 >= of).then(|| HostFailure::Client { name: name.clone(), lost, of })
     })
 }
 
-/// The containers that a person has on one machine.
+/// The manually started containers of one machine.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HostContainers {
     /// Whether the machine is off or frozen.
     pub is_off: bool,
     /// Containers that should run by now.
     pub planned: usize,
-    /// Those of them that do not.
+    /// The planned containers that are not running.
     pub down: Vec<Str>,
 }
 
-/// How the containers of a machine without Kubernetes stand.
+/// The state of the containers on a machine without Kubernetes.
 #[must_use]
-pub fn aboard(run: &Run, machine: &str) -> HostContainers {
+pub fn host_containers(run: &Run, machine: &str) -> HostContainers {
     let (sim, now) = (run.sim(), run.now());
-    let own = run.plan().by_hand.iter().flat_map(|plan| &plan.containers);
-    let own = own.filter(|own| own.machine == machine);
-    let planned = own.filter(|own| own.at.is_none_or(|at| at <= now.since(SimTime::ZERO)));
-    let planned: Vec<&Str> = planned.map(|own| &own.name).collect();
+    let containers = run.plan().by_hand.iter().flat_map(|plan| &plan.containers);
+    let containers = containers.filter(|container| container.machine == machine);
+    let planned =
+        containers.filter(|container| container.at.is_none_or(|at| at <= now.since(SimTime::ZERO)));
+    let planned: Vec<&Str> = planned.map(|container| &container.name).collect();
     let slot = sim.world().runtime_of(machine);
     let is_off = slot.is_some_and(|slot| sim.state(slot) != ActorState::Running);
-    let living = sim.world().aboard(machine, now).into_iter();
-    let living = living.filter(|(_, life)| !is_off && *life != PodActivity::Rests);
-    let living: OrderedSet<Str> = living.map(|(pod, _)| pod.metadata.name.clone()).collect();
-    let down = planned.iter().filter(|name| !living.contains(**name));
+    let running = sim.world().aboard(machine, now).into_iter();
+    let running = running.filter(|(_, state)| !is_off && *state != PodActivity::Rests);
+    let running: OrderedSet<Str> = running.map(|(pod, _)| pod.metadata.name.clone()).collect();
+    let down = planned.iter().filter(|name| !running.contains(**name));
     HostContainers {
         is_off,
         planned: planned.len(),

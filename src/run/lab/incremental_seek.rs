@@ -1,9 +1,8 @@
 //! Incremental seeking in a timeline, for front ends that must not block.
 //!
-//! A journey first stands at the known state from which the way is shortest, then plays on. Where
-//! it leads says all that the next bite must know, so that a journey is not a thing to be kept: it
-//! can be left after any bite, and the cursor stands in a state of the run like any other. What is
-//! done in one go (`seek`, `first`, …) is such a journey whose bite has no end.
+//! A seek restores the nearest known state and replays from there in batches. Each batch needs only the
+//! target, so a seek can be abandoned at any point, leaving the cursor in a valid state. Blocking operations
+//! (`seek`, `first`, …) use one unbounded batch.
 
 use crate::api::Kind;
 use crate::kernel::SimTime;
@@ -13,80 +12,83 @@ use crate::scenario::expect::predicate::Predicate;
 
 use super::predicate_evaluation::holds;
 use super::run::Run;
-use super::timeline::{Moment, Timeline, facts, moment};
+use super::timeline::{Timeline, TimelinePosition, fact_count, position_of};
 
-/// Where a journey leads.
+/// The target of a seek.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Goal {
+pub enum SeekTarget {
     /// A time: everything that is due then or before has happened.
     Time(SimTime),
-    /// The state after so many steps, or the end before it.
+    /// The state after this many steps, or the end of the run if that is earlier.
     Step(u64),
     /// The state in which this fact has just happened.
     Fact(FactId),
-    /// A state where the cursor stood before: its step, then its time.
-    Back(Moment),
+    /// A previous cursor position.
+    Back(TimelinePosition),
 }
 
-/// How far a search is.
+/// The status of an incremental search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Found {
-    /// It goes on.
+pub enum SearchStatus {
+    /// The search is still in progress.
     NotYet,
-    /// The cursor stands there.
-    At(Moment),
-    /// There is nothing; the cursor stands where the search began.
+    /// Found; the cursor is at this moment.
+    At(TimelinePosition),
+    /// Not found; the cursor is back at its original position.
     Nothing,
 }
 
-/// The search for the first or the last moment at which something begins to hold.
+/// A search for the first or last moment at which a predicate becomes true.
 #[derive(Clone, Debug)]
-pub struct Search {
+pub struct PredicateSearch {
     predicate: Predicate,
     first: bool,
-    /// Where the cursor stood.
-    home: Moment,
-    begun: bool,
+    /// The cursor position when the search started.
+    origin: TimelinePosition,
+    started: bool,
     held: bool,
-    looked: Option<u64>,
-    found: Option<Moment>,
-    /// Everything was looked at; the cursor goes there.
-    way: Option<Goal>,
+    last_change: Option<u64>,
+    found: Option<TimelinePosition>,
+    /// The final cursor position, set once the scan is complete.
+    target: Option<SeekTarget>,
 }
 
-impl Search {
-    /// Looks at a state, and says what that cost in steps.
-    fn look(&mut self, run: &Run) -> u64 {
-        let Some(seen) = run.seen().filter(|seen| self.looked != Some(seen.changes())) else {
+impl PredicateSearch {
+    /// Evaluates the predicate and returns the cost in steps.
+    fn evaluate(&mut self, run: &Run) -> u64 {
+        let Some(observation) =
+            run.seen().filter(|observation| self.last_change != Some(observation.changes()))
+        else {
             return 0;
         };
-        self.looked = Some(seen.changes());
-        let holds_now = holds(&self.predicate, seen).0;
+        self.last_change = Some(observation.changes());
+        let holds_now = holds(&self.predicate, observation).0;
         if holds_now && !self.held {
-            self.found = Some(moment(run));
+            self.found = Some(position_of(run));
         }
         self.held = holds_now;
-        price(&self.predicate, seen)
+        evaluation_cost(&self.predicate, observation)
     }
 }
 
-/// What a look costs, in steps: some conditions go through all objects of a kind.
-fn price(predicate: &Predicate, seen: &Observation) -> u64 {
-    let all = |kind: Kind| 1 + u64::try_from(seen.model.count(kind)).unwrap_or(u64::MAX) / 16;
+/// The cost of an evaluation in steps. Some predicates scan all objects of a kind.
+fn evaluation_cost(predicate: &Predicate, observation: &Observation) -> u64 {
+    let all =
+        |kind: Kind| 1 + u64::try_from(observation.model.count(kind)).unwrap_or(u64::MAX) / 16;
     match predicate {
-        Predicate::Ready(what) | Predicate::Available(what) => {
-            let kind = what.of.value.kind;
+        Predicate::Ready(spec) | Predicate::Available(spec) => {
+            let kind = spec.of.value.kind;
             if matches!(kind, Kind::Pod | Kind::Node) { all(kind) } else { 1 }
         }
         Predicate::Pods(_) | Predicate::Data(_) => all(Kind::Pod),
         Predicate::Event(_) => all(Kind::Event),
         Predicate::Endpoints(_) => all(Kind::EndpointSlice),
-        Predicate::Exists(what) | Predicate::Encrypted(what) => all(what.of.value.kind),
-        Predicate::Condition(what) => all(what.of.value.kind),
+        Predicate::Exists(spec) | Predicate::Encrypted(spec) => all(spec.of.value.kind),
+        Predicate::Condition(spec) => all(spec.of.value.kind),
         Predicate::All(parts) | Predicate::Any(parts) => {
-            parts.iter().map(|part| price(part, seen)).sum()
+            parts.iter().map(|part| evaluation_cost(part, observation)).sum()
         }
-        Predicate::Not(part) => price(part, seen),
+        Predicate::Not(part) => evaluation_cost(part, observation),
         Predicate::RolledOut(_)
         | Predicate::Leader(_)
         | Predicate::Tainted(_)
@@ -102,34 +104,34 @@ fn price(predicate: &Predicate, seen: &Observation) -> u64 {
     }
 }
 
-/// A look at another moment, while the cursor stays where it is.
+/// A view of another point in time that does not move the cursor.
 #[derive(Clone, Debug)]
-pub struct Scout {
+pub struct TimelinePreview {
     run: Run,
     to: SimTime,
 }
 
-impl Scout {
-    /// Goes on, at most `steps` steps; true when it is there.
+impl TimelinePreview {
+    /// Advances by at most `steps` steps. Returns `true` once the target is reached.
     pub fn go_on(&mut self, steps: u64) -> bool {
         for _ in 0..steps {
             if !self.run.step_until(self.to) {
-                rest(&mut self.run, self.to);
+                idle_until(&mut self.run, self.to);
                 return true;
             }
         }
         false
     }
 
-    /// The world where it stands.
+    /// The run at the preview's current position.
     #[must_use]
     pub fn run(&self) -> &Run {
         &self.run
     }
 }
 
-/// Everything due was played: what is left of the way to `at` is waiting.
-fn rest(run: &mut Run, at: SimTime) {
+/// Advances the clock to `at`, once all due events have run.
+fn idle_until(run: &mut Run, at: SimTime) {
     if at >= run.plan().until {
         run.play_until(at);
     } else {
@@ -138,51 +140,54 @@ fn rest(run: &mut Run, at: SimTime) {
 }
 
 impl Timeline {
-    /// Goes on towards a goal, at most `steps` steps; true when it is reached.
+    /// Advances toward `goal` by at most `steps` steps. Returns `true` once it is reached.
     ///
-    /// Every bite is told the goal again; nothing else is kept between two of them.
-    pub fn go_on(&mut self, goal: Goal, steps: u64) -> bool {
+    /// No seek state is kept between calls.
+    pub fn go_on(&mut self, goal: SeekTarget, steps: u64) -> bool {
         match goal {
-            Goal::Time(at) => self.go_on_to_time(at, steps),
-            Goal::Step(step) => {
+            SeekTarget::Time(at) => self.advance_to_time(at, steps),
+            SeekTarget::Step(step) => {
                 if self.cursor.steps() != step {
-                    // The furthest state may have waited beyond the moment of its step.
-                    self.depart(|run| run.steps() <= step, |furthest| furthest.steps() < step);
+                    // The frontier's clock may have advanced past the time of its last step.
+                    self.restore_nearest_state(
+                        |run| run.steps() <= step,
+                        |furthest| furthest.steps() < step,
+                    );
                 }
-                self.play_while(|run| run.steps() < step, steps)
+                self.step_while(|run| run.steps() < step, steps)
             }
-            Goal::Fact(id) => {
-                let before = |run: &Run| facts(run) <= id.0;
-                self.depart(before, before);
-                self.play_while(|run| facts(run) <= id.0, steps)
+            SeekTarget::Fact(id) => {
+                let before = |run: &Run| fact_count(run) <= id.0;
+                self.restore_nearest_state(before, before);
+                self.step_while(|run| fact_count(run) <= id.0, steps)
             }
-            Goal::Back(to) => {
-                let before = |run: &Run| moment(run) <= to;
-                self.depart(before, before);
-                if !self.play_while(|run| run.steps() < to.step, steps) {
+            SeekTarget::Back(to) => {
+                let before = |run: &Run| position_of(run) <= to;
+                self.restore_nearest_state(before, before);
+                if !self.step_while(|run| run.steps() < to.step, steps) {
                     return false;
                 }
                 let waited = self.cursor().at < to.at || to.at >= self.end();
-                !waited || self.go_on_to_time(to.at, steps)
+                !waited || self.advance_to_time(to.at, steps)
             }
         }
     }
 
-    fn go_on_to_time(&mut self, at: SimTime, steps: u64) -> bool {
+    fn advance_to_time(&mut self, at: SimTime, steps: u64) -> bool {
         let at = at.min(self.end());
         let before = |run: &Run| run.now() <= at;
-        self.depart(before, before);
+        self.restore_nearest_state(before, before);
         for _ in 0..steps {
             if !self.step_to(at) {
-                rest(&mut self.cursor, at);
+                idle_until(&mut self.cursor, at);
                 return true;
             }
         }
         false
     }
 
-    /// Plays on while the goal is not reached; true when it is, or at the plan's end.
-    fn play_while(&mut self, before: impl Fn(&Run) -> bool, steps: u64) -> bool {
+    /// Steps while `before` holds. Returns `true` at the target or the end of the plan.
+    fn step_while(&mut self, before: impl Fn(&Run) -> bool, steps: u64) -> bool {
         for _ in 0..steps {
             if !before(&self.cursor) || !self.forward() {
                 return true;
@@ -191,78 +196,81 @@ impl Timeline {
         !before(&self.cursor)
     }
 
-    /// Stands at the furthest known state that lies on the way.
+    /// Moves the cursor to the latest known state that precedes the target.
     ///
-    /// The furthest state of all, where it lies `before` the goal, needs no copy: the cursor takes
-    /// its place.
-    fn depart(&mut self, on_the_way: impl Fn(&Run) -> bool, before: impl Fn(&Run) -> bool) {
+    /// If the frontier is `before` the target, it is moved into the cursor without a copy.
+    fn restore_nearest_state(
+        &mut self,
+        is_usable: impl Fn(&Run) -> bool,
+        before: impl Fn(&Run) -> bool,
+    ) {
         if self.frontier.as_deref().is_some_and(before) {
             if let Some(furthest) = self.frontier.take() {
                 self.cursor = *furthest;
             }
             return;
         }
-        let checkpoint = self.checkpoints.last(&on_the_way);
-        if !on_the_way(&self.cursor) || checkpoint.steps() > self.cursor.steps() {
+        let checkpoint = self.checkpoints.last_matching(&is_usable);
+        if !is_usable(&self.cursor) || checkpoint.steps() > self.cursor.steps() {
             let checkpoint = checkpoint.clone();
-            self.stand(checkpoint);
+            self.restore_checkpoint(checkpoint);
         }
     }
 
-    /// Stands where nothing was played yet: at the furthest state that is known.
+    /// Moves the cursor to the furthest simulated state.
     pub fn go_to_frontier(&mut self) {
         if let Some(furthest) = self.frontier.take() {
             self.cursor = *furthest;
         }
     }
 
-    /// Begins to search for the `first` (or else the last) moment at which `predicate` begins to
-    /// hold.
+    /// Starts a search for the first (if `first`) or last moment at which `predicate` becomes true.
     #[must_use]
-    pub fn begin_search(&self, predicate: &Predicate, first: bool) -> Search {
-        let (predicate, home) = (predicate.clone(), self.cursor());
-        let (begun, held, looked, found, way) = (false, false, None, None, None);
-        Search { predicate, first, home, begun, held, looked, found, way }
+    pub fn begin_search(&self, predicate: &Predicate, first: bool) -> PredicateSearch {
+        let (predicate, origin) = (predicate.clone(), self.cursor());
+        let (started, held, last_change, found, target) = (false, false, None, None, None);
+        PredicateSearch { predicate, first, origin, started, held, last_change, found, target }
     }
 
-    /// Goes on with a search, about `steps` steps.
+    /// Continues a search for about `steps` steps.
     ///
-    /// The cursor itself goes, from the beginning on; whoever leaves a search stands where it was.
-    pub fn search_on(&mut self, search: &mut Search, steps: u64) -> Found {
-        if !search.begun {
-            search.begun = true;
-            let begun = self.checkpoints.first().clone();
-            self.stand(begun);
+    /// The search moves the cursor from the start of the run; abandoning it leaves the cursor where the
+    /// search stopped.
+    pub fn search_on(&mut self, search: &mut PredicateSearch, steps: u64) -> SearchStatus {
+        if !search.started {
+            search.started = true;
+            let initial = self.checkpoints.first().clone();
+            self.restore_checkpoint(initial);
         }
         let mut left = steps;
-        while search.way.is_none() {
-            left = left.saturating_sub(search.look(&self.cursor));
+        while search.target.is_none() {
+            left = left.saturating_sub(search.evaluate(&self.cursor));
             let found = search.found.filter(|_| search.first);
             if found.is_some() || !self.forward() {
-                let way = search.found.map(|found| Goal::Step(found.step));
-                search.way = Some(way.unwrap_or(Goal::Back(search.home)));
+                let target = search.found.map(|found| SeekTarget::Step(found.step));
+                search.target = Some(target.unwrap_or(SeekTarget::Back(search.origin)));
             } else if left <= 1 {
-                return Found::NotYet;
+                return SearchStatus::NotYet;
             }
             left = left.saturating_sub(1);
         }
-        let there = search.way.is_none_or(|way| self.go_on(way, left));
+        let arrived = search.target.is_none_or(|target| self.go_on(target, left));
         match search.found {
-            _ if !there => Found::NotYet,
-            Some(found) => Found::At(found),
-            None => Found::Nothing,
+            _ if !arrived => SearchStatus::NotYet,
+            Some(found) => SearchStatus::At(found),
+            None => SearchStatus::Nothing,
         }
     }
 
-    /// A look at another moment, from the known state that is nearest before it.
+    /// Starts a preview of time `to` from the nearest earlier known state.
     #[must_use]
-    pub fn scout(&self, to: SimTime) -> Scout {
+    pub fn scout(&self, to: SimTime) -> TimelinePreview {
         let to = to.min(self.end());
-        let on_the_way = |run: &&Run| run.now() <= to;
-        let known = [self.known(), &self.cursor].into_iter().find(on_the_way);
-        let checkpoint = self.checkpoints.last(|run| run.now() <= to);
+        let is_usable = |run: &&Run| run.now() <= to;
+        let known = [self.known(), &self.cursor].into_iter().find(is_usable);
+        let checkpoint = self.checkpoints.last_matching(|run| run.now() <= to);
         let nearest = known.filter(|known| known.steps() >= checkpoint.steps());
         let run = nearest.map_or_else(|| self.with_actions(checkpoint.clone()), Run::clone);
-        Scout { run, to }
+        TimelinePreview { run, to }
     }
 }

@@ -1,4 +1,4 @@
-//! The judge: evaluates expectations over time.
+//! Evaluates expectations over time.
 //!
 //! An expectation is evaluated when its window opens, whenever something that it reads has changed, and
 //! when its window closes. An index from topics to predicates finds the readers of a change, so the cost
@@ -17,71 +17,71 @@ use crate::observe::Observation;
 use crate::observe::invalidation_journal::JournalEntry;
 use crate::scenario::expect::Expectation;
 
-use expectation_state::{Case, Edge};
-use predicate_dependencies::Topic;
+use expectation_state::{ExpectationState, WindowEdge};
+use predicate_dependencies::StateTopic;
 
-/// What became of one expectation.
+/// The result of one expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
-    /// It held; the moment it was met, where there is one.
+pub enum ExpectationOutcome {
+    /// The expectation held, with the time it was met, if any.
     Held(Option<SimTime>),
-    /// It was broken.
-    Broken(Finding),
+    /// The expectation was violated.
+    Broken(ExpectationFailure),
 }
 
-impl Outcome {
-    /// Whether it was broken.
+impl ExpectationOutcome {
+    /// Whether the expectation was violated.
     #[must_use]
     pub const fn is_broken(&self) -> bool {
-        matches!(self, Outcome::Broken(_))
+        matches!(self, ExpectationOutcome::Broken(_))
     }
 }
 
-/// How an expectation was broken.
+/// The details of a violated expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Finding {
-    /// When; the end of the window for what never came.
+pub struct ExpectationFailure {
+    /// The time of the violation, or the end of the window if the condition never held.
     pub at: SimTime,
-    /// What was seen instead.
+    /// The observed value.
     pub seen: String,
-    /// What it happened to, where the finding knows it and the expectation does not say it.
+    /// The affected object, if it is known and not named by the expectation.
     pub about: Option<(Kind, ObjectKey)>,
 }
 
-/// The address of a leaf predicate: the numbers of its case, its watch and itself.
-type Reader = (usize, usize, usize);
+/// Identifies a leaf by its expectation, predicate and leaf indices.
+type LeafId = (usize, usize, usize);
 
-/// What follows from the expectations alone; shared by all checkpoints.
+/// Lookup tables derived from the expectations, shared by all checkpoints.
 #[derive(Debug, Default)]
-struct Index {
-    readers: OrderedMap<Topic, Vec<Reader>>,
-    /// The kinds that anybody reads. Most writes are of Leases, which hardly anybody does.
+struct DependencyIndex {
+    readers: OrderedMap<StateTopic, Vec<LeafId>>,
+    /// The kinds that some predicate reads. Most writes are to Leases, which are rarely read.
     kinds: OrderedSet<Kind>,
-    /// The edges of all windows with the numbers of their cases, in the order of time.
-    edges: Vec<(SimTime, Edge, usize)>,
+    /// All window boundaries with their expectation indices, sorted by time.
+    edges: Vec<(SimTime, WindowEdge, usize)>,
 }
 
 /// Watches all expectations of a run.
 #[derive(Clone, Debug)]
-pub struct Judge {
-    cases: Vec<Case>,
-    index: Arc<Index>,
-    /// How many edges are passed, and when the next one is due.
-    passed: usize,
+pub struct ExpectationEvaluator {
+    cases: Vec<ExpectationState>,
+    index: Arc<DependencyIndex>,
+    /// The number of window boundaries already processed.
+    edges_passed: usize,
     next_edge: SimTime,
     /// How far the journal was read.
     position: usize,
     evaluations: u64,
 }
 
-impl Index {
-    fn of(cases: &[Case]) -> Index {
-        let mut index = Index::default();
+impl DependencyIndex {
+    fn new(cases: &[ExpectationState]) -> DependencyIndex {
+        let mut index = DependencyIndex::default();
         for (number, case) in cases.iter().enumerate() {
             index.edges.extend(case.edges().map(|(at, edge)| (at, edge, number)));
-            for (watch, leaves) in case.watches.iter().map(|own| &own.leaves).enumerate() {
-                for (leaf, own) in leaves.iter().enumerate() {
-                    for topic in predicate_dependencies::read_by(&own.predicate) {
+            for (watch, leaves) in case.predicates.iter().map(|cached| &cached.leaves).enumerate() {
+                for (leaf, entry) in leaves.iter().enumerate() {
+                    for topic in predicate_dependencies::topics_read_by(&entry.predicate) {
                         index.kinds.extend(topic.kinds());
                         index.readers.entry(topic).or_default().push((number, watch, leaf));
                     }
@@ -92,20 +92,25 @@ impl Index {
         index
     }
 
-    /// The leaves that read what an entry touches, each once.
-    fn readers_of(&self, entry: &JournalEntry, seen: &Observation) -> Vec<Reader> {
+    /// The leaves affected by a journal entry, without duplicates.
+    fn readers_of(&self, entry: &JournalEntry, observation: &Observation) -> Vec<LeafId> {
         let mut found = Vec::new();
-        let mut add = |topic: Topic| found.extend(self.readers.get(&topic).into_iter().flatten());
+        let mut add =
+            |topic: StateTopic| found.extend(self.readers.get(&topic).into_iter().flatten());
         match entry {
             JournalEntry::Object(change) if self.kinds.contains(&change.kind) => {
-                predicate_dependencies::touched_by(change, &seen.model, &mut add);
+                predicate_dependencies::for_each_changed_topic(
+                    change,
+                    &observation.model,
+                    &mut add,
+                );
             }
             JournalEntry::Object(_) => {}
-            JournalEntry::Leaders => add(Topic::Leaders),
-            JournalEntry::Command => add(Topic::Commands),
-            JournalEntry::Audit(_) => add(Topic::Audit),
-            JournalEntry::Etcd => add(Topic::Etcd),
-            JournalEntry::File => add(Topic::Files),
+            JournalEntry::Leaders => add(StateTopic::Leaders),
+            JournalEntry::Command => add(StateTopic::Commands),
+            JournalEntry::Audit(_) => add(StateTopic::Audit),
+            JournalEntry::Etcd => add(StateTopic::Etcd),
+            JournalEntry::File => add(StateTopic::Files),
         }
         found.sort_unstable();
         found.dedup();
@@ -117,32 +122,40 @@ impl Index {
     }
 }
 
-impl Judge {
-    /// A judge for these expectations.
+impl ExpectationEvaluator {
+    /// Creates an evaluator for these expectations.
     #[must_use]
     pub fn new(expectations: impl IntoIterator<Item = Expectation>) -> Self {
-        let cases: Vec<Case> = expectations.into_iter().map(Case::new).collect();
-        let index = Arc::new(Index::of(&cases));
-        Judge { cases, passed: 0, next_edge: index.edge_at(0), position: 0, evaluations: 0, index }
+        let cases: Vec<ExpectationState> =
+            expectations.into_iter().map(ExpectationState::new).collect();
+        let index = Arc::new(DependencyIndex::new(&cases));
+        ExpectationEvaluator {
+            cases,
+            edges_passed: 0,
+            next_edge: index.edge_at(0),
+            position: 0,
+            evaluations: 0,
+            index,
+        }
     }
 
-    /// Whether a look at `now` could find anything new.
+    /// Whether there are new changes or window boundaries to process at `now`.
     #[inline]
     #[must_use]
-    pub fn is_due(&self, now: SimTime, seen: &Observation) -> bool {
+    pub fn is_due(&self, now: SimTime, observation: &Observation) -> bool {
         !self.cases.is_empty()
-            && (self.position != seen.journal().position() || self.next_edge <= now)
+            && (self.position != observation.journal().position() || self.next_edge <= now)
     }
 
-    /// Evaluates the expectations that the changes since the last look concern.
-    pub fn look(&mut self, now: SimTime, seen: &Observation) {
+    /// Re-evaluates the expectations affected by changes since the last call.
+    pub fn look(&mut self, now: SimTime, observation: &Observation) {
         let mut stale = Vec::new();
-        if let Some(entries) = seen.journal().since(self.position) {
+        if let Some(entries) = observation.journal().since(self.position) {
             for entry in entries {
-                for (number, watch, leaf) in self.index.readers_of(entry, seen) {
+                for (number, watch, leaf) in self.index.readers_of(entry, observation) {
                     let case = &mut self.cases[number];
                     if case.is_watching()
-                        && case.watches[watch].leaves[leaf].notice(entry, &seen.model)
+                        && case.predicates[watch].leaves[leaf].on_entry(entry, &observation.model)
                     {
                         stale.push(number);
                     }
@@ -152,45 +165,45 @@ impl Judge {
             stale.dedup();
         } else {
             for (number, case) in self.cases.iter_mut().enumerate() {
-                case.watches.iter_mut().for_each(cached_predicate::Watch::invalidate);
+                case.predicates.iter_mut().for_each(cached_predicate::CachedPredicate::invalidate);
                 stale.push(number);
             }
         }
-        self.position = seen.journal().position();
-        // A run has passed the edges before the event; a caller of its own may not have.
-        self.advance(now, seen);
+        self.position = observation.journal().position();
+        // `Run` has already processed the boundaries before the event, but other callers may not have.
+        self.advance(now, observation);
         for number in stale {
             if self.cases[number].is_watching() {
                 self.evaluations += 1;
-                self.cases[number].evaluate(now, seen);
+                self.cases[number].evaluate(now, observation);
             }
         }
     }
 
     /// Opens and closes the windows that are due before anything happens at `next`.
     #[inline]
-    pub(super) fn advance(&mut self, next: SimTime, seen: &Observation) {
+    pub(super) fn advance(&mut self, next: SimTime, observation: &Observation) {
         while self.next_edge <= next {
-            let Some(&(_, edge, number)) = self.index.edges.get(self.passed) else { return };
+            let Some(&(_, edge, number)) = self.index.edges.get(self.edges_passed) else { return };
             self.evaluations += 1;
-            self.cases[number].pass(edge, seen);
-            self.passed += 1;
-            self.next_edge = self.index.edge_at(self.passed);
+            self.cases[number].cross_edge(edge, observation);
+            self.edges_passed += 1;
+            self.next_edge = self.index.edge_at(self.edges_passed);
         }
     }
 
     /// The outcome of every expectation if the run ended at `end`.
     #[must_use]
-    pub fn verdict(&self, end: SimTime, seen: &Observation) -> Vec<Outcome> {
+    pub fn verdict(&self, end: SimTime, observation: &Observation) -> Vec<ExpectationOutcome> {
         let mut judge = self.clone();
-        judge.look(end, seen);
-        judge.advance(end + Span::nanos(1), seen);
-        judge.cases.iter().map(|case| case.outcome(end, seen)).collect()
+        judge.look(end, observation);
+        judge.advance(end + Span::nanos(1), observation);
+        judge.cases.iter().map(|case| case.outcome(end, observation)).collect()
     }
 
-    /// Whether the expectation of this number has held, whatever comes.
+    /// Whether the expectation at index `number` has definitely held.
     pub(super) fn has_held(&self, number: usize) -> bool {
-        self.cases.get(number).is_some_and(Case::has_held)
+        self.cases.get(number).is_some_and(ExpectationState::has_held)
     }
 
     /// How often an expectation was evaluated so far.
@@ -198,9 +211,9 @@ impl Judge {
         self.evaluations
     }
 
-    /// Whether an expectation reads what the observation of a large cluster would not keep.
+    /// Whether an expectation needs details that are not normally recorded for large clusters.
     pub(super) fn needs_details(&self) -> bool {
         [Kind::Event, Kind::Lease].iter().any(|kind| self.index.kinds.contains(kind))
-            || self.cases.iter().any(Case::needs_details)
+            || self.cases.iter().any(ExpectationState::needs_details)
     }
 }

@@ -1,4 +1,4 @@
-//! Names that the laboratory had before 0.1.0, as wrappers around what replaced them.
+//! Compatibility wrappers for names from before 0.1.0.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -10,15 +10,15 @@ use crate::scenario::insert_source_entry::with_entries;
 use crate::scenario::plan::Plan;
 
 use super::predicate_across_seeds::{RunsBySeed, SeedLine};
-use super::run::{Options, Run};
+use super::run::{Run, RunOptions};
 use super::timeline::Timeline;
 
 /// One user action.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// When it takes effect.
+    /// The time at which the action takes effect.
     pub at: SimTime,
-    /// What, in the scenario's words.
+    /// The action in scenario syntax.
     pub words: String,
 }
 
@@ -35,16 +35,17 @@ impl Journal {
         &self.entries
     }
 
-    /// Whether something was done at this moment.
+    /// Whether there is an action at this time.
     #[must_use]
     pub fn holds(&self, at: SimTime) -> bool {
         self.entries.iter().any(|entry| entry.at == at)
     }
 
-    /// A scenario's text with the actions at the end of its steps; none when it is no scenario.
+    /// Appends the actions to a scenario's steps. Returns `None` if the text is not a scenario.
     #[must_use]
     pub fn written_into(&self, scenario: &str) -> Option<String> {
-        let step = |one: &Entry| format!("(at: \"{}ns\", do: {})", one.at.as_nanos(), one.words);
+        let step =
+            |entry: &Entry| format!("(at: \"{}ns\", do: {})", entry.at.as_nanos(), entry.words);
         with_entries(scenario, "steps", self.entries.iter().map(step))
     }
 }
@@ -62,7 +63,7 @@ impl Timeline {
     }
 }
 
-/// [`RunsBySeed`], played to its end.
+/// Runs [`RunsBySeed`] to completion.
 ///
 /// Errors: the cluster cannot be built.
 pub fn strip(
@@ -70,7 +71,7 @@ pub fn strip(
     predicate: &Predicate,
     seeds: RangeInclusive<u64>,
 ) -> Result<Vec<SeedLine>, BuildError> {
-    let run = Run::new(plan.clone(), Options::default())?;
+    let run = Run::new(plan.clone(), RunOptions::default())?;
     let mut runs = RunsBySeed::begin(&run, predicate, seeds);
     loop {
         if let Some(lines) = runs.go_on(u64::MAX)? {

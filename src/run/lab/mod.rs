@@ -61,21 +61,25 @@ pub(crate) mod verdict;
 
 pub use action_journal::{UserAction, UserActions};
 #[doc(hidden)]
-pub use api_clients::{Clients, Output};
-pub use cluster_spec::stage;
+pub use api_clients::{ClientOutput, Clients};
+pub use cluster_spec::build_cluster_spec;
 pub use digest_recording::{
-    CHECKPOINT_EVERY, Checkpoint, Difference, Recording, checkpoint, first_difference, record,
+    CHECKPOINT_EVERY, Checkpoint, DigestDivergence, DigestRecording, checkpoint, first_difference,
+    record,
 };
 pub use etcd_properties::LeaderStability;
 #[doc(hidden)]
-pub use etcd_properties::evidence as etcd_evidence;
-pub use final_health::{Failure, Halt, Missing, Why, down, failed, halt};
-pub use final_health_without_kubernetes::{
-    HostContainers, HostFailure, aboard, fallen, unanswered,
+pub use etcd_properties::describe_violation as etcd_evidence;
+pub use final_health::{
+    CommandFailure, ControlPlaneOutage, MissingReference, UnhealthyReason, control_plane_outage,
+    failed_commands, unhealthy_objects,
 };
-pub use fork::Change;
-pub use incremental_seek::{Found, Goal, Scout, Search};
-pub use judge::{Finding, Judge, Outcome};
+pub use final_health_without_kubernetes::{
+    HostContainers, HostFailure, failing_clients, host_containers, host_failures,
+};
+pub use fork::ForkChange;
+pub use incremental_seek::{PredicateSearch, SearchStatus, SeekTarget, TimelinePreview};
+pub use judge::{ExpectationEvaluator, ExpectationFailure, ExpectationOutcome};
 #[doc(hidden)]
 pub use kubectl_session::{KubectlProgress, KubectlSession};
 #[doc(hidden)]
@@ -85,16 +89,20 @@ pub use parallel_map::each;
 #[doc(hidden)]
 pub use parallel_map::running_seed;
 pub use predicate_across_seeds::{RunsBySeed, SeedLine};
-pub use predicate_evaluation::{can, event_fits, holds, policy_of, rule_target};
-pub use run::{Options, Report, Run};
+pub use predicate_evaluation::{can, event_matches, holds, policy_of, rule_target};
+pub use run::{Run, RunOptions, RunReport};
 pub use shrink::shrink;
-pub use state_diff::{Difference as FieldDifference, ObjectDifference, compare, differing_fields};
-pub use sweep::{Distribution, Sample, Sweep, quantiles, sweep};
-pub use sweep_measurements::{MEASURES, Measure, measure};
-pub use timeline::{Mark, MarkKind, Moment, Timeline};
+pub use state_diff::{
+    ObjectDiffKind as FieldDifference, ObjectDifference, compare, differing_fields,
+};
+pub use sweep::{DistributionSummary, Sample, SweepResult, quantiles, sweep};
+pub use sweep_measurements::{MEASURES, SweepMeasure, measure};
+pub use timeline::{MarkKind, TimeMarker, Timeline, TimelinePosition};
 #[doc(hidden)]
-pub use verdict::expectation_subject::narrowed;
-pub use verdict::{Assumption, Cause, Reason, Status, Verdict, standing_caveat};
+pub use verdict::expectation_subject::narrow_to_deciding_part;
+pub use verdict::{
+    Assumption, Verdict, VerdictCause, VerdictReason, VerdictStatus, unconditional_caveat,
+};
 
 #[doc(hidden)]
 pub use crate::aliases::lab::*;

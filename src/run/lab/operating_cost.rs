@@ -9,52 +9,51 @@ use crate::scenario::expect::upkeep::Upkeep;
 use crate::scenario::plan::APPLY_AT;
 use crate::wire::manual_deployment_messages::SET_UP_AT;
 
-/// Manifests are applied when containers would be started by hand: both are counted alike.
+/// Manifests are applied at the same time as manual setup, so both are counted the same way.
 const _: () = assert!(APPLY_AT.as_nanos() == SET_UP_AT.as_nanos());
 
-/// The price of a run so far.
+/// The operating cost of a run so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OperatingCost {
-    /// How long the shop was down, in all.
+    /// The total downtime of the shop.
     pub downtime: Span,
     /// Orders that were placed and lost.
     pub lost: u64,
     /// Orders that were served.
     pub served: u64,
-    /// Commands that people typed after the shop was set up.
+    /// The number of manual commands after setup.
     pub actions: u64,
-    /// Commands that people typed to set it up.
+    /// The number of manual setup commands.
     pub set_up: u64,
     /// Databases that hold orders.
     pub databases: u64,
-    /// Orders in the database that has most.
+    /// The number of orders in the largest database.
     pub most: u64,
 }
 
 impl OperatingCost {
-    /// What `seen` has cost until `now`.
+    /// Computes the cost up to `now`.
     #[must_use]
-    pub fn of(seen: &Observation, now: SimTime) -> OperatingCost {
-        let (served, lost) = seen.metrics.all_requests();
-        let databases = seen.disks.databases();
+    pub fn of(observation: &Observation, now: SimTime) -> OperatingCost {
+        let (served, lost) = observation.metrics.all_requests();
+        let databases = observation.disks.databases();
         OperatingCost {
-            downtime: seen.upkeep.downtime(now),
+            downtime: observation.upkeep.downtime(now),
             lost,
             served,
-            actions: seen.upkeep.actions,
-            set_up: seen.upkeep.set_up,
+            actions: observation.upkeep.actions,
+            set_up: observation.upkeep.set_up,
             databases: databases.len() as u64,
             most: databases.into_iter().max().unwrap_or_default(),
         }
     }
 
-    /// Whether it is what somebody expects.
-    pub(super) fn fits(&self, it: &Upkeep) -> bool {
-        it.actions_at_most.is_none_or(|most| self.actions <= most)
-            && it.actions_at_least.is_none_or(|least| self.actions >= least)
-            && it.downtime_at_most.is_none_or(|most| self.downtime <= most.0)
-            && it.downtime_at_least.is_none_or(|least| self.downtime >= least.0)
-            && it.databases.is_none_or(|databases| self.databases == databases)
+    pub(super) fn satisfies(&self, limits: &Upkeep) -> bool {
+        limits.actions_at_most.is_none_or(|max| self.actions <= max)
+            && limits.actions_at_least.is_none_or(|min| self.actions >= min)
+            && limits.downtime_at_most.is_none_or(|max| self.downtime <= max.0)
+            && limits.downtime_at_least.is_none_or(|min| self.downtime >= min.0)
+            && limits.databases.is_none_or(|databases| self.databases == databases)
     }
 }
 

@@ -1,7 +1,7 @@
 //! A parallel map over all cores, where threads are available.
 //!
-//! A browser has none: without the feature `threads` one follows the other. The results are the
-//! same either way, in the order of what was given.
+//! Without the `threads` feature, as in a browser, the map is sequential. Results are in input order either
+//! way.
 
 use std::cell::Cell;
 
@@ -18,8 +18,8 @@ pub fn running_seed() -> Option<u64> {
     SEED.get()
 }
 
-/// Like [`each`] for seeds; meanwhile [`running_seed`] tells which one a thread has.
-pub(super) fn each_seed<R: Send>(seeds: Vec<u64>, work: impl Fn(u64) -> R + Send + Sync) -> Vec<R> {
+/// Like [`each`] for seeds, and sets [`running_seed`] during each call.
+pub(super) fn map_seeds<R: Send>(seeds: Vec<u64>, work: impl Fn(u64) -> R + Send + Sync) -> Vec<R> {
     each(seeds, |seed| {
         let outer = SEED.replace(Some(seed));
         let result = work(seed);
@@ -28,30 +28,28 @@ pub(super) fn each_seed<R: Send>(seeds: Vec<u64>, work: impl Fn(u64) -> R + Send
     })
 }
 
-/// Does `work` to each and gives the results in the same order.
+/// Applies `work` to every input in parallel, preserving order.
 #[cfg(feature = "threads")]
-pub fn each<T: Send, R: Send>(all: Vec<T>, work: impl Fn(T) -> R + Send + Sync) -> Vec<R> {
+pub fn each<T: Send, R: Send>(inputs: Vec<T>, work: impl Fn(T) -> R + Send + Sync) -> Vec<R> {
     use rayon::prelude::*;
-    all.into_par_iter().map(work).collect()
+    inputs.into_par_iter().map(work).collect()
 }
 
-/// Does `work` to each and gives the results in the same order.
+/// Applies `work` to every input sequentially.
 #[cfg(not(feature = "threads"))]
 pub fn each<T: Send, R: Send>(all: Vec<T>, work: impl Fn(T) -> R + Send + Sync) -> Vec<R> {
     all.into_iter().map(work).collect()
 }
 
-/// Frees something large, on another core where there are threads: the world of 5,000 nodes takes
-/// longer than ten frames.
-pub(super) fn let_go(large: impl Send + 'static) {
+/// Drops a large value on another thread if possible: freeing a 5,000-node cluster takes over ten frames.
+pub(super) fn drop_in_background(large: impl Send + 'static) {
     #[cfg(feature = "threads")]
     rayon::spawn(move || drop(large));
     #[cfg(not(feature = "threads"))]
     drop(large);
 }
 
-/// How many are worked on at once.
-pub(super) fn at_once() -> usize {
+pub(super) fn thread_count() -> usize {
     #[cfg(feature = "threads")]
     let threads = rayon::current_num_threads();
     #[cfg(not(feature = "threads"))]

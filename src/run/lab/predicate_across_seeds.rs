@@ -11,68 +11,73 @@ use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::Plan;
 
 use super::action_journal::UserActions;
-use super::parallel_map::{at_once, each};
+use super::parallel_map::{each, thread_count};
 use super::predicate_evaluation::holds;
-use super::run::{Options, Run};
+use super::run::{Run, RunOptions};
 
 /// When a predicate held in one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SeedLine {
     /// The seed.
     pub seed: u64,
-    /// From, until; in the order of time.
+    /// The (start, end) intervals in which the predicate held, in time order.
     pub held: Vec<(SimTime, SimTime)>,
 }
 
-/// One question of the runs of many seeds, under way.
+/// An in-progress evaluation of one predicate over many seeds.
 #[derive(Debug)]
 pub struct RunsBySeed {
     plan: Arc<Plan>,
     actions: UserActions,
     predicate: Predicate,
     waiting: VecDeque<u64>,
-    /// As many at once as there are threads.
-    playing: Vec<Asked>,
+    /// At most one run per thread.
+    running: Vec<SeedRun>,
     lines: Vec<SeedLine>,
 }
 
-/// A run that is asked.
 #[derive(Debug)]
-struct Asked {
+struct SeedRun {
     run: Run,
     line: SeedLine,
     since: Option<SimTime>,
-    looked: Option<u64>,
-    over: bool,
+    last_change: Option<u64>,
+    finished: bool,
 }
 
 impl RunsBySeed {
-    /// Begins to ask `predicate` of runs like `run`, user actions included, with all these seeds.
+    /// Starts evaluating `predicate` for each seed, using the plan and user actions of `run`.
     #[must_use]
     pub fn begin(run: &Run, predicate: &Predicate, seeds: RangeInclusive<u64>) -> RunsBySeed {
         let (plan, actions) = (run.plan().clone(), run.actions().clone());
         let (predicate, waiting) = (predicate.clone(), seeds.collect());
-        RunsBySeed { plan, actions, predicate, waiting, playing: Vec::new(), lines: Vec::new() }
+        RunsBySeed { plan, actions, predicate, waiting, running: Vec::new(), lines: Vec::new() }
     }
 
-    /// Goes on, at most `steps` steps of each run that plays now; the answers in the order of the
-    /// seeds once all are over, the same for any number of threads.
+    /// Advances each active run by at most `steps` steps. Once all have finished, returns the results in seed
+    /// order, regardless of thread count.
     ///
     /// Errors: the plan's cluster cannot be built (a checked plan's can).
     pub fn go_on(&mut self, steps: u64) -> Result<Option<Vec<SeedLine>>, BuildError> {
-        let room = at_once().saturating_sub(self.playing.len());
-        for seed in self.waiting.drain(..room.min(self.waiting.len())) {
-            let options = Options { seed: Some(seed), observe: true };
+        let free_threads = thread_count().saturating_sub(self.running.len());
+        for seed in self.waiting.drain(..free_threads.min(self.waiting.len())) {
+            let options = RunOptions { seed: Some(seed), observe: true };
             let mut run = Run::new(self.plan.clone(), options)?;
             run.take_actions(&self.actions);
             let line = SeedLine { seed, held: Vec::new() };
-            self.playing.push(Asked { run, line, since: None, looked: None, over: false });
+            self.running.push(SeedRun {
+                run,
+                line,
+                since: None,
+                last_change: None,
+                finished: false,
+            });
         }
         let predicate = &self.predicate;
-        each(self.playing.iter_mut().collect(), |asked| asked.go_on(predicate, steps));
-        let over = self.playing.extract_if(.., |asked| asked.over);
-        self.lines.extend(over.map(|asked| asked.line));
-        if !self.playing.is_empty() || !self.waiting.is_empty() {
+        each(self.running.iter_mut().collect(), |seed_run| seed_run.advance(predicate, steps));
+        let finished = self.running.extract_if(.., |seed_run| seed_run.finished);
+        self.lines.extend(finished.map(|seed_run| seed_run.line));
+        if !self.running.is_empty() || !self.waiting.is_empty() {
             return Ok(None);
         }
         self.lines.sort_by_key(|line| line.seed);
@@ -80,24 +85,24 @@ impl RunsBySeed {
     }
 }
 
-impl Asked {
-    fn go_on(&mut self, predicate: &Predicate, steps: u64) {
+impl SeedRun {
+    fn advance(&mut self, predicate: &Predicate, steps: u64) {
         for _ in 0..steps {
-            self.look(predicate);
+            self.evaluate(predicate);
             if !self.run.step() {
                 let until = self.run.plan().until;
                 self.line.held.extend(self.since.take().map(|from| (from, until)));
-                self.over = true;
+                self.finished = true;
                 return;
             }
         }
     }
 
-    fn look(&mut self, predicate: &Predicate) {
-        let unseen = |seen: &&Observation| self.looked != Some(seen.changes());
-        let Some(seen) = self.run.seen().filter(unseen) else { return };
-        self.looked = Some(seen.changes());
-        match (self.since, holds(predicate, seen).0) {
+    fn evaluate(&mut self, predicate: &Predicate) {
+        let unseen = |observation: &&Observation| self.last_change != Some(observation.changes());
+        let Some(observation) = self.run.seen().filter(unseen) else { return };
+        self.last_change = Some(observation.changes());
+        match (self.since, holds(predicate, observation).0) {
             (None, true) => self.since = Some(self.run.now()),
             (Some(from), false) => {
                 self.line.held.push((from, self.run.now()));

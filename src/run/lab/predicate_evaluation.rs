@@ -29,63 +29,65 @@ use crate::scenario::target::Election;
 use crate::wire::audit_event::AuditEvent;
 
 use super::cluster_spec::service_key;
-use incremental_counts::Tally;
+use incremental_counts::MatchCount;
 use short_labels::label;
 
-/// Whether a predicate holds, and what was seen.
+/// Whether a predicate holds, and the observed value.
 pub(super) type Evaluation = (bool, String);
 
-/// Whether `predicate` holds, and what was seen (short, for people and programs).
+/// Returns whether `predicate` holds, with a short description of the observed value.
 #[must_use]
-pub fn holds(predicate: &Predicate, seen: &Observation) -> (bool, String) {
-    let model = &seen.model;
+pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String) {
+    let model = &observation.model;
     match predicate {
-        Predicate::Ready(what) => replicas(what, model, false),
-        Predicate::Available(what) => replicas(what, model, true),
-        Predicate::RolledOut(what) => every_match(&what.of.value, model, rolled_out),
-        Predicate::Pods(what) => pods(what, model),
-        Predicate::Condition(what) => {
-            every_match(&what.of.value, model, |object| condition(what, object))
+        Predicate::Ready(spec) => check_replicas(spec, model, false),
+        Predicate::Available(spec) => check_replicas(spec, model, true),
+        Predicate::RolledOut(spec) => every_match(&spec.of.value, model, check_rolled_out),
+        Predicate::Pods(spec) => check_pods(spec, model),
+        Predicate::Condition(spec) => {
+            every_match(&spec.of.value, model, |object| check_condition(spec, object))
         }
-        Predicate::Exists(what) => {
-            let found = matching(&what.of.value, model).next().is_some();
+        Predicate::Exists(spec) => {
+            let found = matching_objects(&spec.of.value, model).next().is_some();
             (found, if found { "exists".into() } else { "missing".into() })
         }
-        Predicate::Encrypted(what) => encrypted(&what.of.value, model),
-        Predicate::Endpoints(what) => endpoints(what, model),
-        Predicate::Leader(election) => leader(*election, seen),
-        Predicate::Tainted(what) => {
-            let node = node(&what.node.value, model);
+        Predicate::Encrypted(spec) => check_encrypted(&spec.of.value, model),
+        Predicate::Endpoints(spec) => check_endpoints(spec, model),
+        Predicate::Leader(election) => check_leader(*election, observation),
+        Predicate::Tainted(spec) => {
+            let node = get_node(&spec.node.value, model);
             let taints = node.map(|node| node.spec.taints.as_slice()).unwrap_or_default();
             let found = taints.iter().any(|taint| {
-                taint.key == what.key && what.effect.is_none_or(|effect| effect == taint.effect)
+                taint.key == spec.key && spec.effect.is_none_or(|effect| effect == taint.effect)
             });
             let names: Vec<&str> = taints.iter().map(|taint| taint.key.as_str()).collect();
             (found, format!("taints [{}]", names.join(", ")))
         }
         Predicate::Cordoned(name) => {
-            let cordoned = node(&name.value, model).is_some_and(|node| node.spec.unschedulable);
+            let cordoned = get_node(&name.value, model).is_some_and(|node| node.spec.unschedulable);
             (cordoned, format!("unschedulable={cordoned}"))
         }
-        Predicate::Can(what) => can(what, model),
-        Predicate::WhoCan(what) => who_can(what, model),
+        Predicate::Can(spec) => can(spec, model),
+        Predicate::WhoCan(spec) => who_can(spec, model),
         Predicate::Event(filter) => {
-            let fits = |event: &crate::api::Event| event_fits(filter, event);
-            // An Event that has expired was seen all the same.
-            let written = seen.metrics.event_beyond(0, (SimTime::ZERO, SimTime::MAX), fits);
+            let fits = |event: &crate::api::Event| event_matches(filter, event);
+            // Expired Events still count.
+            let written = observation.metrics.event_beyond(0, (SimTime::ZERO, SimTime::MAX), fits);
             event_seen(written.is_some() || model.of::<crate::api::Event>().any(fits))
         }
-        Predicate::Field(what) => every_match(&what.of.value, model, |object| field(what, object)),
-        Predicate::Data(what) => data(what, seen),
-        Predicate::Answer(what) => answer(what, seen),
-        Predicate::Linearizable(what) => {
-            super::linearizability_check::linearizable(what, seen.history.requests())
+        Predicate::Field(spec) => {
+            every_match(&spec.of.value, model, |object| check_field(spec, object))
         }
-        Predicate::Holds(what) => super::etcd_properties::holds(what, seen),
-        Predicate::Etcd(state) => super::etcd_properties::is_in(*state, seen),
-        Predicate::Audited(what) => audited(what, seen),
+        Predicate::Data(spec) => check_file_data(spec, observation),
+        Predicate::Answer(spec) => check_answer(spec, observation),
+        Predicate::Linearizable(spec) => {
+            super::linearizability_check::check_linearizable(spec, observation.history.requests())
+        }
+        Predicate::Holds(spec) => super::etcd_properties::evaluate_property(spec, observation),
+        Predicate::Etcd(state) => super::etcd_properties::evaluate_state(*state, observation),
+        Predicate::Audited(spec) => check_audited(spec, observation),
         Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_) => {
-            combine(predicate, &mut |leaf| holds(leaf, seen))
+            combine(predicate, &mut |leaf| holds(leaf, observation))
         }
     }
 }
@@ -121,42 +123,43 @@ pub(super) fn event_seen(found: bool) -> Evaluation {
     (found, if found { "seen".into() } else { "not seen".into() })
 }
 
-/// Evaluates `check` on every object that a reference means; the first that fails decides.
+/// Evaluates `check` on every matching object. The first failure decides.
 fn every_match(
-    of: &ObjectRef,
+    target: &ObjectRef,
     model: &CommittedState,
     check: impl Fn(&Object) -> Evaluation,
 ) -> Evaluation {
-    let mut results = matching(of, model).map(|object| (object, check(object)));
+    let mut results = matching_objects(target, model).map(|object| (object, check(object)));
     let Some(first) = results.next() else { return (false, "missing".into()) };
     let (object, (held, text)) =
         if first.1.0 { results.find(|(_, (held, _))| !held).unwrap_or(first) } else { first };
-    (held, if of.is_pattern() { format!("`{}`: {text}", object.meta().name) } else { text })
+    (held, if target.is_pattern() { format!("`{}`: {text}", object.meta().name) } else { text })
 }
 
-/// How objects lie in etcd: `k8s:enc:…` or in plain text, which is what counts when one of them does.
-fn encrypted(of: &ObjectRef, model: &CommittedState) -> (bool, String) {
-    let mut all = matching(of, model).map(|object| model.seal(of.kind, &object.key()));
+/// Whether all matching objects are encrypted in etcd (`k8s:enc:…`).
+fn check_encrypted(target: &ObjectRef, model: &CommittedState) -> (bool, String) {
+    let mut all =
+        matching_objects(target, model).map(|object| model.seal(target.kind, &object.key()));
     let Some(first) = all.next() else { return (false, "missing".into()) };
     let found = if first.is_some() { all.find(Option::is_none).unwrap_or(first) } else { first };
     (found.is_some(), found.map_or_else(|| "readable".to_owned(), ToString::to_string))
 }
 
-/// What roles and bindings allow now.
+/// The current RBAC policy.
 #[must_use]
 pub fn policy_of(model: &CommittedState) -> RbacPolicy {
     let kinds = [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
     RbacPolicy::stored(kinds.into_iter().flat_map(|kind| model.all(kind)))
 }
 
-/// What a rule would name: `pods/log`, `deployments.apps`, or `deployments` for short; or a path that is
-/// no resource, `/healthz`.
+/// Parses an RBAC target: a resource (`pods/log`, `deployments.apps`, `deployments`) or a non-resource URL
+/// (`/healthz`).
 #[must_use]
-pub fn rule_target(written: &str) -> RequestTarget<'_> {
-    if written.starts_with('/') {
-        return RequestTarget::Url(written);
+pub fn rule_target(text: &str) -> RequestTarget<'_> {
+    if text.starts_with('/') {
+        return RequestTarget::Url(text);
     }
-    let (named, subresource) = written.split_once('/').unwrap_or((written, ""));
+    let (named, subresource) = text.split_once('/').unwrap_or((text, ""));
     let known = || Kind::ALL.into_iter().find(|kind| kind.plural() == named);
     let (resource, group) = match named.split_once('.') {
         Some(parts) => parts,
@@ -165,53 +168,56 @@ pub fn rule_target(written: &str) -> RequestTarget<'_> {
     RequestTarget::Resource { group, resource, subresource, name: "" }
 }
 
-/// Whether roles and bindings let somebody do something: `yes` or `no`, as `kubectl auth can-i` says.
+/// Checks an RBAC permission, answering `yes` or `no` like `kubectl auth can-i`.
 ///
 /// Source of the groups: kubernetes/apiserver:pkg/endpoints/filters/impersonation.go.
 #[must_use]
-pub fn can(what: &AccessCheck, model: &CommittedState) -> (bool, String) {
+pub fn can(spec: &AccessCheck, model: &CommittedState) -> (bool, String) {
     const MASTERS: &str = "system:masters";
-    let mut groups: Vec<Str> = what.groups.iter().map(|group| group.as_str().into()).collect();
+    let mut groups: Vec<Str> = spec.groups.iter().map(|group| group.as_str().into()).collect();
     if groups.iter().any(|group| group == MASTERS) {
         return (true, format!("yes: {MASTERS}"));
     }
-    let account = what.user.strip_prefix("system:serviceaccount:");
-    if let Some((home, _)) = account.and_then(|own| own.split_once(':')) {
+    let account = spec.user.strip_prefix("system:serviceaccount:");
+    if let Some((namespace, _)) = account.and_then(|rest| rest.split_once(':')) {
         groups.extend([
             "system:serviceaccounts".into(),
-            format!("system:serviceaccounts:{home}").into(),
+            format!("system:serviceaccounts:{namespace}").into(),
         ]);
     }
-    let is_known = what.user != "system:anonymous";
-    groups.push(if is_known { "system:authenticated" } else { "system:unauthenticated" }.into());
-    let (namespace, target) = match rule_target(&what.resource) {
+    let is_authenticated = spec.user != "system:anonymous";
+    groups.push(
+        if is_authenticated { "system:authenticated" } else { "system:unauthenticated" }.into(),
+    );
+    let (namespace, target) = match rule_target(&spec.resource) {
         RequestTarget::Resource { group, resource, subresource, .. } => {
-            // A RoleBinding says nothing of what is in no namespace, but for its own namespace.
-            let is_it = |kind: &Kind| kind.plural() == resource && kind.group() == group;
-            let kind = Kind::ALL.into_iter().find(is_it).filter(|kind| *kind != Kind::Namespace);
-            let is_inside = kind.is_none_or(|kind| kind.is_namespaced());
-            let target = RequestTarget::Resource { group, resource, subresource, name: &what.name };
-            (if is_inside { what.namespace.as_str() } else { "" }, target)
+            // A RoleBinding does not apply to cluster-scoped resources, except its own Namespace.
+            let is_resource = |kind: &Kind| kind.plural() == resource && kind.group() == group;
+            let kind =
+                Kind::ALL.into_iter().find(is_resource).filter(|kind| *kind != Kind::Namespace);
+            let in_namespace = kind.is_none_or(|kind| kind.is_namespaced());
+            let target = RequestTarget::Resource { group, resource, subresource, name: &spec.name };
+            (if in_namespace { spec.namespace.as_str() } else { "" }, target)
         }
         path @ RequestTarget::Url(_) => ("", path),
     };
-    let (policy, caller) = (policy_of(model), RbacUser { name: &what.user, groups: &groups });
-    let found = policy.allows(caller, namespace, (&what.verb, target));
+    let (policy, caller) = (policy_of(model), RbacUser { name: &spec.user, groups: &groups });
+    let found = policy.allows(caller, namespace, (&spec.verb, target));
     (found.is_some(), found.map_or("no".to_owned(), |binding| format!("yes: {binding}")))
 }
 
-/// Whether exactly these may do something, besides those who may by the same binding in every cluster.
-fn who_can(what: &WhoCan, model: &CommittedState) -> (bool, String) {
+/// Whether exactly the listed subjects have a permission, ignoring default bindings.
+fn who_can(spec: &WhoCan, model: &CommittedState) -> (bool, String) {
     let policy = policy_of(model);
-    let found = policy.who_else_can(&what.namespace, (&what.verb, rule_target(&what.resource)));
+    let found = policy.who_else_can(&spec.namespace, (&spec.verb, rule_target(&spec.resource)));
     let found: OrderedSet<String> = found.into_iter().map(|(subject, _)| subject).collect();
-    let wanted: OrderedSet<String> = what.are.iter().cloned().collect();
-    (found == wanted, found.into_iter().collect::<Vec<_>>().join(", "))
+    let expected: OrderedSet<String> = spec.are.iter().cloned().collect();
+    (found == expected, found.into_iter().collect::<Vec<_>>().join(", "))
 }
 
-/// Whether an Event fits a filter.
+/// Whether an Event matches a filter.
 #[must_use]
-pub fn event_fits(filter: &EventFilter, event: &crate::api::Event) -> bool {
+pub fn event_matches(filter: &EventFilter, event: &crate::api::Event) -> bool {
     let about = &event.involved_object;
     filter.reason.as_ref().is_none_or(|reason| event.reason == reason.value)
         && filter.kind.is_none_or(|kind| kind == event.kind)
@@ -219,53 +225,66 @@ pub fn event_fits(filter: &EventFilter, event: &crate::api::Event) -> bool {
         && filter
             .about
             .as_ref()
-            .is_none_or(|of| of.value.matches(about.kind, &about.namespace, &about.name))
+            .is_none_or(|target| target.value.matches(about.kind, &about.namespace, &about.name))
 }
 
-/// The objects that a reference means.
-fn matching<'a>(of: &'a ObjectRef, model: &'a CommittedState) -> impl Iterator<Item = &'a Object> {
-    let named = if of.is_pattern() { None } else { one(of, model) };
-    let namespace = if of.kind.is_namespaced() { of.namespace.as_str() } else { "" };
-    let all = of.name.strip_suffix('*').map(|start| model.with_prefix(of.kind, (namespace, start)));
+fn matching_objects<'a>(
+    target: &'a ObjectRef,
+    model: &'a CommittedState,
+) -> impl Iterator<Item = &'a Object> {
+    let named = if target.is_pattern() { None } else { get_object(target, model) };
+    let namespace = if target.kind.is_namespaced() { target.namespace.as_str() } else { "" };
+    let all = target
+        .name
+        .strip_suffix('*')
+        .map(|start| model.with_prefix(target.kind, (namespace, start)));
     named.into_iter().chain(all.into_iter().flatten())
 }
 
-fn one<'a>(of: &ObjectRef, model: &'a CommittedState) -> Option<&'a Object> {
-    let namespace = if of.kind.is_namespaced() { of.namespace.as_str() } else { "" };
-    model.get(of.kind, &ObjectKey::new(namespace, of.name.as_str()))
+fn get_object<'a>(target: &ObjectRef, model: &'a CommittedState) -> Option<&'a Object> {
+    let namespace = if target.kind.is_namespaced() { target.namespace.as_str() } else { "" };
+    model.get(target.kind, &ObjectKey::new(namespace, target.name.as_str()))
 }
 
-fn node<'a>(name: &str, model: &'a CommittedState) -> Option<&'a Node> {
+fn get_node<'a>(name: &str, model: &'a CommittedState) -> Option<&'a Node> {
     match model.get(Kind::Node, &ObjectKey::new("", name)) {
         Some(Object::Node(node)) => Some(node),
         _ => None,
     }
 }
 
-/// Ready or available replicas against the wanted number. Those of a pattern's matches are added up.
-fn replicas(what: &Replicas, model: &CommittedState, available: bool) -> Evaluation {
-    let of = &what.of.value;
-    if matches!(of.kind, Kind::Pod | Kind::Node) {
-        return Tally::of(matching(of, model), is_ready).ready(what);
+/// Compares ready or available replicas with the desired count, summed over a pattern's matches.
+fn check_replicas(spec: &Replicas, model: &CommittedState, available: bool) -> Evaluation {
+    let target = &spec.of.value;
+    if matches!(target.kind, Kind::Pod | Kind::Node) {
+        return MatchCount::from_objects(matching_objects(target, model), is_ready).ready(spec);
     }
     let counts = |object: &Object| {
-        let (ready, of_age, wanted) = if let Object::Deployment(it) = object {
-            (it.status.ready_replicas, it.status.available_replicas, it.spec.replicas)
-        } else if let Object::ReplicaSet(it) = object {
-            (it.status.ready_replicas, it.status.available_replicas, it.spec.replicas)
+        let (ready, num_available, expected) = if let Object::Deployment(deployment) = object {
+            (
+                deployment.status.ready_replicas,
+                deployment.status.available_replicas,
+                deployment.spec.replicas,
+            )
+        } else if let Object::ReplicaSet(set) = object {
+            (set.status.ready_replicas, set.status.available_replicas, set.spec.replicas)
         } else {
-            object.progress().map(|it| (it.ready, it.available, it.wanted))?
+            object
+                .progress()
+                .map(|progress| (progress.ready, progress.available, progress.wanted))?
         };
-        Some((i64::from(if available { of_age } else { ready }), i64::from(wanted)))
+        Some((i64::from(if available { num_available } else { ready }), i64::from(expected)))
     };
-    let all: Vec<(i64, i64)> = matching(of, model).filter_map(counts).collect();
-    let (have, wanted) = match (all.first(), what.replicas) {
+    let all: Vec<(i64, i64)> = matching_objects(target, model).filter_map(counts).collect();
+    let (have, expected) = match (all.first(), spec.replicas) {
         (None, _) => return (false, "missing".into()),
-        (Some(_), Some(wanted)) => (all.iter().map(|(have, _)| have).sum(), i64::from(wanted)),
-        (Some(first), None) => *all.iter().find(|(have, wanted)| have < wanted).unwrap_or(first),
+        (Some(_), Some(expected)) => (all.iter().map(|(have, _)| have).sum(), i64::from(expected)),
+        (Some(first), None) => {
+            *all.iter().find(|(have, expected)| have < expected).unwrap_or(first)
+        }
     };
     let word = if available { "available" } else { "ready" };
-    (have >= wanted, format!("{word} {have}/{wanted}"))
+    (have >= expected, format!("{word} {have}/{expected}"))
 }
 
 fn is_ready(object: &Object) -> bool {
@@ -276,13 +295,13 @@ fn is_ready(object: &Object) -> bool {
     node.status.conditions.is_true(&crate::api::well_known_constants::READY)
 }
 
-/// As `kubectl rollout status` decides.
+/// Uses the same criteria as `kubectl rollout status`.
 /// Source: kubernetes/kubectl:pkg/polymorphichelpers/rollout_status.go.
-fn rolled_out(object: &Object) -> Evaluation {
-    if let Some(it) = object.progress() {
-        let WorkloadProgress { wanted, have, updated, available, .. } = it;
-        let text = format!("updated {updated}/{wanted}, available {available}, total {have}");
-        return (it.rolled_out, text);
+fn check_rolled_out(object: &Object) -> Evaluation {
+    if let Some(progress) = object.progress() {
+        let WorkloadProgress { wanted: expected, have, updated, available, .. } = progress;
+        let text = format!("updated {updated}/{expected}, available {available}, total {have}");
+        return (progress.rolled_out, text);
     }
     let Object::Deployment(deployment) = object else { return (false, "missing".into()) };
     let Deployment { metadata, spec, status } = deployment.as_ref();
@@ -297,75 +316,84 @@ fn rolled_out(object: &Object) -> Evaluation {
     (done, text)
 }
 
-fn within(count: u64, (least, most, exactly): (Option<u64>, Option<u64>, Option<u64>)) -> bool {
-    let nothing_said = least.is_none() && most.is_none() && exactly.is_none();
-    least.is_none_or(|least| count >= least)
-        && most.is_none_or(|most| count <= most)
+fn is_within_bounds(
+    count: u64,
+    (min, max, exactly): (Option<u64>, Option<u64>, Option<u64>),
+) -> bool {
+    let is_unbounded = min.is_none() && max.is_none() && exactly.is_none();
+    min.is_none_or(|min| count >= min)
+        && max.is_none_or(|max| count <= max)
         && exactly.is_none_or(|exactly| count == exactly)
-        && (!nothing_said || count > 0)
+        && (!is_unbounded || count > 0)
 }
 
-fn pods(what: &PodsPredicate, model: &CommittedState) -> Evaluation {
-    let fits = |pod: &&Pod| pod_fits(what, pod);
-    let count = match (&what.of, what.phase) {
-        (None, Some(phase)) if what.ready.is_none() && what.on.is_none() => model.in_phase(phase),
+fn check_pods(spec: &PodsPredicate, model: &CommittedState) -> Evaluation {
+    let fits = |pod: &&Pod| pod_matches(spec, pod);
+    let count = match (&spec.of, spec.phase) {
+        (None, Some(phase)) if spec.ready.is_none() && spec.on.is_none() => model.in_phase(phase),
         (None, _) => {
             model.of::<Pod>().filter(|pod| !is_system_pod(pod)).filter(fits).count() as u64
         }
-        (Some(of), _) => controlled(what, &of.value, model)
-            .unwrap_or_else(|| pods_of(&of.value, model).into_iter().filter(fits).count() as u64),
+        (Some(target), _) => cached_pod_count(spec, &target.value, model).unwrap_or_else(|| {
+            pods_of(&target.value, model).into_iter().filter(fits).count() as u64
+        }),
     };
-    pod_count(what, count)
+    pod_count(spec, count)
 }
 
 /// Whether a pod has the phase, the readiness and the node that are asked for.
-fn pod_fits(what: &PodsPredicate, pod: &Pod) -> bool {
-    what.phase.is_none_or(|phase| pod.status.phase == phase)
-        && what.ready.is_none_or(|ready| pod.is_ready() == ready)
-        && what.on.as_ref().is_none_or(|node| pod.spec.node_name == node.value)
+fn pod_matches(spec: &PodsPredicate, pod: &Pod) -> bool {
+    spec.phase.is_none_or(|phase| pod.status.phase == phase)
+        && spec.ready.is_none_or(|ready| pod.is_ready() == ready)
+        && spec.on.as_ref().is_none_or(|node| pod.spec.node_name == node.value)
 }
 
-fn pod_count(what: &PodsPredicate, count: u64) -> Evaluation {
-    (within(count, (what.at_least, what.at_most, what.exactly)), format!("{count} pods"))
+fn pod_count(spec: &PodsPredicate, count: u64) -> Evaluation {
+    (is_within_bounds(count, (spec.at_least, spec.at_most, spec.exactly)), format!("{count} pods"))
 }
 
-/// The count of the pods that workloads control, which the model keeps; none when it must be made.
-fn controlled(what: &PodsPredicate, of: &ObjectRef, model: &CommittedState) -> Option<u64> {
-    if what.on.is_some() || of.kind == Kind::Namespace {
+/// The model's cached count of a workload's pods, or `None` if they must be counted.
+fn cached_pod_count(
+    spec: &PodsPredicate,
+    target: &ObjectRef,
+    model: &CommittedState,
+) -> Option<u64> {
+    if spec.on.is_some() || target.kind == Kind::Namespace {
         return None;
     }
     let fits = |phase: PodPhase, ready: bool| {
-        what.phase.is_none_or(|wanted| phase == wanted)
-            && what.ready.is_none_or(|wanted| ready == wanted)
+        spec.phase.is_none_or(|expected| phase == expected)
+            && spec.ready.is_none_or(|expected| ready == expected)
     };
-    matching(of, model).map(|owner| model.count_pods_of(owner, fits)).sum()
+    matching_objects(target, model).map(|owner| model.count_pods_of(owner, fits)).sum()
 }
 
-/// The pods that a reference means: pods by name, or those of every object it names.
-fn pods_of<'a>(of: &ObjectRef, model: &'a CommittedState) -> Vec<&'a Pod> {
-    if of.kind == Kind::Namespace {
-        let is_inside = |pod: &&Pod| of.matches(Kind::Namespace, "", &pod.metadata.namespace);
-        return model.of::<Pod>().filter(is_inside).collect();
+/// The pods that a reference names directly, or that belong to the objects it names.
+fn pods_of<'a>(target: &ObjectRef, model: &'a CommittedState) -> Vec<&'a Pod> {
+    if target.kind == Kind::Namespace {
+        let in_namespace =
+            |pod: &&Pod| target.matches(Kind::Namespace, "", &pod.metadata.namespace);
+        return model.of::<Pod>().filter(in_namespace).collect();
     }
-    let keys: Vec<ObjectKey> = matching(of, model).map(Object::key).collect();
-    let mut pods: Vec<&Pod> = keys.iter().flat_map(|key| model.pods_of(of.kind, key)).collect();
+    let keys: Vec<ObjectKey> = matching_objects(target, model).map(Object::key).collect();
+    let mut pods: Vec<&Pod> = keys.iter().flat_map(|key| model.pods_of(target.kind, key)).collect();
     // Two Services may select one pod.
-    let mut known = OrderedSet::new();
-    pods.retain(|pod| of.kind != Kind::Service || known.insert(&pod.metadata.name));
+    let mut names = OrderedSet::new();
+    pods.retain(|pod| target.kind != Kind::Service || names.insert(&pod.metadata.name));
     pods
 }
 
-fn condition(what: &HasCondition, object: &Object) -> Evaluation {
+fn check_condition(spec: &HasCondition, object: &Object) -> Evaluation {
     let found = match object.conditions() {
         Some(conditions) => conditions
-            .get(&what.kind)
+            .get(&spec.kind)
             .map(|found| (format!("{:?}", found.status), found.reason.to_string())),
-        None => untyped_condition(&what.kind, object),
+        None => untyped_condition(&spec.kind, object),
     };
-    let Some((status, reason)) = found else { return (false, format!("{} unset", what.kind)) };
-    let fits = status == format!("{:?}", what.is)
-        && what.reason.as_ref().is_none_or(|wanted| reason == *wanted);
-    (fits, format!("{}={status} ({reason})", what.kind))
+    let Some((status, reason)) = found else { return (false, format!("{} unset", spec.kind)) };
+    let fits = status == format!("{:?}", spec.is)
+        && spec.reason.as_ref().is_none_or(|expected| reason == *expected);
+    (fits, format!("{}={status} ({reason})", spec.kind))
 }
 
 /// Status and reason of a condition of a kind that is kept as JSON, such as a Gateway.
@@ -377,16 +405,19 @@ fn untyped_condition(kind: &str, object: &Object) -> Option<(String, String)> {
     Some((text("status"), text("reason")))
 }
 
-fn endpoints(what: &EndpointsPredicate, model: &CommittedState) -> (bool, String) {
-    let count = model.ready_endpoints(&service_key(&what.service.value)) as u64;
-    (within(count, (what.at_least, what.at_most, what.exactly)), format!("{count} ready endpoints"))
+fn check_endpoints(spec: &EndpointsPredicate, model: &CommittedState) -> (bool, String) {
+    let count = model.ready_endpoints(&service_key(&spec.service.value)) as u64;
+    (
+        is_within_bounds(count, (spec.at_least, spec.at_most, spec.exactly)),
+        format!("{count} ready endpoints"),
+    )
 }
 
-fn leader(election: Election, seen: &Observation) -> (bool, String) {
+fn check_leader(election: Election, observation: &Observation) -> (bool, String) {
     let leader = match election {
-        Election::Etcd => seen.metrics.raft_leader_known(),
-        Election::Scheduler => seen.metrics.lease_leader("kube-scheduler"),
-        Election::ControllerManager => seen.metrics.lease_leader("kube-controller-manager"),
+        Election::Etcd => observation.metrics.raft_leader_known(),
+        Election::Scheduler => observation.metrics.lease_leader("kube-scheduler"),
+        Election::ControllerManager => observation.metrics.lease_leader("kube-controller-manager"),
     };
     match leader {
         Some(name) => (true, format!("leader {name}")),
@@ -394,37 +425,40 @@ fn leader(election: Election, seen: &Observation) -> (bool, String) {
     }
 }
 
-/// Whether such an entry stands in the audit trail.
-fn audited(what: &Audited, seen: &Observation) -> Evaluation {
-    let found = seen.trail.iter().find_map(|(_, event)| audit_match(what, event));
+/// Whether the audit log has a matching entry.
+fn check_audited(spec: &Audited, observation: &Observation) -> Evaluation {
+    let found = observation.trail.iter().find_map(|(_, event)| audit_match(spec, event));
     found.unwrap_or_else(|| (false, "no such entry".into()))
 }
 
-/// The result of an `audited` predicate, if this event makes it true.
-pub(super) fn audit_match(what: &Audited, event: &AuditEvent) -> Option<Evaluation> {
-    let is = |wanted: &Option<String>, found: &str| wanted.as_ref().is_none_or(|own| own == found);
-    let who = is(&what.user, &event.user) || what.user.as_deref() == event.acts_as.as_deref();
+/// The result of an `check_audited` predicate, if this event makes it true.
+pub(super) fn audit_match(spec: &Audited, event: &AuditEvent) -> Option<Evaluation> {
+    let matches = |expected: &Option<String>, found: &str| {
+        expected.as_ref().is_none_or(|value| value == found)
+    };
+    let user_matches =
+        matches(&spec.user, &event.user) || spec.user.as_deref() == event.acts_as.as_deref();
     let (namespace, name) = (&event.key.namespace, &event.key.name);
-    let fits = who
-        && is(&what.verb, event.verb)
-        && what.of.as_ref().is_none_or(|of| of.value.matches(event.kind, namespace, name))
-        && what.code.is_none_or(|code| code == event.code);
+    let fits = user_matches
+        && matches(&spec.verb, event.verb)
+        && spec.of.as_ref().is_none_or(|target| target.value.matches(event.kind, namespace, name))
+        && spec.code.is_none_or(|code| code == event.code);
     fits.then(|| (true, format!("{} {} {name}", event.user, event.verb)))
 }
 
-/// Whether a command was answered so; otherwise what it was answered last.
-fn answer(what: &CommandOutputPredicate, seen: &Observation) -> (bool, String) {
+/// Whether a command got the expected response. Otherwise reports its last response.
+fn check_answer(spec: &CommandOutputPredicate, observation: &Observation) -> (bool, String) {
     let mut last = None;
-    for (command, outcome) in seen.answers.iter() {
-        if !command.starts_with(what.to.as_str()) {
+    for (command, outcome) in observation.answers.iter() {
+        if !command.starts_with(spec.to.as_str()) {
             continue;
         }
         let (failed, text) = match outcome {
             Ok(text) => (false, text),
             Err(text) => (true, text),
         };
-        let says = what.says.as_ref().is_none_or(|part| text.contains(part.as_str()));
-        if says && what.failed.is_none_or(|wanted| wanted == failed) {
+        let text_matches = spec.says.as_ref().is_none_or(|part| text.contains(part.as_str()));
+        if text_matches && spec.failed.is_none_or(|expected| expected == failed) {
             return (true, text.to_string());
         }
         last = Some(text);
@@ -432,13 +466,14 @@ fn answer(what: &CommandOutputPredicate, seen: &Observation) -> (bool, String) {
     (false, last.map_or_else(|| "not seen".to_owned(), ToString::to_string))
 }
 
-/// What every ready pod finds in a file; the first that finds something else is told.
-fn data(what: &FileContentPredicate, seen: &Observation) -> (bool, String) {
-    let pods = pods_of(&what.of.value, &seen.model);
-    let container = what.container.as_deref();
+/// Checks a file's contents in every ready pod and reports the first mismatch.
+fn check_file_data(spec: &FileContentPredicate, observation: &Observation) -> (bool, String) {
+    let pods = pods_of(&spec.of.value, &observation.model);
+    let container = spec.container.as_deref();
     let mut all = pods.into_iter().filter(|pod| pod.is_ready()).map(|pod| {
-        let found = seen.disks.read(&seen.model, (pod, container), &what.path);
-        let held = found.is_some_and(|text| what.is.as_ref().is_none_or(|is| *text == is.0));
+        let found = observation.disks.read(&observation.model, (pod, container), &spec.path);
+        let held =
+            found.is_some_and(|text| spec.is.as_ref().is_none_or(|expected| *text == expected.0));
         let text = found.map_or_else(|| "no such file".to_owned(), |text| format!("{text:?}"));
         (held, format!("{}: {text}", pod.metadata.name))
     });
@@ -446,9 +481,9 @@ fn data(what: &FileContentPredicate, seen: &Observation) -> (bool, String) {
     if first.0 { all.find(|(held, _)| !held).unwrap_or(first) } else { first }
 }
 
-fn field(what: &FieldPredicate, object: &Object) -> Evaluation {
+fn check_field(spec: &FieldPredicate, object: &Object) -> Evaluation {
     let json = object.to_json();
-    let at = what.path.value.find(&json);
-    let text = at.as_str().map_or_else(|| at.to_string(), str::to_owned);
-    (text == what.is.0, format!("{} = {text}", what.path.value))
+    let value = spec.path.value.find(&json);
+    let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+    (text == spec.is.0, format!("{} = {text}", spec.path.value))
 }

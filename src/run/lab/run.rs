@@ -1,7 +1,7 @@
 //! One run: interleaves the plan's scheduled actions with the kernel's event queue.
 //!
-//! What the plan wants at a moment happens before any event of that moment. A run is a value: a
-//! clone is a checkpoint, with its agenda, its observation and its judge.
+//! Planned actions run before any event at the same time. A clone of a run is a checkpoint, including its
+//! agenda, observation and expectation state.
 
 mod forget_facts;
 mod in_flight_steps;
@@ -36,73 +36,74 @@ use crate::wire::kube_proxy_messages::ProxyIn;
 
 use super::action_journal::{UserAction, UserActions};
 use super::cluster_spec::{
-    has, is_flow_control, is_gateway, is_ingress, is_network_policy, is_registration, stage,
+    build_cluster_spec, has_object, is_admission_registration, is_flow_control, is_gateway,
+    is_ingress, is_network_policy,
 };
 use super::etcd_properties;
 use super::guarantees::Guarantees;
-use super::judge::{Judge, Outcome};
-use super::verdict::{Status, Verdict};
-use in_flight_steps::Requests;
-use predicate_bookmarks::Waiting;
-use scheduled_actions::{Due, Rank};
+use super::judge::{ExpectationEvaluator, ExpectationOutcome};
+use super::verdict::{Verdict, VerdictStatus};
+use in_flight_steps::InFlightSteps;
+use predicate_bookmarks::PendingBookmarks;
+use scheduled_actions::{AgendaEntry, AgendaPriority};
 
-/// From so many nodes on only what a verdict needs is observed: the story of 150,000 pods is for
-/// nobody to read, and it would fill the memory.
+/// Above this many nodes, only what the verdict needs is recorded, since the history of 150,000 pods would
+/// exhaust memory.
 pub(super) const LARGE_CLUSTER: usize = 500;
 
-/// Steps after which a run that is watched sorts its new keys.
-const ORDER_EVERY: u64 = 256;
+/// The number of steps between sorts of new keys in a displayed run.
+const SORT_INTERVAL_STEPS: u64 = 256;
 
-/// How a run is begun.
+/// Options for starting a run.
 #[derive(Clone, Copy, Debug)]
-pub struct Options {
-    /// The seed; none means the plan's.
+pub struct RunOptions {
+    /// The seed. `None` uses the plan's seed.
     pub seed: Option<u64>,
-    /// Whether it is observed: without it there is no verdict, only a digest.
+    /// Whether to record observations. Without them there is a digest but no verdict.
     pub observe: bool,
 }
 
-impl Default for Options {
+impl Default for RunOptions {
     fn default() -> Self {
-        Options { seed: None, observe: true }
+        RunOptions { seed: None, observe: true }
     }
 }
 
-/// A run under way.
+/// A simulation run.
 #[derive(Clone, Debug)]
 pub struct Run {
     plan: Arc<Plan>,
     actions: UserActions,
     sim: Sim<Cluster>,
-    agenda: OrderedMap<(SimTime, Rank, u32), Due>,
+    agenda: OrderedMap<(SimTime, AgendaPriority, u32), AgendaEntry>,
     entries: u32,
     active: ActiveFaults,
-    seen: Option<Box<Observation>>,
-    judge: Judge,
+    observation: Option<Box<Observation>>,
+    judge: ExpectationEvaluator,
     guarantees: Option<Box<Guarantees>>,
     bookmarks: OrderedMap<usize, SimTime>,
-    waiting: Waiting,
-    requests: Requests,
-    /// The report at the plan's end, once somebody has asked for it.
-    final_report: OnceLock<Arc<Report>>,
-    /// Agenda entries and deliveries so far: the address of this state.
+    pending_bookmarks: PendingBookmarks,
+    requests: InFlightSteps,
+    /// The cached final report.
+    final_report: OnceLock<Arc<RunReport>>,
+    /// The number of agenda entries and deliveries so far, which identifies this state.
     steps: u64,
 }
 
-/// What is left of a run at its end.
+/// The results of a run.
 #[derive(Clone, Debug)]
-pub struct Report {
+pub struct RunReport {
     /// The fingerprint.
     pub digest: Digest,
-    /// Deliveries.
+    /// The number of delivered events.
     pub delivered: u64,
-    /// The last moment.
+    /// The end time.
     pub end: SimTime,
     /// The seed.
     pub seed: u64,
-    /// What became of each expectation, in their order.
-    pub outcomes: Vec<Outcome>,
-    /// Laws that were broken: bugs of ours.
+    /// The outcome of each expectation, in plan order.
+    pub outcomes: Vec<ExpectationOutcome>,
+    /// Violated invariants, which indicate bugs in Prova.
     pub violations: Vec<InvariantViolation>,
     /// Bookmarks that were reached, by their number.
     pub bookmarks: OrderedMap<usize, SimTime>,
@@ -110,11 +111,11 @@ pub struct Report {
     pub verdict: Arc<Verdict>,
 }
 
-impl Report {
-    /// Whether the verdict is [`Status::Passed`].
+impl RunReport {
+    /// Whether the verdict is [`VerdictStatus::Passed`].
     #[must_use]
     pub fn passed(&self) -> bool {
-        self.verdict.status == Status::Passed
+        self.verdict.status == VerdictStatus::Passed
     }
 }
 
@@ -122,9 +123,9 @@ impl Run {
     /// Begins a run: builds the cluster and starts every process.
     ///
     /// Errors: the plan's cluster cannot be built; a checked plan's can.
-    pub fn new(plan: Arc<Plan>, options: Options) -> Result<Run, BuildError> {
+    pub fn new(plan: Arc<Plan>, options: RunOptions) -> Result<Run, BuildError> {
         let seed = options.seed.unwrap_or(plan.seed);
-        let spec = stage(&plan);
+        let spec = build_cluster_spec(&plan);
         let mut sim = build(&spec, seed)?;
         let detail = if !options.observe {
             Detail::Nothing
@@ -135,19 +136,23 @@ impl Run {
         };
         sim.observe(detail);
         let directory = sim.world().directory().clone();
-        let mut seen = options.observe.then(|| Box::new(Observation::new(directory, detail)));
-        let judge = Judge::new(plan.expect.iter().map(|expectation| expectation.value.clone()));
-        let waiting = Waiting::of(&plan);
-        if let Some(seen) =
-            seen.as_mut().filter(|_| judge.needs_details() || waiting.needs_details())
+        let mut observation =
+            options.observe.then(|| Box::new(Observation::new(directory, detail)));
+        let judge = ExpectationEvaluator::new(
+            plan.expect.iter().map(|expectation| expectation.value.clone()),
+        );
+        let pending_bookmarks = PendingBookmarks::from_plan(&plan);
+        if let Some(observation) = observation
+            .as_mut()
+            .filter(|_| judge.needs_details() || pending_bookmarks.needs_details())
         {
-            seen.keep_details();
+            observation.keep_details();
         }
-        if let Some(seen) = seen.as_mut().filter(|_| spec.etcd_members > 0) {
-            seen.know(&sim.world().everything());
-            seen.allow_lease_reads(etcd_properties::lease_reads(&plan));
-            if etcd_properties::are_wanted(&plan) {
-                seen.enable_etcd_checks(sim.world());
+        if let Some(observation) = observation.as_mut().filter(|_| spec.etcd_members > 0) {
+            observation.know(&sim.world().everything());
+            observation.allow_lease_reads(etcd_properties::lease_reads(&plan));
+            if etcd_properties::plan_needs_checks(&plan) {
+                observation.enable_etcd_checks(sim.world());
             }
         }
         sim.boot();
@@ -155,24 +160,24 @@ impl Run {
             let machines =
                 snapshot.silent().filter_map(|name| sim.world().directory().machine(name));
             let dead: Vec<Slot> = machines.flat_map(|machine| machine.slots.clone()).collect();
-            // It happened before the run: nobody is told.
+            // These nodes failed before the run, so do not record their crashes.
             sim.observe(Detail::Nothing);
             dead.into_iter().for_each(|slot| sim.crash(slot));
             sim.observe(detail);
         }
         let mut run = Run {
-            guarantees: Guarantees::of(&plan),
+            guarantees: Guarantees::from_plan(&plan),
             plan,
             actions: UserActions::default(),
             sim,
             agenda: OrderedMap::new(),
             entries: 0,
             active: ActiveFaults::default(),
-            seen,
+            observation,
             judge,
             bookmarks: OrderedMap::new(),
-            waiting,
-            requests: Requests::default(),
+            pending_bookmarks,
+            requests: InFlightSteps::default(),
             final_report: OnceLock::new(),
             steps: 0,
         };
@@ -187,13 +192,13 @@ impl Run {
         &self.plan
     }
 
-    /// What a person does in it besides the plan.
+    /// The user actions performed in addition to the plan.
     #[must_use]
     pub fn actions(&self) -> &UserActions {
         &self.actions
     }
 
-    /// The stage, to look at.
+    /// The underlying simulation.
     #[must_use]
     pub fn sim(&self) -> &Sim<Cluster> {
         &self.sim
@@ -205,50 +210,51 @@ impl Run {
         self.plan.cluster.nodes.len() > LARGE_CLUSTER
     }
 
-    /// What was seen; none in a run without observers.
+    /// The recorded observation, or `None` if the run is not observed.
     #[must_use]
     pub fn seen(&self) -> Option<&Observation> {
-        self.seen.as_deref()
+        self.observation.as_deref()
     }
 
-    /// Somebody is going to look at it frame by frame: in a large cluster etcd's keys are counted as
-    /// they come.
-    pub(super) fn be_watched(&mut self) {
+    /// Prepares for frame-by-frame display by counting etcd keys incrementally in a large cluster.
+    pub(super) fn prepare_for_display(&mut self) {
         let large = self.is_large() && self.sim.world().etcd().len() > 0;
-        if let Some(seen) = self.seen.as_mut().filter(|_| large) {
-            seen.count_keys(&self.sim.world().everything());
+        if let Some(observation) = self.observation.as_mut().filter(|_| large) {
+            observation.count_keys(&self.sim.world().everything());
         }
     }
 
-    /// Sorts the keys that came since the last time, which the next look would have to do otherwise:
-    /// after a long way there are so many that it takes several frames.
-    pub(super) fn keep_order(&self) {
-        let Some(seen) = self.seen().filter(|seen| seen.folders.is_some()) else { return };
-        if self.steps.is_multiple_of(ORDER_EVERY) {
-            seen.model.keep_order();
-            // Any range will do, and nothing stands in this one.
+    /// Sorts new keys periodically. Otherwise the first read after a long seek would take several frames.
+    pub(super) fn sort_new_keys(&self) {
+        let Some(observation) = self.seen().filter(|observation| observation.folders.is_some())
+        else {
+            return;
+        };
+        if self.steps.is_multiple_of(SORT_INTERVAL_STEPS) {
+            observation.model.keep_order();
+            // Any range read triggers the sort; this range is empty.
             let _ = self.sim.world().stored_pairs("//");
         }
     }
 
-    /// The moment.
+    /// The current virtual time.
     #[must_use]
     pub fn now(&self) -> SimTime {
         self.sim.now()
     }
 
-    /// Whether the plan's end is reached, or time does not go on.
+    /// Whether the run has reached the end of the plan or is livelocked.
     #[must_use]
     pub fn is_over(&self) -> bool {
         self.sim.now() >= self.plan.until || self.sim.standstill().is_some()
     }
 
-    /// One thing more: an entry of the agenda or one event. False at the plan's end.
+    /// Executes one agenda entry or event. Returns `false` at the end of the plan.
     pub fn step(&mut self) -> bool {
         self.step_until(self.plan.until)
     }
 
-    /// Plays up to `until`, at most to the plan's end.
+    /// Runs until `until` or the end of the plan, whichever is earlier.
     pub fn play_until(&mut self, until: SimTime) {
         let until = until.min(self.plan.until);
         while self.step_until(until) {}
@@ -256,7 +262,7 @@ impl Run {
         self.flush();
     }
 
-    /// Plays `span` beyond the plan's end, for what comes after a settled run.
+    /// Runs for another `span`, even past the end of the plan.
     pub fn play_on(&mut self, span: Span) {
         let until = self.sim.now() + span;
         while self.step_until(until) {}
@@ -264,28 +270,30 @@ impl Run {
         self.flush();
     }
 
-    /// Plays to the plan's end and judges.
-    pub fn finish(&mut self) -> Report {
+    /// Runs to the end of the plan and returns the report.
+    pub fn finish(&mut self) -> RunReport {
         self.play_until(self.plan.until);
         self.report()
     }
 
     /// The verdict as it would be if the run ended now.
     #[must_use]
-    pub fn report(&self) -> Report {
+    pub fn report(&self) -> RunReport {
         if !self.is_over() {
             return self.make_report();
         }
-        Report::clone(self.final_report.get_or_init(|| Arc::new(self.make_report())))
+        RunReport::clone(self.final_report.get_or_init(|| Arc::new(self.make_report())))
     }
 
-    /// What would become of each expectation if the run ended now; cheaper than a whole report.
+    /// The outcome of each expectation if the run ended now. Cheaper than a full report.
     #[doc(hidden)]
     #[must_use]
-    pub fn outcomes(&self) -> Vec<Outcome> {
-        let Some(seen) = self.seen() else { return Vec::new() };
-        let mut outcomes = self.judge.verdict(self.sim.now(), seen);
-        self.guarantees.iter().for_each(|own| own.judge(&self.sim, seen, &mut outcomes));
+    pub fn outcomes(&self) -> Vec<ExpectationOutcome> {
+        let Some(observation) = self.seen() else { return Vec::new() };
+        let mut outcomes = self.judge.verdict(self.sim.now(), observation);
+        self.guarantees.iter().for_each(|guarantees| {
+            guarantees.write_outcomes(&self.sim, observation, &mut outcomes)
+        });
         outcomes
     }
 
@@ -296,14 +304,17 @@ impl Run {
         self.judge.evaluations()
     }
 
-    fn make_report(&self) -> Report {
+    fn make_report(&self) -> RunReport {
         let outcomes = self.outcomes();
-        let violations = self.seen.as_ref().map(|seen| seen.invariants.violations().to_vec());
+        let violations = self
+            .observation
+            .as_ref()
+            .map(|observation| observation.invariants.violations().to_vec());
         let mut violations = violations.unwrap_or_default();
         violations.extend(etcd_properties::violations(self));
-        violations.extend(self.sim.standstill().map(|found| self.time_stands_still(found)));
-        Report {
-            verdict: Arc::new(Verdict::of(self, &outcomes, &violations)),
+        violations.extend(self.sim.standstill().map(|found| self.livelock_violation(found)));
+        RunReport {
+            verdict: Arc::new(Verdict::evaluate(self, &outcomes, &violations)),
             digest: self.sim.digest(),
             delivered: self.sim.delivered(),
             end: self.sim.now(),
@@ -314,11 +325,12 @@ impl Run {
         }
     }
 
-    fn time_stands_still(&self, found: Livelock) -> InvariantViolation {
-        let who = self.sim.world().directory().name(found.slot);
-        let seen = format!("{who} is woken without end: {} events at one moment", found.deliveries);
+    fn livelock_violation(&self, found: Livelock) -> InvariantViolation {
+        let actor = self.sim.world().directory().name(found.slot);
+        let observed =
+            format!("{actor} is woken without end: {} events at one moment", found.deliveries);
         let event = self.sim.last_event();
-        InvariantViolation { law: "time goes on", at: found.at, event, seen }
+        InvariantViolation { law: "time goes on", at: found.at, event, seen: observed }
     }
 
     /// Steps since the beginning: agenda entries and deliveries.
@@ -333,41 +345,40 @@ impl Run {
         &self.bookmarks
     }
 
-    /// Puts what a person does on the agenda and gives its moment.
+    /// Schedules a user action and returns its time.
     ///
-    /// That is the next nanosecond and not now: a plan's steps come before the events of their
-    /// moment, and some of this moment's may be over. So a scenario with this step is the same run.
-    pub(super) fn act(&mut self, action: UserAction) -> SimTime {
+    /// The action runs at the next nanosecond, because steps precede the events of their time and some of the
+    /// current events may have run already. A scenario with this step then replays identically.
+    pub(super) fn schedule_action(&mut self, action: UserAction) -> SimTime {
         let at = self.sim.now() + Span::nanos(1);
-        self.put(at, Due::Action(self.actions.len()));
+        self.schedule(at, AgendaEntry::Action(self.actions.len()));
         self.actions.push(at, action);
         at
     }
 
-    /// Takes over the user actions that `all` has beyond this run's own, and puts them on the
-    /// agenda.
-    pub(super) fn take_actions(&mut self, all: &UserActions) {
+    /// Schedules the user actions that this run does not have yet.
+    pub(super) fn take_actions(&mut self, actions: &UserActions) {
         let known = self.actions.len();
-        if all.len() == known {
+        if actions.len() == known {
             return;
         }
-        for (number, at, _) in all.since(known) {
+        for (number, at, _) in actions.since(known) {
             assert!(at > self.sim.now(), "checkpoints beyond a user action are forgotten");
-            self.put(at, Due::Action(number));
+            self.schedule(at, AgendaEntry::Action(number));
         }
-        self.actions = all.clone();
+        self.actions = actions.clone();
     }
 
-    /// Lets time pass in which nothing is due.
+    /// Advances the clock through an idle period.
     pub(super) fn wait_until(&mut self, at: SimTime) {
         if at != self.sim.now() {
             self.final_report.take();
         }
-        self.pass_edges(self.sim.next_at().map_or(at, |next| next.min(at)));
+        self.advance_windows(self.sim.next_at().map_or(at, |next| next.min(at)));
         self.sim.advance_to(at);
     }
 
-    /// One step that is due at `until` or before; false when there is none.
+    /// Executes one step due at or before `until`. Returns `false` if there is none.
     pub(super) fn step_until(&mut self, until: SimTime) -> bool {
         let moved = self.one_step(until);
         if moved {
@@ -387,91 +398,91 @@ impl Run {
         if due_first {
             let Some(at) = next_due.filter(|at| *at <= until) else { return false };
             self.wait_until(at);
-            self.carry_out();
+            self.execute_next();
             return true;
         }
         let Some(at) = next_event.filter(|at| *at <= until) else { return false };
-        self.pass_edges(at);
-        match &mut self.seen {
-            Some(seen) => {
-                let moved = seen.watch_step(&mut self.sim);
-                self.look();
+        self.advance_windows(at);
+        match &mut self.observation {
+            Some(observation) => {
+                let moved = observation.watch_step(&mut self.sim);
+                self.evaluate_changes();
                 moved
             }
             None => self.sim.step(&mut NoopObserver),
         }
     }
 
-    fn hands<'r>(&'r mut self, objects: &'r [Object]) -> StepContext<'r> {
+    fn step_context<'r>(&'r mut self, objects: &'r [Object]) -> StepContext<'r> {
         self.start_watchers_of(objects);
         StepContext::new(&mut self.sim, &mut self.active, objects)
     }
 
-    /// Components watch webhooks, policies and routes only once there are any: the run is cheaper so.
+    /// To save time, components watch webhooks, policies and routes only once some exist.
     fn start_watchers_of(&mut self, objects: &[Object]) {
-        if objects.iter().any(is_registration) {
+        if objects.iter().any(is_admission_registration) {
             self.sim.world_mut().watch_registrations();
         }
         if objects.iter().any(is_flow_control) {
             self.sim.world_mut().watch_flow_control();
         }
-        type Told = (fn(&Object) -> bool, ProxyIn);
-        let roles: [Told; 3] = [
+        type ProxyFeature = (fn(&Object) -> bool, ProxyIn);
+        let roles: [ProxyFeature; 3] = [
             (is_network_policy, ProxyIn::Guard),
             (is_ingress, ProxyIn::Lead),
             (is_gateway, ProxyIn::Route),
         ];
-        for (is_it, tell) in roles {
-            if objects.iter().any(is_it) && !has(&self.plan, is_it) {
+        for (matches, message) in roles {
+            if objects.iter().any(matches) && !has_object(&self.plan, matches) {
                 let counts = self.sim.world().directory().counts();
                 let proxies = (0..counts.nodes).map(|n| counts.slot(ActorRole::Proxy(n)));
                 for proxy in proxies {
-                    self.sim.inject(proxy, tell.clone());
+                    self.sim.inject(proxy, message.clone());
                 }
             }
         }
     }
 
     fn flush(&mut self) {
-        match &mut self.seen {
-            Some(seen) => self.sim.flush(seen.as_mut()),
+        match &mut self.observation {
+            Some(observation) => self.sim.flush(observation.as_mut()),
             None => self.sim.flush(&mut NoopObserver),
         }
-        self.look();
+        self.evaluate_changes();
     }
 
     /// Opens and closes the windows that are due before anything happens at `next`.
-    fn pass_edges(&mut self, next: SimTime) {
-        let Some(seen) = &self.seen else { return };
-        self.judge.advance(next, seen);
+    fn advance_windows(&mut self, next: SimTime) {
+        let Some(observation) = &self.observation else { return };
+        self.judge.advance(next, observation);
         if let Some(guarantees) = &mut self.guarantees {
-            guarantees.advance(next, &self.sim, seen);
+            guarantees.advance(next, &self.sim, observation);
         }
-        let reached = self.waiting.advance(next, seen);
-        reached.into_iter().for_each(|number| self.reach(number));
+        let reached = self.pending_bookmarks.advance(next, observation);
+        reached.into_iter().for_each(|number| self.mark_bookmark_reached(number));
     }
 
-    /// Lets the judge and the waiting bookmarks evaluate what has changed.
-    fn look(&mut self) {
-        let Some(seen) = &self.seen else { return };
+    /// Re-evaluates expectations, guarantees and pending bookmarks after a change.
+    fn evaluate_changes(&mut self) {
+        let Some(observation) = &self.observation else { return };
         let now = self.sim.now();
-        if self.judge.is_due(now, seen) {
-            self.judge.look(now, seen);
+        if self.judge.is_due(now, observation) {
+            self.judge.look(now, observation);
         }
         if let Some(guarantees) = &mut self.guarantees {
-            guarantees.look(&self.sim, seen);
+            guarantees.on_event(&self.sim, observation);
         }
-        let reached = self.waiting.look(now, seen);
-        reached.into_iter().for_each(|number| self.reach(number));
+        let reached = self.pending_bookmarks.evaluate(now, observation);
+        reached.into_iter().for_each(|number| self.mark_bookmark_reached(number));
     }
 
-    /// Plays every tick of every probe, for tests that sleeping changes nothing. Call it before the first step.
+    /// Runs every probe tick, to test that skipping idle ticks changes nothing. Call before the first step.
     #[doc(hidden)]
     pub fn keep_probes_awake(&mut self) {
         self.sim.world_mut().keep_probes_awake();
     }
 
-    /// Numbers an intervention that changes nothing, for tests that a digest notices it.
+    /// Records a no-op intervention, to test that it changes the digest.
     pub fn disturb(&mut self) {
         self.final_report.take();
         self.sim.intervene(Slot::OUTSIDE, 99);

@@ -6,11 +6,11 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 
-use super::{Options, Run};
+use super::{Run, RunOptions};
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::{Overrides, load};
 
-/// Flags that say how much is done at once, and a value that is enough.
+/// Concurrency and rate limit flags, each with a sufficient value.
 const LIMITS: [(&str, u32); 14] = [
     ("concurrent-deployment-syncs", 5),
     ("concurrent-replicaset-syncs", 5),
@@ -28,9 +28,9 @@ const LIMITS: [(&str, u32); 14] = [
     ("max-mutating-requests-inflight", 200),
 ];
 
-/// More than the cluster can do at once.
+/// A workload that exceeds the cluster's concurrency limits.
 #[derive(Clone, Debug)]
-struct Load {
+struct SaturationLoad {
     /// The value of each limit: 1, 2 or enough.
     limits: Vec<u32>,
     nodes: u32,
@@ -39,34 +39,34 @@ struct Load {
     /// Deployments in each namespace; the API server refuses the pods of every second one.
     deployments: u32,
     replicas: u32,
-    goes_dark: bool,
+    crashes_zone: bool,
     deletes: bool,
     seed: u64,
 }
 
-fn loads() -> impl Strategy<Value = Load> {
+fn loads() -> impl Strategy<Value = SaturationLoad> {
     let limits =
         LIMITS.map(|(_, enough)| prop_oneof![3 => Just(1), 1 => Just(2), 2 => Just(enough)]);
     let sizes = (2u32..7, 1u32..9, 0u32..70, 0u32..4, 1u32..6);
-    (limits, sizes, any::<(bool, bool)>(), 1u64..1000).prop_map(|(limits, sizes, what, seed)| {
+    (limits, sizes, any::<(bool, bool)>(), 1u64..1000).prop_map(|(limits, sizes, faults, seed)| {
         let (nodes, namespaces, services, deployments, replicas) = sizes;
-        let (goes_dark, deletes) = what;
+        let (crashes_zone, deletes) = faults;
         let limits = limits.to_vec();
-        Load {
+        SaturationLoad {
             limits,
             nodes,
             namespaces,
             services,
             deployments,
             replicas,
-            goes_dark,
+            crashes_zone,
             deletes,
             seed,
         }
     })
 }
 
-impl Load {
+impl SaturationLoad {
     fn scenario(&self) -> String {
         let limits = LIMITS.iter().zip(&self.limits);
         let settings: String =
@@ -77,7 +77,7 @@ impl Load {
                 let _ = write!(steps, "(at: \"30s\", do: delete(\"namespace/n{number}\")), ");
             }
         }
-        if self.goes_dark {
+        if self.crashes_zone {
             steps +=
                 "(at: \"35s\", do: crash(zone(\"b\"))), (at: \"80s\", do: recover(zone(\"b\"))), ";
         }
@@ -91,16 +91,18 @@ impl Load {
     }
 
     fn manifest(&self) -> String {
-        let mut all = String::new();
-        for space in 0..self.namespaces {
-            let _ =
-                write!(all, "apiVersion: v1\nkind: Namespace\nmetadata: {{name: n{space}}}\n---\n");
+        let mut yaml = String::new();
+        for namespace in 0..self.namespaces {
+            let _ = write!(
+                yaml,
+                "apiVersion: v1\nkind: Namespace\nmetadata: {{name: n{namespace}}}\n---\n"
+            );
             for app in 0..self.deployments {
                 let refused = if app % 2 == 1 { "priorityClassName: missing, " } else { "" };
                 let _ = write!(
-                    all,
+                    yaml,
                     "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: d{app}, namespace: \
-                     n{space}}}\nspec:\n  replicas: {}\n  selector: {{matchLabels: {{app: d}}}}\n  \
+                     n{namespace}}}\nspec:\n  replicas: {}\n  selector: {{matchLabels: {{app: d}}}}\n  \
                      template:\n    metadata: {{labels: {{app: d}}}}\n    spec: {{{refused}\
                      containers: [{{name: c, image: 'web:1'}}]}}\n---\n",
                     self.replicas
@@ -108,18 +110,18 @@ impl Load {
             }
         }
         for service in 0..self.services {
-            let space = service % self.namespaces;
+            let namespace = service % self.namespaces;
             let _ = write!(
-                all,
-                "apiVersion: v1\nkind: Service\nmetadata: {{name: s{service}, namespace: n{space}}}\n\
+                yaml,
+                "apiVersion: v1\nkind: Service\nmetadata: {{name: s{service}, namespace: n{namespace}}}\n\
                  spec: {{selector: {{app: d}}, ports: [{{port: 80}}]}}\n---\n"
             );
         }
-        all
+        yaml
     }
 }
 
-impl Sources for Load {
+impl Sources for SaturationLoad {
     fn read(&self, name: &str) -> Result<String, ReadError> {
         match name {
             "t.ron" => Ok(self.scenario()),
@@ -132,11 +134,11 @@ impl Sources for Load {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 10, max_shrink_iters: 40, ..ProptestConfig::default() })]
     #[test]
-    fn no_component_is_woken_at_one_instant_without_end(it in loads()) {
-        let loaded = load(&["t.ron"], &Overrides::default(), &it);
-        let found: Vec<String> = loaded.diagnostics.iter().map(|one| format!("{one:?}")).collect();
+    fn saturation_causes_no_livelock(workload in loads()) {
+        let loaded = load(&["t.ron"], &Overrides::default(), &workload);
+        let found: Vec<String> = loaded.diagnostics.iter().map(|diagnostic| format!("{diagnostic:?}")).collect();
         let plan = loaded.value.unwrap_or_else(|| panic!("{}", found.join("\n")));
-        let mut run = Run::new(Arc::new(plan), Options::default()).expect("a checked plan is built");
+        let mut run = Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan is built");
         let report = run.finish();
         prop_assert!(run.sim().standstill().is_none(), "{:?}", run.sim().standstill());
         prop_assert_eq!(report.violations, vec![]);

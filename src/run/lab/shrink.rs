@@ -1,6 +1,6 @@
 //! Shrinks a failing run to the fewest steps that reproduce the failure with the same seed.
 //!
-//! Steps are left out, first in halves and at last one by one, for as long as the same thing fails.
+//! Removes steps, first in halves and finally one by one, as long as the same failure occurs.
 //! Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002).
 //!
 //! Simplified: steps are only left out; none is made milder or moved in time.
@@ -12,36 +12,39 @@ use crate::scenario::plan::Plan;
 
 use super::sweep::{Sample, sweep};
 
-/// The numbers of the steps that are needed for the failure of `sample`: of its first broken
-/// expectation, where it has one. No single one of them can be left out.
+/// The indices of a minimal set of steps that reproduces the failure of `sample` (its first failed
+/// expectation, if any).
 ///
 /// Errors: the plan's cluster cannot be built (a checked plan's can).
 pub fn shrink(plan: &Plan, sample: &Sample) -> Result<Vec<usize>, BuildError> {
-    let same = |other: &Sample| match sample.failed_expectations().next() {
+    let fails_same_way = |other: &Sample| match sample.failed_expectations().next() {
         Some(number) => other.broken.contains(&number),
         None if sample.violations > 0 => other.violations > 0,
         None => other.down > 0,
     };
-    fewest(plan.steps.len(), |kept| {
+    minimize(plan.steps.len(), |kept| {
         let steps = kept.iter().map(|number| plan.steps[*number].clone()).collect();
         let plan = Arc::new(Plan { steps, ..plan.clone() });
-        Ok(sweep(&plan, sample.seed..=sample.seed, &[], &|_| {})?.samples.iter().any(same))
+        Ok(sweep(&plan, sample.seed..=sample.seed, &[], &|_| {})?
+            .samples
+            .iter()
+            .any(fails_same_way))
     })
 }
 
-/// Of the numbers below `all`, some for which `fails` is true, and for no fewer by one.
-fn fewest<E>(all: usize, fails: impl Fn(&[usize]) -> Result<bool, E>) -> Result<Vec<usize>, E> {
-    let mut kept: Vec<usize> = (0..all).collect();
-    let mut bite = all.div_ceil(2);
-    while bite > 0 {
+/// Finds a subset of `0..count` that fails, and from which no single index can be removed.
+fn minimize<E>(count: usize, fails: impl Fn(&[usize]) -> Result<bool, E>) -> Result<Vec<usize>, E> {
+    let mut kept: Vec<usize> = (0..count).collect();
+    let mut chunk_size = count.div_ceil(2);
+    while chunk_size > 0 {
         let (before, mut at) = (kept.len(), 0);
         while at < kept.len() {
-            let rest = [&kept[..at], &kept[kept.len().min(at + bite)..]].concat();
-            if fails(&rest)? { kept = rest } else { at += bite }
+            let rest = [&kept[..at], &kept[kept.len().min(at + chunk_size)..]].concat();
+            if fails(&rest)? { kept = rest } else { at += chunk_size }
         }
-        // A step that was needed may be so no longer, now that a later one is gone.
-        if bite > 1 || kept.len() == before {
-            bite /= 2;
+        // Removing a later step may have made an earlier one unnecessary.
+        if chunk_size > 1 || kept.len() == before {
+            chunk_size /= 2;
         }
     }
     Ok(kept)
@@ -52,18 +55,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_left_is_needed() {
+    fn minimize_keeps_only_required_steps() {
         let both = |kept: &[usize]| Ok::<_, ()>(kept.contains(&3) && kept.contains(&11));
-        assert_eq!(fewest(16, both), Ok(vec![3, 11]));
-        assert_eq!(fewest(5, |_| Ok::<_, ()>(true)), Ok(Vec::new()));
-        assert_eq!(fewest(0, |_| Ok::<_, ()>(true)), Ok(Vec::new()));
+        assert_eq!(minimize(16, both), Ok(vec![3, 11]));
+        assert_eq!(minimize(5, |_| Ok::<_, ()>(true)), Ok(Vec::new()));
+        assert_eq!(minimize(0, |_| Ok::<_, ()>(true)), Ok(Vec::new()));
     }
 
     #[test]
-    fn a_step_that_only_undoes_a_later_one_goes_after_it() {
+    fn minimize_rechecks_earlier_steps_after_a_removal() {
         let fails = |kept: &[usize]| {
             Ok::<_, ()>(kept.contains(&1) && (kept.contains(&0) || !kept.contains(&2)))
         };
-        assert_eq!(fewest(3, fails), Ok(vec![1]));
+        assert_eq!(minimize(3, fails), Ok(vec![1]));
     }
 }

@@ -11,31 +11,31 @@ use crate::observe::Observation;
 
 /// How an object differs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Difference {
-    /// Only the second has it.
+pub enum ObjectDiffKind {
+    /// The object exists only in the second state.
     Added,
-    /// Only the first has it.
+    /// The object exists only in the first state.
     Removed,
-    /// Both have it, with these fields different: path, first value, second value.
+    /// The changed fields, as (path, old value, new value).
     Changed(Vec<(String, String, String)>),
 }
 
 /// One object that differs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ObjectDifference {
-    /// Its kind.
+    /// The object's kind.
     pub kind: Kind,
-    /// Its name.
+    /// The object's namespace and name.
     pub key: ObjectKey,
-    /// How it differs.
-    pub difference: Difference,
-    /// The newest fact about it in the second world: the reason it is as it is. None when the first
-    /// world has seen it too, since what both have seen explains no difference.
+    /// How the object differs.
+    pub difference: ObjectDiffKind,
+    /// The latest fact about the object in the second state. `None` if both states share it, since it then
+    /// explains no difference.
     pub why: Option<FactId>,
 }
 
-/// Fields that differ between any two writes and say nothing.
-const NOISE: &[&str] = &[
+/// Fields that change on routine writes and are ignored.
+const IGNORED_FIELDS: &[&str] = &[
     "metadata.resourceVersion",
     "metadata.managedFields",
     "spec.renewTime",
@@ -46,17 +46,16 @@ const NOISE: &[&str] = &[
     "metadata.generation",
 ];
 
-/// Kinds that only tell of others, or only tick.
-const LEFT_OUT: &[Kind] = &[Kind::Event, Kind::Lease];
+/// Kinds that hold only events or heartbeats.
+const IGNORED_KINDS: &[Kind] = &[Kind::Event, Kind::Lease];
 
-/// An object in the first and in the second world.
-type Both<'o> = (Option<&'o Object>, Option<&'o Object>);
+type ObjectPair<'o> = (Option<&'o Object>, Option<&'o Object>);
 
-/// What differs between two worlds, sorted by kind and name.
+/// The objects that differ between two states, sorted by kind and name.
 #[must_use]
 pub fn compare(first: &Observation, second: &Observation) -> Vec<ObjectDifference> {
-    let mut all: OrderedMap<(Kind, ObjectKey), Both<'_>> = OrderedMap::new();
-    for kind in Kind::ALL.iter().filter(|kind| !LEFT_OUT.contains(kind)) {
+    let mut all: OrderedMap<(Kind, ObjectKey), ObjectPair<'_>> = OrderedMap::new();
+    for kind in Kind::ALL.iter().filter(|kind| !IGNORED_KINDS.contains(kind)) {
         for object in first.model.all(*kind) {
             all.entry((*kind, object.key())).or_default().0 = Some(object);
         }
@@ -66,22 +65,22 @@ pub fn compare(first: &Observation, second: &Observation) -> Vec<ObjectDifferenc
     }
     let differing = all.into_iter().filter_map(|((kind, key), (old, new))| {
         let difference = match (old, new) {
-            (None, Some(_)) => Difference::Added,
-            (Some(_), None) => Difference::Removed,
-            // Most are the very same, and need not be written out to see it.
+            (None, Some(_)) => ObjectDiffKind::Added,
+            (Some(_), None) => ObjectDiffKind::Removed,
+            // Most objects are identical, so avoid serializing them.
             (Some(old), Some(new)) if old == new => return None,
             (Some(old), Some(new)) => {
                 let fields = differing_fields(old, new);
-                (!fields.is_empty()).then_some(Difference::Changed(fields))?
+                (!fields.is_empty()).then_some(ObjectDiffKind::Changed(fields))?
             }
             (None, None) => return None,
         };
-        let seen = |world: &Observation| {
+        let latest_fact = |world: &Observation| {
             let fact = world.facts.get(world.facts.newest(kind, &key)?)?;
             Some((fact.at, fact.event))
         };
-        let is_news = seen(second) != seen(first);
-        let why = second.facts.newest(kind, &key).filter(|_| is_news);
+        let is_new = latest_fact(second) != latest_fact(first);
+        let why = second.facts.newest(kind, &key).filter(|_| is_new);
         Some(ObjectDifference { kind, key, difference, why })
     });
     differing.collect()
@@ -91,18 +90,18 @@ pub fn compare(first: &Observation, second: &Observation) -> Vec<ObjectDifferenc
 #[must_use]
 pub fn differing_fields(old: &Object, new: &Object) -> Vec<(String, String, String)> {
     let as_json = |object: &Object| serde_json::to_value(object).unwrap_or(Value::Null);
-    let mut found = Vec::new();
-    walk("", &as_json(old), &as_json(new), &mut found);
-    found
+    let mut diffs = Vec::new();
+    diff_values("", &as_json(old), &as_json(new), &mut diffs);
+    diffs
 }
 
-fn walk(path: &str, old: &Value, new: &Value, found: &mut Vec<(String, String, String)>) {
-    if old == new || NOISE.iter().any(|noise| path.ends_with(noise)) {
+fn diff_values(path: &str, old: &Value, new: &Value, diffs: &mut Vec<(String, String, String)>) {
+    if old == new || IGNORED_FIELDS.iter().any(|noise| path.ends_with(noise)) {
         return;
     }
     match (old, new) {
-        (Value::Object(one), Value::Object(two)) => {
-            let mut names: Vec<&String> = one.keys().chain(two.keys()).collect();
+        (Value::Object(left), Value::Object(right)) => {
+            let mut names: Vec<&String> = left.keys().chain(right.keys()).collect();
             names.sort();
             names.dedup();
             for name in names {
@@ -110,28 +109,29 @@ fn walk(path: &str, old: &Value, new: &Value, found: &mut Vec<(String, String, S
                 let at = |map: &serde_json::Map<String, Value>| {
                     map.get(name).cloned().unwrap_or(Value::Null)
                 };
-                walk(&path, &at(one), &at(two), found);
+                diff_values(&path, &at(left), &at(right), diffs);
             }
         }
-        (Value::Array(one), Value::Array(two)) if named(one) && named(two) => {
-            by_name(path, one, two, found);
+        (Value::Array(left), Value::Array(right))
+            if has_unique_names(left) && has_unique_names(right) =>
+        {
+            diff_by_name(path, left, right, diffs);
         }
-        (Value::Array(one), Value::Array(two)) if one.len() == two.len() => {
-            for (place, (one, two)) in one.iter().zip(two).enumerate() {
-                walk(&format!("{path}[{place}]"), one, two, found);
+        (Value::Array(left), Value::Array(right)) if left.len() == right.len() => {
+            for (index, (left, right)) in left.iter().zip(right).enumerate() {
+                diff_values(&format!("{path}[{index}]"), left, right, diffs);
             }
         }
-        _ => found.push((path.to_owned(), short(old), short(new))),
+        _ => diffs.push((path.to_owned(), format_value(old), format_value(new))),
     }
 }
 
-/// What entries of a list are called by, in Kubernetes' own merge keys.
+/// The value of a list entry's merge key.
 fn name_of(entry: &Value) -> Option<&str> {
     ["type", "name"].iter().find_map(|key| entry.get(key)?.as_str())
 }
 
-/// Whether every entry has a name of its own.
-fn named(list: &[Value]) -> bool {
+fn has_unique_names(list: &[Value]) -> bool {
     let mut names: Vec<&str> = list.iter().filter_map(name_of).collect();
     let all = names.len() == list.len();
     names.sort_unstable();
@@ -139,20 +139,25 @@ fn named(list: &[Value]) -> bool {
     all && names.len() == list.len()
 }
 
-/// Lists of named entries differ by name, wherever an entry stands.
-fn by_name(path: &str, one: &[Value], two: &[Value], found: &mut Vec<(String, String, String)>) {
+/// Compares list entries by name rather than by position.
+fn diff_by_name(
+    path: &str,
+    left: &[Value],
+    right: &[Value],
+    diffs: &mut Vec<(String, String, String)>,
+) {
     let find = |list: &[Value], name: &str| {
         list.iter().find(|entry| name_of(entry) == Some(name)).cloned().unwrap_or(Value::Null)
     };
-    let mut names: Vec<&str> = one.iter().chain(two).filter_map(name_of).collect();
+    let mut names: Vec<&str> = left.iter().chain(right).filter_map(name_of).collect();
     names.sort_unstable();
     names.dedup();
     for name in names {
-        walk(&format!("{path}[{name}]"), &find(one, name), &find(two, name), found);
+        diff_values(&format!("{path}[{name}]"), &find(left, name), &find(right, name), diffs);
     }
 }
 
-fn short(value: &Value) -> String {
+fn format_value(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),
         Value::Null => "-".to_owned(),
@@ -166,7 +171,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn named_entries_are_compared_by_name_and_transition_times_say_nothing() {
+    fn lists_are_compared_by_name_and_transition_times_are_ignored() {
         let old = json!({"conditions": [
             {"type": "Ready", "status": "True", "lastTransitionTime": "1"},
             {"type": "Disk", "status": "False"},
@@ -175,9 +180,9 @@ mod tests {
             {"type": "Disk", "status": "False"},
             {"type": "Ready", "status": "Unknown", "lastTransitionTime": "2"},
         ]});
-        let mut found = Vec::new();
-        walk("", &old, &new, &mut found);
-        let wanted = ("conditions[Ready].status", "True", "Unknown");
-        assert_eq!(found, [(wanted.0.to_owned(), wanted.1.to_owned(), wanted.2.to_owned())]);
+        let mut diffs = Vec::new();
+        diff_values("", &old, &new, &mut diffs);
+        let expected = ("conditions[Ready].status", "True", "Unknown");
+        assert_eq!(diffs, [(expected.0.to_owned(), expected.1.to_owned(), expected.2.to_owned())]);
     }
 }

@@ -1,7 +1,6 @@
 //! Runs many seeds on all cores and reports the distribution of the results.
 //!
-//! Each run is one thread's own; the results are put in the order of the seeds, so the number of
-//! threads changes nothing but the waiting.
+//! Each run uses one thread and results are in seed order, so the thread count affects only speed.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -10,12 +9,12 @@ use crate::cluster::BuildError;
 use crate::kernel::Digest;
 use crate::scenario::plan::Plan;
 
-use super::parallel_map::each_seed;
-use super::run::{Options, Run};
-use super::sweep_measurements::Measure;
-use super::verdict::{Assumption, Cause, Status, Verdict};
+use super::parallel_map::map_seeds;
+use super::run::{Run, RunOptions};
+use super::sweep_measurements::SweepMeasure;
+use super::verdict::{Assumption, Verdict, VerdictCause, VerdictStatus};
 
-/// What one seed gave.
+/// The result of one seed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sample {
     /// The seed.
@@ -24,9 +23,9 @@ pub struct Sample {
     pub digest: Digest,
     /// The numbers (in the plan's order) of the expectations that were broken.
     pub broken: Vec<usize>,
-    /// How much was down at the end, where nobody wrote expectations.
+    /// The number of health failures at the end of a run without expectations.
     pub down: usize,
-    /// How many laws were broken.
+    /// The number of invariant violations.
     pub violations: usize,
     /// Whether names were assumed to resolve while the control plane was out of reach.
     pub assumes_dns: bool,
@@ -36,49 +35,49 @@ pub struct Sample {
     pub verdict: Arc<Verdict>,
 }
 
-/// What all seeds gave, in their order.
+/// The results of all seeds, in seed order.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Sweep {
+pub struct SweepResult {
     /// One per seed.
     pub samples: Vec<Sample>,
 }
 
-/// The shape of a distribution.
+/// Summary statistics of a distribution.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Distribution {
-    /// How many values.
+pub struct DistributionSummary {
+    /// The number of values.
     pub n: usize,
-    /// Smallest.
+    /// The minimum.
     pub min: f64,
-    /// A tenth is smaller.
+    /// The 10th percentile.
     pub p10: f64,
-    /// A quarter is smaller.
+    /// The 25th percentile.
     pub p25: f64,
-    /// Half are smaller.
+    /// The median.
     pub median: f64,
-    /// Three quarters are smaller.
+    /// The 75th percentile.
     pub p75: f64,
-    /// Nine tenths are smaller.
+    /// The 90th percentile.
     pub p90: f64,
-    /// All but a hundredth are smaller.
+    /// The 99th percentile.
     pub p99: f64,
-    /// Greatest.
+    /// The maximum.
     pub max: f64,
     /// Mean.
     pub mean: f64,
 }
 
-/// Runs `plan` with every seed; `progress` hears of each seed that is done.
+/// Runs `plan` with every seed, calling `progress` after each.
 ///
 /// Errors: the plan's cluster cannot be built (a checked plan's can).
 pub fn sweep(
     plan: &Arc<Plan>,
     seeds: RangeInclusive<u64>,
-    measures: &[&Measure],
+    measures: &[&SweepMeasure],
     progress: &(dyn Fn(&Sample) + Sync),
-) -> Result<Sweep, BuildError> {
-    let one = |seed: u64| {
-        let mut run = Run::new(plan.clone(), Options { seed: Some(seed), observe: true })?;
+) -> Result<SweepResult, BuildError> {
+    let run_seed = |seed: u64| {
+        let mut run = Run::new(plan.clone(), RunOptions { seed: Some(seed), observe: true })?;
         run.skip_inspection();
         let report = run.finish();
         let broken = report.outcomes.iter().enumerate();
@@ -87,7 +86,7 @@ pub fn sweep(
             seed,
             digest: report.digest,
             broken: broken.collect(),
-            down: down(&report.verdict),
+            down: count_health_failures(&report.verdict),
             violations: report.violations.len(),
             assumes_dns: report.verdict.assumptions.contains(&Assumption::DnsResolves),
             values: measures.iter().map(|measure| measure.of(&run)).collect(),
@@ -97,14 +96,18 @@ pub fn sweep(
         Ok(sample)
     };
     let samples: Result<Vec<Sample>, BuildError> =
-        each_seed(seeds.collect(), one).into_iter().collect();
-    Ok(Sweep { samples: samples? })
+        map_seeds(seeds.collect(), run_seed).into_iter().collect();
+    Ok(SweepResult { samples: samples? })
 }
 
-/// How many things fail a run although no expectation names them.
-fn down(verdict: &Verdict) -> usize {
-    let failed = verdict.reasons.iter().filter(|own| own.status == Status::Failed);
-    failed.filter(|own| !matches!(own.cause, Cause::Expectation(_) | Cause::Invariant(_))).count()
+/// Counts the failures other than expectations and invariants.
+fn count_health_failures(verdict: &Verdict) -> usize {
+    let failed = verdict.reasons.iter().filter(|reason| reason.status == VerdictStatus::Failed);
+    failed
+        .filter(|reason| {
+            !matches!(reason.cause, VerdictCause::Expectation(_) | VerdictCause::Invariant(_))
+        })
+        .count()
 }
 
 impl Sample {
@@ -112,32 +115,32 @@ impl Sample {
     #[doc(hidden)]
     pub fn failed_expectations(&self) -> impl Iterator<Item = usize> {
         let all = self.broken.iter().copied();
-        all.filter(|number| self.verdict.expectation(*number) == Status::Failed)
+        all.filter(|number| self.verdict.expectation(*number) == VerdictStatus::Failed)
     }
 
-    /// Whether the verdict is [`Status::Failed`].
+    /// Whether the verdict is [`VerdictStatus::Failed`].
     #[must_use]
     pub fn failed(&self) -> bool {
-        self.verdict.status == Status::Failed
+        self.verdict.status == VerdictStatus::Failed
     }
 }
 
-impl Sweep {
-    /// All values of one measure (by its place among those asked for), in the order of the seeds.
+impl SweepResult {
+    /// All values of the measure at `index`, in seed order.
     #[must_use]
-    pub fn values(&self, place: usize) -> Vec<u64> {
-        let of = |sample: &Sample| sample.values.get(place).cloned().unwrap_or_default();
-        self.samples.iter().flat_map(of).collect()
+    pub fn values(&self, index: usize) -> Vec<u64> {
+        let values_of = |sample: &Sample| sample.values.get(index).cloned().unwrap_or_default();
+        self.samples.iter().flat_map(values_of).collect()
     }
 
     /// The worst status of any seed.
     #[must_use]
-    pub fn status(&self) -> Status {
+    pub fn status(&self) -> VerdictStatus {
         self.samples
             .iter()
             .map(|sample| sample.verdict.status)
             .max()
-            .unwrap_or(Status::Inconclusive)
+            .unwrap_or(VerdictStatus::Inconclusive)
     }
 
     /// The seeds that failed.
@@ -146,15 +149,15 @@ impl Sweep {
     }
 }
 
-/// The shape of some values; none when there are none.
+/// Computes summary statistics, or `None` for empty input.
 #[must_use]
-pub fn quantiles(values: &[u64]) -> Option<Distribution> {
+pub fn quantiles(values: &[u64]) -> Option<DistributionSummary> {
     let mut sorted = values.to_vec();
     sorted.sort_unstable();
     let (first, last) = (*sorted.first()?, *sorted.last()?);
     let sum: u128 = sorted.iter().map(|value| u128::from(*value)).sum();
     let at = |percent: u64| quantile(&sorted, percent);
-    Some(Distribution {
+    Some(DistributionSummary {
         n: sorted.len(),
         min: first as f64,
         p10: at(10),
@@ -168,10 +171,10 @@ pub fn quantiles(values: &[u64]) -> Option<Distribution> {
     })
 }
 
-/// Between the two nearest values, as most statistics programs do it (type 7).
+/// Interpolates linearly between the two nearest values (type 7, the usual default).
 fn quantile(sorted: &[u64], percent: u64) -> f64 {
-    let place = (sorted.len() - 1) as u64 * percent;
-    let (low, part) = (usize::try_from(place / 100).unwrap_or(0), place % 100);
+    let rank = (sorted.len() - 1) as u64 * percent;
+    let (low, part) = (usize::try_from(rank / 100).unwrap_or(0), rank % 100);
     let high = (low + 1).min(sorted.len() - 1);
     sorted[low] as f64 + (sorted[high] - sorted[low]) as f64 * part as f64 / 100.0
 }
@@ -181,7 +184,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quantiles_lie_where_statistics_puts_them() {
+    fn quantiles_use_linear_interpolation() {
         let found = quantiles(&[1, 2, 3, 4]).expect("four values");
         assert_eq!((found.min, found.median, found.max, found.mean), (1.0, 2.5, 4.0, 2.5));
         assert_eq!(found.p25, 1.75);

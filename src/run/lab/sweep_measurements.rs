@@ -12,133 +12,148 @@ use super::run::Run;
 
 /// A quantity that can be measured.
 #[derive(Clone, Copy, Debug)]
-pub struct Measure {
-    /// Its name on the command line.
+pub struct SweepMeasure {
+    /// The name used on the command line.
     pub name: &'static str,
-    /// Its unit: `ms` or `1`.
+    /// The unit: `ms` or `1`.
     pub unit: &'static str,
-    /// What it is.
+    /// A short description.
     pub about: &'static str,
-    /// Its values in one run; none when the run had no occasion for it.
-    take: fn(&Run) -> Vec<u64>,
+    /// Extracts the values from a run. Empty if the measure does not apply.
+    extract: fn(&Run) -> Vec<u64>,
 }
 
-/// Every quantity.
-pub const MEASURES: &[Measure] = &[
-    Measure {
+/// All available measures.
+pub const MEASURES: &[SweepMeasure] = &[
+    SweepMeasure {
         name: "leaderless-time",
         unit: "ms",
         about: "every stretch without an etcd leader, after the first election",
-        take: leaderless,
+        extract: leaderless_times,
     },
-    Measure {
+    SweepMeasure {
         name: "write-gap",
         unit: "ms",
         about: "the longest time between two committed writes",
-        take: |run| of(run, |seen| Some(seen.metrics.write_gap().as_millis())),
+        extract: |run| {
+            from_observation(run, |observation| Some(observation.metrics.write_gap().as_millis()))
+        },
     },
-    Measure {
+    SweepMeasure {
         name: "recovery-time",
         unit: "ms",
         about: "from the first fault until the last time that every pod became ready again",
-        take: recovery,
+        extract: recovery_time,
     },
-    Measure {
+    SweepMeasure {
         name: "requests-lost",
         unit: "1",
         about: "requests of all clients that failed or timed out",
-        take: |run| of(run, |seen| Some(seen.metrics.all_requests().1)),
+        extract: |run| {
+            from_observation(run, |observation| Some(observation.metrics.all_requests().1))
+        },
     },
-    Measure {
+    SweepMeasure {
         name: "requests-served",
         unit: "1",
         about: "requests of all clients that were answered",
-        take: |run| of(run, |seen| Some(seen.metrics.all_requests().0)),
+        extract: |run| {
+            from_observation(run, |observation| Some(observation.metrics.all_requests().0))
+        },
     },
-    Measure {
+    SweepMeasure {
         name: "downtime",
         unit: "ms",
         about: "how long one request after the other was lost, from the fifth in a row on",
-        take: |run| of(run, |seen| Some(seen.upkeep.downtime(run.now()).as_millis())),
+        extract: |run| {
+            from_observation(run, |observation| {
+                Some(observation.upkeep.downtime(run.now()).as_millis())
+            })
+        },
     },
-    Measure {
+    SweepMeasure {
         name: "human-actions",
         unit: "1",
         about: "commands that people typed after everything was set up",
-        take: |run| of(run, |seen| Some(seen.upkeep.actions)),
+        extract: |run| from_observation(run, |observation| Some(observation.upkeep.actions)),
     },
-    Measure {
+    SweepMeasure {
         name: "pods-pending",
         unit: "1",
         about: "pods that are Pending at the end, but for those of kube-system",
-        take: |run| {
-            of(run, |seen| {
-                let pods = seen.model.of::<Pod>();
+        extract: |run| {
+            from_observation(run, |observation| {
+                let pods = observation.model.of::<Pod>();
                 let pending =
                     |pod: &&Pod| pod.status.phase == PodPhase::Pending && !is_system_pod(pod);
                 Some(pods.filter(pending).count() as u64)
             })
         },
     },
-    Measure {
+    SweepMeasure {
         name: "pods-created",
         unit: "1",
         about: "pods that were created, but for those of kube-system",
-        take: |run| {
-            of(run, |seen| Some(seen.metrics.created.get(&Kind::Pod).copied().unwrap_or(0)))
+        extract: |run| {
+            from_observation(run, |observation| {
+                Some(observation.metrics.created.get(&Kind::Pod).copied().unwrap_or(0))
+            })
         },
     },
-    Measure {
+    SweepMeasure {
         name: "elections",
         unit: "1",
         about: "Raft elections that were won",
-        take: |run| of(run, |seen| Some(seen.metrics.elections)),
+        extract: |run| from_observation(run, |observation| Some(observation.metrics.elections)),
     },
-    Measure {
+    SweepMeasure {
         name: "events-delivered",
         unit: "1",
         about: "messages and timers of the whole run",
-        take: |run| vec![run.sim().delivered()],
+        extract: |run| vec![run.sim().delivered()],
     },
 ];
 
 /// The quantity called `name`.
 #[must_use]
-pub fn measure(name: &str) -> Option<&'static Measure> {
+pub fn measure(name: &str) -> Option<&'static SweepMeasure> {
     MEASURES.iter().find(|measure| measure.name == name)
 }
 
-impl Measure {
-    /// Its values in a run.
+impl SweepMeasure {
+    /// Extracts this measure's values from a run.
     #[must_use]
     pub fn of(&self, run: &Run) -> Vec<u64> {
-        (self.take)(run)
+        (self.extract)(run)
     }
 }
 
-fn of(run: &Run, take: impl Fn(&crate::observe::Observation) -> Option<u64>) -> Vec<u64> {
-    run.seen().and_then(take).into_iter().collect()
+fn from_observation(
+    run: &Run,
+    extract: impl Fn(&crate::observe::Observation) -> Option<u64>,
+) -> Vec<u64> {
+    run.seen().and_then(extract).into_iter().collect()
 }
 
-/// Every stretch without a leader; in a run with election trials, the one of each trial.
-fn leaderless(run: &Run) -> Vec<u64> {
-    let Some(seen) = run.seen() else { return Vec::new() };
+/// The duration of each period without a leader; with election trials, one per trial.
+fn leaderless_times(run: &Run) -> Vec<u64> {
+    let Some(observation) = run.seen() else { return Vec::new() };
     let is_crash =
-        |what: &FactKind| matches!(what, FactKind::Noted(Note::Fault { name: "trial_crash", .. }));
-    let crashes = seen.facts.iter().filter(|(_, fact)| is_crash(&fact.what));
+        |kind: &FactKind| matches!(kind, FactKind::Noted(Note::Fault { name: "trial_crash", .. }));
+    let crashes = observation.facts.iter().filter(|(_, fact)| is_crash(&fact.what));
     let crashes: Vec<SimTime> = crashes.map(|(_, fact)| fact.at).collect();
     let counts = |(since, span): &(SimTime, Span)| {
         crashes.is_empty() || crashes.iter().any(|at| (*since..=*since + *span).contains(at))
     };
-    let stretches = seen.metrics.leaderless_until(run.now()).filter(counts);
-    stretches.map(|(_, span)| span.as_millis()).collect()
+    let periods = observation.metrics.leaderless_until(run.now()).filter(counts);
+    periods.map(|(_, span)| span.as_millis()).collect()
 }
 
-/// From the first fault to the end of the last stretch in which some pod was not ready.
-fn recovery(run: &Run) -> Vec<u64> {
-    of(run, |seen| {
-        let fault = seen.facts.first_fault()?;
-        let recovered = seen.metrics.last_unready_end()?;
+/// The time from the first fault until all pods last became ready.
+fn recovery_time(run: &Run) -> Vec<u64> {
+    from_observation(run, |observation| {
+        let fault = observation.facts.first_fault()?;
+        let recovered = observation.metrics.last_unready_end()?;
         let span = if recovered > fault { recovered.since(fault) } else { Span::ZERO };
         (recovered > SimTime::ZERO).then(|| span.as_millis())
     })

@@ -1,12 +1,11 @@
 //! The timeline of a run, which can be played, rewound and inspected at any point in time.
 //!
-//! A timeline holds the *cursor*, where the reader stands, and the *frontier*, the furthest that
-//! was played, where that is another state. While the furthest moves it leaves clones of itself
-//! behind; to go to a moment is to clone the last one before it and to play the rest. So seeking
-//! equals playing, by construction, and `tests/scenarios/timeline.rs` holds it to that.
+//! A timeline holds the *cursor* (the current state) and, if different, the *frontier* (the furthest
+//! simulated state). Advancing the frontier saves checkpoints; a seek clones the latest earlier one and
+//! replays from there. Seeking therefore equals playing, which `tests/scenarios/timeline.rs` verifies.
 //!
-//! The address of a state is a number of steps (entries of the agenda and deliveries), since many
-//! events may share one instant.
+//! A state is identified by its step count (agenda entries and deliveries), since many events can have the
+//! same time.
 
 use std::sync::Arc;
 
@@ -19,103 +18,103 @@ use crate::scenario::plan::Plan;
 
 use super::action_journal::{UserAction, UserActions};
 use super::checkpoints::Checkpoints;
-use super::incremental_seek::{Found, Goal};
-use super::parallel_map::let_go;
-use super::run::{Options, Run};
+use super::incremental_seek::{SearchStatus, SeekTarget};
+use super::parallel_map::drop_in_background;
+use super::run::{Run, RunOptions};
 
-/// The address of a state.
+/// A position in a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Moment {
+pub struct TimelinePosition {
     /// Steps since the beginning.
     pub step: u64,
     /// The virtual time.
     pub at: SimTime,
 }
 
-/// What a mark on the timeline stands for.
+/// The kind of a timeline mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MarkKind {
     /// A step of the plan: a fault, a command.
     Step,
     /// A bookmark of the plan.
     Bookmark,
-    /// A bookmark of the reader.
+    /// A bookmark set by the user.
     Own,
     /// A user action.
     Action,
 }
 
-/// A moment with a name.
+/// A named point in time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Mark {
-    /// When.
+pub struct TimeMarker {
+    /// The time of the mark.
     pub at: SimTime,
-    /// What it stands for.
+    /// The kind of mark.
     pub kind: MarkKind,
-    /// Its name, or what happens in the scenario's own words.
+    /// The bookmark name, or the step's keyword.
     pub name: String,
-    /// A bookmark's name in the language that is not spoken; empty where it has only one.
+    /// The bookmark name in the other language, or empty.
     pub alias: String,
-    /// Whom a step is done to, in the scenario's own words; empty where nobody is named.
+    /// The step's target in scenario syntax, or empty.
     pub whom: String,
-    /// What to see there.
+    /// The description.
     pub note: String,
 }
 
-impl Mark {
-    /// Whether this is its name, in either language.
+impl TimeMarker {
+    /// Whether the mark has this name in either language.
     #[must_use]
     pub fn is_called(&self, name: &str) -> bool {
         self.name == name || !name.is_empty() && self.alias == name
     }
 }
 
-/// A run with its past and its future.
+/// A run that supports seeking backward and forward.
 #[derive(Clone, Debug)]
 pub struct Timeline {
     pub(super) checkpoints: Checkpoints,
     pub(super) cursor: Run,
-    /// The furthest run, while the cursor is not itself the furthest.
+    /// The furthest simulated state, if it is ahead of the cursor.
     pub(super) frontier: Option<Box<Run>>,
-    own: Vec<(String, SimTime)>,
+    user_bookmarks: Vec<(String, SimTime)>,
 }
 
 impl Timeline {
     /// A timeline of `plan`, at its beginning.
     ///
     /// Errors: the plan's cluster cannot be built; a checked plan's can.
-    pub fn new(plan: Arc<Plan>, options: Options) -> Result<Timeline, BuildError> {
-        Ok(Timeline::begin(Run::new(plan, options)?))
+    pub fn new(plan: Arc<Plan>, options: RunOptions) -> Result<Timeline, BuildError> {
+        Ok(Timeline::from_run(Run::new(plan, options)?))
     }
 
-    fn begin(mut begun: Run) -> Timeline {
-        begun.be_watched();
-        let checkpoints = Checkpoints::new(begun.clone());
-        Timeline { checkpoints, cursor: begun, frontier: None, own: Vec::new() }
+    fn from_run(mut initial: Run) -> Timeline {
+        initial.prepare_for_display();
+        let checkpoints = Checkpoints::new(initial.clone());
+        Timeline { checkpoints, cursor: initial, frontier: None, user_bookmarks: Vec::new() }
     }
 
-    /// The world at the cursor.
+    /// The run at the cursor.
     #[must_use]
     pub fn run(&self) -> &Run {
         &self.cursor
     }
 
-    /// The furthest world that was played.
+    /// The run at the furthest simulated state.
     #[must_use]
     pub fn known(&self) -> &Run {
         self.frontier.as_deref().unwrap_or(&self.cursor)
     }
 
-    /// Where the cursor stands.
+    /// The cursor position.
     #[must_use]
-    pub fn cursor(&self) -> Moment {
-        moment(&self.cursor)
+    pub fn cursor(&self) -> TimelinePosition {
+        position_of(&self.cursor)
     }
 
-    /// How far was played.
+    /// The furthest simulated position.
     #[must_use]
-    pub fn frontier(&self) -> Moment {
-        moment(self.known())
+    pub fn frontier(&self) -> TimelinePosition {
+        position_of(self.known())
     }
 
     /// How many checkpoints are kept.
@@ -136,7 +135,7 @@ impl Timeline {
         self.known().is_over()
     }
 
-    /// Plays the frontier on, at most `steps` steps; false when it is at the plan's end.
+    /// Advances the frontier by at most `steps` steps. Returns `false` at the end of the plan.
     pub fn explore(&mut self, steps: u64) -> bool {
         let end = self.end();
         let cursor = &self.cursor;
@@ -146,38 +145,37 @@ impl Timeline {
                 frontier.play_until(end);
                 return false;
             }
-            frontier.keep_order();
-            self.checkpoints.offer(frontier);
+            frontier.sort_new_keys();
+            self.checkpoints.take_if_due(frontier);
         }
         true
     }
 
-    /// Plays to the plan's end.
+    /// Advances the frontier to the end of the plan.
     pub fn explore_all(&mut self) {
         while self.explore(u64::MAX) {}
     }
 
-    /// Goes to a time: everything that is due then or before has happened.
+    /// Seeks to `at`, executing everything due at or before it.
     pub fn seek(&mut self, at: SimTime) {
-        self.go(Goal::Time(at));
+        self.seek_to(SeekTarget::Time(at));
     }
 
-    /// Goes to the state after so many steps, or to the end before it.
+    /// Seeks to the state after `step` steps, or to the end if that is earlier.
     pub fn seek_step(&mut self, step: u64) {
-        self.go(Goal::Step(step));
+        self.seek_to(SeekTarget::Step(step));
     }
 
-    /// A whole journey.
-    fn go(&mut self, goal: Goal) {
+    fn seek_to(&mut self, goal: SeekTarget) {
         while !self.go_on(goal, u64::MAX) {}
     }
 
-    /// One step on; false at the plan's end.
+    /// Steps forward. Returns `false` at the end of the plan.
     pub fn forward(&mut self) -> bool {
         self.step_to(self.end())
     }
 
-    /// One step back; false at the beginning.
+    /// Steps backward. Returns `false` at the start.
     pub fn back(&mut self) -> bool {
         let step = self.cursor.steps();
         if step <= self.checkpoints.first().steps() {
@@ -189,131 +187,144 @@ impl Timeline {
 
     pub(super) fn step_to(&mut self, at: SimTime) -> bool {
         let moved = self.cursor.step_until(at);
-        self.cursor.keep_order();
+        self.cursor.sort_new_keys();
         let passed = |known: &Run| known.steps() <= self.cursor.steps();
         if self.frontier.as_deref().is_none_or(passed) {
-            // The cursor is the furthest now: no second world is kept.
+            // The cursor has caught up, so drop the frontier.
             if let Some(passed) = self.frontier.take().filter(|passed| passed.is_large()) {
-                let_go(passed);
+                drop_in_background(passed);
             }
-            self.checkpoints.offer(&self.cursor);
+            self.checkpoints.take_if_due(&self.cursor);
         }
         moved
     }
 
-    /// Stands at a checkpoint; what was the furthest stays known.
-    pub(super) fn stand(&mut self, checkpoint: Run) {
+    /// Moves the cursor to a checkpoint, keeping the furthest state as the frontier.
+    pub(super) fn restore_checkpoint(&mut self, checkpoint: Run) {
         let state = self.with_actions(checkpoint);
-        let left = std::mem::replace(&mut self.cursor, state);
+        let previous = std::mem::replace(&mut self.cursor, state);
         if self.frontier.is_none() {
-            self.frontier = Some(Box::new(left));
-        } else if left.is_large() {
-            let_go(left);
+            self.frontier = Some(Box::new(previous));
+        } else if previous.is_large() {
+            drop_in_background(previous);
         }
     }
 
-    /// A checkpoint knows only the user actions that were there when it was taken; later ones join
-    /// its agenda, so that playing on from it meets them.
+    /// Schedules the user actions added since the checkpoint was taken, so that the replay includes them.
     pub(super) fn with_actions(&self, mut checkpoint: Run) -> Run {
         checkpoint.take_actions(self.cursor.actions());
         checkpoint
     }
 
-    /// Goes to where the next fact that is `wanted` has just happened; none before the end.
-    pub fn next_fact(&mut self, wanted: impl Fn(FactId, &Fact) -> bool) -> Option<FactId> {
-        let mut told = facts(&self.cursor);
+    /// Seeks to the next fact that matches `filter`. Returns `None` at the end of the run.
+    pub fn next_fact(&mut self, filter: impl Fn(FactId, &Fact) -> bool) -> Option<FactId> {
+        let mut checked = fact_count(&self.cursor);
         loop {
             if !self.forward() {
                 return None;
             }
-            let all = facts(&self.cursor);
-            if let Some(id) = (told..all).find(|id| self.is_wanted(*id, &wanted)) {
+            let count = fact_count(&self.cursor);
+            if let Some(id) = (checked..count).find(|id| self.fact_matches(*id, &filter)) {
                 return Some(FactId(id));
             }
-            told = all;
+            checked = count;
         }
     }
 
-    /// Goes back to where the fact before the last one that is `wanted` has just happened.
-    pub fn previous_fact(&mut self, wanted: impl Fn(FactId, &Fact) -> bool) -> Option<FactId> {
-        let home = self.cursor();
-        let here = facts(&self.cursor);
+    /// Seeks to the latest fact before the current step that matches `filter`.
+    pub fn previous_fact(&mut self, filter: impl Fn(FactId, &Fact) -> bool) -> Option<FactId> {
+        let origin = self.cursor();
+        let here = fact_count(&self.cursor);
         for id in (0..here).rev() {
-            if !self.is_wanted(id, &wanted) {
+            if !self.fact_matches(id, &filter) {
                 continue;
             }
-            self.go(Goal::Fact(FactId(id)));
-            if self.cursor().step < home.step {
+            self.seek_to(SeekTarget::Fact(FactId(id)));
+            if self.cursor().step < origin.step {
                 return Some(FactId(id));
             }
         }
-        self.go(Goal::Back(home));
+        self.seek_to(SeekTarget::Back(origin));
         None
     }
 
-    fn is_wanted(&self, id: u32, wanted: &impl Fn(FactId, &Fact) -> bool) -> bool {
-        let fact = self.cursor.seen().and_then(|seen| seen.facts.get(FactId(id)));
-        fact.is_some_and(|fact| wanted(FactId(id), fact))
+    fn fact_matches(&self, id: u32, filter: &impl Fn(FactId, &Fact) -> bool) -> bool {
+        let fact = self.cursor.seen().and_then(|observation| observation.facts.get(FactId(id)));
+        fact.is_some_and(|fact| filter(FactId(id), fact))
     }
 
     /// Goes to the first moment at which `predicate` holds; the cursor stays when there is none.
-    pub fn first(&mut self, predicate: &Predicate) -> Option<Moment> {
-        self.turn(predicate, true)
+    pub fn first(&mut self, predicate: &Predicate) -> Option<TimelinePosition> {
+        self.find_transition(predicate, true)
     }
 
     /// Goes to the last moment at which `predicate` begins to hold or still does at the end.
-    pub fn last(&mut self, predicate: &Predicate) -> Option<Moment> {
-        self.turn(predicate, false)
+    pub fn last(&mut self, predicate: &Predicate) -> Option<TimelinePosition> {
+        self.find_transition(predicate, false)
     }
 
-    fn turn(&mut self, predicate: &Predicate, first: bool) -> Option<Moment> {
+    fn find_transition(&mut self, predicate: &Predicate, first: bool) -> Option<TimelinePosition> {
         let mut search = self.begin_search(predicate, first);
         loop {
             match self.search_on(&mut search, u64::MAX) {
-                Found::NotYet => {}
-                Found::At(moment) => return Some(moment),
-                Found::Nothing => return None,
+                SearchStatus::NotYet => {}
+                SearchStatus::At(moment) => return Some(moment),
+                SearchStatus::Nothing => return None,
             }
         }
     }
 
     /// Every mark, in the order of time.
     #[must_use]
-    pub fn marks(&self) -> Vec<Mark> {
+    pub fn marks(&self) -> Vec<TimeMarker> {
         let plan = self.known().plan();
-        let mut marks: Vec<Mark> = Vec::new();
+        let mut marks: Vec<TimeMarker> = Vec::new();
         for step in &plan.steps {
             let (kind, name) = (MarkKind::Step, step.action.value.word().to_owned());
-            let whom = step.action.value.whom();
-            marks.push(Mark {
+            let target = step.action.value.whom();
+            marks.push(TimeMarker {
                 at: step.at,
                 kind,
                 name,
                 alias: String::new(),
-                whom,
+                whom: target,
                 note: step.note.clone(),
             });
         }
         for (at, action) in self.cursor.actions().iter() {
             let (kind, name) = (MarkKind::Action, action.action.word().to_owned());
-            let whom = action.action.whom();
-            marks.push(Mark { at, kind, name, alias: String::new(), whom, note: String::new() });
+            let target = action.action.whom();
+            marks.push(TimeMarker {
+                at,
+                kind,
+                name,
+                alias: String::new(),
+                whom: target,
+                note: String::new(),
+            });
         }
         for (number, at) in self.known().bookmarks() {
             if let Some(bookmark) = plan.bookmarks.get(*number) {
                 let (name, note) = (bookmark.name.value.clone(), bookmark.note.clone());
-                let (kind, whom) = (MarkKind::Bookmark, String::new());
-                marks.push(Mark { at: *at, kind, name, alias: bookmark.alias.clone(), whom, note });
+                let (kind, target) = (MarkKind::Bookmark, String::new());
+                marks.push(TimeMarker {
+                    at: *at,
+                    kind,
+                    name,
+                    alias: bookmark.alias.clone(),
+                    whom: target,
+                    note,
+                });
             }
         }
-        for (name, at) in &self.own {
-            let (name, whom, note) = (name.clone(), String::new(), String::new());
-            marks.push(Mark {
+        for (name, at) in &self.user_bookmarks {
+            let (name, target, note) = (name.clone(), String::new(), String::new());
+            marks.push(TimeMarker {
                 at: *at,
                 kind: MarkKind::Own,
                 name,
                 alias: String::new(),
-                whom,
+                whom: target,
                 note,
             });
         }
@@ -321,54 +332,54 @@ impl Timeline {
         marks
     }
 
-    /// Marks the cursor's moment; a name that is there already moves.
+    /// Sets a bookmark at the cursor, replacing any with the same name.
     pub fn set_bookmark(&mut self, name: impl Into<String>) {
         let (name, here) = (name.into(), self.cursor.now());
-        self.own.retain(|(known, _)| *known != name);
-        self.own.push((name, here));
+        self.user_bookmarks.retain(|(existing, _)| *existing != name);
+        self.user_bookmarks.push((name, here));
     }
 
-    /// The bookmarks that a person set on another run of the same exercise.
+    /// Copies the user's bookmarks from another timeline.
     pub fn take_bookmarks_of(&mut self, other: &Timeline) {
-        self.own.clone_from(&other.own);
+        self.user_bookmarks.clone_from(&other.user_bookmarks);
     }
 
-    /// Does something now: what was played beyond is forgotten.
+    /// Performs an action at the cursor and discards the simulated states after it.
     ///
-    /// What was done at later moments stays planned, as the plan's own steps do.
+    /// Later user actions stay scheduled, like the plan's steps.
     pub fn act(&mut self, action: UserAction) {
-        let at = self.cursor.act(action);
+        let at = self.cursor.schedule_action(action);
         self.checkpoints.forget_after(self.cursor.steps());
         self.frontier = None;
         self.seek(at);
     }
 
-    /// What was done by hand.
+    /// The user actions.
     #[must_use]
     pub fn actions(&self) -> &UserActions {
         self.cursor.actions()
     }
 
-    /// The same marks, and these user actions, on another run, at its beginning.
-    pub(super) fn again(
+    /// Starts a new timeline with the same user bookmarks and the given actions.
+    pub(super) fn restart_with(
         &self,
         plan: Arc<Plan>,
         actions: &UserActions,
         seed: u64,
     ) -> Result<Timeline, BuildError> {
-        let options = Options { seed: Some(seed), observe: self.cursor.seen().is_some() };
-        let mut begun = Run::new(plan, options)?;
-        begun.take_actions(actions);
-        let mut again = Timeline::begin(begun);
-        again.own.clone_from(&self.own);
-        Ok(again)
+        let options = RunOptions { seed: Some(seed), observe: self.cursor.seen().is_some() };
+        let mut initial = Run::new(plan, options)?;
+        initial.take_actions(actions);
+        let mut restarted = Timeline::from_run(initial);
+        restarted.user_bookmarks.clone_from(&self.user_bookmarks);
+        Ok(restarted)
     }
 }
 
-pub(super) fn moment(run: &Run) -> Moment {
-    Moment { step: run.steps(), at: run.now() }
+pub(super) fn position_of(run: &Run) -> TimelinePosition {
+    TimelinePosition { step: run.steps(), at: run.now() }
 }
 
-pub(super) fn facts(run: &Run) -> u32 {
-    run.seen().map_or(0, |seen| u32::try_from(seen.facts.len()).unwrap_or(u32::MAX))
+pub(super) fn fact_count(run: &Run) -> u32 {
+    run.seen().map_or(0, |observation| u32::try_from(observation.facts.len()).unwrap_or(u32::MAX))
 }

@@ -5,77 +5,82 @@ use crate::kernel::OrderedSet;
 use crate::observe::{FactKind, Observation};
 use crate::wire::Note;
 
-/// How the command begins; the node follows.
-const COMMAND: &str = "kubectl drain ";
+const COMMAND_PREFIX: &str = "kubectl drain ";
 
-/// A drain that has not ended well.
+/// A drain that is pending or has failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Drain {
+pub struct UnfinishedDrain {
     /// The node.
     pub node: Str,
-    /// What keeps it.
-    pub why: Why,
+    /// Why the drain has not completed.
+    pub why: DrainStatus,
 }
 
-/// What keeps a drain.
+/// The reason a drain has not completed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Why {
-    /// This disruption budget lets no pod go; kubectl asks again and again.
+pub enum DrainStatus {
+    /// This PodDisruptionBudget blocks evictions, and kubectl keeps retrying.
     Held(Str),
-    /// It is not over yet.
+    /// The drain is still in progress.
     Waits,
-    /// kubectl gave up and said so.
+    /// kubectl failed with this error.
     Failed(Str),
 }
 
-/// Drains that wait or have failed so far, one for each node: the last word counts.
+/// The pending or failed drains. Only the latest drain of each node counts.
 #[must_use]
-pub fn drains(seen: &Observation) -> Vec<Drain> {
-    let mut drains: Vec<Drain> = Vec::new();
+pub fn unfinished_drains(observation: &Observation) -> Vec<UnfinishedDrain> {
+    let mut drains: Vec<UnfinishedDrain> = Vec::new();
     let mut refused: OrderedSet<&ObjectKey> = OrderedSet::new();
-    for (_, fact) in seen.facts.iter() {
+    for (_, fact) in observation.facts.iter() {
         match &fact.what {
             FactKind::Noted(Note::EvictionRefused { pod, .. }) => {
                 refused.insert(pod);
             }
             FactKind::Noted(Note::Kubectl { command, outcome }) => {
-                let Some(rest) = command.strip_prefix(COMMAND) else { continue };
-                let node = node_in(rest, seen);
+                let Some(rest) = command.strip_prefix(COMMAND_PREFIX) else { continue };
+                let node = parse_node_name(rest, observation);
                 let why = match outcome {
-                    None => Some(Why::Waits),
+                    None => Some(DrainStatus::Waits),
                     Some(Ok(_)) => None,
-                    Some(Err(why)) => Some(Why::Failed(why.clone())),
+                    Some(Err(error)) => Some(DrainStatus::Failed(error.clone())),
                 };
-                drains.retain(|known| known.node != node);
-                drains.extend(why.map(|why| Drain { node, why }));
+                drains.retain(|drain| drain.node != node);
+                drains.extend(why.map(|why| UnfinishedDrain { node, why }));
             }
             FactKind::Noted(_) | FactKind::Changed(_) => {}
         }
     }
-    for drain in drains.iter_mut().filter(|drain| drain.why == Why::Waits) {
-        if let Some(budget) = holder(&drain.node, &refused, seen) {
-            drain.why = Why::Held(budget);
+    for drain in drains.iter_mut().filter(|drain| drain.why == DrainStatus::Waits) {
+        if let Some(budget) = blocking_budget(&drain.node, &refused, observation) {
+            drain.why = DrainStatus::Held(budget);
         }
     }
     drains
 }
 
-/// The node among the arguments of a drain; flags may stand before it.
-fn node_in(arguments: &str, seen: &Observation) -> Str {
+/// Finds the node name in a drain's arguments, skipping flags.
+fn parse_node_name(arguments: &str, observation: &Observation) -> Str {
     let words = arguments.split(' ').filter(|word| !word.starts_with('-'));
     let mut names = words.map(|word| word.rsplit('/').next().unwrap_or(word));
-    let is_node = |name: &&str| seen.model.get(Kind::Node, &ObjectKey::new("", *name)).is_some();
+    let is_node =
+        |name: &&str| observation.model.get(Kind::Node, &ObjectKey::new("", *name)).is_some();
     names.clone().find(is_node).or_else(|| names.next()).unwrap_or_default().into()
 }
 
-/// The budget that now holds a pod on `node` that was told to go.
-fn holder(node: &Str, refused: &OrderedSet<&ObjectKey>, seen: &Observation) -> Option<Str> {
+/// The budget that currently blocks the eviction of a pod on `node`.
+fn blocking_budget(
+    node: &Str,
+    refused: &OrderedSet<&ObjectKey>,
+    observation: &Observation,
+) -> Option<Str> {
     let held = |pod: &&Pod| !pod.metadata.is_terminating() && refused.contains(&pod.metadata.key());
     let budget = |pod: &Pod| {
-        let all = seen.model.in_namespace(Kind::PodDisruptionBudget, &pod.metadata.namespace);
+        let all =
+            observation.model.in_namespace(Kind::PodDisruptionBudget, &pod.metadata.namespace);
         let mut all = all.filter_map(PodDisruptionBudget::of);
-        let own = all.find(|own| own.status.disruptions_allowed == 0 && own.selects(pod));
-        own.map(|own| own.metadata.name.clone())
+        let pdb = all.find(|pdb| pdb.status.disruptions_allowed == 0 && pdb.selects(pod));
+        pdb.map(|pdb| pdb.metadata.name.clone())
     };
-    seen.model.pods_on(node).filter(held).find_map(budget)
+    observation.model.pods_on(node).filter(held).find_map(budget)
 }

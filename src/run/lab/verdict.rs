@@ -16,67 +16,69 @@ use crate::observe::{BrokenProperty, InvariantViolation};
 use crate::scenario::caveats::Caveat;
 use crate::scenario::expect::Expectation;
 
-use super::final_health::{Failure, Halt, Why, down_and_exempt, failed, halt};
-use super::final_health_without_kubernetes::{HostFailure, fallen, unanswered};
-use super::judge::Outcome;
+use super::final_health::{
+    CommandFailure, ControlPlaneOutage, UnhealthyReason, control_plane_outage, failed_commands,
+    unhealthy_and_exempt,
+};
+use super::final_health_without_kubernetes::{HostFailure, failing_clients, host_failures};
+use super::judge::ExpectationOutcome;
 use super::run::Run;
-use super::unfinished_drains::{self, Drain};
+use super::unfinished_drains::{self, UnfinishedDrain};
 pub use assumptions::Assumption;
-use relevant_caveats::Caveats;
-pub use relevant_caveats::standing_caveat;
+use relevant_caveats::CaveatSelector;
+pub use relevant_caveats::unconditional_caveat;
 
-/// The result of a run, or of one expectation. A later variant outweighs an earlier one.
+/// The result of a run or an expectation, ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
-pub enum Status {
-    /// It holds, under the stated assumptions.
+pub enum VerdictStatus {
+    /// Passed, under the stated assumptions.
     Passed,
     /// Something that is not simulated could change the result.
     Inconclusive,
-    /// It does not hold.
+    /// The run or expectation failed.
     Failed,
 }
 
-impl Status {
+impl VerdictStatus {
     /// `passed`, `inconclusive` or `failed`.
     #[must_use]
     pub const fn word(self) -> &'static str {
         match self {
-            Status::Passed => "passed",
-            Status::Inconclusive => "inconclusive",
-            Status::Failed => "failed",
+            VerdictStatus::Passed => "passed",
+            VerdictStatus::Inconclusive => "inconclusive",
+            VerdictStatus::Failed => "failed",
         }
     }
 }
 
-/// Something that a verdict reports.
+/// A problem or remark reported in a verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Cause {
-    /// The expectation of this number, in the plan's order.
+pub enum VerdictCause {
+    /// The expectation at this index in the plan.
     Expectation(usize),
     /// An invariant of the engine was violated: a bug in Prova.
     Invariant(InvariantViolation),
     /// A safety property of etcd broke under a bug switch or a fault outside Raft's model.
     Property(BrokenProperty),
     /// A command failed.
-    Command(Failure),
+    Command(CommandFailure),
     /// A drain has not finished.
-    Drain(Drain),
-    /// An object is not up at the end.
-    Object(Kind, ObjectKey, Why),
-    /// These objects are not up at the end, and were no better in the dump that the run began with.
+    Drain(UnfinishedDrain),
+    /// An object is unhealthy at the end.
+    Object(Kind, ObjectKey, UnhealthyReason),
+    /// These objects are unhealthy at the end, but already were in the initial dump.
     DownInDump(Vec<(Kind, ObjectKey)>),
     /// Containers that were started by hand do not run, or a client gets no answers.
     Host(HostFailure),
-    /// So many requests of this client, sent in the window of an expectation, have neither been answered
-    /// nor timed out.
+    /// A client and the number of its requests in an expectation's window that are still pending.
     RequestsWaiting(Str, usize),
     /// An expectation holds of this object, which a `kubectl` or `request` step mentions but which never
     /// existed.
     NeverExisted(Kind, ObjectKey),
     /// The control plane does not work at the end, so a status may be out of date.
-    ControlPlane(Halt),
+    ControlPlane(ControlPlaneOutage),
     /// Something that is not simulated.
     Caveat(Caveat),
     /// The run was not observed ([`Options::observe`](super::Options::observe)).
@@ -86,11 +88,11 @@ pub enum Cause {
 /// Why a run did not pass.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Reason {
-    /// What it makes of the run: [`Status::Failed`] or [`Status::Inconclusive`].
-    pub status: Status,
-    /// What was found.
-    pub cause: Cause,
+pub struct VerdictReason {
+    /// The effect on the run: [`VerdictStatus::Failed`] or [`VerdictStatus::Inconclusive`].
+    pub status: VerdictStatus,
+    /// The underlying problem.
+    pub cause: VerdictCause,
 }
 
 /// The verdict of a run.
@@ -98,29 +100,29 @@ pub struct Reason {
 #[non_exhaustive]
 pub struct Verdict {
     /// The worst status among the reasons; passed if there are none.
-    pub status: Status,
-    /// Why it did not pass: first the expectations, in their order.
-    pub reasons: Vec<Reason>,
-    /// What is worth knowing and decides nothing.
-    pub remarks: Vec<Cause>,
-    /// What the result takes for granted.
+    pub status: VerdictStatus,
+    /// The reasons the run did not pass, starting with the expectations in plan order.
+    pub reasons: Vec<VerdictReason>,
+    /// Informational notes that do not affect the status.
+    pub remarks: Vec<VerdictCause>,
+    /// The assumptions that the result depends on.
     pub assumptions: Vec<Assumption>,
 }
 
 impl Verdict {
-    /// The status of the expectation of this number.
+    /// The status of the expectation at index `number`.
     #[must_use]
-    pub fn expectation(&self, number: usize) -> Status {
-        let is_earlier = |own: &Reason| matches!(own.cause, Cause::Expectation(n) if n < number);
+    pub fn expectation(&self, number: usize) -> VerdictStatus {
+        let is_earlier = |reason: &VerdictReason| matches!(reason.cause, VerdictCause::Expectation(n) if n < number);
         let found = self.reasons.get(self.reasons.partition_point(is_earlier));
-        let found = found.filter(|own| own.cause == Cause::Expectation(number));
-        found.map_or(Status::Passed, |own| own.status)
+        let found = found.filter(|reason| reason.cause == VerdictCause::Expectation(number));
+        found.map_or(VerdictStatus::Passed, |reason| reason.status)
     }
 
-    /// What is not simulated and could change the result.
+    /// The unsimulated features that could change the result.
     pub fn caveats(&self) -> impl Iterator<Item = &Caveat> {
-        self.reasons.iter().filter_map(|own| {
-            let Cause::Caveat(caveat) = &own.cause else { return None };
+        self.reasons.iter().filter_map(|reason| {
+            let VerdictCause::Caveat(caveat) = &reason.cause else { return None };
             Some(caveat)
         })
     }
@@ -128,112 +130,125 @@ impl Verdict {
     /// Whether an invariant of the engine was violated.
     #[must_use]
     pub fn found_a_bug(&self) -> bool {
-        self.reasons.iter().any(|own| matches!(own.cause, Cause::Invariant(_)))
+        self.reasons.iter().any(|reason| matches!(reason.cause, VerdictCause::Invariant(_)))
     }
 
     /// The verdict if the run ended now.
-    pub(super) fn of(
+    pub(super) fn evaluate(
         run: &Run,
-        outcomes: &[Outcome],
+        outcomes: &[ExpectationOutcome],
         violations: &[InvariantViolation],
     ) -> Verdict {
         let (reasons, remarks) = (Vec::new(), Vec::new());
-        let assumptions = assumptions::of(run);
-        let mut verdict = Verdict { status: Status::Passed, reasons, remarks, assumptions };
+        let assumptions = assumptions::collect(run);
+        let mut verdict = Verdict { status: VerdictStatus::Passed, reasons, remarks, assumptions };
         let mut unanswered = OrderedMap::new();
         let mut unknown = OrderedSet::new();
-        let mut caveats = Caveats::new(run.plan());
+        let mut caveats = CaveatSelector::new(run.plan());
         for (number, (expected, outcome)) in run.plan().expect.iter().zip(outcomes).enumerate() {
             let status = caveats.status(&expected.value, outcome.is_broken());
-            let waits = (status == Status::Passed)
-                .then(|| pending_requests::in_window(&expected.value, run))
+            let pending = (status == VerdictStatus::Passed)
+                .then(|| pending_requests::overdue_in_window(&expected.value, run))
                 .flatten();
-            let missing = (status == Status::Passed)
-                .then(|| unknown_objects::first_in(&expected.value, run))
+            let missing = (status == VerdictStatus::Passed)
+                .then(|| unknown_objects::find_in_expectation(&expected.value, run))
                 .flatten();
             verdict.add(
-                if waits.is_some() || missing.is_some() { Status::Inconclusive } else { status },
-                Cause::Expectation(number),
+                if pending.is_some() || missing.is_some() {
+                    VerdictStatus::Inconclusive
+                } else {
+                    status
+                },
+                VerdictCause::Expectation(number),
             );
-            unanswered.extend(waits);
+            unanswered.extend(pending);
             unknown.extend(missing);
         }
         for (kind, key) in unknown {
-            verdict.add(Status::Inconclusive, Cause::NeverExisted(kind, key));
+            verdict.add(VerdictStatus::Inconclusive, VerdictCause::NeverExisted(kind, key));
         }
         for (client, count) in unanswered {
-            verdict.add(Status::Inconclusive, Cause::RequestsWaiting(client, count));
+            verdict.add(VerdictStatus::Inconclusive, VerdictCause::RequestsWaiting(client, count));
         }
         for violation in violations {
-            verdict.add(Status::Failed, Cause::Invariant(violation.clone()));
+            verdict.add(VerdictStatus::Failed, VerdictCause::Invariant(violation.clone()));
         }
         for (status, cause) in super::etcd_properties::causes(run) {
-            if status == Status::Passed {
+            if status == VerdictStatus::Passed {
                 verdict.remarks.push(cause);
             } else {
                 verdict.add(status, cause);
             }
         }
         if run.seen().is_none() {
-            verdict.add(Status::Inconclusive, Cause::NotObserved);
+            verdict.add(VerdictStatus::Inconclusive, VerdictCause::NotObserved);
         }
-        verdict.remarks.extend(halt(run).map(Cause::ControlPlane));
-        failed(run).for_each(|failure| verdict.add(Status::Failed, Cause::Command(failure)));
-        verdict.judge_drains(run);
+        verdict.remarks.extend(control_plane_outage(run).map(VerdictCause::ControlPlane));
+        failed_commands(run)
+            .for_each(|failure| verdict.add(VerdictStatus::Failed, VerdictCause::Command(failure)));
+        verdict.check_drains(run);
         if run.plan().is_bare {
-            verdict.judge_the_end(run, outcomes, &mut caveats);
+            verdict.check_final_health(run, outcomes, &mut caveats);
         }
         for caveat in caveats.finish(run, verdict.status) {
-            verdict.add(Status::Inconclusive, Cause::Caveat(caveat.clone()));
+            verdict.add(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat.clone()));
         }
         verdict
     }
 
-    fn add(&mut self, status: Status, cause: Cause) {
-        if status != Status::Passed {
+    fn add(&mut self, status: VerdictStatus, cause: VerdictCause) {
+        if status != VerdictStatus::Passed {
             self.status = self.status.max(status);
-            self.reasons.push(Reason { status, cause });
+            self.reasons.push(VerdictReason { status, cause });
         }
     }
 
     /// Without expectations a blocked drain fails the run; one that only takes long does not.
-    fn judge_drains(&mut self, run: &Run) {
-        for drain in run.seen().map(unfinished_drains::drains).unwrap_or_default() {
+    fn check_drains(&mut self, run: &Run) {
+        for drain in run.seen().map(unfinished_drains::unfinished_drains).unwrap_or_default() {
             match (run.plan().is_bare, &drain.why) {
-                (true, unfinished_drains::Why::Held(_)) => {
-                    self.add(Status::Failed, Cause::Drain(drain))
+                (true, unfinished_drains::DrainStatus::Held(_)) => {
+                    self.add(VerdictStatus::Failed, VerdictCause::Drain(drain))
                 }
-                // It is among the failed commands.
-                (true, unfinished_drains::Why::Failed(_)) => {}
-                (true, unfinished_drains::Why::Waits) | (false, _) => {
-                    self.remarks.push(Cause::Drain(drain))
+                // Already reported as a failed command.
+                (true, unfinished_drains::DrainStatus::Failed(_)) => {}
+                (true, unfinished_drains::DrainStatus::Waits) | (false, _) => {
+                    self.remarks.push(VerdictCause::Drain(drain))
                 }
             }
         }
     }
 
-    /// Adds what is down at the end and is not the subject of a broken expectation already.
-    fn judge_the_end(&mut self, run: &Run, outcomes: &[Outcome], caveats: &mut Caveats<'_>) {
+    /// Adds the unhealthy objects that no failed expectation already covers.
+    fn check_final_health(
+        &mut self,
+        run: &Run,
+        outcomes: &[ExpectationOutcome],
+        caveats: &mut CaveatSelector<'_>,
+    ) {
         let all = run.plan().expect.iter().zip(outcomes);
         let broken = all.filter(|(_, outcome)| outcome.is_broken());
-        let reported: OrderedSet<(Kind, ObjectKey)> =
-            broken.filter_map(|(expected, _)| expectation_subject::of(&expected.value)).collect();
-        let (down, exempt) = down_and_exempt(run);
+        let reported: OrderedSet<(Kind, ObjectKey)> = broken
+            .filter_map(|(expected, _)| expectation_subject::subject_of(&expected.value))
+            .collect();
+        let (down, exempt) = unhealthy_and_exempt(run);
         if !exempt.is_empty() {
-            self.remarks.push(Cause::DownInDump(exempt));
+            self.remarks.push(VerdictCause::DownInDump(exempt));
         }
-        for (about, why) in down.into_iter().filter(|(about, _)| !reported.contains(about)) {
-            let is_up: Expectation = expectation_subject::is_up(&about);
-            let (is_fault, cause) = (why.is_fault(), Cause::Object(about.0, about.1, why));
+        for (id, reason) in down.into_iter().filter(|(id, _)| !reported.contains(id)) {
+            let is_up: Expectation = expectation_subject::expect_ready(&id);
+            let (is_fault, cause) = (reason.is_fault(), VerdictCause::Object(id.0, id.1, reason));
             if is_fault {
                 self.add(caveats.status_of_down(&is_up), cause);
             } else {
                 self.remarks.push(cause);
             }
         }
-        fallen(run).into_iter().for_each(|host| self.add(Status::Failed, Cause::Host(host)));
+        host_failures(run)
+            .into_iter()
+            .for_each(|host| self.add(VerdictStatus::Failed, VerdictCause::Host(host)));
         if run.plan().by_hand.is_none() {
-            self.remarks.extend(unanswered(run).map(Cause::Host));
+            self.remarks.extend(failing_clients(run).map(VerdictCause::Host));
         }
     }
 }

@@ -16,16 +16,16 @@ const NAMES: [(&str, &str); 9] = [
     ("n2'den", "from n2"),
 ];
 
-/// A client's name as a reader of this language sees it.
+/// The display name of a client in `lang`.
 #[must_use]
 pub fn client_name(lang: Lang, name: &str) -> &str {
     let english = NAMES.iter().find(|(turkish, _)| lang == Lang::En && *turkish == name);
     english.map_or(name, |(_, english)| english)
 }
 
-/// The same for the name of a process, which for a client is `client:NAME`.
+/// The display name of a process. Clients are named `client:NAME`.
 #[must_use]
 pub fn process_name(lang: Lang, name: &str) -> String {
-    let shown = |client| format!("client:{}", client_name(lang, client));
-    name.strip_prefix("client:").map_or_else(|| name.to_owned(), shown)
+    let localize = |client| format!("client:{}", client_name(lang, client));
+    name.strip_prefix("client:").map_or_else(|| name.to_owned(), localize)
 }

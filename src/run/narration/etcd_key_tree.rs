@@ -4,79 +4,97 @@ use std::sync::Arc;
 
 use crate::wire::etcd::KeyValue;
 
+#[doc(hidden)]
+pub use crate::aliases::narration_etcd_key_tree::*;
+
 /// One line of the tree.
 #[derive(Clone, Copy, Debug)]
-pub struct Line<'p> {
-    /// How many folders it is in.
+pub struct KeyTreeLine<'p> {
+    /// The nesting depth.
     pub depth: usize,
-    /// Its name in its folder.
+    /// The last path segment.
     pub name: &'p str,
-    /// Its whole name; a folder's ends without a slash.
+    /// The full path, without a trailing slash.
     pub path: &'p str,
-    /// What it is.
-    pub what: Leaf<'p>,
+    /// The folder or key on this line.
+    pub what: KeyTreeNode<'p>,
 }
 
 /// A folder or a key.
 #[derive(Clone, Copy, Debug)]
-pub enum Leaf<'p> {
-    /// Keys that begin alike.
+pub enum KeyTreeNode<'p> {
+    /// Keys with a common prefix.
     Folder {
-        /// All pairs below it.
+        /// All key-value pairs in the folder.
         pairs: &'p [Arc<KeyValue>],
-        /// Whether the lines below it follow.
+        /// Whether the folder is expanded.
         is_open: bool,
     },
     /// A key with its value.
     Key(&'p KeyValue),
 }
 
-/// The pairs that stand in `folder`, or under this very key.
+/// Keeps the pairs whose key is `folder` or is below it.
 #[must_use]
-pub fn inside(mut pairs: Vec<Arc<KeyValue>>, folder: &str) -> Vec<Arc<KeyValue>> {
-    let is_inside =
-        |key: &str| key.strip_prefix(folder).is_some_and(|it| it.is_empty() || it.starts_with('/'));
+pub fn filter_by_folder(mut pairs: Vec<Arc<KeyValue>>, folder: &str) -> Vec<Arc<KeyValue>> {
+    let is_inside = |key: &str| {
+        key.strip_prefix(folder).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+    };
     pairs.retain(|pair| is_inside(&pair.key));
     pairs
 }
 
-/// The tree below `folder`, folders first. A folder with more than `most` keys stays closed.
+/// The tree below `folder`, folders first. A folder with more than `max` keys stays closed.
 ///
-/// `pairs` are in the order of their keys; all of them stand in `folder`, which ends without a slash.
+/// `pairs` must be sorted by key and be below `folder`, which has no trailing slash.
 #[must_use]
-pub fn tree<'p>(pairs: &'p [Arc<KeyValue>], folder: &str, most: usize) -> Vec<Line<'p>> {
+pub fn build_tree<'p>(
+    pairs: &'p [Arc<KeyValue>],
+    folder: &str,
+    max: usize,
+) -> Vec<KeyTreeLine<'p>> {
     let mut lines = Vec::new();
-    grow(pairs, (folder.len(), 0), most, &mut lines);
+    append_lines(pairs, (folder.len(), 0), max, &mut lines);
     lines
 }
 
-fn grow<'p>(
+fn append_lines<'p>(
     mut pairs: &'p [Arc<KeyValue>],
-    (cut, depth): (usize, usize),
-    most: usize,
-    lines: &mut Vec<Line<'p>>,
+    (prefix_len, depth): (usize, usize),
+    max: usize,
+    lines: &mut Vec<KeyTreeLine<'p>>,
 ) {
     let mut keys = Vec::new();
     let mut folders = Vec::new();
     while let [first, rest @ ..] = pairs {
         let path = first.key.as_str();
-        let start = cut + usize::from(path[cut..].starts_with('/'));
+        let start = prefix_len + usize::from(path[prefix_len..].starts_with('/'));
         let Some(end) = path[start..].find('/').map(|end| start + end) else {
-            keys.push(Line { depth, name: &path[start..], path, what: Leaf::Key(first) });
+            keys.push(KeyTreeLine {
+                depth,
+                name: &path[start..],
+                path,
+                what: KeyTreeNode::Key(first),
+            });
             pairs = rest;
             continue;
         };
-        // Keys that begin alike stand together.
+        // Keys with a common prefix are contiguous.
         let same = pairs.partition_point(|pair| pair.key.starts_with(&path[..=end]));
         folders.push((&path[start..end], &path[..end], &pairs[..same]));
         pairs = &pairs[same..];
     }
     folders.sort_unstable_by_key(|(name, ..)| *name);
     for (name, path, inner) in folders {
-        let is_open = inner.len() <= most;
-        lines.push(Line { depth, name, path, what: Leaf::Folder { pairs: inner, is_open } });
+        let is_open = inner.len() <= max;
+        lines.push(KeyTreeLine {
+            depth,
+            name,
+            path,
+            what: KeyTreeNode::Folder { pairs: inner, is_open },
+        });
         if is_open {
-            grow(inner, (path.len(), depth + 1), most, lines);
+            append_lines(inner, (path.len(), depth + 1), max, lines);
         }
     }
     lines.append(&mut keys);

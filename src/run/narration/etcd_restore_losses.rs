@@ -8,38 +8,39 @@ use crate::texts::narration::RestoreMessage;
 
 use super::fact_sentence::field;
 use super::number_format;
-use super::severity_levels::Tone;
+use super::severity_levels::LineSeverity;
 
-/// So many names are told, the others are counted.
-const NAMES: usize = 4;
+const MAX_LISTED_NAMES: usize = 4;
 
-/// The sentence of a restore.
-pub(super) fn sentence(told: &FactFields, lang: Lang) -> (Tone, String) {
-    let saved = SimTime::from_nanos(field(told, "saved_ns").parse().unwrap_or(0));
+pub(super) fn describe_restore(fact: &FactFields, lang: Lang) -> (LineSeverity, String) {
+    let saved = SimTime::from_nanos(field(fact, "saved_ns").parse().unwrap_or(0));
     let part = |key: RestoreMessage, count: &str, names: &str| {
-        let count = field(told, count);
-        let text = || key.fill(lang, &[("count", count.to_owned()), ("names", few(names))]);
+        let count = field(fact, count);
+        let text =
+            || key.fill(lang, &[("count", count.to_owned()), ("names", format_names(names))]);
         (!matches!(count, "" | "0")).then(text)
     };
     let parts = [
-        part(RestoreMessage::Gone, "made", field(told, "made_names")),
-        part(RestoreMessage::Back, "deleted", field(told, "deleted_names")),
+        part(RestoreMessage::Gone, "made", field(fact, "made_names")),
+        part(RestoreMessage::Back, "deleted", field(fact, "deleted_names")),
         part(RestoreMessage::Old, "changed", ""),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
-    let at = ("at", number_format::moment(lang, saved));
+    let at = ("at", number_format::timestamp(lang, saved));
     if parts.is_empty() {
-        return (Tone::Act, RestoreMessage::Same.fill(lang, &[at]));
+        return (LineSeverity::Act, RestoreMessage::Same.fill(lang, &[at]));
     }
-    (Tone::Warning, RestoreMessage::Lacks.fill(lang, &[at, ("parts", parts.join("; "))]))
+    (LineSeverity::Warning, RestoreMessage::Lacks.fill(lang, &[at, ("parts", parts.join("; "))]))
 }
 
-/// The first names in brackets; nothing where there is none.
-fn few(names: &str) -> String {
+/// Lists the first few names in parentheses, or returns an empty string.
+fn format_names(names: &str) -> String {
     let all: Vec<&str> = names.split(", ").filter(|name| !name.is_empty()).collect();
     match all.len() {
         0 => String::new(),
-        count if count > NAMES => format!(" ({}, …)", all[..NAMES].join(", ")),
+        count if count > MAX_LISTED_NAMES => {
+            format!(" ({}, …)", all[..MAX_LISTED_NAMES].join(", "))
+        }
         _ => format!(" ({})", all.join(", ")),
     }
 }

@@ -20,77 +20,86 @@ use super::client_names::client_name;
 use super::number_format;
 pub use crate::lab::verdict::expectation_subject::{object_of, service_of};
 
-/// What people call it: its note, or the demand itself.
+#[doc(hidden)]
+pub use crate::aliases::narration_expectations::*;
+
+/// The expectation's note, or its description if it has no note.
 pub fn title(expectation: &Expectation, lang: Lang) -> String {
     let note = expectation.note();
-    if note.is_empty() { sentence(expectation, lang) } else { note.to_owned() }
+    if note.is_empty() { describe_expectation(expectation, lang) } else { note.to_owned() }
 }
 
-/// What is demanded.
-pub fn sentence(expectation: &Expectation, lang: Lang) -> String {
-    let window = |from: Span, until: Option<Span>| window(from, until, lang);
+/// Describes what the expectation requires.
+pub fn describe_expectation(expectation: &Expectation, lang: Lang) -> String {
+    let window = |from: Span, until: Option<Span>| describe_window(from, until, lang);
     let that = |key: ExpectationText, that: &Predicate, window: String| {
-        key.fill(lang, &[("that", predicate(that, lang)), ("window", window)])
+        key.fill(lang, &[("that", describe_predicate(that, lang)), ("window", window)])
     };
     let end = |from: Span, within: Option<Span>| within.map(|within| from + within);
     match expectation {
-        Expectation::Always(it) => that(
+        Expectation::Always(spec) => that(
             ExpectationText::Always,
-            &it.that,
-            window(it.from.value.0, it.until.as_ref().map(|until| until.value.0)),
+            &spec.that,
+            window(spec.from.value.0, spec.until.as_ref().map(|until| until.value.0)),
         ),
-        Expectation::Never(it) => that(
+        Expectation::Never(spec) => that(
             ExpectationText::Never,
-            &it.that,
-            window(it.from.value.0, it.until.as_ref().map(|until| until.value.0)),
+            &spec.that,
+            window(spec.from.value.0, spec.until.as_ref().map(|until| until.value.0)),
         ),
-        Expectation::Eventually(it) => {
-            let from = it.from.value.0;
+        Expectation::Eventually(spec) => {
+            let from = spec.from.value.0;
             that(
                 ExpectationText::Eventually,
-                &it.that,
-                window(from, end(from, it.within.as_ref().map(|w| w.value.0))),
+                &spec.that,
+                window(from, end(from, spec.within.as_ref().map(|w| w.value.0))),
             )
         }
-        Expectation::Settles(it) => {
-            let from = it.from.value.0;
+        Expectation::Settles(spec) => {
+            let from = spec.from.value.0;
             that(
                 ExpectationText::Settles,
-                &it.that,
-                window(from, end(from, it.within.as_ref().map(|w| w.value.0))),
+                &spec.that,
+                window(from, end(from, spec.within.as_ref().map(|w| w.value.0))),
             )
         }
-        Expectation::Before(it) => {
-            let args = [("first", predicate(&it.first, lang)), ("then", predicate(&it.then, lang))];
+        Expectation::Before(spec) => {
+            let args = [
+                ("first", describe_predicate(&spec.first, lang)),
+                ("then", describe_predicate(&spec.then, lang)),
+            ];
             ExpectationText::Before.fill(lang, &args)
         }
-        Expectation::Count(it) => {
-            let Events::Event(filter) = &it.of;
+        Expectation::Count(spec) => {
+            let Events::Event(filter) = &spec.of;
             let args = [
-                ("event", event(filter, lang)),
-                ("bounds", bounds([it.at_least, it.at_most, it.exactly], lang)),
-                ("window", window(it.from.value.0, it.until.as_ref().map(|until| until.value.0))),
+                ("event", describe_event(filter, lang)),
+                ("bounds", describe_bounds([spec.at_least, spec.at_most, spec.exactly], lang)),
+                (
+                    "window",
+                    window(spec.from.value.0, spec.until.as_ref().map(|until| until.value.0)),
+                ),
             ];
             ExpectationText::Count.fill(lang, &args)
         }
-        Expectation::Guarantee(it) => {
-            let text = it.property().map_or("", |own| own.text().template(lang));
-            let window = window(it.from.value.0, it.until.as_ref().map(|until| until.value.0));
-            format!("{}: {text}{window}", it.name.value)
+        Expectation::Guarantee(spec) => {
+            let text = spec.property().map_or("", |property| property.text().template(lang));
+            let window = window(spec.from.value.0, spec.until.as_ref().map(|until| until.value.0));
+            format!("{}: {text}{window}", spec.name.value)
         }
-        Expectation::Requests(it) => requests(it, lang),
-        Expectation::Upkeep(it) => upkeep(it, lang),
+        Expectation::Requests(spec) => describe_requests(spec, lang),
+        Expectation::Upkeep(spec) => describe_upkeep(spec, lang),
     }
 }
 
-/// The machine that a predicate speaks of, if it names one.
+/// The node that an expectation refers to, if any.
 pub(super) fn node_of(expectation: &Expectation) -> Option<&str> {
     match expectation {
-        Expectation::Always(it) => on(&it.that),
-        Expectation::Never(it) => on(&it.that),
-        Expectation::Eventually(it) => on(&it.that),
-        Expectation::Settles(it) => on(&it.that),
-        Expectation::Before(it) => on(&it.first),
+        Expectation::Always(spec) => predicate_node(&spec.that),
+        Expectation::Never(spec) => predicate_node(&spec.that),
+        Expectation::Eventually(spec) => predicate_node(&spec.that),
+        Expectation::Settles(spec) => predicate_node(&spec.that),
+        Expectation::Before(spec) => predicate_node(&spec.first),
         Expectation::Count(_)
         | Expectation::Guarantee(_)
         | Expectation::Requests(_)
@@ -98,11 +107,11 @@ pub(super) fn node_of(expectation: &Expectation) -> Option<&str> {
     }
 }
 
-fn on(predicate: &Predicate) -> Option<&str> {
+fn predicate_node(predicate: &Predicate) -> Option<&str> {
     match predicate {
-        Predicate::Pods(pods) => pods.on.as_ref().map(|on| on.value.as_str()),
-        Predicate::All(parts) | Predicate::Any(parts) => parts.iter().find_map(on),
-        Predicate::Not(part) => on(part),
+        Predicate::Pods(pods) => pods.on.as_ref().map(|node| node.value.as_str()),
+        Predicate::All(parts) | Predicate::Any(parts) => parts.iter().find_map(predicate_node),
+        Predicate::Not(part) => predicate_node(part),
         Predicate::Ready(_)
         | Predicate::Available(_)
         | Predicate::RolledOut(_)
@@ -126,24 +135,25 @@ fn on(predicate: &Predicate) -> Option<&str> {
     }
 }
 
-fn window(from: Span, until: Option<Span>, lang: Lang) -> String {
-    let from_text = number_format::short(lang, from);
+fn describe_window(from: Span, until: Option<Span>, lang: Lang) -> String {
+    let from_text = number_format::compact_duration(lang, from);
     match until {
         None if from.is_zero() => String::new(),
         None => ExpectationText::From.fill(lang, &[("from", from_text)]),
-        Some(until) if from.is_zero() => {
-            ExpectationText::Until.fill(lang, &[("until", number_format::short(lang, until))])
-        }
-        Some(until) => ExpectationText::Between
-            .fill(lang, &[("from", from_text), ("until", number_format::short(lang, until))]),
+        Some(until) if from.is_zero() => ExpectationText::Until
+            .fill(lang, &[("until", number_format::compact_duration(lang, until))]),
+        Some(until) => ExpectationText::Between.fill(
+            lang,
+            &[("from", from_text), ("until", number_format::compact_duration(lang, until))],
+        ),
     }
 }
 
-fn bounds([least, most, exactly]: [Option<u64>; 3], lang: Lang) -> String {
+fn describe_bounds([min, max, exactly]: [Option<u64>; 3], lang: Lang) -> String {
     let words = [
         (exactly, ExpectationText::Exactly),
-        (least, ExpectationText::AtLeast),
-        (most, ExpectationText::AtMost),
+        (min, ExpectationText::AtLeast),
+        (max, ExpectationText::AtMost),
     ];
     let parts: Vec<String> = words
         .into_iter()
@@ -154,7 +164,7 @@ fn bounds([least, most, exactly]: [Option<u64>; 3], lang: Lang) -> String {
     if parts.is_empty() { ExpectationText::Any.text(lang).to_owned() } else { parts.join(", ") }
 }
 
-fn event(filter: &EventFilter, lang: Lang) -> String {
+fn describe_event(filter: &EventFilter, lang: Lang) -> String {
     let mut words: Vec<String> = Vec::new();
     words.extend(filter.reason.as_ref().map(|reason| reason.value.clone()));
     words.extend(filter.kind.map(|kind| format!("{kind:?}")));
@@ -166,54 +176,55 @@ fn event(filter: &EventFilter, lang: Lang) -> String {
     ExpectationText::Event.fill(lang, &[("what", words.join(" "))])
 }
 
-fn upkeep(it: &Upkeep, lang: Lang) -> String {
-    let number = |key: ExpectationText, said: Option<u64>| {
-        said.map(|number| key.fill(lang, &[("count", number_format::count(lang, number))]))
+fn describe_upkeep(spec: &Upkeep, lang: Lang) -> String {
+    let number = |key: ExpectationText, bound: Option<u64>| {
+        bound.map(|number| key.fill(lang, &[("count", number_format::count(lang, number))]))
     };
-    let span = |key: ExpectationText, said: Option<Duration>| {
-        said.map(|span| key.fill(lang, &[("span", number_format::short(lang, span.0))]))
+    let span = |key: ExpectationText, bound: Option<Duration>| {
+        bound.map(|span| key.fill(lang, &[("span", number_format::compact_duration(lang, span.0))]))
     };
     let parts = [
-        number(ExpectationText::ActionsAtMost, it.actions_at_most),
-        number(ExpectationText::ActionsAtLeast, it.actions_at_least),
-        span(ExpectationText::DowntimeAtMost, it.downtime_at_most),
-        span(ExpectationText::DowntimeAtLeast, it.downtime_at_least),
-        number(ExpectationText::Databases, it.databases),
+        number(ExpectationText::ActionsAtMost, spec.actions_at_most),
+        number(ExpectationText::ActionsAtLeast, spec.actions_at_least),
+        span(ExpectationText::DowntimeAtMost, spec.downtime_at_most),
+        span(ExpectationText::DowntimeAtLeast, spec.downtime_at_least),
+        number(ExpectationText::Databases, spec.databases),
     ];
-    let until = it.until.as_ref().map(|until| until.value.0);
+    let until = spec.until.as_ref().map(|until| until.value.0);
     let parts: Vec<String> = parts.into_iter().flatten().collect();
-    parts.join(", ") + &window(Span::ZERO, until, lang)
+    parts.join(", ") + &describe_window(Span::ZERO, until, lang)
 }
 
-fn requests(it: &Requests, lang: Lang) -> String {
+fn describe_requests(spec: &Requests, lang: Lang) -> String {
     let mut parts = Vec::new();
     let number = |number: u64| [("count", number_format::count(lang, number))];
-    parts.extend(it.lost_at_most.map(|most| ExpectationText::LostAtMost.fill(lang, &number(most))));
+    parts.extend(spec.lost_at_most.map(|max| ExpectationText::LostAtMost.fill(lang, &number(max))));
     parts.extend(
-        it.lost_at_least.map(|least| ExpectationText::LostAtLeast.fill(lang, &number(least))),
+        spec.lost_at_least.map(|min| ExpectationText::LostAtLeast.fill(lang, &number(min))),
     );
-    parts.extend(it.pods_at_most.map(|most| ExpectationText::PodsAtMost.fill(lang, &number(most))));
+    parts.extend(spec.pods_at_most.map(|max| ExpectationText::PodsAtMost.fill(lang, &number(max))));
     parts.extend(
-        it.pods_at_least.map(|least| ExpectationText::PodsAtLeast.fill(lang, &number(least))),
+        spec.pods_at_least.map(|min| ExpectationText::PodsAtLeast.fill(lang, &number(min))),
     );
     let percent = |share: Ratio| {
         let share = number_format::percent(lang, u64::from(share.0) / 10);
         [("percent", VerdictText::Percent.fill(lang, &[("number", share)]))]
     };
     parts.extend(
-        it.availability_at_least
+        spec.availability_at_least
             .map(|share| ExpectationText::AvailabilityAtLeast.fill(lang, &percent(share))),
     );
     parts.extend(
-        it.near_at_least.map(|share| ExpectationText::NearAtLeast.fill(lang, &percent(share))),
+        spec.near_at_least.map(|share| ExpectationText::NearAtLeast.fill(lang, &percent(share))),
     );
-    parts.extend(it.p99_at_most.map(|span| {
-        ExpectationText::Latency.fill(lang, &[("span", number_format::short(lang, span.0))])
+    parts.extend(spec.p99_at_most.map(|span| {
+        ExpectationText::Latency
+            .fill(lang, &[("span", number_format::compact_duration(lang, span.0))])
     }));
-    let until = it.until.as_ref().map(|until| until.value.0);
-    let window = window(it.from.value.0, until, lang);
+    let until = spec.until.as_ref().map(|until| until.value.0);
+    let window = describe_window(spec.from.value.0, until, lang);
     let args = [("bounds", parts.join(", ")), ("window", window)];
-    match &it.traffic {
+    match &spec.traffic {
         Some(name) => {
             let [bounds, window] = args;
             let name = client_name(lang, &name.value).to_owned();
@@ -223,119 +234,125 @@ fn requests(it: &Requests, lang: Lang) -> String {
     }
 }
 
-fn predicate(that: &Predicate, lang: Lang) -> String {
-    match that {
-        Predicate::Ready(what) => {
-            replicas(what, (ExpectationText::Ready, ExpectationText::ReadyCount), lang)
+fn describe_predicate(predicate: &Predicate, lang: Lang) -> String {
+    match predicate {
+        Predicate::Ready(spec) => {
+            describe_replicas(spec, (ExpectationText::Ready, ExpectationText::ReadyCount), lang)
         }
-        Predicate::Available(what) => {
-            replicas(what, (ExpectationText::Available, ExpectationText::AvailableCount), lang)
+        Predicate::Available(spec) => describe_replicas(
+            spec,
+            (ExpectationText::Available, ExpectationText::AvailableCount),
+            lang,
+        ),
+        Predicate::RolledOut(spec) => {
+            ExpectationText::RolledOut.fill(lang, &[("object", spec.of.value.to_string())])
         }
-        Predicate::RolledOut(what) => {
-            ExpectationText::RolledOut.fill(lang, &[("object", what.of.value.to_string())])
+        Predicate::Exists(spec) => {
+            ExpectationText::Exists.fill(lang, &[("object", spec.of.value.to_string())])
         }
-        Predicate::Exists(what) => {
-            ExpectationText::Exists.fill(lang, &[("object", what.of.value.to_string())])
+        Predicate::Encrypted(spec) => {
+            ExpectationText::Encrypted.fill(lang, &[("object", spec.of.value.to_string())])
         }
-        Predicate::Encrypted(what) => {
-            ExpectationText::Encrypted.fill(lang, &[("object", what.of.value.to_string())])
-        }
-        Predicate::Pods(what) => pods(what, lang),
-        Predicate::Condition(what) => condition(what, lang),
-        Predicate::Endpoints(what) => {
-            let bounds = bounds([what.at_least, what.at_most, what.exactly], lang);
-            let service = what.service.value.trim_start_matches("default/").to_owned();
+        Predicate::Pods(spec) => describe_pods(spec, lang),
+        Predicate::Condition(spec) => describe_condition(spec, lang),
+        Predicate::Endpoints(spec) => {
+            let bounds = describe_bounds([spec.at_least, spec.at_most, spec.exactly], lang);
+            let service = spec.service.value.trim_start_matches("default/").to_owned();
             ExpectationText::Endpoints.fill(lang, &[("service", service), ("bounds", bounds)])
         }
         Predicate::Leader(election) => {
             ExpectationText::Leader.fill(lang, &[("group", election.to_string())])
         }
-        Predicate::Tainted(what) => {
+        Predicate::Tainted(spec) => {
             let effect =
-                what.effect.map(|effect| format!(":{}", effect.name())).unwrap_or_default();
+                spec.effect.map(|effect| format!(":{}", effect.name())).unwrap_or_default();
             let args =
-                [("node", what.node.value.clone()), ("taint", format!("{}{effect}", what.key))];
+                [("node", spec.node.value.clone()), ("taint", format!("{}{effect}", spec.key))];
             ExpectationText::Tainted.fill(lang, &args)
         }
-        Predicate::Can(what) => can(what, lang),
-        Predicate::WhoCan(what) => who_can(what, lang),
+        Predicate::Can(spec) => describe_access(spec, lang),
+        Predicate::WhoCan(spec) => describe_who_can(spec, lang),
         Predicate::Cordoned(node) => {
             ExpectationText::Cordoned.fill(lang, &[("node", node.value.clone())])
         }
-        Predicate::Event(filter) => event(filter, lang),
-        Predicate::Field(what) => {
+        Predicate::Event(filter) => describe_event(filter, lang),
+        Predicate::Field(spec) => {
             let args = [
-                ("object", what.of.value.to_string()),
-                ("path", what.path.to_string()),
-                ("is", what.is.0.clone()),
+                ("object", spec.of.value.to_string()),
+                ("path", spec.path.to_string()),
+                ("is", spec.is.0.clone()),
             ];
             ExpectationText::Field.fill(lang, &args)
         }
-        Predicate::Data(what) => {
-            let mut args = vec![("object", what.of.value.to_string()), ("path", what.path.clone())];
-            match &what.is {
-                Some(is) => {
-                    args.push(("is", is.0.clone()));
+        Predicate::Data(spec) => {
+            let mut args = vec![("object", spec.of.value.to_string()), ("path", spec.path.clone())];
+            match &spec.is {
+                Some(expected) => {
+                    args.push(("is", expected.0.clone()));
                     ExpectationText::Data.fill(lang, &args)
                 }
                 None => ExpectationText::File.fill(lang, &args),
             }
         }
-        Predicate::Answer(what) => answer(what, lang),
-        Predicate::Linearizable(what) => {
-            ExpectationText::Linearizable.fill(lang, &[("key", &what.key)])
+        Predicate::Answer(spec) => describe_answer(spec, lang),
+        Predicate::Linearizable(spec) => {
+            ExpectationText::Linearizable.fill(lang, &[("key", &spec.key)])
         }
-        Predicate::Holds(what) => match &what.property {
+        Predicate::Holds(spec) => match &spec.property {
             Some(name) => EtcdRunMessage::Holds.fill(lang, &[("property", &name.value)]),
             None => EtcdRunMessage::AllHold.text(lang).to_owned(),
         },
         Predicate::Etcd(EtcdState::Converged) => EtcdRunMessage::Converged.text(lang).to_owned(),
         Predicate::Etcd(EtcdState::Serving) => EtcdRunMessage::Serving.text(lang).to_owned(),
-        Predicate::Audited(what) => audited(what, lang),
-        Predicate::All(parts) => joined(parts, ExpectationText::And, lang),
-        Predicate::Any(parts) => joined(parts, ExpectationText::Or, lang),
-        Predicate::Not(part) => ExpectationText::Not.fill(lang, &[("that", predicate(part, lang))]),
+        Predicate::Audited(spec) => describe_audited(spec, lang),
+        Predicate::All(parts) => join_descriptions(parts, ExpectationText::And, lang),
+        Predicate::Any(parts) => join_descriptions(parts, ExpectationText::Or, lang),
+        Predicate::Not(part) => {
+            ExpectationText::Not.fill(lang, &[("that", describe_predicate(part, lang))])
+        }
     }
 }
 
-fn condition(what: &HasCondition, lang: Lang) -> String {
-    let is = match &what.reason {
-        Some(reason) => format!("{:?} ({reason})", what.is),
-        None => format!("{:?}", what.is),
+fn describe_condition(spec: &HasCondition, lang: Lang) -> String {
+    let expected = match &spec.reason {
+        Some(reason) => format!("{:?} ({reason})", spec.is),
+        None => format!("{:?}", spec.is),
     };
-    let args = [("object", what.of.value.to_string()), ("kind", what.kind.clone()), ("is", is)];
+    let args =
+        [("object", spec.of.value.to_string()), ("kind", spec.kind.clone()), ("is", expected)];
     ExpectationText::Condition.fill(lang, &args)
 }
 
-fn can(what: &AccessCheck, lang: Lang) -> String {
+fn describe_access(spec: &AccessCheck, lang: Lang) -> String {
     let args = [
-        ("user", what.user.clone()),
-        ("verb", what.verb.clone()),
-        ("resource", what.resource.clone()),
-        ("namespace", what.namespace.clone()),
+        ("user", spec.user.clone()),
+        ("verb", spec.verb.clone()),
+        ("resource", spec.resource.clone()),
+        ("namespace", spec.namespace.clone()),
     ];
-    let of_all = what.namespace.is_empty();
-    if of_all { ExpectationText::CanAnywhere } else { ExpectationText::Can }.fill(lang, &args)
+    let is_cluster_wide = spec.namespace.is_empty();
+    if is_cluster_wide { ExpectationText::CanAnywhere } else { ExpectationText::Can }
+        .fill(lang, &args)
 }
 
-fn who_can(what: &WhoCan, lang: Lang) -> String {
-    let are = if what.are.is_empty() {
+fn describe_who_can(spec: &WhoCan, lang: Lang) -> String {
+    let are = if spec.are.is_empty() {
         ExpectationText::Nobody.text(lang).to_owned()
     } else {
-        what.are.join(", ")
+        spec.are.join(", ")
     };
     let args = [
-        ("verb", what.verb.clone()),
-        ("resource", what.resource.clone()),
-        ("namespace", what.namespace.clone()),
+        ("verb", spec.verb.clone()),
+        ("resource", spec.resource.clone()),
+        ("namespace", spec.namespace.clone()),
         ("are", are),
     ];
     ExpectationText::WhoCan.fill(lang, &args)
 }
 
-fn answer(what: &CommandOutputPredicate, lang: Lang) -> String {
-    let args = [("command", what.to.clone()), ("says", what.says.clone().unwrap_or_default())];
-    let key = match (what.failed, &what.says) {
+fn describe_answer(spec: &CommandOutputPredicate, lang: Lang) -> String {
+    let args = [("command", spec.to.clone()), ("says", spec.says.clone().unwrap_or_default())];
+    let key = match (spec.failed, &spec.says) {
         (Some(true), _) => ExpectationText::Refused,
         (_, None) => ExpectationText::Answered,
         (_, Some(_)) => ExpectationText::Answer,
@@ -343,40 +360,40 @@ fn answer(what: &CommandOutputPredicate, lang: Lang) -> String {
     key.fill(lang, &args)
 }
 
-fn audited(what: &Audited, lang: Lang) -> String {
-    let code = what.code.map(|code| code.to_string());
-    let of = what.of.as_ref().map(|of| of.value.to_string());
-    let all = [what.user.clone(), what.verb.clone(), of, code];
+fn describe_audited(spec: &Audited, lang: Lang) -> String {
+    let code = spec.code.map(|code| code.to_string());
+    let target = spec.of.as_ref().map(|target| target.value.to_string());
+    let all = [spec.user.clone(), spec.verb.clone(), target, code];
     let entry = all.into_iter().flatten().collect::<Vec<_>>().join(" ");
     ExpectationText::Audited.fill(lang, &[("entry", entry)])
 }
 
-fn joined(parts: &[Predicate], key: ExpectationText, lang: Lang) -> String {
-    let all = parts.iter().map(|part| predicate(part, lang));
-    all.reduce(|one, two| key.fill(lang, &[("one", one), ("two", two)])).unwrap_or_default()
+fn join_descriptions(parts: &[Predicate], key: ExpectationText, lang: Lang) -> String {
+    let all = parts.iter().map(|part| describe_predicate(part, lang));
+    all.reduce(|left, right| key.fill(lang, &[("one", left), ("two", right)])).unwrap_or_default()
 }
 
-fn replicas(
-    what: &Replicas,
+fn describe_replicas(
+    spec: &Replicas,
     (plain, counted): (ExpectationText, ExpectationText),
     lang: Lang,
 ) -> String {
-    let object = ("object", what.of.value.to_string());
-    match what.replicas {
+    let object = ("object", spec.of.value.to_string());
+    match spec.replicas {
         Some(count) => counted.fill(lang, &[object, ("count", count.to_string())]),
         None => plain.fill(lang, &[object]),
     }
 }
 
-fn pods(what: &PodsPredicate, lang: Lang) -> String {
-    let mut which: Vec<String> = Vec::new();
-    which.extend(what.of.as_ref().map(|of| of.value.to_string()));
-    which.extend(what.phase.map(|phase| format!("{phase:?}")));
-    which.extend(what.ready.map(|ready| format!("Ready={ready}")));
-    which.extend(what.on.as_ref().map(|node| format!("@{}", node.value)));
-    let bounds = bounds([what.at_least, what.at_most, what.exactly], lang);
-    if which.is_empty() {
+fn describe_pods(spec: &PodsPredicate, lang: Lang) -> String {
+    let mut filters: Vec<String> = Vec::new();
+    filters.extend(spec.of.as_ref().map(|target| target.value.to_string()));
+    filters.extend(spec.phase.map(|phase| format!("{phase:?}")));
+    filters.extend(spec.ready.map(|ready| format!("Ready={ready}")));
+    filters.extend(spec.on.as_ref().map(|node| format!("@{}", node.value)));
+    let bounds = describe_bounds([spec.at_least, spec.at_most, spec.exactly], lang);
+    if filters.is_empty() {
         return ExpectationText::PodsAll.fill(lang, &[("bounds", bounds)]);
     }
-    ExpectationText::Pods.fill(lang, &[("bounds", bounds), ("which", which.join(" "))])
+    ExpectationText::Pods.fill(lang, &[("bounds", bounds), ("which", filters.join(" "))])
 }

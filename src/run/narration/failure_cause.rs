@@ -13,96 +13,118 @@ use crate::wire::FaultEffect;
 use crate::wire::Note;
 
 use super::expectations;
-use super::fact_sentence::one_sentence;
+use super::fact_sentence::format_fact;
 
-/// What most likely stands behind an expectation that was broken at a moment, by an object where one
-/// is known: a fault in the chain behind its object, or on the machine that it names;
-/// the object's own trouble; or else the last fault before.
+#[doc(hidden)]
+pub use crate::aliases::narration_failure_cause::*;
+
+/// Finds the likely cause of a failed expectation: a fault in its object's causal chain or on its node, a
+/// problem of the object itself, or else the last earlier fault.
 #[must_use]
 pub fn nearest_cause(
     expectation: &Expectation,
     (at, about): (SimTime, Option<&(Kind, ObjectKey)>),
-    seen: &Observation,
+    observation: &Observation,
 ) -> Option<FactId> {
     let of_finding = || {
         let (kind, key) = about?;
-        behind(*kind, key, at, seen)
+        root_cause(*kind, key, at, observation)
     };
-    let of_node = || fault_on(expectations::node_of(expectation)?, at, seen);
-    let of_object =
-        || expectations::object_of(expectation).and_then(|of| object_cause(of, at, seen));
+    let of_node = || last_fault_on(expectations::node_of(expectation)?, at, observation);
+    let of_object = || {
+        expectations::object_of(expectation)
+            .and_then(|target| object_cause(target, at, observation))
+    };
     of_finding().or_else(of_node).or_else(of_object).or_else(|| {
-        let before = seen.facts.iter().take_while(|(_, fact)| fact.at <= at);
+        let before = observation.facts.iter().take_while(|(_, fact)| fact.at <= at);
         before.filter(|(_, fact)| is_fault(fact)).map(|(id, _)| id).last()
     })
 }
 
-/// A fault, and not the end of one.
+/// Whether a fact is a fault rather than a recovery.
 fn is_fault(fact: &Fact) -> bool {
     let FactKind::Noted(Note::Fault { effect, .. }) = &fact.what else { return false };
     !matches!(effect, FaultEffect::Mends | FaultEffect::Heals)
 }
 
 /// The newest fault on a machine until `at`.
-fn fault_on(machine: &str, at: SimTime, seen: &Observation) -> Option<FactId> {
-    let strikes = |fact: &Fact| {
+fn last_fault_on(machine: &str, at: SimTime, observation: &Observation) -> Option<FactId> {
+    let affects = |fact: &Fact| {
         let FactKind::Noted(Note::Fault { machines, .. }) = &fact.what else { return false };
-        is_fault(fact) && machines.iter().any(|one| **one == *machine)
+        is_fault(fact) && machines.iter().any(|name| **name == *machine)
     };
-    let before = seen.facts.iter().take_while(|(_, fact)| fact.at <= at);
-    before.filter(|(_, fact)| strikes(fact)).map(|(id, _)| id).last()
+    let before = observation.facts.iter().take_while(|(_, fact)| fact.at <= at);
+    before.filter(|(_, fact)| affects(fact)).map(|(id, _)| id).last()
 }
 
-fn object_cause(of: &ObjectRef, at: SimTime, seen: &Observation) -> Option<FactId> {
-    let (kind, key) = (of.kind, ObjectKey::new(of.namespace.as_str(), of.name.as_str()));
-    // Why a Deployment is not ready is known by its pods; or, when it has none, by whoever tries to
-    // make them.
-    let pods = seen.model.pods_of(kind, &key);
+fn object_cause(target: &ObjectRef, at: SimTime, observation: &Observation) -> Option<FactId> {
+    let (kind, key) =
+        (target.kind, ObjectKey::new(target.namespace.as_str(), target.name.as_str()));
+    // A workload's pods explain why it is not ready. Without pods, the controller's events do.
+    let pods = observation.model.pods_of(kind, &key);
     if pods.is_empty()
-        && let Some(refusal) = refusal(kind, &key, at, seen)
+        && let Some(failure) = last_failed_create(kind, &key, at, observation)
     {
-        return Some(refusal);
+        return Some(failure);
     }
     let unready = pods.into_iter().find(|pod| !pod.is_ready());
     let (kind, key) = unready.map_or((kind, key), |pod| (Kind::Pod, pod.metadata.key()));
-    behind(kind, &key, at, seen)
+    root_cause(kind, &key, at, observation)
 }
 
-/// The last word of why no pods of a workload are made: a quota, a limit, a missing account.
-fn refusal(kind: Kind, key: &ObjectKey, at: SimTime, seen: &Observation) -> Option<FactId> {
-    let uid = seen.model.get(kind, key)?.meta().uid;
-    let is_own = |about: &ObjectReference| {
-        let maker = seen.model.get(about.kind, &about.key());
-        let above = maker.and_then(|maker| maker.meta().controller());
-        about.uid == uid || above.is_some_and(|owner| owner.uid == uid)
+/// The latest `FailedCreate` event of a workload, caused by a quota, a limit or a missing ServiceAccount.
+fn last_failed_create(
+    kind: Kind,
+    key: &ObjectKey,
+    at: SimTime,
+    observation: &Observation,
+) -> Option<FactId> {
+    let uid = observation.model.get(kind, key)?.meta().uid;
+    let is_owned = |about: &ObjectReference| {
+        let creator = observation.model.get(about.kind, &about.key());
+        let owner = creator.and_then(|creator| creator.meta().controller());
+        about.uid == uid || owner.is_some_and(|owner| owner.uid == uid)
     };
     let refuses = |fact: &Fact| {
         let FactKind::Changed(change) = &fact.what else { return false };
         let Some(Object::Event(event)) = &change.new else { return false };
-        event.reason == "FailedCreate" && is_own(&event.involved_object)
+        event.reason == "FailedCreate" && is_owned(&event.involved_object)
     };
-    let before = seen.facts.iter().take_while(|(_, fact)| fact.at <= at);
+    let before = observation.facts.iter().take_while(|(_, fact)| fact.at <= at);
     before.filter(|(_, fact)| refuses(fact)).map(|(id, _)| id).last()
 }
 
-/// The fault in the chain behind an object, or else its own trouble.
-fn behind(kind: Kind, key: &ObjectKey, at: SimTime, seen: &Observation) -> Option<FactId> {
-    let reasons = explain(&seen.facts, kind, key, at);
-    let fault = reasons.iter().find(|reason| seen.facts.get(reason.fact).is_some_and(is_fault));
-    let trouble = || reasons.iter().find(|reason| is_trouble(reason.fact, seen));
-    fault.or_else(trouble).map(|reason| reason.fact)
+/// The fault in an object's causal chain, or else the first problem in it.
+fn root_cause(
+    kind: Kind,
+    key: &ObjectKey,
+    at: SimTime,
+    observation: &Observation,
+) -> Option<FactId> {
+    let reasons = explain(&observation.facts, kind, key, at);
+    let fault =
+        reasons.iter().find(|reason| observation.facts.get(reason.fact).is_some_and(is_fault));
+    let problem = || reasons.iter().find(|reason| is_problem(reason.fact, observation));
+    fault.or_else(problem).map(|reason| reason.fact)
 }
 
-fn is_trouble(id: FactId, seen: &Observation) -> bool {
-    let told =
-        seen.facts.get(id).map(|fact| describe_fact(fact, &seen.directory)).unwrap_or_default();
-    told.iter().any(|told| one_sentence(told, Lang::En).0.is_trouble())
+fn is_problem(id: FactId, observation: &Observation) -> bool {
+    let fields = observation
+        .facts
+        .get(id)
+        .map(|fact| describe_fact(fact, &observation.directory))
+        .unwrap_or_default();
+    fields.iter().any(|fields| format_fact(fields, Lang::En).0.is_trouble())
 }
 
-/// A fact as a sentence.
+/// Returns the time and description of a fact.
 #[must_use]
-pub fn sentence(id: FactId, seen: &Observation, lang: Lang) -> Option<(SimTime, String)> {
-    let fact = seen.facts.get(id)?;
-    let told = describe_fact(fact, &seen.directory);
-    Some((fact.at, one_sentence(told.first()?, lang).1))
+pub fn describe_cause(
+    id: FactId,
+    observation: &Observation,
+    lang: Lang,
+) -> Option<(SimTime, String)> {
+    let fact = observation.facts.get(id)?;
+    let fields = describe_fact(fact, &observation.directory);
+    Some((fact.at, format_fact(fields.first()?, lang).1))
 }

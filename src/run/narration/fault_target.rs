@@ -7,59 +7,63 @@ use crate::texts::Lang;
 use crate::texts::narration::{FaultTargetText, NarrationSummary};
 use crate::wire::FaultEffect;
 
-use super::severity_levels::Tone;
+use super::severity_levels::LineSeverity;
 
-/// The sentence of a fault or of its end.
-pub(super) fn sentence(name: &str, target: &str, lang: Lang) -> (Tone, String) {
+/// Describes a fault or a recovery.
+pub(super) fn describe_fault(name: &str, target: &str, lang: Lang) -> (LineSeverity, String) {
     if name == ETCD_FULL {
-        return (Tone::Bad, NarrationSummary::EtcdFull.text(lang).to_owned());
+        return (LineSeverity::Bad, NarrationSummary::EtcdFull.text(lang).to_owned());
     }
     let target = if target == "*" {
         FaultTargetText::WholeNetwork.text(lang).to_owned()
     } else {
-        words(target, lang)
+        describe_targets(target, lang)
     };
-    let Some(told) = fault_description(name) else {
-        return (Tone::Act, format!("{name}: {target}"));
+    let Some(description) = fault_description(name) else {
+        return (LineSeverity::Act, format!("{name}: {target}"));
     };
-    let tone = match told.effect {
+    let tone = match description.effect {
         FaultEffect::Silences | FaultEffect::Cuts | FaultEffect::Harms | FaultEffect::Fails => {
-            Tone::Bad
+            LineSeverity::Bad
         }
-        FaultEffect::Mends | FaultEffect::Heals => Tone::Good,
-        FaultEffect::Changes => Tone::Act,
+        FaultEffect::Mends | FaultEffect::Heals => LineSeverity::Good,
+        FaultEffect::Changes => LineSeverity::Act,
     };
-    (tone, told.text.fill(lang, &[("target", target)]))
+    (tone, description.text.fill(lang, &[("target", target)]))
 }
 
-/// The words for every target of the scenario language in a text.
-pub(super) fn words(text: &str, lang: Lang) -> String {
+/// Describes a comma-separated list of targets in scenario syntax.
+pub(super) fn describe_targets(text: &str, lang: Lang) -> String {
     let mut parts = Vec::new();
     for part in text.split(", ") {
-        parts.push(sides(part, lang));
+        parts.push(describe_sides(part, lang));
     }
     parts.join(", ")
 }
 
-/// Two sides of a partition have an arrow or a wave between them.
-fn sides(text: &str, lang: Lang) -> String {
-    for (written, shown) in [(" -/- ", " ✂ "), (" -/-> ", " ✂→ "), (" ~ ", " ~ ")] {
-        if let Some((one, two)) = text.split_once(written) {
-            return format!("{}{shown}{}", sides(one, lang), sides(two, lang));
+/// Describes a target that may have two sides, such as a partition or a slow link.
+fn describe_sides(text: &str, lang: Lang) -> String {
+    for (separator, symbol) in [(" -/- ", " ✂ "), (" -/-> ", " ✂→ "), (" ~ ", " ~ ")] {
+        if let Some((left, right)) = text.split_once(separator) {
+            return format!(
+                "{}{symbol}{}",
+                describe_sides(left, lang),
+                describe_sides(right, lang)
+            );
         }
     }
-    // A late target was resolved: `leader(etcd) = etcd-2`.
-    if let Some((late, found)) = text.split_once(" = ") {
-        return format!("{} ({})", one(late, lang), one(found, lang));
+    // A target resolved at run time: `leader(etcd) = etcd-2`.
+    if let Some((dynamic, resolved)) = text.split_once(" = ") {
+        return format!("{} ({})", describe_target(dynamic, lang), describe_target(resolved, lang));
     }
-    // A slow link says how slow: `… (+200ms)`.
+    // A slow link has its latency as a suffix: `… (+200ms)`.
     if let Some((target, extra)) = text.split_once(" (") {
-        return format!("{} ({extra}", one(target, lang));
+        return format!("{} ({extra}", describe_target(target, lang));
     }
-    one(text, lang)
+    describe_target(text, lang)
 }
 
-fn one(text: &str, lang: Lang) -> String {
+fn describe_target(text: &str, lang: Lang) -> String {
     if text == "outside" {
         return FaultTargetText::Outside.text(lang).to_owned();
     }
@@ -92,17 +96,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn targets_of_the_language_become_words() {
-        let crash = sentence("crash", "node(\"n2\")", Lang::Tr);
-        assert_eq!(crash, (Tone::Bad, "arıza: n2 adlı düğüm çöktü".to_owned()));
-        let late = sentence("crash", "leader(etcd) = etcd-2", Lang::Tr).1;
+    fn fault_targets_are_described_in_natural_language() {
+        let crash = describe_fault("crash", "node(\"n2\")", Lang::Tr);
+        assert_eq!(crash, (LineSeverity::Bad, "arıza: n2 adlı düğüm çöktü".to_owned()));
+        let late = describe_fault("crash", "leader(etcd) = etcd-2", Lang::Tr).1;
         assert_eq!(late, "arıza: etcd lideri (etcd-2) çöktü");
-        let cut = sentence("partition", "zone(\"a\"), etcd(1) -/- outside", Lang::En).1;
+        let cut = describe_fault("partition", "zone(\"a\"), etcd(1) -/- outside", Lang::En).1;
         assert_eq!(
             cut,
             "fault: the network is partitioned: zone a, member etcd-1 ✂ the world outside"
         );
-        let slow = sentence("slow_link", "zone(\"a\") ~ zone(\"b\") (+200ms)", Lang::Tr).1;
+        let slow = describe_fault("slow_link", "zone(\"a\") ~ zone(\"b\") (+200ms)", Lang::Tr).1;
         assert_eq!(slow, "arıza: ağ yavaşladı: a bölgesi ~ b bölgesi (+200ms)");
     }
 }

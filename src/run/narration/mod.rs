@@ -1,8 +1,7 @@
 //! Describes facts, states, expectations and outcomes in sentences.
 //!
-//! Every front end (command line, dashboard, lessons, book) tells the same fact in the same words,
-//! so the way from a fact to its sentence stands once, here, below all of them. The words
-//! themselves stand in [`texts`](mod@crate::texts).
+//! All front ends (command line, dashboard, lessons, book) use this module, so they describe facts
+//! identically. The message templates are in [`texts`](mod@crate::texts).
 //!
 //! | file | what lives there |
 //! |---|---|
@@ -49,4 +48,4 @@ pub mod verdict;
 #[doc(hidden)]
 pub use crate::aliases::narration::*;
 
-pub use severity_levels::Tone;
+pub use severity_levels::LineSeverity;

@@ -1,7 +1,7 @@
-//! Describes the observed values of a finding in the user's language.
+//! Describes the observed values of a failed expectation in the user's language.
 //!
-//! A finding says what was seen in a few English words (`ready 2/3`), the same in every language
-//! and in JSON. Here they become a sentence; words that are not known stay as they are.
+//! Observed values are stored as short English strings (`ready 2/3`), which JSON output also uses.
+//! Unrecognized strings are returned unchanged.
 
 use crate::kernel::Span;
 use crate::texts::Key as _;
@@ -11,12 +11,15 @@ use crate::texts::verdict::ObservationText;
 
 use super::number_format;
 
-/// The sentence for what was seen.
-pub fn sentence(seen: &str, lang: Lang) -> String {
-    if let Some(parts) = seen.strip_prefix('`') {
-        return labelled(parts, lang);
+#[doc(hidden)]
+pub use crate::aliases::narration_observed_values::*;
+
+/// Converts an observed value to a localized sentence.
+pub fn describe_observed(observed: &str, lang: Lang) -> String {
+    if let Some(parts) = observed.strip_prefix('`') {
+        return describe_labeled_parts(parts, lang);
     }
-    let whole = match seen {
+    let exact = match observed {
         "seen" => Some(ObservationText::Seen),
         "not seen" => Some(ObservationText::NotSeen),
         "missing" => Some(ObservationText::Missing),
@@ -26,39 +29,42 @@ pub fn sentence(seen: &str, lang: Lang) -> String {
         "taints []" => Some(ObservationText::NoTaints),
         _ => None,
     };
-    if let Some(key) = whole {
+    if let Some(key) = exact {
         return key.text(lang).to_owned();
     }
-    let found = counted(seen, lang).or_else(|| order(seen, lang)).or_else(|| requests(seen, lang));
-    found.unwrap_or_else(|| seen.to_owned())
+    let found = describe_count(observed, lang)
+        .or_else(|| describe_order(observed, lang))
+        .or_else(|| describe_requests(observed, lang));
+    found.unwrap_or_else(|| observed.to_owned())
 }
 
-/// The parts of an `all` or an `any`, each behind its label in backticks; the first backtick is gone.
-fn labelled(parts: &str, lang: Lang) -> String {
+/// Describes the labeled parts of an `all` or `any`. The leading backtick is already stripped.
+fn describe_labeled_parts(parts: &str, lang: Lang) -> String {
     let part = |part: &str| match part.split_once("`: ") {
-        Some((label, seen)) => format!("{label}: {}", sentence(seen, lang)),
+        Some((label, observed)) => format!("{label}: {}", describe_observed(observed, lang)),
         None => part.to_owned(),
     };
     parts.split("; `").map(part).collect::<Vec<_>>().join("; ")
 }
 
 /// `ready 2/3`, `0 ready endpoints`, `4 pods`, `taints [a, b]`, a bare number of Events.
-fn counted(seen: &str, lang: Lang) -> Option<String> {
+fn describe_count(observed: &str, lang: Lang) -> Option<String> {
     for (word, key) in
         [("ready ", ObservationText::Ready), ("available ", ObservationText::Available)]
     {
-        if let Some((have, wanted)) = seen.strip_prefix(word).and_then(|rest| rest.split_once('/'))
+        if let Some((actual, desired)) =
+            observed.strip_prefix(word).and_then(|rest| rest.split_once('/'))
         {
-            return Some(key.fill(lang, &[("have", have), ("wanted", wanted)]));
+            return Some(key.fill(lang, &[("have", actual), ("wanted", desired)]));
         }
     }
-    if let Some(name) = seen.strip_prefix("broken ") {
+    if let Some(name) = observed.strip_prefix("broken ") {
         return Some(EtcdRunMessage::IsViolated.fill(lang, &[("property", name)]));
     }
-    if let Some(name) = seen.strip_prefix("leader ") {
+    if let Some(name) = observed.strip_prefix("leader ") {
         return Some(ObservationText::Leader.fill(lang, &[("name", name)]));
     }
-    if let Some(names) = seen.strip_prefix("taints [").and_then(|rest| rest.strip_suffix(']')) {
+    if let Some(names) = observed.strip_prefix("taints [").and_then(|rest| rest.strip_suffix(']')) {
         return Some(ObservationText::Taints.fill(lang, &[("names", names)]));
     }
     for (word, key) in [
@@ -66,7 +72,8 @@ fn counted(seen: &str, lang: Lang) -> Option<String> {
         (" pods", ObservationText::Pods),
         ("", ObservationText::Events),
     ] {
-        if let Some(count) = seen.strip_suffix(word).and_then(|count| count.parse::<u64>().ok()) {
+        if let Some(count) = observed.strip_suffix(word).and_then(|count| count.parse::<u64>().ok())
+        {
             return Some(key.fill(lang, &[("count", number_format::count(lang, count))]));
         }
     }
@@ -74,8 +81,8 @@ fn counted(seen: &str, lang: Lang) -> Option<String> {
 }
 
 /// `first: 258.688s, then: -`.
-fn order(seen: &str, lang: Lang) -> Option<String> {
-    let (first, then) = seen.strip_prefix("first: ")?.split_once(", then: ")?;
+fn describe_order(observed: &str, lang: Lang) -> Option<String> {
+    let (first, then) = observed.strip_prefix("first: ")?.split_once(", then: ")?;
     let moment = |text: &str| match text.strip_suffix('s') {
         Some(seconds) => format!("{} s", crate::texts::decimal(lang, seconds)),
         None => ObservationText::NeverCame.text(lang).to_owned(),
@@ -83,9 +90,9 @@ fn order(seen: &str, lang: Lang) -> Option<String> {
     Some(ObservationText::Order.fill(lang, &[("first", moment(first)), ("then", moment(then))]))
 }
 
-/// `served 8205, lost 1783, p99 32ms768us`, and `, pods 3, near 12` where these numbers count.
-fn requests(seen: &str, lang: Lang) -> Option<String> {
-    let (served, rest) = seen.strip_prefix("served ")?.split_once(", lost ")?;
+/// Parses `served 8205, lost 1783, p99 32ms768us`, optionally followed by `, pods 3, near 12`.
+fn describe_requests(observed: &str, lang: Lang) -> Option<String> {
+    let (served, rest) = observed.strip_prefix("served ")?.split_once(", lost ")?;
     let (lost, latency) = rest.split_once(", p99 ")?;
     let (latency, near) = latency.split_once(", near ").unwrap_or((latency, ""));
     let (latency, pods) = latency.split_once(", pods ").unwrap_or((latency, ""));
@@ -96,14 +103,14 @@ fn requests(seen: &str, lang: Lang) -> Option<String> {
         .parse::<Span>()
         .map_or_else(|_| latency.to_owned(), |span| number_format::span(lang, span));
     let args = [("served", count(served)), ("lost", count(lost)), ("latency", latency)];
-    let mut said = ObservationText::Requests.fill(lang, &args);
+    let mut message = ObservationText::Requests.fill(lang, &args);
     if !pods.is_empty() {
-        said.push_str(&ObservationText::Answered.fill(lang, &[("count", count(pods))]));
+        message.push_str(&ObservationText::Answered.fill(lang, &[("count", count(pods))]));
     }
     if !near.is_empty() {
-        said.push_str(&ObservationText::Near.fill(lang, &[("count", count(near))]));
+        message.push_str(&ObservationText::Near.fill(lang, &[("count", count(near))]));
     }
-    Some(said)
+    Some(message)
 }
 
 #[cfg(test)]
@@ -111,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_seen_is_said_in_turkish_and_unknown_words_stay() {
+    fn translates_observed_values_and_keeps_unknown_text() {
         let rows = [
             ("ready 2/3", "hazır olan 2, istenen 3"),
             ("0 ready endpoints", "0 hazır uç"),
@@ -137,8 +144,8 @@ mod tests {
             ),
             ("Ready=True (KubeletReady)", "Ready=True (KubeletReady)"),
         ];
-        for (seen, said) in rows {
-            assert_eq!(sentence(seen, Lang::Tr), said, "{seen}");
+        for (observed, expected) in rows {
+            assert_eq!(describe_observed(observed, Lang::Tr), expected, "{observed}");
         }
     }
 }

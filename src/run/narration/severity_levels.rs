@@ -4,60 +4,60 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::narration::SymbolLabel;
 
-/// The mood of a line: it gives sign and colour.
+/// The severity of a line, which determines its symbol and color.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tone {
-    /// All is well.
+pub enum LineSeverity {
+    /// A success.
     Good,
-    /// Neither good nor bad.
+    /// Informational.
     Neutral,
     /// Less important.
     Faint,
-    /// Take care.
+    /// A warning.
     Warning,
-    /// Broken.
+    /// A failure.
     Bad,
-    /// A person does something.
+    /// A user action.
     Act,
     /// A bookmark.
     Mark,
-    /// A leader was found.
+    /// A leader was elected.
     Lead,
 }
 
-impl Tone {
-    /// The sign before the line.
+impl LineSeverity {
+    /// The symbol that prefixes the line.
     #[must_use]
     pub fn sign(self) -> &'static str {
         match self {
-            Tone::Good => "●",
-            Tone::Neutral => "○",
-            Tone::Faint => "·",
-            Tone::Warning => "▲",
-            Tone::Bad => "✖",
-            Tone::Act => "❯",
-            Tone::Mark => "◆",
-            Tone::Lead => "★",
+            LineSeverity::Good => "●",
+            LineSeverity::Neutral => "○",
+            LineSeverity::Faint => "·",
+            LineSeverity::Warning => "▲",
+            LineSeverity::Bad => "✖",
+            LineSeverity::Act => "❯",
+            LineSeverity::Mark => "◆",
+            LineSeverity::Lead => "★",
         }
     }
 
     /// Whether something went wrong.
     #[must_use]
     pub fn is_trouble(self) -> bool {
-        matches!(self, Tone::Warning | Tone::Bad)
+        matches!(self, LineSeverity::Warning | LineSeverity::Bad)
     }
 
-    /// The mood in a word, for plain output.
+    /// The localized label, for plain output.
     #[must_use]
     pub fn word(self, lang: Lang) -> &'static str {
         match self {
-            Tone::Good => SymbolLabel::Good,
-            Tone::Neutral | Tone::Faint => SymbolLabel::Neutral,
-            Tone::Warning => SymbolLabel::Warning,
-            Tone::Bad => SymbolLabel::Bad,
-            Tone::Act => SymbolLabel::Act,
-            Tone::Mark => SymbolLabel::Mark,
-            Tone::Lead => SymbolLabel::Lead,
+            LineSeverity::Good => SymbolLabel::Good,
+            LineSeverity::Neutral | LineSeverity::Faint => SymbolLabel::Neutral,
+            LineSeverity::Warning => SymbolLabel::Warning,
+            LineSeverity::Bad => SymbolLabel::Bad,
+            LineSeverity::Act => SymbolLabel::Act,
+            LineSeverity::Mark => SymbolLabel::Mark,
+            LineSeverity::Lead => SymbolLabel::Lead,
         }
         .text(lang)
     }

@@ -10,13 +10,18 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::StorageStatusText;
 
-/// How the storage of a pod or a claim stands: a sentence for each claim.
-pub(super) fn links(object: &Object, model: &CommittedState, lang: Lang) -> Vec<String> {
+/// Describes the storage status of a pod or claim, one sentence per claim.
+pub(super) fn describe_storage(object: &Object, model: &CommittedState, lang: Lang) -> Vec<String> {
     if let Object::Pod(pod) = object {
-        return pod.claim_names().map(|claim| of_pod(pod, &claim, model, lang)).collect();
+        return pod
+            .claim_names()
+            .map(|claim| describe_pod_claim(pod, &claim, model, lang))
+            .collect();
     }
     if let Object::PersistentVolumeClaim(claim) = object {
-        return vec![of_claim(claim, model, lang).unwrap_or_else(|| has(claim, lang))];
+        return vec![
+            unbound_reason(claim, model, lang).unwrap_or_else(|| describe_bound(claim, lang)),
+        ];
     }
     Vec::new()
 }
@@ -30,44 +35,51 @@ fn get<'m, R: crate::api::Resource>(
     model.get(R::KIND, &key).and_then(R::of).map(AsRef::as_ref)
 }
 
-fn has(claim: &PersistentVolumeClaim, lang: Lang) -> String {
+fn describe_bound(claim: &PersistentVolumeClaim, lang: Lang) -> String {
     let args = [("claim", &claim.metadata.name), ("volume", &claim.spec.volume_name)];
     StorageStatusText::Bound.fill(lang, &args.map(|(key, value)| (key, value.to_string())))
 }
 
-fn of_pod(pod: &Pod, name: &Str, model: &CommittedState, lang: Lang) -> String {
+fn describe_pod_claim(pod: &Pod, name: &Str, model: &CommittedState, lang: Lang) -> String {
     let Some(claim) = get::<PersistentVolumeClaim>(model, &pod.metadata.namespace, name) else {
         return StorageStatusText::Missing.fill(lang, &[("claim", name.to_string())]);
     };
-    if let Some(why) = of_claim(claim, model, lang) {
-        return why;
+    if let Some(reason) = unbound_reason(claim, model, lang) {
+        return reason;
     }
     let volume = &claim.spec.volume_name;
-    let Some(own) = get::<PersistentVolume>(model, &Str::new(), volume) else {
-        return has(claim, lang);
+    let Some(pv) = get::<PersistentVolume>(model, &Str::new(), volume) else {
+        return describe_bound(claim, lang);
     };
     let node = &pod.spec.node_name;
     if node.is_empty() {
-        return out_of_reach(own, model, lang).unwrap_or_else(|| has(claim, lang));
+        return unreachable_reason(pv, model, lang).unwrap_or_else(|| describe_bound(claim, lang));
     }
     let all = || {
-        model.of::<VolumeAttachment>().filter(|it| it.spec.source.persistent_volume_name == *volume)
+        model
+            .of::<VolumeAttachment>()
+            .filter(|attachment| attachment.spec.source.persistent_volume_name == *volume)
     };
-    let here = all().any(|it| it.spec.node_name == *node && it.status.attached);
+    let is_attached =
+        all().any(|attachment| attachment.spec.node_name == *node && attachment.status.attached);
     let args = |other: &str| {
         [("volume", volume.to_string()), ("node", node.to_string()), ("other", other.to_owned())]
     };
-    if own.attacher().is_none() || here {
-        return has(claim, lang);
+    if pv.attacher().is_none() || is_attached {
+        return describe_bound(claim, lang);
     }
-    match all().find(|it| it.spec.node_name != *node) {
+    match all().find(|attachment| attachment.spec.node_name != *node) {
         Some(other) => StorageStatusText::Elsewhere.fill(lang, &args(&other.spec.node_name)),
         None => StorageStatusText::Comes.fill(lang, &args("")),
     }
 }
 
 /// Why a claim has no volume; none when it has one.
-fn of_claim(claim: &PersistentVolumeClaim, model: &CommittedState, lang: Lang) -> Option<String> {
+fn unbound_reason(
+    claim: &PersistentVolumeClaim,
+    model: &CommittedState,
+    lang: Lang,
+) -> Option<String> {
     if claim.is_bound() {
         return None;
     }
@@ -97,26 +109,31 @@ fn of_claim(claim: &PersistentVolumeClaim, model: &CommittedState, lang: Lang) -
     Some(key.fill(lang, &args))
 }
 
-/// A volume that no machine reaches which takes pods: its zone is gone, or its machine.
-fn out_of_reach(volume: &PersistentVolume, model: &CommittedState, lang: Lang) -> Option<String> {
-    let wanted = volume.spec.node_affinity.as_ref()?.required.as_ref()?;
-    let takes_pods = |node: &&Node| {
+/// Reports a volume that no schedulable node can access, because its zone or node is down.
+fn unreachable_reason(
+    volume: &PersistentVolume,
+    model: &CommittedState,
+    lang: Lang,
+) -> Option<String> {
+    let selector = volume.spec.node_affinity.as_ref()?.required.as_ref()?;
+    let is_schedulable = |node: &&Node| {
         !node.spec.unschedulable
             && node.status.conditions.is_true(&crate::api::well_known_constants::READY)
     };
     let mut nodes = model.all(Kind::Node).filter_map(Node::of).map(AsRef::as_ref);
     if nodes.any(|node: &Node| {
-        takes_pods(&node) && volume.is_near(&node.metadata.name, &node.metadata.labels)
+        is_schedulable(&node) && volume.is_near(&node.metadata.name, &node.metadata.labels)
     }) {
         return None;
     }
-    let args = [("volume", volume.metadata.name.to_string()), ("place", place(wanted))];
+    let args =
+        [("volume", volume.metadata.name.to_string()), ("place", format_node_selector(selector))];
     Some(StorageStatusText::OutOfReach.fill(lang, &args))
 }
 
 /// `topology.kubernetes.io/zone=a`.
-fn place(wanted: &NodeSelector) -> String {
-    let all = wanted.node_selector_terms.iter().flat_map(|term| &term.match_expressions);
-    let told = all.map(|own| format!("{}={}", own.key, own.values.join("|")));
-    told.collect::<Vec<_>>().join(", ")
+fn format_node_selector(selector: &NodeSelector) -> String {
+    let all = selector.node_selector_terms.iter().flat_map(|term| &term.match_expressions);
+    let terms = all.map(|expr| format!("{}={}", expr.key, expr.values.join("|")));
+    terms.collect::<Vec<_>>().join(", ")
 }

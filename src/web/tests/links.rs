@@ -3,7 +3,7 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use prova_course::embedded_assets::EmbeddedSources;
-use prova_run::lab::{Options, Run};
+use prova_run::lab::{Run, RunOptions};
 use prova_run::scenario::source::Sources as _;
 use prova_run::scenario::{Overrides, load};
 use prova_web::Engine;
@@ -58,7 +58,7 @@ fn the_downloaded_and_the_stored_session_play_to_the_same_end() {
             if file == name { Ok(session.clone()) } else { EmbeddedSources.read(file) }
         };
         let plan = load(&[name], &Overrides::default(), &sources).value.expect("a scenario");
-        let report = Run::new(plan.into(), Options::default()).expect("a cluster").finish();
+        let report = Run::new(plan.into(), RunOptions::default()).expect("a cluster").finish();
         assert_eq!(report.digest.to_string(), page.digest(), "{name}");
     }
     assert_eq!(Page::open(&page.link()).digest(), page.digest());

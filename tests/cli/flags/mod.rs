@@ -2,7 +2,7 @@
 
 use prova::cluster::Configs;
 use prova::kernel::Span;
-use prova::lab::stage;
+use prova::lab::build_cluster_spec;
 use prova::scenario::diagnostic::Severity;
 use prova::scenario::insert_source_entry::with_setting;
 use prova::scenario::source::Texts;
@@ -36,7 +36,7 @@ fn entries(options: &[&str]) -> String {
 fn configs(in_file: &str, options: &[&str]) -> Configs {
     let (plan, found) = load(in_file, options);
     assert_eq!(found, [""; 0], "{in_file} {options:?}");
-    Configs::of(&stage(&plan.unwrap())).unwrap()
+    Configs::of(&build_cluster_spec(&plan.unwrap())).unwrap()
 }
 
 /// What these options change in the components, which must be the same when a scenario says it.
@@ -71,7 +71,7 @@ fn a_list_is_written_into_a_scenario_as_its_settings() {
     let text = with_setting("(title: \"t\")", "system-reserved", "cpu=1,memory=1Gi").unwrap();
     let loaded =
         scenario::load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", &text));
-    let kubelet = Configs::of(&stage(&loaded.value.unwrap())).unwrap().kubelet;
+    let kubelet = Configs::of(&build_cluster_spec(&loaded.value.unwrap())).unwrap().kubelet;
     assert_eq!((kubelet.reserved_cpu_milli, kubelet.reserved_memory), (1000, 1 << 30));
 }
 

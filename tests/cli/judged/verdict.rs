@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use prova::lab::{Assumption, Options, Run, Status, sweep};
+use prova::lab::{Assumption, Run, RunOptions, VerdictStatus, sweep};
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, load};
 use serde_json::Value;
@@ -11,11 +11,11 @@ use super::Expected::{self, Failed, Passed, Refused};
 use super::{DOWN, UNTOLD, UP, code, mounts, out, pod, prova, with};
 
 /// A manifest for each status, with its exit code.
-fn manifests() -> [(Status, i32, String); 3] {
+fn manifests() -> [(VerdictStatus, i32, String); 3] {
     [
-        (Status::Passed, UP, pod("", "")),
-        (Status::Failed, DOWN, pod("nodeSelector: {disk: none},", "")),
-        (Status::Inconclusive, UNTOLD, mounts("nfs: {server: 10.0.0.9, path: /}")),
+        (VerdictStatus::Passed, UP, pod("", "")),
+        (VerdictStatus::Failed, DOWN, pod("nodeSelector: {disk: none},", "")),
+        (VerdictStatus::Inconclusive, UNTOLD, mounts("nfs: {server: 10.0.0.9, path: /}")),
     ]
 }
 
@@ -66,7 +66,7 @@ fn every_front_end_shows_the_same_status() {
         let view = out(&ask(&["frame", "m.yaml", "--keys", "end : verdict enter"]));
         assert!(view.contains(&format!("Verdict  {word}")), "{view}");
         let before_the_end = out(&ask(&["frame", "m.yaml", "--at", "30s"]));
-        assert_eq!(before_the_end.contains("All is well"), status == Status::Passed);
+        assert_eq!(before_the_end.contains("All is well"), status == VerdictStatus::Passed);
     }
 }
 
@@ -76,12 +76,16 @@ fn the_library_has_the_status_and_the_assumptions() {
         let overrides = Overrides { until: Some("40s".to_owned()), ..Overrides::default() };
         let plan = load(&["m.yaml"], &overrides, &Texts::new().with("m.yaml", manifest)).value;
         let plan = Arc::new(plan.unwrap());
-        let report = Run::new(plan.clone(), Options::default()).unwrap().finish();
-        assert_eq!((report.verdict.status, report.passed()), (status, status == Status::Passed));
+        let report = Run::new(plan.clone(), RunOptions::default()).unwrap().finish();
+        assert_eq!(
+            (report.verdict.status, report.passed()),
+            (status, status == VerdictStatus::Passed)
+        );
         let images = Assumption::ImagesCanBePulled { named: vec!["nginx".into()], count: 1 };
         assert_eq!(report.verdict.assumptions, [images]);
         assert_eq!(sweep(&plan, 1..=1, &[], &|_| {}).unwrap().samples[0].verdict, report.verdict);
-        let unobserved = Run::new(plan, Options { seed: None, observe: false }).unwrap().finish();
+        let unobserved =
+            Run::new(plan, RunOptions { seed: None, observe: false }).unwrap().finish();
         assert!(!unobserved.passed());
     }
 }

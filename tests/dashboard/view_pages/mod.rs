@@ -10,7 +10,7 @@ use prova::dashboard::page_model::{LaneArrow, Page, PageRow, SizeTier, Target};
 use prova::dashboard::view_context::{TextFilter, ViewContext};
 use prova::dashboard::views::VIEWS;
 use prova::kernel::{Detail, EventId};
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::observe::Observation;
 use prova::texts::Lang;
 
@@ -131,7 +131,7 @@ fn the_picture_of_messages_is_readable_and_true() {
     assert!(lanes(&only).arrows.iter().all(|arrow| arrow.label.starts_with("AppendEntries")));
     assert!(lanes(&only).lanes.contains(&"etcd-1".to_owned()));
     says(&page(&run, "messages", &filtered("yokböyle")), &["uyan ileti yok: yokböyle"]);
-    let start = Run::new(common::plan("first-pod"), Options::default()).expect("a plan");
+    let start = Run::new(common::plan("first-pod"), RunOptions::default()).expect("a plan");
     says(&page(&start, "messages", &normal()), &["Henüz hiç ileti yok."]);
 }
 

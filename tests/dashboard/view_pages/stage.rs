@@ -7,7 +7,7 @@ use prova::dashboard::screen_reader::describe_page;
 use prova::dashboard::view_context::{TextFilter, ViewContext};
 use prova::dashboard::views::VIEWS;
 use prova::kernel::{SimTime, Span};
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::observe::{Delivery, LoggedCall};
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, load};
@@ -16,7 +16,7 @@ use prova::texts::Lang;
 use super::common;
 
 pub(crate) fn run_at(name: &str, at: SimTime) -> Run {
-    let mut run = Run::new(common::plan(name), Options::default()).expect("a checked plan");
+    let mut run = Run::new(common::plan(name), RunOptions::default()).expect("a checked plan");
     run.play_until(at);
     run
 }
@@ -29,7 +29,7 @@ pub(crate) fn run_of(settings: &str, steps: &str) -> Run {
     );
     let loaded = load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", text));
     let found = format!("{:?}", loaded.diagnostics);
-    Run::new(Arc::new(loaded.value.expect(&found)), Options::default()).expect("a checked plan")
+    Run::new(Arc::new(loaded.value.expect(&found)), RunOptions::default()).expect("a checked plan")
 }
 
 pub(crate) fn millis(millis: u64) -> SimTime {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use prova::kernel::SimTime;
-use prova::lab::{Options, Outcome, Run, measure};
+use prova::lab::{ExpectationOutcome, Run, RunOptions, measure};
 use prova::scenario::load::Loaded;
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, Plan, load};
@@ -28,7 +28,7 @@ fn loaded(cluster: &str, steps: &str, expect: &str) -> Loaded<Plan> {
 
 fn played(loaded: Loaded<Plan>, seed: u64) -> Run {
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
-    let options = Options { seed: Some(seed), observe: true };
+    let options = RunOptions { seed: Some(seed), observe: true };
     let mut run = Run::new(Arc::new(plan), options).expect("a checked plan is built");
     run.finish();
     run
@@ -81,7 +81,9 @@ fn an_expectation_breaks_at_the_moment_of_a_second_vote() {
     let seed = plan.value.as_ref().expect("a plan").seed;
     let run = played(plan, seed);
     let at = run.broken_properties()[0].at;
-    assert!(matches!(&run.report().outcomes[0], Outcome::Broken(finding) if finding.at == at));
+    assert!(
+        matches!(&run.report().outcomes[0], ExpectationOutcome::Broken(finding) if finding.at == at)
+    );
 }
 
 #[test]
@@ -95,14 +97,14 @@ fn a_bug_switch_fails_the_run_unless_the_scenario_expects_it() {
     assert_eq!((first.property.name(), first.excuse), ("watch-resumable", None));
     assert!(run(r#"eventually(that: not(holds("watch-resumable")))"#).report().passed());
     let outcome = run(r#"always(that: holds("watch-resumable"))"#).report().outcomes[0].clone();
-    assert!(matches!(outcome, Outcome::Broken(finding) if finding.at == first.at));
+    assert!(matches!(outcome, ExpectationOutcome::Broken(finding) if finding.at == first.at));
 }
 
 #[test]
 fn a_load_follows_from_its_seed_with_and_without_observers() {
     let plan = || loaded(ALONE, r#"(at: "2s", do: etcd_load("5s"))"#, "");
     let digest = |seed| played(plan(), seed).report().digest;
-    let options = Options { seed: Some(1), observe: false };
+    let options = RunOptions { seed: Some(1), observe: false };
     let mut quiet = Run::new(Arc::new(plan().value.expect("a plan")), options).expect("a run");
     assert_eq!(quiet.finish().digest, digest(1));
     assert_ne!(digest(1), digest(2));

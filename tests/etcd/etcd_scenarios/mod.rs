@@ -6,7 +6,7 @@ mod rules;
 
 use std::sync::Arc;
 
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::observe::FactKind;
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, load};
@@ -34,7 +34,7 @@ fn play(members: u32, settings: &str, steps: &[(u32, &str)]) -> Story {
     );
     let loaded = load(&["t.ron"], &Overrides::default(), &Texts::new().with("t.ron", text));
     let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
-    let options = Options { seed: Some(1), observe: true };
+    let options = RunOptions { seed: Some(1), observe: true };
     let mut run = Run::new(Arc::new(plan), options).expect("a checked plan is built");
     let is_safe = run.finish().violations.is_empty();
     let mut lines = Vec::new();

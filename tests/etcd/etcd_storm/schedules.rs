@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use prova::kernel::Span;
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::observe::FactKind;
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, load};
@@ -33,7 +33,7 @@ fn runs(members: u32, steps: &[(&str, &str)], expect: &str) -> Vec<Run> {
     );
     let plan = Arc::new(loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics)));
     let run = |seed| {
-        let options = Options { seed: Some(seed), observe: true };
+        let options = RunOptions { seed: Some(seed), observe: true };
         let mut run = Run::new(plan.clone(), options).expect("a checked plan is built");
         let report = run.finish();
         assert_eq!(report.violations, [], "seed {seed}");

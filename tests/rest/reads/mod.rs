@@ -10,7 +10,7 @@ mod watches;
 use std::sync::Arc;
 
 use prova::kernel::SimTime;
-use prova::lab::{Options, Run};
+use prova::lab::{Run, RunOptions};
 use prova::scenario::source::Texts;
 use prova::scenario::{Overrides, load};
 use prova_protocol::message::{Request, Response};
@@ -42,7 +42,7 @@ impl Cluster {
             .with("relabel.yaml", include_str!("relabel.yaml"));
         let loaded = load(&["reads.ron"], &Overrides::default(), &texts);
         let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
-        let run = Run::new(Arc::new(plan), Options::default()).expect("a cluster");
+        let run = Run::new(Arc::new(plan), RunOptions::default()).expect("a cluster");
         let mut cluster = Cluster { run, time_offset: 0 };
         cluster.play_until(50);
         cluster

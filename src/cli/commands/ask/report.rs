@@ -6,7 +6,7 @@ use crate::ask::{
 };
 use crate::cli::exit_codes::CliExit;
 use crate::kernel::Span;
-use crate::lab::Status;
+use crate::lab::VerdictStatus;
 use crate::texts::Lang;
 use crate::texts::ask::{Changing, Labelling};
 use crate::texts::escaping::shell_quote;
@@ -59,17 +59,22 @@ impl AskReport {
     }
 
     /// The worst status. A report without answers is inconclusive.
-    pub(super) fn status(&self) -> Status {
+    pub(super) fn status(&self) -> VerdictStatus {
         let relevant = self.entries.iter().filter(|entry| entry.affects_exit_code);
-        relevant.map(|entry| entry.answer.outcome.status).max().unwrap_or(Status::Inconclusive)
+        relevant
+            .map(|entry| entry.answer.outcome.status)
+            .max()
+            .unwrap_or(VerdictStatus::Inconclusive)
     }
 
     pub(super) fn exit_code(&self) -> CliExit {
         if self.entries.iter().any(|entry| entry.answer.outcome.found_a_bug) {
             return CliExit::Bug;
         }
-        let codes =
-            [(Status::Passed, CliExit::Success), (Status::Inconclusive, CliExit::Inconclusive)];
+        let codes = [
+            (VerdictStatus::Passed, CliExit::Success),
+            (VerdictStatus::Inconclusive, CliExit::Inconclusive),
+        ];
         codes
             .into_iter()
             .find(|(status, _)| *status == self.status())
@@ -100,8 +105,11 @@ impl AskReport {
         let count = |status| {
             self.entries.iter().filter(|entry| entry.answer.outcome.status == status).count()
         };
-        let (yes, no, inconclusive) =
-            (count(Status::Passed), count(Status::Failed), count(Status::Inconclusive));
+        let (yes, no, inconclusive) = (
+            count(VerdictStatus::Passed),
+            count(VerdictStatus::Failed),
+            count(VerdictStatus::Inconclusive),
+        );
         localize!(
             self.lang,
             Labelling::Total,
@@ -145,7 +153,10 @@ impl AnswerEntry {
     /// Formats a verdict such as `No. 2 workloads go down: …`.
     pub(super) fn verdict(&self, lang: Lang) -> String {
         let outcome = &self.answer.outcome;
-        let labels = [(Status::Passed, Labelling::Yes), (Status::Inconclusive, Labelling::Open)];
+        let labels = [
+            (VerdictStatus::Passed, Labelling::Yes),
+            (VerdictStatus::Inconclusive, Labelling::Open),
+        ];
         let label = labels
             .into_iter()
             .find(|entry| entry.0 == outcome.status)

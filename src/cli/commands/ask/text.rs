@@ -4,7 +4,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::ask::{AnswerAssumption, WorkloadImpact, WorkloadResult, localize};
 use crate::cli::output::console::{CliScreen, Paint};
-use crate::lab::Status;
+use crate::lab::VerdictStatus;
 use crate::texts::Key as _;
 use crate::texts::ask::Labelling;
 
@@ -28,9 +28,11 @@ pub(super) fn truncate_rows<'t, T>(
     )
 }
 
-pub(super) fn status_icon(status: Status) -> (&'static str, Paint) {
-    let icons =
-        [(Status::Passed, ("✔", Paint::Good)), (Status::Inconclusive, ("?", Paint::Warning))];
+pub(super) fn status_icon(status: VerdictStatus) -> (&'static str, Paint) {
+    let icons = [
+        (VerdictStatus::Passed, ("✔", Paint::Good)),
+        (VerdictStatus::Inconclusive, ("?", Paint::Warning)),
+    ];
     icons.into_iter().find(|entry| entry.0 == status).map_or(("✖", Paint::Bad), |entry| entry.1)
 }
 
@@ -157,7 +159,7 @@ pub(super) fn print_footer(report: &AskReport, screen: &mut CliScreen) {
     if report.entries.len() > 1 {
         screen.line(&format!("\n{}", screen.styled(&report.format_totals(), Paint::Bold)));
     }
-    if report.status() != Status::Passed
+    if report.status() != VerdictStatus::Passed
         && report.entries.iter().all(|entry| entry.saved.scenario.is_none())
     {
         screen.info(Labelling::KeepHint.text(lang));

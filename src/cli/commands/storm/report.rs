@@ -88,7 +88,7 @@ impl<'j> StormSummary<'j> {
             ("kind", description.kind.clone()),
             ("first", seeds.start().to_string()),
             ("last", seeds.end().to_string()),
-            ("time", number_format::short(lang, Span::millis(description.time_ms))),
+            ("time", number_format::compact_duration(lang, Span::millis(description.time_ms))),
             ("names", description.bugs.join(", ")),
             ("runs", number_format::count(lang, self.runs)),
             ("faults", number_format::count(lang, self.faults)),
@@ -164,7 +164,7 @@ impl ShrunkViolation {
             ("after", plan.step_count().to_string()),
             ("faults_before", original.fault_count().to_string()),
             ("faults_after", plan.fault_count().to_string()),
-            ("at", number_format::moment(lang, SimTime::from_nanos(violation.at_ns))),
+            ("at", number_format::timestamp(lang, SimTime::from_nanos(violation.at_ns))),
             ("seen", violation.seen_in(lang).to_owned()),
         ];
         let title = screen.styled(&Storms::Violated.fill(lang, &args), Paint::Bad);

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::lab::{Distribution, Measure, quantiles};
+use crate::lab::{DistributionSummary, SweepMeasure, quantiles};
 use crate::texts::verdict::VerdictText;
 use crate::texts::{Key as _, Lang};
 
@@ -13,13 +13,13 @@ use crate::cli::output::console::CliScreen;
 use crate::cli::reports::run_summary;
 
 /// Returns one object per measure and series: a list, or the bare object if there is only one.
-pub(super) fn to_json(all_series: &[SweepSeries], measures: &[&Measure], lang: Lang) -> Value {
+pub(super) fn to_json(all_series: &[SweepSeries], measures: &[&SweepMeasure], lang: Lang) -> Value {
     let mut objects: Vec<Value> =
         all_series.iter().flat_map(|series| series_json(series, measures, lang)).collect();
     if objects.len() == 1 { objects.remove(0) } else { Value::Array(objects) }
 }
 
-fn series_json(series: &SweepSeries, measures: &[&Measure], lang: Lang) -> Vec<Value> {
+fn series_json(series: &SweepSeries, measures: &[&SweepMeasure], lang: Lang) -> Vec<Value> {
     let (prepared, rerun) = (&series.prepared, series.rerun_inconclusive());
     let shrunk = series.shrunk_failure().map(|(sample, indices)| {
         let steps = indices.iter().map(|number| step_source(prepared, *number));
@@ -35,7 +35,7 @@ fn series_json(series: &SweepSeries, measures: &[&Measure], lang: Lang) -> Vec<V
         .collect();
     let assumes = series.seeds.iter().any(|sample| sample.assumes_dns);
     let remark = assumes.then(|| VerdictText::DnsAssumed.text(lang));
-    let to_object = |(index, measure): (usize, &&Measure)| {
+    let to_object = |(index, measure): (usize, &&SweepMeasure)| {
         let values = series.values(index);
         let mut object = json!({
             "schema": "prova.sweep/1",
@@ -63,7 +63,7 @@ fn series_json(series: &SweepSeries, measures: &[&Measure], lang: Lang) -> Vec<V
     measures.iter().enumerate().map(to_object).collect()
 }
 
-fn distribution_json(stats: &Distribution) -> Value {
+fn distribution_json(stats: &DistributionSummary) -> Value {
     json!({
         "min": stats.min, "p10": stats.p10, "p25": stats.p25, "median": stats.median,
         "p75": stats.p75, "p90": stats.p90, "p99": stats.p99, "max": stats.max, "mean": stats.mean,
@@ -71,14 +71,18 @@ fn distribution_json(stats: &Distribution) -> Value {
 }
 
 /// One line per value. With `--vary`, a last column names the setting.
-pub(super) fn to_csv(all_series: &[SweepSeries], measures: &[&Measure], screen: &mut CliScreen) {
+pub(super) fn to_csv(
+    all_series: &[SweepSeries],
+    measures: &[&SweepMeasure],
+    screen: &mut CliScreen,
+) {
     let last =
         if all_series.iter().any(|series| series.setting.is_some()) { ",setting" } else { "" };
     screen.line(&format!("seed,measure,unit,value,expectations_broken,digest{last}"));
     all_series.iter().for_each(|series| csv_lines(series, measures, screen));
 }
 
-fn csv_lines(series: &SweepSeries, measures: &[&Measure], screen: &mut CliScreen) {
+fn csv_lines(series: &SweepSeries, measures: &[&SweepMeasure], screen: &mut CliScreen) {
     let quoted = |setting: &String| format!(",\"{}\"", setting.replace('"', "\"\""));
     let last = series.setting.as_ref().map(quoted).unwrap_or_default();
     for sample in &series.seeds {

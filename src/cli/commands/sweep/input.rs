@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::OrderedMap;
-use crate::lab::Measure;
+use crate::lab::SweepMeasure;
 use crate::scenario::Overrides;
 use crate::texts::escaping::shell_quote;
 
@@ -41,7 +41,7 @@ impl SweepInput {
     pub(super) fn new(
         mut prepared: PreparedPlan,
         args: &SweepArgs,
-        measures: &[&Measure],
+        measures: &[&SweepMeasure],
         screen: &mut CliScreen,
     ) -> Result<SweepInput, CliExit> {
         let common = prepared.overrides.clone();

@@ -1,7 +1,7 @@
 //! `prova sweep --plot`: one chart per measure, with one curve per series.
 
 use crate::figures::distribution::{DistributionChart, SampleCurve, render_svg, render_terminal};
-use crate::lab::Measure;
+use crate::lab::SweepMeasure;
 use crate::texts::Lang;
 
 use super::series::SweepSeries;
@@ -11,8 +11,12 @@ use crate::cli::output::console::CliScreen;
 /// The chart width when the output is a pipe or a file.
 const DEFAULT_WIDTH: usize = 80;
 
-fn charts(all_series: &[SweepSeries], measures: &[&Measure], lang: Lang) -> Vec<DistributionChart> {
-    let chart = |(index, measure): (usize, &&Measure)| {
+fn charts(
+    all_series: &[SweepSeries],
+    measures: &[&SweepMeasure],
+    lang: Lang,
+) -> Vec<DistributionChart> {
+    let chart = |(index, measure): (usize, &&SweepMeasure)| {
         let curve = |series: &SweepSeries| SampleCurve {
             label: series.setting.clone().unwrap_or_default(),
             values: series.values(index),
@@ -30,7 +34,7 @@ fn charts(all_series: &[SweepSeries], measures: &[&Measure], lang: Lang) -> Vec<
 /// Draws each measure that has values, with an empty line after it.
 pub(super) fn to_terminal(
     all_series: &[SweepSeries],
-    measures: &[&Measure],
+    measures: &[&SweepMeasure],
     screen: &mut CliScreen,
 ) {
     let (width, lang) = (screen.width().unwrap_or(DEFAULT_WIDTH), screen.lang);
@@ -44,7 +48,7 @@ pub(super) fn to_terminal(
     }
 }
 
-pub(super) fn to_svg(all_series: &[SweepSeries], measures: &[&Measure], lang: Lang) -> String {
+pub(super) fn to_svg(all_series: &[SweepSeries], measures: &[&SweepMeasure], lang: Lang) -> String {
     let title =
         all_series.first().map(|series| text_report::title(series, lang)).unwrap_or_default();
     render_svg(&title, &charts(all_series, measures, lang), false, lang)

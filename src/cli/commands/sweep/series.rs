@@ -6,8 +6,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::kernel::OrderedSet;
-use crate::lab::{Assumption, Options, Report, Run, Sample, Status, Sweep};
-use crate::narration::verdict::assumption;
+use crate::lab::{Assumption, Run, RunOptions, RunReport, Sample, SweepResult, VerdictStatus};
+use crate::narration::verdict::describe_assumption;
 use crate::texts::Lang;
 
 use crate::cli::exit_codes::CliExit;
@@ -54,15 +54,15 @@ pub(super) struct SeedResult {
 }
 
 impl SeedResult {
-    pub(super) fn from_sweep(sweep: Sweep) -> Vec<SeedResult> {
+    pub(super) fn from_sweep(sweep: SweepResult) -> Vec<SeedResult> {
         let mut kinds = OrderedSet::new();
         let to_result = |sample: Sample| {
             let new =
                 sample.verdict.assumptions.iter().filter(|entry| kinds.insert(variant_name(entry)));
             let localize = |entry: &Assumption| LocalizedAssumption {
                 kind: variant_name(entry),
-                tr: assumption(entry, Lang::Tr),
-                en: assumption(entry, Lang::En),
+                tr: describe_assumption(entry, Lang::Tr),
+                en: describe_assumption(entry, Lang::En),
             };
             SeedResult {
                 seed: sample.seed,
@@ -84,9 +84,9 @@ impl SeedResult {
 fn outcome(sample: &Sample) -> SeedOutcome {
     if sample.verdict.found_a_bug() {
         SeedOutcome::InvariantViolated
-    } else if sample.verdict.status == Status::Passed {
+    } else if sample.verdict.status == VerdictStatus::Passed {
         SeedOutcome::Passed
-    } else if sample.verdict.status == Status::Inconclusive {
+    } else if sample.verdict.status == VerdictStatus::Inconclusive {
         SeedOutcome::Inconclusive
     } else {
         SeedOutcome::Failed
@@ -121,11 +121,11 @@ impl SweepSeries {
         self.seeds.iter().map(|result| result.outcome).max().unwrap_or(SeedOutcome::Inconclusive)
     }
 
-    pub(super) fn status(&self) -> Status {
+    pub(super) fn status(&self) -> VerdictStatus {
         match self.worst_outcome() {
-            SeedOutcome::Passed => Status::Passed,
-            SeedOutcome::Inconclusive => Status::Inconclusive,
-            SeedOutcome::Failed | SeedOutcome::InvariantViolated => Status::Failed,
+            SeedOutcome::Passed => VerdictStatus::Passed,
+            SeedOutcome::Inconclusive => VerdictStatus::Inconclusive,
+            SeedOutcome::Failed | SeedOutcome::InvariantViolated => VerdictStatus::Failed,
         }
     }
 
@@ -145,12 +145,12 @@ impl SweepSeries {
     }
 
     /// If no seed failed, reruns the first inconclusive one to obtain its reasons.
-    pub(super) fn rerun_inconclusive(&self) -> Option<(Run, Report)> {
+    pub(super) fn rerun_inconclusive(&self) -> Option<(Run, RunReport)> {
         let seed = *self
             .inconclusive()
             .first()
             .filter(|_| self.worst_outcome() == SeedOutcome::Inconclusive)?;
-        let options = Options { seed: Some(seed), observe: true };
+        let options = RunOptions { seed: Some(seed), observe: true };
         let mut run = Run::new(self.prepared.plan.clone(), options).ok()?;
         let report = run.finish();
         Some((run, report))

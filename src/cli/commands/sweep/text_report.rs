@@ -1,7 +1,7 @@
 //! The results of `prova sweep` as text.
 
 use crate::kernel::SimTime;
-use crate::lab::{Distribution, Measure, quantiles};
+use crate::lab::{DistributionSummary, SweepMeasure, quantiles};
 use crate::texts::verdict::{SweepText, VerdictStatusText, VerdictText};
 use crate::texts::{Key as _, Lang};
 
@@ -17,7 +17,7 @@ const MAX_LISTED_SEEDS: usize = 12;
 /// Prints the title and the quantiles of each measure.
 pub(super) fn print_distributions(
     series: &SweepSeries,
-    measures: &[&Measure],
+    measures: &[&SweepMeasure],
     screen: &mut CliScreen,
 ) {
     let lang = screen.lang;
@@ -83,7 +83,7 @@ pub(super) fn print_verdicts(series: &SweepSeries, screen: &mut CliScreen) {
 }
 
 /// Prints the distribution on two lines, with each value divided by `divisor`.
-fn print_quantiles(stats: &Distribution, divisor: f64, screen: &mut CliScreen) {
+fn print_quantiles(stats: &DistributionSummary, divisor: f64, screen: &mut CliScreen) {
     let lang = screen.lang;
     let number = |value: f64| number_format::number(lang, value / divisor);
     let n = stats.n.to_string();

@@ -19,8 +19,8 @@ use super::fold_repeats::RepeatCollapser;
 use super::lost_requests::RequestLossTracker;
 use super::ordered_line_buffer::{NarrationLine, OrderedLineBuffer};
 use super::pod_tracking::{NarratedPod, initial_pods, is_node_system_pod};
-use crate::narration::Tone;
-use crate::narration::fact_sentence::{field, object, one_sentence, workload_of};
+use crate::narration::LineSeverity;
+use crate::narration::fact_sentence::{field, format_fact, object_name, workload_of};
 
 /// A group is closed when nothing was added for this long.
 const GROUP_IDLE_TIMEOUT: Span = Span::millis(2_500);
@@ -199,7 +199,7 @@ impl FactAggregator {
         if fact.what == "kubectl" && fact.field("answer").is_some() && !has_output {
             return;
         }
-        let (tone, text) = one_sentence(fact, self.lang);
+        let (tone, text) = format_fact(fact, self.lang);
         let note = if fact.what == "bookmark" {
             self.bookmarks.get(field(fact, "name")).cloned().unwrap_or_default()
         } else {
@@ -212,12 +212,12 @@ impl FactAggregator {
     /// Reports the manual setup at the start of the scenario in one line.
     fn on_manual_setup(&mut self, buffer: &mut OrderedLineBuffer, at: SimTime) {
         if let Some(text) = self.boot_message.take() {
-            buffer.push(NarrationLine { at, tone: Tone::Act, text, note: String::new() });
+            buffer.push(NarrationLine { at, tone: LineSeverity::Act, text, note: String::new() });
         }
     }
 
     fn emit(&self, buffer: &mut OrderedLineBuffer, at: SimTime, fact: &FactFields) {
-        let (tone, text) = one_sentence(fact, self.lang);
+        let (tone, text) = format_fact(fact, self.lang);
         buffer.push(NarrationLine { at, tone, text, note: String::new() });
     }
 
@@ -280,7 +280,7 @@ impl FactAggregator {
         fact: &FactFields,
         change: String,
     ) {
-        let (tone, text) = one_sentence(fact, self.lang);
+        let (tone, text) = format_fact(fact, self.lang);
         let name = fact.object.as_ref().map_or("", |(_, key)| key.name.as_str());
         if !self.repeats.try_collapse(buffer, (at, tone), (change, name)) {
             buffer.push(NarrationLine { at, tone, text, note: String::new() });
@@ -293,7 +293,7 @@ impl FactAggregator {
         if let Some(boot_message) = self.boot_message.take() {
             buffer.push(NarrationLine {
                 at,
-                tone: Tone::Neutral,
+                tone: LineSeverity::Neutral,
                 text: boot_message,
                 note: String::new(),
             });
@@ -308,11 +308,11 @@ impl FactAggregator {
         fact: &FactFields,
     ) {
         let Some((kind, key)) = &fact.object else { return };
-        let (_, text) = one_sentence(fact, self.lang);
+        let (_, text) = format_fact(fact, self.lang);
         self.record_transition(
             buffer,
             at,
-            FactGroupKey::Rollout(object(*kind, key)),
+            FactGroupKey::Rollout(object_name(*kind, key)),
             (text.clone(), text),
         );
         let done =
@@ -429,7 +429,7 @@ impl FactAggregator {
             return;
         }
         let Some(message) = self.with_pull_error(key, field(fact, "message")) else { return };
-        let owner = tracked.map_or_else(|| object(*kind, key), |tracked| tracked.owner);
+        let owner = tracked.map_or_else(|| object_name(*kind, key), |tracked| tracked.owner);
         // Compare only the prefix, such as "Readiness probe failed", because the details vary.
         let prefix = field(fact, "message").split(':').next().unwrap_or_default();
         let dedup_key = (owner.clone(), format!("{reason} {prefix}"));
@@ -448,7 +448,11 @@ impl FactAggregator {
             return;
         }
         if warning
-            && self.repeats.try_collapse(buffer, (at, Tone::Warning), (reason.to_owned(), &owner))
+            && self.repeats.try_collapse(
+                buffer,
+                (at, LineSeverity::Warning),
+                (reason.to_owned(), &owner),
+            )
         {
             return;
         }

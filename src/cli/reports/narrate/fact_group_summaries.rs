@@ -7,7 +7,7 @@ use crate::texts::Lang;
 use crate::texts::narration::Narration;
 
 use super::ordered_line_buffer::{LineSlot, NarrationLine};
-use crate::narration::{Tone, number_format};
+use crate::narration::{LineSeverity, number_format};
 
 /// A line includes the time of its last member if that is at least this long after the first.
 const MIN_REPORTED_SPREAD: Span = Span::secs(1);
@@ -66,50 +66,54 @@ impl FactGroup {
     }
 }
 
-fn summarize(lang: Lang, group: &FactGroupKey, state: &FactGroup) -> Option<(Tone, String)> {
+fn summarize(
+    lang: Lang,
+    group: &FactGroupKey,
+    state: &FactGroup,
+) -> Option<(LineSeverity, String)> {
     Some(match group {
-        FactGroupKey::Rollout(_) => (Tone::Neutral, state.to.clone()),
+        FactGroupKey::Rollout(_) => (LineSeverity::Neutral, state.to.clone()),
         FactGroupKey::Endpoints(service) => endpoints_summary(lang, service, state)?,
         FactGroupKey::Nodes => nodes_summary(lang, state),
         FactGroupKey::Rules => rules_summary(lang, state),
         FactGroupKey::Evicted => {
             let workloads = format_name_list(lang, state.members.keys().map(String::as_str));
-            (Tone::Warning, Narration::Evicted.fill(lang, &[("workloads", workloads)]))
+            (LineSeverity::Warning, Narration::Evicted.fill(lang, &[("workloads", workloads)]))
         }
         FactGroupKey::Event(owner, reason, kind) => event_line(lang, (owner, reason), kind, state),
         FactGroupKey::Created(owner) => {
-            pods_summary(lang, (Tone::Neutral, Narration::PodsCreated), owner, state)
+            pods_summary(lang, (LineSeverity::Neutral, Narration::PodsCreated), owner, state)
         }
         FactGroupKey::Ready(owner) => {
-            pods_summary(lang, (Tone::Good, Narration::PodsReady), owner, state)
+            pods_summary(lang, (LineSeverity::Good, Narration::PodsReady), owner, state)
         }
         FactGroupKey::Unready(owner) => {
-            pods_summary(lang, (Tone::Warning, Narration::PodsUnready), owner, state)
+            pods_summary(lang, (LineSeverity::Warning, Narration::PodsUnready), owner, state)
         }
         FactGroupKey::Terminating(owner) => {
-            pods_summary(lang, (Tone::Neutral, Narration::PodsTerminating), owner, state)
+            pods_summary(lang, (LineSeverity::Neutral, Narration::PodsTerminating), owner, state)
         }
         FactGroupKey::Deleted(owner) => {
-            pods_summary(lang, (Tone::Neutral, Narration::PodsDeleted), owner, state)
+            pods_summary(lang, (LineSeverity::Neutral, Narration::PodsDeleted), owner, state)
         }
         FactGroupKey::Restarted(owner, reason) => {
-            let key = (Tone::Warning, Narration::PodsRestarted);
+            let key = (LineSeverity::Warning, Narration::PodsRestarted);
             pods_summary_with_reason(lang, key, (owner, reason), state)
         }
         FactGroupKey::Files(owner, source) => pods_summary_with_reason(
             lang,
-            (Tone::Neutral, Narration::PodsFiles),
+            (LineSeverity::Neutral, Narration::PodsFiles),
             (owner, source),
             state,
         ),
         FactGroupKey::Waits(owner, service) => pods_summary_with_reason(
             lang,
-            (Tone::Warning, Narration::PodsWait),
+            (LineSeverity::Warning, Narration::PodsWait),
             (owner, service),
             state,
         ),
         FactGroupKey::Ended(owner, phase) => {
-            let tone = if phase == "Failed" { Tone::Bad } else { Tone::Neutral };
+            let tone = if phase == "Failed" { LineSeverity::Bad } else { LineSeverity::Neutral };
             let args = [
                 ("workload", owner.clone()),
                 ("count", state.members.len().to_string()),
@@ -121,26 +125,26 @@ fn summarize(lang: Lang, group: &FactGroupKey, state: &FactGroup) -> Option<(Ton
             let count = state.members.len().to_string();
             let args =
                 [("workload", owner.clone()), ("count", count), ("message", message.clone())];
-            (Tone::Warning, Narration::PodsUnschedulable.fill(lang, &args))
+            (LineSeverity::Warning, Narration::PodsUnschedulable.fill(lang, &args))
         }
     })
 }
 
 fn pods_summary(
     lang: Lang,
-    key: (Tone, Narration),
+    key: (LineSeverity, Narration),
     owner: &str,
     state: &FactGroup,
-) -> (Tone, String) {
+) -> (LineSeverity, String) {
     pods_summary_with_reason(lang, key, (owner, ""), state)
 }
 
 fn pods_summary_with_reason(
     lang: Lang,
-    (tone, key): (Tone, Narration),
+    (tone, key): (LineSeverity, Narration),
     (owner, reason): (&str, &str),
     state: &FactGroup,
-) -> (Tone, String) {
+) -> (LineSeverity, String) {
     let nodes: OrderedSet<&str> =
         state.members.values().map(String::as_str).filter(|node| !node.is_empty()).collect();
     let nodes = if nodes.is_empty() {
@@ -158,16 +162,24 @@ fn pods_summary_with_reason(
     if state.members.len() == 1 || state.last.since(state.started_at) < MIN_REPORTED_SPREAD {
         return (tone, text);
     }
-    let args = [("text", text), ("at", number_format::moment(lang, state.last))];
+    let args = [("text", text), ("at", number_format::timestamp(lang, state.last))];
     (tone, Narration::LastAt.fill(lang, &args))
 }
 
-fn endpoints_summary(lang: Lang, service: &str, state: &FactGroup) -> Option<(Tone, String)> {
+fn endpoints_summary(
+    lang: Lang,
+    service: &str,
+    state: &FactGroup,
+) -> Option<(LineSeverity, String)> {
     if state.from == state.to {
         return None;
     }
     let number = |text: &str| text.parse::<u64>().unwrap_or(0);
-    let tone = if number(&state.to) < number(&state.from) { Tone::Warning } else { Tone::Good };
+    let tone = if number(&state.to) < number(&state.from) {
+        LineSeverity::Warning
+    } else {
+        LineSeverity::Good
+    };
     let args =
         [("service", service.to_owned()), ("from", state.from.clone()), ("to", state.to.clone())];
     let text = Narration::EndpointsChanged.fill(lang, &args);
@@ -178,16 +190,16 @@ fn endpoints_summary(lang: Lang, service: &str, state: &FactGroup) -> Option<(To
     Some((tone, Narration::WithRules.fill(lang, &args)))
 }
 
-fn nodes_summary(lang: Lang, state: &FactGroup) -> (Tone, String) {
+fn nodes_summary(lang: Lang, state: &FactGroup) -> (LineSeverity, String) {
     let list = format_name_list(lang, state.members.keys().map(String::as_str));
     if state.members.len() == 1 {
-        return (Tone::Good, Narration::NodeReady.fill(lang, &[("node", list)]));
+        return (LineSeverity::Good, Narration::NodeReady.fill(lang, &[("node", list)]));
     }
     let args = [("count", state.members.len().to_string()), ("names", list)];
-    (Tone::Good, Narration::NodesReady.fill(lang, &args))
+    (LineSeverity::Good, Narration::NodesReady.fill(lang, &args))
 }
 
-fn rules_summary(lang: Lang, state: &FactGroup) -> (Tone, String) {
+fn rules_summary(lang: Lang, state: &FactGroup) -> (LineSeverity, String) {
     let nodes: OrderedSet<&String> = state.members.values().collect();
     let services: OrderedSet<&str> =
         state.members.keys().filter_map(|member| Some(member.split_once(' ')?.1)).collect();
@@ -195,7 +207,7 @@ fn rules_summary(lang: Lang, state: &FactGroup) -> (Tone, String) {
         ("count", nodes.len().to_string()),
         ("services", format_name_list(lang, services.into_iter())),
     ];
-    (Tone::Faint, Narration::ProxyRules.fill(lang, &args))
+    (LineSeverity::Faint, Narration::ProxyRules.fill(lang, &args))
 }
 
 fn event_line(
@@ -203,8 +215,8 @@ fn event_line(
     (owner, reason): (&str, &str),
     kind: &str,
     state: &FactGroup,
-) -> (Tone, String) {
-    let tone = if kind == "Warning" { Tone::Warning } else { Tone::Neutral };
+) -> (LineSeverity, String) {
+    let tone = if kind == "Warning" { LineSeverity::Warning } else { LineSeverity::Neutral };
     let message = state.members.values().next().cloned().unwrap_or_default();
     let args = [
         ("object", owner.to_owned()),

@@ -1,7 +1,7 @@
 //! Collapses the same change to many objects: the first few get a line each, and the rest share one.
 
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
-use crate::narration::Tone;
+use crate::narration::LineSeverity;
 use crate::texts::narration::NarrationSummary;
 use crate::texts::{Key as _, Lang};
 
@@ -23,7 +23,7 @@ struct RepeatSeries {
     reported: OrderedSet<String>,
     collapsed: OrderedSet<String>,
     /// The buffer slot, time and tone of the shared line.
-    line: Option<(LineSlot, SimTime, Tone)>,
+    line: Option<(LineSlot, SimTime, LineSeverity)>,
 }
 
 impl RepeatCollapser {
@@ -31,7 +31,7 @@ impl RepeatCollapser {
     pub(super) fn try_collapse(
         &mut self,
         buffer: &mut OrderedLineBuffer,
-        (at, tone): (SimTime, Tone),
+        (at, tone): (SimTime, LineSeverity),
         (change, name): (String, &str),
     ) -> bool {
         let series = self.0.entry(change).or_default();

@@ -8,8 +8,8 @@ use crate::texts::Lang;
 use crate::texts::narration::Narration;
 
 use super::ordered_line_buffer::{LineSlot, NarrationLine, OrderedLineBuffer};
-use crate::narration::fact_sentence::why_lost;
-use crate::narration::{Tone, number_format};
+use crate::narration::fact_sentence::describe_lost_request;
+use crate::narration::{LineSeverity, number_format};
 
 /// The minimum time without a loss after which an episode has ended.
 const MIN_RECOVERY_TIME: Span = Span::secs(5);
@@ -60,10 +60,10 @@ impl RequestLossTracker {
             episode.count += 1;
             return;
         }
-        let reason = why_lost(fact, self.lang);
+        let reason = describe_lost_request(fact, self.lang);
         let args = [("service", service.clone()), ("why", reason)];
         let text = Narration::RequestsLost.fill(self.lang, &args);
-        buffer.push(NarrationLine { at, tone: Tone::Bad, text, note: String::new() });
+        buffer.push(NarrationLine { at, tone: LineSeverity::Bad, text, note: String::new() });
         self.episodes.insert(service, LossEpisode { count: 1, ..LossEpisode::new(at) });
     }
 
@@ -80,8 +80,8 @@ impl RequestLossTracker {
             let args = [
                 ("service", service.clone()),
                 ("count", number_format::count(lang, episode.count)),
-                ("from", number_format::moment(lang, episode.from)),
-                ("to", number_format::moment(lang, episode.last)),
+                ("from", number_format::timestamp(lang, episode.from)),
+                ("to", number_format::timestamp(lang, episode.last)),
                 ("times", episode.recurrence.map_or(1, |(_, times)| times).to_string()),
             ];
             let line = |at, tone, key: Narration| NarrationLine {
@@ -92,15 +92,16 @@ impl RequestLossTracker {
             };
             match episode.recurrence {
                 Some((slot, _)) => {
-                    let summary = line(episode.from, Tone::Warning, Narration::RequestsLostAgain);
+                    let summary =
+                        line(episode.from, LineSeverity::Warning, Narration::RequestsLostAgain);
                     buffer.fill(slot, Some(summary));
                 }
                 None if is_final => {
-                    buffer.push(line(episode.last, Tone::Bad, Narration::RequestsStillLost))
+                    buffer.push(line(episode.last, LineSeverity::Bad, Narration::RequestsStillLost))
                 }
                 None => {
                     let at = episode.last + episode.recovery_time();
-                    buffer.push(line(at, Tone::Good, Narration::RequestsServed));
+                    buffer.push(line(at, LineSeverity::Good, Narration::RequestsServed));
                 }
             }
         }

@@ -21,10 +21,10 @@ mod pod_tracking;
 
 use crate::kernel::SimTime;
 use crate::lab::{Checkpoint, Run};
-use crate::narration::Tone;
+use crate::narration::LineSeverity;
 use crate::narration::client_names::process_name;
-use crate::narration::fact_sentence::one_sentence;
-use crate::narration::shorten_messages::bounded;
+use crate::narration::fact_sentence::format_fact;
+use crate::narration::shorten_messages::truncate_lines;
 use crate::observe::{FactId, FactKind, Observation, describe_fact};
 use crate::scenario::Plan;
 use crate::wire::Note;
@@ -36,14 +36,14 @@ use crate::cli::run_playback_loop::RunReader;
 use aggregate_facts::FactAggregator;
 use ordered_line_buffer::{NarrationLine, OrderedLineBuffer};
 
-fn tone_style(tone: Tone) -> Paint {
+fn tone_style(tone: LineSeverity) -> Paint {
     match tone {
-        Tone::Good | Tone::Lead => Paint::Good,
-        Tone::Neutral => Paint::Plain,
-        Tone::Faint => Paint::Dim,
-        Tone::Warning => Paint::Warning,
-        Tone::Bad => Paint::Bad,
-        Tone::Act | Tone::Mark => Paint::Bold,
+        LineSeverity::Good | LineSeverity::Lead => Paint::Good,
+        LineSeverity::Neutral => Paint::Plain,
+        LineSeverity::Faint => Paint::Dim,
+        LineSeverity::Warning => Paint::Warning,
+        LineSeverity::Bad => Paint::Bad,
+        LineSeverity::Act | LineSeverity::Mark => Paint::Bold,
     }
 }
 
@@ -69,7 +69,7 @@ impl<'s> Narrator<'s> {
     fn print(&mut self) {
         for mut line in self.buffer.take_finished() {
             if !self.screen.options.verbose {
-                line.text = bounded(&line.text);
+                line.text = truncate_lines(&line.text);
             }
             print_line(self.screen, &line);
         }
@@ -88,7 +88,7 @@ impl RunReader for Narrator<'_> {
                 if crate::dashboard::notable_facts::is_unchanged(&fields) {
                     continue;
                 }
-                let (tone, text) = one_sentence(&fields, self.screen.lang);
+                let (tone, text) = format_fact(&fields, self.screen.lang);
                 let text = match &fact.what {
                     // Omit the actor: it is the first process to apply the change, not the one that
                     // requested it.
@@ -122,17 +122,17 @@ impl RunReader for Narrator<'_> {
 pub(in crate::cli) fn print_line(screen: &mut CliScreen, line: &NarrationLine) {
     let lang = screen.lang;
     if screen.options.plain {
-        let at = number_format::moment(lang, line.at);
+        let at = number_format::timestamp(lang, line.at);
         screen.line(&format!("{at} {}: {}", line.tone.word(lang), line.text));
         if !line.note.is_empty() {
             screen.line(&format!("  {}", line.note));
         }
         return;
     }
-    let stamp = screen.styled(&number_format::stamp(lang, line.at), Paint::Dim);
+    let stamp = screen.styled(&number_format::log_prefix(lang, line.at), Paint::Dim);
     let sign = screen.styled(line.tone.sign(), tone_style(line.tone));
     let head = format!("{stamp} {sign} ");
-    let indent = number_format::stamp(lang, line.at).chars().count() + 3;
+    let indent = number_format::log_prefix(lang, line.at).chars().count() + 3;
     screen.write_wrapped(&head, &line.text, tone_style(line.tone), indent);
     if !line.note.is_empty() {
         screen.write_wrapped(&" ".repeat(indent), &line.note, Paint::Dim, indent);

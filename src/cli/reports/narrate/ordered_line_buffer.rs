@@ -7,13 +7,13 @@ use std::collections::VecDeque;
 
 use crate::kernel::SimTime;
 
-use crate::narration::Tone;
+use crate::narration::LineSeverity;
 
 /// One line of the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::cli) struct NarrationLine {
     pub(in crate::cli) at: SimTime,
-    pub(in crate::cli) tone: Tone,
+    pub(in crate::cli) tone: LineSeverity,
     pub(in crate::cli) text: String,
     /// The scenario author's note.
     pub(in crate::cli) note: String,
@@ -83,7 +83,7 @@ mod tests {
     fn line(text: &str) -> NarrationLine {
         NarrationLine {
             at: SimTime::ZERO,
-            tone: Tone::Neutral,
+            tone: LineSeverity::Neutral,
             text: text.to_owned(),
             note: String::new(),
         }

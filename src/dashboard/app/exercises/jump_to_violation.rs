@@ -12,7 +12,7 @@ use crate::dashboard::page_model::{Role, Target};
 use crate::dashboard::screen_model::{Focus, TimelineMark};
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::kernel::SimTime;
-use crate::lab::{Change, MarkKind};
+use crate::lab::{ForkChange, MarkKind};
 use crate::narration::number_format;
 use crate::observe::explain;
 use crate::scenario::scalar_types::ObjectRef;
@@ -117,7 +117,7 @@ impl Exercises {
             }
         }
         let detail = if line.sides.is_some() || line.held { &line.demand } else { &line.seen };
-        let args = [("at", number_format::moment(lang, at)), ("seen", detail.clone())];
+        let args = [("at", number_format::timestamp(lang, at)), ("seen", detail.clone())];
         ui.tell(Role::Mark, Say::WentTo.fill(lang, &args));
         Some((at, line))
     }
@@ -215,7 +215,7 @@ fn switch_to_case_run(ui: &mut UiState, case: Option<&str>, seed: u64) -> bool {
     let name = Say::SeedBranch.fill(lang, &[("seed", seed.to_string())]);
     let name = case.map_or(name.clone(), |case| format!("{case}, {name}"));
     let before = std::mem::replace(&mut session.current, base);
-    let forked = ui.fork(name, Change::Seed(seed));
+    let forked = ui.fork(name, ForkChange::Seed(seed));
     let Some(session) = &mut ui.session else { return false };
     match forked {
         Ok(()) => {

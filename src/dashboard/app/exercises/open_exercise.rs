@@ -26,7 +26,7 @@ use crate::dashboard::page_model::{Block, Page, Role, Text};
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::kernel::SimTime;
-use crate::lab::{Options, Timeline, UserAction};
+use crate::lab::{RunOptions, Timeline, UserAction};
 use crate::scenario::insert_source_entry::{is_valid_ron, with_entries, with_field};
 use crate::scenario::steps::Action;
 use crate::texts::course::CourseMessage;
@@ -273,7 +273,7 @@ impl Exercises {
                     let name = case.case.clone().unwrap_or_default();
                     let origin = Some((case.case, FIRST_SEED));
                     // Cannot fail: the grader has already built this plan.
-                    if let Ok(timeline) = Timeline::new(case.plan, Options::default()) {
+                    if let Ok(timeline) = Timeline::new(case.plan, RunOptions::default()) {
                         session.branches.push(Branch { name, text: None, timeline, origin });
                     }
                 }

@@ -161,7 +161,7 @@ impl Lessons {
                 };
                 let span = span.min(session.timeline().end().since(session.now()));
                 session.go_to_time(session.now() + span);
-                let args = [("span", number_format::short(lang, span))];
+                let args = [("span", number_format::compact_duration(lang, span))];
                 kubectl.print(Role::Faint, &Path::Slept.fill(lang, &args));
             }
             ("cat" | "ls", name) => {

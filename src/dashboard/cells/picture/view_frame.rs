@@ -107,7 +107,7 @@ fn split_into_two_rows(text: &str, available_width: usize) -> (String, &str) {
 
 /// Trims trailing zeros but keeps at least one decimal: `62,5 s`.
 fn format_clock(lang: Lang, at: SimTime) -> String {
-    let text = crate::narration::number_format::moment(lang, at);
+    let text = crate::narration::number_format::timestamp(lang, at);
     let number = text.trim_end_matches(" s");
     let short = number.trim_end_matches('0');
     let short = if short.ends_with([',', '.']) { format!("{short}0") } else { short.to_owned() };

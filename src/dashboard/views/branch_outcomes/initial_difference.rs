@@ -61,7 +61,7 @@ fn format_flag_value(flag: &str, value: &str, lang: Lang) -> String {
     let starts = value.starts_with(|ch: char| ch.is_ascii_digit());
     let counts = value.chars().all(|ch| ch.is_ascii_digit());
     let span = value.parse::<Duration>().ok().filter(|_| starts && !counts);
-    span.map_or_else(|| value.to_owned(), |span| number_format::short(lang, span.0))
+    span.map_or_else(|| value.to_owned(), |span| number_format::compact_duration(lang, span.0))
 }
 
 /// Plan steps that only one of the runs has.
@@ -76,7 +76,8 @@ fn step_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifferen
             let name = action_label(step.action.value.word(), lang);
             let has_note = !step.note.is_empty() && lang == Lang::Tr;
             let label = if has_note { step.note.as_str() } else { name };
-            let args = [("at", number_format::moment(lang, step.at)), ("what", label.to_owned())];
+            let args =
+                [("at", number_format::timestamp(lang, step.at)), ("what", label.to_owned())];
             BranchDifference { summary: key.fill(lang, &args), notes: Default::default() }
         };
         missing.map(describe).collect()
@@ -91,7 +92,7 @@ fn user_action_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchD
     let describe_actions = |run: &Run| -> Vec<(String, String)> {
         let actions = run.actions().iter();
         actions
-            .map(|(at, action)| (number_format::moment(lang, at), action.words.clone()))
+            .map(|(at, action)| (number_format::timestamp(lang, at), action.words.clone()))
             .collect()
     };
     let (old, new) = (describe_actions(first), describe_actions(second));

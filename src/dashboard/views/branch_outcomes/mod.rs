@@ -83,7 +83,7 @@ pub fn branch_comparison_page(
     comparison.gain = verdict.gain;
     comparison.why.extend(summary_sentence::explain_losses([old, new], &comparison, lang));
     if known < end {
-        let at = crate::narration::number_format::moment(lang, known);
+        let at = crate::narration::number_format::timestamp(lang, known);
         comparison.why.push(W::SoFar.fill(lang, &[("at", at)]));
     }
     let title = Text::plain(comparison.head.says.as_str());

@@ -4,7 +4,7 @@ use crate::cluster::ActorRole as Seat;
 use crate::dashboard::notable_facts::is_notable;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Slot;
-use crate::narration::fact_sentence::{object, one_sentence};
+use crate::narration::fact_sentence::{format_fact, object_name};
 use crate::observe::{Delivery, Fact, FactFields, FactId, FactKind, describe_fact};
 use crate::texts::Key as _;
 use crate::texts::Lang;
@@ -55,7 +55,7 @@ fn describe_key_fact(cx: &ViewContext<'_>) -> Option<String> {
             break;
         }
         found =
-            Some(full_sentence(entry, cx.lang).unwrap_or_else(|| one_sentence(entry, cx.lang).1));
+            Some(full_sentence(entry, cx.lang).unwrap_or_else(|| format_fact(entry, cx.lang).1));
         if entry.what == "bookmark" {
             break;
         }
@@ -66,7 +66,7 @@ fn describe_key_fact(cx: &ViewContext<'_>) -> Option<String> {
 
 /// Formats a fact as a full sentence, for facts that the log shows as a heading and a note.
 fn full_sentence(fields: &FactFields, lang: Lang) -> Option<String> {
-    let object_name = fields.object.as_ref().map(|(kind, key)| object(*kind, key));
+    let object_name = fields.object.as_ref().map(|(kind, key)| object_name(*kind, key));
     let field = |name: &str| fields.field(name).unwrap_or_default().to_owned();
     let key = match fields.what {
         "lease.leader" if field("leads") == "true" => W::Leads,
@@ -124,7 +124,7 @@ fn describe_delivery(cx: &ViewContext<'_>, delivery: &Delivery) -> String {
     let key = message_sentences::sentence_for(&cx.seen.directory, delivery);
     let object_name = delivery.object.as_ref().map(|(kind, key)| match key.name.is_empty() {
         true => kind.name().to_owned(),
-        false => object(*kind, key),
+        false => object_name(*kind, key),
     });
     let host = cx.seen.directory.machine_of(delivery.from);
     let args = [

@@ -209,7 +209,7 @@ mod tests {
 
     use super::*;
     use crate::course::embedded_assets::EmbeddedSources;
-    use crate::lab::{Options, Run};
+    use crate::lab::{Run, RunOptions};
     use crate::scenario::{Overrides, load};
 
     #[test]
@@ -219,7 +219,7 @@ mod tests {
             let file = format!("scenarios/{name}.ron");
             let plan =
                 load(&[&file], &Overrides::default(), &EmbeddedSources).value.expect("a plan");
-            let mut run = Run::new(Arc::new(plan), Options::default()).expect("a run");
+            let mut run = Run::new(Arc::new(plan), RunOptions::default()).expect("a run");
             let mut last = None;
             while run.step() {
                 let observation = run.seen().expect("it is observed");

@@ -5,7 +5,7 @@ use crate::controllers::prometheus_operator::{operator_container, set_of, statef
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{BlockedDrain, ReplicaShortage};
 use crate::dashboard::view_context::ViewContext;
-use crate::narration::unfinished_drains::{Why, drains};
+use crate::narration::unfinished_drains::{DrainStatus, unfinished_drains};
 use crate::observe::{Fact, FactKind};
 
 /// The workload kinds whose pods are counted, in addition to standalone ReplicaSets.
@@ -87,8 +87,8 @@ pub(super) fn find_blocked_drain(cx: &ViewContext<'_>) -> Option<BlockedDrain> {
     if cx.seen.model.count(Kind::PodDisruptionBudget) == 0 {
         return None;
     }
-    drains(cx.seen).into_iter().find_map(|drain| match drain.why {
-        Why::Held(budget) => Some(BlockedDrain { node: drain.node, budget }),
-        Why::Waits | Why::Failed(_) => None,
+    unfinished_drains(cx.seen).into_iter().find_map(|drain| match drain.why {
+        DrainStatus::Held(budget) => Some(BlockedDrain { node: drain.node, budget }),
+        DrainStatus::Waits | DrainStatus::Failed(_) => None,
     })
 }

@@ -9,7 +9,7 @@ use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{ClusterPicture, RecentEvent};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Span};
-use crate::narration::fact_sentence::{one_sentence, workload_of};
+use crate::narration::fact_sentence::{format_fact, workload_of};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, describe_fact};
 use crate::texts::Key as _;
@@ -51,7 +51,7 @@ pub(in crate::dashboard::views) fn latest_entries(
         else {
             continue;
         };
-        let at = number_format::moment(cx.lang, fact.at);
+        let at = number_format::timestamp(cx.lang, fact.at);
         let entry = RecentEvent { target: Target::Fact(id), at, text };
         if is_loss {
             lost = Some((fact.at, (id, entry)));
@@ -154,8 +154,8 @@ fn format_event_line(
             Some((true, key.fill(lang, &[("name", name()?), ("node", node)])))
         }
         "hand.set-up" | "hand.first-table" => None,
-        manual if manual.starts_with("hand.") => Some((false, one_sentence(fields, lang).1)),
-        "etcd.restored" => Some((false, one_sentence(fields, lang).1)),
+        manual if manual.starts_with("hand.") => Some((false, format_fact(fields, lang).1)),
+        "etcd.restored" => Some((false, format_fact(fields, lang).1)),
         // The previous line shows the command, so keep only the reason at the end of the error.
         "kubectl" if fields.field("error").is_some() => {
             let reason = field("error")
@@ -163,9 +163,7 @@ fn format_event_line(
                 .map_or(field("error"), |parts| parts.1);
             fill(W::Failed, &[("why", reason.to_owned())])
         }
-        "kubectl" if fields.field("answer").is_none() => {
-            Some((false, one_sentence(fields, lang).1))
-        }
+        "kubectl" if fields.field("answer").is_none() => Some((false, format_fact(fields, lang).1)),
         "raft.role" if matches!(field("role"), "leader" | "candidate") => {
             let key = if field("role") == "leader" { W::Elected } else { W::Stands };
             fill(key, &[("name", field("member").to_owned()), ("term", field("term").to_owned())])
@@ -203,7 +201,7 @@ pub(super) fn describe_fault(
     if let Some(note) = step_note(cx, (id, fact), fields).filter(|_| is_long) {
         return note.to_owned();
     }
-    let text = one_sentence(fields, cx.lang).1;
+    let text = format_fact(fields, cx.lang).1;
     text.strip_prefix(&format!("{}: ", W::Fault.text(cx.lang))).unwrap_or(&text).to_owned()
 }
 

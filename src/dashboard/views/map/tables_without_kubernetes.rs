@@ -8,7 +8,7 @@ use crate::dashboard::page_model::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::{column, fact_summary, status_line};
 use crate::hosts::{AddressTableRow, ManualDeployment};
-use crate::lab::{HostContainers, aboard};
+use crate::lab::{HostContainers, host_containers};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactId, FactKind};
 use crate::texts::Key as _;
@@ -68,7 +68,7 @@ pub(super) fn page(cx: &ViewContext<'_>) -> Page {
 }
 
 fn machine_row(cx: &ViewContext<'_>, machine: &str) -> PageRow {
-    let host = aboard(cx.run, machine);
+    let host = host_containers(cx.run, machine);
     let ellipsis = if host.down.len() > DOWN_NAMES_MAX { ", …" } else { "" };
     let names: Vec<&str> =
         host.down.iter().take(DOWN_NAMES_MAX).map(|name| name.as_str()).collect();
@@ -99,7 +99,7 @@ pub(super) fn address_table(cx: &ViewContext<'_>, machine: &str) -> Vec<AddressT
 /// Shows a machine's containers and its manually maintained address table.
 fn machine_page(cx: &ViewContext<'_>, plan: &ManualDeployment, machine: &str) -> Page {
     let text = |key: HandWords| key.text(cx.lang);
-    let host = aboard(cx.run, machine);
+    let host = host_containers(cx.run, machine);
     let containers = plan.containers.iter().filter(|container| container.machine == machine);
     let rows = containers.map(|container| {
         let (role, key) = match host.down.contains(&container.name) {
@@ -234,12 +234,12 @@ pub(in crate::dashboard::views) fn explanation_page(
             Some(key.name.as_str()),
         ),
     };
-    let host = aboard(cx.run, machine);
+    let host = host_containers(cx.run, machine);
     let mut prose = vec![status_headline(cx, (machine, container), &host)];
     let now = cx.run.now();
     let asleep = cx.run.sim().world().hosts().and_then(|hosts| hosts.watch(now).asleep_until);
     if let Some(until) = asleep.filter(|_| host.is_off || !host.down.is_empty()) {
-        let span = number_format::rough(lang, until.since(now));
+        let span = number_format::approximate_duration(lang, until.since(now));
         prose.push(Text::state(
             Role::Warning,
             Person::NobodyLooks.fill(lang, &[("span", span)]),
@@ -269,7 +269,7 @@ pub(in crate::dashboard::views) fn explanation_page(
     let links = history.into_iter().rev().take(HISTORY_MAX).map(|(id, fact)| ChainLink {
         target: Some(Target::Fact(id)),
         depth: 0,
-        at: number_format::moment(lang, fact.at),
+        at: number_format::timestamp(lang, fact.at),
         text: fact_summary(fact, cx),
     });
     let heading = Block::Heading(Text::new(Role::Title, W::Happened.text(lang)));

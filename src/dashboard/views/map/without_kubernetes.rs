@@ -10,7 +10,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::natural_sort_key;
 use crate::hosts::{AdminActivity, CurrentAdminTask, ManualContainer, ManualDeployment};
 use crate::kernel::{ActorState, OrderedMap, SimTime, Span};
-use crate::lab::aboard;
+use crate::lab::host_containers;
 use crate::narration::number_format;
 use crate::observe::ResponseCounts;
 use crate::runtime::PodActivity;
@@ -173,7 +173,7 @@ fn admin_knowledge(
             ..MachineKnowledge::default()
         };
     };
-    let actual = aboard(cx.run, &node.name);
+    let actual = host_containers(cx.run, &node.name);
     let counts = [("up", record.up.to_string()), ("all", record.of.to_string())];
     let observed = match record.silent {
         true => W::SawNone.text(lang).to_owned(),
@@ -181,7 +181,7 @@ fn admin_knowledge(
     };
     let is_wrong = record.silent != actual.is_off
         || !record.silent && record.up != actual.planned - actual.down.len();
-    let span = number_format::rough(lang, cx.run.now().since(at));
+    let span = number_format::approximate_duration(lang, cx.run.now().since(at));
     let status =
         if record.silent { "✖".to_owned() } else { format!("{}/{}", record.up, record.of) };
     let brief = [status, ObjectWords::Ago.fill(lang, &[("age", span.as_str())])];
@@ -200,7 +200,7 @@ fn describe_admin_activity(
     watch: &AdminActivity,
 ) -> String {
     let lang = cx.lang;
-    let rough = |span: Span| [("span", number_format::rough(lang, span))];
+    let rough = |span: Span| [("span", number_format::approximate_duration(lang, span))];
     if let Some(until) = watch.asleep_until {
         return W::Sleeps.fill(lang, &rough(until.since(cx.run.now())));
     }
@@ -255,7 +255,7 @@ fn headline(
     let count: usize = degraded.iter().map(|node| count_down_containers(node)).sum();
     let count = ("count", count.to_string());
     let asleep_note = watch.asleep_until.map(|until| {
-        let span = number_format::rough(lang, until.since(cx.run.now()));
+        let span = number_format::approximate_duration(lang, until.since(cx.run.now()));
         W::NobodyLooks.fill(lang, &[("span", span)])
     });
     let is_noticed = |node: &&NodeView| {

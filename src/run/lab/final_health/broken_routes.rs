@@ -1,7 +1,7 @@
 //! Finds Ingresses and Gateway API routes that have no backend.
 //!
-//! Whoever comes that way gets an error, with any controller. So it is a fault, as a Service without pods is.
-//! Only a file with nothing but the way in gets a word instead: what stands behind it comes with another.
+//! Such a route returns errors with any controller, so it is a failure, like a Service without pods. A file
+//! with only routes gets a warning, since the backends may be in another file.
 
 use crate::api::gateway::{GATEWAY, HttpRouteRule, RouteRules};
 use crate::api::ingress::IngressRules;
@@ -9,76 +9,84 @@ use crate::api::service::ServiceType;
 use crate::api::{IntOrString, Kind, Object, ObjectKey, Resource as _, Service, Str, Unstructured};
 use crate::observe::CommittedState;
 
-use super::{Missing, Why};
+use super::{MissingReference, UnhealthyReason};
 
 /// A port of this name means an action that an annotation describes, and no Service.
 /// Source: kubernetes-sigs/aws-load-balancer-controller:docs/guide/ingress/annotations.md, `actions`.
-const ACTION: &str = "use-annotation";
+const ANNOTATION_PORT: &str = "use-annotation";
 
-/// Why requests that should follow an Ingress get errors.
-pub(super) fn no_backend(ingress: &Object, model: &CommittedState) -> Option<Why> {
-    let Object::Stored(own) = ingress else { return None };
-    let rules = IngressRules::of(own)?;
+pub(super) fn check_ingress(ingress: &Object, model: &CommittedState) -> Option<UnhealthyReason> {
+    let Object::Stored(stored) = ingress else { return None };
+    let rules = IngressRules::of(stored)?;
     rules.backends().find_map(|backend| {
         let port = match &backend.port {
-            IntOrString::String(name) if name == ACTION => return None,
+            IntOrString::String(name) if name == ANNOTATION_PORT => return None,
             IntOrString::String(name) => name.clone(),
             IntOrString::Int(number) => number.to_string().into(),
         };
-        lacks((&backend.service, port), model, &|service| backend.port_of(service).is_some())
+        check_backend((&backend.service, port), model, &|service| {
+            backend.port_of(service).is_some()
+        })
     })
 }
 
-/// Why requests that should follow a route of the Gateway API get errors. Services and Gateways of other
-/// namespaces may come from elsewhere.
-pub(super) fn no_way(route: &Object, model: &CommittedState) -> Option<Why> {
-    let Object::Stored(own) = route else { return None };
-    let (rules, home) = (RouteRules::of(own)?, &route.meta().namespace);
-    let is_here = |key: &ObjectKey| key.namespace == *home;
-    let mut gateways = rules.parents.iter().filter_map(|own| own.gateway(home)).filter(is_here);
-    let gateway = gateways.find_map(|own| Missing::of(route, GATEWAY, &own.name, model));
-    if let Some(gateway) = gateway.filter(|own| !own.alone) {
-        return Some(Why::NotServed(format!("Gateway {} not found", gateway.name).into()));
+/// Finds why an HTTPRoute returns errors. Services and Gateways in other namespaces may be deployed
+/// separately.
+pub(super) fn check_http_route(route: &Object, model: &CommittedState) -> Option<UnhealthyReason> {
+    let Object::Stored(stored) = route else { return None };
+    let (rules, namespace) = (RouteRules::of(stored)?, &route.meta().namespace);
+    let is_local = |key: &ObjectKey| key.namespace == *namespace;
+    let mut gateways =
+        rules.parents.iter().filter_map(|parent| parent.gateway(namespace)).filter(is_local);
+    let gateway = gateways.find_map(|key| MissingReference::find(route, GATEWAY, &key.name, model));
+    if let Some(gateway) = gateway.filter(|missing| !missing.alone) {
+        return Some(UnhealthyReason::NotServed(
+            format!("Gateway {} not found", gateway.name).into(),
+        ));
     }
-    let mut all_there = true;
+    let mut all_services_exist = true;
     for backend in
-        rules.rules.iter().flat_map(HttpRouteRule::leads_to).filter(|own| own.is_service())
+        rules.rules.iter().flat_map(HttpRouteRule::leads_to).filter(|backend| backend.is_service())
     {
-        let (key, port) = (backend.service(home), backend.port());
-        let has_port = |service: &Service| service.spec.ports.iter().any(|own| own.port == port);
-        match lacks((&key, port.to_string().into()), model, &has_port) {
-            Some(Why::NoBackend { .. }) if !is_here(&key) => all_there = false,
-            Some(why) => return Some(why),
+        let (key, port) = (backend.service(namespace), backend.port());
+        let has_port =
+            |service: &Service| service.spec.ports.iter().any(|exposed| exposed.port == port);
+        match check_backend((&key, port.to_string().into()), model, &has_port) {
+            Some(UnhealthyReason::NoBackend { .. }) if !is_local(&key) => {
+                all_services_exist = false
+            }
+            Some(reason) => return Some(reason),
             None => {}
         }
     }
-    not_served(own, all_there).map(Why::NotServed)
+    rejection_message(stored, all_services_exist).map(UnhealthyReason::NotServed)
 }
 
-/// What is missing of a backend: its Service, or the port. An alias need not list its ports.
-fn lacks(
+/// Checks that the backend Service and port exist. An ExternalName Service need not list ports.
+fn check_backend(
     (key, port): (&ObjectKey, Str),
     model: &CommittedState,
     has_port: &dyn Fn(&Service) -> bool,
-) -> Option<Why> {
+) -> Option<UnhealthyReason> {
     let Some(service) = model.get(Kind::Service, key).and_then(Service::of) else {
-        let there = |kind| model.in_namespace(kind, &key.namespace);
-        // Every cluster has this one.
-        let mut services = there(Kind::Service).filter(|own| own.meta().name != "kubernetes");
-        let alone = services.next().is_none() && there(Kind::Pod).next().is_none();
-        return Some(Why::NoBackend { service: key.clone(), alone });
+        let objects_of = |kind| model.in_namespace(kind, &key.namespace);
+        // Ignore the built-in `kubernetes` Service.
+        let mut services =
+            objects_of(Kind::Service).filter(|service| service.meta().name != "kubernetes");
+        let alone = services.next().is_none() && objects_of(Kind::Pod).next().is_none();
+        return Some(UnhealthyReason::NoBackend { service: key.clone(), alone });
     };
     let fits = service.spec.kind == ServiceType::ExternalName || has_port(service);
-    (!fits).then(|| Why::NoPort(key.clone(), port))
+    (!fits).then(|| UnhealthyReason::NoPort(key.clone(), port))
 }
 
-/// What the controller of a route says against it; that a backend is missing counts only where all
-/// Services are there.
-fn not_served(route: &Unstructured, all_there: bool) -> Option<Str> {
+/// The first false condition of a route. `BackendNotFound` counts only if all Services exist.
+fn rejection_message(route: &Unstructured, all_services_exist: bool) -> Option<Str> {
     let parents = route.at("/status/parents")?.as_array()?;
-    let mut all = parents.iter().filter_map(|own| own["conditions"].as_array()).flatten();
-    let wrong = all.find(|own| {
-        own["status"] == "False" && (all_there || own["reason"] != "BackendNotFound")
+    let mut all = parents.iter().filter_map(|parent| parent["conditions"].as_array()).flatten();
+    let failed = all.find(|condition| {
+        condition["status"] == "False"
+            && (all_services_exist || condition["reason"] != "BackendNotFound")
     })?;
-    Some(format!("{}: {}", wrong["reason"].as_str()?, wrong["message"].as_str()?).into())
+    Some(format!("{}: {}", failed["reason"].as_str()?, failed["message"].as_str()?).into())
 }

@@ -7,52 +7,56 @@ use crate::observe::CommittedState;
 use crate::scenario::Plan;
 use crate::scenario::default_scenario::is_healthy;
 
-use super::{Place, Why};
+use super::{ObjectId, UnhealthyReason};
 
-fn place(object: &Object) -> Place {
+fn object_id(object: &Object) -> ObjectId {
     (object.kind(), object.key())
 }
 
-/// Takes out of `down` what was unhealthy in the dump and is not applied anew, and lists it.
-/// A workload with fewer working pods than it had stays down. `silent` pods only count as ready.
-pub(super) fn compare(
-    down: &mut OrderedMap<Place, Why>,
+/// Removes and returns the objects that were unhealthy in the dump and not reapplied, except workloads that
+/// lost working pods. `unresponsive` pods are reported ready but do not work.
+pub(super) fn exempt_preexisting(
+    down: &mut OrderedMap<ObjectId, UnhealthyReason>,
     plan: &Plan,
-    (model, silent): (&CommittedState, &[&Pod]),
-) -> Vec<Place> {
+    (model, unresponsive): (&CommittedState, &[&Pod]),
+) -> Vec<ObjectId> {
     let Some(snapshot) = &plan.cluster.snapshot else { return Vec::new() };
     let later = plan.steps.iter().flat_map(|step| &step.objects);
-    let applied: OrderedSet<Place> = plan.objects.iter().chain(later).map(place).collect();
-    let had = working_pods(snapshot);
-    let silent: OrderedSet<Uid> = silent.iter().map(|pod| pod.metadata.uid).collect();
+    let applied: OrderedSet<ObjectId> = plan.objects.iter().chain(later).map(object_id).collect();
+    let baseline = working_pods(snapshot);
+    let unresponsive: OrderedSet<Uid> = unresponsive.iter().map(|pod| pod.metadata.uid).collect();
     let mut exempt = Vec::new();
     for object in snapshot.objects.iter().filter(|object| !is_healthy(object)) {
-        let place = place(object);
-        let Some(why) = down.get_mut(&place).filter(|_| !applied.contains(&place)) else {
+        let id = object_id(object);
+        let Some(reason) = down.get_mut(&id).filter(|_| !applied.contains(&id)) else {
             continue;
         };
-        let had = had.get(&object.meta().uid).copied().unwrap_or(0);
-        if let Some(worse) = shortfall(&place, had, (model, &silent)) {
-            *why = worse;
-        } else if down.remove(&place).is_some_and(|why| why.is_fault()) {
-            exempt.push(place);
+        let baseline = baseline.get(&object.meta().uid).copied().unwrap_or(0);
+        if let Some(worse) = shortfall(&id, baseline, (model, &unresponsive)) {
+            *reason = worse;
+        } else if down.remove(&id).is_some_and(|reason| reason.is_fault()) {
+            exempt.push(id);
         }
     }
     exempt
 }
 
-/// How a workload stands that has fewer working pods than it `had` and still wants.
+/// Reports a workload with fewer working pods than both its baseline and its desired count.
 fn shortfall(
-    place: &Place,
-    had: i32,
-    (model, silent): (&CommittedState, &OrderedSet<Uid>),
-) -> Option<Why> {
-    let object = model.get(place.0, &place.1).filter(|own| !own.meta().is_terminating())?;
-    let wanted = object.progress().map(|own| own.wanted).or_else(|| object.replicas())?.min(had);
-    let pods = model.pods_of(place.0, &place.1).into_iter();
-    let working = pods.filter(|pod| is_serving(pod) && !silent.contains(&pod.metadata.uid));
+    id: &ObjectId,
+    baseline: i32,
+    (model, unresponsive): (&CommittedState, &OrderedSet<Uid>),
+) -> Option<UnhealthyReason> {
+    let object = model.get(id.0, &id.1).filter(|object| !object.meta().is_terminating())?;
+    let wanted = object
+        .progress()
+        .map(|progress| progress.wanted)
+        .or_else(|| object.replicas())?
+        .min(baseline);
+    let pods = model.pods_of(id.0, &id.1).into_iter();
+    let working = pods.filter(|pod| is_serving(pod) && !unresponsive.contains(&pod.metadata.uid));
     let ready = i32::try_from(working.count()).unwrap_or(i32::MAX);
-    (ready < wanted).then_some(Why::TooFew { ready, wanted })
+    (ready < wanted).then_some(UnhealthyReason::TooFew { ready, wanted })
 }
 
 fn is_serving(pod: &Pod) -> bool {
@@ -64,14 +68,14 @@ fn working_pods(snapshot: &InitialSnapshot) -> OrderedMap<Uid, i32> {
     let dead: OrderedSet<_> = snapshot.silent().collect();
     let controller = |object: &Object| object.meta().controller().map(|owner| owner.uid);
     let sets = snapshot.objects.iter().filter(|object| object.kind() == Kind::ReplicaSet);
-    let above: OrderedMap<Uid, Uid> =
+    let owners: OrderedMap<Uid, Uid> =
         sets.filter_map(|set| Some((set.meta().uid, controller(set)?))).collect();
     let mut counts = OrderedMap::new();
     for object in &snapshot.objects {
         let works = Pod::of(object)
             .is_some_and(|pod| is_serving(pod) && !dead.contains(&pod.spec.node_name));
         if let Some(owner) = controller(object).filter(|_| works) {
-            *counts.entry(above.get(&owner).copied().unwrap_or(owner)).or_default() += 1;
+            *counts.entry(owners.get(&owner).copied().unwrap_or(owner)).or_default() += 1;
         }
     }
     counts

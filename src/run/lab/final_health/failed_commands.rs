@@ -6,49 +6,59 @@ use crate::lab::Run;
 use crate::observe::{FactId, FactKind};
 use crate::wire::{FaultEffect, Note};
 
-use super::{Halt, halt};
+use super::{ControlPlaneOutage, control_plane_outage};
 
 /// How a command failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Failure {
+pub enum CommandFailure {
     /// kubectl or etcdctl answered with this error.
     Answer(String),
-    /// A step that works on files and disks, such as a restore, did nothing: this fact tells why.
+    /// A disk or file step, such as a restore, had no effect. The fact gives the reason.
     Step(FactId),
 }
 
-/// The commands that failed in a run without expectations: there nobody expects a refusal.
+/// The failed commands of a run without expectations, where every rejection is unexpected.
 ///
-/// A namespace that is not in the files is usually made elsewhere, and a note has said so before the
-/// run; whatever lacks its pods because of it is red anyway. When nothing at all was accepted, or when
-/// the files do make the namespace, only too late, it is a refusal like any other.
-pub fn failed(run: &Run) -> impl Iterator<Item = Failure> {
-    let seen = run.seen().filter(|_| run.plan().is_bare);
-    let is_there = |object: &Object| {
-        seen.is_some_and(|seen| seen.model.get(object.kind(), &object.key()).is_some())
+/// Errors about a namespace missing from the files are skipped: it is usually created separately, a warning
+/// was already shown, and affected workloads fail anyway. They do count if nothing was accepted, or if the
+/// files create the namespace too late.
+pub fn failed_commands(run: &Run) -> impl Iterator<Item = CommandFailure> {
+    let observation = run.seen().filter(|_| run.plan().is_bare);
+    let exists = |object: &Object| {
+        observation.is_some_and(|observation| {
+            observation.model.get(object.kind(), &object.key()).is_some()
+        })
     };
-    let some_came = run.plan().objects.iter().any(is_there);
-    let namespaces = run.plan().objects.iter().filter(|it| it.kind() == Kind::Namespace);
-    let in_files: OrderedSet<&str> = namespaces.map(|it| it.meta().name.as_str()).collect();
-    seen.into_iter().flat_map(|seen| seen.facts.iter()).filter_map(move |(id, fact)| {
-        if let FactKind::Noted(Note::Fault { effect: FaultEffect::Fails, name, .. }) = &fact.what {
-            // A restore is done when the machines that it lacked come back.
-            let is_done = *name == "snapshot_minority" && halt(run) != Some(Halt::Writes);
-            return (!is_done).then_some(Failure::Step(id));
-        }
-        let FactKind::Noted(Note::Kubectl { command, outcome: Some(Err(why)) }) = &fact.what else {
-            return None;
-        };
-        // A `request` step repeats what a client sent, and clients meet conflicts in normal operation.
-        if command.split(' ').nth(1).is_some_and(|path| path.starts_with("/api")) {
-            return None;
-        }
-        let foretold = |line: &&str| {
-            let namespace = line.strip_prefix("namespaces \"");
-            let namespace = namespace.and_then(|rest| rest.strip_suffix("\" not found"));
-            some_came && namespace.is_some_and(|namespace| !in_files.contains(namespace))
-        };
-        let lines: Vec<&str> = why.lines().filter(|line| !foretold(line)).collect();
-        (!lines.is_empty()).then(|| Failure::Answer(lines.join("; ")))
-    })
+    let any_applied = run.plan().objects.iter().any(exists);
+    let namespaces =
+        run.plan().objects.iter().filter(|namespace| namespace.kind() == Kind::Namespace);
+    let in_files: OrderedSet<&str> =
+        namespaces.map(|namespace| namespace.meta().name.as_str()).collect();
+    observation.into_iter().flat_map(|observation| observation.facts.iter()).filter_map(
+        move |(id, fact)| {
+            if let FactKind::Noted(Note::Fault { effect: FaultEffect::Fails, name, .. }) =
+                &fact.what
+            {
+                // A restore completes when the missing machines come back.
+                let is_done = *name == "snapshot_minority"
+                    && control_plane_outage(run) != Some(ControlPlaneOutage::Writes);
+                return (!is_done).then_some(CommandFailure::Step(id));
+            }
+            let FactKind::Noted(Note::Kubectl { command, outcome: Some(Err(error)) }) = &fact.what
+            else {
+                return None;
+            };
+            // A `request` step repeats what a client sent, and clients meet conflicts in normal operation.
+            if command.split(' ').nth(1).is_some_and(|path| path.starts_with("/api")) {
+                return None;
+            }
+            let was_warned = |line: &&str| {
+                let namespace = line.strip_prefix("namespaces \"");
+                let namespace = namespace.and_then(|rest| rest.strip_suffix("\" not found"));
+                any_applied && namespace.is_some_and(|namespace| !in_files.contains(namespace))
+            };
+            let lines: Vec<&str> = error.lines().filter(|line| !was_warned(line)).collect();
+            (!lines.is_empty()).then(|| CommandFailure::Answer(lines.join("; ")))
+        },
+    )
 }

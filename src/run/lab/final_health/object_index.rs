@@ -6,13 +6,13 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::CommittedState;
 
 /// A namespace, and the key and value of a label.
-type Label<'m> = (&'m Str, &'m Str, &'m Str);
+type NamespacedLabel<'m> = (&'m Str, &'m Str, &'m Str);
 
 /// The final state with its indexes, each built in one pass.
-pub(super) struct Index<'m> {
+pub(super) struct FinalStateIndex<'m> {
     pub(super) model: &'m CommittedState,
     /// Pods, and objects with a pod template, by each label that some Service selects.
-    labelled: OrderedMap<Label<'m>, Vec<&'m Object>>,
+    labelled: OrderedMap<NamespacedLabel<'m>, Vec<&'m Object>>,
     /// Jobs by their controller.
     pub(super) jobs: OrderedMap<Uid, Vec<&'m Job>>,
     /// Namespace and name of the claims that pods use.
@@ -25,8 +25,8 @@ pub(super) struct Index<'m> {
     pub(super) operator: Option<&'m Object>,
 }
 
-impl<'m> Index<'m> {
-    pub(super) fn of(model: &'m CommittedState) -> Self {
+impl<'m> FinalStateIndex<'m> {
+    pub(super) fn new(model: &'m CommittedState) -> Self {
         let mut jobs: OrderedMap<Uid, Vec<&Job>> = OrderedMap::new();
         for job in model.of::<Job>() {
             if let Some(owner) = job.metadata.controller() {
@@ -41,34 +41,37 @@ impl<'m> Index<'m> {
         }
         let claims_of =
             |pod: &'m Pod| pod.claim_names().map(|name| (&pod.metadata.namespace, name));
-        Index {
+        FinalStateIndex {
             model,
-            labelled: labelled(model),
+            labelled: index_by_label(model),
             jobs,
             used_claims: model.of::<Pod>().flat_map(claims_of).collect(),
             claim_events,
             volume_classes: model.of::<PersistentVolume>().map(PersistentVolume::class).collect(),
-            has_free_volume: model.of::<PersistentVolume>().any(|own| own.spec.claim_ref.is_none()),
+            has_free_volume: model
+                .of::<PersistentVolume>()
+                .any(|volume| volume.spec.claim_ref.is_none()),
             operator: model
                 .all(crate::api::Kind::Deployment)
-                .find(|own| operator_container(own).is_some()),
+                .find(|deployment| operator_container(deployment).is_some()),
         }
     }
 
-    /// The pods that a Service selects, and the objects whose pods it would.
-    pub(super) fn behind(&self, service: &'m Service) -> impl Iterator<Item = &'m Object> {
+    /// The pods and pod templates that match a Service's selector.
+    pub(super) fn selected_by(&self, service: &'m Service) -> impl Iterator<Item = &'m Object> {
         let selector = &service.spec.selector;
         let candidates =
             |(key, value)| self.labelled.get(&(&service.metadata.namespace, key, value));
-        let fewest = selector.iter().filter_map(candidates).min_by_key(|all| all.len());
-        let is_selected =
-            |own: &&Object| pod_labels(own).is_some_and(|all| all.contains_all(selector));
+        let fewest = selector.iter().filter_map(candidates).min_by_key(|objects| objects.len());
+        let is_selected = |object: &&Object| {
+            pod_labels(object).is_some_and(|labels| labels.contains_all(selector))
+        };
         fewest.into_iter().flatten().copied().filter(is_selected)
     }
 }
 
-fn labelled(model: &CommittedState) -> OrderedMap<Label<'_>, Vec<&Object>> {
-    let mut labelled: OrderedMap<Label<'_>, Vec<&Object>> = OrderedMap::new();
+fn index_by_label(model: &CommittedState) -> OrderedMap<NamespacedLabel<'_>, Vec<&Object>> {
+    let mut labelled: OrderedMap<NamespacedLabel<'_>, Vec<&Object>> = OrderedMap::new();
     for service in model.of::<Service>() {
         for (key, value) in service.spec.selector.iter() {
             labelled.insert((&service.metadata.namespace, key, value), Vec::new());
@@ -76,8 +79,8 @@ fn labelled(model: &CommittedState) -> OrderedMap<Label<'_>, Vec<&Object>> {
     }
     for object in model.everything() {
         for (key, value) in pod_labels(object).into_iter().flat_map(Labels::iter) {
-            if let Some(all) = labelled.get_mut(&(&object.meta().namespace, key, value)) {
-                all.push(object);
+            if let Some(objects) = labelled.get_mut(&(&object.meta().namespace, key, value)) {
+                objects.push(object);
             }
         }
     }

@@ -10,45 +10,48 @@ use crate::observe::{CommittedState, is_system_pod};
 use crate::runtime::PodActivity;
 use crate::wire::etcd::AlarmType;
 
-use super::Why;
+use super::UnhealthyReason;
 
-/// What the control plane cannot do, so that a status may be older than the truth.
+/// A control plane failure that can leave statuses stale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Halt {
+pub enum ControlPlaneOutage {
     /// Nothing is written: no API server reaches a leader of etcd, or etcd is full.
     Writes,
-    /// No controller manager leads.
+    /// The controller manager has no leader.
     Controllers,
-    /// No scheduler leads.
+    /// The scheduler has no leader.
     Scheduler,
 }
 
-/// The worst of these at present; none without Kubernetes.
+/// The most severe current outage. Always `None` without Kubernetes.
 #[must_use]
-pub fn halt(run: &Run) -> Option<Halt> {
+pub fn control_plane_outage(run: &Run) -> Option<ControlPlaneOutage> {
     let (sim, world) = (run.sim(), run.sim().world());
     let (directory, counts) = (world.directory(), world.directory().counts());
     let runs = |slot: Slot| sim.state(slot) == ActorState::Running;
     let reaches = |from: Slot, to: Slot| runs(from) && !sim.links().severs(from, to);
     let serves = |leader: Slot| {
-        let members = (0..counts.etcd_members).map(|own| directory.slot(ActorRole::Etcd(own)));
+        let members = (0..counts.etcd_members).map(|index| directory.slot(ActorRole::Etcd(index)));
         let servers =
-            (0..counts.control_planes).map(|own| directory.slot(ActorRole::ApiServer(own)));
+            (0..counts.control_planes).map(|index| directory.slot(ActorRole::ApiServer(index)));
         members
-            .filter(|own| reaches(*own, leader))
-            .any(|member| servers.clone().any(|own| reaches(own, member)))
+            .filter(|member| reaches(*member, leader))
+            .any(|member| servers.clone().any(|server| reaches(server, member)))
     };
     let is_full = world.etcd().any(|member| member.store().has_alarm(AlarmType::NoSpace));
     let all = [
-        (Halt::Writes, !is_full && world.leader(ElectionGroup::Etcd, runs).is_some_and(serves)),
-        (Halt::Controllers, world.leader(ElectionGroup::Controllers, runs).is_some()),
-        (Halt::Scheduler, world.leader(ElectionGroup::Scheduler, runs).is_some()),
+        (
+            ControlPlaneOutage::Writes,
+            !is_full && world.leader(ElectionGroup::Etcd, runs).is_some_and(serves),
+        ),
+        (ControlPlaneOutage::Controllers, world.leader(ElectionGroup::Controllers, runs).is_some()),
+        (ControlPlaneOutage::Scheduler, world.leader(ElectionGroup::Scheduler, runs).is_some()),
     ];
     all.into_iter().find(|(_, works)| counts.control_planes > 0 && !works).map(|(halt, _)| halt)
 }
 
-/// Pods that count as ready and answer nobody.
-pub(super) fn pods<'m>(run: &Run, model: &'m CommittedState) -> Vec<&'m Pod> {
+/// Pods that are reported ready but do not respond.
+pub(super) fn unresponsive_pods<'m>(run: &Run, model: &'m CommittedState) -> Vec<&'m Pod> {
     let (sim, world) = (run.sim(), run.sim().world());
     let mut by_node: OrderedMap<&str, Vec<&Pod>> = OrderedMap::new();
     for pod in model.of::<Pod>() {
@@ -56,11 +59,11 @@ pub(super) fn pods<'m>(run: &Run, model: &'m CommittedState) -> Vec<&'m Pod> {
             by_node.entry(&pod.spec.node_name).or_default().push(pod);
         }
     }
-    let silent = by_node.into_iter().flat_map(|(node, mut pods)| {
+    let unresponsive = by_node.into_iter().flat_map(|(node, mut pods)| {
         let Some(machine) = world.runtime_of(node) else { return Vec::new() };
         if sim.state(machine) == ActorState::Running {
-            // A program that need not run for ever may have just begun its work, or done it.
-            let is_fine = |pod: &Pod, life: PodActivity| match life {
+            // A run-to-completion pod may be starting or already finished.
+            let is_healthy = |pod: &Pod, state: PodActivity| match state {
                 PodActivity::Hangs => false,
                 PodActivity::Works(_) | PodActivity::Lags => true,
                 PodActivity::Fetches(_)
@@ -68,20 +71,23 @@ pub(super) fn pods<'m>(run: &Run, model: &'m CommittedState) -> Vec<&'m Pod> {
                 | PodActivity::Ends
                 | PodActivity::Rests => pod.spec.restart_policy != RestartPolicy::Always,
             };
-            let aboard = world.aboard(node, run.now()).into_iter();
-            let fine: OrderedSet<_> = aboard
-                .filter(|(pod, life)| is_fine(pod, *life))
+            let hosted = world.aboard(node, run.now()).into_iter();
+            let healthy: OrderedSet<_> = hosted
+                .filter(|(pod, state)| is_healthy(pod, *state))
                 .map(|(pod, _)| pod.metadata.uid)
                 .collect();
-            pods.retain(|pod| !fine.contains(&pod.metadata.uid));
+            pods.retain(|pod| !healthy.contains(&pod.metadata.uid));
         }
         pods
     });
-    silent.collect()
+    unresponsive.collect()
 }
 
-/// What is wrong with a workload whose status no controller keeps: its pods are counted.
-pub(super) fn unattended(object: &Object, model: &CommittedState) -> Option<Why> {
+/// Checks a workload by counting its pods, for when no controller updates its status.
+pub(super) fn check_unreconciled_workload(
+    object: &Object,
+    model: &CommittedState,
+) -> Option<UnhealthyReason> {
     let (kind, meta) = (object.kind(), object.meta());
     let is_workload =
         matches!(kind, Kind::Deployment | Kind::ReplicaSet | Kind::StatefulSet | Kind::DaemonSet);
@@ -90,11 +96,11 @@ pub(super) fn unattended(object: &Object, model: &CommittedState) -> Option<Why>
     }
     let json = object.to_json();
     if json["status"]["observedGeneration"].as_i64() < json["metadata"]["generation"].as_i64() {
-        return Some(Why::Unheeded);
+        return Some(UnhealthyReason::Unheeded);
     }
-    let wanted = object.progress().map(|own| own.wanted).or_else(|| object.replicas())?;
+    let wanted = object.progress().map(|progress| progress.wanted).or_else(|| object.replicas())?;
     let pods = model.pods_of(kind, &object.key());
     let ready = pods.iter().filter(|pod| pod.is_ready() && !pod.metadata.is_terminating()).count();
     let ready = i32::try_from(ready).unwrap_or(i32::MAX);
-    (ready < wanted).then_some(Why::TooFew { ready, wanted })
+    (ready < wanted).then_some(UnhealthyReason::TooFew { ready, wanted })
 }

@@ -4,24 +4,24 @@ use crate::api::storage_class::DEFAULT_STORAGE_CLASS;
 use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Resource as _, StorageClass, Str};
 use crate::kernel::{SimTime, Span};
 
-use super::Why;
-use super::object_index::Index;
+use super::UnhealthyReason;
+use super::object_index::FinalStateIndex;
 
-/// After this time a claim should have its volume: whoever makes one has made it.
-const BOUND_WITHIN: Span = Span::secs(60);
+/// The time allowed for provisioning and binding a volume.
+const BINDING_TIMEOUT: Span = Span::secs(60);
 
-/// Events of a claim that tell how far its volume is, and not what is missing.
-const PROGRESS: [&str; 2] = ["Provisioning", "ProvisioningSucceeded"];
+/// Event reasons that report progress rather than a problem.
+const PROGRESS_REASONS: [&str; 2] = ["Provisioning", "ProvisioningSucceeded"];
 
-/// Why a claim stays without a volume. None where a pod uses it, since the pod tells it, and none where its
-/// class waits for a pod (`WaitForFirstConsumer`).
-pub(super) fn unbound(
+/// Finds why a claim is unbound. Skips claims that a pod uses, which are reported through the pod, and
+/// `WaitForFirstConsumer` claims.
+pub(super) fn check_claim(
     claim: &PersistentVolumeClaim,
-    index: &Index<'_>,
+    index: &FinalStateIndex<'_>,
     now: SimTime,
-) -> Option<Why> {
+) -> Option<UnhealthyReason> {
     let (model, meta) = (index.model, &claim.metadata);
-    let is_young = meta.creation_timestamp.is_none_or(|at| now.since(at.0) <= BOUND_WITHIN);
+    let is_young = meta.creation_timestamp.is_none_or(|at| now.since(at.0) <= BINDING_TIMEOUT);
     if claim.is_bound() || is_young {
         return None;
     }
@@ -30,25 +30,24 @@ pub(super) fn unbound(
     }
     let key = ObjectKey::new("", claim.class());
     let class = model.get(Kind::StorageClass, &key).and_then(StorageClass::of);
-    if class.is_some_and(|own| own.waits()) {
+    if class.is_some_and(|class| class.waits()) {
         return None;
     }
-    // Every cluster has this one.
-    let mut classes = model.of::<StorageClass>().map(|own| &own.metadata.name);
-    let has_others = classes.any(|own| *own != DEFAULT_STORAGE_CLASS);
-    let is_made = class.is_some_and(|own| own.provisions());
+    // Ignore the built-in default class.
+    let mut classes = model.of::<StorageClass>().map(|class| &class.metadata.name);
+    let has_others = classes.any(|name| *name != DEFAULT_STORAGE_CLASS);
+    let is_provisioned = class.is_some_and(|class| class.provisions());
     // A free volume was most probably meant for the claim, and does not fit.
-    let is_near = index.has_free_volume || index.volume_classes.contains(&claim.class());
-    let alone = !is_made && !has_others && !is_near;
-    Some(Why::Unbound { why: told(claim, index), alone })
+    let has_candidate = index.has_free_volume || index.volume_classes.contains(&claim.class());
+    let alone = !is_provisioned && !has_others && !has_candidate;
+    Some(UnhealthyReason::Unbound { why: last_failure_message(claim, index), alone })
 }
 
-/// What was last said against a claim.
-fn told(claim: &PersistentVolumeClaim, index: &Index<'_>) -> Str {
+fn last_failure_message(claim: &PersistentVolumeClaim, index: &FinalStateIndex<'_>) -> Str {
     let all = index.claim_events.get(&claim.metadata.uid).into_iter().flatten();
-    let own = all.filter(|told| !PROGRESS.contains(&told.reason.as_str()));
-    let last = own.max_by_key(|told| told.last_timestamp);
-    last.map_or_else(|| claim.status.phase.clone(), |told| told.message.clone())
+    let failures = all.filter(|event| !PROGRESS_REASONS.contains(&event.reason.as_str()));
+    let last = failures.max_by_key(|event| event.last_timestamp);
+    last.map_or_else(|| claim.status.phase.clone(), |event| event.message.clone())
 }
 
 #[cfg(test)]
@@ -61,7 +60,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn no_success_is_told_as_the_reason() {
+    fn progress_events_are_not_reported_as_the_reason() {
         let claim = json!({"metadata": {"name": "data", "namespace": "default"}});
         let claim = Object::from_json(Kind::PersistentVolumeClaim, claim).expect("a claim");
         let claim = PersistentVolumeClaim::of(&claim).expect("a claim");
@@ -74,6 +73,9 @@ mod tests {
             let changes = vec![(Str::from(reason), Some(Value::Object(event)))];
             let _ = model.apply(SimTime::ZERO, &AppliedRevision { member: 1, revision, changes });
         }
-        assert_eq!(told(claim, &Index::of(&model)), "ExternalProvisioning");
+        assert_eq!(
+            last_failure_message(claim, &FinalStateIndex::new(&model)),
+            "ExternalProvisioning"
+        );
     }
 }

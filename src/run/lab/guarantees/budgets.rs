@@ -18,20 +18,20 @@ use super::{Breach, is_active, pod_of};
 const EVICTED: &str = "EvictionByEvictionAPI";
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Budgets {
-    all: OrderedMap<ObjectKey, History>,
+pub(super) struct BudgetChecker {
+    histories: OrderedMap<ObjectKey, BudgetHistory>,
 }
 
 #[derive(Clone, Debug, Default)]
-struct History {
-    /// Healthy pods that were lost without a grant since the status was last true.
+struct BudgetHistory {
+    /// Healthy pods lost without a grant since the status was last accurate.
     unreported: i32,
     /// The pods with a grant that is not used yet.
     granted: OrderedSet<Str>,
 }
 
-impl Budgets {
-    pub(super) fn change(
+impl BudgetChecker {
+    pub(super) fn on_change(
         &mut self,
         change: &ObjectChange,
         model: &CommittedState,
@@ -42,8 +42,8 @@ impl Budgets {
         if change.kind != Kind::PodDisruptionBudget {
             return None;
         }
-        let Some(new) = change.new.as_ref().and_then(|own| own.as_kind()) else {
-            self.all.remove(&change.key);
+        let Some(new) = change.new.as_ref().and_then(|object| object.as_kind()) else {
+            self.histories.remove(&change.key);
             return None;
         };
         let old = change.old.as_ref()?.as_kind::<PodDisruptionBudget>()?;
@@ -56,7 +56,7 @@ impl Budgets {
         new: &PodDisruptionBudget,
         model: &CommittedState,
     ) -> Option<Breach> {
-        let history = self.all.entry(new.metadata.key()).or_default();
+        let history = self.histories.entry(new.metadata.key()).or_default();
         let disrupted = &new.status.disrupted_pods;
         let pods = model.in_namespace(Kind::Pod, &new.metadata.namespace);
         let healthy = pods.filter_map(|pod| pod_of(Some(pod))).filter(|pod| {
@@ -91,14 +91,15 @@ impl Budgets {
         }
         let is_evicted = new.is_some_and(|pod| {
             let condition = pod.status.conditions.get(&DISRUPTION_TARGET);
-            pod.metadata.is_terminating() && condition.is_some_and(|own| own.reason == EVICTED)
+            pod.metadata.is_terminating()
+                && condition.is_some_and(|condition| condition.reason == EVICTED)
         });
         let budgets = model.in_namespace(Kind::PodDisruptionBudget, &old.metadata.namespace);
-        let budgets = budgets.filter_map(|own| own.as_kind::<PodDisruptionBudget>());
+        let budgets = budgets.filter_map(|object| object.as_kind::<PodDisruptionBudget>());
         let mut found = None;
         for budget in budgets.filter(|budget| budget.selects(old)) {
             let (key, name) = (budget.metadata.key(), &old.metadata.name);
-            let history = self.all.entry(key.clone()).or_default();
+            let history = self.histories.entry(key.clone()).or_default();
             if !is_evicted {
                 history.unreported += i32::from(!budget.status.disrupted_pods.contains_key(name));
             } else if !history.granted.remove(name) {

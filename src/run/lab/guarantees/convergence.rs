@@ -6,22 +6,22 @@ use crate::api::well_known_constants::READY;
 use crate::api::{EndpointSlice, Kind, Node, Object, ObjectKey, Pod, Service, Str};
 use crate::kernel::OrderedSet;
 
-use super::finalizers::has_users_finalizer;
+use super::finalizers::has_user_finalizer;
 use super::running_pods::running_on;
-use super::{Breach, View, is_active};
+use super::{Breach, ClusterView, is_active};
 
-/// The first node, pod or workload that is not as it should be. Causes come before their effects.
-pub(super) fn replicas(view: View<'_>) -> Option<Breach> {
+/// Finds the first node, pod or workload that has not converged, checking causes before effects.
+pub(super) fn check_replicas(view: ClusterView<'_>) -> Option<Breach> {
     let kinds = [Kind::Deployment, Kind::ReplicaSet, Kind::StatefulSet, Kind::DaemonSet, Kind::Job];
     let mut workloads = kinds.into_iter().flat_map(|kind| view.model.all(kind));
-    let of_node = |own: &Node| {
-        node(own, view).map(|values| Breach::new(Kind::Node, &own.metadata.key(), values))
+    let of_node = |node: &Node| {
+        check_node(node, view).map(|values| Breach::new(Kind::Node, &node.metadata.key(), values))
     };
-    let of_pod = |own: &Pod| {
-        pod(own, view).map(|values| Breach::new(Kind::Pod, &own.metadata.key(), values))
+    let of_pod = |pod: &Pod| {
+        check_pod(pod, view).map(|values| Breach::new(Kind::Pod, &pod.metadata.key(), values))
     };
-    let of_workload = |own: &Object| {
-        workload(own, view).map(|values| Breach::new(own.kind(), &own.key(), values))
+    let of_workload = |object: &Object| {
+        check_workload(object, view).map(|values| Breach::new(object.kind(), &object.key(), values))
     };
     let found = view.model.of::<Node>().find_map(of_node);
     found
@@ -29,14 +29,14 @@ pub(super) fn replicas(view: View<'_>) -> Option<Breach> {
         .or_else(|| workloads.find_map(of_workload))
 }
 
-/// A node is ready, and runs nothing that the API does not know.
-fn node(node: &Node, view: View<'_>) -> Option<String> {
+/// Checks that a node is ready and runs only pods that exist in the API.
+fn check_node(node: &Node, view: ClusterView<'_>) -> Option<String> {
     if !node.status.conditions.is_true(&READY) {
         return Some("NotReady".to_owned());
     }
     let is_stray = |pod: &&Pod| {
         let stored = view.model.get(Kind::Pod, &pod.metadata.key());
-        stored.is_none_or(|own| own.meta().uid != pod.metadata.uid && !is_mirror(own))
+        stored.is_none_or(|object| object.meta().uid != pod.metadata.uid && !is_mirror(object))
     };
     let stray = running_on(&node.metadata.name, view).find(is_stray)?;
     Some(format!("pod/{} Running, NotFound", stray.metadata.name))
@@ -46,11 +46,11 @@ fn is_mirror(pod: &Object) -> bool {
     pod.meta().annotations.get("kubernetes.io/config.mirror").is_some()
 }
 
-/// A pod has its owner, is not stuck in a deletion, and really runs if it is ready.
-fn pod(pod: &Pod, view: View<'_>) -> Option<String> {
+/// Checks that a pod's owner exists, that it is not stuck terminating, and that it runs if it is ready.
+fn check_pod(pod: &Pod, view: ClusterView<'_>) -> Option<String> {
     let meta = &pod.metadata;
     if meta.is_terminating() {
-        return (!has_users_finalizer(meta)).then(|| "Terminating".to_owned());
+        return (!has_user_finalizer(meta)).then(|| "Terminating".to_owned());
     }
     let owner = meta.controller().filter(|owner| owner.kind != Kind::Node)?;
     let stored =
@@ -66,14 +66,14 @@ fn pod(pod: &Pod, view: View<'_>) -> Option<String> {
         return Some(format!("{:?}, Ready=False @{node}", pod.status.phase));
     }
     let is_simulated = view.world.runtime(node).is_some();
-    let runs = running_on(node, view).any(|own| own.metadata.uid == meta.uid);
+    let runs = running_on(node, view).any(|running| running.metadata.uid == meta.uid);
     (is_simulated && !runs).then(|| format!("Ready=True, containers 0 @{node}"))
 }
 
-/// A workload has as many pods as it wants, of its template, and its status says so.
-fn workload(object: &Object, view: View<'_>) -> Option<String> {
+/// Checks that a workload has the desired number of up-to-date pods and an accurate status.
+fn check_workload(object: &Object, view: ClusterView<'_>) -> Option<String> {
     if object.meta().is_terminating() {
-        return (!has_users_finalizer(object.meta())).then(|| "Terminating".to_owned());
+        return (!has_user_finalizer(object.meta())).then(|| "Terminating".to_owned());
     }
     let mut pods = view.model.pods_of(object.kind(), &object.key());
     pods.retain(|pod| is_active(pod));
@@ -81,64 +81,67 @@ fn workload(object: &Object, view: View<'_>) -> Option<String> {
         let is_done = (job.is_finished() || job.spec.suspend) && pods.is_empty();
         return (!is_done).then(|| format!("finished={}, pods {}", job.is_finished(), pods.len()));
     }
-    let have = i32::try_from(pods.len()).unwrap_or(i32::MAX);
+    let actual = i32::try_from(pods.len()).unwrap_or(i32::MAX);
     let progress = object.progress();
-    let wanted = object.replicas().or(progress.as_ref().map(|own| own.wanted))?;
-    if have != wanted {
-        return Some(format!("pods {have}, replicas {wanted}"));
+    let desired = object.replicas().or(progress.as_ref().map(|progress| progress.wanted))?;
+    if actual != desired {
+        return Some(format!("pods {actual}, replicas {desired}"));
     }
     if object.kind() == Kind::DaemonSet
         && let Some(node) = node_without_daemon(object, &pods, view)
     {
         return Some(format!("pods 0 @{node}"));
     }
-    let reported = if let Object::Deployment(own) = object {
-        own.status.ready_replicas
-    } else if let Object::ReplicaSet(own) = object {
-        own.status.ready_replicas
+    let reported = if let Object::Deployment(deployment) = object {
+        deployment.status.ready_replicas
+    } else if let Object::ReplicaSet(set) = object {
+        set.status.ready_replicas
     } else {
         progress?.ready
     };
-    if reported != have {
-        return Some(format!("pods {have}, readyReplicas {reported}"));
+    if reported != actual {
+        return Some(format!("pods {actual}, readyReplicas {reported}"));
     }
     let image = &object.pod_spec()?.containers.first()?.image;
-    let is_old = |pod: &&&Pod| pod.spec.containers.first().is_some_and(|own| own.image != *image);
+    let is_old = |pod: &&&Pod| {
+        pod.spec.containers.first().is_some_and(|container| container.image != *image)
+    };
     let old = pods.iter().find(is_old).filter(|_| object.kind() != Kind::ReplicaSet)?;
     Some(format!("pod/{}: image ≠ {image}", old.metadata.name))
 }
 
 /// An untainted node without a pod of a DaemonSet that selects all nodes.
-fn node_without_daemon<'r>(set: &Object, pods: &[&Pod], view: View<'r>) -> Option<&'r Str> {
+fn node_without_daemon<'r>(set: &Object, pods: &[&Pod], view: ClusterView<'r>) -> Option<&'r Str> {
     let spec = set.pod_spec()?;
     let selects_all = spec.node_selector.is_empty() && spec.affinity.is_none();
-    let nodes = view.model.of::<Node>().filter(|own| selects_all && own.spec.taints.is_empty());
+    let nodes = view.model.of::<Node>().filter(|node| selects_all && node.spec.taints.is_empty());
     nodes
-        .map(|own| &own.metadata.name)
+        .map(|node| &node.metadata.name)
         .find(|name| pods.iter().all(|pod| pod.spec.node_name != **name))
 }
 
 /// The first Service whose EndpointSlices, or whose rules on a node, differ from its ready pods.
-pub(super) fn endpoints(view: View<'_>) -> Option<Breach> {
-    let mut services = view.model.of::<Service>().filter(|own| !own.spec.selector.is_empty());
+pub(super) fn check_endpoints(view: ClusterView<'_>) -> Option<Breach> {
+    let mut services =
+        view.model.of::<Service>().filter(|service| !service.spec.selector.is_empty());
     services.find_map(|service| {
         let key = service.metadata.key();
         let pods = view.model.pods_of(Kind::Service, &key).into_iter().filter(|pod| {
             let is_published = service.spec.publish_not_ready_addresses && !pod.is_terminal();
             !pod.status.pod_ip.is_empty() && (is_published || is_active(pod) && pod.is_ready())
         });
-        let wanted: OrderedSet<&Str> = pods.map(|pod| &pod.status.pod_ip).collect();
-        let differs = |place: &str, found: OrderedSet<&Str>| {
-            let values = || format!("{place} {found:?} ≠ pods {wanted:?}").replace('"', "");
-            (found != wanted).then(|| Breach::new(Kind::Service, &key, values()))
+        let desired: OrderedSet<&Str> = pods.map(|pod| &pod.status.pod_ip).collect();
+        let differs = |source: &str, found: OrderedSet<&Str>| {
+            let values = || format!("{source} {found:?} ≠ pods {desired:?}").replace('"', "");
+            (found != desired).then(|| Breach::new(Kind::Service, &key, values()))
         };
         let mut proxies = view.world.node_names().filter(|_| !service.spec.is_headless());
         differs("EndpointSlice", ready_addresses(view.model.slices_of(&key))).or_else(|| {
             proxies.find_map(|node| {
                 view.model.get(Kind::Node, &ObjectKey::new("", node.clone()))?;
                 let rules = view.world.rules_on(node, &key);
-                let found = ready_addresses(rules.into_iter().flat_map(|own| &own.slices));
-                (found != wanted).then(|| differs(&format!("kube-proxy @{node}"), found))?
+                let found = ready_addresses(rules.into_iter().flat_map(|rule| &rule.slices));
+                (found != desired).then(|| differs(&format!("kube-proxy @{node}"), found))?
             })
         })
     })
@@ -148,5 +151,7 @@ fn ready_addresses<'r>(
     slices: impl IntoIterator<Item = &'r Arc<EndpointSlice>>,
 ) -> OrderedSet<&'r Str> {
     let all = slices.into_iter().flat_map(|slice| &slice.endpoints);
-    all.filter(|own| own.conditions.ready).flat_map(|own| &own.addresses).collect()
+    all.filter(|endpoint| endpoint.conditions.ready)
+        .flat_map(|endpoint| &endpoint.addresses)
+        .collect()
 }

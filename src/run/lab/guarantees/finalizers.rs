@@ -11,55 +11,55 @@ use crate::api::{Kind, ObjectKey, ObjectMeta, Str};
 use crate::kernel::OrderedMap;
 use crate::observe::ObjectChange;
 
-use super::{Breach, names};
+use super::{Breach, mentions};
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Finalizers {
+pub(super) struct FinalizerChecker {
     /// The objects with a user's finalizer, each with whether a command may have removed it.
-    held: OrderedMap<(Kind, ObjectKey), bool>,
+    tracked: OrderedMap<(Kind, ObjectKey), bool>,
 }
 
-impl Finalizers {
-    /// A command begins.
-    pub(super) fn command(&mut self, command: &str) {
+impl FinalizerChecker {
+    pub(super) fn on_command(&mut self, command: &str) {
         let begins = |words: &[&str]| words.iter().any(|word| command.starts_with(word));
         let edits_one = begins(&["kubectl patch", "PATCH ", "PUT "]);
         let edits_any = begins(&["kubectl apply", "kubectl replace"]);
-        for ((_, key), is_released) in &mut self.held {
-            *is_released |= edits_any || edits_one && names(command, &key.name);
+        for ((_, key), is_released) in &mut self.tracked {
+            *is_released |= edits_any || edits_one && mentions(command, &key.name);
         }
     }
 
-    pub(super) fn change(&mut self, change: &ObjectChange) -> Option<Breach> {
-        let [old, new] = [&change.old, &change.new].map(|side| side.as_ref().map(|it| it.meta()));
+    pub(super) fn on_change(&mut self, change: &ObjectChange) -> Option<Breach> {
+        let [old, new] =
+            [&change.old, &change.new].map(|side| side.as_ref().map(|object| object.meta()));
         if [old, new].iter().flatten().all(|meta| meta.finalizers.is_empty()) {
             return None;
         }
-        let place = (change.kind, change.key.clone());
-        let is_released = self.held.get(&place) == Some(&true);
-        if new.is_some_and(has_users_finalizer) {
-            self.held.entry(place).or_insert(false);
+        let id = (change.kind, change.key.clone());
+        let is_released = self.tracked.get(&id) == Some(&true);
+        if new.is_some_and(has_user_finalizer) {
+            self.tracked.entry(id).or_insert(false);
         } else {
-            self.held.remove(&place);
+            self.tracked.remove(&id);
         }
         let old = old?;
         let is_deleted_at_once = new.is_none() && !old.is_terminating();
         let lost = old.finalizers.iter().find(|name| {
             let is_kept = new.is_some_and(|new| new.finalizers.contains(name));
-            !is_kept && (is_deleted_at_once || is_users(name) && !is_released)
+            !is_kept && (is_deleted_at_once || is_user_finalizer(name) && !is_released)
         })?;
         let now = if new.is_some() { "finalizers []" } else { "NotFound" };
         Some(Breach::new(change.kind, &change.key, format!("finalizers [{lost}] → {now}")))
     }
 }
 
-/// Whether only a user can let an object go.
-pub(super) fn has_users_finalizer(meta: &ObjectMeta) -> bool {
-    meta.finalizers.iter().any(is_users)
+pub(super) fn has_user_finalizer(meta: &ObjectMeta) -> bool {
+    meta.finalizers.iter().any(is_user_finalizer)
 }
 
-/// Kubernetes' own finalizers have no domain, or one of its two.
-fn is_users(finalizer: &Str) -> bool {
-    let is_own = |domain: &str| domain.ends_with("kubernetes.io") || domain.ends_with("k8s.io");
-    finalizer.split_once('/').is_some_and(|(domain, _)| !is_own(domain))
+/// Built-in finalizers have no domain, or one under `kubernetes.io` or `k8s.io`.
+fn is_user_finalizer(finalizer: &Str) -> bool {
+    let is_built_in =
+        |domain: &str| domain.ends_with("kubernetes.io") || domain.ends_with("k8s.io");
+    finalizer.split_once('/').is_some_and(|(domain, _)| !is_built_in(domain))
 }

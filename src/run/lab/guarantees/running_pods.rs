@@ -1,4 +1,4 @@
-//! The guarantees about the containers that really run, whatever the API says of them.
+//! Guarantees about the containers that actually run, regardless of API status.
 
 use std::sync::Arc;
 
@@ -8,14 +8,14 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{CommittedState, ObjectChange};
 use crate::runtime::PodActivity;
 
-use super::{Breach, View, names, pod_of};
+use super::{Breach, ClusterView, mentions, pod_of};
 
 /// The taint by which an administrator declares a node dead.
 const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct RunningPods {
-    /// How many containers ran on each machine at the last look.
+    /// The number of running containers per node at the last check.
     containers: OrderedMap<Str, usize>,
     /// Forced deletions that have not succeeded. One that timed out may still arrive.
     forcing: Vec<Str>,
@@ -25,20 +25,20 @@ pub(super) struct RunningPods {
 
 impl RunningPods {
     /// Whether a container of the machine has started or ended since the last call.
-    pub(super) fn has_changed(&mut self, node: &Str, view: View<'_>) -> bool {
+    pub(super) fn has_changed(&mut self, node: &Str, view: ClusterView<'_>) -> bool {
         let now = view.world.runtime(node).map_or(0, |runtime| runtime.running());
         self.containers.insert(node.clone(), now) != Some(now)
     }
 
-    /// A command begins, or is answered.
-    pub(super) fn command(&mut self, command: &Str, succeeded: Option<bool>) {
+    /// Records the start or completion of a command.
+    pub(super) fn on_command(&mut self, command: &Str, succeeded: Option<bool>) {
         let is_forced = command.contains("--force") && command.starts_with("kubectl delete")
             || command.contains("--grace-period=0")
             || command.contains("gracePeriodSeconds=0");
-        let place = self.forcing.iter().position(|own| own == command);
-        match (succeeded, place) {
+        let index = self.forcing.iter().position(|pending| pending == command);
+        match (succeeded, index) {
             (None, _) if is_forced => self.forcing.push(command.clone()),
-            (Some(true), Some(place)) => drop(self.forcing.remove(place)),
+            (Some(true), Some(index)) => drop(self.forcing.remove(index)),
             (None | Some(_), _) => {}
         }
     }
@@ -46,23 +46,27 @@ impl RunningPods {
     /// A pod leaves the API without its kubelet's consent in three ways: by a forced deletion, with its
     /// Node, or by the out-of-service taint.
     /// Source: kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod.
-    pub(super) fn change(&mut self, change: &ObjectChange, model: &CommittedState) {
+    pub(super) fn on_change(&mut self, change: &ObjectChange, model: &CommittedState) {
         let Some(pod) = pod_of(change.old.as_ref()).filter(|pod| is_stateful(pod)) else { return };
         let node = model.get(Kind::Node, &ObjectKey::new("", pod.spec.node_name.clone()));
-        let is_given_up = node
+        let is_node_gone = node
             .and_then(|node| node.as_kind::<Node>())
             .is_none_or(|node| node.spec.taints.iter().any(|taint| taint.key == OUT_OF_SERVICE));
-        let is_meant = |command: &Str| {
-            let is_broad = [" -l", " --selector", " --all"].iter().any(|it| command.contains(it));
-            is_broad || names(command, &pod.metadata.name) || names(command, &pod.spec.node_name)
+        let targets_pod = |command: &Str| {
+            let is_broad =
+                [" -l", " --selector", " --all"].iter().any(|flag| command.contains(flag));
+            is_broad
+                || mentions(command, &pod.metadata.name)
+                || mentions(command, &pod.spec.node_name)
         };
-        if !pod.spec.node_name.is_empty() && (is_given_up || self.forcing.iter().any(is_meant)) {
+        if !pod.spec.node_name.is_empty() && (is_node_gone || self.forcing.iter().any(targets_pod))
+        {
             self.forced.insert(pod.metadata.uid);
         }
     }
 
     /// Two pods of a StatefulSet with one name, neither of them deleted by force.
-    pub(super) fn duplicate_ordinal(&self, view: View<'_>) -> Option<Breach> {
+    pub(super) fn duplicate_ordinal(&self, view: ClusterView<'_>) -> Option<Breach> {
         let mut first: OrderedMap<ObjectKey, (Uid, &Str)> = OrderedMap::new();
         for node in view.world.node_names() {
             for pod in running_on(node, view) {
@@ -70,12 +74,12 @@ impl RunningPods {
                 if !is_stateful(pod) || self.forced.contains(&uid) {
                     continue;
                 }
-                let (other, there) = *first.entry(key.clone()).or_insert((uid, node));
+                let (other, other_node) = *first.entry(key.clone()).or_insert((uid, node));
                 if other != uid {
                     return Some(Breach::new(
                         Kind::Pod,
                         &key,
-                        format!("Running @{there}, @{node}"),
+                        format!("Running @{other_node}, @{node}"),
                     ));
                 }
             }
@@ -88,13 +92,14 @@ fn is_stateful(pod: &Pod) -> bool {
     pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::StatefulSet)
 }
 
-/// The pods of which a container runs on a machine.
+/// The pods with a running container on `node`.
 pub(super) fn running_on<'r>(
     node: &str,
-    view: View<'r>,
+    view: ClusterView<'r>,
 ) -> impl Iterator<Item = &'r Pod> + use<'r> {
-    let all = view.world.runtime(node).into_iter().flat_map(move |own| own.aboard(view.now));
-    all.filter(|(_, life)| !matches!(life, PodActivity::Rests | PodActivity::Fetches(_)))
+    let all =
+        view.world.runtime(node).into_iter().flat_map(move |runtime| runtime.aboard(view.now));
+    all.filter(|(_, state)| !matches!(state, PodActivity::Rests | PodActivity::Fetches(_)))
         .map(|(pod, _)| Arc::as_ref(pod))
 }
 
@@ -102,7 +107,7 @@ pub(super) fn running_on<'r>(
 ///
 /// The kubelet does not count a pod that has left the API, even while its containers still stop.
 /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go, `GetActivePods`.
-pub(super) fn overcommitted_node(view: View<'_>) -> Option<Breach> {
+pub(super) fn overcommitted_node(view: ClusterView<'_>) -> Option<Breach> {
     view.model.of::<Node>().find_map(|node| {
         let is_known = |pod: &&Pod| {
             let stored = view.model.get(Kind::Pod, &pod.metadata.key());
@@ -111,19 +116,21 @@ pub(super) fn overcommitted_node(view: View<'_>) -> Option<Breach> {
         let pods: Vec<&Pod> = running_on(&node.metadata.name, view).filter(is_known).collect();
         let requested = |name: &Str, amount: fn(&Quantity) -> i64| -> i64 {
             let containers = pods.iter().flat_map(|pod| pod.spec.containers.iter());
-            containers.filter_map(|own| own.resources.requests.get(name).map(amount)).sum()
+            containers
+                .filter_map(|container| container.resources.requests.get(name).map(amount))
+                .sum()
         };
         let allocatable = &node.status.allocatable;
         let count = i64::try_from(pods.len()).unwrap_or(i64::MAX);
-        type Amount = fn(&Quantity) -> i64;
-        let rows: [(Str, i64, Amount, &str); 3] = [
+        type QuantityGetter = fn(&Quantity) -> i64;
+        let rows: [(Str, i64, QuantityGetter, &str); 3] = [
             (CPU, requested(&CPU, Quantity::milli_value), Quantity::milli_value, "m"),
             (MEMORY, requested(&MEMORY, Quantity::value), Quantity::value, ""),
             (PODS, count, Quantity::value, ""),
         ];
         rows.into_iter().find_map(|(name, sum, amount, unit)| {
-            let most = allocatable.get(&name).map(amount).filter(|most| sum > *most)?;
-            let values = format!("{name}: requests {sum}{unit} > allocatable {most}{unit}");
+            let max = allocatable.get(&name).map(amount).filter(|max| sum > *max)?;
+            let values = format!("{name}: requests {sum}{unit} > allocatable {max}{unit}");
             Some(Breach::new(Kind::Node, &node.metadata.key(), values))
         })
     })

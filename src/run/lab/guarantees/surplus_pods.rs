@@ -12,30 +12,31 @@ use super::{Breach, is_active, pod_of};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct SurplusPods {
-    /// The most replicas that each ReplicaSet has wanted: creations may be under way when it shrinks.
-    most: OrderedMap<Uid, i32>,
+    /// The highest desired replica count of each ReplicaSet, since creations may be in flight when it scales
+    /// down.
+    peak_replicas: OrderedMap<Uid, i32>,
 }
 
 impl SurplusPods {
-    pub(super) fn change(
+    pub(super) fn on_change(
         &mut self,
         change: &ObjectChange,
         model: &CommittedState,
     ) -> Option<Breach> {
         if change.kind == Kind::ReplicaSet {
             let uid = change.either()?.meta().uid;
-            let wanted = change.new.as_ref().and_then(|set| set.replicas());
-            let before = self.most.remove(&uid).unwrap_or(0);
-            self.most.extend(wanted.map(|wanted| (uid, wanted.max(before))));
+            let desired = change.new.as_ref().and_then(|set| set.replicas());
+            let before = self.peak_replicas.remove(&uid).unwrap_or(0);
+            self.peak_replicas.extend(desired.map(|desired| (uid, desired.max(before))));
             return None;
         }
         let pod = pod_of(change.new.as_ref()).filter(|_| change.old.is_none())?;
         let owner = pod.metadata.controller()?;
-        let most = usize::try_from(*self.most.get(&owner.uid)?).ok()?;
+        let max = usize::try_from(*self.peak_replicas.get(&owner.uid)?).ok()?;
         let key = ObjectKey::new(pod.metadata.namespace.clone(), owner.name.clone());
         let pods = model.pods_of(Kind::ReplicaSet, &key);
         let count = pods.into_iter().filter(|pod| is_active(pod)).count();
-        let values = || format!("pods {count} > replicas {most}");
-        (count > most).then(|| Breach::new(Kind::ReplicaSet, &key, values()))
+        let values = || format!("pods {count} > replicas {max}");
+        (count > max).then(|| Breach::new(Kind::ReplicaSet, &key, values()))
     }
 }

@@ -5,65 +5,63 @@ use std::sync::Arc;
 use crate::api::ObjectKey;
 use crate::kernel::{SimTime, Span};
 use crate::lab::operating_cost::OperatingCost;
-use crate::lab::predicate_evaluation::event_fits;
+use crate::lab::predicate_evaluation::event_matches;
 use crate::observe::Observation;
 use crate::scenario::expect::count::{Count, Events};
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
-use super::cached_predicate::Watch;
-use super::requests_expectation::{self, Counters};
-use super::{Finding, Outcome};
+use super::cached_predicate::CachedPredicate;
+use super::requests_expectation::{self, RequestCounters};
+use super::{ExpectationFailure, ExpectationOutcome};
 
-/// An end of a window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Edge {
+pub(super) enum WindowEdge {
     Opens,
     Closes,
 }
 
-/// What the judge remembers of one expectation.
 #[derive(Clone, Debug)]
-pub(super) struct Case {
+pub(super) struct ExpectationState {
     /// Shared by all checkpoints.
     expectation: Arc<Expectation>,
     start: SimTime,
     end: SimTime,
-    /// Its predicates: two for `before`, none for expectations that count.
-    pub(super) watches: Vec<Watch>,
+    /// Two predicates for `before`, none for counting expectations.
+    pub(super) predicates: Vec<CachedPredicate>,
     is_open: bool,
-    /// Set as soon as nothing can change it any more.
-    decided: Option<Outcome>,
-    /// Since when each predicate holds; for `before`, when it first held.
+    /// The outcome, once it is final.
+    decided: Option<ExpectationOutcome>,
+    /// The time since which each predicate has held; for `before`, when it first held.
     since: [Option<SimTime>; 2],
-    /// When the predicate last began to fail, and what was last seen while it did.
+    /// When the predicate last started failing, and the last value observed while failing.
     failing: (SimTime, String),
     /// The request counters when the window opened.
-    counters: Counters,
+    counters: RequestCounters,
 }
 
-impl Case {
-    pub(super) fn new(expectation: Expectation) -> Case {
+impl ExpectationState {
+    pub(super) fn new(expectation: Expectation) -> ExpectationState {
         let start = SimTime::ZERO + expectation.begins().0;
         let end = |base: SimTime, span: &Option<Spanned<Duration>>| {
             span.as_ref().map_or(SimTime::MAX, |span| base + span.value.0)
         };
         let (end, predicates) = match &expectation {
-            Expectation::Always(it) | Expectation::Never(it) => {
-                (end(SimTime::ZERO, &it.until), vec![&it.that])
+            Expectation::Always(spec) | Expectation::Never(spec) => {
+                (end(SimTime::ZERO, &spec.until), vec![&spec.that])
             }
-            Expectation::Eventually(it) | Expectation::Settles(it) => {
-                (end(start, &it.within), vec![&it.that])
+            Expectation::Eventually(spec) | Expectation::Settles(spec) => {
+                (end(start, &spec.within), vec![&spec.that])
             }
-            Expectation::Before(it) => (SimTime::MAX, vec![&it.first, &it.then]),
-            Expectation::Count(it) => (end(SimTime::ZERO, &it.until), Vec::new()),
-            Expectation::Requests(it) => (end(SimTime::ZERO, &it.until), Vec::new()),
+            Expectation::Before(spec) => (SimTime::MAX, vec![&spec.first, &spec.then]),
+            Expectation::Count(spec) => (end(SimTime::ZERO, &spec.until), Vec::new()),
+            Expectation::Requests(spec) => (end(SimTime::ZERO, &spec.until), Vec::new()),
             Expectation::Guarantee(_) => (SimTime::MAX, Vec::new()),
-            Expectation::Upkeep(it) => (end(SimTime::ZERO, &it.until), Vec::new()),
+            Expectation::Upkeep(spec) => (end(SimTime::ZERO, &spec.until), Vec::new()),
         };
-        Case {
-            watches: predicates.into_iter().map(Watch::new).collect(),
+        ExpectationState {
+            predicates: predicates.into_iter().map(CachedPredicate::new).collect(),
             expectation: Arc::new(expectation),
             start,
             end,
@@ -71,17 +69,17 @@ impl Case {
             decided: None,
             since: [None; 2],
             failing: (start, String::new()),
-            counters: Counters::default(),
+            counters: RequestCounters::default(),
         }
     }
 
-    /// Its edges, each with the first moment whose events come after it.
+    /// The window boundaries, each with the earliest time whose events follow it.
     ///
     /// A predicate's window opens on the state after everything that is due at its start. A step at the
     /// end of `always`, `never` and `upkeep` belongs to what comes after; other windows include their end.
-    pub(super) fn edges(&self) -> impl Iterator<Item = (SimTime, Edge)> {
+    pub(super) fn edges(&self) -> impl Iterator<Item = (SimTime, WindowEdge)> {
         let after = |at: SimTime| at + Span::nanos(1);
-        let opens = if self.watches.is_empty() { self.start } else { after(self.start) };
+        let opens = if self.predicates.is_empty() { self.start } else { after(self.start) };
         let closes = (self.end < SimTime::MAX).then_some(self.end).and_then(|end| {
             match self.expectation.as_ref() {
                 Expectation::Always(_) | Expectation::Never(_) | Expectation::Upkeep(_) => {
@@ -90,71 +88,72 @@ impl Case {
                 Expectation::Eventually(_) | Expectation::Requests(_) | Expectation::Count(_) => {
                     Some(after(end))
                 }
-                // It must go on holding until the run ends.
+                // `settles` must keep holding until the run ends.
                 Expectation::Settles(_) | Expectation::Before(_) | Expectation::Guarantee(_) => {
                     None
                 }
             }
         });
-        [(opens, Edge::Opens)].into_iter().chain(closes.map(|at| (at, Edge::Closes)))
+        [(opens, WindowEdge::Opens)].into_iter().chain(closes.map(|at| (at, WindowEdge::Closes)))
     }
 
-    /// Whether a change can still matter to it.
+    /// Whether changes can still affect the outcome.
     pub(super) fn is_watching(&self) -> bool {
         self.is_open && self.decided.is_none()
     }
 
-    /// Whether it is decided, and held.
     pub(super) fn has_held(&self) -> bool {
-        matches!(self.decided, Some(Outcome::Held(_)))
+        matches!(self.decided, Some(ExpectationOutcome::Held(_)))
     }
 
-    /// Whether it reads what the observation of a large cluster would not keep.
+    /// Whether the expectation needs details that are not normally recorded for large clusters.
     pub(super) fn needs_details(&self) -> bool {
-        if let Expectation::Requests(it) = self.expectation.as_ref() {
-            return it.pods_at_most.or(it.pods_at_least).is_some();
+        if let Expectation::Requests(spec) = self.expectation.as_ref() {
+            return spec.pods_at_most.or(spec.pods_at_least).is_some();
         }
         matches!(self.expectation.as_ref(), Expectation::Count(_))
     }
 
-    /// Passes an edge of the window; `seen` is the state at that edge.
-    pub(super) fn pass(&mut self, edge: Edge, seen: &Observation) {
+    /// Passes an edge of the window; `observation` is the state at that edge.
+    pub(super) fn cross_edge(&mut self, edge: WindowEdge, observation: &Observation) {
         match edge {
-            Edge::Opens => {
+            WindowEdge::Opens => {
                 self.is_open = true;
-                if let Expectation::Requests(it) = self.expectation.as_ref() {
-                    self.counters = Counters::of(it, seen);
+                if let Expectation::Requests(spec) = self.expectation.as_ref() {
+                    self.counters = RequestCounters::capture(spec, observation);
                 }
-                self.evaluate(self.start, seen);
+                self.evaluate(self.start, observation);
             }
             // Every change inside the window was evaluated, the last one included.
-            Edge::Closes => self.decided = Some(self.outcome(self.end, seen)),
+            WindowEdge::Closes => self.decided = Some(self.outcome(self.end, observation)),
         }
     }
 
-    /// Evaluates its predicates on the state at `now`.
-    pub(super) fn evaluate(&mut self, now: SimTime, seen: &Observation) {
-        let Some(watch) = self.watches.first_mut() else { return };
-        let (held, text) = watch.evaluate(seen);
+    pub(super) fn evaluate(&mut self, now: SimTime, observation: &Observation) {
+        let Some(watch) = self.predicates.first_mut() else { return };
+        let (held, text) = watch.evaluate(observation);
         match self.expectation.as_ref() {
             Expectation::Always(_) | Expectation::Never(_) => {
                 if held != matches!(self.expectation.as_ref(), Expectation::Always(_)) {
-                    self.decided = Some(broken(now, text));
+                    self.decided = Some(violated_at(now, text));
                 }
             }
-            Expectation::Eventually(_) if held => self.decided = Some(Outcome::Held(Some(now))),
+            Expectation::Eventually(_) if held => {
+                self.decided = Some(ExpectationOutcome::Held(Some(now)))
+            }
             Expectation::Settles(_) if held => self.since[0] = self.since[0].or(Some(now)),
             Expectation::Eventually(_) | Expectation::Settles(_) => {
                 let began = if self.since[0].take().is_some() { now } else { self.failing.0 };
                 self.failing = (began, text);
             }
             Expectation::Before(_) => {
-                let then = self.watches.last_mut().is_some_and(|then| then.evaluate(seen).0);
+                let then =
+                    self.predicates.last_mut().is_some_and(|then| then.evaluate(observation).0);
                 for (since, held) in self.since.iter_mut().zip([held, then]) {
                     *since = since.or(held.then_some(now));
                 }
                 if self.since.iter().all(Option::is_some) {
-                    self.decided = Some(self.outcome(now, seen));
+                    self.decided = Some(self.outcome(now, observation));
                 }
             }
             Expectation::Count(_)
@@ -165,64 +164,77 @@ impl Case {
     }
 
     /// The outcome if the run ended at `now`.
-    pub(super) fn outcome(&self, now: SimTime, seen: &Observation) -> Outcome {
+    pub(super) fn outcome(&self, now: SimTime, observation: &Observation) -> ExpectationOutcome {
         if let Some(decided) = &self.decided {
             return decided.clone();
         }
         let at = self.end.min(now);
         let (failed_at, last_seen) = &self.failing;
         match self.expectation.as_ref() {
-            Expectation::Always(_) | Expectation::Never(_) => Outcome::Held(None),
-            Expectation::Eventually(_) => broken(at, last_seen.clone()),
+            Expectation::Always(_) | Expectation::Never(_) => ExpectationOutcome::Held(None),
+            Expectation::Eventually(_) => violated_at(at, last_seen.clone()),
             Expectation::Settles(_) => match self.since[0].filter(|since| *since <= self.end) {
-                Some(since) => Outcome::Held(Some(since)),
-                None => broken(at.max(*failed_at).min(now), last_seen.clone()),
+                Some(since) => ExpectationOutcome::Held(Some(since)),
+                None => violated_at(at.max(*failed_at).min(now), last_seen.clone()),
             },
             Expectation::Before(_) => match self.since {
-                [Some(first), Some(then)] if first <= then => Outcome::Held(Some(first)),
+                [Some(first), Some(then)] if first <= then => ExpectationOutcome::Held(Some(first)),
                 [first, then] => {
                     let text = |at: Option<SimTime>| at.map_or("-".into(), |at| at.to_string());
-                    broken(at, format!("first: {}, then: {}", text(first), text(then)))
+                    violated_at(at, format!("first: {}, then: {}", text(first), text(then)))
                 }
             },
-            Expectation::Count(it) => count(it, (self.start, at), seen),
-            Expectation::Requests(it) => {
-                // Before its window opens, it has seen no request.
-                let unopened = (!self.is_open).then(|| Counters::of(it, seen));
+            Expectation::Count(spec) => check_event_count(spec, (self.start, at), observation),
+            Expectation::Requests(spec) => {
+                // No requests count before the window opens.
+                let unopened = (!self.is_open).then(|| RequestCounters::capture(spec, observation));
                 let before = unopened.as_ref().unwrap_or(&self.counters);
-                requests_expectation::violation(it, (self.start, before), seen)
-                    .map_or(Outcome::Held(None), |text| broken(at, text))
+                requests_expectation::violation(spec, (self.start, before), observation)
+                    .map_or(ExpectationOutcome::Held(None), |text| violated_at(at, text))
             }
-            // Its checker needs the machines too, so a `Run` puts the real outcome in this place.
-            Expectation::Guarantee(_) => broken(at, "not seen".to_owned()),
-            Expectation::Upkeep(it) => {
-                let kept = OperatingCost::of(seen, at);
-                if kept.fits(it) { Outcome::Held(None) } else { broken(at, kept.to_string()) }
+            // Guarantees also need node state, so `Run` overwrites this placeholder.
+            Expectation::Guarantee(_) => violated_at(at, "not seen".to_owned()),
+            Expectation::Upkeep(spec) => {
+                let cost = OperatingCost::of(observation, at);
+                if cost.satisfies(spec) {
+                    ExpectationOutcome::Held(None)
+                } else {
+                    violated_at(at, cost.to_string())
+                }
             }
         }
     }
 }
 
-fn broken(at: SimTime, seen: String) -> Outcome {
-    Outcome::Broken(Finding { at, seen, about: None })
+fn violated_at(at: SimTime, observed: String) -> ExpectationOutcome {
+    ExpectationOutcome::Broken(ExpectationFailure { at, seen: observed, about: None })
 }
 
-/// Counts Events. One too many has its own moment and object; one too few has the window's end.
-fn count(it: &Count, (start, end): (SimTime, SimTime), seen: &Observation) -> Outcome {
-    let Events::Event(filter) = &it.of;
-    let count = seen.metrics.events_between(start, end, |event| event_fits(filter, event));
-    let fits = it.at_least.is_none_or(|least| count >= least)
-        && it.at_most.is_none_or(|most| count <= most)
-        && it.exactly.is_none_or(|exactly| count == exactly);
+/// Checks an Event count. An excess is reported at the offending Event, a shortfall at the end of the window.
+fn check_event_count(
+    spec: &Count,
+    (start, end): (SimTime, SimTime),
+    observation: &Observation,
+) -> ExpectationOutcome {
+    let Events::Event(filter) = &spec.of;
+    let count =
+        observation.metrics.events_between(start, end, |event| event_matches(filter, event));
+    let fits = spec.at_least.is_none_or(|min| count >= min)
+        && spec.at_most.is_none_or(|max| count <= max)
+        && spec.exactly.is_none_or(|exactly| count == exactly);
     if fits {
-        return Outcome::Held(None);
+        return ExpectationOutcome::Held(None);
     }
-    let most = it.at_most.or(it.exactly).filter(|most| count > *most);
-    let beyond = most.and_then(|most| {
-        seen.metrics.event_beyond(most, (start, end), |event| event_fits(filter, event))
+    let max = spec.at_most.or(spec.exactly).filter(|max| count > *max);
+    let beyond = max.and_then(|max| {
+        observation.metrics.event_beyond(max, (start, end), |event| event_matches(filter, event))
     });
-    let Some((at, event)) = beyond else { return broken(end, count.to_string()) };
-    let of = &event.involved_object;
-    let key = ObjectKey::new(of.namespace.as_str(), of.name.as_str());
-    Outcome::Broken(Finding { at, seen: count.to_string(), about: Some((of.kind, key)) })
+    let Some((at, event)) = beyond else { return violated_at(end, count.to_string()) };
+    let object = &event.involved_object;
+    let key = ObjectKey::new(object.namespace.as_str(), object.name.as_str());
+    ExpectationOutcome::Broken(ExpectationFailure {
+        at,
+        seen: count.to_string(),
+        about: Some((object.kind, key)),
+    })
 }

@@ -4,14 +4,14 @@
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::lab::cluster_spec::service_key;
-use crate::lab::predicate_evaluation::incremental_counts::Tally;
+use crate::lab::predicate_evaluation::incremental_counts::MatchCount;
 use crate::observe::{CommittedState, ObjectChange};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::scalar_types::ObjectRef;
 
 /// A part of the state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::lab) enum Topic {
+pub(in crate::lab) enum StateTopic {
     /// One object.
     Object(Kind, ObjectKey),
     /// Every object of a kind.
@@ -29,139 +29,165 @@ pub(in crate::lab) enum Topic {
     Etcd,
 }
 
-/// What a predicate other than `all`, `any` and `not` reads.
-pub(in crate::lab) fn read_by(predicate: &Predicate) -> Vec<Topic> {
-    let node = |name: &str| vec![Topic::Object(Kind::Node, ObjectKey::new("", name))];
+/// The topics that a leaf predicate reads.
+pub(in crate::lab) fn topics_read_by(predicate: &Predicate) -> Vec<StateTopic> {
+    let node = |name: &str| vec![StateTopic::Object(Kind::Node, ObjectKey::new("", name))];
     match predicate {
-        Predicate::Ready(what) | Predicate::Available(what) => vec![named(&what.of.value)],
-        Predicate::RolledOut(what) | Predicate::Exists(what) | Predicate::Encrypted(what) => {
-            vec![named(&what.of.value)]
+        Predicate::Ready(spec) | Predicate::Available(spec) => vec![object_topic(&spec.of.value)],
+        Predicate::RolledOut(spec) | Predicate::Exists(spec) | Predicate::Encrypted(spec) => {
+            vec![object_topic(&spec.of.value)]
         }
-        Predicate::Condition(what) => vec![named(&what.of.value)],
-        Predicate::Field(what) => vec![named(&what.of.value)],
-        Predicate::Pods(what) => match &what.of {
-            Some(of) => pods_of(&of.value),
-            None => vec![Topic::Kind(Kind::Pod)],
+        Predicate::Condition(spec) => vec![object_topic(&spec.of.value)],
+        Predicate::Field(spec) => vec![object_topic(&spec.of.value)],
+        Predicate::Pods(spec) => match &spec.of {
+            Some(reference) => pod_topics(&reference.value),
+            None => vec![StateTopic::Kind(Kind::Pod)],
         },
-        Predicate::Data(what) => {
-            let volumes = [Kind::PersistentVolumeClaim, Kind::PersistentVolume].map(Topic::Kind);
-            pods_of(&what.of.value).into_iter().chain(volumes).chain([Topic::Files]).collect()
+        Predicate::Data(spec) => {
+            let volumes =
+                [Kind::PersistentVolumeClaim, Kind::PersistentVolume].map(StateTopic::Kind);
+            pod_topics(&spec.of.value)
+                .into_iter()
+                .chain(volumes)
+                .chain([StateTopic::Files])
+                .collect()
         }
-        Predicate::Endpoints(what) => {
-            let key = service_key(&what.service.value);
-            vec![Topic::Endpoints(key.clone()), Topic::Object(Kind::Service, key)]
+        Predicate::Endpoints(spec) => {
+            let key = service_key(&spec.service.value);
+            vec![StateTopic::Endpoints(key.clone()), StateTopic::Object(Kind::Service, key)]
         }
-        Predicate::Tainted(what) => node(&what.node.value),
+        Predicate::Tainted(spec) => node(&spec.node.value),
         Predicate::Cordoned(name) => node(&name.value),
         Predicate::Event(filter) => match filter.about.as_ref().map(|about| &about.value) {
-            Some(of) if !of.is_pattern() => vec![Topic::EventsOf(of.kind, key_of(of))],
-            Some(_) | None => vec![Topic::Kind(Kind::Event)],
+            Some(reference) if !reference.is_pattern() => {
+                vec![StateTopic::EventsOf(reference.kind, key_of(reference))]
+            }
+            Some(_) | None => vec![StateTopic::Kind(Kind::Event)],
         },
         Predicate::Can(_) | Predicate::WhoCan(_) => {
             let kinds =
                 [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding];
-            kinds.map(Topic::Kind).to_vec()
+            kinds.map(StateTopic::Kind).to_vec()
         }
-        Predicate::Leader(_) => vec![Topic::Leaders],
-        Predicate::Answer(_) | Predicate::Linearizable(_) => vec![Topic::Commands],
-        Predicate::Holds(_) | Predicate::Etcd(_) => vec![Topic::Etcd],
-        Predicate::Audited(_) => vec![Topic::Audit],
+        Predicate::Leader(_) => vec![StateTopic::Leaders],
+        Predicate::Answer(_) | Predicate::Linearizable(_) => vec![StateTopic::Commands],
+        Predicate::Holds(_) | Predicate::Etcd(_) => vec![StateTopic::Etcd],
+        Predicate::Audited(_) => vec![StateTopic::Audit],
         Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_) => Vec::new(),
     }
 }
 
-/// The pattern that narrows a predicate's [`Topic::Kind`], where it reads only the matches.
+/// The pattern that narrows a predicate's [`StateTopic::Kind`], where it reads only the matches.
 pub(super) fn pattern_of(predicate: &Predicate) -> Option<&ObjectRef> {
-    let of = if let Predicate::Ready(what) | Predicate::Available(what) = predicate {
-        &what.of
-    } else if let Predicate::RolledOut(what)
-    | Predicate::Exists(what)
-    | Predicate::Encrypted(what) = predicate
+    let reference = if let Predicate::Ready(spec) | Predicate::Available(spec) = predicate {
+        &spec.of
+    } else if let Predicate::RolledOut(spec)
+    | Predicate::Exists(spec)
+    | Predicate::Encrypted(spec) = predicate
     {
-        &what.of
-    } else if let Predicate::Condition(what) = predicate {
-        &what.of
-    } else if let Predicate::Field(what) = predicate {
-        &what.of
+        &spec.of
+    } else if let Predicate::Condition(spec) = predicate {
+        &spec.of
+    } else if let Predicate::Field(spec) = predicate {
+        &spec.of
     } else {
         return None;
     };
-    (of.value.is_pattern() && Tally::kind(predicate).is_none()).then_some(&of.value)
+    (reference.value.is_pattern() && MatchCount::kind(predicate).is_none())
+        .then_some(&reference.value)
 }
 
-/// Calls `each` with every topic that the change of an object touches, perhaps twice.
-pub(super) fn touched_by(
+/// Calls `visit` with every topic that the change of an object touches, perhaps twice.
+pub(super) fn for_each_changed_topic(
     change: &ObjectChange,
     model: &CommittedState,
-    each: &mut dyn FnMut(Topic),
+    visit: &mut dyn FnMut(StateTopic),
 ) {
-    each(Topic::Kind(change.kind));
-    each(Topic::Object(change.kind, change.key.clone()));
+    visit(StateTopic::Kind(change.kind));
+    visit(StateTopic::Object(change.kind, change.key.clone()));
     for object in [&change.old, &change.new].into_iter().flatten() {
         let meta = object.meta();
         if let Object::Event(event) = object {
             let about = &event.involved_object;
-            each(Topic::EventsOf(about.kind, key_in(about.kind, &about.namespace, &about.name)));
+            visit(StateTopic::EventsOf(
+                about.kind,
+                object_key(about.kind, &about.namespace, &about.name),
+            ));
         }
         if let (Kind::EndpointSlice, Some(name)) =
             (change.kind, meta.labels.get(&SERVICE_NAME_LABEL))
         {
-            each(Topic::Endpoints(ObjectKey::new(meta.namespace.clone(), name.clone())));
+            visit(StateTopic::Endpoints(ObjectKey::new(meta.namespace.clone(), name.clone())));
         }
         if !matches!(change.kind, Kind::Pod | Kind::ReplicaSet | Kind::Job) {
             continue;
         }
         let Some((kind, key)) = controller_of(object) else { continue };
         if let Some((kind, key)) = model.get(kind, &key).and_then(controller_of) {
-            each(Topic::PodsOf(kind, key));
+            visit(StateTopic::PodsOf(kind, key));
         }
-        each(Topic::PodsOf(kind, key));
+        visit(StateTopic::PodsOf(kind, key));
     }
 }
 
-impl Topic {
-    /// The kinds whose changes can touch it.
+impl StateTopic {
+    /// The kinds whose changes can affect this topic.
     pub(super) fn kinds(&self) -> Vec<Kind> {
         match self {
-            Topic::Object(kind, _) | Topic::Kind(kind) => vec![*kind],
-            Topic::PodsOf(..) => vec![Kind::Pod, Kind::ReplicaSet, Kind::Job],
-            Topic::Endpoints(_) => vec![Kind::EndpointSlice],
-            Topic::EventsOf(..) => vec![Kind::Event],
-            Topic::Leaders | Topic::Commands | Topic::Audit | Topic::Files | Topic::Etcd => {
-                Vec::new()
-            }
+            StateTopic::Object(kind, _) | StateTopic::Kind(kind) => vec![*kind],
+            StateTopic::PodsOf(..) => vec![Kind::Pod, Kind::ReplicaSet, Kind::Job],
+            StateTopic::Endpoints(_) => vec![Kind::EndpointSlice],
+            StateTopic::EventsOf(..) => vec![Kind::Event],
+            StateTopic::Leaders
+            | StateTopic::Commands
+            | StateTopic::Audit
+            | StateTopic::Files
+            | StateTopic::Etcd => Vec::new(),
         }
     }
 }
 
 fn controller_of(object: &Object) -> Option<(Kind, ObjectKey)> {
     let owner = object.meta().controller()?;
-    Some((owner.kind, key_in(owner.kind, &object.meta().namespace, &owner.name)))
+    Some((owner.kind, object_key(owner.kind, &object.meta().namespace, &owner.name)))
 }
 
-fn key_in(kind: Kind, namespace: &Str, name: &Str) -> ObjectKey {
+fn object_key(kind: Kind, namespace: &Str, name: &Str) -> ObjectKey {
     ObjectKey::new(if kind.is_namespaced() { namespace.clone() } else { Str::new() }, name.clone())
 }
 
-fn key_of(of: &ObjectRef) -> ObjectKey {
-    key_in(of.kind, &of.namespace.as_str().into(), &of.name.as_str().into())
+fn key_of(reference: &ObjectRef) -> ObjectKey {
+    object_key(
+        reference.kind,
+        &reference.namespace.as_str().into(),
+        &reference.name.as_str().into(),
+    )
 }
 
-fn named(of: &ObjectRef) -> Topic {
-    if of.is_pattern() { Topic::Kind(of.kind) } else { Topic::Object(of.kind, key_of(of)) }
-}
-
-fn pods_of(of: &ObjectRef) -> Vec<Topic> {
-    let all_pods = Topic::Kind(Kind::Pod);
-    if of.kind == Kind::Pod {
-        vec![named(of)]
-    } else if of.kind == Kind::Namespace {
-        vec![all_pods]
-    } else if matches!(of.kind, Kind::Service | Kind::Node) {
-        vec![named(of), all_pods]
-    } else if of.is_pattern() {
-        vec![named(of), all_pods, Topic::Kind(Kind::ReplicaSet), Topic::Kind(Kind::Job)]
+fn object_topic(reference: &ObjectRef) -> StateTopic {
+    if reference.is_pattern() {
+        StateTopic::Kind(reference.kind)
     } else {
-        vec![named(of), Topic::PodsOf(of.kind, key_of(of))]
+        StateTopic::Object(reference.kind, key_of(reference))
+    }
+}
+
+fn pod_topics(reference: &ObjectRef) -> Vec<StateTopic> {
+    let all_pods = StateTopic::Kind(Kind::Pod);
+    if reference.kind == Kind::Pod {
+        vec![object_topic(reference)]
+    } else if reference.kind == Kind::Namespace {
+        vec![all_pods]
+    } else if matches!(reference.kind, Kind::Service | Kind::Node) {
+        vec![object_topic(reference), all_pods]
+    } else if reference.is_pattern() {
+        vec![
+            object_topic(reference),
+            all_pods,
+            StateTopic::Kind(Kind::ReplicaSet),
+            StateTopic::Kind(Kind::Job),
+        ]
+    } else {
+        vec![object_topic(reference), StateTopic::PodsOf(reference.kind, key_of(reference))]
     }
 }

@@ -7,7 +7,7 @@ use crate::scenario::expect::requests::Requests;
 
 /// The request counters of one client, or of all, at one moment.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Counters {
+pub(super) struct RequestCounters {
     served: u64,
     lost: u64,
     /// Served by a pod on the client's own node.
@@ -15,23 +15,24 @@ pub(super) struct Counters {
     latencies: OrderedMap<Str, Latency>,
 }
 
-impl Counters {
-    pub(super) fn of(it: &Requests, seen: &Observation) -> Counters {
-        let client = client(it);
-        let (served, lost) = seen.metrics.requests_of(client);
-        let clients = seen.metrics.clients.iter();
-        let meant = clients.filter(|(name, _)| client.is_none_or(|client| client == name.as_str()));
-        let latencies = meant.map(|(name, counts)| (name.clone(), counts.latency.clone()));
-        Counters {
+impl RequestCounters {
+    pub(super) fn capture(spec: &Requests, observation: &Observation) -> RequestCounters {
+        let client = client(spec);
+        let (served, lost) = observation.metrics.requests_of(client);
+        let clients = observation.metrics.clients.iter();
+        let selected =
+            clients.filter(|(name, _)| client.is_none_or(|client| client == name.as_str()));
+        let latencies = selected.map(|(name, counts)| (name.clone(), counts.latency.clone()));
+        RequestCounters {
             served,
             lost,
-            near: seen.metrics.near_of(client),
+            near: observation.metrics.near_of(client),
             latencies: latencies.collect(),
         }
     }
 
     /// The 99th percentile of the slowest client since `before`.
-    fn p99_since(&self, before: &Counters) -> Option<Span> {
+    fn p99_since(&self, before: &RequestCounters) -> Option<Span> {
         let p99 = |(name, latency): (&Str, &Latency)| match before.latencies.get(name) {
             Some(earlier) => latency.since(earlier).percentile(99),
             None => latency.percentile(99),
@@ -40,41 +41,41 @@ impl Counters {
     }
 }
 
-fn client(it: &Requests) -> Option<&str> {
-    it.traffic.as_ref().map(|name| name.value.as_str())
+fn client(spec: &Requests) -> Option<&str> {
+    spec.traffic.as_ref().map(|name| name.value.as_str())
 }
 
-/// What was seen since the window opened at `start`, if it breaks a bound.
+/// Describes the requests since `start` if they violate a bound.
 pub(super) fn violation(
-    it: &Requests,
-    (start, before): (SimTime, &Counters),
-    seen: &Observation,
+    spec: &Requests,
+    (start, before): (SimTime, &RequestCounters),
+    observation: &Observation,
 ) -> Option<String> {
-    let after = Counters::of(it, seen);
+    let after = RequestCounters::capture(spec, observation);
     let (served, lost) = (after.served - before.served, after.lost - before.lost);
     let (near, p99) = (after.near - before.near, after.p99_since(before));
-    let pods = seen.metrics.pods_since(client(it), start);
+    let pods = observation.metrics.pods_since(client(spec), start);
     let share_of = |part: u64, all: u64| (part * 1_000_000).checked_div(all);
     // Without a request there is no availability, and without an answer no latency: no bound on them holds.
     let share = share_of(served, served + lost);
-    let held = it.lost_at_most.is_none_or(|most| lost <= most)
-        && it.lost_at_least.is_none_or(|least| lost >= least)
-        && it.availability_at_least.is_none_or(|least| share >= Some(u64::from(least.0)))
-        && it.pods_at_most.is_none_or(|most| pods <= most)
-        && it.pods_at_least.is_none_or(|least| pods >= least)
-        && it.near_at_least.is_none_or(|least| {
-            share_of(near, served).is_some_and(|share| share >= u64::from(least.0))
+    let held = spec.lost_at_most.is_none_or(|max| lost <= max)
+        && spec.lost_at_least.is_none_or(|min| lost >= min)
+        && spec.availability_at_least.is_none_or(|min| share >= Some(u64::from(min.0)))
+        && spec.pods_at_most.is_none_or(|max| pods <= max)
+        && spec.pods_at_least.is_none_or(|min| pods >= min)
+        && spec.near_at_least.is_none_or(|min| {
+            share_of(near, served).is_some_and(|share| share >= u64::from(min.0))
         })
-        && it.p99_at_most.is_none_or(|most| p99.is_some_and(|p99| p99 <= most.0));
+        && spec.p99_at_most.is_none_or(|max| p99.is_some_and(|p99| p99 <= max.0));
     if held {
         return None;
     }
     let p99 = p99.map_or("-".into(), |span| span.to_string());
     let mut text = format!("served {served}, lost {lost}, p99 {p99}");
-    if it.pods_at_most.or(it.pods_at_least).is_some() {
+    if spec.pods_at_most.or(spec.pods_at_least).is_some() {
         text.push_str(&format!(", pods {pods}"));
     }
-    if it.near_at_least.is_some() {
+    if spec.near_at_least.is_some() {
         text.push_str(&format!(", near {near}"));
     }
     Some(text)

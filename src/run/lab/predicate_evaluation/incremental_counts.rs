@@ -7,107 +7,112 @@ use crate::api::{Kind, Object, Pod, Resource as _};
 use crate::observe::{CommittedState, ObjectChange, is_system_pod};
 use crate::scenario::expect::predicate::{PodsPredicate, Predicate, Replicas};
 
-use super::{Evaluation, is_ready, one, pod_count, pod_fits};
+use super::{Evaluation, get_object, is_ready, pod_count, pod_matches};
 
-/// How many objects a predicate selects, and how many of them fit.
+/// The number of objects that a predicate selects, and how many satisfy it.
 #[derive(Clone, Copy, Debug, Default)]
-pub(in crate::lab) struct Tally {
+pub(in crate::lab) struct MatchCount {
     selected: u64,
-    fitting: u64,
+    matching: u64,
 }
 
-impl Tally {
-    pub(super) fn of<'m>(
+impl MatchCount {
+    pub(super) fn from_objects<'m>(
         selected: impl Iterator<Item = &'m Object>,
         fits: impl Fn(&Object) -> bool,
-    ) -> Tally {
-        let mut tally = Tally::default();
+    ) -> MatchCount {
+        let mut tally = MatchCount::default();
         selected.for_each(|object| tally.add(Some(fits(object))));
         tally
     }
 
     /// The result of `ready` or `available` over pods or nodes.
-    pub(super) fn ready(self, what: &Replicas) -> Evaluation {
-        let wanted = what.replicas.map_or(self.selected.max(1), u64::from);
-        (self.fitting >= wanted, format!("ready {}/{wanted}", self.fitting))
+    pub(super) fn ready(self, spec: &Replicas) -> Evaluation {
+        let wanted = spec.replicas.map_or(self.selected.max(1), u64::from);
+        (self.matching >= wanted, format!("ready {}/{wanted}", self.matching))
     }
 
-    /// The kind that a predicate counts, if its count can follow the changes.
+    /// The kind that a predicate counts, if it can be counted incrementally.
     pub(in crate::lab) fn kind(predicate: &Predicate) -> Option<Kind> {
-        if let Predicate::Ready(what) | Predicate::Available(what) = predicate {
-            let of = &what.of.value;
-            let is_counted = of.is_pattern() && matches!(of.kind, Kind::Pod | Kind::Node);
-            return is_counted.then_some(of.kind);
+        if let Predicate::Ready(spec) | Predicate::Available(spec) = predicate {
+            let target = &spec.of.value;
+            let is_counted = target.is_pattern() && matches!(target.kind, Kind::Pod | Kind::Node);
+            return is_counted.then_some(target.kind);
         }
-        let Predicate::Pods(what) = predicate else { return None };
-        let is_counted = what.of.as_ref().is_none_or(|of| {
-            let (kind, is_pattern) = (of.value.kind, of.value.is_pattern());
+        let Predicate::Pods(spec) = predicate else { return None };
+        let is_counted = spec.of.as_ref().is_none_or(|target| {
+            let (kind, is_pattern) = (target.value.kind, target.value.is_pattern());
             kind == Kind::Namespace || kind == if is_pattern { Kind::Pod } else { Kind::Service }
         });
         is_counted.then_some(Kind::Pod)
     }
 
-    /// Counts from nothing. None for a predicate that is not counted this way.
-    pub(in crate::lab) fn count(predicate: &Predicate, model: &CommittedState) -> Option<Tally> {
-        let mut tally = Tally::default();
-        let all = model.all(Tally::kind(predicate)?);
+    /// Counts from scratch. Returns `None` if the predicate cannot be counted incrementally.
+    pub(in crate::lab) fn count(
+        predicate: &Predicate,
+        model: &CommittedState,
+    ) -> Option<MatchCount> {
+        let mut tally = MatchCount::default();
+        let all = model.all(MatchCount::kind(predicate)?);
         all.for_each(|object| tally.add(contribution(predicate, object, model)));
         Some(tally)
     }
 
-    /// Follows the change of a counted object; whether that altered the count.
-    pub(in crate::lab) fn follow(
+    /// Updates the count for an object change. Returns whether the count changed.
+    pub(in crate::lab) fn apply_change(
         &mut self,
         predicate: &Predicate,
         change: &ObjectChange,
         model: &CommittedState,
     ) -> bool {
-        let of = |object: &Option<Object>| contribution(predicate, object.as_ref()?, model);
-        let (old, new) = (of(&change.old), of(&change.new));
-        // The difference is meaningless where the Service changed in the same event. It is counted
-        // from nothing then, so it only must not overflow.
+        let evaluate = |object: &Option<Object>| contribution(predicate, object.as_ref()?, model);
+        let (old, new) = (evaluate(&change.old), evaluate(&change.new));
+        // If the Service changed in the same event, the delta is wrong and a recount follows, so just avoid
+        // overflow.
         self.selected = self.selected.saturating_sub(u64::from(old.is_some()));
-        self.fitting = self.fitting.saturating_sub(u64::from(old == Some(true)));
+        self.matching = self.matching.saturating_sub(u64::from(old == Some(true)));
         self.add(new);
         old != new
     }
 
     /// The result of the predicate that was counted.
     pub(in crate::lab) fn result(self, predicate: &Predicate) -> Option<Evaluation> {
-        if let Predicate::Ready(what) | Predicate::Available(what) = predicate {
-            return Some(self.ready(what));
+        if let Predicate::Ready(spec) | Predicate::Available(spec) = predicate {
+            return Some(self.ready(spec));
         }
-        let Predicate::Pods(what) = predicate else { return None };
-        Some(pod_count(what, self.fitting))
+        let Predicate::Pods(spec) = predicate else { return None };
+        Some(pod_count(spec, self.matching))
     }
 
     fn add(&mut self, contribution: Option<bool>) {
         self.selected += u64::from(contribution.is_some());
-        self.fitting += u64::from(contribution == Some(true));
+        self.matching += u64::from(contribution == Some(true));
     }
 }
 
-/// Whether an object fits; none if the predicate does not select it.
+/// Whether an object satisfies the predicate, or `None` if it is not selected.
 fn contribution(predicate: &Predicate, object: &Object, model: &CommittedState) -> Option<bool> {
-    if let Predicate::Ready(what) | Predicate::Available(what) = predicate {
+    if let Predicate::Ready(spec) | Predicate::Available(spec) = predicate {
         let meta = object.meta();
-        let is_selected = what.of.value.matches(object.kind(), &meta.namespace, &meta.name);
+        let is_selected = spec.of.value.matches(object.kind(), &meta.namespace, &meta.name);
         return is_selected.then(|| is_ready(object));
     }
-    let (Predicate::Pods(what), Some(pod)) = (predicate, Pod::of(object)) else { return None };
-    selects(what, pod, model).then(|| pod_fits(what, pod))
+    let (Predicate::Pods(spec), Some(pod)) = (predicate, Pod::of(object)) else { return None };
+    selects(spec, pod, model).then(|| pod_matches(spec, pod))
 }
 
-fn selects(what: &PodsPredicate, pod: &Pod, model: &CommittedState) -> bool {
-    let Some(of) = what.of.as_ref().map(|of| &of.value) else { return !is_system_pod(pod) };
+fn selects(spec: &PodsPredicate, pod: &Pod, model: &CommittedState) -> bool {
+    let Some(target) = spec.of.as_ref().map(|target| &target.value) else {
+        return !is_system_pod(pod);
+    };
     let meta = &pod.metadata;
-    if of.kind != Kind::Service {
-        return of.matches(Kind::Namespace, "", &meta.namespace)
-            || of.matches(Kind::Pod, &meta.namespace, &meta.name);
+    if target.kind != Kind::Service {
+        return target.matches(Kind::Namespace, "", &meta.namespace)
+            || target.matches(Kind::Pod, &meta.namespace, &meta.name);
     }
-    let Some(Object::Service(service)) = one(of, model) else { return false };
+    let Some(Object::Service(service)) = get_object(target, model) else { return false };
     let selector = &service.spec.selector;
-    meta.namespace == of.namespace.as_str()
+    meta.namespace == target.namespace.as_str()
         && !selector.is_empty()
         && meta.labels.contains_all(selector)
 }

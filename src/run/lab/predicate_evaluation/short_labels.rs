@@ -6,38 +6,39 @@ use crate::scenario::expect::predicate::Predicate;
 /// `ready(deployment/web)`. None for `all` and `any`, whose parts have their own labels.
 pub(in crate::lab) fn label(predicate: &Predicate) -> Option<String> {
     let (word, subject) = match predicate {
-        Predicate::Ready(what) => ("ready", what.of.value.to_string()),
-        Predicate::Available(what) => ("available", what.of.value.to_string()),
-        Predicate::RolledOut(what) => ("rolled_out", what.of.value.to_string()),
-        Predicate::Exists(what) => ("exists", what.of.value.to_string()),
-        Predicate::Encrypted(what) => ("encrypted", what.of.value.to_string()),
-        Predicate::Pods(what) => {
-            let of = what.of.as_ref().map(|of| of.value.to_string());
-            let phase = what.phase.map(|phase| format!("{phase:?}"));
-            let ready = what.ready.map(|ready| format!("ready: {ready}"));
-            let on = what.on.as_ref().map(|node| format!("on: {}", node.value));
-            ("pods", joined([of, phase, ready, on]))
+        Predicate::Ready(spec) => ("ready", spec.of.value.to_string()),
+        Predicate::Available(spec) => ("available", spec.of.value.to_string()),
+        Predicate::RolledOut(spec) => ("rolled_out", spec.of.value.to_string()),
+        Predicate::Exists(spec) => ("exists", spec.of.value.to_string()),
+        Predicate::Encrypted(spec) => ("encrypted", spec.of.value.to_string()),
+        Predicate::Pods(spec) => {
+            let target = spec.of.as_ref().map(|target| target.value.to_string());
+            let phase = spec.phase.map(|phase| format!("{phase:?}"));
+            let ready = spec.ready.map(|ready| format!("ready: {ready}"));
+            let on = spec.on.as_ref().map(|node| format!("on: {}", node.value));
+            ("pods", join_present([target, phase, ready, on]))
         }
-        Predicate::Condition(what) => ("condition", format!("{}, {}", what.of.value, what.kind)),
-        Predicate::Endpoints(what) => ("endpoints", what.service.value.clone()),
+        Predicate::Condition(spec) => ("condition", format!("{}, {}", spec.of.value, spec.kind)),
+        Predicate::Endpoints(spec) => ("endpoints", spec.service.value.clone()),
         Predicate::Leader(election) => ("leader", election.to_string()),
-        Predicate::Tainted(what) => ("tainted", format!("{}, {}", what.node.value, what.key)),
+        Predicate::Tainted(spec) => ("tainted", format!("{}, {}", spec.node.value, spec.key)),
         Predicate::Cordoned(node) => ("cordoned", node.value.clone()),
-        Predicate::Event(filter) => ("event", event(filter)),
-        Predicate::Field(what) => ("field", format!("{}, {}", what.of.value, what.path.value)),
-        Predicate::Can(what) => ("can", format!("{}, {} {}", what.user, what.verb, what.resource)),
-        Predicate::WhoCan(what) => ("who_can", format!("{} {}", what.verb, what.resource)),
-        Predicate::Data(what) => ("data", format!("{}, {}", what.of.value, what.path)),
-        Predicate::Audited(what) => {
-            let of = what.of.as_ref().map(|of| of.value.to_string());
-            let code = what.code.map(|code| code.to_string());
-            ("audited", joined([what.user.clone(), what.verb.clone(), of, code]))
+        Predicate::Event(filter) => ("event", event_label(filter)),
+        Predicate::Field(spec) => ("field", format!("{}, {}", spec.of.value, spec.path.value)),
+        Predicate::Can(spec) => ("can", format!("{}, {} {}", spec.user, spec.verb, spec.resource)),
+        Predicate::WhoCan(spec) => ("who_can", format!("{} {}", spec.verb, spec.resource)),
+        Predicate::Data(spec) => ("data", format!("{}, {}", spec.of.value, spec.path)),
+        Predicate::Audited(spec) => {
+            let target = spec.of.as_ref().map(|target| target.value.to_string());
+            let code = spec.code.map(|code| code.to_string());
+            ("audited", join_present([spec.user.clone(), spec.verb.clone(), target, code]))
         }
-        Predicate::Answer(what) => ("answer", what.to.clone()),
-        Predicate::Linearizable(what) => ("linearizable", what.key.clone()),
-        Predicate::Holds(what) => {
-            ("holds", what.property.as_ref().map(|it| it.value.clone()).unwrap_or_default())
-        }
+        Predicate::Answer(spec) => ("answer", spec.to.clone()),
+        Predicate::Linearizable(spec) => ("linearizable", spec.key.clone()),
+        Predicate::Holds(spec) => (
+            "holds",
+            spec.property.as_ref().map(|property| property.value.clone()).unwrap_or_default(),
+        ),
         Predicate::Etcd(state) => ("etcd", format!("{state:?}").to_lowercase()),
         Predicate::Not(part) => ("not", label(part)?),
         Predicate::All(_) | Predicate::Any(_) => return None,
@@ -45,8 +46,8 @@ pub(in crate::lab) fn label(predicate: &Predicate) -> Option<String> {
     Some(format!("{word}({subject})"))
 }
 
-fn event(filter: &EventFilter) -> String {
-    joined([
+fn event_label(filter: &EventFilter) -> String {
+    join_present([
         filter.reason.as_ref().map(|reason| reason.value.clone()),
         filter.kind.map(|kind| format!("{kind:?}")),
         filter.about.as_ref().map(|about| about.value.to_string()),
@@ -54,6 +55,6 @@ fn event(filter: &EventFilter) -> String {
     ])
 }
 
-fn joined(parts: [Option<String>; 4]) -> String {
+fn join_present(parts: [Option<String>; 4]) -> String {
     parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
 }

@@ -1,37 +1,40 @@
-//! Decides when a run that is read once, as it plays, stops keeping its history.
+//! Decides when a streamed run discards its history.
 
 use crate::api::Kind;
 use crate::kernel::{SimTime, Span};
 
 use super::Run;
 
-/// A run keeps everything until it has lasted this long and deleted so many pods. Most runs end
-/// before, and need not be played again to explain a failure.
-const KEPT_FOR: Span = Span::mins(60);
+/// History is kept until both thresholds are reached. Most runs end earlier, so explaining a failure needs no
+/// replay.
+const MIN_RETENTION: Span = Span::mins(60);
 const DELETED_PODS_KEPT: u64 = 500;
 
 impl Run {
-    /// The reader has seen all facts so far. A long run drops them, so that its memory does not grow
-    /// with the pods that are gone.
+    /// Call after consuming all facts so far. A long run drops them, so that memory does not grow with
+    /// deleted pods.
     #[doc(hidden)]
     pub fn forget_facts(&mut self) {
         let now = self.now();
-        let Some(seen) = self.seen.as_mut() else { return };
-        let deleted = seen.metrics.deleted.get(&Kind::Pod).copied().unwrap_or(0);
-        if now >= SimTime::ZERO + KEPT_FOR && deleted >= DELETED_PODS_KEPT && now < self.plan.until
+        let Some(observation) = self.observation.as_mut() else { return };
+        let deleted = observation.metrics.deleted.get(&Kind::Pod).copied().unwrap_or(0);
+        if now >= SimTime::ZERO + MIN_RETENTION
+            && deleted >= DELETED_PODS_KEPT
+            && now < self.plan.until
         {
-            let counts_events = self.judge.needs_details() || self.waiting.needs_details();
-            seen.forget(now, counts_events);
+            let counts_events =
+                self.judge.needs_details() || self.pending_bookmarks.needs_details();
+            observation.forget(now, counts_events);
         }
     }
 
-    /// Whether the report needs facts that were dropped: then only a run that keeps them can give it.
+    /// Whether the report needs dropped facts and therefore a replay that keeps them.
     #[doc(hidden)]
     #[must_use]
     pub fn lacks_facts(&self) -> bool {
-        self.seen().is_some_and(|seen| seen.facts.is_incomplete()) && {
+        self.seen().is_some_and(|observation| observation.facts.is_incomplete()) && {
             let report = self.report();
-            !report.passed() || report.outcomes.iter().any(super::Outcome::is_broken)
+            !report.passed() || report.outcomes.iter().any(super::ExpectationOutcome::is_broken)
         }
     }
 }

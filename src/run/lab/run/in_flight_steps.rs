@@ -24,8 +24,8 @@ const ANSWERS_MAX: usize = 1_024;
 const INTERVENTION: u64 = 30;
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Requests {
-    writes: Vec<Write>,
+pub(super) struct InFlightSteps {
+    writes: Vec<PendingWrite>,
     commands: Vec<KubectlStep>,
     /// By the number of the user action, oldest first.
     answers: VecDeque<(usize, Arc<CompletedWrite>)>,
@@ -33,14 +33,14 @@ pub(super) struct Requests {
 
 /// A `request` step.
 #[derive(Clone, Debug)]
-struct Write {
+struct PendingWrite {
     text: Str,
-    /// The number of its user action; none for a step of the plan.
+    /// The index of the user action, or `None` for a plan step.
     action: Option<usize>,
     in_flight: InFlight,
 }
 
-impl Requests {
+impl InFlightSteps {
     #[inline]
     pub(super) fn is_idle(&self) -> bool {
         self.writes.is_empty() && self.commands.is_empty()
@@ -48,14 +48,14 @@ impl Requests {
 }
 
 impl Run {
-    /// What the REST layer reads, with `time_offset` seconds added to every timestamp.
+    /// The environment for the REST layer, which adds `time_offset` seconds to every timestamp.
     #[doc(hidden)]
     #[must_use]
     pub fn rest_env(&self, time_offset: i64) -> RestContext<'_> {
         RestContext { sim: &self.sim, plan: &self.plan, time_offset }
     }
 
-    /// The answer to the `request` that is the user action of this number.
+    /// The response to the `request` user action at this index.
     pub(in crate::lab) fn answer(&self, action: usize) -> Option<&CompletedWrite> {
         let mut answers = self.requests.answers.iter().rev();
         answers.find(|(number, _)| *number == action).map(|(_, answer)| answer.as_ref())
@@ -65,16 +65,18 @@ impl Run {
     pub(super) fn begin_request(&mut self, step: (&Action, &[Object]), action: Option<usize>) {
         if let (Action::Kubectl(kubectl), manifest) = step {
             let text = Str::from(kubectl.line());
-            let cause = self.note_command(&text, None);
+            let cause = self.record_command(&text, None);
             match KubectlStep::new(kubectl, manifest, (text.clone(), cause)) {
                 Ok(command) => self.requests.commands.push(command),
-                Err(usage) => drop(self.note_command(&text, Some(Err(usage.into())))),
+                Err(usage) => drop(self.record_command(&text, Some(Err(usage.into())))),
             }
         } else if let (Action::Request(request), _) = step {
             let text = Str::from(step.0.whom());
-            let cause = self.note_command(&text, None);
+            let cause = self.record_command(&text, None);
             match self.submit(&request.request(), cause) {
-                Ok(in_flight) => self.requests.writes.push(Write { text, action, in_flight }),
+                Ok(in_flight) => {
+                    self.requests.writes.push(PendingWrite { text, action, in_flight })
+                }
                 Err(answer) => self.finish_request(&text, action, answer),
             }
         }
@@ -91,7 +93,7 @@ impl Run {
         Ok(prepared.submit(&mut self.sim, cause))
     }
 
-    /// Lets each request and command go on as far as it can at this moment.
+    /// Polls every in-flight request and command.
     pub(super) fn advance_requests(&mut self) {
         let before = self.sim.last_event();
         for mut write in std::mem::take(&mut self.requests.writes) {
@@ -102,7 +104,7 @@ impl Run {
         }
         for mut command in std::mem::take(&mut self.requests.commands) {
             match command.advance(self) {
-                Some(outcome) => drop(self.note_command(command.text(), Some(outcome))),
+                Some(outcome) => drop(self.record_command(command.text(), Some(outcome))),
                 None => self.requests.commands.push(command),
             }
         }
@@ -113,7 +115,7 @@ impl Run {
 
     fn finish_request(&mut self, text: &Str, action: Option<usize>, answer: CompletedWrite) {
         let outcome = answer.error().map_or(Ok("ok".into()), |message| Err(message.into()));
-        self.note_command(text, Some(outcome));
+        self.record_command(text, Some(outcome));
         let answers = &mut self.requests.answers;
         answers.extend(action.map(|number| (number, Arc::new(answer))));
         if answers.len() > ANSWERS_MAX {
@@ -121,7 +123,7 @@ impl Run {
         }
     }
 
-    fn note_command(&mut self, command: &Str, outcome: Option<Result<Str, Str>>) -> EventId {
+    fn record_command(&mut self, command: &Str, outcome: Option<Result<Str, Str>>) -> EventId {
         let event = self.sim.intervene(Slot::OUTSIDE, INTERVENTION);
         self.sim.note(event, Note::Kubectl { command: command.clone(), outcome });
         event

@@ -7,30 +7,31 @@ use crate::cluster::{ActorRole, Cluster};
 use crate::kernel::{SimTime, Span};
 use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 
-use super::scheduled_actions::Due;
-use super::{Run, is_registration};
+use super::scheduled_actions::AgendaEntry;
+use super::{Run, is_admission_registration};
 
-/// How often the person looks whether the next command can be typed.
-const LOOKS_AGAIN: Span = Span::millis(100);
+/// How often to check whether the next command can start.
+const POLL_INTERVAL: Span = Span::millis(100);
 
-/// How long the person waits for webhooks that do not answer.
-const PATIENCE: Span = Span::mins(2);
+/// How long to wait for webhooks to become ready.
+const WEBHOOK_TIMEOUT: Span = Span::mins(2);
 
 impl Run {
-    /// Types a `kubectl apply` of the plan: the first at once, a further one when the one `before` has
-    /// ended and its webhooks answer.
+    /// Runs one `kubectl apply` of the plan. Each waits until the previous one has finished and its webhooks
+    /// respond.
     ///
-    /// Simplified: nobody types `kubectl wait --for condition=Established`, since a definition is
-    /// established with the answer to its `kubectl apply`.
+    /// Simplified: there is no `kubectl wait --for condition=Established`, since a CRD is established when
+    /// its apply returns.
     pub(super) fn apply(&mut self, at: SimTime, (number, before): (usize, SimTime)) {
         let plan = self.plan.clone();
-        let place = number.checked_sub(1).and_then(|last| plan.further.get(last));
-        let applied = &plan.objects[..place.copied().unwrap_or_default()];
+        let end = number.checked_sub(1).and_then(|last| plan.further.get(last));
+        let applied = &plan.objects[..end.copied().unwrap_or_default()];
         let world = self.sim.world();
-        let has_patience = at.since(before) < PATIENCE;
-        if number > 0 && (world.kubectl_busy() > 0 || has_patience && is_silent(applied, world, at))
+        let can_wait = at.since(before) < WEBHOOK_TIMEOUT;
+        if number > 0
+            && (world.kubectl_busy() > 0 || can_wait && has_unready_webhook(applied, world, at))
         {
-            return self.put(at + LOOKS_AGAIN, Due::Apply(number, before));
+            return self.schedule(at + POLL_INTERVAL, AgendaEntry::Apply(number, before));
         }
         let mut rest = plan.applies().skip(number);
         if let Some(objects) = rest.next() {
@@ -39,40 +40,42 @@ impl Run {
             self.sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
         }
         if rest.next().is_some() {
-            self.put(at + LOOKS_AGAIN, Due::Apply(number + 1, at));
+            self.schedule(at + POLL_INTERVAL, AgendaEntry::Apply(number + 1, at));
         }
     }
 }
 
-/// Whether nobody answers yet behind a Service among these objects that a webhook among them names.
-fn is_silent(applied: &[Object], world: &Cluster, now: SimTime) -> bool {
-    let services = applied.iter().filter(|own| is_registration(own)).flat_map(asked);
-    let is_there = |key: &ObjectKey| {
-        applied.iter().any(|own| own.kind() == Kind::Service && own.key() == *key)
+/// Whether an applied webhook refers to an applied Service that has no serving endpoint yet.
+fn has_unready_webhook(applied: &[Object], world: &Cluster, now: SimTime) -> bool {
+    let services = applied
+        .iter()
+        .filter(|object| is_admission_registration(object))
+        .flat_map(webhook_services);
+    let is_applied = |key: &ObjectKey| {
+        applied.iter().any(|object| object.kind() == Kind::Service && object.key() == *key)
     };
-    let mut services = services.filter(is_there).peekable();
+    let mut services = services.filter(is_applied).peekable();
     if services.peek().is_none() {
         return false;
     }
     let slices = world.stored(Kind::EndpointSlice);
     let answers = |key: &ObjectKey| {
         slices.iter().filter_map(EndpointSlice::of).any(|slice| {
-            let of = slice.metadata.labels.get(&SERVICE_NAME_LABEL);
+            let service = slice.metadata.labels.get(&SERVICE_NAME_LABEL);
             slice.metadata.namespace == key.namespace
-                && of == Some(&key.name)
-                && slice
-                    .endpoints
-                    .iter()
-                    .any(|own| own.conditions.ready && world.listens(slice, own, now))
+                && service == Some(&key.name)
+                && slice.endpoints.iter().any(|endpoint| {
+                    endpoint.conditions.ready && world.listens(slice, endpoint, now)
+                })
         })
     };
     services.any(|key| !answers(&key))
 }
 
-/// The Services that the webhooks of a registration name.
-fn asked(object: &Object) -> Vec<ObjectKey> {
-    let Object::Stored(own) = object else { return Vec::new() };
-    let hooks = own.at("/webhooks").and_then(|hooks| hooks.as_array()).into_iter().flatten();
+/// The Services that a webhook configuration refers to.
+fn webhook_services(object: &Object) -> Vec<ObjectKey> {
+    let Object::Stored(stored) = object else { return Vec::new() };
+    let hooks = stored.at("/webhooks").and_then(|hooks| hooks.as_array()).into_iter().flatten();
     let services = hooks.filter_map(|hook| {
         let service = hook.pointer("/clientConfig/service")?;
         Some(ObjectKey::new(service["namespace"].as_str()?, service["name"].as_str()?))

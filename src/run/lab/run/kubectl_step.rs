@@ -8,12 +8,12 @@ use serde_json::Value;
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::{Object, ObjectKey, Str};
 use crate::kernel::{EventId, OrderedSet, SimTime, Span};
-use crate::lab::kubectl_session::{REQUEST_TIMEOUT, timed_out, unix_nanos};
+use crate::lab::kubectl_session::{REQUEST_TIMEOUT, timeout_response, unix_nanos};
 use crate::scenario::steps::kubectl::RunKubectl;
 use crate::wire::Note;
 
 use super::Run;
-use super::scheduled_actions::Due;
+use super::scheduled_actions::AgendaEntry;
 
 /// How much of a command's output is kept, in bytes; `get --watch` never stops printing.
 const OUTPUT_MAX: usize = 1 << 20;
@@ -28,7 +28,7 @@ pub(super) struct KubectlStep {
     invocation: Invocation,
     /// The documents of its manifest.
     documents: Vec<Value>,
-    waits_for: Wait,
+    waits_for: StepWaitState,
     stream: Option<ResponseStream>,
     /// The pod that the write in flight evicts.
     evicts: Option<ObjectKey>,
@@ -39,11 +39,11 @@ pub(super) struct KubectlStep {
 }
 
 #[derive(Clone, Debug)]
-enum Wait {
+enum StepWaitState {
     Nothing(IoReply),
     Time(SimTime),
     Write(InFlight),
-    /// The open stream's next data, until a time.
+    /// Waits for stream data, until an optional deadline.
     Data(Option<SimTime>),
     /// A request that hangs: when it is tried next, and when the client gives up.
     Retry {
@@ -67,8 +67,11 @@ impl KubectlStep {
             text,
             cause,
             invocation: step.invocation()?,
-            documents: manifest.iter().map(|it| as_written(it, has_namespace_flag)).collect(),
-            waits_for: Wait::Nothing(IoReply::Start),
+            documents: manifest
+                .iter()
+                .map(|object| original_json(object, has_namespace_flag))
+                .collect(),
+            waits_for: StepWaitState::Nothing(IoReply::Start),
             stream: None,
             evicts: None,
             refused: OrderedSet::new(),
@@ -81,11 +84,10 @@ impl KubectlStep {
         &self.text
     }
 
-    /// Goes on until it has to wait. At its end it returns what it printed: the standard output, or
-    /// after a failure both streams.
+    /// Runs until the command blocks. On exit, returns stdout, or stdout and stderr after a failure.
     pub(super) fn advance(&mut self, run: &mut Run) -> Option<Result<Str, Str>> {
         loop {
-            let answer = self.answer(run)?;
+            let answer = self.poll_answer(run)?;
             let step = self.invocation.resume(unix_nanos(run.now()), answer);
             if self.stdout.len() + self.stderr.len() < OUTPUT_MAX {
                 self.stdout.push_str(&step.stdout);
@@ -99,37 +101,40 @@ impl KubectlStep {
                 IoRequest::Send(request) | IoRequest::Open(request) => {
                     self.send(run, request, run.now() + REQUEST_TIMEOUT)
                 }
-                IoRequest::Sleep { millis } => Wait::Time(wake(run, Span::millis(millis))),
-                IoRequest::Read { timeout_millis } => {
-                    Wait::Data(timeout_millis.map(|millis| wake(run, Span::millis(millis))))
+                IoRequest::Sleep { millis } => {
+                    StepWaitState::Time(schedule_wakeup(run, Span::millis(millis)))
                 }
+                IoRequest::Read { timeout_millis } => StepWaitState::Data(
+                    timeout_millis.map(|millis| schedule_wakeup(run, Span::millis(millis))),
+                ),
                 IoRequest::Manifests(file) => {
-                    let documents = self.documents.iter().map(|it| (file.clone(), it.clone()));
-                    Wait::Nothing(IoReply::Documents(documents.collect()))
+                    let documents =
+                        self.documents.iter().map(|document| (file.clone(), document.clone()));
+                    StepWaitState::Nothing(IoReply::Documents(documents.collect()))
                 }
-                IoRequest::File(_) | IoRequest::Edit(_) => Wait::Nothing(IoReply::Failed(
+                IoRequest::File(_) | IoRequest::Edit(_) => StepWaitState::Nothing(IoReply::Failed(
                     "a step has no input but its manifest".to_owned(),
                 )),
             };
         }
     }
 
-    fn answer(&mut self, run: &mut Run) -> Option<IoReply> {
+    fn poll_answer(&mut self, run: &mut Run) -> Option<IoReply> {
         let now = run.now();
         match &mut self.waits_for {
-            Wait::Nothing(answer) => Some(std::mem::replace(answer, IoReply::Start)),
-            Wait::Time(until) => (now >= *until).then_some(IoReply::Slept),
-            Wait::Write(write) => {
+            StepWaitState::Nothing(answer) => Some(std::mem::replace(answer, IoReply::Start)),
+            StepWaitState::Time(until) => (now >= *until).then_some(IoReply::Slept),
+            StepWaitState::Write(write) => {
                 let answer = write.poll(&mut run.sim)?;
                 if let Some(pod) = self.evicts.take()
-                    && let Some(why) = budget_refusal(&answer)
+                    && let Some(reason) = budget_refusal(&answer)
                     && self.refused.insert(pod.clone())
                 {
-                    run.sim.note(self.cause, Note::EvictionRefused { pod, why });
+                    run.sim.note(self.cause, Note::EvictionRefused { pod, why: reason });
                 }
                 Some(response(&answer))
             }
-            Wait::Data(until) => {
+            StepWaitState::Data(until) => {
                 let Some(stream) = &mut self.stream else { return Some(IoReply::End) };
                 let chunk = stream.poll(run.rest_env(0));
                 if chunk.is_last {
@@ -141,40 +146,42 @@ impl KubectlStep {
                     (true, false) => until.filter(|until| now >= *until).map(|_| IoReply::TimedOut),
                 }
             }
-            Wait::Retry { next, .. } if now < *next => None,
-            Wait::Retry { deadline, .. } if now >= *deadline => {
-                Some(IoReply::Response(timed_out()))
+            StepWaitState::Retry { next, .. } if now < *next => None,
+            StepWaitState::Retry { deadline, .. } if now >= *deadline => {
+                Some(IoReply::Response(timeout_response()))
             }
-            Wait::Retry { request, deadline, .. } => {
+            StepWaitState::Retry { request, deadline, .. } => {
                 let (request, deadline) = (std::mem::take(request), *deadline);
                 self.waits_for = self.send(run, request, deadline);
-                self.answer(run)
+                self.poll_answer(run)
             }
         }
     }
 
-    fn send(&mut self, run: &mut Run, request: Request, deadline: SimTime) -> Wait {
+    fn send(&mut self, run: &mut Run, request: Request, deadline: SimTime) -> StepWaitState {
         match prova_rest::handle(run.rest_env(0), &request) {
-            Handled::Response(response) => Wait::Nothing(IoReply::Response(response)),
-            Handled::Refused => Wait::Nothing(IoReply::Refused),
-            Handled::Hangs => Wait::Retry { request, next: wake(run, RETRY_PERIOD), deadline },
+            Handled::Response(response) => StepWaitState::Nothing(IoReply::Response(response)),
+            Handled::Refused => StepWaitState::Nothing(IoReply::Refused),
+            Handled::Hangs => {
+                StepWaitState::Retry { request, next: schedule_wakeup(run, RETRY_PERIOD), deadline }
+            }
             Handled::ResponseStream(head, stream) => {
                 self.stream = Some(stream);
-                Wait::Nothing(IoReply::Response(head))
+                StepWaitState::Nothing(IoReply::Response(head))
             }
             Handled::Write(write) => match run.submit(&write, self.cause) {
                 Ok(in_flight) => {
-                    self.evicts = evicted_by(&write);
-                    Wait::Write(in_flight)
+                    self.evicts = eviction_target(&write);
+                    StepWaitState::Write(in_flight)
                 }
-                Err(answer) => Wait::Nothing(response(&answer)),
+                Err(answer) => StepWaitState::Nothing(response(&answer)),
             },
         }
     }
 }
 
 /// The pod of a request to the subresource `eviction`.
-fn evicted_by(request: &Request) -> Option<ObjectKey> {
+fn eviction_target(request: &Request) -> Option<ObjectKey> {
     let path = request.target.split('?').next()?.strip_suffix("/eviction")?;
     let (namespace, name) = path.strip_prefix("/api/v1/namespaces/")?.split_once("/pods/")?;
     Some(ObjectKey::new(namespace, name))
@@ -193,18 +200,18 @@ fn response(answer: &CompletedWrite) -> IoReply {
 }
 
 /// Makes sure that the run takes a step after `span`, and returns that time.
-fn wake(run: &mut Run, span: Span) -> SimTime {
+fn schedule_wakeup(run: &mut Run, span: Span) -> SimTime {
     let at = run.now() + span;
-    run.put(at, Due::Wake);
+    run.schedule(at, AgendaEntry::Wake);
     at
 }
 
-/// An object of a checked manifest as it was written. The reader has put it into `default` if it
-/// named no namespace, which would contradict `--namespace`.
-fn as_written(object: &Object, has_namespace_flag: bool) -> Value {
-    let written = object.meta().annotations.get(&ANNOTATION_LAST_APPLIED);
-    let written = written.and_then(|text| serde_json::from_str(text).ok());
-    let mut json: Value = written.unwrap_or_else(|| object.to_json());
+/// The object as written in its manifest. The loader defaults the namespace to `default`, which would
+/// conflict with `--namespace`.
+fn original_json(object: &Object, has_namespace_flag: bool) -> Value {
+    let applied = object.meta().annotations.get(&ANNOTATION_LAST_APPLIED);
+    let applied = applied.and_then(|text| serde_json::from_str(text).ok());
+    let mut json: Value = applied.unwrap_or_else(|| object.to_json());
     if let Some(metadata) = json.get_mut("metadata").and_then(Value::as_object_mut) {
         metadata.retain(|name, value| match name.as_str() {
             "namespace" => !(has_namespace_flag && value == "default"),

@@ -1,7 +1,7 @@
 //! Bookmarks that wait for the first moment at which a predicate holds.
 
 use crate::kernel::SimTime;
-use crate::lab::judge::Judge;
+use crate::lab::judge::ExpectationEvaluator;
 use crate::observe::Observation;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::sometime::Sometime;
@@ -11,25 +11,26 @@ use crate::wire::Note;
 
 use super::Run;
 
-/// Each such bookmark is an `eventually` before a judge of its own.
+/// Evaluates each predicate bookmark as an `eventually` expectation, in a separate evaluator.
 #[derive(Clone, Debug)]
-pub(super) struct Waiting {
-    judge: Judge,
-    /// Those that are not reached yet: the number of the expectation, and that of the bookmark.
+pub(super) struct PendingBookmarks {
+    judge: ExpectationEvaluator,
+    /// The expectation index and bookmark index of each unreached bookmark.
     unreached: Vec<(usize, usize)>,
 }
 
-impl Waiting {
-    pub(super) fn of(plan: &Plan) -> Waiting {
+impl PendingBookmarks {
+    pub(super) fn from_plan(plan: &Plan) -> PendingBookmarks {
         let eventually = |number: usize| {
             let that = plan.bookmarks[number].first.as_ref()?.value.clone();
-            let it = Sometime { that, from: Spanned::default(), within: None, note: String::new() };
-            Some((Expectation::Eventually(it), number))
+            let spec =
+                Sometime { that, from: Spanned::default(), within: None, note: String::new() };
+            Some((Expectation::Eventually(spec), number))
         };
         let (expectations, numbers): (Vec<_>, Vec<_>) =
             (0..plan.bookmarks.len()).filter_map(eventually).unzip();
-        Waiting {
-            judge: Judge::new(expectations),
+        PendingBookmarks {
+            judge: ExpectationEvaluator::new(expectations),
             unreached: numbers.into_iter().enumerate().collect(),
         }
     }
@@ -39,17 +40,17 @@ impl Waiting {
     }
 
     /// The bookmarks that hold from the very beginning, once the clock moves on to `next`.
-    pub(super) fn advance(&mut self, next: SimTime, seen: &Observation) -> Vec<usize> {
+    pub(super) fn advance(&mut self, next: SimTime, observation: &Observation) -> Vec<usize> {
         let before = self.judge.evaluations();
-        self.judge.advance(next, seen);
+        self.judge.advance(next, observation);
         self.reached_since(before)
     }
 
-    /// The bookmarks that the latest changes reach.
-    pub(super) fn look(&mut self, now: SimTime, seen: &Observation) -> Vec<usize> {
+    /// Returns the bookmarks reached by the latest changes.
+    pub(super) fn evaluate(&mut self, now: SimTime, observation: &Observation) -> Vec<usize> {
         let before = self.judge.evaluations();
-        if !self.unreached.is_empty() && self.judge.is_due(now, seen) {
-            self.judge.look(now, seen);
+        if !self.unreached.is_empty() && self.judge.is_due(now, observation) {
+            self.judge.look(now, observation);
         }
         self.reached_since(before)
     }
@@ -64,13 +65,12 @@ impl Waiting {
 }
 
 impl Run {
-    /// A bookmark is reached.
-    pub(super) fn reach(&mut self, number: usize) {
+    pub(super) fn mark_bookmark_reached(&mut self, number: usize) {
         if self.bookmarks.contains_key(&number) {
             return;
         }
         let name = self.plan.bookmarks[number].name.value.as_str().into();
-        // The last event is named, not a new one: a bookmark is no part of the run.
+        // Reuse the last event ID, so that bookmarks do not affect the run.
         let event = self.sim.last_event();
         self.sim.note(event, Note::Bookmark(name));
         self.bookmarks.insert(number, self.sim.now());

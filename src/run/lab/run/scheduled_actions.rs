@@ -8,44 +8,42 @@ use crate::scenario::steps::Action;
 
 use super::Run;
 
-/// Something on the agenda.
 #[derive(Clone, Debug)]
-pub(super) enum Due {
-    /// Apply manifests of the plan: the number of the `kubectl apply`, and when the one before it began.
+pub(super) enum AgendaEntry {
+    /// A `kubectl apply` of the plan, with its index and the start time of the previous one.
     Apply(usize, SimTime),
     /// A step of the plan, by its number.
     Step(usize),
-    /// What a person does, by its number.
+    /// A user action, by index.
     Action(usize),
     /// A bookmark with a time, by its number.
     Bookmark(usize),
-    /// Something that ends or goes on.
+    /// The end or continuation of an earlier step.
     Later(DeferredAction),
     /// The end of a wait of a `kubectl` step.
     Wake,
 }
 
-/// What comes first among the entries of one moment, however late they were entered: so a step
-/// that was added by hand comes where a scenario's step would.
+/// Orders entries with the same time regardless of insertion order, so that a user action runs where a
+/// scenario step would.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Rank {
+pub(super) enum AgendaPriority {
     /// The plan's manifests.
     Apply,
-    /// Steps in the order of the plan, then what was done by hand.
+    /// Plan steps in order, then user actions.
     Step,
-    /// Bookmarks.
     Bookmark,
-    /// What ends or goes on.
+    /// Ends and continuations of earlier steps.
     Later,
 }
 
-impl Due {
-    fn rank(&self) -> Rank {
+impl AgendaEntry {
+    fn rank(&self) -> AgendaPriority {
         match self {
-            Due::Apply(..) => Rank::Apply,
-            Due::Step(_) | Due::Action(_) => Rank::Step,
-            Due::Bookmark(_) => Rank::Bookmark,
-            Due::Later(_) | Due::Wake => Rank::Later,
+            AgendaEntry::Apply(..) => AgendaPriority::Apply,
+            AgendaEntry::Step(_) | AgendaEntry::Action(_) => AgendaPriority::Step,
+            AgendaEntry::Bookmark(_) => AgendaPriority::Bookmark,
+            AgendaEntry::Later(_) | AgendaEntry::Wake => AgendaPriority::Later,
         }
     }
 }
@@ -54,22 +52,22 @@ impl Run {
     pub(super) fn fill_agenda(&mut self) {
         let plan = self.plan.clone();
         if !plan.objects.is_empty() {
-            self.put(APPLY_AT, Due::Apply(0, APPLY_AT));
+            self.schedule(APPLY_AT, AgendaEntry::Apply(0, APPLY_AT));
         }
         for (number, step) in plan.steps.iter().enumerate() {
-            self.put(step.at, Due::Step(number));
+            self.schedule(step.at, AgendaEntry::Step(number));
         }
         for (number, bookmark) in plan.bookmarks.iter().enumerate() {
             if let Some(at) = &bookmark.at {
-                self.put(SimTime::ZERO + at.value.0, Due::Bookmark(number));
+                self.schedule(SimTime::ZERO + at.value.0, AgendaEntry::Bookmark(number));
             }
         }
     }
 
-    /// Checks all properties of etcd from now on, also if the plan gives no reason to.
+    /// Enables all etcd property checks from now on, even if the plan does not need them.
     pub fn check_etcd(&mut self) {
-        if let Some(seen) = &mut self.seen {
-            seen.enable_etcd_checks(self.sim.world());
+        if let Some(observation) = &mut self.observation {
+            observation.enable_etcd_checks(self.sim.world());
         }
     }
 
@@ -79,40 +77,39 @@ impl Run {
         }
     }
 
-    pub(super) fn put(&mut self, at: SimTime, due: Due) {
+    pub(super) fn schedule(&mut self, at: SimTime, due: AgendaEntry) {
         self.entries += 1;
         self.agenda.insert((at, due.rank(), self.entries), due);
     }
 
-    /// Carries out the first entry of the agenda.
-    pub(super) fn carry_out(&mut self) {
+    pub(super) fn execute_next(&mut self) {
         let Some(((at, _, _), due)) = self.agenda.pop_first() else { return };
         let plan = self.plan.clone();
-        let comes = match due {
-            Due::Apply(number, before) => {
+        let follow_ups = match due {
+            AgendaEntry::Apply(number, before) => {
                 self.apply(at, (number, before));
                 Vec::new()
             }
-            Due::Step(number) => {
+            AgendaEntry::Step(number) => {
                 let step = &plan.steps[number];
                 self.begin_request((&step.action.value, &step.objects), None);
-                self.hands(&step.objects).act(&step.action.value)
+                self.step_context(&step.objects).act(&step.action.value)
             }
-            Due::Action(number) => {
-                let done = self.actions.get(number).expect("the agenda names what was done");
-                self.check_etcd_for(&done.action);
-                self.begin_request((&done.action, &done.objects), Some(number));
-                self.hands(&done.objects).act(&done.action)
+            AgendaEntry::Action(number) => {
+                let entry = self.actions.get(number).expect("the agenda names what was done");
+                self.check_etcd_for(&entry.action);
+                self.begin_request((&entry.action, &entry.objects), Some(number));
+                self.step_context(&entry.objects).act(&entry.action)
             }
-            Due::Bookmark(number) => {
-                self.reach(number);
+            AgendaEntry::Bookmark(number) => {
+                self.mark_bookmark_reached(number);
                 Vec::new()
             }
-            Due::Wake => Vec::new(),
-            Due::Later(what) => self.hands(&[]).go_on(what),
+            AgendaEntry::Wake => Vec::new(),
+            AgendaEntry::Later(follow_up) => self.step_context(&[]).go_on(follow_up),
         };
-        for (span, what) in comes {
-            self.put(at + span, Due::Later(what));
+        for (span, follow_up) in follow_ups {
+            self.schedule(at + span, AgendaEntry::Later(follow_up));
         }
         self.flush();
     }

@@ -1,4 +1,4 @@
-//! Runs that nobody inspects message by message.
+//! Disables message-level recording for runs that are not inspected.
 
 use super::Run;
 
@@ -6,10 +6,12 @@ impl Run {
     /// Whether an invariant or a guarantee is broken already, so that a search can stop here.
     #[doc(hidden)]
     #[must_use]
-    pub fn has_broken(&self) -> bool {
-        self.guarantees.as_ref().is_some_and(|own| own.any_broken())
-            || self.broken_properties().iter().any(|own| own.excuse.is_none())
-            || self.seen().is_some_and(|seen| !seen.invariants.violations().is_empty())
+    pub fn has_violation(&self) -> bool {
+        self.guarantees.as_ref().is_some_and(|guarantees| guarantees.any_broken())
+            || self.broken_properties().iter().any(|broken| broken.excuse.is_none())
+            || self
+                .seen()
+                .is_some_and(|observation| !observation.invariants.violations().is_empty())
     }
 
     /// Stops collecting what only the dashboard, the book's diagrams and `explain` show: single messages
@@ -18,8 +20,8 @@ impl Run {
     #[doc(hidden)]
     pub fn skip_inspection(&mut self) {
         self.sim.world_mut().shorten_notes();
-        if let Some(seen) = &mut self.seen {
-            seen.skip_message_log();
+        if let Some(observation) = &mut self.observation {
+            observation.skip_message_log();
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What a verdict takes for granted.
+//! The assumptions that a verdict depends on.
 
 use serde_json::Value;
 
@@ -8,8 +8,7 @@ use crate::kernel::OrderedSet;
 use crate::lab::run::Run;
 use crate::observe::is_system_pod;
 
-/// So many images are named.
-const NAMED_MAX: usize = 3;
+const MAX_LISTED_IMAGES: usize = 3;
 
 /// The reasons for which a container waits when its image cannot be pulled.
 /// Source: kubernetes/kubernetes:pkg/kubelet/images/types.go.
@@ -20,11 +19,11 @@ const PULL_ERRORS: [&str; 4] =
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Assumption {
-    /// The images exist, and the nodes may pull them. No registry is asked.
+    /// The images exist and the nodes can pull them. No registry is contacted.
     ImagesCanBePulled {
-        /// The first few of them, sorted.
+        /// The first few image names, sorted.
         named: Vec<Str>,
-        /// How many there are.
+        /// The total number of images.
         count: usize,
     },
     /// Names resolved while the control plane, where CoreDNS may run, was unreachable.
@@ -33,24 +32,28 @@ pub enum Assumption {
     ExternalStorageExists,
 }
 
-pub(super) fn of(run: &Run) -> Vec<Assumption> {
+pub(super) fn collect(run: &Run) -> Vec<Assumption> {
     let dns = run.sim().world().assumes_dns().then_some(Assumption::DnsResolves);
     let storage = has_external_storage(run).then_some(Assumption::ExternalStorageExists);
-    dns.into_iter().chain(storage).chain(images(run)).collect()
+    dns.into_iter().chain(storage).chain(image_assumption(run)).collect()
 }
 
-/// Whether a volume lies outside the cluster, in a run where no caveat says so.
+/// Whether a volume uses external storage, in a run where no caveat reports it.
 fn has_external_storage(run: &Run) -> bool {
     const SOURCES: [&str; 3] = ["nfs", "iscsi", "fc"];
     let is_external = |volume: &Value| SOURCES.iter().any(|source| volume.get(source).is_some());
-    let Some(seen) = run.seen().filter(|_| !run.plan().is_bare) else { return false };
-    let inline = seen.model.of::<Pod>().filter_map(|pod| pod.spec.rest.get("volumes")?.as_array());
+    let Some(observation) = run.seen().filter(|_| !run.plan().is_bare) else { return false };
+    let inline =
+        observation.model.of::<Pod>().filter_map(|pod| pod.spec.rest.get("volumes")?.as_array());
     inline.flatten().any(is_external)
-        || seen.model.all(Kind::PersistentVolume).any(|own| is_external(&own.to_json()["spec"]))
+        || observation
+            .model
+            .all(Kind::PersistentVolume)
+            .any(|volume| is_external(&volume.to_json()["spec"]))
 }
 
-/// The images of the manifests and of the pods, but for those whose pull is seen to fail.
-fn images(run: &Run) -> Option<Assumption> {
+/// Covers the images of all manifests and pods, except those with pull errors.
+fn image_assumption(run: &Run) -> Option<Assumption> {
     let plan = run.plan();
     let applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
     let mut all: OrderedSet<&Str> =
@@ -59,13 +62,15 @@ fn images(run: &Run) -> Option<Assumption> {
     for pod in run.seen()?.model.of::<Pod>().filter(|pod| !is_system_pod(pod)) {
         all.extend(images_of(&pod.spec));
         let statuses = pod.status.init_container_statuses.iter();
-        let waiting = statuses.chain(&pod.status.container_statuses).filter(|own| cannot_pull(own));
+        let waiting =
+            statuses.chain(&pod.status.container_statuses).filter(|status| cannot_pull(status));
         let containers = || pod.spec.init_containers.iter().chain(&*pod.spec.containers);
-        let container = |status: &ContainerStatus| containers().find(|own| own.name == status.name);
-        failing.extend(waiting.filter_map(container).map(|own| &own.image));
+        let container =
+            |status: &ContainerStatus| containers().find(|spec| spec.name == status.name);
+        failing.extend(waiting.filter_map(container).map(|spec| &spec.image));
     }
     all.retain(|image| !failing.contains(image));
-    let named = all.iter().take(NAMED_MAX).map(|image| Str::clone(image)).collect();
+    let named = all.iter().take(MAX_LISTED_IMAGES).map(|image| Str::clone(image)).collect();
     (!all.is_empty()).then_some(Assumption::ImagesCanBePulled { named, count: all.len() })
 }
 
@@ -74,5 +79,9 @@ fn images_of(spec: &PodSpec) -> impl Iterator<Item = &Str> {
 }
 
 fn cannot_pull(status: &ContainerStatus) -> bool {
-    status.state.waiting.as_ref().is_some_and(|own| PULL_ERRORS.contains(&own.reason.as_str()))
+    status
+        .state
+        .waiting
+        .as_ref()
+        .is_some_and(|waiting| PULL_ERRORS.contains(&waiting.reason.as_str()))
 }

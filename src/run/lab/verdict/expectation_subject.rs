@@ -9,16 +9,16 @@ use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
 /// The object or Service of an implicit expectation.
-pub(super) fn of(expectation: &Expectation) -> Option<(Kind, ObjectKey)> {
+pub(super) fn subject_of(expectation: &Expectation) -> Option<(Kind, ObjectKey)> {
     if let Some((namespace, name)) = service_of(expectation) {
         return Some((Kind::Service, ObjectKey::new(namespace, name)));
     }
-    let of = object_of(expectation)?;
-    Some((of.kind, ObjectKey::new(of.namespace.as_str(), of.name.as_str())))
+    let target = object_of(expectation)?;
+    Some((target.kind, ObjectKey::new(target.namespace.as_str(), target.name.as_str())))
 }
 
 /// The expectation that an object is up at the end.
-pub(super) fn is_up((kind, key): &(Kind, ObjectKey)) -> Expectation {
+pub(super) fn expect_ready((kind, key): &(Kind, ObjectKey)) -> Expectation {
     let (namespace, name) = (key.namespace.to_string(), key.name.to_string());
     let of = Spanned::bare(ObjectRef { kind: *kind, namespace, name });
     let that = Predicate::Ready(Replicas { of, replicas: None });
@@ -33,11 +33,11 @@ pub(super) fn is_up((kind, key): &(Kind, ObjectKey)) -> Expectation {
 /// The object that a predicate is about, if it is about one.
 pub fn object_of(expectation: &Expectation) -> Option<&ObjectRef> {
     match expectation {
-        Expectation::Always(it) => named(&it.that),
-        Expectation::Never(it) => named(&it.that),
-        Expectation::Eventually(it) => named(&it.that),
-        Expectation::Settles(it) => named(&it.that),
-        Expectation::Before(it) => named(&it.first),
+        Expectation::Always(spec) => referenced_object(&spec.that),
+        Expectation::Never(spec) => referenced_object(&spec.that),
+        Expectation::Eventually(spec) => referenced_object(&spec.that),
+        Expectation::Settles(spec) => referenced_object(&spec.that),
+        Expectation::Before(spec) => referenced_object(&spec.first),
         Expectation::Count(_)
         | Expectation::Guarantee(_)
         | Expectation::Requests(_)
@@ -49,54 +49,53 @@ pub fn object_of(expectation: &Expectation) -> Option<&ObjectRef> {
 #[must_use]
 pub fn service_of(expectation: &Expectation) -> Option<(&str, &str)> {
     let Expectation::Settles(settles) = expectation else { return None };
-    let Predicate::Endpoints(what) = &settles.that else { return None };
-    let name = what.service.value.as_str();
+    let Predicate::Endpoints(spec) = &settles.that else { return None };
+    let name = spec.service.value.as_str();
     Some(name.split_once('/').unwrap_or(("default", name)))
 }
 
-/// A broken expectation with only the part of its `all` or `any` that decided. `seen` is what its
-/// finding saw, which begins with that part's label.
-pub fn narrowed(expectation: &Expectation, seen: &str) -> Expectation {
-    let mut own = expectation.clone();
-    let that = match &mut own {
-        Expectation::Always(it) | Expectation::Never(it) => &mut it.that,
-        Expectation::Eventually(it) | Expectation::Settles(it) => &mut it.that,
+/// Reduces a failed `all` or `any` expectation to the deciding part, whose label starts `observed`.
+pub fn narrow_to_deciding_part(expectation: &Expectation, observed: &str) -> Expectation {
+    let mut narrowed = expectation.clone();
+    let that = match &mut narrowed {
+        Expectation::Always(spec) | Expectation::Never(spec) => &mut spec.that,
+        Expectation::Eventually(spec) | Expectation::Settles(spec) => &mut spec.that,
         Expectation::Before(_)
         | Expectation::Count(_)
         | Expectation::Guarantee(_)
         | Expectation::Requests(_)
-        | Expectation::Upkeep(_) => return own,
+        | Expectation::Upkeep(_) => return narrowed,
     };
-    if let Some(part) = deciding(that, seen).cloned() {
+    if let Some(part) = deciding_part(that, observed).cloned() {
         *that = part;
     }
-    own
+    narrowed
 }
 
-fn deciding<'p>(predicate: &'p Predicate, seen: &str) -> Option<&'p Predicate> {
+fn deciding_part<'p>(predicate: &'p Predicate, observed: &str) -> Option<&'p Predicate> {
     if let Some(label) = label(predicate) {
-        return seen.starts_with(&format!("`{label}`: ")).then_some(predicate);
+        return observed.starts_with(&format!("`{label}`: ")).then_some(predicate);
     }
     if let Predicate::Not(part) = predicate {
-        return deciding(part, seen);
+        return deciding_part(part, observed);
     }
     let (Predicate::All(parts) | Predicate::Any(parts)) = predicate else { return None };
-    parts.iter().find_map(|part| deciding(part, seen))
+    parts.iter().find_map(|part| deciding_part(part, observed))
 }
 
-fn named(predicate: &Predicate) -> Option<&ObjectRef> {
+fn referenced_object(predicate: &Predicate) -> Option<&ObjectRef> {
     match predicate {
-        Predicate::Ready(what) | Predicate::Available(what) => Some(&what.of.value),
-        Predicate::RolledOut(what) | Predicate::Exists(what) | Predicate::Encrypted(what) => {
-            Some(&what.of.value)
+        Predicate::Ready(spec) | Predicate::Available(spec) => Some(&spec.of.value),
+        Predicate::RolledOut(spec) | Predicate::Exists(spec) | Predicate::Encrypted(spec) => {
+            Some(&spec.of.value)
         }
-        Predicate::Pods(pods) => pods.of.as_ref().map(|of| &of.value),
+        Predicate::Pods(pods) => pods.of.as_ref().map(|target| &target.value),
         Predicate::Condition(condition) => Some(&condition.of.value),
         Predicate::Field(field) => Some(&field.of.value),
         Predicate::Data(data) => Some(&data.of.value),
         Predicate::Event(filter) => filter.about.as_ref().map(|about| &about.value),
-        Predicate::All(parts) | Predicate::Any(parts) => parts.iter().find_map(named),
-        Predicate::Not(part) => named(part),
+        Predicate::All(parts) | Predicate::Any(parts) => parts.iter().find_map(referenced_object),
+        Predicate::Not(part) => referenced_object(part),
         Predicate::Endpoints(_)
         | Predicate::Leader(_)
         | Predicate::Tainted(_)

@@ -1,25 +1,25 @@
-//! Requests that still wait at the end of a run. They are counted neither as served nor as lost, so a
-//! `requests` expectation cannot be said to hold over them.
+//! Requests still pending at the end of a run. They count as neither served nor lost, so they make a
+//! `requests` expectation inconclusive.
 
 use crate::api::Str;
 use crate::kernel::{SimTime, Span};
 use crate::lab::run::Run;
 use crate::scenario::expect::Expectation;
 
-/// A request that is younger is simply in flight; some always are.
-const IN_FLIGHT: Span = Span::secs(10);
+/// Younger requests are considered normally in flight.
+const OVERDUE_AFTER: Span = Span::secs(10);
 
-/// The first client with such requests from the window of a `requests` expectation, and how many.
-pub(super) fn in_window(expectation: &Expectation, run: &Run) -> Option<(Str, usize)> {
-    let Expectation::Requests(it) = expectation else { return None };
-    let from = SimTime::ZERO + it.from.value.0;
-    let until = it.until.as_ref().map_or(SimTime::MAX, |until| SimTime::ZERO + until.value.0);
-    let waits =
-        |sent: &SimTime| (from..=until).contains(sent) && run.now().since(*sent) > IN_FLIGHT;
+/// The first client with overdue requests in the window of a `requests` expectation, and their count.
+pub(super) fn overdue_in_window(expectation: &Expectation, run: &Run) -> Option<(Str, usize)> {
+    let Expectation::Requests(spec) = expectation else { return None };
+    let from = SimTime::ZERO + spec.from.value.0;
+    let until = spec.until.as_ref().map_or(SimTime::MAX, |until| SimTime::ZERO + until.value.0);
+    let is_overdue =
+        |sent: &SimTime| (from..=until).contains(sent) && run.now().since(*sent) > OVERDUE_AFTER;
     run.sim().world().clients().iter().find_map(|traffic| {
         let name = &traffic.client().name;
-        let is_meant = it.traffic.as_ref().is_none_or(|meant| meant.value == name.as_str());
-        let count = traffic.under_way().map(|(_, _, sent)| sent).filter(waits).count();
-        (is_meant && count > 0).then(|| (name.clone(), count))
+        let is_selected = spec.traffic.as_ref().is_none_or(|client| client.value == name.as_str());
+        let count = traffic.under_way().map(|(_, _, sent)| sent).filter(is_overdue).count();
+        (is_selected && count > 0).then(|| (name.clone(), count))
     })
 }

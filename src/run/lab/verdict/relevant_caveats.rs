@@ -8,51 +8,57 @@ use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
 use crate::scenario::plan::Plan;
 
-use super::{Status, expectation_subject};
+use super::{VerdictStatus, expectation_subject};
 
-/// The caveats of a plan, while its expectations are judged one after the other.
-pub(super) struct Caveats<'p> {
+/// Tracks the relevant caveats while a plan's expectations are evaluated.
+pub(super) struct CaveatSelector<'p> {
     plan: &'p Plan,
-    /// The numbers of those that can leave one expectation open. A run without written expectations is
-    /// judged as a whole, so there it is only the few about an object that a program may still create.
+    /// Indices of the caveats that can make a single expectation inconclusive. Without explicit expectations,
+    /// only those about objects that a program may still create.
     deciding: Vec<usize>,
-    /// The numbers of those that did.
+    /// Indices of the caveats that made an expectation inconclusive.
     relevant: OrderedSet<usize>,
     /// The implicit expectations that failed for certain, by the key of their object.
     failed: OrderedMap<ObjectKey, Vec<&'p Expectation>>,
 }
 
-impl<'p> Caveats<'p> {
+impl<'p> CaveatSelector<'p> {
     pub(super) fn new(plan: &'p Plan) -> Self {
         let decides = |number: &usize| {
             let caveat = &plan.doubts[*number];
             !plan.is_bare || caveat.turn == CaveatKind::Brings || caveat.is_left_out()
         };
         let deciding = (0..plan.doubts.len()).filter(decides).collect();
-        Caveats { plan, deciding, relevant: OrderedSet::new(), failed: OrderedMap::new() }
+        CaveatSelector { plan, deciding, relevant: OrderedSet::new(), failed: OrderedMap::new() }
     }
 
     /// The status of an expectation of the plan.
-    pub(super) fn status(&mut self, expected: &'p Expectation, is_broken: bool) -> Status {
-        // That a missing object may still come changes nothing where all is well.
+    pub(super) fn status(&mut self, expected: &'p Expectation, is_broken: bool) -> VerdictStatus {
+        // An object that may still be created cannot affect a passing implicit expectation.
         if self.plan.is_bare && !is_broken {
-            return Status::Passed;
+            return VerdictStatus::Passed;
         }
-        if self.leaves_open(expected, is_broken) {
-            return Status::Inconclusive;
+        if self.is_inconclusive(expected, is_broken) {
+            return VerdictStatus::Inconclusive;
         }
-        if let Some((_, key)) = expectation_subject::of(expected).filter(|_| self.plan.is_bare) {
+        if let Some((_, key)) =
+            expectation_subject::subject_of(expected).filter(|_| self.plan.is_bare)
+        {
             self.failed.entry(key).or_default().push(expected);
         }
-        if is_broken { Status::Failed } else { Status::Passed }
+        if is_broken { VerdictStatus::Failed } else { VerdictStatus::Passed }
     }
 
     /// The status of an object that is down, given the expectation that it is up.
-    pub(super) fn status_of_down(&mut self, is_up: &Expectation) -> Status {
-        if self.leaves_open(is_up, true) { Status::Inconclusive } else { Status::Failed }
+    pub(super) fn status_of_down(&mut self, is_up: &Expectation) -> VerdictStatus {
+        if self.is_inconclusive(is_up, true) {
+            VerdictStatus::Inconclusive
+        } else {
+            VerdictStatus::Failed
+        }
     }
 
-    fn leaves_open(&mut self, expected: &Expectation, is_broken: bool) -> bool {
+    fn is_inconclusive(&mut self, expected: &Expectation, is_broken: bool) -> bool {
         let mut is_open = false;
         for number in &self.deciding {
             if self.plan.doubts[*number].turns(expected, is_broken) {
@@ -63,54 +69,57 @@ impl<'p> Caveats<'p> {
         is_open
     }
 
-    /// The caveats to report, each once. `status` is that of everything else.
-    pub(super) fn finish(self, run: &Run, status: Status) -> Vec<&'p Caveat> {
+    /// The caveats to report, deduplicated. `status` is the verdict without them.
+    pub(super) fn finish(self, run: &Run, status: VerdictStatus) -> Vec<&'p Caveat> {
         // Only a run that has failed anyway drops caveats, so dropping one never makes a run pass.
-        let created = run.seen().filter(|_| status == Status::Failed).map(Created::new);
-        let is_moot = |caveat: &Caveat| {
+        let created =
+            run.seen().filter(|_| status == VerdictStatus::Failed).map(CreatedObjects::new);
+        let is_irrelevant = |caveat: &Caveat| {
             created.as_ref().is_some_and(|created| {
                 self.has_failed(caveat) || caveat.turn != CaveatKind::Brings && !created.has(caveat)
             })
         };
         let counts = |(number, caveat): &(usize, &Caveat)| {
             let is_general = self.plan.is_bare && caveat.turn != CaveatKind::Brings;
-            (is_general || self.relevant.contains(number)) && !is_moot(caveat)
+            (is_general || self.relevant.contains(number)) && !is_irrelevant(caveat)
         };
-        let mut known = OrderedSet::new();
+        let mut reported = OrderedSet::new();
         let all = self.plan.doubts.iter().enumerate().filter(counts).map(|(_, caveat)| caveat);
-        all.filter(|own| known.insert((&own.object, &own.field, own.turn))).collect()
+        all.filter(|caveat| reported.insert((&caveat.object, &caveat.field, caveat.turn))).collect()
     }
 
     /// Whether the object of a caveat, or a pod named after it, is down for certain.
     fn has_failed(&self, caveat: &Caveat) -> bool {
-        let of = caveat.subject();
-        let from = ObjectKey::new(of.namespace.as_str(), of.name.as_str());
+        let subject = caveat.subject();
+        let from = ObjectKey::new(subject.namespace.as_str(), subject.name.as_str());
         let near = self.failed.range(from..).take_while(|(key, _)| {
-            key.namespace == of.namespace.as_str() && key.name.starts_with(of.name.as_str())
+            key.namespace == subject.namespace.as_str()
+                && key.name.starts_with(subject.name.as_str())
         });
         near.flat_map(|(_, all)| all).any(|expected| caveat.turns(expected, false))
     }
 }
 
 /// The objects that exist, or did at some time.
-struct Created<'s> {
-    seen: &'s Observation,
+struct CreatedObjects<'s> {
+    observation: &'s Observation,
     deleted: OrderedSet<(Kind, &'s ObjectKey)>,
 }
 
-impl<'s> Created<'s> {
-    fn new(seen: &'s Observation) -> Self {
-        let deleted = seen.facts.iter().filter_map(|(_, fact)| {
+impl<'s> CreatedObjects<'s> {
+    fn new(observation: &'s Observation) -> Self {
+        let deleted = observation.facts.iter().filter_map(|(_, fact)| {
             let FactKind::Changed(change) = &fact.what else { return None };
             change.new.is_none().then_some((change.kind, &change.key))
         });
-        Created { seen, deleted: deleted.collect() }
+        CreatedObjects { observation, deleted: deleted.collect() }
     }
 
     fn has(&self, caveat: &Caveat) -> bool {
-        let of = caveat.subject();
-        let key = ObjectKey::new(of.namespace.as_str(), of.name.as_str());
-        self.seen.model.get(of.kind, &key).is_some() || self.deleted.contains(&(of.kind, &key))
+        let subject = caveat.subject();
+        let key = ObjectKey::new(subject.namespace.as_str(), subject.name.as_str());
+        self.observation.model.get(subject.kind, &key).is_some()
+            || self.deleted.contains(&(subject.kind, &key))
     }
 }
 
@@ -118,7 +127,7 @@ impl<'s> Created<'s> {
 /// has ended.
 #[doc(hidden)]
 #[must_use]
-pub fn standing_caveat(plan: &Plan) -> Option<&Caveat> {
+pub fn unconditional_caveat(plan: &Plan) -> Option<&Caveat> {
     plan.doubts.iter().filter(|caveat| caveat.turn != CaveatKind::Brings).find(|caveat| {
         plan.is_bare || plan.expect.iter().any(|expected| caveat.turns(&expected.value, false))
     })

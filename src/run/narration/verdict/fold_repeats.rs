@@ -7,18 +7,22 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::VerdictStatusText;
 
-/// So many names stand in a list.
+/// The maximum number of names in a list.
 const NAMES_MAX: usize = 3;
-/// The most characters of one error.
+/// The maximum error length in characters.
 const ERROR_MAX: usize = 600;
 
-/// How kubectl's error for an object of an unknown kind begins.
+/// The prefix of kubectl's error for an unknown kind.
 const NO_MAPPING: &str = "resource mapping not found";
-/// Its second line, which is no error of its own.
-const CURE: &str = "ensure CRDs are installed first";
+/// The second line of the unknown-kind error.
+const INSTALL_CRDS_HINT: &str = "ensure CRDs are installed first";
 
 /// `a, b, c and 4 more`, of `count` names in all.
-pub(super) fn listed<'a>(names: impl Iterator<Item = &'a str>, count: usize, lang: Lang) -> String {
+pub(super) fn format_name_list<'a>(
+    names: impl Iterator<Item = &'a str>,
+    count: usize,
+    lang: Lang,
+) -> String {
     let names = names.take(NAMES_MAX).collect::<Vec<_>>().join(", ");
     if count <= NAMES_MAX {
         return names;
@@ -28,11 +32,11 @@ pub(super) fn listed<'a>(names: impl Iterator<Item = &'a str>, count: usize, lan
 }
 
 /// Groups items by a key, in the order in which the keys first appear.
-fn grouped<T, K: Ord>(items: impl Iterator<Item = T>, key: impl Fn(&T) -> K) -> Vec<Vec<T>> {
-    let (mut places, mut groups) = (OrderedMap::new(), Vec::<Vec<T>>::new());
+fn group_by<T, K: Ord>(items: impl Iterator<Item = T>, key: impl Fn(&T) -> K) -> Vec<Vec<T>> {
+    let (mut indices, mut groups) = (OrderedMap::new(), Vec::<Vec<T>>::new());
     for item in items {
-        let place = *places.entry(key(&item)).or_insert(groups.len());
-        match groups.get_mut(place) {
+        let index = *indices.entry(key(&item)).or_insert(groups.len());
+        match groups.get_mut(index) {
             Some(group) => group.push(item),
             None => groups.push(vec![item]),
         }
@@ -41,20 +45,24 @@ fn grouped<T, K: Ord>(items: impl Iterator<Item = T>, key: impl Fn(&T) -> K) -> 
 }
 
 /// One line for all caveats about the same field.
-pub(super) fn caveats(verdict: &Verdict, lang: Lang) -> Vec<String> {
+pub(super) fn fold_caveats(verdict: &Verdict, lang: Lang) -> Vec<String> {
     let line = |group: Vec<&Caveat>| {
-        let objects = listed(group.iter().map(|own| own.object.as_str()), group.len(), lang);
-        Some(super::caveat_about(&objects, group.first()?, lang))
+        let objects =
+            format_name_list(group.iter().map(|caveat| caveat.object.as_str()), group.len(), lang);
+        Some(super::describe_caveat_for(&objects, group.first()?, lang))
     };
-    let groups = grouped(verdict.caveats(), |own| (own.turn, own.field.clone()));
+    let groups = group_by(verdict.caveats(), |caveat| (caveat.turn, caveat.field.clone()));
     groups.into_iter().filter_map(line).collect()
 }
 
 /// One line for all errors of a command that differ only in the names they quote.
-pub(super) fn errors(joined: &str, lang: Lang) -> Vec<String> {
+pub(super) fn fold_errors(joined: &str, lang: Lang) -> Vec<String> {
     let mut errors: Vec<String> = Vec::new();
     for part in joined.split("; ") {
-        match errors.last_mut().filter(|last| part == CURE && last.starts_with(NO_MAPPING)) {
+        match errors
+            .last_mut()
+            .filter(|last| part == INSTALL_CRDS_HINT && last.starts_with(NO_MAPPING))
+        {
             Some(last) => *last = format!("{last}; {part}"),
             None => errors.push(part.to_owned()),
         }
@@ -75,5 +83,5 @@ pub(super) fn errors(joined: &str, lang: Lang) -> Vec<String> {
         }
         Some(text)
     };
-    grouped(errors.into_iter(), unquoted).into_iter().filter_map(line).collect()
+    group_by(errors.into_iter(), unquoted).into_iter().filter_map(line).collect()
 }

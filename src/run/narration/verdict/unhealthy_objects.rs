@@ -1,7 +1,7 @@
-//! Sentences for what is down at the end of a run.
+//! Describes the objects and hosts that are unhealthy at the end of a run.
 
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
-use crate::lab::{HostFailure, Missing, Why};
+use crate::lab::{HostFailure, MissingReference, UnhealthyReason};
 use crate::narration::client_names::client_name;
 use crate::narration::{object_state, observed_values};
 use crate::observe::CommittedState;
@@ -9,12 +9,12 @@ use crate::texts::Key as _;
 use crate::texts::Lang;
 use crate::texts::verdict::VerdictText;
 
-/// So many containers of one machine are named.
+/// The maximum number of containers listed per machine.
 const NAMED_MAX: usize = 4;
 
 /// `n1: machine is off; 4 of its containers do not run: cache-n1, …`.
-pub(super) fn by_hand(fallen: &HostFailure, lang: Lang) -> String {
-    match fallen {
+pub(super) fn describe_host_failure(failure: &HostFailure, lang: Lang) -> String {
+    match failure {
         HostFailure::Containers { machine, is_off, down } => {
             let key = if *is_off { VerdictText::MachineOff } else { VerdictText::NotRunning };
             let more = if down.len() > NAMED_MAX { ", …" } else { "" };
@@ -31,73 +31,80 @@ pub(super) fn by_hand(fallen: &HostFailure, lang: Lang) -> String {
 }
 
 /// `deployment/web: pod/web-…: Pending, ImagePullBackOff`.
-pub(super) fn sentence(
+pub(super) fn describe_unhealthy(
     (kind, key): (Kind, &ObjectKey),
-    why: &Why,
+    reason: &UnhealthyReason,
     model: &CommittedState,
     lang: Lang,
 ) -> String {
     let object = object_state::name(kind, key);
-    let of_pod = |pod: &ObjectKey, why: String| {
+    let of_pod = |pod: &ObjectKey, reason: String| {
         if kind == Kind::Pod {
-            why
+            reason
         } else {
-            format!("{}: {why}", object_state::name(Kind::Pod, pod))
+            format!("{}: {reason}", object_state::name(Kind::Pod, pod))
         }
     };
     let pod = |key| model.get(Kind::Pod, key).and_then(Pod::of);
-    let missing = |own: &Missing| {
-        object_state::name(own.kind, &ObjectKey::new(key.namespace.clone(), own.name.clone()))
+    let missing = |target: &MissingReference| {
+        object_state::name(target.kind, &ObjectKey::new(key.namespace.clone(), target.name.clone()))
     };
-    let why = match why {
-        Why::Pod(key) => {
-            let why = pod(key).map(|pod| object_state::why_not_ready(pod, model));
-            of_pod(key, why.unwrap_or_default())
+    let reason = match reason {
+        UnhealthyReason::Pod(key) => {
+            let reason = pod(key).map(|pod| object_state::why_not_ready(pod, model));
+            of_pod(key, reason.unwrap_or_default())
         }
-        Why::Again(key) => {
+        UnhealthyReason::Again(key) => {
             let all = pod(key).map(|pod| pod.status.container_statuses.as_slice());
-            let own = all.unwrap_or_default().iter().max_by_key(|own| own.restart_count);
-            let end = own.and_then(|own| own.last_state.terminated.as_ref());
-            let why = end.map(|end| format!("{}, {}", end.reason, end.exit_code));
-            let count = own.map_or(0, |own| own.restart_count).to_string();
-            let args = [("count", count), ("why", why.unwrap_or_default())];
+            let status = all.unwrap_or_default().iter().max_by_key(|status| status.restart_count);
+            let end = status.and_then(|status| status.last_state.terminated.as_ref());
+            let reason = end.map(|end| format!("{}, {}", end.reason, end.exit_code));
+            let count = status.map_or(0, |status| status.restart_count).to_string();
+            let args = [("count", count), ("why", reason.unwrap_or_default())];
             of_pod(key, VerdictText::StartsAgain.fill(lang, &args))
         }
-        Why::Unnoticed(key) => {
+        UnhealthyReason::Unnoticed(key) => {
             let node = pod(key).map(|pod| pod.spec.node_name.as_str()).unwrap_or_default();
             of_pod(key, VerdictText::Unnoticed.fill(lang, &[("node", node)]))
         }
-        Why::Unheeded => VerdictText::Unheeded.text(lang).to_owned(),
-        Why::TooFew { ready, wanted } => {
-            observed_values::sentence(&format!("ready {ready}/{wanted}"), lang)
+        UnhealthyReason::Unheeded => VerdictText::Unheeded.text(lang).to_owned(),
+        UnhealthyReason::TooFew { ready, wanted } => {
+            observed_values::describe_observed(&format!("ready {ready}/{wanted}"), lang)
         }
-        Why::GaveUp(why) => VerdictText::GaveUp.fill(lang, &[("why", why.as_str())]),
-        Why::Closed(port) => {
+        UnhealthyReason::GaveUp(reason) => {
+            VerdictText::GaveUp.fill(lang, &[("why", reason.as_str())])
+        }
+        UnhealthyReason::Closed(port) => {
             VerdictText::NobodyListens.fill(lang, &[("port", port.to_string().as_str())])
         }
-        Why::Nobody => observed_values::sentence("0 ready endpoints", lang),
-        Why::NoNode => {
+        UnhealthyReason::Nobody => observed_values::describe_observed("0 ready endpoints", lang),
+        UnhealthyReason::NoNode => {
             let count = model.count(Kind::Node).to_string();
             VerdictText::NoNode.fill(lang, &[("count", count)])
         }
-        Why::NoTarget(own) => VerdictText::NoTarget.fill(lang, &[("object", missing(own))]),
-        Why::NotServed(why) => VerdictText::NotServed.fill(lang, &[("why", why)]),
-        Why::NotScaling(why) | Why::NeverScaling(why) => {
-            VerdictText::NotScaling.fill(lang, &[("why", why)])
+        UnhealthyReason::NoTarget(target) => {
+            VerdictText::NoTarget.fill(lang, &[("object", missing(target))])
         }
-        Why::Unbound { why, .. } => VerdictText::Unbound.fill(lang, &[("why", why)]),
-        Why::NoBackend { service: own, .. } => {
-            VerdictText::NoBackend.fill(lang, &[("object", object_state::name(Kind::Service, own))])
+        UnhealthyReason::NotServed(reason) => VerdictText::NotServed.fill(lang, &[("why", reason)]),
+        UnhealthyReason::NotScaling(reason) | UnhealthyReason::NeverScaling(reason) => {
+            VerdictText::NotScaling.fill(lang, &[("why", reason)])
         }
-        Why::NoPort(own, port) => {
-            let args =
-                [("object", object_state::name(Kind::Service, own)), ("port", port.to_string())];
+        UnhealthyReason::Unbound { why: reason, .. } => {
+            VerdictText::Unbound.fill(lang, &[("why", reason)])
+        }
+        UnhealthyReason::NoBackend { service, .. } => VerdictText::NoBackend
+            .fill(lang, &[("object", object_state::name(Kind::Service, service))]),
+        UnhealthyReason::NoPort(service, port) => {
+            let args = [
+                ("object", object_state::name(Kind::Service, service)),
+                ("port", port.to_string()),
+            ];
             VerdictText::NoPort.fill(lang, &args)
         }
-        Why::Stuck(finalizers) => {
+        UnhealthyReason::Stuck(finalizers) => {
             let names = finalizers.join(", ");
             VerdictText::Stuck.fill(lang, &[("names", if names.is_empty() { "-" } else { &names })])
         }
     };
-    format!("{object}: {why}")
+    format!("{object}: {reason}")
 }

@@ -1,32 +1,32 @@
-//! The search against the definition, and on histories that a search over subsets cannot finish.
+//! Tests the search against brute force, and on histories too large for brute force.
 
 use crate::kernel::{OrderedSet, Purpose, Slot, Stream};
 
 use super::*;
 
-const VALUES: [Value<'static>; 4] = [None, Some("a"), Some("b"), Some("c")];
+const VALUES: [RegisterValue<'static>; 4] = [None, Some("a"), Some("b"), Some("c")];
 
-fn write(value: &str, began: u64, ended: Option<u64>) -> Call<'_> {
-    Call { command: "put", writes: true, value: Some(value), began, ended }
+fn write(value: &str, began: u64, ended: Option<u64>) -> KeyOperation<'_> {
+    KeyOperation { command: "put", writes: true, value: Some(value), began, ended }
 }
 
-fn read(value: &str, began: u64, ended: u64) -> Call<'_> {
-    Call { command: "get", writes: false, value: Some(value), began, ended: Some(ended) }
+fn read(value: &str, began: u64, ended: u64) -> KeyOperation<'_> {
+    KeyOperation { command: "get", writes: false, value: Some(value), began, ended: Some(ended) }
 }
 
-fn end_of_the_impossible_read(calls: &[Call<'_>]) -> Option<u64> {
+fn end_of_the_impossible_read(calls: &[KeyOperation<'_>]) -> Option<u64> {
     first_impossible_read(calls).and_then(|read| read.ended)
 }
 
 /// The definition: tries every order that the beginnings and ends allow.
-fn has_an_order(calls: &[Call<'_>]) -> bool {
+fn has_linearization(calls: &[KeyOperation<'_>]) -> bool {
     let mut tried = OrderedSet::new();
-    let mut states: Vec<(u32, Value<'_>)> = vec![(0, None)];
+    let mut states: Vec<(u32, RegisterValue<'_>)> = vec![(0, None)];
     while let Some((done, value)) = states.pop() {
-        let open = || calls.iter().enumerate().filter(|(place, _)| done >> place & 1 == 0);
+        let open = || calls.iter().enumerate().filter(|(index, _)| done >> index & 1 == 0);
         let Some(deadline) = open().filter_map(|(_, call)| call.ended).min() else { return true };
-        for (place, call) in open().filter(|(_, call)| call.began < deadline) {
-            let next = (done | 1 << place, call.value);
+        for (index, call) in open().filter(|(_, call)| call.began < deadline) {
+            let next = (done | 1 << index, call.value);
             if (call.writes || call.value == value) && tried.insert(next) {
                 states.push(next);
             }
@@ -35,27 +35,27 @@ fn has_an_order(calls: &[Call<'_>]) -> bool {
     false
 }
 
-/// The first end up to which the reads have no order.
-fn by_brute_force(calls: &[Call<'_>]) -> Option<u64> {
+/// The earliest end time at which the history stops being linearizable.
+fn by_brute_force(calls: &[KeyOperation<'_>]) -> Option<u64> {
     let fails_at = |end: &u64| {
         let so_far = calls.iter().filter(|call| call.writes || call.ended <= Some(*end));
-        !has_an_order(&so_far.copied().collect::<Vec<_>>())
+        !has_linearization(&so_far.copied().collect::<Vec<_>>())
     };
     calls.iter().filter(|call| !call.writes).filter_map(|call| call.ended).filter(fails_at).min()
 }
 
 /// Up to 12 calls on few values, from nearly sequential to all overlapping. Some begin together.
-fn random_history(seed: u64) -> Vec<Call<'static>> {
-    let mut chance = Stream::new(seed, Slot(0), Purpose::named("history"));
-    let (values, longest) = (2 + chance.index(3), chance.between(1, 16));
-    let call = |place: u64| {
-        let (writes, began) = (chance.below(5) < 3, chance.below(16));
-        let ended = (began + chance.below(longest)) * 16 + place + 2;
-        let fails = writes && chance.below(5) < 2;
-        Call {
+fn random_history(seed: u64) -> Vec<KeyOperation<'static>> {
+    let mut rng = Stream::new(seed, Slot(0), Purpose::named("history"));
+    let (values, longest) = (2 + rng.index(3), rng.between(1, 16));
+    let call = |index: u64| {
+        let (writes, began) = (rng.below(5) < 3, rng.below(16));
+        let ended = (began + rng.below(longest)) * 16 + index + 2;
+        let fails = writes && rng.below(5) < 2;
+        KeyOperation {
             command: "",
             writes,
-            value: VALUES[chance.index(values)],
+            value: VALUES[rng.index(values)],
             began: began * 16 + 1,
             ended: (!fails).then_some(ended),
         }
@@ -90,7 +90,7 @@ fn each_of_many_failed_writes_explains_one_change_of_value() {
 }
 
 #[test]
-fn many_failed_writes_that_nobody_read_do_not_excuse_a_stale_read() {
+fn stale_read_is_detected_despite_many_failed_writes() {
     let values: Vec<String> = (0..1_000).map(|number| number.to_string()).collect();
     let mut calls = vec![write("old", 1, Some(2)), write("new", 2_000, Some(2_001))];
     calls.extend(values.iter().zip(3..).map(|(value, at)| write(value, at, None)));
@@ -114,19 +114,19 @@ fn many_calls_may_overlap() {
     }
 }
 
-/// What a correct register answers to 600 calls, up to 12 at once. Half of the writes fail; each of
-/// those takes effect at some later time, or never.
-fn history_of_a_register(seed: u64, values: &[String]) -> Vec<Call<'_>> {
-    let mut chance = Stream::new(seed, Slot(0), Purpose::named("register"));
-    let timed = |place: u64| {
-        let (writes, began, took) = (chance.below(2) == 0, place * 10, chance.between(1, 12) * 10);
-        let fails = writes && chance.below(2) == 0;
-        let effect = began + chance.below(if fails { 3_000 } else { took });
-        let value = Some(values[chance.index(values.len())].as_str());
+/// Generates 600 calls to a correct register, up to 12 at once. Half of the writes fail and take effect later
+/// or never.
+fn history_of_a_register(seed: u64, values: &[String]) -> Vec<KeyOperation<'_>> {
+    let mut rng = Stream::new(seed, Slot(0), Purpose::named("register"));
+    let timed = |index: u64| {
+        let (writes, began, took) = (rng.below(2) == 0, index * 10, rng.between(1, 12) * 10);
+        let fails = writes && rng.below(2) == 0;
+        let effect = began + rng.below(if fails { 3_000 } else { took });
+        let value = Some(values[rng.index(values.len())].as_str());
         let ended = (!fails).then_some(began + took + 5);
-        (effect, Call { command: "", writes, value, began, ended })
+        (effect, KeyOperation { command: "", writes, value, began, ended })
     };
-    let mut calls: Vec<(u64, Call<'_>)> = (1..=600).map(timed).collect();
+    let mut calls: Vec<(u64, KeyOperation<'_>)> = (1..=600).map(timed).collect();
     calls.sort_by_key(|(effect, _)| *effect);
     let mut stored = None;
     for (_, call) in &mut calls {
