@@ -1,7 +1,7 @@
-//! Storms: runs that draw their own cluster, load and faults from a seed, heal, and must converge.
+//! Storms: randomized runs that generate a cluster, load and faults from a seed, then heal and must converge.
 //!
-//! A [`Kind`] draws a [`Plan`]. The plan is written as scenario text and played like any scenario, so
-//! what a storm finds, `prova run` finds in the written file. A run depends on its seed alone.
+//! A [`StormKind`] generates a [`StormPlan`], which is rendered as scenario text and run like any scenario,
+//! so `prova run` reproduces every failure from the file. A run depends only on its seed.
 //!
 //! To add a kind, write its file or folder and add a line to [`KINDS`].
 //!
@@ -35,67 +35,63 @@ use crate::kernel::{Purpose, Slot, Span, Stream};
 use crate::lab::Run;
 use crate::texts::LocalizedText;
 
-pub use plan::Plan;
-pub use runner::{Played, Violation};
+pub use plan::StormPlan;
+pub use runner::{StormSeedResult, StormViolation};
 pub use shrink::{Counterexample, shrink};
 
 /// All kinds, in the order of the help.
-pub const KINDS: &[Kind] = &[etcd::KIND, cluster::KIND];
+pub const KINDS: &[StormKind] = &[etcd::KIND, cluster::KIND];
 
-/// A kind of storm.
 #[derive(Debug)]
-pub struct Kind {
-    /// Its name on the command line.
+pub struct StormKind {
+    /// The name used on the command line.
     pub name: &'static str,
-    /// For how long faults begin, unless `--time` says otherwise.
+    /// The default length of the fault injection window; `--time` overrides it.
     pub time: Span,
-    /// What few runs reach, and many runs together should.
-    pub situations: &'static [Situation],
-    /// Draws the setup and the steps of a run in which faults begin for so long.
-    draw: fn(&mut Stream, Span) -> Plan,
+    /// Coverage targets: rare situations that a large batch of runs should reach.
+    pub situations: &'static [RareSituation],
+    /// Generates the setup and steps for a fault injection window of the given length.
+    generate: fn(&mut Stream, Span) -> StormPlan,
 }
 
-/// A rare situation.
 #[derive(Debug)]
-pub struct Situation {
-    /// Its stable name.
+pub struct RareSituation {
+    /// A stable identifier.
     pub name: &'static str,
-    /// What happens in it.
+    /// The description.
     pub text: LocalizedText,
-    /// Whether a run has been in it.
+    /// Whether a run reached this situation.
     is_reached: fn(&Run) -> bool,
 }
 
-/// All that decides a run, besides its seed.
+/// The parameters that, with a seed, determine a run.
 #[derive(Clone, Debug)]
 pub struct Storm {
-    /// What it draws and checks.
-    pub kind: &'static Kind,
-    /// For how long faults begin.
+    pub kind: &'static StormKind,
+    /// The length of the fault injection window.
     pub time: Span,
     /// The settings that switch bugs on, as `--set` takes them.
     pub bugs: Vec<String>,
 }
 
-/// The kind of this name.
 #[must_use]
-pub fn kind(name: &str) -> Option<&'static Kind> {
+pub fn find_kind(name: &str) -> Option<&'static StormKind> {
     KINDS.iter().find(|kind| kind.name == name)
 }
 
 impl Storm {
-    /// The plan of a seed. A bug does not change what is drawn.
+    /// Generates the plan for a seed. Injected bugs do not affect generation.
     #[must_use]
-    pub fn draw(&self, seed: u64) -> Plan {
-        let mut random = Stream::new(seed, Slot::OUTSIDE, Purpose::named("storm"));
-        let mut plan = (self.kind.draw)(&mut random, self.time);
+    pub fn generate(&self, seed: u64) -> StormPlan {
+        let mut rng = Stream::new(seed, Slot::OUTSIDE, Purpose::named("storm"));
+        let mut plan = (self.kind.generate)(&mut rng, self.time);
         plan.steps.sort_by_key(|step| step.at);
-        Plan { seed, bugs: self.bugs.clone(), ..plan }
+        StormPlan { seed, bugs: self.bugs.clone(), ..plan }
     }
 
-    /// Draws and plays a seed.
+    /// Generates and runs the plan for a seed.
     #[must_use]
-    pub fn play(&self, seed: u64) -> Played {
-        runner::drawn(self.draw(seed), self.kind.situations).1
+    pub fn run_seed(&self, seed: u64) -> StormSeedResult {
+        runner::run_generated(self.generate(seed), self.kind.situations).1
     }
 }

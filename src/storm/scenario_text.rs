@@ -4,11 +4,11 @@ use crate::kernel::Span;
 use crate::texts::storm::Written;
 use crate::texts::{Key as _, Lang};
 
-use super::plan::{Check, Plan};
+use super::plan::{PropertyCheck, StormPlan};
 
-/// What people read besides the plan. None of it changes the run.
+/// Descriptive text for the scenario file, which does not affect the run.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Remarks {
+pub(super) struct ScenarioAnnotations {
     pub(super) lang: Lang,
     /// The comment at the top.
     pub(super) header: String,
@@ -18,7 +18,7 @@ pub(super) struct Remarks {
     pub(super) bookmark: Option<Span>,
 }
 
-pub(super) fn write(plan: &Plan, remarks: &Remarks) -> String {
+pub(super) fn write(plan: &StormPlan, remarks: &ScenarioAnnotations) -> String {
     let (ending, lang) = (plan.ending(), remarks.lang);
     let comment = |key: Written| format!("// {}", key.text(lang));
     let mut fields = vec![
@@ -26,17 +26,17 @@ pub(super) fn write(plan: &Plan, remarks: &Remarks) -> String {
         format!("notes: {:?},", remarks.notes),
         format!("seed: {},", plan.seed),
         format!("until: \"{}\",", ending.until),
-        block("cluster: (", cluster(plan, lang), "),"),
+        format_block("cluster: (", cluster_lines(plan, lang), "),"),
     ];
-    fields.extend(plan.setup.load().into_iter().map(|field| field + ","));
+    fields.extend(plan.setup.load_fields().into_iter().map(|field| field + ","));
     let mut steps = Vec::new();
-    for (key, own) in [(Written::Storm, &plan.steps), (Written::Healing, &ending.steps)] {
-        let own: Vec<_> = own.iter().filter(|step| step.at <= ending.until).collect();
-        steps.extend((!own.is_empty()).then(|| comment(key)));
-        steps.extend(own.into_iter().map(|step| step.written() + ","));
+    for (key, section) in [(Written::Storm, &plan.steps), (Written::Healing, &ending.steps)] {
+        let section: Vec<_> = section.iter().filter(|step| step.at <= ending.until).collect();
+        steps.extend((!section.is_empty()).then(|| comment(key)));
+        steps.extend(section.into_iter().map(|step| step.to_ron() + ","));
     }
-    fields.extend((!steps.is_empty()).then(|| block("steps: [", steps, "],")));
-    fields.push(block("expect: [", ending.checks.iter().map(expectation).collect(), "],"));
+    fields.extend((!steps.is_empty()).then(|| format_block("steps: [", steps, "],")));
+    fields.push(format_block("expect: [", ending.checks.iter().map(format_check).collect(), "],"));
     let name = Written::Bookmark.text(lang);
     let bookmark = |at: Span| format!("bookmarks: [(name: {name:?}, at: \"{at}\")],");
     fields.extend(remarks.bookmark.map(bookmark));
@@ -46,16 +46,17 @@ pub(super) fn write(plan: &Plan, remarks: &Remarks) -> String {
 }
 
 /// Only the first line of an entry is indented, so that YAML in it stays as it is.
-fn block(open: &str, entries: Vec<String>, close: &str) -> String {
+fn format_block(open: &str, entries: Vec<String>, close: &str) -> String {
     let inner: String = entries.into_iter().map(|entry| format!("        {entry}\n")).collect();
     format!("{open}\n{inner}    {close}")
 }
 
-fn cluster(plan: &Plan, lang: Lang) -> Vec<String> {
-    let mut lines: Vec<String> = plan.setup.cluster().into_iter().map(|own| own + ",").collect();
+fn cluster_lines(plan: &StormPlan, lang: Lang) -> Vec<String> {
+    let mut lines: Vec<String> =
+        plan.setup.cluster_fields().into_iter().map(|field| field + ",").collect();
     let mut bugs: Vec<(&str, &str)> = Vec::new();
-    for (name, value) in plan.bugs.iter().filter_map(|own| own.split_once('=')) {
-        bugs.retain(|(known, _)| *known != name);
+    for (name, value) in plan.bugs.iter().filter_map(|bug| bug.split_once('=')) {
+        bugs.retain(|(existing, _)| *existing != name);
         bugs.push((name, value));
     }
     let mut settings = plan.setup.settings();
@@ -75,7 +76,7 @@ fn cluster(plan: &Plan, lang: Lang) -> Vec<String> {
     lines
 }
 
-fn expectation(check: &Check) -> String {
+fn format_check(check: &PropertyCheck) -> String {
     let from = (!check.from.is_zero()).then(|| format!(", from: \"{}\"", check.from));
     let until = check.until.map(|until| format!(", until: \"{until}\""));
     format!("{}{}{}),", check.call, from.unwrap_or_default(), until.unwrap_or_default())

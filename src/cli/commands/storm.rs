@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::kernel::Span;
 use crate::scenario::limits::SEEDS;
-use crate::storm::{self, KINDS, Played, Storm};
+use crate::storm::{self, KINDS, Storm, StormSeedResult};
 use crate::texts::cli::{Help, Talk};
 use crate::texts::storm::Storms;
 use crate::texts::{Key as _, Lang};
@@ -86,22 +86,22 @@ fn run_and_report(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExi
                 )
             })
         };
-    let (job, results): (_, Vec<Option<Played>>) = match (shards::mode(matches, screen)?, requested)
-    {
-        (ShardMode::Merge(folder), requested) => {
-            shards::merge(VERB.name, &folder, requested.as_ref(), screen)?
-        }
-        (ShardMode::JobShard(shard, folder), Some(job)) => {
-            let run_seeds = |seeds, screen: &mut CliScreen| run_seeds(&job, seeds, screen);
-            return Ok(shards::run(&job, (shard, &folder), screen, run_seeds));
-        }
-        (ShardMode::Unsharded, Some(job)) => {
-            let results = run_seeds(&job, job.seeds.clone(), screen)?;
-            (job, results)
-        }
-        // `parse_job` has already rejected a missing kind.
-        (ShardMode::JobShard(..) | ShardMode::Unsharded, None) => return Err(CliExit::Usage),
-    };
+    let (job, results): (_, Vec<Option<StormSeedResult>>) =
+        match (shards::mode(matches, screen)?, requested) {
+            (ShardMode::Merge(folder), requested) => {
+                shards::merge(VERB.name, &folder, requested.as_ref(), screen)?
+            }
+            (ShardMode::JobShard(shard, folder), Some(job)) => {
+                let run_seeds = |seeds, screen: &mut CliScreen| run_seeds(&job, seeds, screen);
+                return Ok(shards::run(&job, (shard, &folder), screen, run_seeds));
+            }
+            (ShardMode::Unsharded, Some(job)) => {
+                let results = run_seeds(&job, job.seeds.clone(), screen)?;
+                (job, results)
+            }
+            // `parse_job` has already rejected a missing kind.
+            (ShardMode::JobShard(..) | ShardMode::Unsharded, None) => return Err(CliExit::Usage),
+        };
     let storm = job.description.to_storm(screen)?;
     let summary = StormSummary::new(&job, &storm, results);
     let folder = shared_options::text(matches, "out").unwrap_or_default();
@@ -129,7 +129,7 @@ fn parse_job(
         return is_merge_alone.then_some(None).ok_or_else(missing);
     };
     let unknown = || Storms::BadKind.fill(lang, &[("word", &text), ("names", &kind_names())]);
-    let kind = storm::kind(&text).ok_or_else(unknown)?;
+    let kind = storm::find_kind(&text).ok_or_else(unknown)?;
     let first = shared_options::integer(matches, "seed").unwrap_or(1);
     let runs = shared_options::integer(matches, "runs").unwrap_or(DEFAULT_RUNS);
     let last =
@@ -171,7 +171,7 @@ impl StormParameters {
     /// The command line that executes `runs` runs starting at `seed`.
     fn command(&self, seed: u64, runs: u64) -> String {
         let (kind, time) = (&self.kind, Span::millis(self.time_ms));
-        let is_default = storm::kind(kind).is_some_and(|kind| kind.time == time);
+        let is_default = storm::find_kind(kind).is_some_and(|kind| kind.time == time);
         let time = if is_default { String::new() } else { format!(" --time {time}") };
         let bugs: String = self.bugs.iter().map(|name| format!(" --bug {name}")).collect();
         format!("prova storm {kind} --seed {seed} --runs {runs}{time}{bugs}")
@@ -181,7 +181,7 @@ impl StormParameters {
     fn to_storm(&self, screen: &mut CliScreen) -> Result<Storm, CliExit> {
         let bugs: Option<Vec<String>> =
             self.bugs.iter().map(|name| bug_option::setting(name)).collect();
-        let kind = storm::kind(&self.kind).filter(|_| self.time_ms <= MAX_TIME.as_millis());
+        let kind = storm::find_kind(&self.kind).filter(|_| self.time_ms <= MAX_TIME.as_millis());
         let (kind, bugs) = kind.zip(bugs).ok_or_else(|| {
             report_error(
                 &Storms::Unknown.fill(screen.lang, &[("word", &self.kind)]),

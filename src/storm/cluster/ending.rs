@@ -1,30 +1,30 @@
-//! The end of a `cluster` storm: an administrator undoes what does not end by itself, a new Deployment
-//! proves that the control plane works, and the cluster must converge.
+//! The final phase of a `cluster` storm: repairs lasting changes, deploys a canary to test the control plane,
+//! and checks convergence.
 
 use crate::kernel::Span;
 use crate::scenario::expect::guarantee::Property;
-use crate::storm::plan::{Check, Ending, Patience, Step};
+use crate::storm::plan::{ConvergenceTimeout, PropertyCheck, RecoveryPhase, StormStep};
 
 use super::START;
-use super::steps::{TAINT, destroys_data, member_of, release, replacement};
-use super::topology::Topology;
-use super::workloads::Extra;
+use super::steps::{TAINT, destroys_data, member_of, remove_finalizer, replace_member_steps};
+use super::topology::ClusterTopology;
+use super::workloads::WorkloadFeature;
 
-/// From the end of the last fault until the administrator acts.
-const RECOVERY: Span = Span::secs(20);
+/// The delay between the end of the last fault and the repairs.
+const REPAIR_DELAY: Span = Span::secs(20);
 
-/// From then until the cluster has converged, in most runs.
-const SHORT: Span = Span::secs(75);
+/// A convergence timeout that is enough for most runs.
+const SHORT_TIMEOUT: Span = Span::secs(75);
 
-/// The same in every run: it is longer than the longest backoff of a work queue, 1,000 s.
+/// A convergence timeout for all runs. It exceeds the maximum work queue backoff of 1,000 s.
 /// Source: kubernetes/client-go:util/workqueue/default_rate_limiters.go.
-const LONG: Span = Span::mins(20);
+const LONG_TIMEOUT: Span = Span::mins(20);
 
-/// With long patience the administrator repeats the commands after so long, in case they failed.
+/// With the long timeout, repairs are repeated after this delay in case they failed.
 const REPEAT_AFTER: Span = Span::mins(3);
 
 /// For how long the cluster must stay converged.
-const STABLE: Span = Span::secs(10);
+const STABLE_FOR: Span = Span::secs(10);
 
 const CANARY: &str = r##"apply(inline(r#"
 apiVersion: apps/v1
@@ -37,49 +37,60 @@ spec:
     spec: {containers: [{name: main, image: "shop/canary:v1"}]}
 "#))"##;
 
-pub(super) fn of(topology: &Topology, steps: &[Step], patience: Patience) -> Ending {
-    let calm = steps.iter().map(Step::end).max().unwrap_or(START);
-    let first = Span::secs(calm.as_secs()) + RECOVERY;
-    let mut healing = repairs(topology, steps, first);
-    let settled = match patience {
-        Patience::Short => first + SHORT,
-        Patience::Long => {
-            healing.extend(repairs(topology, steps, first + REPEAT_AFTER));
-            first + REPEAT_AFTER + LONG
+pub(super) fn build_ending(
+    topology: &ClusterTopology,
+    steps: &[StormStep],
+    timeout: ConvergenceTimeout,
+) -> RecoveryPhase {
+    let faults_end = steps.iter().map(StormStep::end).max().unwrap_or(START);
+    let first = Span::secs(faults_end.as_secs()) + REPAIR_DELAY;
+    let mut healing = repair_steps(topology, steps, first);
+    let settled = match timeout {
+        ConvergenceTimeout::Short => first + SHORT_TIMEOUT,
+        ConvergenceTimeout::Long => {
+            healing.extend(repair_steps(topology, steps, first + REPEAT_AFTER));
+            first + REPEAT_AFTER + LONG_TIMEOUT
         }
     };
-    Ending { steps: healing, checks: checks(steps, settled), until: settled + STABLE }
+    RecoveryPhase { steps: healing, checks: checks(steps, settled), until: settled + STABLE_FOR }
 }
 
-fn repairs(topology: &Topology, steps: &[Step], at: Span) -> Vec<Step> {
-    let has = |start: String| steps.iter().any(|step| step.words.starts_with(&start));
-    let mut all = Vec::new();
+fn repair_steps(topology: &ClusterTopology, steps: &[StormStep], at: Span) -> Vec<StormStep> {
+    let has = |start: String| steps.iter().any(|step| step.source.starts_with(&start));
+    let mut repairs = Vec::new();
     for node in topology.nodes() {
-        all.extend(has(format!("drain({node:?}")).then(|| format!("uncordon({node:?})")));
-        all.extend(has(format!("taint({node:?}")).then(|| format!("untaint({node:?}, {TAINT:?})")));
+        repairs.extend(has(format!("drain({node:?}")).then(|| format!("uncordon({node:?})")));
+        repairs.extend(
+            has(format!("taint({node:?}")).then(|| format!("untaint({node:?}, {TAINT:?})")),
+        );
     }
     for workload in &topology.workloads {
-        let (of, replicas) = (workload.reference(), workload.replicas);
-        all.extend(has(format!("scale({of:?}")).then(|| format!("scale({of:?}, {replicas})")));
-        all.extend(workload.has(Extra::Finalizer).then(|| release(workload)));
+        let (target, replicas) = (workload.reference(), workload.replicas);
+        repairs.extend(
+            has(format!("scale({target:?}")).then(|| format!("scale({target:?}, {replicas})")),
+        );
+        repairs
+            .extend(workload.has(WorkloadFeature::Finalizer).then(|| remove_finalizer(workload)));
     }
-    // A paused member takes its SIGTERM when it goes on, perhaps after the step's `for`.
+    // A paused member handles SIGTERM on resume, possibly after the step's `for` has elapsed.
     if has("stop_member".into()) && has("pause(".into()) {
-        all.extend((1..=topology.etcd).map(|member| format!("recover(etcd({member}))")));
+        repairs.extend((1..=topology.etcd).map(|member| format!("recover(etcd({member}))")));
     }
-    all.push(CANARY.to_owned());
-    let mut all: Vec<Step> = all.into_iter().map(|words| Step::new(at, words)).collect();
-    let changes_members = |step: &&Step| destroys_data(step) || step.words.starts_with("etcdctl(");
+    repairs.push(CANARY.to_owned());
+    let mut repairs: Vec<StormStep> =
+        repairs.into_iter().map(|source| StormStep::new(at, source)).collect();
+    let changes_members =
+        |step: &&StormStep| destroys_data(step) || step.source.starts_with("etcdctl(");
     if let Some(member) = steps.iter().filter(changes_members).find_map(member_of) {
         let pause = Span::secs(6);
-        all.extend(replacement(member, (at + pause, pause), false));
+        repairs.extend(replace_member_steps(member, (at + pause, pause), false));
     }
-    all
+    repairs
 }
 
-fn checks(steps: &[Step], settled: Span) -> Vec<Check> {
-    let is_trouble = |step: &&Step| step.fault.is_some() || step.words.starts_with("etcdctl(");
-    let healthy_until = steps.iter().find(is_trouble).map(|step| step.at);
+fn checks(steps: &[StormStep], settled: Span) -> Vec<PropertyCheck> {
+    let is_fault = |step: &&StormStep| step.fault.is_some() || step.source.starts_with("etcdctl(");
+    let healthy_until = steps.iter().find(is_fault).map(|step| step.at);
     let guarantee = |property: &Property| {
         let (is_liveness, until) = match property {
             Property::ReplicasConverged | Property::EndpointsConverged => (true, None),
@@ -90,10 +101,16 @@ fn checks(steps: &[Step], settled: Span) -> Vec<Check> {
             | Property::FinalizersHonored => (false, None),
         };
         let (property, from) = (property.name(), if is_liveness { settled } else { Span::ZERO });
-        Check { property, call: format!("guarantee({property:?}"), from, until, is_liveness }
+        PropertyCheck {
+            property,
+            call: format!("guarantee({property:?}"),
+            from,
+            until,
+            is_liveness,
+        }
     };
     let property = "new-pods-start";
     let call = format!("always(that: ready(\"deployment/canary\"), note: {property:?}");
-    let canary = Check { property, call, from: settled, until: None, is_liveness: true };
+    let canary = PropertyCheck { property, call, from: settled, until: None, is_liveness: true };
     Property::ALL.iter().map(guarantee).chain([canary]).collect()
 }

@@ -19,18 +19,22 @@ use std::sync::Arc;
 
 use crate::kernel::{Span, Stream};
 
-use super::Kind;
-use super::plan::Plan;
-use topology::Topology;
+use super::StormKind;
+use super::plan::StormPlan;
+use topology::ClusterTopology;
 
-pub(super) const KIND: Kind =
-    Kind { name: "cluster", time: Span::secs(60), situations: situations::ALL, draw };
+pub(super) const KIND: StormKind = StormKind {
+    name: "cluster",
+    time: Span::secs(60),
+    situations: situations::ALL,
+    generate: generate_plan,
+};
 
-/// The first step may come when most pods are ready.
+/// The earliest step time, by which most pods are ready.
 const START: Span = Span::secs(15);
 
-fn draw(random: &mut Stream, time: Span) -> Plan {
-    let topology = Arc::new(Topology::draw(random));
-    let steps = steps::draw(random, &topology, time);
-    Plan::new(topology, steps)
+fn generate_plan(rng: &mut Stream, time: Span) -> StormPlan {
+    let topology = Arc::new(ClusterTopology::generate(rng));
+    let steps = steps::generate_steps(rng, &topology, time);
+    StormPlan::new(topology, steps)
 }

@@ -5,7 +5,7 @@ use crate::api::{ConditionStatus, Kind, Node, Pod, PodPhase};
 use crate::kernel::OrderedSet;
 use crate::lab::Run;
 use crate::observe::{FactKind, ObjectChange};
-use crate::storm::Situation;
+use crate::storm::RareSituation;
 use crate::texts::LocalizedText;
 use crate::wire::Note;
 
@@ -13,8 +13,8 @@ use super::workloads::FINALIZER;
 
 macro_rules! situations {
     ($($name:literal $tr:literal $en:literal $is_reached:expr;)+) => {
-        pub(super) const ALL: &[Situation] =
-            &[$(Situation { name: $name, text: LocalizedText { tr: $tr, en: $en }, is_reached: $is_reached }),+];
+        pub(super) const ALL: &[RareSituation] =
+            &[$(RareSituation { name: $name, text: LocalizedText { tr: $tr, en: $en }, is_reached: $is_reached }),+];
     };
 }
 
@@ -22,13 +22,13 @@ situations! {
     "node-unreachable" "bir düğümden haber alınamadı" "a node became unreachable"
         |run| changes(run).any(is_unreachable);
     "taint-eviction" "bir pod leke yüzünden tahliye edildi" "a pod was evicted by a taint"
-        |run| disrupted(run, "DeletionByTaintManager");
+        |run| has_disruption(run, "DeletionByTaintManager");
     "pressure-eviction" "kubelet, kaynak sıkışınca bir podu tahliye etti" "a kubelet evicted a pod under pressure"
         |run| pods(run).any(|pod| pod.status.reason == "Evicted");
     "preemption" "bir pod, öncelikli bir poda yer açtı" "a pod was preempted"
-        |run| disrupted(run, "PreemptionByScheduler");
+        |run| has_disruption(run, "PreemptionByScheduler");
     "no-room" "bir pod hiçbir düğüme sığmadı" "a pod fitted on no node"
-        |run| notes(run).any(|note| matches!(note, Note::Decision(it) if it.message.contains("Insufficient")));
+        |run| notes(run).any(|note| matches!(note, Note::Decision(decision) if decision.message.contains("Insufficient")));
     "eviction-refused" "kesinti bütçesi bir tahliyeyi geri çevirdi" "a disruption budget refused an eviction"
         |run| notes(run).any(|note| matches!(note, Note::EvictionRefused { .. }));
     "forced-ordinal" "çalışan bir StatefulSet podu zorla silindi" "a running pod of a StatefulSet was deleted by force"
@@ -38,28 +38,32 @@ situations! {
     "oom-kill" "bir konteyner, bellek yetmediği için öldürüldü" "a container was killed for lack of memory"
         |run| pods(run).any(was_oom_killed);
     "job-pod-failed" "bir Job'un podu başarısız oldu" "a pod of a Job failed"
-        |run| pods(run).any(|pod| is_of(pod, Kind::Job) && pod.status.phase == PodPhase::Failed);
+        |run| pods(run).any(|pod| is_owned_by(pod, Kind::Job) && pod.status.phase == PodPhase::Failed);
     "controller-failover" "başka bir denetleyici yöneticisi lider oldu" "another controller manager took over"
-        |run| leaders(run, "kube-controller-manager") > 1;
+        |run| leader_count(run, "kube-controller-manager") > 1;
     "scheduler-failover" "başka bir zamanlayıcı lider oldu" "another scheduler took over"
-        |run| leaders(run, "kube-scheduler") > 1;
+        |run| leader_count(run, "kube-scheduler") > 1;
     "etcd-election" "etcd yeniden lider seçti" "etcd elected a leader again"
-        |run| run.seen().is_some_and(|seen| seen.metrics.elections > 1);
+        |run| run.seen().is_some_and(|observation| observation.metrics.elections > 1);
     "learner-promoted" "yeni bir etcd üyesi oy hakkı kazandı" "a new etcd member was promoted to a voter"
-        |run| succeeded(run, "etcdctl member promote");
+        |run| command_succeeded(run, "etcdctl member promote");
 }
 
 fn facts(run: &Run) -> impl Iterator<Item = &FactKind> {
-    run.seen().into_iter().flat_map(|seen| seen.facts.iter()).map(|(_, fact)| &fact.what)
+    run.seen()
+        .into_iter()
+        .flat_map(|observation| observation.facts.iter())
+        .map(|(_, fact)| &fact.what)
 }
 
 fn changes(run: &Run) -> impl Iterator<Item = &ObjectChange> {
-    facts(run)
-        .filter_map(|what| if let FactKind::Changed(own) = what { Some(&**own) } else { None })
+    facts(run).filter_map(
+        |kind| if let FactKind::Changed(change) = kind { Some(&**change) } else { None },
+    )
 }
 
 fn notes(run: &Run) -> impl Iterator<Item = &Note> {
-    facts(run).filter_map(|what| if let FactKind::Noted(own) = what { Some(own) } else { None })
+    facts(run).filter_map(|kind| if let FactKind::Noted(note) = kind { Some(note) } else { None })
 }
 
 /// Every notable version of every pod.
@@ -67,42 +71,42 @@ fn pods(run: &Run) -> impl Iterator<Item = &Pod> {
     changes(run).filter_map(|change| change.either()?.as_kind::<Pod>()).map(AsRef::as_ref)
 }
 
-fn is_of(pod: &Pod, kind: Kind) -> bool {
+fn is_owned_by(pod: &Pod, kind: Kind) -> bool {
     pod.metadata.controller().is_some_and(|owner| owner.kind == kind)
 }
 
-fn disrupted(run: &Run, reason: &str) -> bool {
+fn has_disruption(run: &Run, reason: &str) -> bool {
     pods(run)
         .filter_map(|pod| pod.status.conditions.get(&DISRUPTION_TARGET))
-        .any(|it| it.reason == reason)
+        .any(|condition| condition.reason == reason)
 }
 
 fn is_unreachable(change: &ObjectChange) -> bool {
-    let node = change.new.as_ref().and_then(|own| own.as_kind::<Node>());
+    let node = change.new.as_ref().and_then(|object| object.as_kind::<Node>());
     node.is_some_and(|node| node.status.conditions.status(&READY) == Some(ConditionStatus::Unknown))
 }
 
 fn is_forced_ordinal(change: &ObjectChange) -> bool {
-    let old = change.old.as_ref().and_then(|own| own.as_kind::<Pod>());
-    let ran = old.is_some_and(|pod| is_of(pod, Kind::StatefulSet) && pod.is_ready());
+    let old = change.old.as_ref().and_then(|object| object.as_kind::<Pod>());
+    let ran = old.is_some_and(|pod| is_owned_by(pod, Kind::StatefulSet) && pod.is_ready());
     ran && change.new.is_none()
 }
 
 fn waits_for_finalizer(change: &ObjectChange) -> bool {
-    let meta = change.new.as_ref().map(|own| own.meta());
+    let meta = change.new.as_ref().map(|object| object.meta());
     meta.is_some_and(|meta| {
-        meta.is_terminating() && meta.finalizers.iter().any(|it| it == FINALIZER)
+        meta.is_terminating() && meta.finalizers.iter().any(|name| name == FINALIZER)
     })
 }
 
 fn was_oom_killed(pod: &Pod) -> bool {
     let mut states =
-        pod.status.container_statuses.iter().flat_map(|own| [&own.state, &own.last_state]);
+        pod.status.container_statuses.iter().flat_map(|status| [&status.state, &status.last_state]);
     states.any(|state| state.terminated.as_ref().is_some_and(|end| end.reason == "OOMKilled"))
 }
 
-/// On how many machines a component has held its Lease.
-fn leaders(run: &Run, name: &str) -> usize {
+/// The number of machines that have held a component's Lease.
+fn leader_count(run: &Run, name: &str) -> usize {
     let holders = notes(run).filter_map(|note| {
         let Note::Leading { lease, identity, leads: true } = note else { return None };
         identity.split('_').next().filter(|_| lease == name)
@@ -110,7 +114,7 @@ fn leaders(run: &Run, name: &str) -> usize {
     holders.collect::<OrderedSet<_>>().len()
 }
 
-fn succeeded(run: &Run, start: &str) -> bool {
-    let mut answers = run.seen().into_iter().flat_map(|seen| seen.answers.iter());
+fn command_succeeded(run: &Run, start: &str) -> bool {
+    let mut answers = run.seen().into_iter().flat_map(|observation| observation.answers.iter());
     answers.any(|(command, answer)| command.starts_with(start) && answer.is_ok())
 }

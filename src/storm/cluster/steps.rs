@@ -3,15 +3,15 @@
 use std::sync::Arc;
 
 use crate::kernel::{Span, Stream};
-use crate::storm::draw::{FaultMix, item, moment, one_of, percent, spelled};
-use crate::storm::plan::Step;
+use crate::storm::draw::{FaultMix, choose, one_of, parse_fault, random_time, with_probability};
+use crate::storm::plan::StormStep;
 
 use super::START;
-use super::topology::Topology;
-use super::workloads::{Extra, Shape, Workload};
+use super::topology::ClusterTopology;
+use super::workloads::{StormWorkload, StormWorkloadKind, WorkloadFeature};
 
-/// A fault may last so long beyond the time in which faults begin.
-const TAIL: Span = Span::secs(20);
+/// How long a fault may outlast the fault injection window.
+const MAX_FAULT_OVERRUN: Span = Span::secs(20);
 
 /// The faults after which a member must be replaced.
 const DESTROYS_DATA: &[&str] = &["lose_disk", "corrupt_disk", "old_disk"];
@@ -19,53 +19,61 @@ const DESTROYS_DATA: &[&str] = &["lose_disk", "corrupt_disk", "old_disk"];
 /// The key of the taint that users put on nodes.
 pub(super) const TAINT: &str = "example.com/maintenance";
 
-pub(super) fn draw(random: &mut Stream, topology: &Arc<Topology>, time: Span) -> Vec<Step> {
+pub(super) fn generate_steps(
+    rng: &mut Stream,
+    topology: &Arc<ClusterTopology>,
+    time: Span,
+) -> Vec<StormStep> {
     let per_minute = |count: u64| (count * time.as_millis()).div_ceil(Span::mins(1).as_millis());
-    // Only one member of a run ever loses its data or its place: two could cost the quorum for good.
-    let victim = (topology.etcd >= 3).then(|| random.between(1, topology.etcd));
-    let fits = |step: &Step| {
+    // At most one member per run loses its data or membership; two could lose quorum permanently.
+    let victim = (topology.etcd >= 3).then(|| rng.between(1, topology.etcd));
+    let fits = |step: &StormStep| {
         let is_repairable = !destroys_data(step) || victim.is_some() && member_of(step) == victim;
-        is_repairable && step.end() <= START + time + TAIL
+        is_repairable && step.end() <= START + time + MAX_FAULT_OVERRUN
     };
-    let mix = FaultMix::new(random, topology.clone(), weight);
+    let mix = FaultMix::new(rng, topology.clone(), fault_weight);
     let mut steps = Vec::new();
-    for _ in 0..per_minute(one_of(random, [2, 4, 6, 10, 16])) {
-        let at = moment(random, START, time);
-        if percent(random, 20) {
-            let longest = (START + time + TAIL).saturating_sub(at).as_secs().min(90);
-            steps.extend(spelled(at, &outage(random, topology, longest)));
+    for _ in 0..per_minute(one_of(rng, [2, 4, 6, 10, 16])) {
+        let at = random_time(rng, START, time);
+        if with_probability(rng, 20) {
+            let longest = (START + time + MAX_FAULT_OVERRUN).saturating_sub(at).as_secs().min(90);
+            steps.extend(parse_fault(at, &random_outage(rng, topology, longest)));
         } else {
-            steps.extend(mix.draw(random, at, fits));
+            steps.extend(mix.sample(rng, at, fits));
         }
     }
-    for _ in 0..per_minute(one_of(random, [2, 5, 9])) {
-        let at = moment(random, START, time);
-        steps.extend(user_action(random, topology).map(|words| Step::new(at, words)));
+    for _ in 0..per_minute(one_of(rng, [2, 5, 9])) {
+        let at = random_time(rng, START, time);
+        steps.extend(random_user_action(rng, topology).map(|source| StormStep::new(at, source)));
     }
-    if let Some(member) = victim.filter(|_| percent(random, 40)) {
-        let (at, pause) = (moment(random, START, time), Span::secs(random.between(1, 7)));
-        steps.extend(replacement(member, (at, pause), percent(random, 50)));
+    if let Some(member) = victim.filter(|_| with_probability(rng, 40)) {
+        let (at, pause) = (random_time(rng, START, time), Span::secs(rng.between(1, 7)));
+        steps.extend(replace_member_steps(member, (at, pause), with_probability(rng, 50)));
     }
     steps
 }
 
-/// Faults of machines and the network stir up the most.
-fn weight(word: &str) -> usize {
+/// Machine and network faults are the most disruptive, so they get more weight.
+fn fault_weight(word: &str) -> usize {
     if ["crash", "pause", "partition"].contains(&word) { 5 } else { 1 }
 }
 
-pub(super) fn destroys_data(step: &Step) -> bool {
+pub(super) fn destroys_data(step: &StormStep) -> bool {
     step.fault.as_ref().is_some_and(|fault| DESTROYS_DATA.contains(&fault.word()))
 }
 
 /// The member that a step names: `etcd(2)` or `etcd-2`.
-pub(super) fn member_of(step: &Step) -> Option<u64> {
-    let (_, rest) = step.words.split_once("etcd(").or(step.words.split_once(" etcd-"))?;
+pub(super) fn member_of(step: &StormStep) -> Option<u64> {
+    let (_, rest) = step.source.split_once("etcd(").or(step.source.split_once(" etcd-"))?;
     rest.get(..1)?.parse().ok()
 }
 
 /// Removes a member and adds it again with an empty disk, with a pause between the commands.
-pub(super) fn replacement(member: u64, (at, pause): (Span, Span), as_learner: bool) -> Vec<Step> {
+pub(super) fn replace_member_steps(
+    member: u64,
+    (at, pause): (Span, Span),
+    as_learner: bool,
+) -> Vec<StormStep> {
     let learner = if as_learner { " --learner" } else { "" };
     let mut all = vec![
         format!("etcdctl(\"member remove etcd-{member}\")"),
@@ -75,66 +83,69 @@ pub(super) fn replacement(member: u64, (at, pause): (Span, Span), as_learner: bo
     all.extend(as_learner.then(|| format!("etcdctl(\"member promote etcd-{member}\")")));
     (0..)
         .zip(all)
-        .map(|(place, words)| Step::new(at + pause.saturating_mul(place), words))
+        .map(|(index, source)| StormStep::new(at + pause.saturating_mul(index), source))
         .collect()
 }
 
-/// A fault that a blind draw seldom makes: it cuts a machine off altogether, or strikes a leader.
-fn outage(random: &mut Stream, topology: &Topology, longest: u64) -> String {
-    let lasting = format!("for: \"{}s\"", random.between(longest / 3, longest).max(1));
+/// Generates a fault that uniform sampling rarely produces: it isolates a node or targets a leader.
+fn random_outage(rng: &mut Stream, topology: &ClusterTopology, longest: u64) -> String {
+    let duration = format!("for: \"{}s\"", rng.between(longest / 3, longest).max(1));
     let planes: Vec<String> =
-        (1..=topology.control_planes).map(|own| format!("control_plane({own})")).collect();
+        (1..=topology.control_planes).map(|number| format!("control_plane({number})")).collect();
     let nodes = topology.nodes();
-    let node = item(random, &nodes).cloned().unwrap_or_default();
-    if percent(random, 50) {
-        return format!("partition([node({node:?})], [{}], {lasting})", planes.join(", "));
+    let node = choose(rng, &nodes).cloned().unwrap_or_default();
+    if with_probability(rng, 50) {
+        return format!("partition([node({node:?})], [{}], {duration})", planes.join(", "));
     }
-    let leader = one_of(random, ["controller_manager", "scheduler", "etcd"]);
-    format!("{}(leader({leader}), {lasting})", one_of(random, ["pause", "crash"]))
+    let leader = one_of(rng, ["controller_manager", "scheduler", "etcd"]);
+    format!("{}(leader({leader}), {duration})", one_of(rng, ["pause", "crash"]))
 }
 
-fn user_action(random: &mut Stream, topology: &Topology) -> Option<String> {
+fn random_user_action(rng: &mut Stream, topology: &ClusterTopology) -> Option<String> {
     let nodes = topology.nodes();
-    let node = item(random, &nodes)?;
-    match random.below(12) {
+    let node = choose(rng, &nodes)?;
+    match rng.below(12) {
         0..=2 => Some(format!("drain({node:?}, force: true, timeout: \"20s\")")),
         3 => Some(format!("taint({node:?}, {TAINT:?}, effect: NoExecute)")),
         4 => Some(format!("uncordon({node:?})")),
         _ => {
-            let workload = item(random, &topology.workloads)?;
-            Some(action_on(random, workload))
+            let workload = choose(rng, &topology.workloads)?;
+            Some(random_workload_action(rng, workload))
         }
     }
 }
 
-fn action_on(random: &mut Stream, workload: &Workload) -> String {
-    let (of, Workload { name, shape, replicas, .. }) = (workload.reference(), workload);
-    let delete = |random: &mut Stream| {
-        let cascade = one_of(random, ["background", "foreground"]);
-        format!("kubectl(\"delete {of} --cascade={cascade} --wait=false\")")
+fn random_workload_action(rng: &mut Stream, workload: &StormWorkload) -> String {
+    let (target, StormWorkload { name, shape, replicas, .. }) = (workload.reference(), workload);
+    let delete = |rng: &mut Stream| {
+        let cascade = one_of(rng, ["background", "foreground"]);
+        format!("kubectl(\"delete {target} --cascade={cascade} --wait=false\")")
     };
-    if workload.has(Extra::Finalizer) && percent(random, 25) {
-        return release(workload);
+    if workload.has(WorkloadFeature::Finalizer) && with_probability(rng, 25) {
+        return remove_finalizer(workload);
     }
-    if matches!(shape, Shape::Pod | Shape::Job) {
-        let is_forced = *shape == Shape::Pod && percent(random, 40);
-        return if is_forced { format!("delete({of:?}, grace: \"0s\")") } else { delete(random) };
+    if matches!(shape, StormWorkloadKind::Pod | StormWorkloadKind::Job) {
+        let is_forced = *shape == StormWorkloadKind::Pod && with_probability(rng, 40);
+        return if is_forced { format!("delete({target:?}, grace: \"0s\")") } else { delete(rng) };
     }
-    let ordinal = (*shape == Shape::StatefulSet).then(|| random.below(*replicas).to_string());
+    let ordinal =
+        (*shape == StormWorkloadKind::StatefulSet).then(|| rng.below(*replicas).to_string());
     let pods = format!("pod/{name}-{}", ordinal.as_deref().unwrap_or("*"));
-    match random.below(12) {
-        0..=2 if workload.is_scalable() => format!("scale({of:?}, {})", random.below(replicas + 4)),
-        3 | 4 => format!("set_image({of:?}, \"shop/{name}:v{}\")", random.between(2, 4)),
-        5 if *shape == Shape::Deployment => format!("rollback({of:?})"),
+    match rng.below(12) {
+        0..=2 if workload.is_scalable() => {
+            format!("scale({target:?}, {})", rng.below(replicas + 4))
+        }
+        3 | 4 => format!("set_image({target:?}, \"shop/{name}:v{}\")", rng.between(2, 4)),
+        5 if *shape == StormWorkloadKind::Deployment => format!("rollback({target:?})"),
         6 | 7 => format!("delete({pods:?})"),
         8 | 9 => format!("delete({pods:?}, grace: \"0s\")"),
-        10 => delete(random),
-        _ => format!("restart({of:?})"),
+        10 => delete(rng),
+        _ => format!("restart({target:?})"),
     }
 }
 
 /// Removes the user's finalizer, which is the first, and leaves those of Kubernetes.
-pub(super) fn release(workload: &Workload) -> String {
+pub(super) fn remove_finalizer(workload: &StormWorkload) -> String {
     let (path, name) = ("/metadata/finalizers/0", super::workloads::FINALIZER);
     let patch = format!(
         r#"[{{"op":"test","path":"{path}","value":"{name}"}},{{"op":"remove","path":"{path}"}}]"#

@@ -1,20 +1,20 @@
-//! The machines and settings of a `cluster` storm.
+//! The machines and settings of a `cluster_fields` storm.
 
 use std::sync::Arc;
 
 use crate::kernel::{Span, Stream};
-use crate::storm::draw::{one_of, percent};
-use crate::storm::plan::{Ending, Patience, Setup, Step};
+use crate::storm::draw::{one_of, with_probability};
+use crate::storm::plan::{ConvergenceTimeout, RecoveryPhase, StormSetup, StormStep};
 
-use super::workloads::{self, Workload};
+use super::workloads::{self, StormWorkload};
 
 const ZONES: [&str; 3] = ["a", "b", "c"];
 
 /// CPU for the network plugin, DNS and the canary on each node \[m\].
 const SYSTEM_CPU: u64 = 350;
 
-/// Settings with the share of runs that have them \[%\] and their values. Most shorten a wait of minutes,
-/// so that what follows it happens while other faults still last.
+/// Settings with their probability in percent and their values. Most shorten long timeouts, so that they
+/// expire while other faults are active.
 const SETTINGS: &[(&[&str], u32, [&str; 2])] = &[
     (&["node-monitor-grace-period"], 80, ["20s", "30s"]),
     (
@@ -30,7 +30,7 @@ const SETTINGS: &[(&[&str], u32, [&str; 2])] = &[
 ];
 
 #[derive(Clone, Debug)]
-pub(super) struct Topology {
+pub(super) struct ClusterTopology {
     pub(super) control_planes: u64,
     pub(super) etcd: u64,
     pub(super) external_etcd: bool,
@@ -40,30 +40,30 @@ pub(super) struct Topology {
     slow_heartbeats: bool,
     /// Entries of [`SETTINGS`]: the names and their value.
     settings: Vec<(&'static [&'static str], &'static str)>,
-    pub(super) workloads: Vec<Workload>,
+    pub(super) workloads: Vec<StormWorkload>,
 }
 
-impl Topology {
-    pub(super) fn draw(random: &mut Stream) -> Topology {
+impl ClusterTopology {
+    pub(super) fn generate(rng: &mut Stream) -> ClusterTopology {
         let (control_planes, etcd) = one_of(
-            random,
+            rng,
             [(1, 1), (1, 1), (1, 1), (1, 3), (2, 1), (2, 3), (2, 3), (3, 3), (3, 3), (2, 5)],
         );
-        let workers = one_of(random, [2, 2, 3, 3, 4, 5]);
+        let workers = one_of(rng, [2, 2, 3, 3, 4, 5]);
         let setting =
             |(names, share, values): &(&'static [&'static str], u32, [&'static str; 2])| {
-                percent(random, *share).then(|| (*names, one_of(random, *values)))
+                with_probability(rng, *share).then(|| (*names, one_of(rng, *values)))
             };
         let settings = SETTINGS.iter().filter_map(setting).collect();
-        Topology {
+        ClusterTopology {
             control_planes,
             etcd,
-            external_etcd: etcd != control_planes || percent(random, 30),
+            external_etcd: etcd != control_planes || with_probability(rng, 30),
             workers,
-            zones: one_of(random, [1, 2, 3]),
-            slow_heartbeats: percent(random, 70),
+            zones: one_of(rng, [1, 2, 3]),
+            slow_heartbeats: with_probability(rng, 70),
             settings,
-            workloads: workloads::draw(random),
+            workloads: workloads::generate(rng),
         }
     }
 
@@ -71,24 +71,28 @@ impl Topology {
         (1..=self.workers).map(|number| format!("n{number}")).collect()
     }
 
-    /// Just enough CPU for all pods and their rollouts while every node works \[m\]. So a lost node leaves
-    /// pods pending, and a healed cluster has no excuse.
+    /// Millicores per node: just enough for all pods and rollouts. Losing a node leaves pods pending, but a
+    /// healed cluster must fit them all.
     fn node_cpu(&self) -> u64 {
-        let sum = |of: fn(&Workload) -> u64| self.workloads.iter().map(of).sum::<u64>();
-        let share = sum(Workload::movable_cpu).div_ceil(u64::try_from(self.workers).unwrap_or(1));
-        let largest = self.workloads.iter().map(|own| own.cpu).max().unwrap_or(0);
-        SYSTEM_CPU + sum(Workload::daemon_cpu) + (share + largest).max(sum(Workload::pinned_cpu))
+        let sum =
+            |cpu_of: fn(&StormWorkload) -> u64| self.workloads.iter().map(cpu_of).sum::<u64>();
+        let share =
+            sum(StormWorkload::movable_cpu).div_ceil(u64::try_from(self.workers).unwrap_or(1));
+        let largest = self.workloads.iter().map(|workload| workload.cpu).max().unwrap_or(0);
+        SYSTEM_CPU
+            + sum(StormWorkload::daemon_cpu)
+            + (share + largest).max(sum(StormWorkload::pinned_cpu))
     }
 
-    fn with(&self, change: impl FnOnce(&mut Topology)) -> Topology {
+    fn with_change(&self, change: impl FnOnce(&mut ClusterTopology)) -> ClusterTopology {
         let mut smaller = self.clone();
         change(&mut smaller);
         smaller
     }
 }
 
-impl Setup for Topology {
-    fn cluster(&self) -> Vec<String> {
+impl StormSetup for ClusterTopology {
+    fn cluster_fields(&self) -> Vec<String> {
         let cpu = self.node_cpu();
         let node = |(name, zone): (String, &&str)| {
             let zone = if self.zones > 1 { format!(", zone: {zone:?}") } else { String::new() };
@@ -102,21 +106,23 @@ impl Setup for Topology {
         ];
         fields.extend(self.external_etcd.then(|| "external_etcd: true".to_owned()));
         fields.extend([format!("nodes: [{nodes}\n        ]"), "addons: []".to_owned()]);
-        let images: Vec<String> = self.workloads.iter().filter_map(Workload::image).collect();
-        let images: String = images.iter().map(|own| format!("\n            {own},")).collect();
+        let images: Vec<String> = self.workloads.iter().filter_map(StormWorkload::image).collect();
+        let images: String = images.iter().map(|image| format!("\n            {image},")).collect();
         fields.extend((!images.is_empty()).then(|| format!("images: {{{images}\n        }}")));
         fields
     }
 
     fn settings(&self) -> Vec<(&'static str, String)> {
         let slow = [("heartbeat-interval", "500ms"), ("election-timeout", "2500ms")];
-        let each =
-            self.settings.iter().flat_map(|(names, value)| names.iter().map(|it| (*it, *value)));
-        let all = each.chain(slow.into_iter().filter(|_| self.slow_heartbeats));
+        let pairs = self
+            .settings
+            .iter()
+            .flat_map(|(names, value)| names.iter().map(|name| (*name, *value)));
+        let all = pairs.chain(slow.into_iter().filter(|_| self.slow_heartbeats));
         all.map(|(name, value)| (name, value.to_owned())).collect()
     }
 
-    fn load(&self) -> Vec<String> {
+    fn load_fields(&self) -> Vec<String> {
         let yaml = workloads::manifests(&self.workloads);
         (!yaml.is_empty())
             .then(|| format!("apply: [inline(r#\"\n{yaml}\"#)]"))
@@ -128,35 +134,39 @@ impl Setup for Topology {
         super::START
     }
 
-    fn ending(&self, steps: &[Step], patience: Patience) -> Ending {
-        super::ending::of(self, steps, patience)
+    fn ending(&self, steps: &[StormStep], timeout: ConvergenceTimeout) -> RecoveryPhase {
+        super::ending::build_ending(self, steps, timeout)
     }
 
-    fn simpler(&self) -> Vec<Arc<dyn Setup>> {
-        let mut all = Vec::new();
-        for place in 0..self.workloads.len() {
-            all.push(self.with(|own| {
-                own.workloads.remove(place);
+    fn shrink_candidates(&self) -> Vec<Arc<dyn StormSetup>> {
+        let mut candidates = Vec::new();
+        for index in 0..self.workloads.len() {
+            candidates.push(self.with_change(|topology| {
+                topology.workloads.remove(index);
             }));
         }
-        let mut offer = |applies: bool, change: fn(&mut Topology)| {
-            all.extend(applies.then(|| self.with(change)));
+        let mut offer = |applies: bool, change: fn(&mut ClusterTopology)| {
+            candidates.extend(applies.then(|| self.with_change(change)));
         };
-        offer(self.etcd > 1, |own| own.etcd -= 2);
-        offer(self.control_planes > 1, |own| own.control_planes -= 1);
-        offer(self.external_etcd, |own| own.external_etcd = false);
-        offer(self.zones > 1, |own| own.zones = 1);
-        offer(self.workers > 1, |own| own.workers -= 1);
-        offer(self.slow_heartbeats, |own| own.slow_heartbeats = false);
-        for place in 0..self.settings.len() {
-            all.push(self.with(|own| {
-                own.settings.remove(place);
+        offer(self.etcd > 1, |topology| topology.etcd -= 2);
+        offer(self.control_planes > 1, |topology| topology.control_planes -= 1);
+        offer(self.external_etcd, |topology| topology.external_etcd = false);
+        offer(self.zones > 1, |topology| topology.zones = 1);
+        offer(self.workers > 1, |topology| topology.workers -= 1);
+        offer(self.slow_heartbeats, |topology| topology.slow_heartbeats = false);
+        for index in 0..self.settings.len() {
+            candidates.push(self.with_change(|topology| {
+                topology.settings.remove(index);
             }));
         }
-        for (place, workload) in self.workloads.iter().enumerate() {
-            let smaller = workload.simpler().into_iter();
-            all.extend(smaller.map(|smaller| self.with(|own| own.workloads[place] = smaller)));
+        for (index, workload) in self.workloads.iter().enumerate() {
+            let smaller = workload.shrink_candidates().into_iter();
+            candidates.extend(
+                smaller.map(|smaller| {
+                    self.with_change(|topology| topology.workloads[index] = smaller)
+                }),
+            );
         }
-        all.into_iter().map(|own| Arc::new(own) as Arc<dyn Setup>).collect()
+        candidates.into_iter().map(|topology| Arc::new(topology) as Arc<dyn StormSetup>).collect()
     }
 }

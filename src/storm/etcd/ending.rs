@@ -1,16 +1,16 @@
-//! What follows the faults of an `etcd` storm: the healing, and the checks of liveness.
+//! The final phase of an `etcd` storm: recovery and liveness checks.
 //!
 //! A majority must serve on its own before the others return: a returning member can end a livelock
 //! by chance, and so hide it.
 //! Source: tigerbeetle/tigerbeetle:src/vopr.zig, `transition_to_liveness_mode`.
 
 use crate::kernel::{OrderedSet, Span};
-use crate::storm::plan::{Check, Ending, Patience, Step};
+use crate::storm::plan::{ConvergenceTimeout, PropertyCheck, RecoveryPhase, StormStep};
 
 use super::START;
-use super::membership::{HEALTHY_AT, changed_by, destroyed_by};
-use super::schedule::{etcd, side};
-use super::topology::{Deaf, Topology};
+use super::membership::{HEALTHY_AT, changed_member, destroyed_member};
+use super::schedule::{etcd_target, format_member_list};
+use super::topology::{EtcdTopology, IsolatedRole};
 
 const MAJORITY_PROGRESS: &str = "majority-progress";
 const CONVERGENCE: &str = "convergence";
@@ -18,161 +18,191 @@ const ONE_WAY_PROGRESS: &str = "one-way-progress";
 const LEADER_STABILITY: &str = "leader-stability";
 
 /// Lets a step take effect before a check begins.
-const MOMENT: Span = Span::millis(100);
+const SETTLE_DELAY: Span = Span::millis(100);
 
 /// The ending so far; its `until` is the time of the next step.
-struct Phases {
-    ending: Ending,
+struct EndingBuilder {
+    ending: RecoveryPhase,
     /// How long a check waits.
     window: Span,
     /// The time for a command of `etcdctl`.
     pause: Span,
 }
 
-pub(super) fn of(topology: &Topology, steps: &[Step], patience: Patience) -> Ending {
-    let calm = steps.iter().map(end).max().unwrap_or(START);
-    let (window, pause) = match patience {
-        Patience::Short => (Span::secs(6), Span::millis(300)),
-        Patience::Long => (Span::secs(60), Span::secs(8)),
+pub(super) fn build_ending(
+    topology: &EtcdTopology,
+    steps: &[StormStep],
+    timeout: ConvergenceTimeout,
+) -> RecoveryPhase {
+    let faults_end = steps.iter().map(step_end).max().unwrap_or(START);
+    let (window, pause) = match timeout {
+        ConvergenceTimeout::Short => (Span::secs(6), Span::millis(300)),
+        ConvergenceTimeout::Long => (Span::secs(60), Span::secs(8)),
     };
-    let ending = Ending { steps: Vec::new(), checks: Vec::new(), until: calm };
-    let mut phases = Phases { ending, window, pause };
-    let destroyed: OrderedSet<u64> = steps.iter().filter_map(destroyed_by).collect();
+    let ending = RecoveryPhase { steps: Vec::new(), checks: Vec::new(), until: faults_end };
+    let mut phases = EndingBuilder { ending, window, pause };
+    let destroyed: OrderedSet<u64> = steps.iter().filter_map(destroyed_member).collect();
     let touched: OrderedSet<u64> =
-        steps.iter().filter_map(|step| destroyed_by(step).or(changed_by(step))).collect();
+        steps.iter().filter_map(|step| destroyed_member(step).or(changed_member(step))).collect();
     let is_resized = touched.iter().any(|member| !topology.minority().contains(member));
     // A cluster of two can stall for good when one leaves: `scenarios/raft/leader-removes-itself.ron`.
     // And where the shrinker has taken members away, those with data need not be a quorum any more.
     let keeps_two = touched.iter().all(|member| member + 2 <= topology.members);
     if is_resized && !(keeps_two && destroyed.is_empty()) {
-        return Ending { until: calm + window, ..phases.ending };
+        return RecoveryPhase { until: faults_end + window, ..phases.ending };
     }
     phases.restart_stopped(topology, steps);
     let has_minority = !topology.minority().is_empty();
     if is_resized {
-        phases.grow(&touched);
+        phases.restore_cluster_size(&touched);
     } else {
         if has_minority && topology.has_outage || !touched.is_empty() {
-            phases.majority_alone(topology, &destroyed);
+            phases.check_majority_progress(topology, &destroyed);
         }
-        phases.replace(&destroyed, &touched);
+        phases.replace_members(&destroyed, &touched);
     }
     phases.eventually(CONVERGENCE, "all([etcd(converged), etcd(serving)])");
-    phases.all_returned(topology, &touched);
+    phases.check_members_rejoined(topology, &touched);
     // Without pre-vote a member that returns does depose the leader, in etcd too.
-    if let Some(deaf) = topology.deaf_member.filter(|_| has_minority && topology.pre_vote) {
-        phases.deaf_member(topology, deaf);
+    if let Some(deaf) = topology.isolated_member.filter(|_| has_minority && topology.pre_vote) {
+        phases.check_one_way_partition(topology, deaf);
     }
     let mut ending = phases.ending;
-    let lasting = ending.until.saturating_sub(calm);
+    let duration = ending.until.saturating_sub(faults_end);
     let clients = "rate: 6, clients: 2, watchers: 0, timeout: \"500ms\", mix: (put: 1, get: 1)";
-    ending.steps.insert(0, Step::new(calm, format!("etcd_load(\"{lasting}\", {clients})")));
+    ending
+        .steps
+        .insert(0, StormStep::new(faults_end, format!("etcd_load(\"{duration}\", {clients})")));
     ending
 }
 
-/// When a step is over. A load's `timeout` is no duration of its own.
-fn end(step: &Step) -> Span {
-    let restored = step.words.split_once("after: \"").and_then(|(_, rest)| rest.split_once('"'));
+/// The time at which a step ends. A load's `timeout` does not count as a duration.
+fn step_end(step: &StormStep) -> Span {
+    let restored = step.source.split_once("after: \"").and_then(|(_, rest)| rest.split_once('"'));
     let after = restored.and_then(|(after, _)| after.parse::<Span>().ok());
     if step.fault.is_some() { step.end() + after.unwrap_or_default() } else { step.at }
 }
 
-impl Phases {
-    fn step(&mut self, words: String) {
-        self.ending.steps.push(Step::new(self.ending.until, words));
+impl EndingBuilder {
+    fn push_step(&mut self, source: String) {
+        self.ending.steps.push(StormStep::new(self.ending.until, source));
     }
 
     fn etcdctl(&mut self, command: &str) {
-        self.step(format!("etcdctl({command:?})"));
+        self.push_step(format!("etcdctl({command:?})"));
         self.ending.until += self.pause;
     }
 
     /// Waits for a window in which a predicate must come true.
-    fn eventually(&mut self, property: &'static str, that: &str) {
-        let (from, within) = (self.ending.until + MOMENT, self.window.saturating_sub(MOMENT));
-        let call = format!("eventually(that: {that}, note: {property:?}, within: \"{within}\"");
-        self.ending.checks.push(Check { property, call, from, until: None, is_liveness: true });
+    fn eventually(&mut self, property: &'static str, predicate: &str) {
+        let (from, within) =
+            (self.ending.until + SETTLE_DELAY, self.window.saturating_sub(SETTLE_DELAY));
+        let call =
+            format!("eventually(that: {predicate}, note: {property:?}, within: \"{within}\"");
+        self.ending.checks.push(PropertyCheck {
+            property,
+            call,
+            from,
+            until: None,
+            is_liveness: true,
+        });
         self.ending.until += self.window;
     }
 
-    /// A paused member takes its SIGTERM when it goes on, perhaps after the step's `for`.
-    fn restart_stopped(&mut self, topology: &Topology, steps: &[Step]) {
-        let has = |word: &str| steps.iter().any(|step| step.words.starts_with(word));
+    /// A paused member handles SIGTERM on resume, possibly after the step's `for` has elapsed.
+    fn restart_stopped(&mut self, topology: &EtcdTopology, steps: &[StormStep]) {
+        let has = |word: &str| steps.iter().any(|step| step.source.starts_with(word));
         if has("stop_member") && has("pause") {
-            self.ending.until += MOMENT;
-            (1..=topology.members).for_each(|own| self.step(format!("recover({})", etcd(own))));
+            self.ending.until += SETTLE_DELAY;
+            (1..=topology.members)
+                .for_each(|member| self.push_step(format!("recover({})", etcd_target(member))));
         }
     }
 
     /// The members whose data is destroyed stay down, and in an outage the whole minority.
-    fn majority_alone(&mut self, topology: &Topology, destroyed: &OrderedSet<u64>) {
+    fn check_majority_progress(&mut self, topology: &EtcdTopology, destroyed: &OrderedSet<u64>) {
         for member in topology.minority() {
             if destroyed.contains(&member) {
-                self.step(format!("crash({})", etcd(member)));
+                self.push_step(format!("crash({})", etcd_target(member)));
             } else if topology.has_outage {
-                self.step(format!("crash({}, for: \"{}\")", etcd(member), self.window));
+                self.push_step(format!("crash({}, for: \"{}\")", etcd_target(member), self.window));
             }
         }
         self.eventually(MAJORITY_PROGRESS, "etcd(serving)");
     }
 
-    /// Nobody knows which changes were made, so a member that is still there is added in vain.
-    fn replace(&mut self, destroyed: &OrderedSet<u64>, touched: &OrderedSet<u64>) {
+    /// Which membership changes succeeded is unknown, so existing members may be added again, to no effect.
+    fn replace_members(&mut self, destroyed: &OrderedSet<u64>, touched: &OrderedSet<u64>) {
         for member in destroyed.iter() {
             self.etcdctl(&format!("member remove etcd-{member}"));
         }
         for member in touched.iter() {
             self.etcdctl(&format!("member add etcd-{member}"));
-            self.step(format!("recover({})", etcd(*member)));
+            self.push_step(format!("recover({})", etcd_target(*member)));
         }
     }
 
-    /// The members of a smaller cluster converge too, so those that were away are looked for.
-    fn all_returned(&mut self, topology: &Topology, touched: &OrderedSet<u64>) {
+    /// A smaller cluster also converges, so check that the removed members have rejoined.
+    fn check_members_rejoined(&mut self, topology: &EtcdTopology, touched: &OrderedSet<u64>) {
         if touched.is_empty() {
             return;
         }
         let listed = |member| {
             format!("answer(to: \"etcdctl member list\", says: \"etcd-{member}, started\")")
         };
-        let that = touched.iter().map(listed).collect::<Vec<_>>().join(", ");
+        let predicate = touched.iter().map(listed).collect::<Vec<_>>().join(", ");
         let (property, from, within) = (CONVERGENCE, self.ending.until, self.pause);
-        let call =
-            format!("eventually(that: all([{that}]), note: {property:?}, within: \"{within}\"");
-        self.ending.checks.push(Check { property, call, from, until: None, is_liveness: true });
-        // The last member is never away, so it is no learner, which would refuse.
+        let call = format!(
+            "eventually(that: all([{predicate}]), note: {property:?}, within: \"{within}\""
+        );
+        self.ending.checks.push(PropertyCheck {
+            property,
+            call,
+            from,
+            until: None,
+            is_liveness: true,
+        });
+        // The last member is never removed, so it is not a learner, which would reject the request.
         self.etcdctl(&format!("member list --endpoints=etcd-{}", topology.members));
     }
 
     /// Starts the members that were added, and adds the others, each once the cluster is healthy.
-    fn grow(&mut self, touched: &OrderedSet<u64>) {
-        touched.iter().for_each(|member| self.step(format!("recover({})", etcd(*member))));
+    fn restore_cluster_size(&mut self, touched: &OrderedSet<u64>) {
+        touched
+            .iter()
+            .for_each(|member| self.push_step(format!("recover({})", etcd_target(*member))));
         // A removal that has timed out may still be committed in this phase.
         self.eventually(MAJORITY_PROGRESS, "etcd(serving)");
         for member in touched.iter() {
             self.etcdctl(&format!("member add etcd-{member}"));
-            self.step(format!("recover({})", etcd(*member)));
+            self.push_step(format!("recover({})", etcd_target(*member)));
             self.ending.until += HEALTHY_AT;
         }
     }
 
-    /// A member can speak and hears nobody. As a leader it must step down, and when it hears again it
-    /// must leave the leader alone.
+    /// One member can send but not receive. If it is the leader it must step down, and after healing it must
+    /// not disrupt the new leader.
     ///
     /// Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), 6.2 and 9.6.
-    fn deaf_member(&mut self, topology: &Topology, deaf: Deaf) {
-        if deaf == Deaf::Leader {
+    fn check_one_way_partition(&mut self, topology: &EtcdTopology, deaf: IsolatedRole) {
+        if deaf == IsolatedRole::Leader {
             self.etcdctl("move-leader etcd-1");
         }
-        let others = side(&(2..=topology.members).collect::<Vec<_>>());
-        self.step(format!(
+        let others = format_member_list(&(2..=topology.members).collect::<Vec<_>>());
+        self.push_step(format!(
             "partition({others}, [etcd(1)], one_way: true, for: \"{}\")",
             self.window
         ));
         self.eventually(ONE_WAY_PROGRESS, "etcd(serving)");
         let (property, from) = (LEADER_STABILITY, self.ending.until);
         let call = format!("always(that: leader(etcd), note: {property:?}");
-        self.ending.checks.push(Check { property, call, from, until: None, is_liveness: true });
+        self.ending.checks.push(PropertyCheck {
+            property,
+            call,
+            from,
+            until: None,
+            is_liveness: true,
+        });
         self.ending.until += Span::secs(2);
     }
 }

@@ -27,50 +27,57 @@ use crate::observe::BrokenProperty;
 use crate::texts::Lang;
 use crate::wire::etcd_properties::Property;
 
-use super::draw::percent;
-use super::plan::Plan;
-use super::{Kind, Violation};
-use schedule::Members;
-use topology::Topology;
+use super::draw::with_probability;
+use super::plan::StormPlan;
+use super::{StormKind, StormViolation};
+use schedule::MembershipMode;
+use topology::EtcdTopology;
 
-pub(super) const KIND: Kind =
-    Kind { name: "etcd", time: Span::secs(30), situations: situations::ALL, draw };
+pub(super) const KIND: StormKind = StormKind {
+    name: "etcd",
+    time: Span::secs(30),
+    situations: situations::ALL,
+    generate: generate_plan,
+};
 
-/// The first step may come when the first leader is elected.
+/// The earliest step time, by which the first leader is elected.
 const START: Span = Span::secs(2);
 
-fn draw(random: &mut Stream, time: Span) -> Plan {
-    let mut topology = Topology::draw(random);
-    let mut steps = schedule::draw(random, &topology, time, Members::Replaced);
-    if percent(random, 15) {
-        topology = topology.for_one_pattern(random);
-        steps = schedule::draw_one_pattern(random, &topology, time);
-    } else if percent(random, 12) {
-        steps = schedule::draw(random, &topology, time, Members::Resized);
+fn generate_plan(rng: &mut Stream, time: Span) -> StormPlan {
+    let mut topology = EtcdTopology::generate(rng);
+    let mut steps = schedule::generate_steps(rng, &topology, time, MembershipMode::Replaced);
+    if with_probability(rng, 15) {
+        topology = topology.for_one_pattern(rng);
+        steps = schedule::generate_single_pattern(rng, &topology, time);
+    } else if with_probability(rng, 12) {
+        steps = schedule::generate_steps(rng, &topology, time, MembershipMode::Resized);
     }
-    topology.lease_reads = percent(random, 12);
-    Plan::new(Arc::new(topology), steps)
+    topology.lease_reads = with_probability(rng, 12);
+    StormPlan::new(Arc::new(topology), steps)
 }
 
-/// Adds the safety properties that a run has broken without an excuse. Once an old disk has split the
-/// history, neither etcd nor Kubernetes above it promises anything.
-pub(super) fn judge(run: &Run, violations: &mut Vec<Violation>) {
-    let of_history = [
+/// Adds the safety violations that no fault excuses. Once a stale disk has forked the history, no etcd or
+/// Kubernetes guarantee applies.
+pub(super) fn add_safety_violations(run: &Run, violations: &mut Vec<StormViolation>) {
+    let log_properties = [
         Property::ElectionSafety,
         Property::LogMatching,
         Property::LeaderCompleteness,
         Property::StateMachineSafety,
     ];
-    let splits = |own: &&BrokenProperty| own.excuse.is_some() && of_history.contains(&own.property);
-    if let Some(split) = run.broken_properties().iter().filter(splits).map(|own| own.at).min() {
-        violations.retain(|own| own.at_ns < split.as_nanos());
+    let splits = |broken: &&BrokenProperty| {
+        broken.excuse.is_some() && log_properties.contains(&broken.property)
+    };
+    if let Some(split) = run.broken_properties().iter().filter(splits).map(|broken| broken.at).min()
+    {
+        violations.retain(|violation| violation.at_ns < split.as_nanos());
     }
-    for broken in run.broken_properties().iter().filter(|own| own.excuse.is_none()) {
+    for broken in run.broken_properties().iter().filter(|broken| broken.excuse.is_none()) {
         let property = broken.property.name().to_owned();
-        if violations.iter().all(|own| own.property != property) {
+        if violations.iter().all(|violation| violation.property != property) {
             let (at_ns, seen) = (broken.at.as_nanos(), etcd_evidence(broken, Lang::En));
             let seen_in_turkish = Some(etcd_evidence(broken, Lang::Tr));
-            violations.push(Violation { property, at_ns, seen, seen_in_turkish });
+            violations.push(StormViolation { property, at_ns, seen, seen_in_turkish });
         }
     }
 }

@@ -2,19 +2,19 @@
 
 use crate::lab::Run;
 use crate::observe::{FactKind, Situation as Seen};
-use crate::storm::Situation;
+use crate::storm::RareSituation;
 use crate::texts::LocalizedText;
 use crate::wire::Note;
 
 macro_rules! situations {
     ($($seen:ident $tr:literal $en:literal;)+ @own $($name:literal $own_tr:literal $own_en:literal $is_reached:expr;)+) => {
-        pub(super) const ALL: &[Situation] = &[
-            $(Situation {
+        pub(super) const ALL: &[RareSituation] = &[
+            $(RareSituation {
                 name: Seen::$seen.name(),
                 text: LocalizedText { tr: $tr, en: $en },
                 is_reached: |run| run.reached_situations().contains(&Seen::$seen),
             },)+
-            $(Situation { name: $name, text: LocalizedText { tr: $own_tr, en: $own_en }, is_reached: $is_reached },)+
+            $(RareSituation { name: $name, text: LocalizedText { tr: $own_tr, en: $own_en }, is_reached: $is_reached },)+
         ];
     };
 }
@@ -42,21 +42,21 @@ situations! {
     "single-member-grown" "tek üyeli kümeye ikinci bir üye eklendi" "a cluster of one member got a second one"
         |run| members_after(run, "add").any(|members| members == 2);
     "log-repaired" "bir üye yarım kalmış bir yazmayı onardı" "a member repaired a torn write"
-        |run| has_told(run, "log_repaired");
+        |run| has_fault_note(run, "log_repaired");
 }
 
 /// How many members each successful `etcdctl member VERB` has listed.
 fn members_after(run: &Run, verb: &str) -> impl Iterator<Item = usize> {
     let start = format!("etcdctl member {verb}");
-    let answers = run.seen().into_iter().flat_map(|seen| seen.answers.iter());
-    let own = answers.filter(move |(command, _)| command.starts_with(&start));
-    own.filter_map(|(_, answer)| Some(answer.as_ref().ok()?.matches("etcd-").count()))
+    let answers = run.seen().into_iter().flat_map(|observation| observation.answers.iter());
+    let matching = answers.filter(move |(command, _)| command.starts_with(&start));
+    matching.filter_map(|(_, answer)| Some(answer.as_ref().ok()?.matches("etcd-").count()))
 }
 
-fn has_told(run: &Run, told: &str) -> bool {
-    let mut facts = run.seen().into_iter().flat_map(|seen| seen.facts.iter());
+fn has_fault_note(run: &Run, expected: &str) -> bool {
+    let mut facts = run.seen().into_iter().flat_map(|observation| observation.facts.iter());
     facts.any(
-        |(_, fact)| matches!(&fact.what, FactKind::Noted(Note::Fault { name, .. }) if *name == told),
+        |(_, fact)| matches!(&fact.what, FactKind::Noted(Note::Fault { name, .. }) if *name == expected),
     )
 }
 
@@ -66,6 +66,10 @@ mod tests {
 
     #[test]
     fn every_situation_of_the_checks_is_listed() {
-        assert!(Seen::ALL.iter().all(|seen| ALL.iter().any(|own| own.name == seen.name())));
+        assert!(
+            Seen::ALL
+                .iter()
+                .all(|situation| ALL.iter().any(|listed| listed.name == situation.name()))
+        );
     }
 }

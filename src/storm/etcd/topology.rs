@@ -1,11 +1,11 @@
-//! The members and settings of an `etcd` storm, and the smaller ones.
+//! The members and settings of an `etcd` storm, and how they shrink.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use crate::kernel::{Span, Stream};
-use crate::storm::draw::{one_of, percent};
-use crate::storm::plan::{Ending, Patience, Setup, Step};
+use crate::storm::draw::{one_of, with_probability};
+use crate::storm::plan::{ConvergenceTimeout, RecoveryPhase, StormSetup, StormStep};
 
 use super::START;
 
@@ -13,9 +13,9 @@ use super::START;
 const ELECTION_TIMEOUT: Span = Span::secs(1);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Topology {
+pub(super) struct EtcdTopology {
     pub(super) members: u64,
-    /// Patterns measure their times in it.
+    /// The time unit of the fault patterns.
     pub(super) election_timeout: Span,
     pub(super) pre_vote: bool,
     advances_ticks: bool,
@@ -27,85 +27,86 @@ pub(super) struct Topology {
     pub(super) flow_limits: Option<(u64, u64)>,
     /// Whether the minority stays down for a while after the faults.
     pub(super) has_outage: bool,
-    /// Whether a member hears nobody for a while after the convergence, and whether it leads then.
-    pub(super) deaf_member: Option<Deaf>,
+    /// The role of the member, if any, that temporarily receives no messages after convergence.
+    pub(super) isolated_member: Option<IsolatedRole>,
 }
 
-/// The role of the member that stops hearing the others.
+/// The role of the member whose incoming messages are dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Deaf {
+pub(super) enum IsolatedRole {
     Leader,
     Any,
 }
 
-impl Topology {
-    pub(super) fn draw(random: &mut Stream) -> Topology {
-        let members = one_of(random, [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7]);
-        let snapshots = (one_of(random, [5, 20, 100]), one_of(random, [1, 5, 30]));
-        let flow_limits = (one_of(random, [1, 1, 200]), one_of(random, [1, 1, 2, 8]));
-        let deaf = one_of(random, [Deaf::Leader, Deaf::Any]);
-        Topology {
+impl EtcdTopology {
+    pub(super) fn generate(rng: &mut Stream) -> EtcdTopology {
+        let members = one_of(rng, [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7]);
+        let snapshots = (one_of(rng, [5, 20, 100]), one_of(rng, [1, 5, 30]));
+        let flow_limits = (one_of(rng, [1, 1, 200]), one_of(rng, [1, 1, 2, 8]));
+        let role = one_of(rng, [IsolatedRole::Leader, IsolatedRole::Any]);
+        EtcdTopology {
             members,
-            election_timeout: Span::millis(one_of(random, [500, 1_000])),
-            pre_vote: percent(random, 75),
-            advances_ticks: percent(random, 75),
+            election_timeout: Span::millis(one_of(rng, [500, 1_000])),
+            pre_vote: with_probability(rng, 75),
+            advances_ticks: with_probability(rng, 75),
             lease_reads: false,
-            snapshots: percent(random, 45).then_some(snapshots),
-            flow_limits: percent(random, 40).then_some(flow_limits),
-            has_outage: percent(random, 60),
-            deaf_member: percent(random, 25).then_some(deaf),
+            snapshots: with_probability(rng, 45).then_some(snapshots),
+            flow_limits: with_probability(rng, 40).then_some(flow_limits),
+            has_outage: with_probability(rng, 60),
+            isolated_member: with_probability(rng, 25).then_some(role),
         }
     }
 
-    /// Three members whose logs stay whole, half of the time with appends of one entry.
-    pub(super) fn for_one_pattern(self, random: &mut Stream) -> Topology {
-        let flow_limits = percent(random, 50).then_some((1, 1));
-        Topology { members: 3, pre_vote: true, snapshots: None, flow_limits, ..self }
+    /// Three members without log compaction. In half of the runs, appends are limited to one entry.
+    pub(super) fn for_one_pattern(self, rng: &mut Stream) -> EtcdTopology {
+        let flow_limits = with_probability(rng, 50).then_some((1, 1));
+        EtcdTopology { members: 3, pre_vote: true, snapshots: None, flow_limits, ..self }
     }
 
-    /// The members that may lose their data or their place.
+    /// The members that may lose their data or be removed.
     ///
     /// Invariant: the others are a quorum of every configuration, so the cluster can always recover.
     pub(super) fn minority(&self) -> RangeInclusive<u64> {
         1..=(self.members - 1) / 2
     }
 
-    /// The highest first: shrinking drops a partition's first target, and then the member.
-    pub(super) fn everybody(&self) -> Vec<u64> {
+    /// All members in descending order, because shrinking drops a partition's first target and then that
+    /// member.
+    pub(super) fn all_members(&self) -> Vec<u64> {
         (1..=self.members).rev().collect()
     }
 }
 
-impl Setup for Topology {
-    fn cluster(&self) -> Vec<String> {
+impl StormSetup for EtcdTopology {
+    fn cluster_fields(&self) -> Vec<String> {
         vec!["control_planes: 0".into(), format!("etcd: {}", self.members), "nodes: []".into()]
     }
 
     fn settings(&self) -> Vec<(&'static str, String)> {
-        let mut all = Vec::new();
+        let mut settings = Vec::new();
         if self.election_timeout != ELECTION_TIMEOUT {
-            all.push(("election-timeout", self.election_timeout.to_string()));
+            settings.push(("election-timeout", self.election_timeout.to_string()));
         }
-        all.extend((!self.pre_vote).then(|| ("pre-vote", "false".into())));
-        all.extend(
+        settings.extend((!self.pre_vote).then(|| ("pre-vote", "false".into())));
+        settings.extend(
             (!self.advances_ticks).then(|| ("initial-election-tick-advance", "false".into())),
         );
         if let Some((count, kept)) = self.snapshots {
-            all.push(("snapshot-count", count.to_string()));
-            all.push(("snapshot-catchup-entries", kept.to_string()));
+            settings.push(("snapshot-count", count.to_string()));
+            settings.push(("snapshot-catchup-entries", kept.to_string()));
         }
         if let Some((bytes, messages)) = self.flow_limits {
-            all.push(("raft.max_size_per_msg", bytes.to_string()));
-            all.push(("raft.max_inflight_msgs", messages.to_string()));
+            settings.push(("raft.max_size_per_msg", bytes.to_string()));
+            settings.push(("raft.max_inflight_msgs", messages.to_string()));
         }
-        all
+        settings
     }
 
     fn settings_without_bugs(&self) -> Vec<(&'static str, String)> {
         self.lease_reads.then(|| ("raft.read_only", "lease".into())).into_iter().collect()
     }
 
-    fn load(&self) -> Vec<String> {
+    fn load_fields(&self) -> Vec<String> {
         Vec::new()
     }
 
@@ -113,23 +114,25 @@ impl Setup for Topology {
         START
     }
 
-    fn ending(&self, steps: &[Step], patience: Patience) -> Ending {
-        super::ending::of(self, steps, patience)
+    fn ending(&self, steps: &[StormStep], timeout: ConvergenceTimeout) -> RecoveryPhase {
+        super::ending::build_ending(self, steps, timeout)
     }
 
-    fn simpler(&self) -> Vec<Arc<dyn Setup>> {
+    fn shrink_candidates(&self) -> Vec<Arc<dyn StormSetup>> {
         let fewer = [3, 5].into_iter().filter(|members| *members < self.members);
         let plainer = [
-            Topology { deaf_member: None, ..*self },
-            Topology { has_outage: false, ..*self },
-            Topology { lease_reads: false, ..*self },
-            Topology { snapshots: None, ..*self },
-            Topology { flow_limits: None, ..*self },
-            Topology { advances_ticks: true, ..*self },
-            Topology { pre_vote: true, ..*self },
-            Topology { election_timeout: ELECTION_TIMEOUT, ..*self },
+            EtcdTopology { isolated_member: None, ..*self },
+            EtcdTopology { has_outage: false, ..*self },
+            EtcdTopology { lease_reads: false, ..*self },
+            EtcdTopology { snapshots: None, ..*self },
+            EtcdTopology { flow_limits: None, ..*self },
+            EtcdTopology { advances_ticks: true, ..*self },
+            EtcdTopology { pre_vote: true, ..*self },
+            EtcdTopology { election_timeout: ELECTION_TIMEOUT, ..*self },
         ];
-        let all = fewer.map(|members| Topology { members, ..*self }).chain(plainer);
-        all.filter(|own| own != self).map(|own| Arc::new(own) as Arc<dyn Setup>).collect()
+        let all = fewer.map(|members| EtcdTopology { members, ..*self }).chain(plainer);
+        all.filter(|topology| topology != self)
+            .map(|topology| Arc::new(topology) as Arc<dyn StormSetup>)
+            .collect()
     }
 }

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::kernel::{SimTime, Span};
-use crate::storm::{Counterexample, Played, Situation, Storm};
+use crate::storm::{Counterexample, RareSituation, Storm, StormSeedResult};
 use crate::texts::escaping::shell_quote;
 use crate::texts::storm::{Storms, Written};
 use crate::texts::{Key as _, Lang};
@@ -22,7 +22,7 @@ pub(super) struct StormSummary<'j> {
     excused: u64,
     virtual_ms: u64,
     /// Each situation with the number of runs that reached it.
-    situations: Vec<(&'static Situation, u64)>,
+    situations: Vec<(&'static RareSituation, u64)>,
     pub(super) violating_seed: Option<u64>,
 }
 
@@ -37,7 +37,7 @@ impl<'j> StormSummary<'j> {
     pub(super) fn new(
         job: &'j ShardedJob<StormParameters>,
         storm: &Storm,
-        results: Vec<Option<Played>>,
+        results: Vec<Option<StormSeedResult>>,
     ) -> Self {
         let situations = storm.kind.situations.iter().map(|situation| (situation, 0)).collect();
         let mut summary = StormSummary {
@@ -118,7 +118,7 @@ impl<'j> StormSummary<'j> {
                 screen.line("");
                 screen.line(&screen.styled(&title.fill(lang, &args), Paint::Bold));
             }
-            for (Situation { name, text, .. }, runs) in rows {
+            for (RareSituation { name, text, .. }, runs) in rows {
                 let runs = number_format::count(lang, runs);
                 screen.line(&format!("{runs:>7}  {name:width$}  {}", text.template(lang)));
             }
@@ -127,8 +127,7 @@ impl<'j> StormSummary<'j> {
 
     pub(super) fn to_json(&self, violation: Option<&ShrunkViolation>, lang: Lang) -> Value {
         let ShardedJob { seeds, description, .. } = self.job;
-        let situation =
-            |(situation, runs): &(&Situation, u64)| json!({"name": situation.name, "runs": runs});
+        let situation = |(situation, runs): &(&RareSituation, u64)| json!({"name": situation.name, "runs": runs});
         json!({
             "schema": "prova.storm/1",
             "kind": description.kind,
@@ -155,8 +154,7 @@ impl ShrunkViolation {
     }
 
     fn print(&self, screen: &mut CliScreen) {
-        let (lang, Counterexample { drawn: original, plan, violation, .. }) =
-            (screen.lang, &self.example);
+        let (lang, Counterexample { original, plan, violation, .. }) = (screen.lang, &self.example);
         let args = [
             ("seed", self.seed.to_string()),
             ("property", violation.property.clone()),
@@ -165,12 +163,12 @@ impl ShrunkViolation {
             ("faults_before", original.fault_count().to_string()),
             ("faults_after", plan.fault_count().to_string()),
             ("at", number_format::timestamp(lang, SimTime::from_nanos(violation.at_ns))),
-            ("seen", violation.seen_in(lang).to_owned()),
+            ("seen", violation.localized_evidence(lang).to_owned()),
         ];
         let title = screen.styled(&Storms::Violated.fill(lang, &args), Paint::Bad);
         screen.line(&format!("{} {title}", screen.status_mark(false)));
         screen.line(&format!("  {}", Storms::Shrunk.fill(lang, &args)));
-        for step in plan.written_steps() {
+        for step in plan.formatted_steps() {
             screen.line(&format!("    {step}"));
         }
         screen.write_wrapped("  ", &Storms::Seen.fill(lang, &args), Paint::Plain, 4);
@@ -180,7 +178,7 @@ impl ShrunkViolation {
     }
 
     fn to_json(&self, lang: Lang) -> Value {
-        let Counterexample { drawn: original, plan, violation, trials } = &self.example;
+        let Counterexample { original, plan, violation, trials } = &self.example;
         let [run, dashboard] = self.commands(lang);
         json!({
             "seed": self.seed,
@@ -189,7 +187,7 @@ impl ShrunkViolation {
             "seen": violation.seen,
             "drawn_steps": original.step_count(),
             "drawn_faults": original.fault_count(),
-            "steps": plan.written_steps().collect::<Vec<_>>(),
+            "steps": plan.formatted_steps().collect::<Vec<_>>(),
             "faults": plan.fault_count(),
             "trials": trials,
             "scenario": self.file,

@@ -10,7 +10,7 @@ use std::sync::{Mutex, PoisonError};
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use crate::storm::{self, Counterexample, Played, Storm};
+use crate::storm::{self, Counterexample, Storm, StormSeedResult};
 use crate::texts::storm::Storms;
 use crate::texts::sweep_panics::Panics;
 use crate::texts::{Key as _, Lang};
@@ -42,7 +42,7 @@ fn with_current_seed<R>(seed: u64, command: String, work: impl FnOnce() -> R) ->
 /// The state that the worker threads share.
 struct SeedQueue {
     seeds: RangeInclusive<u64>,
-    results: BTreeMap<u64, Played>,
+    results: BTreeMap<u64, StormSeedResult>,
     reached: BTreeSet<String>,
     is_stopped: bool,
 }
@@ -58,7 +58,7 @@ pub(super) fn run_seeds(
     description: &StormParameters,
     (seeds, threads): (RangeInclusive<u64>, Option<u64>),
     screen: &CliScreen,
-) -> Result<Vec<Option<Played>>, String> {
+) -> Result<Vec<Option<StormSeedResult>>, String> {
     let bar = progress_bar(Some(seeds.end() - seeds.start() + 1), Storms::Progress, screen);
     let show =
         |reached: usize| bar.set_message(format!("{reached}/{}", storm.kind.situations.len()));
@@ -73,7 +73,8 @@ pub(super) fn run_seeds(
         rayon::ThreadPoolBuilder::new().num_threads(threads.min(cores * MAX_THREADS_PER_CORE));
     pool.build().map_err(|error| error.to_string())?.broadcast(|_| {
         while let Some(seed) = next() {
-            let result = with_current_seed(seed, description.command(seed, 1), || storm.play(seed));
+            let result =
+                with_current_seed(seed, description.command(seed, 1), || storm.run_seed(seed));
             let mut queue = lock();
             queue.is_stopped |= result.violation.is_some();
             queue.reached.extend(result.situations.iter().cloned());
